@@ -183,7 +183,7 @@ fn reachability_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
     if model.spoiler_level() == SpoilerLevel::Nothing {
         return Vec::new();
     }
-    let goals = suggested_goals(model.run, &model.view).into_iter();
+    let goals = suggested_goals(model.run, model.view).into_iter();
     let entries = goals.map(|goal| {
         PickerEntry::new(
             format!("Can it happen that {}?", goal.text),

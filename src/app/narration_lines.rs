@@ -5,11 +5,15 @@ use crate::narration::{
     preview_action_narration, stale_leader_remark, stuck_cluster_hint, timed_stall_hint,
 };
 use crate::protocol::CommandId;
+use crate::sim::Step;
 
 use super::view_model::RunViewModel;
 
 const FULL_RUN_ADVICE: &str =
     "This run is full. Press z to go on in a fresh run with the same settings.";
+
+const RETRY_AT_ONCE_REMARK: &str =
+    "Figure 7 retries at once, so the leaders keep taking over from each other.";
 
 /// A line of status text below the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -83,7 +87,7 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
         ));
         return lines;
     }
-    let (view, world) = (&model.view, model.world());
+    let (view, world) = (model.view, model.world());
     if let Some(action) = model.next_action() {
         let text = match action
             .envelope()
@@ -113,20 +117,19 @@ fn stall_hint(model: &RunViewModel<'_>) -> Option<String> {
 }
 
 fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
-    let pending = || pending_configuration_remark(&model.view, model.world());
+    let pending = || pending_configuration_remark(model.view, model.world());
     if let Some(hint) = stall_hint(model).or_else(pending) {
         return Some(StatusLine::new(StatusLineTopic::Note, hint));
+    }
+    if model.run.last_step().is_some_and(Step::retries_at_once) {
+        return Some(StatusLine::new(StatusLineTopic::Note, RETRY_AT_ONCE_REMARK));
     }
     let remark = stale_leader_remark(model.world())?;
     let earlier = model
         .run
         .last_step()
         .and_then(|step| stale_leader_remark(&step.before.world));
-    let is_news = earlier.is_none()
-        || model
-            .run
-            .last_step()
-            .is_some_and(|step| step.sent_messages().next().is_none());
+    let is_news = earlier.is_none() || model.next_action().is_none();
     Some(StatusLine::new(
         if is_news {
             StatusLineTopic::Note
@@ -149,7 +152,9 @@ fn last_step_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
         ));
     }
     let kind = model
-        .newly_chosen_command()
-        .map_or(StatusLineTopic::Last, StatusLineTopic::Chosen);
+        .newly_chosen_pvalue()
+        .map_or(StatusLineTopic::Last, |vote| {
+            StatusLineTopic::Chosen(vote.command)
+        });
     Some(StatusLine::new(kind, model.last_step_narration()?))
 }

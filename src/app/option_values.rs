@@ -3,15 +3,6 @@
 use crate::protocol::{Cluster, ProtocolOptions};
 use crate::sim::{MembershipChange, TimingSettings};
 
-/// Display settings that apply to every screen.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct DisplayPreferences {
-    /// Whether the Next line reveals the outcome of the step.
-    pub shows_outcome: bool,
-    /// Whether messages that can no longer have an effect are drawn.
-    pub shows_stale_messages: bool,
-}
-
 /// Everything that the options menu can change.
 #[derive(Clone, PartialEq, Debug)]
 pub struct OptionsMenuValues {
@@ -25,6 +16,6 @@ pub struct OptionsMenuValues {
     pub timing: TimingSettings,
     /// The reconfiguration that a client submits, if any.
     pub reconfiguration: Option<MembershipChange>,
-    /// The display settings.
-    pub preferences: DisplayPreferences,
+    /// Whether the Next line reveals the outcome of the step.
+    pub shows_outcome: bool,
 }

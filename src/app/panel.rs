@@ -32,12 +32,12 @@ pub enum PanelSize {
     Automatic,
     /// Shown even if the cluster has to collapse into tables.
     Open,
-    /// As large as possible.
+    /// Shown instead of the cluster.
     Maximized,
 }
 
 /// The tab, size and scroll position of the panel.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Copy, Debug, Default)]
 pub struct PanelState {
     /// The selected tab.
     pub tab: PanelTab,
@@ -48,8 +48,10 @@ pub struct PanelState {
     /// Scroll offset in lines from the tab's default position. Negative values scroll up.
     ///
     /// Only the widget knows the line count, so the offset may be out of range until the next frame
-    /// has been drawn: see [`App::set_panel_scroll`](super::App::set_panel_scroll).
+    /// has been drawn: see [`App::set_panel_state`](super::App::set_panel_state).
     pub scroll: isize,
+    /// Whether the two grids are drawn above the panel, so that the Log tab would repeat them.
+    pub is_below_grids: bool,
 }
 
 impl PanelState {
@@ -63,8 +65,15 @@ impl PanelState {
 
     /// Opens the neighboring tab, wrapping around.
     pub(super) fn cycle_tab(&mut self, direction: CycleDirection) {
-        let tabs = PanelTab::VARIANTS;
+        let tabs = self.tabs();
         self.open_tab(tabs[direction.neighbor_index(self.tab as usize, tabs.len())]);
+    }
+
+    /// Returns the tabs that are on offer.
+    pub fn tabs(&self) -> Vec<PanelTab> {
+        let mut tabs = PanelTab::VARIANTS.to_vec();
+        tabs.retain(|tab| *tab != PanelTab::Log || !self.is_below_grids);
+        tabs
     }
 
     pub(super) fn toggle_maximized(&mut self) {

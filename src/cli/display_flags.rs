@@ -14,7 +14,7 @@ pub(crate) struct DisplayFlags {
     /// Use line mode (for screen readers and scripts)
     #[arg(long, global = true)]
     plain: bool,
-    /// Never dim text (for projectors)
+    /// Brighten the colors and never dim text (for projectors)
     #[arg(long, global = true)]
     high_contrast: bool,
     /// Draw with ASCII characters only

@@ -230,7 +230,7 @@ fn arrow_element(arrow: Arrow, theme: SvgTheme) -> String {
         ("l-8 -3v6l8 -3", "")
     };
     format!(
-        "<path d=\"M0 0H{length:.1}{head}\" transform=\"translate({x} {y}) rotate({degrees:.2})\" \
+        "<path d=\"M{GAP} 0H{length:.1}{head}\" transform=\"translate({x} {y}) rotate({degrees:.2})\" \
          stroke=\"{color}\" fill=\"{color}\"{dashes}/>\n"
     )
 }
@@ -267,10 +267,16 @@ fn text_element(cells: &[Cell], area: CellRunBounds, color: &str) -> String {
     let length = trimmed.width() as u32 * CELL_WIDTH;
     let is_bold = cells[0].modifier.contains(Modifier::BOLD);
     let bold = if is_bold { " font-weight=\"bold\"" } else { "" };
+    let is_underlined = cells[0].modifier.contains(Modifier::UNDERLINED);
+    let underline = if is_underlined {
+        " text-decoration=\"underline\""
+    } else {
+        ""
+    };
     // Some viewers collapse consecutive spaces.
     let content = escape_xml(trimmed).replace(' ', "\u{a0}");
     format!(
-        "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{bold} textLength=\"{length}\" \
+        "<text x=\"{x}\" y=\"{y}\" fill=\"{color}\"{bold}{underline} textLength=\"{length}\" \
          lengthAdjust=\"spacingAndGlyphs\">{content}</text>\n"
     )
 }

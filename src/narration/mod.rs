@@ -28,7 +28,7 @@ pub use cluster_remarks::{
 pub use log_grid::{LogCell, LogGrid, LogRow};
 pub use milestone::Milestone;
 pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and};
-pub use status::process_status_lines;
+pub use status::{Reply, Tally, process_status_line};
 pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_step};
 pub use view_options::{SpoilerLevel, ViewOptions};
 pub use violation::{SafetyStatus, describe_violation};

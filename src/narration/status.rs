@@ -1,44 +1,242 @@
-//! Status lines for a process's box: what it is counting or waiting for.
+//! What a process is waiting for: a leader's tally, and the other lines of a box.
+
+use std::fmt;
 
 use crate::protocol::{
-    AcceptorSet, Commander, Configuration, Leader, MessageKind, PValue, Phase, ProcessId, Replica,
-    Scout,
+    AcceptorId, Ballot, Leader, Message, MessageKind, PValue, Phase, ProcessId, Quorum, Replica,
 };
-use crate::sim::format::{comma_separated, format_count};
-use crate::sim::{Detail, ProcessField, ProcessRef, World};
+use crate::sim::format::comma_separated;
+use crate::sim::{Action, Detail, Envelope, ProcessField, ProcessRef, State, Step, World};
 
-use super::phrases::{first_that_fits, format_n_more};
-use super::view_options::ViewOptions;
-use super::visibility::HideableConcept;
+use super::phrases::{first_that_fits, join_with_and};
+use super::{HideableConcept, ViewOptions};
 
-/// A leader's status lists at most this many commanders, and counts the rest.
-const MAX_COMMANDER_LINES: usize = 5;
+/// The replies that a leader has received to one p1a or p2a.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Tally {
+    /// What is being counted, such as `slot 2 votes`, in ever shorter wordings.
+    pub subjects: Vec<String>,
+    /// The reply of each acceptor that was asked.
+    pub replies: Vec<(AcceptorId, Reply)>,
+    /// Whether the last step brought one of the replies.
+    pub has_changed: bool,
+}
 
-/// Returns the status lines of `process`, most important first, or none if it is down.
+/// An acceptor's place in a [`Tally`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reply {
+    /// It has promised or voted.
+    Counted,
+    /// Its reply has not arrived.
+    Missing,
+    /// Its rejection has just arrived.
+    Rejected,
+}
+
+/// The request whose replies a scout or a commander counts.
+#[derive(Clone, Copy)]
+enum Request {
+    P1a(Ballot),
+    P2a(PValue),
+}
+
+impl Tally {
+    /// Returns the tally that `leader` shows in `state`, or `None` if it is counting nothing.
+    ///
+    /// That is the one to which `last_step` brought a reply, even if the reply finished it.
+    /// Otherwise it is that of the election, or of the first slot that is waiting for votes.
+    pub fn new(
+        view: &ViewOptions,
+        state: &State,
+        last_step: Option<&Step>,
+        leader: &Leader,
+    ) -> Option<Self> {
+        let updated = last_step.and_then(|step| Self::updated_by(view, step, leader));
+        if updated.is_some() {
+            return updated;
+        }
+        // The threads of an older ballot matter only if there are no others.
+        let is_current = |pvalue: &&PValue| pvalue.ballot == leader.ballot_num;
+        let mut pvalues = leader.commanders.keys();
+        let pvalue = leader
+            .commanders
+            .keys()
+            .find(is_current)
+            .or_else(|| pvalues.next());
+        let requests = [
+            Some(Request::P1a(leader.ballot_num)),
+            pvalue.copied().map(Request::P2a),
+        ];
+        requests
+            .into_iter()
+            .flatten()
+            .find_map(|request| Self::of_request(view, state, leader, request))
+    }
+
+    /// Returns the tally to which `step` delivered a reply, including that reply.
+    fn updated_by(view: &ViewOptions, step: &Step, leader: &Leader) -> Option<Self> {
+        let Action::Deliver(Envelope { from, to, message }) = &step.action else {
+            return None;
+        };
+        let request = match *message {
+            _ if *to != leader.id.into() => return None,
+            Message::P1b { to, .. } => Request::P1a(to),
+            Message::P2b { to, .. } => Request::P2a(to),
+            _ => return None,
+        };
+        let before = step.before.world.leader_state(leader.id);
+        let mut tally = Self::of_request(view, &step.before, before, request)?;
+        // While the thread runs, its own count is the truth, whatever a bug has made of the reply.
+        if let Some(after) = Self::of_request(view, &step.after, leader, request) {
+            tally.replies = after.replies;
+        }
+        let mut replies = tally.replies.iter_mut();
+        let (_, reply) = replies.find(|(acceptor, _)| *from == (*acceptor).into())?;
+        *reply = if message.is_rejection() {
+            Reply::Rejected
+        } else {
+            Reply::Counted
+        };
+        tally.has_changed = true;
+        Some(tally)
+    }
+
+    /// Returns `None` if no thread is counting the replies to `request`, or if the view hides them.
+    fn of_request(
+        view: &ViewOptions,
+        state: &State,
+        leader: &Leader,
+        request: Request,
+    ) -> Option<Self> {
+        let context = state.world.context();
+        let shows = |field| {
+            view.shows_concept(HideableConcept::Status) || view.shows_field(leader.id.into(), field)
+        };
+        let (quorum, phase, configuration, mut subjects) = match request {
+            Request::P1a(ballot) if shows(ProcessField::Scouts) => {
+                let scout = leader.scouts.get(&ballot)?;
+                let subjects = vec![format!("promises for {ballot}"), "promises".to_owned()];
+                (
+                    scout.quorum(context),
+                    Phase::One,
+                    scout.configuration,
+                    subjects,
+                )
+            }
+            Request::P2a(pvalue)
+                if shows(ProcessField::Commanders)
+                    && !view.hidden_messages.contains(&MessageKind::P2b) =>
+            {
+                let commander = leader.commanders.get(&pvalue)?;
+                let subjects = vote_subjects(state, leader, pvalue);
+                (
+                    commander.quorum(context),
+                    Phase::Two,
+                    commander.configuration,
+                    subjects,
+                )
+            }
+            Request::P1a(_) | Request::P2a(_) => return None,
+        };
+        // A wrong quorum size would give away the bug that the learner is looking for.
+        let is_secret = view.conceals_bug(context)
+            && quorum.size() != context.quorum(phase, configuration).size();
+        if !quorum.is_majority() && !is_secret {
+            subjects.insert(0, format!("{} ({} needed)", subjects[0], quorum.size()));
+        }
+        Some(Self {
+            subjects,
+            replies: replies_in(quorum),
+            has_changed: false,
+        })
+    }
+}
+
+/// Words the votes for `pvalue` so that a slot that is proposed again doesn't seem to have reopened.
+fn vote_subjects(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> {
+    let PValue {
+        slot,
+        ballot,
+        command,
+    } = pvalue;
+    let mut votes = state.history().votes_in_slot(slot);
+    let is_repeated = votes.any(|(vote, _)| vote.ballot < ballot && vote.command == command);
+    let wordings = if ballot != leader.ballot_num {
+        [
+            format!("slot {slot} votes in {ballot}"),
+            format!("slot {slot} in {ballot}"),
+        ]
+    } else if is_repeated {
+        [
+            format!("slot {slot} again, votes"),
+            format!("slot {slot} again"),
+        ]
+    } else {
+        [format!("slot {slot} votes"), "votes".to_owned()]
+    };
+    wordings.into()
+}
+
+fn replies_in(quorum: Quorum) -> Vec<(AcceptorId, Reply)> {
+    let reply = |acceptor| {
+        if quorum.replies().contains(acceptor) {
+            Reply::Counted
+        } else {
+            Reply::Missing
+        }
+    };
+    quorum
+        .members()
+        .iter()
+        .map(|acceptor| (acceptor, reply(acceptor)))
+        .collect()
+}
+
+/// Writes the tally in words: `slot 2 votes: from A0; rejected by A1; none yet from A2`.
+impl fmt::Display for Tally {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let groups = [
+            (Reply::Counted, "from"),
+            (Reply::Rejected, "rejected by"),
+            (Reply::Missing, "none yet from"),
+        ];
+        let mut clauses = Vec::new();
+        for (kind, words) in groups {
+            let replies = self.replies.iter().filter(|(_, reply)| *reply == kind);
+            let acceptors = join_with_and(replies.map(|(acceptor, _)| acceptor));
+            if !acceptors.is_empty() {
+                clauses.push(format!("{words} {acceptors}"));
+            }
+        }
+        write!(f, "{}: {}", self.subjects[0], clauses.join("; "))
+    }
+}
+
+/// Returns what else `process` is waiting for or has heard, if it is up.
 ///
-/// A line has a shorter wording if the full one is wider than `width` columns.
-pub fn process_status_lines(
+/// The line has a shorter wording if the full one is wider than `width` columns.
+pub fn process_status_line(
     view: &ViewOptions,
     world: &World,
     process: ProcessId,
     width: usize,
-) -> Vec<String> {
-    match world.process(process).filter(|_| world.is_up(process)) {
-        Some(ProcessRef::Leader(leader)) => LeaderStatus {
-            view,
-            world,
-            leader: &leader.state,
-            width,
+) -> Option<String> {
+    let shows_status = view.shows_concept(HideableConcept::Status);
+    match world.process(process).filter(|_| world.is_up(process))? {
+        ProcessRef::Leader(leader) if leader.state.is_scouting() => {
+            let is_shown = shows_status || view.shows_field(process, ProcessField::Scouts);
+            reported_vote_line(view, &leader.state, width).filter(|_| is_shown)
         }
-        .lines(),
-        _ if !view.shows_concept(HideableConcept::Status) => Vec::new(),
-        Some(ProcessRef::Replica(replica)) if is_waiting_for_decision(&replica.state) => {
-            vec![format!("waiting for slot {}", replica.state.slot_out)]
+        ProcessRef::Leader(leader) if shows_status && !leader.state.active => {
+            Some(format!("preempted by {}", leader.state.preempted_by?))
         }
-        Some(ProcessRef::Client(client)) if !client.state.pending.is_empty() => {
-            vec!["waiting for a response".to_owned()]
+        ProcessRef::Replica(replica) if shows_status && is_waiting_for_decision(&replica.state) => {
+            Some(format!("waiting for slot {}", replica.state.slot_out))
         }
-        _ => Vec::new(),
+        ProcessRef::Client(_)
+        | ProcessRef::Replica(_)
+        | ProcessRef::Leader(_)
+        | ProcessRef::Acceptor(_) => None,
     }
 }
 
@@ -48,125 +246,19 @@ pub(super) fn is_waiting_for_decision(replica: &Replica) -> bool {
     knows_later_slot || !replica.proposals.is_empty()
 }
 
-#[derive(Clone, Copy)]
-struct LeaderStatus<'a> {
-    view: &'a ViewOptions,
-    world: &'a World,
-    leader: &'a Leader,
-    width: usize,
-}
-
-impl LeaderStatus<'_> {
-    fn lines(self) -> Vec<String> {
-        let Self { view, leader, .. } = self;
-        let shows = |field| {
-            view.shows_concept(HideableConcept::Status) || view.shows_field(leader.id.into(), field)
-        };
-        // The scout of an older ballot can no longer make the leader active.
-        let scout = leader.scouts.get(&leader.ballot_num);
-        let mut lines = Vec::new();
-        if let Some(scout) = scout
-            && shows(ProcessField::Scouts)
-        {
-            lines.push(self.scout_line(scout));
-            lines.extend(self.reported_vote_line(scout));
-        }
-        if shows(ProcessField::Commanders) && !view.hidden_messages.contains(&MessageKind::P2b) {
-            lines.extend(self.commander_lines());
-        }
-        // A late rejection can name a rival while the leader's own election is still running.
-        let is_idle = !leader.active && scout.is_none();
-        if let Some(ballot) = leader.preempted_by
-            && is_idle
-            && view.shows_concept(HideableConcept::Status)
-        {
-            lines.push(format!("preempted by {ballot}"));
-        }
-        lines
+/// The pvalues that the promises have reported are worth a line as long as there is only one slot.
+fn reported_vote_line(view: &ViewOptions, leader: &Leader, width: usize) -> Option<String> {
+    let pvalues = &leader.scouts.get(&leader.ballot_num)?.pvalues;
+    let (lowest, highest) = (pvalues.iter().next()?, pvalues.iter().next_back()?);
+    if lowest.slot != highest.slot {
+        return None;
     }
-
-    fn scout_line(self, scout: &Scout) -> String {
-        let [tally, short_tally] =
-            self.replies_needed_labels(Phase::One, scout.configuration, scout.waitfor);
-        let with_subject = format!("scout {} {tally}", self.leader.ballot_num);
-        first_that_fits(self.width, [with_subject, tally, short_tally])
-    }
-
-    /// The reported command is worth a line as long as there is only one slot.
-    fn reported_vote_line(self, scout: &Scout) -> Option<String> {
-        let (lowest, highest) = (
-            scout.pvalues.iter().next()?,
-            scout.pvalues.iter().next_back()?,
-        );
-        if lowest.slot != highest.slot {
-            return None;
-        }
-        let command = self.view.command_name(highest.command);
-        let in_words = format!("knows of a vote for {command}");
-        let label = |&pvalue| self.view.notation(Detail::Full).pvalue(pvalue);
-        let pvalues = comma_separated(scout.pvalues.iter().map(label));
-        let in_notation = format!("reported so far: {pvalues}");
-        Some(first_that_fits(self.width, [in_notation, in_words]))
-    }
-
-    /// Lists commanders by slot, lowest first, because replicas are waiting for that one. Those of
-    /// older ballots are included: they can still decide their slot.
-    fn commander_lines(self) -> Vec<String> {
-        let commanders = &self.leader.commanders;
-        let listed = commanders.iter().take(MAX_COMMANDER_LINES);
-        let mut lines: Vec<String> = listed
-            .map(|(pvalue, commander)| self.commander_line(*pvalue, commander))
-            .collect();
-        let omitted = commanders.len() - lines.len();
-        if omitted > 0 {
-            lines.push(format!("+{omitted} more"));
-        }
-        lines
-    }
-
-    fn commander_line(self, pvalue: PValue, commander: &Commander) -> String {
-        let PValue { slot, ballot, .. } = pvalue;
-        let [tally, short_tally] =
-            self.replies_needed_labels(Phase::Two, commander.configuration, commander.waitfor);
-        let [long, short] = [&tally, &short_tally].map(|tally| format!("slot {slot} {tally}"));
-        let mut in_slot = self.leader.commanders.range(PValue::range_for_slot(slot));
-        if in_slot.all(|(other, _)| other.ballot == self.leader.ballot_num) {
-            let in_full = format!("commander for {long}");
-            return first_that_fits(self.width, [in_full, long, short, tally, short_tally]);
-        }
-        // Without its ballot, the line would contradict that of another commander for the slot.
-        let in_full = format!("{long} in ballot {ballot}");
-        let shorter = [long, short, short_tally].map(|text| format!("{text} in {ballot}"));
-        first_that_fits(self.width, [in_full].into_iter().chain(shorter))
-    }
-
-    /// Returns `needs 1 more vote` and its short form, `needs 1 more`. Only the replies that have
-    /// reached the leader count.
-    fn replies_needed_labels(
-        self,
-        phase: Phase,
-        configuration: Configuration,
-        waitfor: AcceptorSet,
-    ) -> [String; 2] {
-        let context = self.world.context();
-        let needed = context.effective_quorum(phase, configuration);
-        let quorum = needed.waiting_for(waitfor);
-        let received = quorum.replies().count();
-        let (noun, nouns) = match phase {
-            Phase::One => ("promise", "promises"),
-            Phase::Two => ("vote", "votes"),
-        };
-        // A wrong quorum size would give away the bug that the learner is looking for.
-        if needed != context.quorum(phase, configuration) && self.view.conceals_bug(context) {
-            let has = format!("has {}", format_count(received, noun, nouns));
-            return [format!("{has} so far"), has];
-        }
-        // A quorum that has just been lowered is noticed only with the next reply.
-        let missing = quorum.missing().max(1);
-        let replies = match received {
-            0 => format_count(missing, noun, nouns),
-            _ => format_n_more(missing, noun),
-        };
-        [format!("needs {replies}"), format!("needs {missing} more")]
-    }
+    let label = |&pvalue| view.notation(Detail::Full).pvalue(pvalue);
+    let listed = comma_separated(pvalues.iter().map(label));
+    let command = view.command_name(highest.command);
+    let wordings = [
+        format!("reported: {listed}"),
+        format!("knows of a vote for {command}"),
+    ];
+    Some(first_that_fits(width, wordings))
 }

@@ -15,8 +15,19 @@ pub struct VisibleField {
     /// Its value, or the last entries of a list in order of slot and then ballot. The flag is
     /// `true` if the last step added or changed the entry.
     pub values: Vec<(String, bool)>,
+    /// The value that the last step replaced, unless the variable is a list.
+    pub replaced: Option<String>,
+    /// What to add to the value if there is room. The slides' ballot `0` looks equal to `0.0`.
+    pub remark: &'static str,
     /// Number of earlier entries that were left out of `values`.
     pub omitted: usize,
+}
+
+impl VisibleField {
+    /// Returns the index of the last of the values that the last step added or changed.
+    pub fn last_changed_value(&self) -> Option<usize> {
+        self.values.iter().rposition(|(_, is_new)| *is_new)
+    }
 }
 
 /// Returns the fields of `process` that `view` shows, with at most `max_entries` entries per list.
@@ -49,6 +60,12 @@ pub fn visible_fields(
             field: *field,
             is_list,
             values: values.collect(),
+            remark: if *new == FieldValue::Ballot(None) {
+                " (none)"
+            } else {
+                ""
+            },
+            replaced: (!is_list && old != new).then(|| notation.value(old)),
             omitted,
         });
     }

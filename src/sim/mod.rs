@@ -62,4 +62,4 @@ pub use timed::{
     BackOff, Clock, FailureDetector, Figure, InvalidTiming, Measurements, Metrics,
     ParseTimingError, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
-pub use world::{AcceptorStatus, MembershipChange, MessageRelevance, NotEnabled, World};
+pub use world::{AcceptorStatus, MembershipChange, NotEnabled, World};

@@ -3,9 +3,7 @@
 use std::iter::repeat_n;
 use std::sync::Arc;
 
-use crate::protocol::{
-    AcceptorId, ClientId, Cluster, CommandId, LeaderId, Message, ProcessId, ReplicaId, SharedMap,
-};
+use crate::protocol::{ClientId, Cluster, CommandId, Message, ProcessId, SharedMap};
 
 use super::Machine;
 
@@ -21,31 +19,6 @@ pub struct Envelope {
 }
 
 impl Envelope {
-    /// Returns the sender and receiver in process order, so a request and its reply give the same
-    /// pair.
-    pub(crate) fn sorted_endpoints(&self) -> (ProcessId, ProcessId) {
-        (self.from.min(self.to), self.from.max(self.to))
-    }
-
-    /// Returns a sort key for diagrams: the column, the process that the message is drawn next to,
-    /// and the process at the other end.
-    ///
-    /// A message is drawn next to its receiver, except that a response stays with its replica.
-    pub fn display_sort_key(&self) -> [ProcessId; 3] {
-        let (left, right) = self.sorted_endpoints();
-        let column = match right {
-            ProcessId::Client(_) => right,
-            ProcessId::Replica(_) => ReplicaId(0).into(),
-            ProcessId::Leader(_) => LeaderId(0).into(),
-            ProcessId::Acceptor(_) => AcceptorId(0).into(),
-        };
-        if matches!(left, ProcessId::Client(_)) {
-            [column, right, left]
-        } else {
-            [column, self.to, self.from]
-        }
-    }
-
     /// Returns `true` if the message stays within one machine. Such a message is free, and can't be
     /// dropped, duplicated or held by a partition.
     pub(crate) fn is_local(&self, cluster: Cluster) -> bool {

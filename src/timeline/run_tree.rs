@@ -206,25 +206,8 @@ impl RunTree {
     }
 
     /// Returns the distinct messages in flight, oldest first.
-    ///
-    /// So that long runs stay fast, stale messages other than the newest 128 are dropped from this
-    /// list every 64 steps. They remain in the network, where an action can still name them.
     pub fn messages_in_flight(&self) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
-        self.messages_in_flight_at_node(self.current_node_id())
-    }
-
-    /// Like [`Self::messages_in_flight`], but at `node`, which must be from this tree.
-    pub fn messages_in_flight_at_node(
-        &self,
-        node: NodeId,
-    ) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
-        self.nodes[node].message_queue.oldest_first()
-    }
-
-    /// Returns the current state and all those before it, newest first, each with its node.
-    pub fn states_newest_first(&self) -> impl Iterator<Item = (NodeId, &State)> {
-        let ancestors = self.nodes.ancestors(self.current_node_id());
-        ancestors.map(|node| (node, self.state_at_node(node)))
+        self.nodes.current().message_queue.oldest_first()
     }
 
     /// Returns the messages and message delays spent up to the current state.

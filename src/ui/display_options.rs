@@ -10,9 +10,9 @@ use super::theme;
 /// Restrictions on the colors and characters of the screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct DisplayOptions {
-    /// Uses bold, underline and reverse video instead of colors.
+    /// Uses no colors.
     pub is_monochrome: bool,
-    /// Draws all text in the terminal's full foreground color, for projectors.
+    /// Draws nothing dim, and brightens the colors of text, for projectors.
     pub is_high_contrast: bool,
     /// Uses only ASCII characters.
     pub is_ascii: bool,
@@ -32,12 +32,13 @@ const ASCII_FALLBACKS: &[(&str, char)] = &[
     ("…", '~'),
     ("←◂◃◀◁≤", '<'),
     ("→▸▹▶▷≥", '>'),
-    ("●•", 'o'),
+    ("○•", 'o'),
     ("✕✗×", 'x'),
     ("⊘", '/'),
     ("↑▴▵▲△", '^'),
     ("↓▾▿▼▽", 'v'),
-    ("✓", '*'),
+    ("✓●", '*'),
+    ("“”", '"'),
     ("\u{a0}", ' '),
 ];
 
@@ -87,16 +88,13 @@ fn remove_colors(cell: &mut Cell) {
     if cell.bg == theme::ALARM {
         cell.modifier.insert(Modifier::REVERSED);
     }
-    if cell.bg != Color::Reset {
-        cell.modifier.insert(Modifier::BOLD | Modifier::UNDERLINED);
-    }
     cell.set_fg(Color::Reset).set_bg(Color::Reset);
 }
 
 fn raise_contrast(cell: &mut Cell) {
     cell.modifier.remove(Modifier::DIM);
     if cell.bg == Color::Reset && cell.fg != Color::Reset {
-        cell.set_fg(Color::Reset);
+        cell.fg = theme::brighten(cell.fg);
         cell.modifier.insert(Modifier::BOLD);
     }
 }

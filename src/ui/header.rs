@@ -47,7 +47,7 @@ fn draw_violation_header(
     let inner = area.inner(Margin::new(1, 0));
     let position = format_step_position(model);
     let text = truncate(
-        &status.label(&model.view),
+        &status.label(model.view),
         inner.width - display_width(&position) - 1,
     );
     buf.set_style(area, VIOLATION);
@@ -77,7 +77,7 @@ fn draw_run_header(
     right.push_span(match status {
         SafetyStatus::Holds => Span::styled("✓ invariants hold", HEALTHY),
         violated => Span::styled(
-            truncate(&violated.label(&model.view), area.width * 2 / 5),
+            truncate(&violated.label(model.view), area.width * 2 / 5),
             FAULT.patch(BOLD),
         ),
     });

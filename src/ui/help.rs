@@ -6,6 +6,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Row, Table, Widget};
 
 use crate::app::{BINDINGS, HelpPage, KeyGroup};
+use strum::VariantArray;
 
 use super::highlight::highlight_ballots_and_leaders;
 use super::text::{display_width, draw_lines, heading_line, tab_bar_widget};
@@ -27,29 +28,29 @@ const KEY_COLUMNS: [&[KeyGroup]; 3] = [
 pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
 
 const KEYS_FOOTER: &str =
-    "Action first, then its target: c A2 crashes A2, and d 3 drops message 3.";
+    "Action, then target: c A2 crashes A2, and x 3 holds message 3 back until h.";
 
 #[rustfmt::skip]
 const LEGEND: &[(&str, &str)] = &[
     ("⟨0.1, 1, A⟩", "A pvalue: ballot 0.1, slot 1, command A."),
     ("0.1", "A ballot: round 0 of leader L1, drawn in L1's color."),
-    ("2▾ L1→A0 p2a", "A message entering the box below it. Its digit delivers it."),
-    ("3▴ A0→L1 p2b", "A message leaving the box below it."),
-    ("▼ ▲", "The selected message, which Space delivers."),
-    ("▿ ▵", "A held message: its receiver is down or its link is cut."),
-    ("⊘ ·", "A message that has just been dropped, or delivered."),
-    ("+2▾", "Two more messages, hidden for lack of space."),
+    ("filled title", "The acceptor has adopted a ballot of that color."),
+    ("reverse video", "The value that the last step changed, or your selection."),
+    ("▲ p2b ━━┓", "The message that was just delivered, or an acceptor's reply."),
+    ("2▾ L1 p2a", "A message on its way down. Its digit delivers it."),
+    ("underlined", "The message that Space delivers next."),
+    ("✗ rejects 0.0", "A reply that refuses a request in ballot 0.0."),
+    ("▿  ║▿  ⊘", "A message whose receiver is down, on a cut link, or dropped."),
+    ("+2 waiting", "Two more messages. ↑ and ↓ select them too."),
+    ("votes ● ○ ✗", "A tally, by acceptor: counted, no reply yet, rejected."),
     ("2 earlier  ↑2", "Two entries of a list, hidden for lack of space."),
-    ("ACTIVE", "The leader believes its ballot is adopted (heavy border)."),
-    ("PHASE 1", "The leader is collecting promises."),
+    ("ACTIVE  ●", "The leader believes its ballot is adopted (heavy border)."),
+    ("PHASE 1  ?", "The leader is collecting promises."),
+    ("PREEMPTED  ↓", "The leader has heard of a higher ballot."),
     ("✗ CRASHED", "The node is down. Its box shows what is on disk."),
-    ("║", "A partition."),
-    ("bold text", "A value that the last step changed."),
     ("A  (A)  A?", "In the log: performed, decided behind a gap, only proposed."),
     ("✓ ·", "In the vote grid: has accepted, has not accepted."),
     ("─0.1──A──✗─●", "The timeline: an election, a command chosen, a crash, now."),
-    ("──!", "In the sequence diagram: a request that is rejected."),
-    ("● ? ✗", "In a narrow table: active, in phase 1, crashed."),
 ];
 
 #[rustfmt::skip]
@@ -72,8 +73,7 @@ const GLOSSARY: &[(&str, &str)] = &[
     ("decided", "Known to be chosen, and announced to the replicas."),
     ("preempted", "Stopped by a reply that carries a higher ballot."),
     ("agreement", "The safety property: at most one command is chosen per slot."),
-    ("stale", "A message whose delivery can no longer change anything."),
-];
+    ];
 
 #[rustfmt::skip]
 const ACTIONS: &[(&str, &str)] = &[
@@ -105,7 +105,7 @@ pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
     .spacing(3)
     .areas(header);
     Span::styled(TITLE, BOLD).render(title, buf);
-    tab_bar_widget(&page, 2).render(tab_bar, buf);
+    tab_bar_widget(HelpPage::VARIANTS, &page, 2).render(tab_bar, buf);
     match page {
         HelpPage::Keys => draw_keys(body, buf),
         HelpPage::Legend => definition_table(LEGEND).render(body, buf),

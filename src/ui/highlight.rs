@@ -3,12 +3,14 @@
 //! A word is colored if all of it is a ballot (`0.1`), a leader (`L1`) or the name of a command.
 //! A word consists of letters, digits, `_`, `#`, no-break spaces, and dots that precede a digit.
 //! So a quantity such as `1.5 s`, joined to its unit by a no-break space, is never a ballot.
+//! Neither is a key or a value that the notation has quoted: `“1.1”` is one word.
 
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 
 use crate::app::RunViewModel;
 use crate::protocol::{Ballot, CommandId, LeaderId};
+use crate::sim::Envelope;
 
 use super::theme;
 
@@ -18,11 +20,24 @@ pub(super) fn highlight_notation(
     text: &str,
     style: Style,
 ) -> Line<'static> {
+    // A command's background would hide reverse video.
+    let is_reversed = style.add_modifier.contains(Modifier::REVERSED);
     let spans = split_words_and_gaps(text).map(|token| match command_for_word(model, token) {
-        Some(command) => Span::styled(token.to_owned(), theme::command_style(command)),
-        None => leader_colored_span(token, style),
+        Some(command) if !is_reversed => {
+            Span::styled(token.to_owned(), theme::command_style(command))
+        }
+        Some(_) | None => leader_colored_span(token, style),
     });
     spans.collect()
+}
+
+/// Returns the style of a line that stands for `envelope`: red, or the color of its ballot.
+pub(super) fn message_style(model: &RunViewModel<'_>, envelope: &Envelope) -> Style {
+    match envelope.message.ballot() {
+        _ if model.is_marked_as_rejection(envelope) => theme::FAULT,
+        Some(ballot) => theme::leader_style(ballot.leader),
+        None => theme::PLAIN,
+    }
 }
 
 /// Colors only ballots and leaders. In an author's prose, "A" may be an article.
@@ -33,10 +48,8 @@ pub(super) fn highlight_ballots_and_leaders(text: &str, style: Style) -> Line<'s
 }
 
 fn leader_colored_span(token: &str, style: Style) -> Span<'static> {
-    // Reversed, a color would turn into a background. Dimmed, it would be unreadable.
-    let allows_color = !style
-        .add_modifier
-        .intersects(Modifier::REVERSED | Modifier::DIM);
+    // Reversed, a color would turn into a background. On a fill, it would be unreadable.
+    let allows_color = !style.add_modifier.contains(Modifier::REVERSED) && style.bg.is_none();
     let style = match leader_for_word(token) {
         Some(leader) if allows_color => style.patch(theme::leader_style(leader)),
         _ => style,
@@ -49,7 +62,11 @@ fn split_words_and_gaps(mut text: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         let is_word = starts_with_word_char(text);
         let mut boundaries = text.char_indices().map(|(index, _)| index);
-        let end = boundaries.find(|index| starts_with_word_char(&text[*index..]) != is_word);
+        let end = if text.starts_with('“') {
+            text.find('”')
+        } else {
+            boundaries.find(|index| starts_with_word_char(&text[*index..]) != is_word)
+        };
         let (token, rest) = text.split_at(end.unwrap_or(text.len()));
         text = rest;
         (!token.is_empty()).then_some(token)
@@ -60,7 +77,7 @@ fn starts_with_word_char(text: &str) -> bool {
     let mut chars = text.chars();
     match chars.next() {
         Some('.') => chars.next().is_some_and(|next| next.is_ascii_digit()),
-        Some('_' | '#' | '\u{a0}') => true,
+        Some('_' | '#' | '“' | '\u{a0}') => true,
         first => first.is_some_and(char::is_alphanumeric),
     }
 }
@@ -102,6 +119,11 @@ mod tests {
     #[test]
     fn number_joined_to_its_unit_is_not_a_ballot() {
         assert_eq!(colored_words("Ballot 1.0 took 1.0\u{a0}s."), ["1.0"]);
+    }
+
+    #[test]
+    fn quoted_value_is_not_a_ballot() {
+        assert_eq!(colored_words("put price “1.1,L0” in 0.1"), ["0.1"]);
     }
 
     #[test]

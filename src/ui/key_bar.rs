@@ -5,63 +5,47 @@ use ratatui::layout::{Constraint, Layout, Margin, Position, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Paragraph, StatefulWidget, Widget};
 
+use crate::app::RunViewModel;
 use crate::app::{
     App, ClickTarget, Command, KeyAvailability, KeyHint, Menu, Move, Overlay, TextInput,
 };
 
 use super::ClickAreas;
-use super::text::{clipped_column_areas, display_width, nth_row};
+use super::text::{clipped_column_areas, display_width};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 
 /// The usual number of columns between two hints.
 const GAP: u16 = 2;
 const MAX_GAP: u16 = 3;
 /// In a narrower row, hints may be a single column apart.
-const MIN_WIDTH_FOR_USUAL_GAP: u16 = 100;
+const MIN_WIDTH_FOR_USUAL_GAP: u16 = 98;
 
-pub(super) struct KeyBar<'a>(pub(super) &'a App);
+pub(super) struct KeyBar<'a> {
+    pub(super) app: &'a App,
+    pub(super) model: Option<&'a RunViewModel<'a>>,
+}
 
 impl StatefulWidget for KeyBar<'_> {
     type State = ClickAreas;
 
     fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let area = area.inner(Margin::new(1, 0));
-        let mut rows = self.0.key_hints();
-        if let Some(overlay) = self.0.overlay()
+        let mut area = area.inner(Margin::new(1, 0));
+        let mut hints = self.app.key_hints(self.model);
+        if let Some(overlay) = self.app.overlay()
             && let Some(input) = overlay.text_input()
         {
-            let mut hints = rows.concat();
             hints.retain(|hint| {
                 matches!(hint.command, Command::Move(Move::Confirm) | Command::Cancel)
             });
-            let [input_area, hints_area] =
-                split_off_hint_area(nth_row(area, area.height - 1), &hints);
+            let input_area;
+            [input_area, area] = split_off_hint_area(area, &hints);
             draw_input(overlay, input, input_area, buf);
-            HintRow(hints).render(hints_area, buf, clicks);
-            return;
         }
-        if rows.len() > area.height.into() {
-            rows = vec![merge_rows(rows)];
-        }
-        for (hints, row) in rows.into_iter().rev().zip(area.rows().rev()) {
-            HintRow(hints).render(row, buf, clicks);
-        }
+        HintRow(hints).render(area, buf, clicks);
     }
 }
 
-/// Puts the later rows behind the keys of the first that step forward and back.
-fn merge_rows(mut rows: Vec<Vec<KeyHint>>) -> Vec<KeyHint> {
-    let kept = rows[0].len().min(2);
-    let rest = rows[0].split_off(kept);
-    let (help, rest) = rest
-        .into_iter()
-        .partition(|hint| hint.command == Menu::Help.into());
-    rows.insert(1, help);
-    rows.push(rest);
-    rows.concat()
-}
-
-/// As many hints as fit in one row. Help, Quit and Cancel are always shown, right-aligned.
+/// As many hints as fit in one row. The pinned ones are always shown, right-aligned.
 pub(super) struct HintRow(Vec<KeyHint>);
 
 impl HintRow {
@@ -79,19 +63,12 @@ impl StatefulWidget for HintRow {
     type State = ClickAreas;
 
     fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let is_way_out = |hint: &KeyHint| {
-            matches!(
-                hint.command,
-                Command::Open(Menu::Help) | Command::Quit | Command::Cancel
-            )
-        };
-        let (right, mut left): (Vec<_>, Vec<_>) = self.0.into_iter().partition(is_way_out);
+        let is_narrow = area.width < MIN_WIDTH_FOR_USUAL_GAP;
+        let is_pinned =
+            |hint: &KeyHint| hint.is_pinned || hint.command == Command::Quit && !is_narrow;
+        let (right, mut left): (Vec<_>, Vec<_>) = self.0.into_iter().partition(is_pinned);
         let [left_area, right_area] = split_off_hint_area(area, &right);
-        let min_gap = if area.width < MIN_WIDTH_FOR_USUAL_GAP {
-            1
-        } else {
-            GAP
-        };
+        let min_gap = if is_narrow { 1 } else { GAP };
         while left.len() > 1 && total_hints_width(&left, min_gap) > left_area.width {
             let irrelevant = left
                 .iter()

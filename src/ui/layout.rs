@@ -4,6 +4,8 @@ use ratatui::layout::Constraint::{Fill, Length};
 use ratatui::layout::{Layout, Margin, Rect};
 
 use crate::app::RunViewModel;
+use ratatui::layout::Constraint::Max;
+use ratatui::layout::Size;
 
 use super::cluster::{self, COMFORTABLE_BOX_WIDTH, ClusterDisplayMode, TableBorder};
 
@@ -11,7 +13,10 @@ const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
 const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
 const MAX_SIDE_COLUMN_WIDTH: u16 = 63;
 /// The cluster gets this many columns before the side column grows.
-const PREFERRED_CLUSTER_WIDTH: u16 = 107;
+const PREFERRED_CLUSTER_WIDTH: u16 = 96;
+const MAX_HEIGHT_WITH_SIDE_COLUMN: u16 = 38;
+/// The largest size of a screen without a panel, such as a slide.
+const SLIDE_SIZE: Size = Size::new(100, 30);
 /// Minimum screen height for blank rows below the header and above the key bar.
 const MIN_HEIGHT_FOR_MARGINS: u16 = 34;
 /// Minimum screen height for showing the panel below the cluster when there is no side column.
@@ -28,6 +33,8 @@ pub(super) enum PanelSpaceRequest {
     /// Enough space to be shown, even if the cluster has to collapse into tables.
     Required,
     /// All space except what the collapsed cluster needs.
+    FullWidth,
+    /// The space of the cluster as well.
     Maximized,
 }
 
@@ -56,14 +63,18 @@ impl ScreenLayout {
             PanelSpaceRequest::IfRoom | PanelSpaceRequest::Required => {
                 side_column_width(model, area.width)
             }
-            PanelSpaceRequest::Hidden | PanelSpaceRequest::Maximized => None,
+            PanelSpaceRequest::Hidden
+            | PanelSpaceRequest::FullWidth
+            | PanelSpaceRequest::Maximized => None,
         };
         let [main, side] = Layout::horizontal([Fill(1), Length(side_width.unwrap_or(0))])
             .areas(body.inner(Margin::new(0, margin)));
         let has_panel = match request {
             PanelSpaceRequest::Hidden => false,
             PanelSpaceRequest::IfRoom => area.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL,
-            PanelSpaceRequest::Required | PanelSpaceRequest::Maximized => true,
+            PanelSpaceRequest::Required
+            | PanelSpaceRequest::FullWidth
+            | PanelSpaceRequest::Maximized => true,
         };
         Self {
             header,
@@ -75,6 +86,42 @@ impl ScreenLayout {
     }
 }
 
+/// Returns the part of a large `screen` that is used, so that the picture stays compact and the text
+/// stays close to it.
+pub(super) fn used_area(
+    model: &RunViewModel<'_>,
+    screen: Rect,
+    request: PanelSpaceRequest,
+) -> Rect {
+    let cluster_width = widest_row_width(model);
+    let size = match request {
+        PanelSpaceRequest::Hidden => {
+            Size::new(cluster_width.max(SLIDE_SIZE.width), SLIDE_SIZE.height)
+        }
+        PanelSpaceRequest::IfRoom | PanelSpaceRequest::Required
+            if side_column_width(model, screen.width).is_some() =>
+        {
+            Size::new(
+                cluster_width.max(PREFERRED_CLUSTER_WIDTH) + MAX_SIDE_COLUMN_WIDTH,
+                MAX_HEIGHT_WITH_SIDE_COLUMN,
+            )
+        }
+        PanelSpaceRequest::IfRoom
+        | PanelSpaceRequest::Required
+        | PanelSpaceRequest::FullWidth
+        | PanelSpaceRequest::Maximized => return screen,
+    };
+    screen.centered(Max(size.width), Max(size.height))
+}
+
+/// Returns the width of the longest row of comfortable boxes.
+fn widest_row_width(model: &RunViewModel<'_>) -> u16 {
+    let cluster = model.world().cluster();
+    let boxes =
+        (cluster.acceptors().count() as u16).max(cluster.leaders.max(cluster.replicas).into());
+    boxes * COMFORTABLE_BOX_WIDTH
+}
+
 /// Splits `area` between the cluster and the panel below it, and says how to draw the cluster.
 pub(super) fn split_off_bottom_panel(
     model: &RunViewModel<'_>,
@@ -83,7 +130,7 @@ pub(super) fn split_off_bottom_panel(
 ) -> ([Rect; 2], ClusterDisplayMode) {
     let split = |rows| Layout::vertical([Length(rows), Fill(1)]).areas(area);
     let spacious: [Rect; 2] = split(area.height.saturating_sub(PREFERRED_PANEL_ROWS));
-    if request != PanelSpaceRequest::Maximized
+    if request != PanelSpaceRequest::FullWidth
         && model.has_visible_processes()
         && cluster::fits_as_boxes(model, spacious[0])
     {
@@ -100,10 +147,7 @@ pub(super) fn split_off_bottom_panel(
 /// Returns the width of the side column, including its separator, or `None` if the boxes need the
 /// space.
 pub(super) fn side_column_width(model: &RunViewModel<'_>, screen_width: u16) -> Option<u16> {
-    let cluster = model.world().cluster();
-    let widest_row =
-        (cluster.acceptors().count() as u16).max(cluster.leaders.max(cluster.replicas).into());
-    let spare = screen_width.checked_sub(widest_row * COMFORTABLE_BOX_WIDTH)?;
+    let spare = screen_width.checked_sub(widest_row_width(model))?;
     let preferred = screen_width
         .saturating_sub(PREFERRED_CLUSTER_WIDTH)
         .clamp(MIN_SIDE_COLUMN_WIDTH, MAX_SIDE_COLUMN_WIDTH);

@@ -8,8 +8,9 @@ use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
 use ratatui::widgets::{StatefulWidget, Widget};
 
+use super::text::message_line;
+use crate::app::PanelState;
 use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, StatusLineTopic};
-use crate::sim::Detail;
 
 use super::cluster::{ClusterDiagram, TableBorder};
 use super::display_options::DisplayOptions;
@@ -17,7 +18,7 @@ use super::grids::VoteGrid;
 use super::highlight::highlight_notation;
 use super::panel::TabbedPanel;
 use super::text::{buffer_to_string, draw_lines};
-use super::theme::{BOLD, DIM, PLAIN, SELECTED};
+use super::theme::{BOLD, DIM, PLAIN};
 use super::{
     ClickAreas, RenderState, STANDARD_SCREEN_SIZE, cluster, help, home, menu, status_narration,
     text_panel,
@@ -37,8 +38,8 @@ pub struct NarrowSection {
     pub targets: ClickAreas,
     /// Whether its columns must stay aligned. Otherwise each row is a paragraph to be wrapped.
     pub has_columns: bool,
-    /// If it is the panel, its scroll offset. Pass it to [`App::set_panel_scroll`].
-    pub panel_scroll: Option<isize>,
+    /// If it is the panel, its state as drawn. Pass it to [`App::set_panel_state`].
+    pub panel: Option<PanelState>,
 }
 
 /// Returns the cluster drawn for `size`, or `None` if a menu or a page of text takes its place.
@@ -90,7 +91,7 @@ pub fn message_list_section(model: &RunViewModel<'_>) -> NarrowSection {
     let last_digit = model
         .messages()
         .iter()
-        .filter_map(|message| message.digit)
+        .filter_map(|message| model.digit_of(message))
         .max()
         .unwrap_or(0);
     NarrowSection::render_wrappable(
@@ -100,24 +101,24 @@ pub fn message_list_section(model: &RunViewModel<'_>) -> NarrowSection {
                 let Some(message) = model
                     .messages()
                     .iter()
-                    .find(|message| message.digit == Some(digit))
+                    .find(|message| model.digit_of(message) == Some(digit))
                 else {
                     draw_lines([Line::styled("·", DIM)], row, buf);
                     continue;
                 };
-                let envelope = &message.envelope;
-                let text = format!(
-                    "{digit} {} → {}: {}",
-                    envelope.from,
-                    envelope.to,
-                    model.view.notation(Detail::Full).message(&envelope.message)
-                );
+                let envelope = message.envelope;
                 let style = if model.is_selected(message) {
-                    SELECTED
+                    BOLD.underlined()
                 } else {
                     PLAIN
                 };
-                draw_lines([highlight_notation(model, &text, style)], row, buf);
+                let mut line = highlight_notation(
+                    model,
+                    &format!("{digit} {} → {}: ", envelope.from, envelope.to),
+                    style,
+                );
+                line.extend(message_line(model, envelope, row.width));
+                draw_lines([line], row, buf);
                 clicks.push((row, ClickTarget::Message(envelope.clone())));
             }
         },
@@ -213,11 +214,11 @@ fn panel_section(app: &App, model: &RunViewModel<'_>, width: u16) -> NarrowSecti
     let mut state = RenderState::new(app);
     let section =
         NarrowSection::render_fixed_width(Size::new(width, PANEL_ROWS), |area, buf, _| {
-            TabbedPanel::new(app, model).render(area, buf, &mut state);
+            TabbedPanel::new(model, *app.panel_state()).render(area, buf, &mut state);
         });
     NarrowSection {
         targets: state.clicks,
-        panel_scroll: Some(state.panel_scroll),
+        panel: Some(state.panel),
         ..section
     }
 }
@@ -233,7 +234,7 @@ impl NarrowSection {
             rows,
             targets,
             has_columns: false,
-            panel_scroll: None,
+            panel: None,
         }
     }
 

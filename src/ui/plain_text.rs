@@ -27,7 +27,7 @@ pub fn body_lines(app: &App) -> Vec<String> {
         (None, Some(model)) => {
             let mut lines = lesson_text_lines(app);
             if app.panel_state().size != PanelSize::Automatic {
-                let panel = TabbedPanel::new(app, &model);
+                let panel = TabbedPanel::new(&model, *app.panel_state());
                 lines.extend(to_strings(panel.tab_lines(PANEL_SIZE, &mut 0)));
             }
             lines

@@ -5,7 +5,9 @@ use ratatui::layout::Constraint::{Fill, Length};
 use ratatui::layout::{Layout, Margin, Rect, Size};
 use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
+use super::layout::used_area;
 use crate::app::{App, Command, KeyHint, Overlay, PanelSize, RunViewModel, TextPanel};
+use crate::app::{PanelState, PanelTab};
 use crate::narration::HideableConcept;
 
 use super::cluster::{ClusterDiagram, ClusterDisplayMode, fits_as_boxes};
@@ -20,8 +22,9 @@ use super::text_panel::{self, TextPanelFit};
 use super::theme::DIM;
 use super::{ClickAreas, DisplayOptions, RenderState, menu};
 
-/// Minimum screen height for a third line of narration and a second row of keys.
-const MIN_HEIGHT_FOR_FULL_FOOTER: u16 = 30;
+/// Minimum screen height for a third line of narration.
+const MIN_HEIGHT_FOR_LONG_NARRATION: u16 = 30;
+const MIN_WIDTH_FOR_DEFAULT_SEQUENCE: u16 = 56;
 const COMPACT_FAULT_MENU_ROWS: u16 = 4;
 
 pub(super) struct RunWidget<'a> {
@@ -42,15 +45,15 @@ impl StatefulWidget for RunWidget<'_> {
             }
             _ => None,
         };
-        let is_tall = u16::from(area.height >= MIN_HEIGHT_FOR_FULL_FOOTER);
-        let (narration_rows, key_rows) = match &self.text {
-            Some(_) => (1 + u16::from(model.is_interactive()), 1),
-            None => (2 + is_tall, 1 + is_tall),
+        let area = used_area(model, area, request);
+        let narration_rows = match &self.text {
+            Some(_) => 1 + u16::from(model.is_interactive()),
+            None => 2 + u16::from(area.height >= MIN_HEIGHT_FOR_LONG_NARRATION),
         };
         // The fault menu takes the place of the narration and the keys.
         let (narration_rows, key_rows) = match fault_menu {
-            Some(_) => (0, COMPACT_FAULT_MENU_ROWS.max(narration_rows + key_rows)),
-            None => (narration_rows, key_rows),
+            Some(_) => (0, COMPACT_FAULT_MENU_ROWS),
+            None => (narration_rows, 1),
         };
         let layout = ScreenLayout::new(model, area, key_rows, request);
         Header { app, model }.render(layout.header, buf);
@@ -60,7 +63,11 @@ impl StatefulWidget for RunWidget<'_> {
         }
         match fault_menu {
             Some(menu) => menu::draw_compact_fault_menu(menu, layout.keys, buf, &mut state.clicks),
-            None => KeyBar(app).render(layout.keys, buf, &mut state.clicks),
+            None => KeyBar {
+                app,
+                model: Some(model),
+            }
+            .render(layout.keys, buf, &mut state.clicks),
         }
     }
 }
@@ -146,7 +153,7 @@ impl<'a> RunWidget<'a> {
         let shows_details = self.model.view.shows_concept(HideableConcept::Details);
         match (self.app.overlay(), self.app.panel_state().size) {
             (Some(Overlay::Picker(picker)), _) if menu::picker_needs_full_width(picker) => {
-                PanelSpaceRequest::Maximized
+                PanelSpaceRequest::FullWidth
             }
             (Some(Overlay::Picker(_) | Overlay::Options(_)), _) => PanelSpaceRequest::Required,
             (Some(Overlay::FaultMenu(_)), _) if has_side_column => PanelSpaceRequest::Required,
@@ -197,6 +204,9 @@ impl<'a> RunWidget<'a> {
         let mut mode = ClusterDisplayMode::Boxes;
         if layout.has_bottom_panel {
             let request = self.panel_space_request(layout.header.width);
+            if request == PanelSpaceRequest::Maximized {
+                return self.draw_menu_or_bottom_panel(area, buf, state);
+            }
             let panel;
             ([area, panel], mode) = split_off_bottom_panel(self.model, area, request);
             self.draw_menu_or_bottom_panel(panel, buf, state);
@@ -229,8 +239,25 @@ impl<'a> RunWidget<'a> {
         ])
         .areas(area);
         panel::draw_log_and_vote_grids(self.model, grids, buf);
-        TabbedPanel::new(self.app, self.model).render(tabs, buf, state);
+        TabbedPanel::new(self.model, self.side_panel_state(tabs.width)).render(tabs, buf, state);
         HintRow::for_panel().render(keys, buf, &mut state.clicks);
+    }
+
+    /// Returns the state of the panel below the grids, which shows the sequence diagram by default
+    /// if it is `width` columns wide and that is enough.
+    fn side_panel_state(&self, width: u16) -> PanelState {
+        let panel = *self.app.panel_state();
+        let is_default = panel.tab == PanelTab::Events && panel.size == PanelSize::Automatic;
+        let tab = match panel.tab {
+            _ if is_default && width >= MIN_WIDTH_FOR_DEFAULT_SEQUENCE => PanelTab::Sequence,
+            PanelTab::Log => PanelTab::Events,
+            tab => tab,
+        };
+        PanelState {
+            tab,
+            is_below_grids: true,
+            ..panel
+        }
     }
 
     /// Draws the open menu, or else the panel.
@@ -240,7 +267,13 @@ impl<'a> RunWidget<'a> {
             Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_))) => {
                 menu::draw_overlay(overlay, area, buf, &mut state.clicks);
             }
-            _ => TabbedPanel::new(self.app, self.model).render(area, buf, state),
+            _ => {
+                let panel = PanelState {
+                    is_below_grids: false,
+                    ..*self.app.panel_state()
+                };
+                TabbedPanel::new(self.model, panel).render(area, buf, state);
+            }
         }
     }
 }

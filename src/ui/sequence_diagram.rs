@@ -17,15 +17,16 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Borders;
 
+use super::text::message_line;
 use crate::app::RunViewModel;
 use crate::narration::{HideableConcept, summarize_step};
 use crate::protocol::ProcessId;
-use crate::sim::{ActionClass, Detail, Envelope, State, Step, World};
+use crate::sim::{ActionClass, Envelope, State, Step, World};
 use crate::timeline::RunTree;
 
-use super::highlight::highlight_notation;
-use super::text::{display_width, first_fitting_text, junction_symbol, truncate};
-use super::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
+use super::highlight::{highlight_notation, message_style};
+use super::text::{junction_symbol, truncate};
+use super::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 
 /// The least and the greatest distance between two lifelines, in columns.
 const MIN_PITCH: usize = 3;
@@ -36,7 +37,7 @@ const MIN_CAPTION_WIDTH: usize = 9;
 
 /// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
 ///
-/// To fit in `width` columns, it omits the lifelines of clients and then of replicas.
+/// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and then of replicas.
 pub(super) fn sequence_diagram_lines(
     model: &RunViewModel<'_>,
     numbers: RangeInclusive<u32>,
@@ -45,6 +46,7 @@ pub(super) fn sequence_diagram_lines(
     let margin = StepMargin::new(model.run, numbers.clone());
     let width = usize::from(width).saturating_sub(margin.width());
     let mut processes = shown_processes(model);
+    processes.retain(|process| takes_part(model.run, numbers.clone(), *process));
     let fits = |count: usize| count * MIN_PITCH + MIN_CAPTION_WIDTH <= width;
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Client(_)));
@@ -53,7 +55,7 @@ pub(super) fn sequence_diagram_lines(
         processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
     }
     let pitch = width.saturating_sub(PREFERRED_CAPTION_WIDTH) / processes.len().max(1);
-    let lifelines = Lifelines::new(processes, pitch.clamp(MIN_PITCH, MAX_PITCH));
+    let lifelines = Lifelines::new(model, processes, pitch.clamp(MIN_PITCH, MAX_PITCH));
     let caption_width = width.saturating_sub(lifelines.width()) as u16;
 
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
@@ -87,11 +89,17 @@ pub(super) fn shown_processes(model: &RunViewModel<'_>) -> Vec<ProcessId> {
         .collect()
 }
 
+/// Returns `true` if `process` acts, or its message is handled, in one of the steps in `numbers`.
+pub(super) fn takes_part(run: &RunTree, numbers: RangeInclusive<u32>, process: ProcessId) -> bool {
+    let mut steps = numbers.filter_map(|number| run.step_at(number));
+    steps.any(|step| step.action.involved_processes().any(|id| id == process))
+}
+
 /// Returns `number`, right-aligned, and highlighted if it is the current step.
 pub(super) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
     let width = step_number_width(run);
     let style = if number == run.step_number() {
-        SELECTED
+        NEUTRAL_FILL
     } else {
         DIM
     };
@@ -136,16 +144,25 @@ impl<'a> StepMargin<'a> {
 }
 
 /// The processes of a diagram, at equal distances.
-pub(super) struct Lifelines {
+pub(super) struct Lifelines<'a> {
+    model: &'a RunViewModel<'a>,
     processes: Vec<ProcessId>,
     pitch: usize,
 }
 
 type Cells = Vec<(&'static str, Style)>;
 
-impl Lifelines {
-    pub(super) fn new(processes: Vec<ProcessId>, pitch: usize) -> Self {
-        Self { processes, pitch }
+impl<'a> Lifelines<'a> {
+    pub(super) fn new(
+        model: &'a RunViewModel<'a>,
+        processes: Vec<ProcessId>,
+        pitch: usize,
+    ) -> Self {
+        Self {
+            model,
+            processes,
+            pitch,
+        }
     }
 
     /// Returns the width of a row, including the gap before its caption.
@@ -187,7 +204,7 @@ impl Lifelines {
         if let Some(envelope) = ending_message(step)
             && let (Some(from), Some(head)) = (self.column(envelope.from), self.column(envelope.to))
         {
-            let (tail, style) = (from + 1, arrow_style(envelope));
+            let (tail, style) = (from + 1, message_style(self.model, envelope));
             let (left, right) = (tail.min(head), tail.max(head));
             for column in (left..=right).filter(|column| *column != head) {
                 // The arrow passes over the lanes that this step has nothing to do with.
@@ -239,9 +256,12 @@ impl Lifelines {
 
     fn marked_cells(&self, step: &Step) -> Cells {
         let mut cells = self.lifeline_cells(&step.before.world);
+        let rejects = step
+            .sent_messages()
+            .any(|reply| self.model.is_marked_as_rejection(reply));
         let mark = match step.action.class() {
-            ActionClass::Delivery(_) if sends_rejection(step) => ("!", FAULT.patch(BOLD)),
-            ActionClass::Delivery(envelope) => (RECEIPT, arrow_style(envelope)),
+            ActionClass::Delivery(_) if rejects => ("✗", FAULT.patch(BOLD)),
+            ActionClass::Delivery(envelope) => (RECEIPT, message_style(self.model, envelope)),
             ActionClass::Loss(_) => ("⊘", FAULT.patch(BOLD)),
             ActionClass::Crash(_) => ("✗", FAULT),
             ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => {
@@ -286,26 +306,13 @@ pub(super) fn ending_message(step: &Step) -> Option<&Envelope> {
     step.action.envelope().filter(|_| !is_copied)
 }
 
-/// Returns the color of the leader that sends or receives `envelope`.
-pub(super) fn arrow_style(envelope: &Envelope) -> Style {
-    match (envelope.from, envelope.to) {
-        (ProcessId::Leader(leader), _) | (_, ProcessId::Leader(leader)) => {
-            theme::leader_style(leader)
-        }
-        _ => PLAIN,
-    }
-}
-
 /// Returns the message or the summary of `step` in `width` columns. If there is room, it adds that
 /// the message is lost, or that a command is now chosen.
 pub(super) fn step_caption(model: &RunViewModel<'_>, step: &Step, width: u16) -> Line<'static> {
-    let view = &model.view;
-    let caption = match ending_message(step) {
-        Some(envelope) => {
-            let label = |detail| view.notation(detail).message(&envelope.message);
-            first_fitting_text(Detail::ON_SCREEN.map(label), width)
-        }
-        None => truncate(&summarize_step(view, step), width),
+    let view = model.view;
+    let mut line = match ending_message(step) {
+        Some(envelope) => message_line(model, envelope, width),
+        None => highlight_notation(model, &truncate(&summarize_step(view, step), width), PLAIN),
     };
     let is_chosen = step.after.monitor.newly_chosen_pvalue().is_some();
     let remark = if matches!(step.action.class(), ActionClass::Loss(_)) {
@@ -315,8 +322,7 @@ pub(super) fn step_caption(model: &RunViewModel<'_>, step: &Step, width: u16) ->
     } else {
         ""
     };
-    let mut line = highlight_notation(model, &caption, PLAIN);
-    if display_width(&caption) + display_width(remark) <= width {
+    if line.width() + remark.len() <= width.into() {
         line.push_span(Span::styled(remark, BOLD));
     }
     line
@@ -327,10 +333,4 @@ fn cells_to_line(cells: Cells) -> Line<'static> {
         .into_iter()
         .map(|(symbol, style)| Span::styled(symbol, style))
         .collect()
-}
-
-/// Returns `true` if the receiver answered with a ballot higher than that of the request.
-fn sends_rejection(step: &Step) -> bool {
-    step.sent_messages()
-        .any(|reply| reply.message.is_rejection())
 }

@@ -9,16 +9,17 @@ use ratatui::layout::{Position, Rect};
 use ratatui::style::Color;
 use ratatui::text::{Line, Span};
 
+use super::text::message_line;
 use crate::app::RunViewModel;
 use crate::narration::join_with_and;
 use crate::protocol::ProcessId;
-use crate::sim::{ActionClass, Detail, Envelope, Step};
+use crate::sim::{ActionClass, Envelope, Step};
 
 use super::display_options::DisplayOptions;
-use super::highlight::highlight_notation;
+use super::highlight::{highlight_notation, message_style};
 use super::sequence_diagram::{
-    Lifelines, MAX_PITCH, StepMargin, arrow_style, ending_message, shown_processes, step_caption,
-    step_number_span,
+    Lifelines, MAX_PITCH, StepMargin, ending_message, shown_processes, step_caption,
+    step_number_span, takes_part,
 };
 use super::text::{draw_lines, truncate};
 use super::theme::{BOLD, DIM, PLAIN};
@@ -59,7 +60,7 @@ pub struct SequenceFigure<'a> {
     model: &'a RunViewModel<'a>,
     numbers: RangeInclusive<u32>,
     margin: StepMargin<'a>,
-    lifelines: Lifelines,
+    lifelines: Lifelines<'a>,
     transits: Transits<'a>,
 }
 
@@ -75,19 +76,15 @@ impl<'a> SequenceFigure<'a> {
         if numbers.clone().count() + transits.unfinished.len() > MAX_ROWS {
             return Err(DiagramTooLong);
         }
-        let takes_part = |process: &ProcessId| {
-            let mut steps = numbers
-                .clone()
-                .filter_map(|number| model.run.step_at(number));
-            matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
-                || steps.any(|step| step.action.involved_processes().any(|id| id == *process))
-        };
         let mut processes = shown_processes(model);
-        processes.retain(takes_part);
+        processes.retain(|process| {
+            matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
+                || takes_part(model.run, numbers.clone(), *process)
+        });
         Ok(Self {
             model,
             margin: StepMargin::new(model.run, numbers.clone()),
-            lifelines: Lifelines::new(processes, MAX_PITCH),
+            lifelines: Lifelines::new(model, processes, MAX_PITCH),
             numbers,
             transits,
         })
@@ -104,7 +101,7 @@ impl<'a> SequenceFigure<'a> {
         let mut arrows: Vec<Arrow> = steps
             .filter_map(|(number, step)| self.arrow(number, step))
             .collect();
-        if display.is_monochrome || display.is_high_contrast {
+        if display.is_monochrome {
             for arrow in &mut arrows {
                 arrow.color = Color::Reset;
             }
@@ -127,7 +124,7 @@ impl<'a> SequenceFigure<'a> {
         Some(Arrow {
             tail: position(envelope.from, *self.transits.sent_at.get(&number)?)?,
             head: position(envelope.to, number)?,
-            color: arrow_style(envelope).fg.unwrap_or_default(),
+            color: message_style(self.model, envelope).fg.unwrap_or_default(),
             is_lost: matches!(step.action.class(), ActionClass::Loss(_)),
         })
     }
@@ -190,10 +187,18 @@ impl<'a> SequenceFigure<'a> {
             lines.extend([Line::default(), Line::styled("Still in flight:", BOLD)]);
         }
         for ((sent_at, from, message), to) in receivers {
-            let label = self.model.view.notation(Detail::Full).message(message);
-            let text = format!("{label} from {from} to {}", join_with_and(to));
-            let mut line =
-                highlight_notation(self.model, &truncate(&text, MAX_CAPTION_WIDTH), PLAIN);
+            let envelope = Envelope {
+                from: *from,
+                to: to[0],
+                message: message.clone(),
+            };
+            let mut line = message_line(self.model, &envelope, MAX_CAPTION_WIDTH);
+            let ends = format!(" from {from} to {}", join_with_and(to));
+            line.extend(highlight_notation(
+                self.model,
+                &truncate(&ends, MAX_CAPTION_WIDTH),
+                PLAIN,
+            ));
             line.push_span(origin_span(sent_at));
             lines.push(line);
         }

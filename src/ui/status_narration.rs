@@ -176,7 +176,7 @@ pub(super) fn style_status_text(
         StatusLineTopic::Next | StatusLineTopic::Note | StatusLineTopic::Reminder => {
             highlight_notation(model, text, PLAIN)
         }
-        StatusLineTopic::Caption => Span::styled(text.to_owned(), theme::SELECTED).into(),
+        StatusLineTopic::Caption => Span::styled(text.to_owned(), theme::NEUTRAL_FILL).into(),
         StatusLineTopic::Notice => highlight_ballots_and_leaders(text, BOLD),
         StatusLineTopic::Explanation => highlight_ballots_and_leaders(text, PLAIN),
     }

@@ -7,10 +7,14 @@ use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{Borders, Paragraph, Tabs, Widget, Wrap};
-use strum::VariantArray;
+
 use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
+use super::highlight::highlight_notation;
+use super::theme::FAULT;
+use crate::app::RunViewModel;
 use crate::narration::first_that_fits;
+use crate::sim::{Detail, Envelope};
 use crate::syntax::{Emphasis, StyledSpan, parse_markdown};
 
 use super::highlight::highlight_ballots_and_leaders;
@@ -54,6 +58,22 @@ pub(super) fn first_fitting_text(
     truncate(&first_that_fits(width.into(), candidates), width)
 }
 
+/// Returns the message of `envelope`, without its ends, in at most `width` columns.
+pub(super) fn message_line(
+    model: &RunViewModel<'_>,
+    envelope: &Envelope,
+    width: u16,
+) -> Line<'static> {
+    let texts =
+        Detail::ON_SCREEN.map(|detail| model.view.notation(detail).message(&envelope.message));
+    let Some(note) = model.rejection_note(envelope) else {
+        return highlight_notation(model, &first_fitting_text(texts, width), PLAIN);
+    };
+    let wordings =
+        [note.as_str(), ""].map(|note| texts.each_ref().map(|text| format!("✗ {text}{note}")));
+    Span::styled(first_fitting_text(wordings.concat(), width), FAULT).into()
+}
+
 /// Appends spaces to `line` until it is `width` columns wide.
 pub(super) fn pad_to_width(line: &mut Line<'_>, width: u16) {
     let missing = usize::from(width).saturating_sub(line.width());
@@ -73,20 +93,17 @@ pub(super) fn heading_line(title: &str, width: u16) -> Line<'static> {
     ])
 }
 
-/// Returns a tab for each variant of `T`, `gap` columns apart.
-pub(super) fn tab_bar_widget<T: VariantArray + PartialEq + Display>(
+/// Returns the names of `tabs`, `gap` columns apart.
+pub(super) fn tab_bar_widget<T: PartialEq + Display>(
+    tabs: &[T],
     selected: &T,
     gap: u16,
 ) -> Tabs<'static> {
-    Tabs::new(
-        T::VARIANTS
-            .iter()
-            .map(|tab| Span::styled(tab.to_string(), DIM)),
-    )
-    .select(T::VARIANTS.iter().position(|tab| tab == selected))
-    .highlight_style(BOLD.underlined().not_dim())
-    .padding("", "")
-    .divider(" ".repeat(gap.into()))
+    Tabs::new(tabs.iter().map(|tab| Span::styled(tab.to_string(), DIM)))
+        .select(tabs.iter().position(|tab| tab == selected))
+        .highlight_style(BOLD.underlined().not_dim())
+        .padding("", "")
+        .divider(" ".repeat(gap.into()))
 }
 
 /// Converts the Markdown subset of lessons into lines.

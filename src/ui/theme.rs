@@ -1,8 +1,8 @@
 //! Semantic colors and text styles.
 //!
 //! The colors are fixed entries of the 256-color palette, because most of the 16 themeable colors
-//! are unreadable on either a light or a dark background. Every color here has a contrast ratio of
-//! at least 3:1 on both, and no state is conveyed by color alone.
+//! are unreadable on either a light or a dark background. Every color here is readable on both,
+//! and no state is conveyed by color alone.
 
 use ratatui::style::{Color, Modifier, Style};
 use ratatui::widgets::{Block, BorderType};
@@ -12,7 +12,7 @@ use crate::protocol::{CommandId, LeaderId};
 pub(super) const PLAIN: Style = Style::new();
 pub(super) const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
 pub(super) const DIM: Style = Style::new().add_modifier(Modifier::DIM);
-/// The item that Space or Enter acts on.
+/// The item that the user is picking, or else the value that the last step changed.
 pub(super) const SELECTED: Style = Style::new().add_modifier(Modifier::REVERSED);
 
 pub(super) const RED: Color = Color::Indexed(167);
@@ -26,8 +26,28 @@ pub(super) const FAULT: Style = Style::new().fg(RED);
 pub(super) const HEALTHY: Style = Style::new().fg(GREEN);
 pub(super) const VIOLATION: Style = bold_on_background(WHITE, ALARM);
 
-const LEADER_COLORS: [u8; 5] = [33, 170, 166, 30, 99];
-const COMMAND_COLORS: [u8; 4] = [221, 116, 150, 250];
+/// A rejection that has the wire, or is part of a tally.
+pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
+/// A fill that belongs to no ballot. Gray would look like reverse video.
+pub(super) const NEUTRAL_FILL: Style = bold_on_background(WHITE, Color::Indexed(60));
+
+/// The colors of one leader's ballots, as indices of the palette.
+struct LeaderColors {
+    text: u8,
+    fill: u8,
+    text_on_fill: Color,
+}
+
+/// Blue and orange come first, because they differ in every kind of color blindness.
+#[rustfmt::skip]
+const LEADER_COLORS: [LeaderColors; 5] = [
+    LeaderColors { text: 33,  fill: 26,  text_on_fill: WHITE },
+    LeaderColors { text: 172, fill: 208, text_on_fill: BLACK },
+    LeaderColors { text: 170, fill: 127, text_on_fill: WHITE },
+    LeaderColors { text: 30,  fill: 29,  text_on_fill: WHITE },
+    LeaderColors { text: 99,  fill: 141, text_on_fill: BLACK },
+];
+const COMMAND_COLORS: [u8; 4] = [221, 116, 150, 218];
 
 /// Returns a style that sets both colors, so that it looks the same on any background.
 const fn bold_on_background(foreground: Color, background: Color) -> Style {
@@ -43,16 +63,48 @@ pub(super) fn rounded_block() -> Block<'static> {
         .border_style(DIM)
 }
 
-/// Returns the style of a leader's name and of its ballots.
-pub(super) fn leader_style(leader: LeaderId) -> Style {
-    let index = usize::from(leader.0) % LEADER_COLORS.len();
-    Style::new().fg(Color::Indexed(LEADER_COLORS[index]))
+fn leader_colors(leader: LeaderId) -> &'static LeaderColors {
+    &LEADER_COLORS[usize::from(leader.0) % LEADER_COLORS.len()]
 }
 
-/// Returns the style of a command's name. Commands are filled, so that agreement shows as stripes.
+/// Returns the style of a leader's name and of its ballots.
+pub(super) fn leader_style(leader: LeaderId) -> Style {
+    Style::new()
+        .fg(Color::Indexed(leader_colors(leader).text))
+        .not_dim()
+}
+
+/// Returns the style of an area that belongs to one of `leader`'s ballots.
+pub(super) fn leader_fill(leader: LeaderId) -> Style {
+    let colors = leader_colors(leader);
+    bold_on_background(colors.text_on_fill, Color::Indexed(colors.fill))
+}
+
+/// Returns the style of a command's name. Each command has its own background color, so matching
+/// logs are easy to spot.
 pub(super) fn command_style(command: CommandId) -> Style {
     let index = usize::from(command.0) % COMMAND_COLORS.len();
     bold_on_background(BLACK, Color::Indexed(COMMAND_COLORS[index]))
+}
+
+/// Returns the style of the votes that have just chosen `command`. It looks like the command's name,
+/// but is in reverse video, so that it also stands out without color.
+pub(super) fn choosing_vote_style(command: CommandId) -> Style {
+    let index = usize::from(command.0) % COMMAND_COLORS.len();
+    BOLD.fg(Color::Indexed(COMMAND_COLORS[index]))
+        .bg(BLACK)
+        .reversed()
+}
+
+/// Returns `color` one level brighter, with the same hue.
+pub(super) fn brighten(color: Color) -> Color {
+    let Color::Indexed(index @ 16..=231) = color else {
+        return color;
+    };
+    let cube = index - 16;
+    let levels = [cube / 36, cube / 6 % 6, cube % 6];
+    let [red, green, blue] = levels.map(|level| (level + 1).min(5));
+    Color::Indexed(16 + 36 * red + 6 * green + blue)
 }
 
 /// Returns the red, green and blue components of a color that the screen uses.

@@ -2,13 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::app::MessageState;
 use paxoscope::narration::{ViewOptions, VoteTable};
 use paxoscope::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
 use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
-    Action, Envelope, MessageRelevance, OptionChange, SetChange, Setup, Step, World,
-};
+use paxoscope::sim::{Action, Envelope, OptionChange, SetChange, Setup, Step, World};
 use paxoscope::timeline::RunTree;
 use paxoscope::ui;
 use ratatui::layout::{Margin, Rect};
@@ -52,7 +49,7 @@ fn is_node_shown(
     }
     if area.height > 1 {
         let contents = frame
-            .box_contents(process)
+            .current_values(process)
             .replace("ballot:", "ballot_num:");
         return ballot.is_none_or(|ballot| contents.contains(&format!("ballot_num:{ballot}")))
             && is_active.is_none_or(|is_active| contents.contains(&format!("active:{is_active}")));
@@ -60,8 +57,12 @@ fn is_node_shown(
     // In a table, a mark after the name stands for `active`, and the ballot comes next.
     let rest_of_row = frame.text_in(Rect::new(area.right(), area.y, 12, 1));
     let has_mark = text.contains('●') || text.contains("ACTIVE");
-    ballot.is_none_or(|ballot| rest_of_row.split_whitespace().next() == Some(ballot))
-        && is_active.is_none_or(|is_active| is_active == has_mark)
+    ballot.is_none_or(|ballot| {
+        rest_of_row
+            .split_whitespace()
+            .take(3)
+            .any(|word| word == ballot)
+    }) && is_active.is_none_or(|is_active| is_active == has_mark)
 }
 
 fn acceptor_ballot(world: &World, id: AcceptorId) -> String {
@@ -94,7 +95,7 @@ fn every_node_stays_on_screen_under_menus_and_panels() {
     ] {
         let mut session = Session::sandbox(cluster);
         session.apply("elect L0; deliver all");
-        for keys in ["f", "o", "j", "c", ":", "tab", "m"] {
+        for keys in ["f", "o", "j", "c", ":", "tab"] {
             assert_all_nodes_shown(session.press(keys));
             session.press("esc");
         }
@@ -153,61 +154,6 @@ fn oversized_cluster_is_drawn_on_the_smallest_screen() {
 fn undersized_screen_shows_the_minimum_size() {
     let text = sandbox().resize(79, 24).text();
     assert_eq!(text.trim(), "Paxoscope needs 80 columns and 22 rows.");
-}
-
-#[test]
-fn next_message_is_always_drawn_with_its_sender() {
-    for (width, height) in [(80, 24), (100, 30)] {
-        let mut session = sandbox();
-        session.resize(width, height);
-        for _ in 0..40 {
-            let frame = Frame::of(session.press("space"));
-            let model = session.app.view_model().unwrap();
-            let Some(envelope) = model.selected_message() else {
-                continue;
-            };
-            let label = frame.message_label(envelope).unwrap_or_default();
-            assert!(
-                label.contains(&envelope.from.to_string()),
-                "{envelope:?}\n{frame}"
-            );
-        }
-    }
-}
-
-#[test]
-fn large_screen_draws_every_live_message_of_the_default_run() {
-    let mut session = sandbox();
-    session.resize(120, 36);
-    for _ in 0..36 {
-        let frame = Frame::of(session.press("space"));
-        for message in session.app.view_model().unwrap().messages() {
-            let is_drawn = frame.message_label(&message.envelope).is_some();
-            assert!(
-                is_drawn || message.state != MessageState::Deliverable,
-                "{message:?}\n{frame}"
-            );
-        }
-    }
-}
-
-#[test]
-fn rejection_is_labeled() {
-    let mut session = sandbox_after("elect L1; deliver L1>A1; elect L0; deliver L0>A1");
-    session.resize(120, 36);
-    let frame = Frame::of(&session);
-    let rejection = session
-        .run_tree()
-        .last_step()
-        .unwrap()
-        .sent_messages()
-        .next()
-        .unwrap();
-    let label = frame.message_label(rejection).unwrap();
-    assert!(
-        label.contains("0.1") && label.contains("(reject"),
-        "{label}"
-    );
 }
 
 /// The acceptors that have voted for each pvalue, according to the p2b messages that they sent.
@@ -269,10 +215,8 @@ fn assert_lists_shown(frame: &Frame, world: &World) {
     }
 }
 
-/// Asserts that labels don't touch, that only held messages look held, and that each digit is
-/// unique and stays with its message. `digits` holds those of the previous frame.
-fn assert_labels_correct(frame: &Frame, world: &World, digits: &mut BTreeMap<Envelope, char>) {
-    let previous = std::mem::take(digits);
+/// Asserts that labels don't touch, and that only held messages look held.
+fn assert_labels_correct(frame: &Frame, world: &World) {
     for (envelope, area) in frame.messages() {
         let padded = area.outer(Margin::new(1, 0));
         let neighbors = frame
@@ -288,25 +232,7 @@ fn assert_labels_correct(frame: &Frame, world: &World, digits: &mut BTreeMap<Env
         let is_held =
             world.network().contains(envelope) && world.check_deliverable(envelope).is_err();
         let looks_held = label.contains(['▿', '▵', '◃', '▹']);
-        assert!(
-            label.contains('⊘') || is_held == looks_held,
-            "{envelope:?}\n{frame}"
-        );
-
-        let Some(digit) = label.chars().next().filter(char::is_ascii_digit) else {
-            continue;
-        };
-        assert!(
-            digits.values().all(|other| *other != digit),
-            "{digit} is used twice:\n{frame}"
-        );
-        let may_change = world.relevance_of(envelope) == MessageRelevance::Stale;
-        let is_stable = previous.get(envelope).is_none_or(|before| *before == digit);
-        assert!(
-            is_stable || may_change,
-            "{envelope:?} changed its digit:\n{frame}"
-        );
-        digits.insert(envelope.clone(), digit);
+        assert!(is_held == looks_held, "{envelope:?}\n{frame}");
     }
 }
 
@@ -335,7 +261,7 @@ fn screen_matches_the_state_in_random_runs() {
     for seed in 0..rounds(4) {
         let mut run = RunTree::new(Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
-        let (mut votes, mut digits) = (Votes::default(), BTreeMap::new());
+        let mut votes = Votes::default();
         if seed % 2 == 1 {
             let bug = *Rng::new(seed).pick(Bug::ALL).unwrap();
             // Some bugs are refused in the default cluster, which leaves a correct run.
@@ -349,9 +275,9 @@ fn screen_matches_the_state_in_random_runs() {
             votes.record(run.last_step().unwrap());
             let mut session = Session::run(&run);
             assert_all_nodes_shown(&session);
-            let frame = Frame::of(session.resize(132, 40));
+            let frame = Frame::of(session.resize(132, 38));
             assert_header_correct(&frame, &run);
-            assert_labels_correct(&frame, run.world(), &mut digits);
+            assert_labels_correct(&frame, run.world());
             if frame.node_area(AcceptorId(0).into()).height > 1 {
                 assert_lists_shown(&frame, run.world());
             }
@@ -419,35 +345,14 @@ fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
 }
 
 #[test]
-fn messages_keep_their_ballot_and_slot_in_narrow_boxes_and_tables() {
-    for (acceptors, others) in [(5, 2), (9, 5)] {
-        let mut session = Session::sandbox(cluster(acceptors, others, others));
-        session.apply("elect L1; deliver all; propose L1 7 put k v");
-        let frame = Frame::of(&session);
-        assert_eq!(frame.messages().count(), usize::from(acceptors), "{frame}");
-        for (_, area) in frame.messages() {
-            assert!(frame.text_in(area).contains("0.1,7"), "{frame}");
-        }
-    }
-}
-
-#[test]
-fn partition_keeps_the_clients_and_the_log_grid_and_reveals_no_stale_message() {
+fn partition_keeps_the_clients_and_the_log_grid() {
     let mut session = sandbox();
     session.resize(100, 30).repeat("space", 31);
-    let drawn = |session: &Session| -> BTreeSet<Envelope> {
-        Frame::of(session)
-            .messages()
-            .map(|(envelope, _)| envelope.clone())
-            .collect()
-    };
-    let before = drawn(&session);
     session
         .press("n L 0 enter")
         .shows("no quorum")
         .shows("Client C0")
         .shows("Log ");
-    assert!(drawn(&session).is_subset(&before), "{}", session.text());
 }
 
 fn cluster_text(session: &Session, size: (u16, u16)) -> String {

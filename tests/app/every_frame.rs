@@ -200,7 +200,7 @@ fn screen_problems(session: &mut Session, expected: &Expected) -> Vec<String> {
             .find(|message| model.is_selected(message));
         if let Some(next) = next
             && nodes.contains(&next.envelope.to)
-            && frame.message_label(&next.envelope).is_none()
+            && frame.message_label(next.envelope).is_none()
         {
             found.push("the next message is not drawn".to_owned());
         }

@@ -86,7 +86,7 @@ fn dropped_message_is_marked_and_can_be_resent() {
     let mut session = sandbox_after("elect L0");
     session.press("d 2").shows("⊘").shows("dropped");
     assert_eq!(session.run_tree().messages_in_flight().count(), 2);
-    session.press("y enter").shows("L0→A1 p1a(0.0)");
+    session.press("y enter").shows("L0 p1a(0.0)");
     assert_eq!(session.run_tree().messages_in_flight().count(), 3);
 }
 
@@ -102,13 +102,15 @@ fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
         ("partition A1", "a partition separates L0 from A1"),
     ] {
         let mut session = sandbox_after(&format!("elect L0; {fault}"));
-        let messages = session.app.view_model().unwrap().messages().to_vec();
-        let held = messages
+        let model = session.app.view_model().unwrap();
+        let held = model
+            .messages()
             .iter()
-            .find(|message| message.state == MessageState::Held);
-        let held = held.unwrap();
-        assert_eq!(held.digit, None);
-        session.click(&ClickTarget::Message(held.envelope.clone()));
+            .find(|message| message.state != MessageState::Deliverable)
+            .unwrap();
+        assert_eq!(model.digit_of(held), None);
+        let target = ClickTarget::Message(held.envelope.clone());
+        session.click(&target);
         session.shows(reason);
     }
 }

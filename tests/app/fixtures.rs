@@ -1,15 +1,22 @@
 //! Lessons, sessions and screen readers that several test modules share.
 
+use std::collections::BTreeMap;
+
 use std::sync::Arc;
 
 use paxoscope::app::ClickTarget;
+use paxoscope::app::Session as AppSession;
 use paxoscope::protocol::{Cluster, ProcessId};
+use paxoscope::sim::ActionKind;
 use paxoscope::sim::Envelope;
+use paxoscope::sim::rng::Rng;
 use paxoscope::syntax::Lesson;
+use paxoscope::syntax::format_action;
 use paxoscope::ui::{self, ClickAreas};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect};
 
+use crate::common::random_run::Schedule;
 use crate::common::screen::Session;
 
 /// A lesson with one page of each kind.
@@ -144,6 +151,28 @@ fn busy(cluster: Cluster, keys: &str) -> Session {
     after(session, keys)
 }
 
+/// Plays the default sandbox at `size` with random faults, and calls `check` after each step.
+pub(super) fn play_at_random(seed: u64, size: (u16, u16), mut check: impl FnMut(&mut Session)) {
+    let mut session = Session::of(AppSession::default_sandbox());
+    session.size = size;
+    let mut rng = Rng::new(seed);
+    let kinds = Schedule::FAULTS
+        .into_iter()
+        .chain([ActionKind::Partition, ActionKind::Heal]);
+    let mut schedule = Schedule::new(seed, kinds);
+    for _ in 0..60 {
+        let has_next = session.app.view_model().unwrap().next_action().is_some();
+        if has_next && *rng.pick(&[true, false]).unwrap() {
+            session.press("space");
+        } else {
+            let action = schedule.next(session.world()).unwrap();
+            let line = format_action(&action, session.world());
+            session.apply(&line);
+        }
+        check(&mut session);
+    }
+}
+
 /// A drawn screen, with the positions of its nodes and messages.
 pub(super) struct Frame {
     pub(super) buf: Buffer,
@@ -172,7 +201,19 @@ impl Frame {
     #[track_caller]
     pub(super) fn box_contents(&self, process: ProcessId) -> String {
         let inner = self.node_area(process).inner(Margin::new(1, 1));
-        squeeze(&self.text_in(inner)).replace("disk", "")
+        squeeze(&self.text_in(inner))
+    }
+
+    /// Like [`Self::box_contents`], but with `active:false` in place of `active:true→false`.
+    #[track_caller]
+    pub(super) fn current_values(&self, process: ProcessId) -> String {
+        let mut text = self.box_contents(process).replace("(none)", "");
+        while let Some(arrow) = text.find('→')
+            && let Some(colon) = text[..arrow].rfind(':')
+        {
+            text.replace_range(colon + 1..arrow + '→'.len_utf8(), "");
+        }
+        text
     }
 
     /// Returns the numbers of earlier and of later entries that the border of `process` counts.
@@ -194,6 +235,16 @@ impl Frame {
     pub(super) fn message_label(&self, envelope: &Envelope) -> Option<String> {
         let area = self.area_of(&ClickTarget::Message(envelope.clone()))?;
         Some(self.text_in(area))
+    }
+
+    /// Returns the digit of each message that has one.
+    pub(super) fn digits(&self) -> BTreeMap<Envelope, char> {
+        let first =
+            |(envelope, area): (&Envelope, Rect)| (envelope.clone(), self.text_in(area).remove(0));
+        self.messages()
+            .map(first)
+            .filter(|(_, digit)| digit.is_ascii_digit())
+            .collect()
     }
 
     /// Returns every message that is drawn, with the area of its label.

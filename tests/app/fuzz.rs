@@ -8,7 +8,7 @@ use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
 use crate::common::screen::Session;
-use crate::rounds;
+use crate::common::strategies::cases;
 
 use super::fixtures::EVERY_SCREEN;
 
@@ -94,7 +94,7 @@ fn send(session: &mut Session, input: &Input) {
 }
 
 fn press_offered_key(session: &mut Session, index: Index) {
-    let mut hints = session.app.key_hints().concat();
+    let mut hints = session.app.key_hints(session.app.view_model().as_ref());
     hints.retain(|hint| hint.availability == KeyAvailability::Available);
     let hint = index.get(&hints);
     // A prompt may refuse what was typed into it, and a blank screen takes any key.
@@ -113,10 +113,8 @@ fn press_offered_key(session: &mut Session, index: Index) {
 
 proptest! {
     #![proptest_config(ProptestConfig {
-        cases: rounds(12) as u32,
         max_shrink_time: 20_000,
-        failure_persistence: None,
-        ..ProptestConfig::default()
+        ..cases(40)
     })]
 
     #[test]

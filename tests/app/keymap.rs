@@ -1,5 +1,6 @@
 //! The binding table, and the key bar and help that are generated from it.
 
+use paxoscope::app::Overlay;
 use paxoscope::app::{BINDINGS, Command, Effect, KeyAvailability, Move};
 
 use super::fixtures::{EVERY_SCREEN, sandbox};
@@ -48,15 +49,19 @@ fn every_key_in_the_key_bar_has_an_effect() {
     for (name, open) in EVERY_SCREEN {
         let session = open();
         let before = session.draw().0;
-        for hint in session.app.key_hints().concat() {
+        for hint in session.app.key_hints(session.app.view_model().as_ref()) {
             let mut session = open();
             // Digit 1 may be free, while other digits of the range deliver a message.
             let model = session
                 .app
                 .view_model()
                 .filter(|model| model.is_interactive());
-            let digit =
-                model.and_then(|model| model.messages().iter().find_map(|message| message.digit));
+            let digit = model.and_then(|model| {
+                model
+                    .messages()
+                    .iter()
+                    .find_map(|message| model.digit_of(message))
+            });
             let digit = digit.filter(|_| hint.command == Move::Digit(1).into());
             session.press(&digit.map_or(hint.key.to_string(), |digit| digit.to_string()));
             let has_effect =
@@ -82,22 +87,31 @@ fn escape_closes_overlays_and_never_leaves_a_screen() {
 }
 
 #[test]
-fn q_leaves_screens_and_never_closes_an_overlay() {
+fn q_leaves_screens_and_closes_no_overlay_but_a_list() {
     for (name, open) in EVERY_SCREEN {
         let mut session = open();
         let (depth, has_overlay) = (session.depth(), session.app.overlay().is_some());
+        let is_list = matches!(session.app.overlay(), Some(list @ Overlay::Picker(_)) if list.text_input().is_none());
         session.press("q");
         let has_left =
             session.depth() + 1 == depth || session.effects.contains(&Effect::RequestQuit);
         assert_eq!(has_left, !has_overlay, "{name}");
-        assert_eq!(session.app.overlay().is_some(), has_overlay, "{name}");
+        assert_eq!(
+            session.app.overlay().is_some(),
+            has_overlay && !is_list,
+            "{name}"
+        );
     }
 }
 
 #[test]
 fn every_screen_shows_its_exit_key() {
     for (name, open) in EVERY_SCREEN {
-        let session = open();
+        let mut session = open();
+        // The narrowest sandbox leaves `q` to the help.
+        if session.depth() == 1 && session.app.text_panel().is_none() {
+            session.resize(100, 30);
+        }
         let way_out = if session.app.overlay().is_some() {
             "[Esc]"
         } else {

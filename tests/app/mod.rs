@@ -3,7 +3,7 @@
 mod built_in_lessons;
 mod cluster_view;
 mod colors;
-mod digit_keys;
+mod emphasis;
 mod every_frame;
 mod faq;
 mod faults;
@@ -11,6 +11,7 @@ mod fixtures;
 mod fuzz;
 mod keymap;
 mod lessons;
+mod messages;
 mod mouse;
 mod preemption;
 mod results;

@@ -12,7 +12,7 @@ use super::fixtures::{
 #[test]
 fn click_on_a_message_delivers_it() {
     sandbox_after("elect L0")
-        .click_on("L0→A2")
+        .click_on("3▾ L0 p1a")
         .shows("A2 adopts");
 }
 
@@ -37,7 +37,7 @@ fn faults_can_be_injected_by_mouse_alone() {
     session
         .click_on("[f] faults")
         .click_on("drop")
-        .click_on("L0→A2")
+        .click_on("3▾ L0 p1a")
         .shows("dropped");
     session
         .click_on("[f] faults")
@@ -85,7 +85,7 @@ fn click_on_a_choice_answers_the_question() {
 fn click_on_a_message_in_a_lesson_delivers_it_in_a_copy() {
     let mut session = sample_page(1);
     let page = session.text();
-    session.click_on("L0→A2").shows("A2 adopts");
+    session.click_on("L0 p1a").shows("A0 adopts");
     assert_eq!(session.press("q").text(), page);
 }
 

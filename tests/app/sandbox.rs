@@ -19,10 +19,7 @@ fn space_alone_gets_a_command_decided_at_every_replica() {
 #[test]
 fn badges_follow_a_leader_through_its_election() {
     let mut session = sandbox();
-    session
-        .press("e 0")
-        .shows("PHASE 1")
-        .shows("L0→A1 p1a(0.0)");
+    session.press("e 0").shows("PHASE 1").shows("L0 p1a(0.0)");
     session.apply("phase1 L0 A0 A1");
     session.shows("ACTIVE").does_not_show("PHASE 1");
 }
@@ -30,7 +27,7 @@ fn badges_follow_a_leader_through_its_election() {
 #[test]
 fn digit_delivers_the_message_labeled_with_it() {
     let mut session = sandbox_after("elect L0");
-    session.shows("3▾ L0→A2 p1a(0.0)");
+    session.shows("3▾ L0 p1a(0.0)");
     session.press("3").shows("A2 adopts");
     session.press("9").shows("No message is numbered 9.");
     assert_eq!(session.step_number(), 2);
@@ -137,8 +134,17 @@ fn full_run_says_so_and_z_continues_in_a_fresh_one() {
 }
 
 #[test]
-fn milestone_keys_stop_at_elections_rejections_and_decisions() {
+fn milestone_keys_stop_at_elections_rejections_decisions_and_an_empty_network() {
     let mut session = sandbox();
+    assert!(
+        session
+            .press(">")
+            .world()
+            .network()
+            .all_copies()
+            .next()
+            .is_none()
+    );
     session
         .press(">")
         .shows("Milestone: L0 is elected with ballot 0.0.");
@@ -150,13 +156,14 @@ fn milestone_keys_stop_at_elections_rejections_and_decisions() {
         session.press("<").shows("L0 is elected").step_number(),
         elected
     );
-    assert_eq!(session.press("<").step_number(), 0);
+    assert_eq!(session.press("< <").step_number(), 0);
+
     session
-        .press("> > p 0 >")
+        .press("> > > p 0 >")
         .shows("L1 is elected with ballot 0.1");
     let mut notices = String::new();
     for _ in 0..4 {
-        notices += session.press(">").app.notice.as_ref().unwrap();
+        notices += session.press(">").app.notice.as_deref().unwrap_or_default();
     }
     assert!(
         notices.contains("rejects ballot 0.0") && notices.contains("L0 is preempted"),
@@ -366,16 +373,21 @@ fn growing_says_when_it_takes_effect_and_then_needs_three_votes() {
 #[test]
 fn tab_cycles_through_the_panels_and_escape_closes_them() {
     let mut session = sandbox();
-    let closed = session.repeat("space", 14).text();
+    let closed = session.repeat("space", 18).text();
     for (tab, text) in [
-        (PanelTab::Sequence, "decision"),
+        (PanelTab::Sequence, "p2b(0.0, 1)"),
         (PanelTab::Code, "waitfor"),
         (PanelTab::State, "ballot_num"),
         (PanelTab::Costs, "message delays"),
         (PanelTab::Log, "chosen"),
         (PanelTab::Events, "14"),
     ] {
-        session.press("tab m").shows(text).shows("A2");
+        session
+            .press("tab")
+            .shows("A2")
+            .press("m")
+            .shows(text)
+            .does_not_show("Acceptors");
         assert_eq!(session.app.panel_state().tab, tab);
         assert_eq!(session.app.panel_state().size, PanelSize::Maximized);
         session.press("m");
@@ -402,7 +414,8 @@ fn inspect_shows_a_node_without_taking_a_step() {
 
 #[test]
 fn key_after_blanking_only_restores_the_screen() {
-    let mut session = sandbox();
+    sandbox().press("b").shows("not available here");
+    let mut session = Session::lesson(&crate::common::screen::lesson("slides"));
     let before = session.text();
     assert_eq!(session.press("b").text().trim(), "");
     assert_eq!(session.press("space").text(), before);

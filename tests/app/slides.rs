@@ -51,7 +51,7 @@ fn node_state_matches_the_slide_deck() {
     for (slide, process, values) in BOXES {
         assert_on_slide(&mut session, *slide, |frame| {
             frame
-                .box_contents(process.parse().unwrap())
+                .current_values(process.parse().unwrap())
                 .starts_with(&squeeze(values))
         });
     }
@@ -75,11 +75,13 @@ fn messages_are_written_as_in_the_deck() {
 #[test]
 fn slides_that_pose_a_question_do_not_mark_the_outcome() {
     let mut session = slides();
-    for slide in ["13", "20"] {
+    for (slide, request) in [("13", "L0→A0 p1a(0.0)"), ("20", "L0→A0 p2a(⟨0.0, 0, B⟩)")] {
         session
             .enter("j", slide)
+            .shows(request)
             .does_not_show("✗")
             .does_not_show("rejects");
+        session.press("space").shows("✗").shows("rejects 0.0");
     }
 }
 

@@ -115,8 +115,15 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
         let mut run = run_from_scenario(&setup).unwrap();
         run.jump_to_end();
         for Envelope { from, to, message } in run.world().network().all_copies() {
-            let label = format!("{from}→{to} {message}");
-            assert!(text.contains(&label), "{label} is not in:\n{text}");
+            let labels = [
+                format!("{from}→{to} {message}"),
+                format!("{from} {message}"),
+            ];
+            assert!(
+                labels.iter().any(|label| text.contains(label)),
+                "{} is not in:\n{text}",
+                labels[0]
+            );
         }
         let pvalues = text.replace(", ", ",").matches("⟨0.0,").count();
         assert_eq!(pvalues, 12 * run.world().acceptors().len(), "{text}");

@@ -193,7 +193,7 @@ impl Session {
     pub(crate) fn redraw(&mut self) -> &mut Self {
         let mut buf = Buffer::empty(Rect::new(0, 0, self.size.0, self.size.1));
         let drawn = ui::draw(&self.app, DisplayOptions::default(), buf.area, &mut buf);
-        self.app.set_panel_scroll(drawn.panel_scroll);
+        self.app.set_panel_state(drawn.panel);
         self
     }
 

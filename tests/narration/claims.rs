@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use paxoscope::narration::{
-    SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step, process_status_lines, summarize_step,
+    SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step, process_status_line, summarize_step,
 };
 use paxoscope::protocol::{
     Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Message, Phase,
@@ -52,12 +52,7 @@ fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
     }
     let world = &step.after.world;
     for leader in world.leaders().iter().filter(|leader| leader.state.active) {
-        let status = comma_separated(process_status_lines(
-            view,
-            world,
-            leader.state.id.into(),
-            80,
-        ));
+        let status = comma_separated(process_status_line(view, world, leader.state.id.into(), 80));
         assert!(!status.contains("preempted"), "{status}");
     }
 }
@@ -76,11 +71,13 @@ const CLAIMS: [(&str, Claim); 8] = [
     ("will reject lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
-    ("has a majority", is_adopted_by_quorum),
-    ("must propose", |step, _| proposes_what_was_reported(step)),
-    ("must re-propose", |step, _| {
-        proposes_what_was_reported(step)
+    ("has a majority", |step, sentence| {
+        sentence.contains("already has") || is_adopted_by_quorum(step, sentence)
     }),
+    ("changes nothing", |step, _| {
+        has_no_effect(step) || admits_collecting(step)
+    }),
+    ("must propose", |step, _| proposes_what_was_reported(step)),
     ("must perform slot", is_blocked_on_named_slot),
 ];
 

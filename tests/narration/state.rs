@@ -1,12 +1,11 @@
 //! Text and tables that describe a state: status lines, hints, violations and grids.
 
 use paxoscope::narration::{
-    LogCell, LogGrid, SafetyStatus, ViewOptions, VoteTable, describe_violation,
-    no_next_step_reason, process_status_lines, stale_leader_remark, stuck_cluster_hint,
+    LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteTable, describe_violation,
+    no_next_step_reason, process_status_line, stale_leader_remark, stuck_cluster_hint,
     visible_fields,
 };
 use paxoscope::protocol::{CommandId, Slot};
-use paxoscope::sim::format::comma_separated;
 use paxoscope::sim::{Detail, Invariant, ProcessField, process_fields};
 
 use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, labeled, notation, showing};
@@ -14,13 +13,15 @@ use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, labeled, notation,
 const A: CommandId = CommandId(0);
 const B: CommandId = CommandId(1);
 
+/// Returns the tally of the leader `process` in words.
 fn status(run: &Run, view: &ViewOptions, process: &str) -> String {
-    comma_separated(process_status_lines(
-        view,
-        &run.state.world,
-        process.parse().unwrap(),
-        80,
-    ))
+    let leader = &run
+        .state
+        .world
+        .leader(process.parse().unwrap())
+        .unwrap()
+        .state;
+    Tally::new(view, &run.state, None, leader).map_or(String::new(), |tally| tally.to_string())
 }
 
 fn violation(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
@@ -39,30 +40,16 @@ fn status_counts_only_replies_that_have_arrived() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "scout 0.0 needs 1 more promise"
+        "promises for 0.0: from A0; none yet from A1 and A2"
     );
     run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "commander for slot 1 needs 2 votes"
+        "slot 1 votes: none yet from A0, A1 and A2"
     );
     assert_eq!(status(&run, &showing(&["L0.proposals"]), "L0"), "");
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
     assert_eq!(status(&run, &notation(), "L0"), "");
-    assert_eq!(status(&run, &notation(), "A2"), "");
-}
-
-#[test]
-fn status_is_shortened_to_fit_a_narrow_box() {
-    let run = Run::new(
-        RIVALS,
-        &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver A0>L0"),
-    );
-    let leader = "L0".parse().unwrap();
-    let status = |width| process_status_lines(&notation(), &run.state.world, leader, width);
-    assert_eq!(status(24), ["slot 1 needs 1 more vote"]);
-    assert_eq!(status(23), ["slot 1 needs 1 more"]);
-    assert_eq!(status(18), ["needs 1 more vote"]);
 }
 
 #[test]
@@ -73,17 +60,17 @@ fn status_does_not_count_standby_acceptors_as_replies() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "scout 0.0 needs 2 promises"
+        "promises for 0.0: none yet from A0, A1 and A2"
     );
     run.play("deliver L0>A0; deliver A0>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "scout 0.0 needs 1 more promise"
+        "promises for 0.0: from A0; none yet from A1 and A2"
     );
     run.play("deliver L0>A1; deliver A1>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "commander for slot 1 needs 2 votes"
+        "slot 1 votes: none yet from A0, A1 and A2"
     );
 }
 
@@ -96,8 +83,11 @@ fn status_shows_preemption_and_pending_slots() {
             request C0 put k c; deliver C0>R0"
         ),
     );
-    assert_eq!(status(&run, &notation(), "L0"), "preempted by 0.1");
-    assert_eq!(status(&run, &notation(), "R0"), "waiting for slot 1");
+    let line = |process: &str| {
+        process_status_line(&notation(), &run.state.world, process.parse().unwrap(), 80)
+    };
+    assert_eq!(line("L0").unwrap(), "preempted by 0.1");
+    assert_eq!(line("R0").unwrap(), "waiting for slot 1");
 }
 
 #[test]
@@ -172,7 +162,7 @@ fn safety_status_escalates_to_a_safety_violation() {
     run.play("deliver L1>A0 p2a; deliver L1>A1 p2a");
     assert_eq!(
         header(&run).label(&notation()),
-        "SAFETY VIOLATION: A and B chosen for slot 1 (D2)"
+        "SAFETY VIOLATION: A and B chosen for slot 1"
     );
     assert_eq!(
         violation(&run, &notation(), Invariant::OneCommandChosen),
@@ -310,19 +300,24 @@ fn command_names_replace_the_letters_in_nested_values() {
 }
 
 #[test]
-fn status_names_reported_pvalues_and_older_ballots_if_they_fit() {
+fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
     let script = format!(
         "{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver A0>L0; elect L0; deliver L0>A0; deliver A0>L0"
     );
-    let world = Run::new(RIVALS, &script).state.world;
-    let status = |view, width| process_status_lines(&view, &world, "L0".parse().unwrap(), width);
+    let run = Run::new(RIVALS, &script);
     assert_eq!(
-        status(notation(), 40)[1..],
-        [
-            "reported so far: ⟨0.0, 1, A⟩",
-            "slot 1 needs 1 more vote in ballot 0.0"
-        ]
+        status(&run, &notation(), "L0"),
+        "promises for 1.0: from A0; none yet from A1 and A2"
     );
-    assert_eq!(status(notation(), 31)[2], "slot 1 needs 1 more vote in 0.0");
-    assert_eq!(status(notation(), 24)[1], "knows of a vote for A");
+    let line =
+        |width| process_status_line(&notation(), &run.state.world, "L0".parse().unwrap(), width);
+    assert_eq!(line(21).unwrap(), "reported: ⟨0.0, 1, A⟩");
+    let run = Run::new(
+        RIVALS,
+        &format!("{script}; deliver L0>A1 p1a(1.0); deliver A1>L0"),
+    );
+    assert_eq!(
+        status(&run, &notation(), "L0"),
+        "slot 1 again, votes: none yet from A0, A1 and A2"
+    );
 }

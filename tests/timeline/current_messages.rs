@@ -1,9 +1,12 @@
 //! The order of the messages in flight.
 
-use paxoscope::sim::{Action, CommandSubmissionMode, MessageRelevance};
+use paxoscope::protocol::OnPreempted;
+use paxoscope::sim::{CommandSubmissionMode, Setup};
 use paxoscope::timeline::{RunTree, suggested_action};
 
-use super::{apply_all, envelopes, is_stale, link, run_after};
+use crate::common::random_run::Schedule;
+
+use super::{apply_all, apply_random_action, link, run_after};
 
 fn suggested_link(run: &RunTree) -> String {
     let action = suggested_action(run, CommandSubmissionMode::Manual).unwrap();
@@ -24,22 +27,7 @@ fn messages_are_listed_once_by_the_age_of_their_newest_copy() {
 }
 
 #[test]
-fn p2a_is_early_until_its_p1a_is_delivered() {
-    let mut run = run_after(
-        "request C0 put k Ann, deliver C0>R0, deliver R0>L0, elect L0, deliver L0>A0, \
-         deliver L0>A1, deliver A0>L0, deliver A1>L0, drop L0>A0, drop L0>A1",
-    );
-    let p2a = envelopes(&run).pop().unwrap().clone();
-    assert_eq!(run.world().relevance_of(&p2a), MessageRelevance::Early);
-    apply_all(&mut run, "deliver L0>A2 p1a");
-    assert_eq!(
-        suggested_action(&run, CommandSubmissionMode::Manual),
-        Some(Action::Deliver(p2a))
-    );
-}
-
-#[test]
-fn default_schedule_delivers_the_first_live_message_of_the_latest_step() {
+fn default_schedule_finishes_what_was_started_last() {
     let mut run = run_after("elect L0, elect L1");
     assert_eq!(suggested_link(&run), "L1>A0");
     apply_all(
@@ -47,6 +35,8 @@ fn default_schedule_delivers_the_first_live_message_of_the_latest_step() {
         "deliver L1>A0, deliver L1>A1, deliver A0>L1, deliver A1>L1",
     );
     assert_eq!(suggested_link(&run), "L1>A2");
+    apply_all(&mut run, "deliver L1>A2, deliver A2>L1");
+    assert_eq!(suggested_link(&run), "L0>A0");
 }
 
 #[test]
@@ -56,20 +46,30 @@ fn default_schedule_skips_held_messages() {
 }
 
 #[test]
-fn long_run_omits_old_stale_messages_but_no_others() {
-    let mut run = run_after("crash R1");
-    for _ in 0..1280 {
-        let action = suggested_action(&run, CommandSubmissionMode::Continuous);
-        run.apply(action.unwrap()).unwrap();
-    }
-    let listed = envelopes(&run);
-    let world = run.world();
-    let in_flight = world.network().all_copies();
-    let omitted: Vec<_> = in_flight.filter(|it| !listed.contains(it)).collect();
-    assert!(!omitted.is_empty());
-    assert!(
-        omitted
-            .iter()
-            .all(|it| is_stale(&run, it) && !world.is_held(it))
+fn messages_that_waited_for_a_restart_arrive_in_order() {
+    let run = run_after(
+        "crash A2, elect L0, phase1 L0 A0 A1, propose L0 1 put k a, phase2 L0 A0 A1, \
+         deliver all, restart A2",
     );
+    let action = suggested_action(&run, CommandSubmissionMode::Manual).unwrap();
+    assert_eq!(action.envelope().unwrap().message.to_string(), "p1a(0.0)");
+}
+
+#[test]
+fn leaders_that_retry_at_once_still_take_turns() {
+    for seed in 0..crate::rounds(20) {
+        let mut setup = Setup::default();
+        setup.cluster.leaders = 2 + (seed % 2) as u8;
+        setup.options.on_preempted = OnPreempted::Rescout;
+        let mut run = RunTree::new(setup).unwrap();
+        let mut schedule = Schedule::new(seed, []).with_max_requests(3);
+        for _ in 0..40 {
+            apply_random_action(&mut run, &mut schedule);
+        }
+        let deliveries = std::iter::from_fn(|| {
+            let action = suggested_action(&run, CommandSubmissionMode::Manual)?;
+            run.apply(action).ok()
+        });
+        assert!(deliveries.take(1000).count() < 1000, "seed {seed}");
+    }
 }

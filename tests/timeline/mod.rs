@@ -6,7 +6,7 @@ mod navigation;
 mod saving;
 mod undo_groups;
 
-use paxoscope::sim::{Envelope, MessageRelevance, Setup};
+use paxoscope::sim::{Envelope, Setup};
 use paxoscope::timeline::RunTree;
 
 use crate::common::random_run::Schedule;
@@ -36,13 +36,4 @@ pub(crate) fn apply_random_action(run: &mut RunTree, schedule: &mut Schedule) {
 
 pub(crate) fn link(envelope: &Envelope) -> String {
     format!("{}>{}", envelope.from, envelope.to)
-}
-
-pub(crate) fn envelopes(run: &RunTree) -> Vec<&Envelope> {
-    let messages = run.messages_in_flight();
-    messages.map(|message| message.envelope).collect()
-}
-
-pub(crate) fn is_stale(run: &RunTree, envelope: &Envelope) -> bool {
-    run.world().relevance_of(envelope) == MessageRelevance::Stale
 }

@@ -73,8 +73,8 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
     for section in narrow_layout::render_text_sections(app, text_width) {
         text.extend(html::section(&section, &mut targets));
         // In the full layout, only screen readers get the sections.
-        if let (Layout::Compact { .. }, Some(offset)) = (layout, section.panel_scroll) {
-            app.set_panel_scroll(offset);
+        if let (Layout::Compact { .. }, Some(panel)) = (layout, section.panel) {
+            app.set_panel_state(panel);
         }
     }
     let messages = match (app.overlay(), app.view_model()) {
@@ -109,6 +109,6 @@ pub(crate) fn render(app: &mut App, layout: Layout) -> (Frame, Vec<ClickTarget>)
 fn draw_full_screen(app: &mut App, (columns, rows): (u16, u16)) -> (Buffer, ClickAreas) {
     let mut buffer = Buffer::empty(Rect::new(0, 0, columns, rows));
     let drawn = ui::draw(app, DisplayOptions::default(), buffer.area, &mut buffer);
-    app.set_panel_scroll(drawn.panel_scroll);
+    app.set_panel_state(drawn.panel);
     (buffer, drawn.clicks)
 }

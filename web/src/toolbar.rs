@@ -32,7 +32,7 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
 
 /// Returns a hint for each key that needs a button of its own.
 fn hints(app: &App) -> Vec<KeyHint> {
-    let mut hints = app.key_hints().concat();
+    let mut hints = app.key_hints(app.view_model().as_ref());
     // Messages and rows are tapped directly.
     hints.retain(|hint| {
         hint.key_sent_on_click().is_some() && hint.availability != KeyAvailability::Irrelevant

@@ -273,7 +273,8 @@ fn bad_links_open_the_home_screen_with_an_explanation() {
 #[test]
 fn shared_run_opens_at_the_same_step() {
     let mut tab = Browser::default().open("#sandbox");
-    tab.press("space space d enter space");
+    // Digits depend on the frames that a tab has drawn, so the run ends with an empty network.
+    tab.press("space space d enter >");
     tab.wait(1);
     let other = Browser::default().open(&tab.share());
     assert_eq!(other.response.frame.grid, tab.response.frame.grid);

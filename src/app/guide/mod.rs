@@ -112,7 +112,7 @@ impl Guide {
     pub(super) fn presentation(&self) -> PresentationMode<'_> {
         match &self.task_status {
             Some(status) => PresentationMode::Interactive {
-                shows_digits: true,
+                is_playing: false,
                 spoiler_level: status.spoiler_level(),
                 now: None,
             },

@@ -83,10 +83,7 @@ pub(in crate::app) fn check_command_available(
             Err(InputError::NoMessageInFlight)
         }
         Command::Move(Move::Digit(_) | Move::Up)
-            if model.is_interactive()
-                && model
-                    .messages_in_flight()
-                    .all(|message| message.digit.is_none()) =>
+            if model.is_interactive() && world.deliverable_messages().next().is_none() =>
         {
             Err(InputError::NoMessageInFlight)
         }

@@ -10,7 +10,7 @@ use crate::app::InputError;
 use crate::app::command::{Command, Move};
 use crate::app::direction::CycleDirection;
 use crate::app::key::Key;
-use crate::app::option_values::{DisplayPreferences, OptionsMenuValues};
+use crate::app::option_values::OptionsMenuValues;
 use crate::protocol::{
     Cluster, Configuration, Phase, ProtocolContext, ProtocolOption, ProtocolOptions, StableField,
 };
@@ -96,7 +96,7 @@ impl OptionsMenu {
             ("Cluster", cluster_rows(draft.cluster, &draft.protocol)),
             ("Reconfiguration", reconfiguration_rows(draft)),
             ("Timed mode", timed_mode_rows(draft)),
-            ("Display", display_rows(draft.preferences)),
+            ("Display", vec![outcome_row(draft.shows_outcome)]),
             ("Protocol", protocol_rows(&draft.protocol)),
             ("Stable storage", stable_storage_rows(&draft.protocol)),
         ];
@@ -324,22 +324,13 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
     ]
 }
 
-fn display_rows(preferences: DisplayPreferences) -> Vec<OptionRow> {
-    let visibility = |is_shown| if is_shown { "shown" } else { "hidden" };
-    vec![
-        OptionRow::new(
-            "Outcome of next step",
-            visibility(preferences.shows_outcome),
-            "Hide the outcome to let a class predict it.",
-            |draft, _| draft.preferences.shows_outcome ^= true,
-        ),
-        OptionRow::new(
-            "Stale messages",
-            visibility(preferences.shows_stale_messages),
-            "A stale message is one whose delivery can no longer change anything.",
-            |draft, _| draft.preferences.shows_stale_messages ^= true,
-        ),
-    ]
+fn outcome_row(shows_outcome: bool) -> OptionRow {
+    OptionRow::new(
+        "Outcome of next step",
+        if shows_outcome { "shown" } else { "hidden" },
+        "Hide the outcome to let a class predict it.",
+        |draft, _| draft.shows_outcome ^= true,
+    )
 }
 
 fn protocol_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {

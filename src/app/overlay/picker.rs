@@ -213,6 +213,7 @@ impl Picker {
             Some(Command::Move(Move::Confirm | Move::Step)) => {
                 return Ok(self.activate_row(self.selected));
             }
+            Some(Command::Quit) => return Ok(Some(Command::Cancel)),
             _ => return Err(InputError::OverlayIsOpen),
         };
         Ok(None)

@@ -8,7 +8,7 @@ use crate::app::direction::CycleDirection;
 use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation, is_client};
 use crate::app::key::Key;
 use crate::app::keymap::KeyHint;
-use crate::app::view_model::{PromptTargets, RunViewModel};
+use crate::app::view_model::{RunViewModel, Selection};
 use crate::narration::{ViewOptions, describe_action, join_with_and, preview_action_narration};
 use crate::sim::{Action, Envelope, Machine, State};
 
@@ -53,7 +53,7 @@ impl TargetPrompt {
         model: &RunViewModel<'_>,
     ) -> Self {
         let targets =
-            sort_visible_machines_first(operation.eligible_targets(model.world()), &model.view);
+            sort_visible_machines_first(operation.eligible_targets(model.world()), model.view);
         Self::new(PendingOperation::Node(operation, targets), model)
     }
 
@@ -64,7 +64,7 @@ impl TargetPrompt {
     ) -> Self {
         let targets = model
             .messages_in_flight()
-            .map(|message| (message.envelope.clone(), message.digit));
+            .map(|message| (message.envelope.clone(), model.digit_of(message)));
         let selected = model
             .messages_in_flight()
             .position(|message| model.is_selected(message));
@@ -81,7 +81,7 @@ impl TargetPrompt {
         let mut candidates = NodeOperation::Crash.eligible_targets(model.world());
         candidates.extend(NodeOperation::Restart.eligible_targets(model.world()));
         let side = PartitionSide {
-            candidates: sort_visible_machines_first(candidates, &model.view),
+            candidates: sort_visible_machines_first(candidates, model.view),
             members: BTreeSet::new(),
         };
         Self::new(PendingOperation::Side(side), model)
@@ -98,21 +98,16 @@ impl TargetPrompt {
     }
 
     /// Returns the targets to mark in the cluster.
-    pub(in crate::app) fn targets_to_highlight(&self) -> PromptTargets {
+    pub(in crate::app) fn selection(&self) -> Selection<'_> {
         match &self.request {
-            PendingOperation::Node(_, targets) => PromptTargets::Machines {
-                candidates: targets.clone(),
+            PendingOperation::Node(_, targets) => Selection::Machines {
+                candidates: targets,
                 selected: vec![targets[self.selected]],
             },
-            PendingOperation::Message(_, targets) => {
-                PromptTargets::Message(targets[self.selected].0.clone())
-            }
-            PendingOperation::Side(side) => PromptTargets::Machines {
-                candidates: side.candidates.clone(),
-                selected: side
-                    .members_or_candidate(self.selected)
-                    .into_iter()
-                    .collect(),
+            PendingOperation::Message(_, targets) => Selection::Message(&targets[self.selected].0),
+            PendingOperation::Side(side) => Selection::Machines {
+                candidates: &side.candidates,
+                selected: Vec::from_iter(side.members_or_candidate(self.selected)),
             },
         }
     }

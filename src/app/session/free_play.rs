@@ -68,14 +68,17 @@ impl Session {
         Some(Milestone::of(self.run.last_step()?)?.describe(&self.view))
     }
 
-    fn is_at_milestone_or_caption(&self) -> bool {
-        self.run.caption().is_some() || self.run.last_step().and_then(Milestone::of).is_some()
+    /// Returns `true` at a milestone, at a caption, and when nothing is left to deliver.
+    fn is_worth_a_stop(&self) -> bool {
+        let is_idle = self.run.world().deliverable_messages().next().is_none();
+        let is_milestone = self.run.last_step().and_then(Milestone::of).is_some();
+        is_idle || is_milestone || self.run.caption().is_some()
     }
 
     fn step_to_milestone(&mut self) -> Result<(), InputError> {
         for _ in 0..MAX_STEPS_TO_MILESTONE {
             self.take_next_step()?;
-            if self.is_at_milestone_or_caption() {
+            if self.is_worth_a_stop() {
                 return Ok(());
             }
         }
@@ -84,7 +87,7 @@ impl Session {
 
     fn go_back_to_milestone(&mut self) {
         self.run.back();
-        while self.run.step_number() > self.first_step() && !self.is_at_milestone_or_caption() {
+        while self.run.step_number() > self.first_step() && !self.is_worth_a_stop() {
             self.run.back();
         }
     }

@@ -8,9 +8,11 @@ mod playback;
 mod scheduler;
 mod settings;
 
+use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Duration;
 
+use crate::lesson::FrameKind;
 use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
 use crate::narration::{SpoilerLevel, ViewOptions};
 use crate::protocol::{Cluster, LeaderStart, OnDuplicateRequest, ProtocolOptions};
@@ -22,13 +24,13 @@ use crate::timeline::{
 
 use super::InputError;
 use super::command::Move;
-use super::digit_keys::DigitKeyCache;
+use super::digit_keys::DigitKeys;
 use super::direction::CycleDirection;
 use super::guide::{Ending, Guide};
 use super::injection::Injection;
 use super::library::ContentLibrary;
 use super::save_data::{DEFAULT_RUN_TITLE, SaveData, SaveFileKey};
-use super::view_model::{MessageState, PresentationMode, RunScene, RunViewModel};
+use super::view_model::{PresentationMode, RunViewModel, Selection};
 use autoplay::Autoplay;
 use scheduler::Scheduler;
 
@@ -52,7 +54,7 @@ pub struct Session {
     playback_time: Option<Duration>,
     /// The settings to use when timed mode is turned on.
     timing: TimingSettings,
-    digit_keys: DigitKeyCache,
+    digit_keys: RefCell<DigitKeys>,
     /// Whether the run was loaded from a timed experiment, whose plot is the reason to open it.
     pub(super) opens_with_plot: bool,
     /// The file that the session is saved to.
@@ -255,7 +257,7 @@ impl Session {
             autoplay: Autoplay::default(),
             playback_time: None,
             timing: timing.unwrap_or_default(),
-            digit_keys: DigitKeyCache::default(),
+            digit_keys: RefCell::default(),
             opens_with_plot: false,
             file: None,
             last_saved: None,
@@ -292,6 +294,10 @@ impl Session {
     /// Returns `true` if the user picks the steps, as in free play and in a task.
     pub fn is_interactive(&self) -> bool {
         self.frame().is_none_or(|frame| frame.task().is_some())
+    }
+
+    pub(super) fn is_in_task_without_network_fault(&self) -> bool {
+        self.guide.is_some() && self.is_interactive() && !self.run.world().has_network_fault()
     }
 
     /// Returns `true` if the session changes without input.
@@ -341,35 +347,34 @@ impl Session {
         })
     }
 
-    /// Returns the view model, without the user's preferences.
+    /// Returns the view model, without any open prompt or animation.
     pub fn view_model(&self) -> RunViewModel<'_> {
-        self.run_scene().into()
-    }
-
-    /// Returns the view model for printing the lesson's current frame.
-    pub fn handout_view_model(&self) -> RunViewModel<'_> {
-        let mut scene = self.run_scene();
-        if let Some(frame) = self.frame() {
-            scene.presentation = PresentationMode::Handout(frame);
-        }
-        scene.into()
-    }
-
-    pub(super) fn run_scene(&self) -> RunScene<'_> {
         let presentation = match self.guide() {
             Some(guide) => guide.presentation(),
             None => PresentationMode::Interactive {
-                shows_digits: !self.autoplay.is_playing,
+                is_playing: self.autoplay.is_playing,
                 spoiler_level: SpoilerLevel::All,
                 now: self.virtual_time(),
             },
         };
-        RunScene {
-            run: &self.run,
-            view: self.view.clone(),
-            digit_keys: self.digit_keys.get_or_assign(&self.run, &self.view),
-            next_action: self.next_action().cloned(),
-            presentation,
+        let mut model = RunViewModel::new(&self.run, &self.view, presentation);
+        model.next_action = self.next_action();
+        model.selection = self
+            .selected
+            .as_ref()
+            .and_then(Action::envelope)
+            .map(Selection::Message);
+        model.digit_keys = self.is_interactive().then_some(&self.digit_keys);
+        model
+    }
+
+    /// Returns the view model for printing the lesson's current frame.
+    pub fn handout_view_model(&self) -> RunViewModel<'_> {
+        match self.frame() {
+            Some(frame) => {
+                RunViewModel::new(&self.run, &self.view, PresentationMode::Lesson(frame))
+            }
+            None => self.view_model(),
         }
     }
 
@@ -498,13 +503,16 @@ impl Session {
         };
         self.run = guide.run().clone();
         self.view = guide.frame().view.clone();
-        self.digit_keys = DigitKeyCache::default();
+        // Only the learner's steps in a task continue the tree that was numbered before.
+        if !guide.has_steps_in_task() && !matches!(guide.frame().kind, FrameKind::TaskSolved) {
+            self.digit_keys = RefCell::default();
+        }
     }
 
     fn message_with_digit(&self, digit: u8) -> Result<Envelope, InputError> {
         let model = self.view_model();
         let mut messages = model.messages().iter();
-        match messages.find(|message| message.digit == Some(digit)) {
+        match messages.find(|message| model.digit_of(message) == Some(digit)) {
             Some(message) => Ok(message.envelope.clone()),
             None => Err(InputError::NoSuchDigit((b'0' + digit).into())),
         }
@@ -514,10 +522,7 @@ impl Session {
     fn select_message(&mut self, direction: CycleDirection) -> Result<(), InputError> {
         let model = self.view_model();
         let mut messages: Vec<_> = model.messages_in_flight().collect();
-        messages.sort_by_key(|message| {
-            let is_deliverable = message.state == MessageState::Deliverable;
-            (!is_deliverable, message.digit.is_none(), message.digit)
-        });
+        messages.sort_by_key(|message| message.ends_by_nearness()[0]);
         let selected = messages
             .iter()
             .position(|message| model.is_selected(message));

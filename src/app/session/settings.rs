@@ -1,7 +1,7 @@
 //! The settings of free play: autoplay, timed mode, the options, and starting over with them.
 
 use crate::app::InputError;
-use crate::app::option_values::{DisplayPreferences, OptionsMenuValues};
+use crate::app::option_values::OptionsMenuValues;
 use crate::protocol::{Cluster, ProtocolOptions};
 use crate::sim::{
     Action, BackOff, Clock, OptionChange, Setup, TimingSettings, next_client_request,
@@ -38,17 +38,14 @@ impl Session {
         Ok(self.timing.back_off)
     }
 
-    pub(in crate::app) fn options_menu_values(
-        &self,
-        preferences: DisplayPreferences,
-    ) -> OptionsMenuValues {
+    pub(in crate::app) fn options_menu_values(&self, shows_outcome: bool) -> OptionsMenuValues {
         OptionsMenuValues {
             cluster: self.run.world().cluster(),
             protocol: self.protocol_options().clone(),
             is_timed: self.is_timed(),
             timing: self.active_timing().unwrap_or_else(|| self.timing.clone()),
             reconfiguration: None,
-            preferences,
+            shows_outcome,
         }
     }
 

@@ -18,6 +18,13 @@ use super::App;
 impl App {
     /// Checks that `command` means something on this screen, and has something to act on.
     pub(super) fn check_available(&self, command: &Command) -> Result<(), InputError> {
+        let is_presenting = self
+            .sessions
+            .iter()
+            .any(|session| session.guide().is_some());
+        if *command == Command::Blank && !is_presenting {
+            return Err(InputError::Unsupported(Command::Blank));
+        }
         let works_at_home = matches!(
             command,
             Command::Move(_)
@@ -25,7 +32,6 @@ impl App {
                 | Command::OpenLesson(_)
                 | Command::OpenAnswer(..)
                 | Command::OpenSavedRun(_)
-                | Command::Blank
                 | Command::Cancel
                 | Command::Quit
         );
@@ -53,7 +59,7 @@ impl App {
                 return Err(InputError::Unsupported(menu.into()));
             }
             Menu::Options => {
-                let values = session()?.options_menu_values(self.preferences);
+                let values = session()?.options_menu_values(self.shows_outcome);
                 Overlay::Options(Box::new(OptionsMenu::new(values)))
             }
             Menu::Pseudocode => Overlay::Picker(pseudocode_line_picker(session()?.run())),
@@ -80,7 +86,7 @@ impl App {
 
     pub(super) fn search_overlay(&self, goal: DescribedGoal) -> Result<Overlay, InputError> {
         let model = self.view_model().ok_or(InputError::NoRun)?;
-        let search = ReachabilitySearch::new(goal, model.run.clone(), model.view);
+        let search = ReachabilitySearch::new(goal, model.run.clone(), model.view.clone());
         Ok(Overlay::Search(Box::new(search)))
     }
 

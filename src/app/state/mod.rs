@@ -8,6 +8,7 @@ mod update;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use super::command::Command;
 use crate::syntax::{FileError, LessonTrack};
 
 use super::InputError;
@@ -16,14 +17,13 @@ use super::home::{Home, HomeItem};
 use super::keymap::KeyHint;
 use super::library::ContentLibrary;
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
-use super::option_values::DisplayPreferences;
 use super::overlay::Overlay;
 use super::panel::{PanelState, PanelTab};
 use super::save_data::SaveData;
 use super::session::{Heading, Session};
-use super::view_model::{RunViewModel, UserViewState};
+use super::view_model::RunViewModel;
 
-/// Duration of the animation that draws the next message's wire after a step.
+/// Duration of the animation that grows a message's wire from its sender.
 const STEP_ANIMATION: Duration = Duration::from_millis(250);
 /// Interval between periodic saves, and between [`Effect::PollFiles`] effects.
 const FILE_POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -91,7 +91,8 @@ pub struct App {
     sessions: Vec<Session>,
     overlay: Option<Overlay>,
     panel: PanelState,
-    preferences: DisplayPreferences,
+    /// Whether the Next line of a sandbox reveals the outcome of the step.
+    shows_outcome: bool,
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
     is_screen_blanked: bool,
@@ -120,7 +121,7 @@ impl App {
             sessions: Vec::new(),
             overlay: None,
             panel: PanelState::default(),
-            preferences: DisplayPreferences::default(),
+            shows_outcome: false,
             command_history: Vec::new(),
             is_screen_blanked: false,
             was_input_rejected: false,
@@ -215,40 +216,22 @@ impl App {
         &self.panel
     }
 
-    /// Sets the panel's scroll offset to the one that was drawn, so that scrolling past the end
-    /// doesn't accumulate.
-    pub const fn set_panel_scroll(&mut self, offset: isize) {
-        self.panel.scroll = offset;
+    /// Takes over the state of the panel as it was drawn, which depends on the size of the screen.
+    pub const fn set_panel_state(&mut self, drawn: PanelState) {
+        self.panel = drawn;
     }
 
-    /// Returns the user's preferences, except in a lesson, whose text may refer to any message.
-    fn effective_preferences(&self) -> DisplayPreferences {
-        match self.session().and_then(Session::guide) {
-            Some(_) => DisplayPreferences {
-                shows_stale_messages: true,
-                shows_outcome: true,
-            },
-            None => self.preferences,
-        }
-    }
-
-    /// Returns the view model for the current run, with the user's preferences and any open prompt
-    /// applied.
+    /// Returns the view model for the current run, with any open prompt and the animation.
     pub fn view_model(&self) -> Option<RunViewModel<'_>> {
-        let preferences = self.effective_preferences();
-        let user = UserViewState {
-            hides_stale_messages: !preferences.shows_stale_messages,
-            prompt: match &self.overlay {
-                Some(Overlay::Prompt(prompt)) => Some(prompt.targets_to_highlight()),
-                _ => None,
-            },
-            animation_progress: self.animation_start.map(|start| {
-                self.uptime
-                    .saturating_sub(start)
-                    .div_duration_f32(STEP_ANIMATION)
-            }),
-        };
-        Some(RunViewModel::new(self.session()?.run_scene(), user))
+        let mut model = self.session()?.view_model();
+        if let Some(Overlay::Prompt(prompt)) = &self.overlay {
+            model.selection = Some(prompt.selection());
+        }
+        let elapsed = self
+            .animation_start
+            .map(|start| self.uptime.saturating_sub(start));
+        model.animation_progress = elapsed.map(|time| time.div_duration_f32(STEP_ANIMATION));
+        Some(model)
     }
 
     /// Returns the status lines below the cluster, in order. `model` is [`Self::view_model`].
@@ -263,7 +246,10 @@ impl App {
                 .into_iter()
                 .map(|text| StatusLine::new(StatusLineTopic::Explanation, text))
                 .collect(),
-            Some(model) => narration_lines(model, self.effective_preferences().shows_outcome),
+            Some(model) => {
+                // A task shows the outcome as soon as the learner has asked for help.
+                narration_lines(model, self.shows_outcome || self.text_panel().is_some())
+            }
             None => Vec::new(),
         };
         let notice = self.notice.clone().or_else(|| self.stale_lesson_notice());
@@ -277,13 +263,13 @@ impl App {
         (error.file == frame.lesson.file).then(|| format!("Not reloaded: {error}"))
     }
 
-    /// Returns the rows of the key bar, each with its most important keys first.
-    pub fn key_hints(&self) -> Vec<Vec<KeyHint>> {
+    /// Returns the keys of the key bar, the most important first. `model` is [`Self::view_model`].
+    pub fn key_hints(&self, model: Option<&RunViewModel<'_>>) -> Vec<KeyHint> {
         if let Some(overlay) = &self.overlay {
-            return vec![overlay.key_hints()];
+            return overlay.key_hints();
         }
-        let Some((session, model)) = self.session().zip(self.view_model()) else {
-            return vec![self.home.key_hints(&self.library)];
+        let Some((session, model)) = self.session().zip(model) else {
+            return self.home.key_hints(&self.library);
         };
         let quit_label = match self.sessions.iter().nth_back(1).map(Session::frame) {
             Some(Some(frame)) if frame.lesson.track == Some(LessonTrack::Lecture) => {
@@ -293,7 +279,10 @@ impl App {
             Some(None) => "return",
             None => "home",
         };
-        session.key_hints(&model, quit_label)
+        let mut quit = KeyHint::labeled(Command::Quit, quit_label);
+        // In a narrow sandbox, the faults matter more than the way home.
+        quit.is_pinned = self.sessions.len() > 1 || session.guide().is_some();
+        session.key_hints(model, quit)
     }
 
     /// Returns `true` if the screen is updating without input, so that [`Self::tick`] must be

@@ -17,6 +17,12 @@ use super::{App, Effect};
 impl App {
     /// Runs `command`, whether it came from a key, a click or an overlay.
     pub(super) fn update(&mut self, command: Command) -> Result<(), InputError> {
+        // In a task, `h` is more likely a hint without the shift key than a repair of nothing.
+        let is_hint = command == Command::Heal
+            && self
+                .session()
+                .is_some_and(Session::is_in_task_without_network_fault);
+        let command = if is_hint { Move::Hint.into() } else { command };
         self.check_available(&command)?;
         match command {
             Command::Move(movement) => self.handle_move(movement)?,
@@ -141,7 +147,7 @@ impl App {
 
     /// Applies the options to the run. A different cluster replaces the session.
     fn apply_options(&mut self, values: &OptionsMenuValues) -> Result<(), InputError> {
-        self.preferences = values.preferences;
+        self.shows_outcome = values.shows_outcome;
         let session = self.session_mut()?;
         if session.run().world().cluster() == values.cluster {
             return session.apply_options(values);

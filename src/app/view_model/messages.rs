@@ -1,267 +1,278 @@
-//! The messages to draw.
+//! The messages to draw, their digits, and the one that has the wire.
 
 use std::time::Duration;
 
 use crate::narration::SpoilerLevel;
-use crate::sim::{Action, Envelope, MessageRelevance, World};
+use crate::protocol::ProcessId;
+use crate::sim::{Action, Envelope};
 use crate::timeline::InFlightMessage;
 
-use super::RunViewModel;
-use super::scene::{PresentationMode, RunScene, UserViewState};
-
-/// Number of oldest and of newest messages to draw. No screen fits more, and an election in a long
-/// run can send thousands.
-const MAX_MESSAGES_AT_EACH_END: usize = 90;
+use super::{PresentationMode, RunViewModel, Selection};
 
 /// A message to draw.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub struct MessageView {
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct MessageView<'a> {
     /// The message with its sender and receiver.
-    pub envelope: Envelope,
-    /// The number of identical copies in flight.
-    pub copies: u32,
-    /// The digit that selects it.
-    pub digit: Option<u8>,
-    /// The step that sent it.
-    pub sent_at_step: u32,
+    pub envelope: &'a Envelope,
     /// Whether it is in flight, and whether it can be delivered.
     pub state: MessageState,
+    /// Whether the last step sent it.
+    pub is_new: bool,
 }
 
-/// The state of a message, in descending order of display priority.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+/// The state of a message.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MessageState {
-    /// The last step dropped it.
-    JustDropped,
     /// It can be delivered.
     Deliverable,
+    /// Its link is cut, so it waits at its sender.
+    Blocked,
+    /// Its receiver is down.
+    Held,
     /// The last step delivered it.
     JustDelivered,
-    /// Its receiver is down, or its link is cut.
-    Held,
-    /// It can be delivered, but would change nothing.
-    Stale,
+    /// The last step dropped it.
+    JustDropped,
 }
 
-impl MessageView {
+impl MessageView<'_> {
+    /// Returns the end of the message at which it is drawn, and then the other end.
+    ///
+    /// A message waits at its receiver, with two exceptions. An acceptor's reply stays at the
+    /// acceptor, where its request was, and a message on a cut link stays at its sender.
+    pub const fn ends_by_nearness(&self) -> [ProcessId; 2] {
+        let Envelope { from, to, .. } = *self.envelope;
+        match (self.state, from) {
+            (MessageState::JustDelivered, _) => [to, from],
+            (MessageState::Blocked, _) | (_, ProcessId::Acceptor(_)) => [from, to],
+            (MessageState::Deliverable | MessageState::Held | MessageState::JustDropped, _) => {
+                [to, from]
+            }
+        }
+    }
+
     /// Returns `true` unless the last step removed the message from the network.
     pub const fn is_in_flight(&self) -> bool {
-        !matches!(
-            self.state,
-            MessageState::JustDropped | MessageState::JustDelivered
-        )
-    }
-
-    fn in_flight(message: InFlightMessage<'_>, digit: Option<u8>, world: &World) -> Self {
-        let envelope = message.envelope;
-        let state = if world.is_held(envelope) {
-            MessageState::Held
-        } else if world.relevance_of(envelope) == MessageRelevance::Stale {
-            MessageState::Stale
-        } else {
-            MessageState::Deliverable
-        };
-        Self {
-            envelope: envelope.clone(),
-            copies: world.network().copy_count(envelope),
-            digit,
-            sent_at_step: message.sent_at_step,
-            state,
-        }
-    }
-
-    fn unnumbered(envelope: &Envelope, state: MessageState) -> Self {
-        Self {
-            envelope: envelope.clone(),
-            copies: 1,
-            digit: None,
-            sent_at_step: 0,
-            state,
+        match self.state {
+            MessageState::Deliverable | MessageState::Blocked | MessageState::Held => true,
+            MessageState::JustDelivered | MessageState::JustDropped => false,
         }
     }
 }
 
-/// Returns the messages to draw, oldest first.
-pub(super) fn visible_messages(scene: &RunScene<'_>, user: &UserViewState) -> Vec<MessageView> {
-    let selected = scene.next_action.as_ref().and_then(Action::envelope);
-    let is_new = |message: &MessageView| message.sent_at_step == scene.run.step_number();
-    let mut messages = just_removed_messages(scene);
-    messages.extend(visible_in_flight_messages(scene, selected));
-    if matches!(scene.presentation, PresentationMode::Preview) {
-        messages.retain(is_new);
-    }
-
-    // Until everything is revealed, the text may refer to any message.
-    if user.hides_stale_messages
-        && scene.presentation.is_interactive()
-        && scene.presentation.spoiler_level() == SpoilerLevel::All
-    {
-        let is_stale = |message: &MessageView| match message.state {
-            MessageState::Stale => true,
-            MessageState::Held => {
-                scene.run.world().relevance_of(&message.envelope) == MessageRelevance::Stale
-            }
-            MessageState::JustDropped | MessageState::Deliverable | MessageState::JustDelivered => {
-                false
-            }
-        };
-        messages.retain(|message| {
-            !is_stale(message) || is_new(message) || Some(&message.envelope) == selected
-        });
-    }
-    messages
-}
-
-impl RunViewModel<'_> {
-    /// Returns the messages to draw, oldest first.
-    pub fn messages(&self) -> &[MessageView] {
+impl<'a> RunViewModel<'a> {
+    /// Returns the messages in flight, oldest first, and then those that have just been dropped.
+    pub fn messages(&self) -> &[MessageView<'a>] {
         &self.messages
     }
 
-    /// Returns those of [`Self::messages`] that are still in the network.
-    pub fn messages_in_flight(&self) -> impl Iterator<Item = &MessageView> {
-        self.messages()
+    /// Returns the messages in flight, oldest first.
+    pub fn messages_in_flight(&self) -> impl DoubleEndedIterator<Item = &MessageView<'a>> {
+        self.messages
             .iter()
             .filter(|message| message.is_in_flight())
     }
 
-    /// Returns the message that the next action targets.
-    pub fn selected_message(&self) -> Option<&Envelope> {
-        self.next_action().and_then(Action::envelope)
-    }
-
-    /// Returns `true` if the next action targets `message`.
-    pub fn is_selected(&self, message: &MessageView) -> bool {
-        message.is_in_flight() && self.selected_message() == Some(&message.envelope)
-    }
-
-    /// Returns `true` if a wire leads to `message`: it is the selected message, or part of the same
-    /// broadcast. Without a selection, wires lead to the messages that the last step sent.
-    pub fn should_draw_message_wire(&self, message: &MessageView) -> bool {
-        if !message.is_in_flight() || message.state == MessageState::Held {
-            return false;
-        }
-        let Envelope {
-            from,
-            message: payload,
-            ..
-        } = &message.envelope;
-        match self.selected_message() {
-            Some(selected) => selected.from == *from && selected.message == *payload,
-            None => {
-                self.presentation.shows_last_step(self.run, &self.view)
-                    && message.sent_at_step == self.run.step_number()
-            }
-        }
-    }
-
-    /// Returns the `capacity` most relevant of the messages that satisfy `filter`, oldest first,
-    /// and the others that are still in flight.
-    pub fn shown_and_overflow_messages(
+    /// Returns those of `messages` that get one of `capacity` rows, in their order. The selected
+    /// message comes first, then the deliverable ones, and of those the newest.
+    pub fn most_important(
         &self,
+        messages: &[MessageView<'a>],
         capacity: usize,
-        filter: impl Fn(&Envelope) -> bool,
-    ) -> (Vec<&MessageView>, Vec<&MessageView>) {
-        let messages = self
-            .messages()
-            .iter()
-            .filter(|message| filter(&message.envelope));
-        let mut ranked: Vec<(usize, &MessageView)> = messages.enumerate().collect();
-        ranked.sort_by_key(|(_, message)| {
-            (
-                !self.is_selected(message),
-                message.state,
-                message.digit.is_none(),
-            )
+    ) -> Vec<MessageView<'a>> {
+        let mut indices: Vec<usize> = (0..messages.len()).rev().collect();
+        indices.sort_by_key(|index| {
+            let message = &messages[*index];
+            let is_stuck = matches!(message.state, MessageState::Blocked | MessageState::Held);
+            (!self.is_selected(message), is_stuck)
         });
-        let others = ranked.split_off(capacity.min(ranked.len()));
-        ranked.sort_by_key(|(index, _)| *index);
-        let shown = ranked.into_iter().map(|(_, message)| message);
-        let others = others.into_iter().map(|(_, message)| message);
-        (
-            shown.collect(),
-            others.filter(|message| message.is_in_flight()).collect(),
-        )
+        indices.truncate(capacity);
+        indices.sort_unstable();
+        indices.into_iter().map(|index| messages[index]).collect()
     }
 
-    /// Returns `true` if `envelope` is a rejection and may be labeled as one.
+    /// Returns the message that the user has selected, or else the one that Space delivers.
+    pub const fn selected_message(&self) -> Option<&'a Envelope> {
+        match (&self.selection, self.next_action) {
+            (Some(Selection::Message(envelope)), _) => Some(envelope),
+            (_, Some(Action::Deliver(envelope))) => Some(envelope),
+            _ => None,
+        }
+    }
+
+    /// Returns `true` if `message` is [`Self::selected_message`].
+    pub fn is_selected(&self, message: &MessageView<'_>) -> bool {
+        message.is_in_flight() && self.selected_message() == Some(message.envelope)
+    }
+
+    /// Returns the one message that has a heavy wire.
+    ///
+    /// That is the message that has just been delivered, or the reply if an acceptor received it.
+    /// If a lesson asks what happens next or shows no step, it is the message that arrives next,
+    /// unless that is part of a [broadcast](Self::broadcast) that has only just been sent.
+    pub fn wired_message(&self) -> Option<MessageView<'a>> {
+        let deliverable = || {
+            self.messages
+                .iter()
+                .copied()
+                .filter(|message| message.state == MessageState::Deliverable)
+        };
+        let reply = deliverable().find(|message| {
+            message.is_new && matches!(message.envelope.from, ProcessId::Acceptor(_))
+        });
+
+        let next = deliverable().find(|message| self.is_selected(message));
+        match self.presentation {
+            PresentationMode::Figure { wired_message, .. } => return wired_message,
+            PresentationMode::Preview => return reply,
+            PresentationMode::Lesson(frame) if frame.is_awaiting_answer() && next.is_some() => {
+                return next;
+            }
+            PresentationMode::Lesson(frame) if !frame.narrates_last_step => {
+                return next.filter(|_| self.broadcast().is_empty());
+            }
+            PresentationMode::Lesson(_) | PresentationMode::Interactive { .. } => {}
+        }
+        let Action::Deliver(envelope) = &self.emphasized_step()?.action else {
+            return None;
+        };
+        let delivered = MessageView {
+            envelope,
+            state: MessageState::JustDelivered,
+            is_new: false,
+        };
+        reply.or(self.view.shows_message(envelope).then_some(delivered))
+    }
+
+    /// Returns the messages that the last step sent, if they are to be drawn as a fan.
+    pub fn broadcast(&self) -> Vec<&'a Envelope> {
+        let is_new =
+            |message: &&MessageView<'_>| message.is_new && message.state != MessageState::Blocked;
+        let sent: Vec<_> = self
+            .messages
+            .iter()
+            .filter(is_new)
+            .map(|message| message.envelope)
+            .collect();
+        let is_one_message = sent
+            .iter()
+            .all(|envelope| envelope.message == sent[0].message);
+        if sent.len() > 1 && is_one_message && !self.is_clock_running() {
+            sent
+        } else {
+            Vec::new()
+        }
+    }
+
+    /// Gives digits to those of the `drawn` messages that can be delivered, and to no others.
+    pub fn number_messages(&self, is_drawn: impl Fn(&Envelope) -> bool) {
+        let Some(keys) = self.digit_keys else {
+            return;
+        };
+        let deliverable = self
+            .messages
+            .iter()
+            .filter(|message| message.state == MessageState::Deliverable);
+        let drawn: Vec<_> = deliverable
+            .map(|message| message.envelope)
+            .filter(|envelope| is_drawn(envelope))
+            .collect();
+        keys.borrow_mut()
+            .number(self.run, &drawn, self.selected_message());
+    }
+
+    /// Returns the digit that picks `message`. Where nothing is drawn, as in line mode, every
+    /// message counts as drawn.
+    pub fn digit_of(&self, message: &MessageView<'_>) -> Option<u8> {
+        let keys = self.digit_keys.filter(|_| message.is_in_flight())?;
+        if !keys.borrow().is_numbered(self.run) {
+            self.number_messages(|_| true);
+        }
+        keys.borrow().digit_of(message.envelope)
+    }
+
+    /// Returns `true` if messages show their digits.
+    pub const fn shows_message_digits(&self) -> bool {
+        let is_paused = matches!(
+            self.presentation,
+            PresentationMode::Interactive {
+                is_playing: false,
+                ..
+            }
+        );
+        is_paused || matches!(self.selection, Some(Selection::Message(_)))
+    }
+
+    /// Returns `true` if rejections are marked. An open question may ask whether a reply is one.
+    pub fn marks_rejections(&self) -> bool {
+        self.is_interactive() || self.spoiler_level() != SpoilerLevel::Nothing
+    }
+
+    /// Returns `true` if `envelope` is a rejection and may be marked as one.
     pub fn is_marked_as_rejection(&self, envelope: &Envelope) -> bool {
-        envelope.message.is_rejection() && self.spoiler_level() != SpoilerLevel::Nothing
+        envelope.message.is_rejection() && self.marks_rejections()
     }
 
-    /// Returns the virtual time until `message` arrives, or `None` outside timed mode.
-    pub fn time_to_arrival(&self, message: &MessageView) -> Option<Duration> {
-        let arrival = self.run.clock()?.arrival_time(&message.envelope)?;
+    /// Returns ` rejects 0.0` if `envelope` is marked as a rejection, which carries another ballot.
+    pub fn rejection_note(&self, envelope: &Envelope) -> Option<String> {
+        let refused = envelope.message.request_ballot()?;
+        self.is_marked_as_rejection(envelope)
+            .then(|| format!(" rejects {refused}"))
+    }
+
+    /// Returns the virtual time until `envelope` arrives, or `None` outside timed mode.
+    pub fn time_to_arrival(&self, envelope: &Envelope) -> Option<Duration> {
+        let arrival = self.run.clock()?.arrival_time(envelope)?;
         Some(arrival.saturating_sub(self.virtual_time()?))
     }
-}
 
-/// Returns the messages that the last step dropped or, in a lesson, delivered.
-fn just_removed_messages(scene: &RunScene<'_>) -> Vec<MessageView> {
-    let RunScene {
-        run,
-        view,
-        presentation,
-        ..
-    } = scene;
-    if !presentation.shows_last_step(run, view) {
-        return Vec::new();
-    }
-    if let Some(Action::Deliver(envelope)) = run.last_action()
-        && !presentation.is_interactive()
-    {
-        return vec![MessageView::unnumbered(
-            envelope,
-            MessageState::JustDelivered,
-        )];
-    }
-    // A lesson may drop a whole broadcast in one frame.
-    let max_steps = if presentation.is_interactive() {
-        1
-    } else {
-        usize::MAX
-    };
-    let mut dropped = Vec::new();
-    for (_, step) in run.past_steps_newest_first().take(max_steps) {
-        let Action::Drop(envelope) = &step.action else {
-            break;
+    pub(super) fn list_messages(&self) -> Vec<MessageView<'a>> {
+        let (view, world) = (self.view, self.world());
+        let is_displayed = |InFlightMessage { envelope, .. }: &InFlightMessage<'_>| {
+            view.shows_message(envelope)
+                && (view.shows_process(envelope.to) || world.is_up(envelope.to))
         };
-        if view.shows_message(envelope) {
-            dropped.push(MessageView::unnumbered(envelope, MessageState::JustDropped));
+        let mut messages = Vec::new();
+        for message in self.run.messages_in_flight().filter(is_displayed) {
+            let envelope = message.envelope;
+            let state = if !world.are_connected(envelope.from, envelope.to) {
+                MessageState::Blocked
+            } else if world.is_up(envelope.to) {
+                MessageState::Deliverable
+            } else {
+                MessageState::Held
+            };
+            let is_new = message.sent_at_step == self.run.step_number();
+            messages.push(MessageView {
+                envelope,
+                state,
+                is_new,
+            });
         }
+        if matches!(self.presentation, PresentationMode::Preview) {
+            messages.retain(|message| message.is_new);
+        }
+        messages.extend(self.just_dropped_messages());
+        messages
     }
-    dropped.reverse();
-    dropped
-}
 
-/// Returns the visible messages in flight. `selected` is included even if the list is truncated.
-fn visible_in_flight_messages(
-    scene: &RunScene<'_>,
-    selected: Option<&Envelope>,
-) -> Vec<MessageView> {
-    let RunScene { run, view, .. } = scene;
-    let is_displayed = |message: &InFlightMessage<'_>| {
-        let to = message.envelope.to;
-        view.shows_message(message.envelope) && (view.shows_process(to) || run.world().is_up(to))
-    };
-    let displayed: Vec<_> = run.messages_in_flight().filter(is_displayed).collect();
-    let middle = MAX_MESSAGES_AT_EACH_END..displayed.len().saturating_sub(MAX_MESSAGES_AT_EACH_END);
-    let mut messages = Vec::new();
-    for (index, message) in displayed.into_iter().enumerate() {
-        let digit = scene.digit_keys.digit_for_message(message.envelope);
-        if digit.is_some() || !middle.contains(&index) {
-            messages.push(MessageView::in_flight(message, digit, run.world()));
-        }
-    }
-    if let Some(selected) = selected
-        && view.shows_message(selected)
-        && run.world().network().contains(selected)
-        && !messages.iter().any(|message| message.envelope == *selected)
-    {
-        messages.push(MessageView {
-            sent_at_step: run.step_number(),
-            ..MessageView::unnumbered(selected, MessageState::Deliverable)
+    fn just_dropped_messages(&self) -> impl Iterator<Item = MessageView<'a>> {
+        // A lesson may drop a whole broadcast in one frame.
+        let steps = match self.narrated_step() {
+            None => 0,
+            Some(_) if self.is_interactive() => 1,
+            Some(_) => usize::MAX,
+        };
+        let newest = self.run.past_steps_newest_first().take(steps);
+        let dropped = newest.map_while(|(_, step)| match &step.action {
+            Action::Drop(envelope) => Some(envelope),
+            _ => None,
         });
+        let shown = dropped.filter(|envelope| self.view.shows_message(envelope));
+        shown.map(|envelope| MessageView {
+            envelope,
+            state: MessageState::JustDropped,
+            is_new: false,
+        })
     }
-    messages
 }

@@ -1,74 +1,110 @@
 //! The view model: everything the widgets need to draw a run, independent of input and layout.
 //!
-//! A screen describes its run as a [`RunScene`], and the app adds the [`UserViewState`]. The model
-//! built from the two answers questions about the messages, the processes and the progress of the
-//! run.
+//! It is built once per frame, and answers questions about the messages, the processes and the
+//! progress of the run.
 
 mod messages;
 mod processes;
 mod progress;
-mod scene;
 
+use std::cell::RefCell;
 use std::time::Duration;
 
-use crate::app::digit_keys::DigitKeys;
-use crate::lesson::{FrameKind, TimedPart};
+use crate::lesson::{LessonFrame, TimedPart};
 use crate::narration::{SpoilerLevel, ViewOptions};
 use crate::sim::format::format_count;
-use crate::sim::{Action, Clock, State, Step, World};
+use crate::sim::{Action, Clock, Envelope, Machine, State, Step, World};
 use crate::timeline::RunTree;
+
+use super::digit_keys::DigitKeys;
 
 pub use messages::{MessageState, MessageView};
 pub use processes::{ClientCommandProgress, ClientCommandStatus, ElectionCountdown, NodeBadge};
-pub use scene::PromptTargets;
-pub(super) use scene::{PresentationMode, RunScene, UserViewState};
-
-use messages::visible_messages;
 
 /// The view model for a run.
 pub struct RunViewModel<'a> {
     /// The run.
     pub run: &'a RunTree,
     /// The fields and concepts that are visible.
-    pub view: ViewOptions,
+    pub view: &'a ViewOptions,
     presentation: PresentationMode<'a>,
-    next_action: Option<Action>,
-    messages: Vec<MessageView>,
-    user: UserViewState,
+    messages: Vec<MessageView<'a>>,
+    /// The action that Space applies.
+    pub(super) next_action: Option<&'a Action>,
+    /// What the user is picking, with the arrow keys or in a prompt.
+    pub(super) selection: Option<Selection<'a>>,
+    /// Absent where the user can't pick a message. Drawing fills it in, since only the layout
+    /// knows which messages have room.
+    pub(super) digit_keys: Option<&'a RefCell<DigitKeys>>,
+    /// The progress of the step animation, from 0.0 to 1.0.
+    pub(super) animation_progress: Option<f32>,
+}
+
+/// The purpose for which a run is shown, which decides how much of it is revealed.
+#[derive(Clone, Copy)]
+pub(super) enum PresentationMode<'a> {
+    /// A run that the user controls.
+    Interactive {
+        is_playing: bool,
+        spoiler_level: SpoilerLevel,
+        /// The virtual time in timed mode.
+        now: Option<Duration>,
+    },
+    /// A frame of a lesson.
+    Lesson(&'a LessonFrame),
+    /// A state on its own, which shows nothing of the last step but its wires.
+    Figure {
+        wired_message: Option<MessageView<'a>>,
+        spoiler_level: SpoilerLevel,
+        shows_votes: bool,
+    },
+    /// An illustration of a menu item, with only the messages that the last step sent.
+    Preview,
+}
+
+/// The things in the cluster that the user is picking from.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Selection<'a> {
+    /// The message that Enter would confirm.
+    Message(&'a Envelope),
+    /// Nodes or servers.
+    Machines {
+        /// The valid targets.
+        candidates: &'a [Machine],
+        /// The targets that Enter would confirm.
+        selected: Vec<Machine>,
+    },
 }
 
 impl<'a> RunViewModel<'a> {
-    pub(super) fn new(scene: RunScene<'a>, user: UserViewState) -> Self {
-        let messages = visible_messages(&scene, &user);
-        let next_action = match &user.prompt {
-            Some(PromptTargets::Message(envelope)) => Some(Action::Deliver(envelope.clone())),
-            _ => scene.next_action,
+    pub(super) fn new(
+        run: &'a RunTree,
+        view: &'a ViewOptions,
+        presentation: PresentationMode<'a>,
+    ) -> Self {
+        let mut model = Self {
+            run,
+            view,
+            presentation,
+            messages: Vec::new(),
+            next_action: None,
+            selection: None,
+            digit_keys: None,
+            animation_progress: None,
         };
-        Self {
-            run: scene.run,
-            view: scene.view,
-            presentation: scene.presentation,
-            next_action,
-            messages,
-            user,
-        }
+        model.messages = model.list_messages();
+        model
     }
 
-    /// Returns the model of the same state for a figure: it has no digits, no selection and no
-    /// highlights, and includes the stale messages.
+    /// Returns the model of the same state for a figure, which has no digits and no highlights.
     #[must_use]
     pub fn into_figure(self) -> Self {
         let presentation = PresentationMode::Figure {
+            wired_message: self.wired_message(),
             spoiler_level: self.spoiler_level(),
             shows_votes: self.shows_votes(),
         };
-        Self::from(RunScene {
-            run: self.run,
-            view: self.view,
-            digit_keys: DigitKeys::default(),
-            next_action: None,
-            presentation,
-        })
+        Self::new(self.run, self.view, presentation)
     }
 
     /// Returns the current state of the run.
@@ -81,20 +117,19 @@ impl<'a> RunViewModel<'a> {
         self.run.world()
     }
 
-    /// Returns the action that Space applies, or the delivery of the message that a prompt
-    /// suggests.
-    pub const fn next_action(&self) -> Option<&Action> {
-        self.next_action.as_ref()
+    /// Returns the action that Space applies.
+    pub const fn next_action(&self) -> Option<&'a Action> {
+        self.next_action
     }
 
-    /// Returns the targets of the open prompt.
-    pub const fn prompt_targets(&self) -> Option<&PromptTargets> {
-        self.user.prompt.as_ref()
+    /// Returns what the user is picking.
+    pub const fn selection(&self) -> Option<&Selection<'a>> {
+        self.selection.as_ref()
     }
 
     /// Returns the progress of the step animation, from 0.0 to 1.0, or `None` if it isn't running.
     pub const fn animation_progress(&self) -> Option<f32> {
-        self.user.animation_progress
+        self.animation_progress
     }
 
     /// Returns the virtual time in timed mode. During autoplay it runs ahead of the last step's
@@ -108,31 +143,36 @@ impl<'a> RunViewModel<'a> {
 
     /// Returns `true` if the user controls the run, rather than paging through a lesson.
     pub const fn is_interactive(&self) -> bool {
-        self.presentation.is_interactive()
+        matches!(self.presentation, PresentationMode::Interactive { .. })
     }
 
     /// Returns how much may be revealed about what happens next.
     pub const fn spoiler_level(&self) -> SpoilerLevel {
-        self.presentation.spoiler_level()
+        match self.presentation {
+            PresentationMode::Interactive { spoiler_level, .. }
+            | PresentationMode::Figure { spoiler_level, .. } => spoiler_level,
+            PresentationMode::Lesson(frame) => frame.spoiler_level,
+            PresentationMode::Preview => SpoilerLevel::Page,
+        }
     }
 
-    /// Returns `true` if messages show their digits.
-    pub const fn shows_message_digits(&self) -> bool {
-        match (&self.user.prompt, &self.presentation) {
-            (Some(PromptTargets::Message(_)), _) => true,
-            (_, PresentationMode::Interactive { shows_digits, .. }) => *shows_digits,
-            // A written solution refers to messages by number.
-            (_, PresentationMode::Handout(frame)) => matches!(frame.kind, FrameKind::Task(_)),
-            _ => false,
-        }
+    /// Returns `true` if steps follow each other too fast for any of them to be emphasized.
+    const fn is_clock_running(&self) -> bool {
+        let is_playing = matches!(
+            self.presentation,
+            PresentationMode::Interactive {
+                is_playing: true,
+                now: Some(_),
+                ..
+            }
+        );
+        is_playing && self.selection.is_none()
     }
 
     /// Returns `true` if the vote grid may be shown.
     pub const fn shows_votes(&self) -> bool {
         match self.presentation {
-            PresentationMode::Lesson(frame) | PresentationMode::Handout(frame) => {
-                frame.shows_vote_table
-            }
+            PresentationMode::Lesson(frame) => frame.shows_vote_table,
             PresentationMode::Figure { shows_votes, .. } => shows_votes,
             _ => true,
         }
@@ -146,9 +186,7 @@ impl<'a> RunViewModel<'a> {
     /// Returns the part of a timed experiment that the lesson shows, if any.
     pub fn timed_part(&self) -> Option<&'a TimedPart> {
         match self.presentation {
-            PresentationMode::Lesson(frame) | PresentationMode::Handout(frame) => {
-                frame.timed_part.as_deref()
-            }
+            PresentationMode::Lesson(frame) => frame.timed_part.as_deref(),
             PresentationMode::Interactive { .. }
             | PresentationMode::Preview
             | PresentationMode::Figure { .. } => None,
@@ -183,16 +221,22 @@ impl<'a> RunViewModel<'a> {
         Some(figures)
     }
 
-    /// Returns the last step, if it is narrated and highlighted.
-    fn highlighted_step(&self) -> Option<&'a Step> {
-        let is_shown = self.presentation.shows_last_step(self.run, &self.view);
-        self.run.last_step().filter(|_| is_shown)
+    /// Returns the last step, if it is narrated.
+    fn narrated_step(&self) -> Option<&'a Step> {
+        let step = self.run.last_step()?;
+        let is_shown = match self.presentation {
+            PresentationMode::Lesson(frame) => frame.narrates_last_step,
+            PresentationMode::Figure { .. } | PresentationMode::Preview => false,
+            PresentationMode::Interactive { .. } => {
+                let message = step.action.envelope();
+                message.is_none_or(|message| self.view.shows_message(message))
+            }
+        };
+        is_shown.then_some(step)
     }
-}
 
-/// Builds the model without any of the user's preferences.
-impl<'a> From<RunScene<'a>> for RunViewModel<'a> {
-    fn from(scene: RunScene<'a>) -> Self {
-        Self::new(scene, UserViewState::default())
+    /// Returns the last step, if the picture emphasizes it.
+    fn emphasized_step(&self) -> Option<&'a Step> {
+        self.narrated_step().filter(|_| !self.is_clock_running())
     }
 }

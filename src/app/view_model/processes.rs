@@ -2,9 +2,10 @@
 
 use std::time::Duration;
 
-use crate::narration::{HideableConcept, VisibleField, process_status_lines, visible_fields};
+use crate::narration::{HideableConcept, Tally, VisibleField, process_status_line, visible_fields};
+use crate::protocol::{Ballot, PValue};
 use crate::protocol::{ClientId, CommandId, LeaderId, ProcessId};
-use crate::sim::{AcceptorStatus, Action, FailureDetector, Machine, ProcessField};
+use crate::sim::{AcceptorStatus, ActionClass, FailureDetector, Machine, ProcessField};
 
 use super::RunViewModel;
 
@@ -19,6 +20,8 @@ pub enum NodeBadge {
     Active,
     /// The leader's scout is waiting for promises.
     Scouting,
+    /// The leader has heard of a higher ballot, and is passive.
+    Preempted,
     /// The acceptor has not been part of any configuration.
     Standby,
     /// A reconfiguration has replaced the acceptor.
@@ -71,11 +74,6 @@ impl RunViewModel<'_> {
         self.view.shows_concept(HideableConcept::Clients) && self.world().cluster().clients > 0
     }
 
-    /// Returns `true` if fields in stable storage are tagged, space permitting.
-    pub fn shows_disk_tags(&self) -> bool {
-        self.is_interactive() && self.view.shows_concept(HideableConcept::Details)
-    }
-
     /// Returns the processes on each side of the partition, the largest side first.
     ///
     /// Returns a single side unless the cut links divide all servers into groups. Clients that
@@ -105,14 +103,51 @@ impl RunViewModel<'_> {
 
     /// Returns the visible fields of `process`, with the newest `max_entries` entries of each list.
     pub fn visible_fields(&self, process: ProcessId, max_entries: usize) -> Vec<VisibleField> {
-        let before = self.highlighted_step().map(|step| &step.before.world);
-        visible_fields(&self.view, before, self.world(), process, max_entries)
+        let before = self.emphasized_step().map(|step| &step.before.world);
+        visible_fields(self.view, before, self.world(), process, max_entries)
     }
 
-    /// Returns what `process` is waiting for, the most important line first, worded to fit `width`
-    /// columns.
-    pub fn process_status_lines(&self, process: ProcessId, width: usize) -> Vec<String> {
-        process_status_lines(&self.view, self.world(), process, width)
+    /// Returns what `process` is waiting for or has heard, worded to fit `width` columns.
+    pub fn process_status_line(&self, process: ProcessId, width: usize) -> Option<String> {
+        process_status_line(self.view, self.world(), process, width)
+    }
+
+    /// Returns the replies that `process` is counting, if it is a leader.
+    pub fn tally(&self, process: ProcessId) -> Option<Tally> {
+        let ProcessId::Leader(id) = process else {
+            return None;
+        };
+        let last_step = self.emphasized_step().filter(|_| self.marks_rejections());
+        Tally::new(
+            self.view,
+            self.state(),
+            last_step,
+            &self.world().leader(id)?.state,
+        )
+    }
+
+    /// Returns the ballot that `process` has adopted, if it is an acceptor that shows its `ballot_num`.
+    pub fn adopted_ballot(&self, process: ProcessId) -> Option<Ballot> {
+        let ProcessId::Acceptor(id) = process else {
+            return None;
+        };
+        let is_shown =
+            self.world().is_up(process) && self.view.shows_field(process, ProcessField::BallotNum);
+        self.world().promised_ballot(id).filter(|_| is_shown)
+    }
+
+    /// Returns the pvalue that has just become chosen, if `process` is among its voters.
+    pub fn choosing_vote(&self, process: ProcessId) -> Option<PValue> {
+        let ProcessId::Acceptor(id) = process else {
+            return None;
+        };
+        self.emphasized_step()?;
+        let chosen = self.newly_chosen_pvalue()?;
+        self.run
+            .history()
+            .voters(&chosen)
+            .contains(id)
+            .then_some(chosen)
     }
 
     /// Returns the countdown of `leader`, if its failure detector is running.
@@ -137,7 +172,12 @@ impl RunViewModel<'_> {
             ProcessId::Leader(id) => {
                 let leader = &self.world().leader(id)?.state;
                 let scouting = leader.is_scouting().then_some(NodeBadge::Scouting);
-                leader.active.then_some(NodeBadge::Active).or(scouting)
+                let preempted = leader.preempted_by.map(|_| NodeBadge::Preempted);
+                leader
+                    .active
+                    .then_some(NodeBadge::Active)
+                    .or(scouting)
+                    .or(preempted)
             }
             ProcessId::Acceptor(id) => match self.world().acceptor_status(id) {
                 AcceptorStatus::Member => None,
@@ -156,13 +196,44 @@ impl RunViewModel<'_> {
             .is_some_and(|field| options.survives_crash(field))
     }
 
-    /// Returns `true` if `process` handled the last step.
+    /// Returns `true` if `process` handled the last step, so that its box may show a changed value
+    /// in reverse video. A selection takes the reverse video instead.
     pub fn just_acted(&self, process: ProcessId) -> bool {
-        match self.highlighted_step().map(|step| &step.action) {
-            None | Some(Action::Drop(_) | Action::Duplicate(_)) => false,
-            Some(Action::Deliver(envelope)) => envelope.to == process,
-            Some(action) => action.involved_processes().any(|actor| actor == process),
+        let Some(step) = self.emphasized_step().filter(|_| self.selection.is_none()) else {
+            return false;
+        };
+        match step.action.class() {
+            ActionClass::Delivery(envelope) => envelope.to == process,
+            ActionClass::Initiative(actor) | ActionClass::Retransmission(actor) => actor == process,
+            ActionClass::Restart(machine) => machine.hosts(process),
+            ActionClass::Ping(_)
+            | ActionClass::Loss(_)
+            | ActionClass::Duplication(_)
+            | ActionClass::Crash(_)
+            | ActionClass::LinkCut
+            | ActionClass::Slowdown(_)
+            | ActionClass::NetworkRepair
+            | ActionClass::Bookkeeping => false,
         }
+    }
+
+    /// Returns the one of the `drawn` fields of `process` whose change is shown in reverse video.
+    pub fn emphasized_field(
+        &self,
+        process: ProcessId,
+        drawn: &[VisibleField],
+    ) -> Option<ProcessField> {
+        use ProcessField::{Accepted, Active, App, BallotNum, Decisions, GcSlot, Log, Proposals};
+        // A leader's border already shows `active`, and a replica's state follows from its log.
+        let most_telling_first = [
+            Accepted, Log, Decisions, Proposals, BallotNum, Active, GcSlot, App,
+        ];
+        let has_changed = |wanted: &ProcessField| {
+            let mut fields = drawn.iter();
+            fields.any(|field| field.field == *wanted && field.last_changed_value().is_some())
+        };
+        let field = most_telling_first.into_iter().find(has_changed);
+        field.filter(|_| self.just_acted(process))
     }
 
     /// Returns the latest command of `client`, or `None` if it has submitted none.

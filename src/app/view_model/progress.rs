@@ -3,7 +3,7 @@
 use crate::narration::{
     HideableConcept, VoteTable, describe_violation, join_with_and, narrate_step,
 };
-use crate::protocol::{CommandId, MessageKind, Slot};
+use crate::protocol::{MessageKind, PValue, Slot};
 use crate::sim::{Action, ProcessField, Step, Violation};
 
 use super::RunViewModel;
@@ -11,7 +11,7 @@ use super::RunViewModel;
 impl RunViewModel<'_> {
     /// Returns the narration of the last step, unless the view hides that step.
     pub fn last_step_narration(&self) -> Option<String> {
-        let step = self.highlighted_step()?;
+        let step = self.narrated_step()?;
         let is_hidden = match &step.action {
             Action::SetOption(_) => {
                 !self.is_interactive() && !self.view.shows_concept(HideableConcept::Rules)
@@ -20,12 +20,12 @@ impl RunViewModel<'_> {
                 self.view.hidden_messages.contains(&envelope.message.kind())
             }),
         };
-        (!is_hidden).then(|| narrate_step(&self.view, step))
+        (!is_hidden).then(|| narrate_step(self.view, step))
     }
 
     /// Describes the invariant that the last step violated, if the view may mention it.
     pub fn describe_new_violation(&self) -> Option<String> {
-        self.describe_violations_of(self.highlighted_step()?)
+        self.describe_violations_of(self.narrated_step()?)
             .into_iter()
             .next()
     }
@@ -37,20 +37,14 @@ impl RunViewModel<'_> {
         violations
             .iter()
             .filter(move |violation| shows_all || matches!(violation, Violation::Conflict(_)))
-            .map(|violation| describe_violation(&self.view, &step.after.world, violation))
+            .map(|violation| describe_violation(self.view, &step.after.world, violation))
             .collect()
     }
 
-    /// Returns the command that became chosen in the last step, if the view may reveal it.
-    pub fn newly_chosen_command(&self) -> Option<CommandId> {
-        let vote = self
-            .highlighted_step()?
-            .after
-            .monitor
-            .newly_chosen_pvalue()?;
-        self.view
-            .shows_concept(HideableConcept::Chosen)
-            .then_some(vote.command)
+    /// Returns the pvalue that became chosen in the last step, if the view may reveal it.
+    pub fn newly_chosen_pvalue(&self) -> Option<PValue> {
+        let vote = self.narrated_step()?.after.monitor.newly_chosen_pvalue();
+        vote.filter(|_| self.view.shows_concept(HideableConcept::Chosen))
     }
 
     /// Returns a headline such as `slot 1: A is chosen` for the slot that was chosen last.
@@ -72,7 +66,7 @@ impl RunViewModel<'_> {
         ))
     }
 
-    /// Returns the votes for the slot of the selected or last message, or else for the newest slot.
+    /// Returns the votes for the slot of the last or the next message, or else for the newest slot.
     ///
     /// Returns `None` before phase 2 has begun, and if the view hides what acceptors accept.
     pub fn focused_slot_vote_table(&self) -> Option<VoteTable> {
@@ -85,14 +79,10 @@ impl RunViewModel<'_> {
         {
             return None;
         }
-        let mut messages = [
-            self.selected_message(),
+        let messages = [
             self.run.last_action().and_then(Action::envelope),
+            self.selected_message(),
         ];
-        if !self.is_interactive() {
-            // A lesson's text is about the last step.
-            messages.reverse();
-        }
         let message_slots = messages
             .into_iter()
             .flatten()

@@ -5,7 +5,7 @@ mod connectivity;
 mod deviation_check;
 mod direct_actions;
 mod enabled_actions;
-mod message_relevance;
+
 mod not_enabled;
 mod reconfiguration;
 
@@ -21,7 +21,7 @@ use super::setup::{ClientRequest, Setup, SetupError, check_cluster, check_option
 use super::{Machine, Network, Partition, Process, ProcessRef};
 
 pub(super) use direct_actions::MAX_ROUND;
-pub use message_relevance::MessageRelevance;
+
 pub use not_enabled::NotEnabled;
 pub use reconfiguration::{AcceptorStatus, MembershipChange};
 

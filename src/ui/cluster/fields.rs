@@ -7,9 +7,11 @@ use ratatui::text::Line;
 
 use crate::app::RunViewModel;
 use crate::narration::VisibleField;
+use crate::protocol::ProcessId;
+use crate::sim::Detail;
 use crate::ui::highlight::highlight_notation;
-use crate::ui::text::{display_width, first_fitting_text, truncate};
-use crate::ui::theme::{BOLD, PLAIN};
+use crate::ui::text::{display_width, first_fitting_text};
+use crate::ui::theme::{BOLD, PLAIN, SELECTED, choosing_vote_style};
 
 /// A field, broken into lines.
 pub(super) struct FieldText {
@@ -30,63 +32,113 @@ impl From<Line<'static>> for FieldText {
     }
 }
 
-/// Formats `name: value` in at most `max_rows` lines of `width` columns.
-///
-/// A list that doesn't fit shows its last entries, or else starts at the one that has just changed.
-/// In a narrow box, the name gives way to the value.
-pub(super) fn field_text(
-    model: &RunViewModel<'_>,
-    field: &VisibleField,
-    width: u16,
-    max_rows: u16,
-) -> FieldText {
-    let name = field.field.name();
-    if field.is_list {
-        let label = format!("{name}: ");
-        let list = ListFormatter {
-            field,
-            label: &label,
-            width,
-            max_rows,
+/// A field of a process, and the one of its values that stands out.
+#[derive(Clone, Copy)]
+pub(super) struct StyledField<'a> {
+    model: &'a RunViewModel<'a>,
+    field: &'a VisibleField,
+    /// The index of the value that has to be visible, and its style.
+    focus: Option<(usize, Style)>,
+}
+
+impl<'a> StyledField<'a> {
+    /// Styles `field`, which is one of the fields of `process` that are `drawn`.
+    pub(super) fn new(
+        model: &'a RunViewModel<'a>,
+        process: ProcessId,
+        field: &'a VisibleField,
+        drawn: &[VisibleField],
+    ) -> Self {
+        let choosing_vote = model.choosing_vote(process).and_then(|vote| {
+            let text = model.view.notation(Detail::Full).pvalue(vote);
+            let index = field.values.iter().position(|(value, _)| *value == text)?;
+            Some((index, choosing_vote_style(vote.command)))
+        });
+        let is_emphasized = model.emphasized_field(process, drawn) == Some(field.field);
+        let style = if is_emphasized {
+            SELECTED.patch(BOLD)
+        } else {
+            BOLD
         };
-        let unlabeled = ListFormatter { label: "", ..list };
-        let text = list.format(model).or_else(|| unlabeled.format(model));
-        return text.unwrap_or_else(|| list.without_entries());
+        let changed = field.last_changed_value().map(|index| (index, style));
+        Self {
+            model,
+            field,
+            focus: choosing_vote.or(changed),
+        }
     }
-    let (value, is_new) = field.values.first().cloned().unwrap_or_default();
-    let short_name = name.trim_end_matches("_num");
-    let texts = [
-        format!("{name}: {value}"),
-        format!("{name}:{value}"),
-        format!("{short_name}: {value}"),
-        value,
-    ];
-    let text = first_fitting_text(texts, width);
-    highlight_notation(model, &text, bold_if_new(is_new)).into()
-}
 
-/// Returns the value of `field`, without its name, in one line of `width` columns.
-pub(super) fn field_value_line(
-    model: &RunViewModel<'_>,
-    field: &VisibleField,
-    width: u16,
-) -> Line<'static> {
-    if !field.is_list {
-        let (value, is_new) = field.values.first().cloned().unwrap_or_default();
-        return highlight_notation(model, &truncate(&value, width), bold_if_new(is_new));
+    /// Formats `name: value` in at most `max_rows` lines of `width` columns.
+    ///
+    /// A list that doesn't fit shows its last entries, or else starts at the one that has just
+    /// changed. In a narrow box, the name gives way to the value.
+    pub(super) fn text(self, width: u16, max_rows: u16) -> FieldText {
+        let name = self.field.field.name();
+        if self.field.is_list {
+            let label = format!("{name}: ");
+            let list = ListFormatter {
+                styled: self,
+                label: &label,
+                width,
+                max_rows,
+            };
+            let unlabeled = ListFormatter { label: "", ..list };
+            let text = list.format().or_else(|| unlabeled.format());
+            return text.unwrap_or_else(|| list.without_entries());
+        }
+        let value = self.single_value();
+        let mut texts = Vec::from_iter(self.change().map(|change| format!("{name}: {change}")));
+        texts.extend([
+            format!("{name}: {value}{}", self.field.remark),
+            format!("{name}: {value}"),
+            format!("{name}:{value}"),
+            format!("{}: {value}", name.trim_end_matches("_num")),
+            value.to_owned(),
+        ]);
+        self.highlight(0, &first_fitting_text(texts, width)).into()
     }
-    let list = ListFormatter {
-        field,
-        label: "",
-        width,
-        max_rows: 1,
-    };
-    let mut text = list.format(model).unwrap_or_else(|| list.without_entries());
-    text.lines.swap_remove(0)
-}
 
-const fn bold_if_new(is_new: bool) -> Style {
-    if is_new { BOLD } else { PLAIN }
+    /// Returns the value without its name, in one line of `width` columns.
+    pub(super) fn value_line(self, width: u16) -> Line<'static> {
+        if !self.field.is_list {
+            let texts = self
+                .change()
+                .into_iter()
+                .chain([self.single_value().to_owned()]);
+            return self.highlight(0, &first_fitting_text(texts, width));
+        }
+        let list = ListFormatter {
+            styled: self,
+            label: "",
+            width,
+            max_rows: 1,
+        };
+        let mut text = list.format().unwrap_or_else(|| list.without_entries());
+        text.lines.swap_remove(0)
+    }
+
+    fn single_value(self) -> &'a str {
+        self.field.values.first().map_or("", |(value, _)| value)
+    }
+
+    /// Returns `true → false` if the last step replaced the value.
+    fn change(self) -> Option<String> {
+        Some(format!(
+            "{} → {}",
+            self.field.replaced.as_ref()?,
+            self.single_value()
+        ))
+    }
+
+    /// Styles `text`, which stands for the value at `index`.
+    fn highlight(self, index: usize, text: &str) -> Line<'static> {
+        let style = match (self.focus, self.field.values.get(index)) {
+            (Some((focused, style)), _) if focused == index => style,
+            (_, Some((_, true))) => BOLD,
+            _ => PLAIN,
+        };
+        highlight_notation(self.model, text, style)
+    }
 }
 
 /// The use of spaces in a list.
@@ -119,7 +171,7 @@ impl Spacing {
 
 #[derive(Clone, Copy)]
 struct ListFormatter<'a> {
-    field: &'a VisibleField,
+    styled: StyledField<'a>,
     label: &'a str,
     width: u16,
     max_rows: u16,
@@ -135,8 +187,8 @@ struct ListLayout {
 
 impl ListFormatter<'_> {
     /// Returns `None` if the list is empty or not even one entry fits.
-    fn format(self, model: &RunViewModel<'_>) -> Option<FieldText> {
-        let values = &self.field.values;
+    fn format(self) -> Option<FieldText> {
+        let values = &self.styled.field.values;
         let ListLayout {
             shown,
             spacing,
@@ -150,24 +202,22 @@ impl ListFormatter<'_> {
             } else if index > shown.start {
                 line.push_span(spacing.gap());
             }
-            let (value, is_new) = &values[index];
-            line.extend(highlight_notation(
-                model,
-                &spacing.apply(value),
-                bold_if_new(*is_new),
-            ));
+            line.extend(
+                self.styled
+                    .highlight(index, &spacing.apply(&values[index].0)),
+            );
             line.push_span(self.punctuation_after(index, &shown));
         }
         lines.push(line);
         Some(FieldText {
             lines,
-            earlier: self.field.omitted + shown.start,
+            earlier: self.styled.field.omitted + shown.start,
             later: values.len() - shown.end,
         })
     }
 
     fn without_entries(self) -> FieldText {
-        let earlier = self.field.omitted + self.field.values.len();
+        let earlier = self.styled.field.omitted + self.styled.field.values.len();
         let list = if earlier == 0 { "[]" } else { "[…]" };
         FieldText {
             earlier,
@@ -176,12 +226,12 @@ impl ListFormatter<'_> {
     }
 
     fn choose_entries(self) -> Option<ListLayout> {
-        let values = &self.field.values;
+        let values = &self.styled.field.values;
         let count = values.len();
         let suffixes = (0..count).rev().map(|start| start..count);
         let newest = self.longest_fitting(suffixes)?;
-        match values.iter().rposition(|(_, is_new)| *is_new) {
-            Some(changed) if changed < newest.shown.start => {
+        match self.styled.focus {
+            Some((changed, _)) if changed < newest.shown.start => {
                 self.longest_fitting((changed + 1..=count).map(|end| changed..end))
             }
             _ => Some(newest),
@@ -191,7 +241,7 @@ impl ListFormatter<'_> {
     /// Lays out the last of the growing `ranges` that fits.
     fn longest_fitting(self, ranges: impl Iterator<Item = Range<usize>>) -> Option<ListLayout> {
         // The whole list needs no `…`, so it may fit although a part of it doesn't.
-        let whole = || self.lay_out(0..self.field.values.len());
+        let whole = || self.lay_out(0..self.styled.field.values.len());
         whole().or_else(|| ranges.map_while(|shown| self.lay_out(shown)).last())
     }
 
@@ -211,7 +261,7 @@ impl ListFormatter<'_> {
         let mut column = display_width(&self.opening(&shown));
         let mut breaks = Vec::new();
         for index in shown.clone() {
-            let entry = spacing.apply(&self.field.values[index].0);
+            let entry = spacing.apply(&self.styled.field.values[index].0);
             let width = display_width(&(entry + self.punctuation_after(index, &shown)));
             let start = if index == shown.start {
                 column
@@ -235,14 +285,14 @@ impl ListFormatter<'_> {
     }
 
     fn opening(self, shown: &Range<usize>) -> String {
-        let is_cut = self.field.omitted + shown.start > 0;
+        let is_cut = self.styled.field.omitted + shown.start > 0;
         format!("{}[{}", self.label, if is_cut { "…" } else { "" })
     }
 
     const fn punctuation_after(self, index: usize, shown: &Range<usize>) -> &'static str {
         if index + 1 < shown.end {
             ","
-        } else if shown.end < self.field.values.len() {
+        } else if shown.end < self.styled.field.values.len() {
             "…]"
         } else {
             "]"

@@ -1,31 +1,29 @@
 //! The box of one process: its name, its fields as on the slides, and what it is waiting for.
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::Rect;
+use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
 use ratatui::symbols::border;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
-use crate::app::{NodeBadge, PromptTargets, RunViewModel};
-use crate::narration::VisibleField;
+use crate::app::{ElectionCountdown, NodeBadge, RunViewModel, Selection};
+use crate::narration::{Reply, Tally, VisibleField};
 use crate::protocol::ProcessId;
-use crate::sim::format::format_count;
+use crate::sim::format::{comma_separated, format_count};
 use crate::sim::{Machine, ProcessField};
 use crate::ui::highlight::highlight_notation;
-use crate::ui::text::{display_width, draw_lines, first_fitting_text, pad_to_width};
+use crate::ui::text::{draw_lines, first_fitting_text, format_seconds, nth_row};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
 
-use super::fields::{FieldText, field_text};
-use super::status_lines::process_status_lines;
+use super::fields::{FieldText, StyledField};
 
 /// Minimum box width for padding inside the border.
 pub(super) const MIN_PADDED_WIDTH: u16 = 22;
-/// Minimum box width for tagging the fields in stable storage.
-pub(super) const MIN_TAGGED_WIDTH: u16 = 33;
 /// No box on screen has room for more entries of a list, and on paper they would fill a page.
 const MAX_LIST_ENTRIES: usize = 32;
-const DISK_TAG: &str = " disk";
+/// The width of the gauge that counts down to an election.
+const GAUGE_WIDTH: usize = 8;
 
 const DASHED: border::Set<'_> = border::Set {
     horizontal_top: "╌",
@@ -38,10 +36,8 @@ const DASHED: border::Set<'_> = border::Set {
 pub(super) struct NodeBox<'a> {
     pub(super) model: &'a RunViewModel<'a>,
     pub(super) process: ProcessId,
-    /// The number of messages that don't fit in the lane above the box.
+    /// The number of messages that wait at the process without room for their labels.
     pub(super) overflow: usize,
-    /// Whether the fields in stable storage are tagged.
-    pub(super) shows_disk_tags: bool,
 }
 
 /// The text of a box.
@@ -53,7 +49,7 @@ struct NodeBoxText {
     /// The number of list entries that are hidden after those in `lines`.
     later: usize,
     /// Text for the bottom border.
-    footer: Option<String>,
+    footer: Option<Line<'static>>,
 }
 
 impl Widget for NodeBox<'_> {
@@ -65,20 +61,41 @@ impl Widget for NodeBox<'_> {
             .border_style(border_style)
             .padding(padding_for_width(area.width));
         let inner = block.inner(area);
-        let contents = self.contents(inner);
+        let contents = self.contents(inner, area.width - 4);
         let [name, state] = self.border_titles(badge, &contents, area.width - 2);
         // Where the titles overlap, the last one is on top.
         block = block.title(state.right_aligned()).title(name);
         if let Some(footer) = contents.footer {
-            let footer = format!(" {} ", drop_leading_words_to_fit(&footer, area.width - 4));
-            block = block.title_bottom(
-                highlight_notation(self.model, &footer, Style::reset()).right_aligned(),
-            );
+            let mut padded = Line::from(" ").style(Style::reset());
+            padded.extend(footer);
+            padded.push_span(" ");
+            block = block.title_bottom(padded.right_aligned());
         }
         block.render(area, buf);
         draw_lines(contents.lines, inner, buf);
+        if let Some(ballot) = self.model.adopted_ballot(self.process) {
+            fill_title(
+                theme::leader_fill(ballot.leader),
+                nth_row(area.inner(Margin::new(1, 0)), 0),
+                buf,
+            );
+        }
         if matches!(badge, Some(NodeBadge::Standby | NodeBadge::Retired)) {
             buf.set_style(inner, DIM);
+        }
+    }
+}
+
+/// Fills `row`. Its border gets the color of the fill, and so shows only where there is no color.
+fn fill_title(fill: Style, row: Rect, buf: &mut Buffer) {
+    let background = fill.bg.unwrap_or_default();
+    for position in row.positions() {
+        let cell = &mut buf[position];
+        let is_selected = cell.modifier.contains(SELECTED.add_modifier);
+        if cell.symbol() == border::ROUNDED.horizontal_top {
+            cell.set_fg(background).set_bg(background);
+        } else if !is_selected {
+            cell.set_style(fill);
         }
     }
 }
@@ -98,32 +115,34 @@ impl NodeBox<'_> {
             model,
             process,
             overflow: 0,
-            shows_disk_tags: false,
         };
         let block = Block::bordered().padding(padding_for_width(width));
         let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
-        node.contents(inner).lines.len() as u16
+        node.contents(inner, inner.width).lines.len() as u16
     }
 
-    fn contents(&self, area: Rect) -> NodeBoxText {
+    /// Lays out the text for `area`, and for `footer_width` columns of the bottom border.
+    fn contents(&self, area: Rect, footer_width: u16) -> NodeBoxText {
         if self.model.world().is_up(self.process) {
-            self.running_contents(area)
+            self.running_contents(area, footer_width)
         } else {
-            self.crashed_contents(area)
+            self.crashed_contents(area, footer_width)
         }
     }
 
     fn border_set_and_style(&self, badge: Option<NodeBadge>) -> (border::Set<'static>, Style) {
-        match badge {
-            Some(NodeBadge::Crashed) => (DASHED, FAULT),
-            Some(NodeBadge::Active) => (border::THICK, process_name_style(self.process)),
-            Some(NodeBadge::Scouting) => (border::ROUNDED, process_name_style(self.process)),
+        match (badge, self.model.adopted_ballot(self.process)) {
+            (Some(NodeBadge::Crashed), _) => (DASHED, FAULT),
+            (Some(NodeBadge::Active), _) => (border::THICK, process_name_style(self.process)),
+            (Some(NodeBadge::Scouting), _) => (border::ROUNDED, process_name_style(self.process)),
+            (_, Some(ballot)) => (border::ROUNDED, theme::leader_style(ballot.leader)),
             _ if self.model.just_acted(self.process) => (border::ROUNDED, PLAIN),
             _ => (border::ROUNDED, DIM),
         }
     }
 
     /// Returns the most explicit left and right titles that fit a top border of `width` columns.
+    /// The name and the number of waiting messages are never left out.
     fn border_titles(
         &self,
         badge: Option<NodeBadge>,
@@ -131,38 +150,43 @@ impl NodeBox<'_> {
         width: u16,
     ) -> [Line<'static>; 2] {
         let NodeBoxText { earlier, later, .. } = *contents;
-        let overflow = self.overflow;
         let if_any = |count: usize, text: String| if count > 0 { text } else { String::new() };
         let hidden = if_any(earlier, format!(" {earlier} earlier"))
             + &if_any(later, format!(" {later} later"));
         let short_hidden =
             if_any(earlier, format!(" ↑{earlier}")) + &if_any(later, format!(" ↓{later}"));
-        let messages = if_any(
-            overflow,
-            format!(" +{}", format_count(overflow, "message", "messages")),
-        );
-        let short_messages = if_any(overflow, format!(" +{overflow}▾"));
+        let waiting = if_any(self.overflow, format!(" +{} waiting", self.overflow));
+        let short_waiting = if_any(self.overflow, format!(" +{}", self.overflow));
         let role = format!(" {} ", role_name(self.process));
+        let label = badge.map(|badge| badge_span(badge, self.process));
+        let symbol = badge.map(|badge| badge_symbol_span(badge, self.process));
         let candidates = [
-            (role.as_str(), messages + &hidden),
-            (role.as_str(), short_messages.clone() + &hidden),
-            (" ", short_messages.clone() + &hidden),
-            (" ", short_messages + &short_hidden),
-            (" ", short_hidden),
+            (role.as_str(), waiting.clone() + &hidden, &label),
+            (" ", waiting.clone() + &hidden, &label),
+            (" ", waiting + &short_hidden, &label),
+            (" ", short_waiting.clone() + &short_hidden, &label),
+            (" ", short_waiting.clone() + &short_hidden, &symbol),
         ];
         let mut titles = candidates
             .into_iter()
-            .map(|(role, counts)| self.titles(role, counts, badge));
-        let fitting = titles.find(|[left, right]| left.width() + right.width() <= width.into());
-        fitting.unwrap_or_else(|| self.titles(" ", String::new(), badge))
+            .map(|(role, counts, badge)| self.titles(role, counts, badge.clone()));
+        // The two titles may share the space between them.
+        let fitting =
+            titles.find(|[left, right]| left.width() + right.width() <= usize::from(width) + 1);
+        fitting.unwrap_or_else(|| self.titles(" ", short_waiting, symbol.clone()))
     }
 
-    fn titles(&self, role: &str, counts: String, badge: Option<NodeBadge>) -> [Line<'static>; 2] {
+    fn titles(
+        &self,
+        role: &str,
+        counts: String,
+        badge: Option<Span<'static>>,
+    ) -> [Line<'static>; 2] {
         let name = process_name_span(self.model, self.process);
         let left = Line::from_iter([Span::styled(role.to_owned(), BOLD), name, Span::raw(" ")]);
         let mut right = Line::from(counts);
         if let Some(badge) = badge {
-            right.extend([Span::raw(" "), badge_span(badge, self.process)]);
+            right.extend([Span::raw(" "), badge]);
         }
         if right.width() > 0 {
             right.push_span(" ");
@@ -170,43 +194,63 @@ impl NodeBox<'_> {
         [left, right].map(|title| title.style(Style::reset()))
     }
 
-    /// Shows the fields, then as many status lines as fit. The next one goes on the border.
-    fn running_contents(&self, area: Rect) -> NodeBoxText {
+    /// Shows the fields, then as many status lines as fit. The tally goes on the border, or else the
+    /// first status line if it has no room inside.
+    fn running_contents(&self, area: Rect, footer_width: u16) -> NodeBoxText {
+        let (model, process) = (self.model, self.process);
         let fields = self.fields_that_fit(area.height);
-        let mut status = process_status_lines(self.model, self.process, area.width);
+        let status = self.status_lines(area.width);
         let spare_rows = area.height - fields.len() as u16;
         let status_rows = (spare_rows / 2).min(status.len() as u16);
         let mut contents = self.format_fields(&fields, area.width, spare_rows - status_rows);
 
+        let styled = |text: &String, width| {
+            highlight_notation(model, &drop_leading_words_to_fit(text, width), PLAIN)
+        };
         let free_rows = usize::from(area.height) - contents.lines.len();
-        let hidden_status = status.split_off(status.len().min(free_rows));
-        for text in &status {
-            let text = drop_leading_words_to_fit(text, area.width);
-            contents
-                .lines
-                .push(highlight_notation(self.model, &text, PLAIN));
-        }
-        contents.footer = match hidden_status.as_slice() {
-            [] => None,
-            [only] => Some(only.clone()),
-            [first, ..] if status.is_empty() => Some(first.clone()),
-            rest => Some(format!("+{} more", rest.len())),
+        contents.lines.extend(
+            status
+                .iter()
+                .take(free_rows)
+                .map(|text| styled(text, area.width)),
+        );
+        let has_changed_field = model.emphasized_field(process, &fields).is_some();
+        contents.footer = match model.tally(process) {
+            Some(tally) => {
+                let is_emphasized =
+                    tally.has_changed && model.just_acted(process) && !has_changed_field;
+                Some(tally_line(model, &tally, is_emphasized, footer_width))
+            }
+            None => status.get(free_rows).map(|text| styled(text, footer_width)),
         };
         contents
     }
 
+    /// Returns what the process is waiting for, the most important line first.
+    fn status_lines(&self, width: u16) -> Vec<String> {
+        let mut lines = Vec::new();
+        if let ProcessId::Leader(leader) = self.process
+            && let Some(countdown) = self.model.election_countdown(leader)
+        {
+            lines.extend(election_countdown_lines(&countdown));
+        }
+        lines.extend(self.model.process_status_line(self.process, width.into()));
+        lines
+    }
+
     /// Shows what is in stable storage, and only the names of the fields that were lost.
-    fn crashed_contents(&self, area: Rect) -> NodeBoxText {
+    fn crashed_contents(&self, area: Rect, footer_width: u16) -> NodeBoxText {
         let fields = self.fields_that_fit(area.height);
-        let lost = fields.iter().filter(|field| self.is_lost(field)).count();
-        let footer = match lost {
-            _ if lost == fields.len() => None,
-            0 => Some("on disk".to_owned()),
-            _ => Some("the rest is on disk".to_owned()),
-        };
+        let stored = fields.iter().filter(|field| !self.is_lost(field));
+        let names: Vec<_> = stored.map(|field| field.field).collect();
+        let wordings = [
+            format!("on disk: {}", comma_separated(&names)),
+            format!("{} on disk", format_count(names.len(), "field", "fields")),
+            format!("{} on disk", names.len()),
+        ];
         let spare_rows = area.height - fields.len() as u16;
         NodeBoxText {
-            footer,
+            footer: (!names.is_empty()).then(|| first_fitting_text(wordings, footer_width).into()),
             ..self.format_fields(&fields, area.width, spare_rows)
         }
     }
@@ -238,7 +282,13 @@ impl NodeBox<'_> {
     ) -> NodeBoxText {
         let mut contents = NodeBoxText::default();
         for field in fields.iter().rev() {
-            let text = self.format_field(field, width, 1 + spare_rows);
+            let text: FieldText = if self.is_lost(field) {
+                let texts = [format!("{}: lost", field.field), "lost".to_owned()];
+                Line::styled(first_fitting_text(texts, width), FAULT).into()
+            } else {
+                StyledField::new(self.model, self.process, field, fields)
+                    .text(width, 1 + spare_rows)
+            };
             spare_rows -= text.lines.len() as u16 - 1;
             contents.earlier += text.earlier;
             contents.later += text.later;
@@ -246,24 +296,58 @@ impl NodeBox<'_> {
         }
         contents
     }
+}
 
-    fn format_field(&self, field: &VisibleField, width: u16, max_rows: u16) -> FieldText {
-        if self.is_lost(field) {
-            let texts = [format!("{}: lost", field.field), "lost".to_owned()];
-            return Line::styled(first_fitting_text(texts, width), FAULT).into();
+/// Returns `slot 2 votes ● ○ ✗`, in the longest form that fits in `width` columns.
+pub(super) fn tally_line(
+    model: &RunViewModel<'_>,
+    tally: &Tally,
+    is_emphasized: bool,
+    width: u16,
+) -> Line<'static> {
+    let style = if is_emphasized {
+        SELECTED.patch(BOLD)
+    } else {
+        PLAIN
+    };
+    let line = |subject: &str, gap: &'static str| {
+        let mut line = highlight_notation(model, subject, style);
+        for (index, (_, reply)) in tally.replies.iter().enumerate() {
+            let is_first = index == 0;
+            if !is_first || !subject.is_empty() {
+                line.push_span(Span::styled(if is_first { " " } else { gap }, style));
+            }
+            line.push_span(match reply {
+                Reply::Counted => Span::styled("●", style),
+                Reply::Missing => Span::styled("○", style),
+                Reply::Rejected => Span::styled("✗", theme::REJECTION_FILL),
+            });
         }
-        let mut text = field_text(self.model, field, width, max_rows);
-        let first_line = &mut text.lines[0];
-        let text_width = width.saturating_sub(display_width(DISK_TAG));
-        if self.shows_disk_tags
-            && self.model.is_field_on_disk(self.process, field.field)
-            && first_line.width() <= text_width.into()
-        {
-            pad_to_width(first_line, text_width);
-            first_line.push_span(Span::styled(DISK_TAG, DIM));
-        }
-        text
-    }
+        line
+    };
+    let spaced = tally.subjects.iter().map(|subject| line(subject, " "));
+    let mut lines = spaced.chain(tally.subjects.iter().map(|subject| line(subject, "")));
+    lines
+        .find(|line| line.width() <= width.into())
+        .unwrap_or_else(|| line("", ""))
+}
+
+fn election_countdown_lines(
+    ElectionCountdown {
+        detector,
+        time_left,
+    }: &ElectionCountdown,
+) -> [String; 2] {
+    let fraction_left = time_left.div_duration_f64(detector.timeout).min(1.0);
+    let filled = (fraction_left * GAUGE_WIDTH as f64).ceil() as usize;
+    let gauge = "█".repeat(filled) + &"░".repeat(GAUGE_WIDTH - filled);
+    let rival = detector
+        .rival
+        .map_or("peers".to_owned(), |rival| rival.to_string());
+    [
+        format!("timeout {gauge} {}", format_seconds(*time_left)),
+        format!("ping {rival}: {} unanswered", detector.unanswered_pings),
+    ]
 }
 
 /// Returns the fields that a short box leaves out, the first to go first.
@@ -285,24 +369,19 @@ fn drop_leading_words_to_fit(text: &str, width: u16) -> String {
 }
 
 /// Returns the name of `process`: bracketed if it is a target of the pending action, and
-/// highlighted if it is the suggested target or the receiver of the selected message.
+/// highlighted if it is the suggested target.
 pub(super) fn process_name_span(model: &RunViewModel<'_>, process: ProcessId) -> Span<'static> {
     let machine = Machine::hosting(process, model.world().cluster());
     let is_meant = |target: &Machine| [machine, process.into()].contains(target);
-    let (is_candidate, is_selected) = match model.prompt_targets() {
-        Some(PromptTargets::Machines {
+    let (is_candidate, is_selected) = match model.selection() {
+        Some(Selection::Machines {
             candidates,
             selected,
         }) => (
             candidates.iter().any(is_meant),
             selected.iter().any(is_meant),
         ),
-        _ => (
-            false,
-            model
-                .selected_message()
-                .is_some_and(|message| message.to == process),
-        ),
+        Some(Selection::Message(_)) | None => (false, false),
     };
     let style = if is_selected {
         SELECTED.patch(BOLD)
@@ -316,24 +395,28 @@ pub(super) fn process_name_span(model: &RunViewModel<'_>, process: ProcessId) ->
     }
 }
 
+/// Returns `badge` in words.
 pub(super) fn badge_span(badge: NodeBadge, process: ProcessId) -> Span<'static> {
-    let style = match badge {
-        NodeBadge::Crashed | NodeBadge::Slow => FAULT.patch(BOLD),
-        NodeBadge::Active | NodeBadge::Scouting => process_name_style(process).patch(BOLD),
-        NodeBadge::Standby | NodeBadge::Retired => DIM,
-    };
-    Span::styled(badge_label(badge), style)
+    let (label, _, style) = badge_look(badge, process);
+    Span::styled(label, style)
 }
 
-/// Returns the label of `badge` on the border of a box.
-const fn badge_label(badge: NodeBadge) -> &'static str {
+/// Returns the symbol that stands for `badge` where its label has no room.
+pub(super) fn badge_symbol_span(badge: NodeBadge, process: ProcessId) -> Span<'static> {
+    let (_, symbol, style) = badge_look(badge, process);
+    Span::styled(symbol, style)
+}
+
+fn badge_look(badge: NodeBadge, process: ProcessId) -> (&'static str, &'static str, Style) {
+    let (own, fault) = (process_name_style(process).patch(BOLD), FAULT.patch(BOLD));
     match badge {
-        NodeBadge::Crashed => "✗ CRASHED",
-        NodeBadge::Slow => "SLOW",
-        NodeBadge::Active => "ACTIVE",
-        NodeBadge::Scouting => "PHASE 1",
-        NodeBadge::Standby => "standby",
-        NodeBadge::Retired => "old config",
+        NodeBadge::Crashed => ("✗ CRASHED", "✗", fault),
+        NodeBadge::Slow => ("SLOW", "~", fault),
+        NodeBadge::Active => ("ACTIVE", "●", own),
+        NodeBadge::Scouting => ("PHASE 1", "?", own),
+        NodeBadge::Preempted => ("PREEMPTED", "↓", own),
+        NodeBadge::Standby => ("standby", "-", DIM),
+        NodeBadge::Retired => ("old config", "-", DIM),
     }
 }
 

@@ -6,35 +6,25 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use crate::app::{ClickTarget, NodeBadge, RunViewModel};
+use crate::app::{ClickTarget, MessageView, RunViewModel};
+use crate::narration::VisibleField;
 use crate::protocol::ProcessId;
-use crate::sim::{Envelope, ProcessField};
+use crate::sim::ProcessField;
 use crate::ui::ClickAreas;
 use crate::ui::text::{heading_line, nth_row};
-use crate::ui::theme::{BOLD, DIM, FAULT, rounded_block};
+use crate::ui::theme::{BOLD, FAULT, leader_fill, rounded_block};
 
 use super::Role;
-use super::fields::field_value_line;
-use super::message_labels::{ArrowSymbols, message_label};
-use super::node::{badge_span, process_name_span};
-
-const ENTERING: ArrowSymbols = ArrowSymbols {
-    deliverable: '◂',
-    selected: '◀',
-    held: '◃',
-};
-const LEAVING: ArrowSymbols = ArrowSymbols {
-    deliverable: '▸',
-    selected: '▶',
-    held: '▹',
-};
+use super::fields::StyledField;
+use super::labels::{Direction, Label, PlacedLabel, draw_labels};
+use super::node::{badge_span, badge_symbol_span, process_name_span, tally_line};
 
 /// Minimum cell width that fits a name, a ballot and a short message.
 const MIN_CELL_WIDTH: u16 = 26;
 /// Minimum cell width for full badges and column titles.
 const MIN_WIDE_CELL_WIDTH: u16 = 70;
-/// Fits a message with its ballot and slot.
-const MIN_MESSAGE_WIDTH: u16 = 13;
+/// Fits a message with its ballot, slot and command, and the count of the others.
+const MESSAGE_WIDTH: u16 = 18;
 const HEADER_ROWS: u16 = 1;
 const MAX_LIST_ENTRIES: usize = 12;
 
@@ -106,9 +96,11 @@ pub(super) fn draw(
         .iter()
         .map(|table| Constraint::Max(arrangement.table_height(table)));
     let areas = Layout::vertical(heights).split(area);
+    let mut labels = Vec::new();
     for (table, table_area) in tables.iter().zip(areas.iter()) {
-        table.draw(arrangement, *table_area, buf, clicks);
+        labels.extend(table.draw(arrangement, *table_area, buf, clicks));
     }
+    draw_labels(model, labels, buf, clicks);
 }
 
 fn role_tables<'a>(model: &'a RunViewModel<'a>) -> Vec<RoleTable<'a>> {
@@ -167,7 +159,7 @@ impl TableArrangement {
     }
 }
 
-impl RoleTable<'_> {
+impl<'a> RoleTable<'a> {
     /// Returns the title of the table and the two fields that it shows.
     fn title_and_fields(&self) -> (&'static str, [ProcessField; 2]) {
         let shows_log = self.entries.iter().any(|entry| {
@@ -192,13 +184,14 @@ impl RoleTable<'_> {
         }
     }
 
+    /// Draws the table, and returns the labels of its messages, which have yet to get their digits.
     fn draw(
         &self,
         arrangement: TableArrangement,
         area: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
-    ) {
+    ) -> Vec<PlacedLabel<'a>> {
         let TableArrangement {
             nodes_per_line,
             border,
@@ -223,17 +216,19 @@ impl RoleTable<'_> {
             heading.render(nth_row(area, 0), buf);
             TableDensity::Narrow
         };
+        let mut labels = Vec::new();
         for (index, entry) in (0..).zip(self.entries.iter().take(capacity)) {
             let cell = nth_row(cells[usize::from(index / rows)], HEADER_ROWS + index % rows);
             match entry {
                 NodeOrPartitionWall::Node(process) => {
-                    self.draw_node(*process, format, cell, buf, clicks);
+                    labels.extend(self.draw_node(*process, format, cell, buf, clicks));
                 }
                 NodeOrPartitionWall::Wall => {
                     Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf);
                 }
             }
         }
+        labels
     }
 
     /// Returns the heading of a narrow table that has room for `capacity` entries.
@@ -267,7 +262,7 @@ impl RoleTable<'_> {
     fn column_areas(&self, format: TableDensity, cell: Rect) -> [Rect; 4] {
         use Constraint::{Fill, Length};
         // In a narrow cell, a message with its count may take all but the name and the ballot.
-        let message_width = cell.width.saturating_sub(13).min(MIN_MESSAGE_WIDTH + 3);
+        let message_width = cell.width.saturating_sub(13).min(MESSAGE_WIDTH);
         let widths = match (format, self.role) {
             (TableDensity::Wide, _) => [Length(13), Length(11), Fill(4), Fill(5)],
             (TableDensity::Narrow, Role::Replica) => {
@@ -285,87 +280,115 @@ impl RoleTable<'_> {
         cell: Rect,
         buf: &mut Buffer,
         clicks: &mut ClickAreas,
-    ) {
+    ) -> Option<PlacedLabel<'a>> {
         let model = self.model;
         let [name_area, first_area, mut second_area, message_area] =
             self.column_areas(format, cell);
-        if let Some(message) = draw_most_relevant_message(model, process, message_area, buf) {
-            clicks.push((message_area, ClickTarget::Message(message)));
-        } else if format == TableDensity::Narrow {
+        let label = place_message(model, process, message_area, buf);
+        if label.is_none() && format == TableDensity::Narrow {
             second_area = second_area.union(message_area);
         }
-        let badge = model.status_badge(process);
-        let mut name = Line::from(process_name_span(model, process));
-        if let Some(badge) = badge {
-            let span = badge_span(badge, process);
-            match format {
-                TableDensity::Wide => name.extend([Span::raw(" "), span]),
-                TableDensity::Narrow => name.push_span(span.content(badge_symbol(badge))),
-            }
-        }
-        name.render(name_area, buf);
+        name_line(model, process, format).render(name_area, buf);
         clicks.push((name_area, ClickTarget::Node(process)));
 
-        let fields = model.visible_fields(process, MAX_LIST_ENTRIES);
         let (_, columns) = self.title_and_fields();
-        for (wanted, area) in columns.into_iter().zip([first_area, second_area]) {
-            let Some(field) = fields.iter().find(|field| field.field == wanted) else {
-                continue;
-            };
-            if badge == Some(NodeBadge::Crashed) && !model.is_field_on_disk(process, wanted) {
-                Line::styled("lost", FAULT).render(area, buf);
+        let mut fields = model.visible_fields(process, MAX_LIST_ENTRIES);
+        fields.retain(|field| columns.contains(&field.field));
+        // While a leader counts replies, its tally takes the place of unchanged proposals.
+        let has_changed = |field: &VisibleField| {
+            field.field == columns[1] && field.last_changed_value().is_some()
+        };
+        if let Some(tally) = model
+            .tally(process)
+            .filter(|_| !fields.iter().any(has_changed))
+        {
+            fields.retain(|field| field.field != columns[1]);
+            let is_emphasized = tally.has_changed
+                && model.just_acted(process)
+                && model.emphasized_field(process, &fields).is_none();
+            tally_line(model, &tally, is_emphasized, second_area.width).render(second_area, buf);
+        }
+        for field in &fields {
+            let area = if field.field == columns[0] {
+                first_area
             } else {
-                field_value_line(model, field, area.width).render(area, buf);
+                second_area
+            };
+            if model.world().is_up(process) || model.is_field_on_disk(process, field.field) {
+                StyledField::new(model, process, field, &fields)
+                    .value_line(area.width)
+                    .render(area, buf);
+            } else {
+                Line::styled("lost", FAULT).render(area, buf);
             }
         }
+        label
     }
 }
 
-/// Draws the most relevant message of `process`, and a count of the others. Returns
-/// the one that was drawn.
-fn draw_most_relevant_message(
-    model: &RunViewModel<'_>,
+/// Returns the name of `process` with its badge. An acceptor's has the color of its ballot.
+fn name_line(model: &RunViewModel<'_>, process: ProcessId, format: TableDensity) -> Line<'static> {
+    let mut name = process_name_span(model, process);
+    if let Some(ballot) = model
+        .adopted_ballot(process)
+        .filter(|_| model.selection().is_none())
+    {
+        name = name.style(leader_fill(ballot.leader));
+    }
+    let mut line = Line::from(name);
+    match (model.status_badge(process), format) {
+        (Some(badge), TableDensity::Wide) => {
+            line.extend([Span::raw(" "), badge_span(badge, process)]);
+        }
+        (Some(badge), TableDensity::Narrow) => line.push_span(badge_symbol_span(badge, process)),
+        (None, _) => {}
+    }
+    line
+}
+
+/// Places the most important message that waits at `process`, or else the one that it has just
+/// received, and draws the count of the others.
+fn place_message<'a>(
+    model: &RunViewModel<'a>,
     process: ProcessId,
     area: Rect,
     buf: &mut Buffer,
-) -> Option<Envelope> {
-    let (messages, others) = model.shown_and_overflow_messages(1, |envelope| {
-        row_process_for_message(model, envelope) == process
-    });
-    let more = match others.len() {
-        count @ 1.. if area.width >= MIN_MESSAGE_WIDTH + 3 => format!(" +{count}"),
-        _ => String::new(),
-    };
-    let message = messages.first()?;
-    let arrows = if message.envelope.to == process {
-        &ENTERING
+) -> Option<PlacedLabel<'a>> {
+    let is_here = |message: &MessageView<'_>| line_of(model, message) == process;
+    let waiting: Vec<_> = model.messages().iter().copied().filter(is_here).collect();
+    let wired = model.wired_message();
+    let message = model
+        .most_important(&waiting, 1)
+        .pop()
+        .or(wired.filter(is_here))?;
+    let others = waiting
+        .iter()
+        .filter(|other| other.is_in_flight() && **other != message)
+        .count();
+    let count = if others > 0 {
+        format!(" +{others}")
     } else {
-        &LEAVING
+        String::new()
     };
-    let width = area.width.saturating_sub(more.len() as u16);
-    message_label(model, message, process, arrows, width).render(area, buf);
-    Line::from(Span::styled(more, DIM))
-        .right_aligned()
-        .render(area, buf);
-    Some(message.envelope.clone())
+    let width = area.width.saturating_sub(count.len() as u16);
+    Line::from(count).right_aligned().render(area, buf);
+    let label = Label {
+        message,
+        beside: process,
+        direction: if message.envelope.to == process {
+            Direction::Left
+        } else {
+            Direction::Right
+        },
+        has_wire: wired == Some(message),
+    };
+    Some(label.place(model, Rect { width, ..area }))
 }
 
-/// Returns the process on whose line a message is listed: its receiver, if that has a line.
-fn row_process_for_message(model: &RunViewModel<'_>, envelope: &Envelope) -> ProcessId {
-    if Role::from_process(envelope.to).is_some() && model.view.shows_process(envelope.to) {
-        envelope.to
-    } else {
-        envelope.from
-    }
-}
-
-/// Returns the symbol that replaces the label of `badge` in a narrow table.
-const fn badge_symbol(badge: NodeBadge) -> &'static str {
-    match badge {
-        NodeBadge::Crashed => "✗",
-        NodeBadge::Slow => "~",
-        NodeBadge::Active => "●",
-        NodeBadge::Scouting => "?",
-        NodeBadge::Standby | NodeBadge::Retired => "-",
-    }
+/// Returns the process on whose line `message` is listed: the one that it waits at, if that has
+/// a line, and otherwise its other end.
+fn line_of(model: &RunViewModel<'_>, message: &MessageView<'_>) -> ProcessId {
+    let [near, far] = message.ends_by_nearness();
+    let has_line = Role::from_process(near).is_some() && model.view.shows_process(near);
+    if has_line { near } else { far }
 }

@@ -19,7 +19,7 @@ const CONTINUATION_INDENT: &str = "      ";
 
 pub(super) fn executed_code_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
     let step = model.run.last_step();
-    let code = step.map_or_else(Vec::new, |step| executed_lines(&model.view, step));
+    let code = step.map_or_else(Vec::new, |step| executed_lines(model.view, step));
     if code.is_empty() {
         return vec![Line::styled("This step ran no protocol code.", DIM)];
     }

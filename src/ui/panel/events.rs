@@ -9,6 +9,7 @@ use crate::narration::summarize_step;
 use crate::ui::highlight::highlight_notation;
 use crate::ui::sequence_diagram::step_number_span;
 use crate::ui::text::truncate;
+use crate::ui::theme::FAULT;
 use crate::ui::theme::{BOLD, DIM, PLAIN};
 
 pub(super) fn step_summary_lines(
@@ -23,8 +24,12 @@ pub(super) fn step_summary_lines(
     let steps = numbers.filter_map(|number| Some((number, model.run.step_at(number)?)));
     let lines = steps.map(|(number, step)| {
         let mut line = Line::from_iter([step_number_span(model.run, number), Span::raw(" ")]);
+        let mut messages = step.sent_messages().chain(step.action.envelope());
+        if messages.any(|envelope| model.is_marked_as_rejection(envelope)) {
+            line.push_span(Span::styled("✗ ", FAULT));
+        }
         let summary = truncate(
-            &summarize_step(&model.view, step),
+            &summarize_step(model.view, step),
             width.saturating_sub(line.width() as u16),
         );
         match number.cmp(&current) {

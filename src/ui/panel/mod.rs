@@ -11,11 +11,11 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect, Size};
 use ratatui::text::Line;
 use ratatui::widgets::{StatefulWidget, Widget};
-use strum::VariantArray;
 
-use crate::app::{App, ClickTarget, PanelSize, PanelTab, RunViewModel};
+use crate::app::PanelState;
+use crate::app::{ClickTarget, PanelSize, PanelTab, RunViewModel};
 use crate::narration::VoteTable;
-use crate::protocol::{ProcessId, Slot};
+use crate::protocol::Slot;
 
 use super::grids::{self, LogGridLines, VoteGrid};
 use super::sequence_diagram::sequence_diagram_lines;
@@ -30,34 +30,23 @@ const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
 const MIN_WIDTH_FOR_SPACED_TABS: u16 = 42;
 /// Height of the vote grid, which fits three ballots.
 const VOTE_GRID_ROWS: u16 = 5;
-/// Minimum panel height for keeping the code visible below the other tabs.
-const MIN_HEIGHT_FOR_CODE: u16 = 28;
-const CODE_ROWS: u16 = 12;
 /// The number of slots whose votes the Log tab lists.
 const LISTED_SLOTS: u32 = 8;
 
-/// The tab bar and the selected tab, with the code below them if there is room.
+/// The tab bar and the selected tab.
 pub(super) struct TabbedPanel<'a> {
     model: &'a RunViewModel<'a>,
-    tab: PanelTab,
-    size: PanelSize,
-    inspected: Option<ProcessId>,
+    panel: PanelState,
 }
 
 impl<'a> TabbedPanel<'a> {
-    pub(super) fn new(app: &App, model: &'a RunViewModel<'a>) -> Self {
-        let (tab, size) = (app.panel_state().tab, app.panel_state().size);
-        Self {
-            model,
-            tab,
-            size,
-            inspected: app.panel_state().inspected,
-        }
+    pub(super) const fn new(model: &'a RunViewModel<'a>, panel: PanelState) -> Self {
+        Self { model, panel }
     }
 
     /// Draws the selected tab, and clamps `scroll` to its contents.
     fn draw_selected_tab(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
-        match LiveMetrics::new(self.model).filter(|_| self.tab == PanelTab::Costs) {
+        match LiveMetrics::new(self.model).filter(|_| self.panel.tab == PanelTab::Costs) {
             Some(metrics) => metrics.render(area, buf),
             None => draw_with_overflow_count(&self.tab_lines(area.as_size(), scroll), area, buf),
         }
@@ -66,7 +55,7 @@ impl<'a> TabbedPanel<'a> {
     /// Returns the lines of the selected tab from `scroll` on, and clamps `scroll` to them.
     pub(super) fn tab_lines(&self, size: Size, scroll: &mut isize) -> Vec<Line<'static>> {
         let (model, Size { width, height }) = (self.model, size);
-        let mut lines = match self.tab {
+        let mut lines = match self.panel.tab {
             PanelTab::Events => {
                 let steps = clamp_scroll_and_select_steps(model, height, scroll);
                 return events::step_summary_lines(model, steps, width);
@@ -79,11 +68,11 @@ impl<'a> TabbedPanel<'a> {
                 Some(metrics) => metrics.lines(),
                 None => costs::cost_table_lines(model, height),
             },
-            PanelTab::Code if self.size == PanelSize::Maximized => {
+            PanelTab::Code if self.panel.size == PanelSize::Maximized => {
                 code::executed_then_full_code_lines(model, width)
             }
             PanelTab::Code => code::executed_code_lines(model, width),
-            PanelTab::State => state::state_tab_lines(model, self.inspected, width),
+            PanelTab::State => state::state_tab_lines(model, self.panel.inspected, width),
             PanelTab::Log => log_tab_lines(model, width),
         };
         *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
@@ -95,22 +84,11 @@ impl StatefulWidget for TabbedPanel<'_> {
     type State = RenderState;
 
     fn render(self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
-        let shows_code = area.height >= MIN_HEIGHT_FOR_CODE
-            && self.tab != PanelTab::Code
-            && self.size != PanelSize::Maximized;
-        let [tabs, body, code_area] = Layout::vertical([
-            Constraint::Length(1),
-            Constraint::Fill(1),
-            Constraint::Length(if shows_code { CODE_ROWS } else { 0 }),
-        ])
-        .areas(area);
-        draw_tab_bar(self.tab, tabs, buf, &mut state.clicks);
-        self.draw_selected_tab(body, buf, &mut state.panel_scroll);
-        if shows_code {
-            let mut lines = vec![heading_line("Code", area.width)];
-            lines.extend(code::executed_code_lines(self.model, area.width));
-            draw_with_overflow_count(&lines, code_area, buf);
-        }
+        let [tabs, body] =
+            Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
+        draw_tab_bar(self.panel, tabs, buf, &mut state.clicks);
+        state.panel = self.panel;
+        self.draw_selected_tab(body, buf, &mut state.panel.scroll);
     }
 }
 
@@ -155,17 +133,16 @@ pub(super) fn draw_log_and_vote_grids(model: &RunViewModel<'_>, area: Rect, buf:
     }
 }
 
-fn draw_tab_bar(selected: PanelTab, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let gap = if area.width >= MIN_WIDTH_FOR_SPACED_TABS {
         2
     } else {
         1
     };
-    tab_bar_widget(&selected, gap).render(area, buf);
-    let widths = PanelTab::VARIANTS
-        .iter()
-        .map(|tab| display_width(&tab.to_string()));
-    let targets = PanelTab::VARIANTS.iter().copied().map(ClickTarget::Tab);
+    let tabs = panel.tabs();
+    tab_bar_widget(&tabs, &panel.tab, gap).render(area, buf);
+    let widths = tabs.iter().map(|tab| display_width(&tab.to_string()));
+    let targets = tabs.iter().copied().map(ClickTarget::Tab);
     clicks.extend(clipped_column_areas(widths, gap, area).zip(targets));
 }
 

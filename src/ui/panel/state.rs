@@ -50,7 +50,13 @@ pub(super) fn state_tab_lines(
         };
         lines.push(Line::from_iter([
             Span::styled(mark, style),
-            Span::styled(format!(" {}", invariant.code()), BOLD),
+            Span::styled(format!(" {invariant}"), BOLD),
+            Span::styled(
+                invariant
+                    .label_in_paper()
+                    .map_or(String::new(), |label| format!(" (the paper's {label})")),
+                DIM,
+            ),
         ]));
         lines.extend(
             wrap(&format!("  {}", invariant.meaning()))

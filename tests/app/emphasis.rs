@@ -1,0 +1,409 @@
+//! The picture of the last step, judged by the state and the colors, and never by the narration.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use paxoscope::app::{Key, Session as AppSession};
+use paxoscope::lesson::built_in_lessons;
+use paxoscope::protocol::{AcceptorBranch, AcceptorId, HandlerBranch, ProcessId};
+use paxoscope::sim::{Action, Envelope, Step};
+use paxoscope::ui::{self, DisplayOptions};
+use ratatui::layout::{Position, Rect};
+use ratatui::style::{Color, Modifier};
+
+use crate::common::screen::{Session, lesson};
+use crate::rounds;
+
+use super::fixtures::{Frame, cluster, play_at_random, sandbox_after};
+use super::timed_mode::steady_state;
+
+const HEAVY: &str = "━┃┏┓┗┛";
+const DECIDED: &str = "elect L0; deliver all; propose L0 1 put k a; deliver all";
+
+impl Frame {
+    fn area(&self, process: &str) -> Rect {
+        self.node_area(process.parse().unwrap())
+    }
+
+    fn reversed_cells(&self) -> Vec<Position> {
+        let cells = self.buf.area.positions();
+        cells
+            .filter(|at| self.buf[*at].modifier.contains(Modifier::REVERSED))
+            .collect()
+    }
+
+    fn reversed_text(&self) -> String {
+        self.reversed_cells()
+            .into_iter()
+            .map(|at| self.buf[at].symbol())
+            .collect()
+    }
+
+    /// Returns the cells outside the boxes of `session` that show one of `symbols`.
+    fn lane_cells(&self, session: &Session, symbols: &str) -> Vec<Position> {
+        let nodes = session
+            .app
+            .view_model()
+            .unwrap()
+            .visible_non_client_processes();
+        let boxes: Vec<Rect> = nodes.into_iter().map(|node| self.node_area(node)).collect();
+        let cells = self
+            .buf
+            .area
+            .positions()
+            .filter(|at| symbols.contains(self.buf[*at].symbol()));
+        cells
+            .filter(|at| boxes.iter().all(|area| !area.contains(*at)))
+            .collect()
+    }
+
+    fn title_color(&self, process: &str) -> Color {
+        let area = self.area(process);
+        self.buf[(area.x + 2, area.y)].bg
+    }
+}
+
+fn actors(step: &Step) -> Vec<ProcessId> {
+    match &step.action {
+        Action::Deliver(envelope) => vec![envelope.to],
+        Action::Drop(_) | Action::Duplicate(_) | Action::Crash(_) => Vec::new(),
+        action => action.involved_processes().collect(),
+    }
+}
+
+/// Reverse video is in the box of the process that acted, or else on the votes that chose a command.
+fn assert_emphasis_belongs_to_actor(frame: &Frame, step: &Step) {
+    let owners: Vec<ProcessId> = match step.after.monitor.newly_chosen_pvalue() {
+        Some(chosen) => step
+            .after
+            .history()
+            .voters(&chosen)
+            .iter()
+            .map(Into::into)
+            .collect(),
+        None => actors(step),
+    };
+    let boxes = owners
+        .into_iter()
+        .filter(|owner| !matches!(owner, ProcessId::Client(_)));
+    let boxes: Vec<Rect> = boxes.map(|owner| frame.node_area(owner)).collect();
+    let reversed = frame.reversed_cells();
+    assert!(
+        reversed
+            .iter()
+            .all(|at| boxes.iter().any(|area| area.contains(*at))),
+        "{frame}"
+    );
+    let rows: BTreeSet<_> = reversed.iter().map(|at| at.y).collect();
+    assert!(rows.len() <= boxes.len(), "{frame}");
+
+    let (before, after) = (step.before.world.acceptors(), step.after.world.acceptors());
+    if matches!(step.action, Action::Deliver(_)) && before != after {
+        for area in boxes {
+            assert!(reversed.iter().any(|at| area.contains(*at)), "{frame}");
+        }
+    }
+}
+
+/// A delivered message points at its receiver and touches it. A reply points toward its leader.
+/// Returns `true` if there was a wire to check.
+fn assert_wire_points_to_receiver(frame: &Frame, session: &Session, step: &Step) -> bool {
+    let heads = frame.lane_cells(session, "▲▼◀▶");
+    let wire = frame.lane_cells(session, HEAVY);
+    let Action::Deliver(delivered) = &step.action else {
+        assert!(heads.is_empty() && wire.is_empty(), "{frame}");
+        return false;
+    };
+    let is_reply = matches!(delivered.to, ProcessId::Acceptor(_));
+    let Envelope { from, to, .. } = *step.sent_messages().find(|_| is_reply).unwrap_or(delivered);
+    if wire.is_empty() {
+        return false;
+    }
+    let [sender, receiver] = [from, to].map(|process| frame.node_area(process));
+    let touches = |at: &Position, area: Rect| {
+        (area.x..area.right()).contains(&at.x) && (at.y + 1 == area.y || at.y == area.bottom())
+    };
+    assert!(wire.iter().any(|at| touches(at, sender)), "{frame}");
+    for head in &heads {
+        let points_at_receiver = match frame.buf[*head].symbol() {
+            "▲" => receiver.y < head.y,
+            "▼" => receiver.y > head.y,
+            "◀" => receiver.x < head.x && head.x <= receiver.right() && head.x < sender.x,
+            _ => receiver.x <= head.x + 1 && head.x < receiver.right() && sender.x < head.x,
+        };
+        assert!(points_at_receiver, "{frame}");
+    }
+    assert!(
+        is_reply || heads.iter().any(|at| touches(at, receiver)),
+        "{frame}"
+    );
+    true
+}
+
+/// Returns the reply of `step` if its acceptor took a branch that refuses the request.
+fn refusal(step: &Step) -> Option<&Envelope> {
+    let reply = step.sent_messages().next()?;
+    let has_refused = step
+        .handler_branches()
+        .any(|branch| match (branch, reply.from) {
+            (HandlerBranch::Acceptor(AcceptorBranch::P2aReject { .. }), _) => true,
+            // A repeated p1a takes the same branch, but gets the same promise again.
+            (
+                HandlerBranch::Acceptor(AcceptorBranch::P1aReject { ballot }),
+                ProcessId::Acceptor(id),
+            ) => step.before.world.acceptor(id).unwrap().state.ballot_num != Some(*ballot),
+            _ => false,
+        });
+    has_refused.then_some(reply)
+}
+
+#[test]
+fn picture_shows_the_last_step_in_random_runs() {
+    let (mut wires, mut marks) = (0, 0);
+    for seed in 0..rounds(4) {
+        for size in [(80, 24), (120, 36)] {
+            let mut refusals = BTreeSet::new();
+            play_at_random(seed, size, |session| {
+                let (frame, step) = (Frame::of(session), session.run_tree().last_step().unwrap());
+                refusals.extend(refusal(step).cloned());
+                for (envelope, area) in frame.messages() {
+                    let is_marked = frame.text_in(area).contains('✗');
+                    assert_eq!(
+                        is_marked,
+                        refusals.contains(envelope),
+                        "{envelope:?}\n{frame}"
+                    );
+                    marks += usize::from(is_marked);
+                }
+                let is_table = frame.node_area(AcceptorId(0).into()).height == 1;
+                if !is_table {
+                    assert_emphasis_belongs_to_actor(&frame, step);
+                    wires += usize::from(assert_wire_points_to_receiver(&frame, session, step));
+                }
+            });
+        }
+    }
+    assert!(wires > 50 && marks > 10, "{wires} wires, {marks} marks");
+}
+
+#[test]
+fn wire_of_a_reply_grows_from_the_acceptor() {
+    let mut session = sandbox_after("elect L0; deliver L0>A2");
+    session.app.settings.no_animation = false;
+    _ = session.app.handle_key(Key::SPACE);
+    _ = session.app.tick(Duration::from_millis(1));
+    let frame = Frame::of(&session);
+    let acceptor = frame.area("A2");
+    let start = Position::new(acceptor.x + 1, acceptor.y - 1);
+    assert_eq!(frame.lane_cells(&session, HEAVY), [start], "{frame}");
+}
+
+#[test]
+fn broadcast_fans_out_to_every_receiver() {
+    let session = sandbox_after("elect L1");
+    let frame = Frame::of(&session);
+    for (_, label) in frame.messages() {
+        assert_eq!(frame.buf[(label.x - 1, label.y)].symbol(), "╰", "{frame}");
+    }
+    assert_eq!(frame.messages().count(), 3);
+}
+
+#[test]
+fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
+    let frame = Frame::of(&sandbox_after(
+        "elect L0; deliver L0>A0; elect L1; deliver L1>A1",
+    ));
+    let colors = ["A0", "A1", "A2"].map(|acceptor| ui::color_to_rgb(frame.title_color(acceptor)));
+    assert_eq!(colors, [Some([0, 95, 215]), Some([255, 135, 0]), None]);
+}
+
+#[test]
+fn selection_takes_the_reverse_video_from_the_changed_value() {
+    let mut session = sandbox_after("elect L0; deliver L0>A0");
+    assert_eq!(Frame::of(&session).reversed_text(), "ballot_num: 0 → 0.0");
+    assert_eq!(
+        Frame::of(session.press("down")).reversed_text(),
+        "1▾ L0 p1a(0.0)"
+    );
+}
+
+#[test]
+fn finished_tally_stays_for_one_step() {
+    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; phase2 L0 A0");
+    session.shows("slot 1 votes ● ○ ○");
+    session.apply("phase2 L0 A2").shows("slot 1 votes ● ○ ●");
+    session.press("space").does_not_show("votes ●");
+}
+
+#[test]
+fn tally_marks_a_rejection_and_a_slot_that_is_proposed_again() {
+    let takeover = "elect L1; phase1 L1 A0 A1; propose L0 2 put k b; phase2 L0 A1";
+    sandbox_after(&format!("{DECIDED}; {takeover}"))
+        .shows("slot 2 votes ○ ✗ ○")
+        .shows("slot 1 again ○ ○ ○")
+        .shows("PREEMPTED");
+}
+
+#[test]
+fn refusal_with_a_lower_ballot_is_a_rejection() {
+    sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; deliver L0>A2 p2a")
+        .shows("✗ p2b(0, 1) rejects 0.0");
+}
+
+#[test]
+fn only_the_step_that_chooses_a_command_marks_its_votes() {
+    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
+    let frame = Frame::of(session.apply("deliver L0>A2"));
+    assert_eq!(frame.reversed_text(), "⟨0.0,1,A⟩⟨0.0,1,A⟩");
+    assert!(
+        frame
+            .reversed_cells()
+            .iter()
+            .all(|at| !frame.area("A1").contains(*at))
+    );
+    assert_eq!(
+        Frame::of(session.apply("deliver L0>A1")).reversed_text(),
+        "⟨0.0,1,A⟩"
+    );
+}
+
+#[test]
+fn new_leader_names_the_report_that_binds_it() {
+    let votes = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; deliver L0>A2";
+    sandbox_after(&format!(
+        "{votes}; propose L1 1 put k b; elect L1; phase1 L1 A1 A2"
+    ))
+    .shows("It must propose A, not B, because A2 reported ⟨0.0, 1, A⟩.")
+    .shows("⟨1, B → A⟩");
+}
+
+#[test]
+fn running_clock_has_no_wire_and_no_reverse_video() {
+    let mut session = steady_state();
+    for _ in 0..20 {
+        session.wait(50);
+        let frame = Frame::of(&session);
+        assert_eq!(frame.reversed_text(), "", "{frame}");
+        assert_eq!(frame.lane_cells(&session, "━┃▲▼"), [], "{frame}");
+    }
+}
+
+#[test]
+fn table_shows_the_colors_and_the_changed_value() {
+    let mut session = Session::sandbox(cluster(9, 5, 5));
+    let frame = Frame::of(session.apply("elect L1; deliver L1>A4"));
+    assert_eq!(frame.reversed_text(), "0.1");
+    let name = frame.area("A4");
+    assert_eq!(
+        ui::color_to_rgb(frame.buf[name.as_position()].bg),
+        Some([255, 135, 0])
+    );
+}
+
+#[test]
+fn value_that_looks_like_a_ballot_is_not_colored() {
+    let mut session = sandbox_after("put price 1.1");
+    let frame = Frame::of(session.resize(120, 36).shows("put price “1.1”"));
+    let dots = frame
+        .buf
+        .area
+        .positions()
+        .filter(|at| at.x > 1 && frame.buf[(at.x - 2, at.y)].symbol() == "“");
+    for at in dots.filter(|at| frame.buf[*at].symbol() == ".") {
+        assert_eq!(frame.buf[at].fg, Color::Reset, "{frame}");
+    }
+}
+
+#[test]
+fn crashed_box_names_what_is_on_disk() {
+    sandbox_after("elect L0; crash L0").shows("on disk: ballot_num");
+}
+
+#[test]
+fn high_contrast_keeps_the_colors_of_the_leaders() {
+    let session = sandbox_after("elect L0; elect L1");
+    let display = DisplayOptions {
+        is_high_contrast: true,
+        ..DisplayOptions::default()
+    };
+    let (frame, buf) = (
+        Frame::of(&session),
+        ui::render_screen(&session.app, display, session.size),
+    );
+    let [blue, orange] = ["L0", "L1"]
+        .map(|leader| ui::color_to_rgb(buf[frame.area(leader).as_position()].fg).unwrap());
+    assert!(
+        blue[2] > blue[0] && orange[0] > orange[2],
+        "{blue:?} {orange:?}"
+    );
+}
+
+#[test]
+fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
+    let mut questions = 0;
+    for lesson in built_in_lessons() {
+        let mut session = Session::of(AppSession::lesson(lesson).unwrap());
+        let frames = session
+            .app
+            .session()
+            .unwrap()
+            .guide()
+            .unwrap()
+            .frames()
+            .to_vec();
+        for (index, question) in frames
+            .iter()
+            .enumerate()
+            .filter(|(_, it)| it.is_awaiting_answer())
+        {
+            session.app.seek(index);
+            let frame = Frame::of(&session);
+            let is_marked = |(_, area)| frame.text_in(area).contains('✗');
+            assert!(!frame.messages().any(is_marked), "{frame}");
+            assert!(
+                !frame
+                    .text_in(frame.buf.area.rows().next().unwrap())
+                    .contains(": A is chosen"),
+                "{frame}"
+            );
+            for id in session
+                .world()
+                .cluster()
+                .acceptors()
+                .filter(|id| question.view.shows_process((*id).into()))
+            {
+                let is_hidden = !question
+                    .view
+                    .shows_field(id.into(), paxoscope::sim::ProcessField::BallotNum);
+                assert!(
+                    !is_hidden || frame.title_color(&id.to_string()) == Color::Reset,
+                    "{frame}"
+                );
+            }
+            let is_choosing_vote = |at: &Position| frame.buf[*at].bg != Color::Reset;
+            assert!(
+                !frame.reversed_cells().iter().any(is_choosing_vote),
+                "{frame}"
+            );
+            questions += 1;
+        }
+    }
+    assert!(questions > 20, "{questions}");
+}
+
+#[test]
+fn large_window_centers_a_slide_and_opens_the_sequence_diagram() {
+    let mut slides = Session::lesson(&lesson("slides"));
+    let text = slides.resize(200, 50).enter("j", "32").text();
+    let rows = text.lines().skip_while(|line| line.is_empty()).count();
+    assert!(
+        rows <= 30 && text.lines().all(|line| line.chars().count() <= 150),
+        "{text}"
+    );
+
+    let mut session = sandbox_after("elect L0; phase1 L0 A0 A1");
+    session
+        .resize(200, 50)
+        .shows("# L0        A0        A1")
+        .does_not_show("Costs  Log");
+}

@@ -1,0 +1,357 @@
+//! The messages in flight: each is drawn or counted, and only those that are drawn have digits.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use paxoscope::app::ClickTarget;
+use paxoscope::app::Session as AppSession;
+use paxoscope::lesson::built_in_lessons;
+use paxoscope::protocol::{MessageKind, ProcessId};
+use paxoscope::sim::{Action, Envelope};
+
+use crate::common::screen::{Session, lesson};
+use crate::rounds;
+use crate::timeline::link;
+
+use super::fixtures::{Frame, cluster, play_at_random, sandbox, sandbox_after};
+
+fn default_sandbox() -> Session {
+    Session::of(AppSession::default_sandbox())
+}
+
+fn in_flight(session: &Session) -> BTreeSet<Envelope> {
+    session.world().network().all_copies().cloned().collect()
+}
+
+fn last_delivery(session: &Session) -> Option<&Envelope> {
+    match session.run_tree().last_action()? {
+        Action::Deliver(envelope) => Some(envelope),
+        _ => None,
+    }
+}
+
+/// Takes the comma-separated `actions` one frame at a time, and returns the link of each digit.
+fn digits_after(actions: &str) -> String {
+    let mut session = sandbox();
+    session.resize(120, 36);
+    for action in actions.split(", ") {
+        session.apply(action).redraw();
+    }
+    let mut links = vec!["-".to_owned(); 9];
+    for (envelope, digit) in Frame::of(&session).digits() {
+        links[digit as usize - '1' as usize] = link(&envelope);
+    }
+    links.join(" ")
+}
+
+/// Returns the sum of the counts such as `+3 waiting` on the borders, or in the lines of a table.
+fn counted_messages(frame: &Frame) -> usize {
+    let mut cells = BTreeSet::new();
+    for (area, _) in frame
+        .clicks
+        .iter()
+        .filter(|(_, target)| matches!(target, ClickTarget::Node(_)))
+    {
+        let width = if area.height == 1 {
+            frame.buf.area.width.min(80) - area.x
+        } else {
+            area.width
+        };
+        cells.extend((area.x..area.x + width).map(|x| (area.y, x)));
+    }
+    let text: String = cells
+        .into_iter()
+        .map(|(y, x)| frame.buf[(x, y)].symbol())
+        .collect();
+    let after_plus = text.split('+').skip(1);
+    let numbers = after_plus.map(|rest| {
+        rest.split(|char: char| !char.is_ascii_digit())
+            .next()
+            .unwrap()
+    });
+    numbers.map(|number| number.parse::<usize>().unwrap()).sum()
+}
+
+#[test]
+fn default_run_draws_and_numbers_every_message() {
+    let mut session = default_sandbox();
+    let mut first_response = None;
+    for press in 1..=100 {
+        let before = in_flight(&session);
+        let frame = Frame::of(session.press("space"));
+        let numbered: BTreeSet<_> = frame.digits().into_keys().collect();
+        assert_eq!(numbered, in_flight(&session), "{frame}");
+        match session.run_tree().last_action().unwrap() {
+            Action::Deliver(envelope) if envelope.message.kind() == MessageKind::Response => {
+                first_response.get_or_insert(press);
+            }
+            Action::Deliver(_) => {}
+            _ => assert!(before.is_empty(), "{frame}"),
+        }
+    }
+    assert_eq!(first_response, Some(21));
+}
+
+#[test]
+fn every_message_is_drawn_or_counted_and_keeps_its_digit_in_random_play() {
+    let mut overflows = 0;
+    for seed in 0..rounds(3) {
+        for size in [(80, 24), (100, 30), (120, 36)] {
+            let mut visited: Vec<BTreeMap<Envelope, char>> = Vec::new();
+            play_at_random(seed, size, |session| {
+                let frame = Frame::of(session);
+                let (drawn, counted) = (frame.messages().count(), counted_messages(&frame));
+                assert_eq!(drawn + counted, in_flight(session).len(), "{frame}");
+                overflows += counted;
+
+                let digits = frame.digits();
+                let model = session.app.view_model().unwrap();
+                for message in model.messages_in_flight() {
+                    let digit = model
+                        .digit_of(message)
+                        .map(|digit| char::from(b'0' + digit));
+                    assert_eq!(digit, digits.get(message.envelope).copied(), "{frame}");
+                }
+                let is_deliverable = |envelope| session.world().check_deliverable(envelope).is_ok();
+                let deliverable = frame
+                    .messages()
+                    .filter(|(envelope, _)| is_deliverable(envelope));
+                let distinct: BTreeSet<_> = digits.values().collect();
+                assert_eq!(distinct.len(), deliverable.count().min(9), "{frame}");
+                for (envelope, before) in visited.last().into_iter().flatten() {
+                    assert!(
+                        digits.get(envelope).is_none_or(|digit| digit == before),
+                        "{frame}"
+                    );
+                }
+
+                visited.push(digits);
+                if visited.len() == 60 {
+                    for digits in visited.iter().rev().skip(1) {
+                        let frame = Frame::of(session.press("left"));
+                        assert_eq!(frame.digits(), *digits, "{frame}");
+                    }
+                }
+            });
+        }
+    }
+    assert!(overflows > 0, "no lane was ever full");
+}
+
+#[test]
+fn table_counts_the_messages_that_it_does_not_draw() {
+    let mut session = Session::sandbox(cluster(9, 5, 5));
+    let frame = Frame::of(session.apply("elect L0; elect L1; put k v"));
+    assert_eq!(
+        frame.messages().count() + counted_messages(&frame),
+        23,
+        "{frame}"
+    );
+    assert_eq!(frame.digits().len(), 9, "{frame}");
+}
+
+#[test]
+fn new_message_gets_the_lowest_free_digit() {
+    assert_eq!(
+        digits_after("elect L0, elect L1"),
+        "L0>A0 L0>A1 L0>A2 L1>A0 L1>A1 L1>A2 - - -"
+    );
+}
+
+#[test]
+fn reply_takes_over_the_digit_of_its_request_although_a_lower_one_is_free() {
+    assert_eq!(
+        digits_after("elect L0, drop L0>A0, deliver L0>A2"),
+        "- L0>A1 A2>L0 - - - - - -"
+    );
+}
+
+#[test]
+fn oldest_message_loses_its_digit_to_a_new_one() {
+    assert_eq!(
+        digits_after("elect L0, elect L1, elect L0, put k v"),
+        "C0>R0 C0>R1 L0>A2 L1>A0 L1>A1 L1>A2 L0>A0 L0>A1 L0>A2"
+    );
+}
+
+#[test]
+fn held_message_has_no_digit_until_it_is_released() {
+    let faults = "elect L0, crash A0, partition L0 | A2";
+    assert_eq!(digits_after(faults), "- L0>A1 - - - - - - -");
+    assert_eq!(
+        digits_after(&format!("{faults}, heal")),
+        "L0>A2 L0>A1 - - - - - - -"
+    );
+}
+
+#[test]
+fn hidden_messages_use_no_digits() {
+    let session = Session::pages(
+        r#"Page(title: "Task", say: "Go.", setup: ["elect L0; deliver L0>A2"], hides: [p1a],
+            kind: Task(goal: Active("L0"), allow: [deliver], hints: ["Deliver."],
+                solution: ["deliver A2>L0; deliver L0>A0; deliver A0>L0"]))"#,
+    );
+    let digits = Frame::of(&session).digits();
+    assert_eq!(digits.into_values().collect::<Vec<_>>(), ['1']);
+}
+
+#[test]
+fn arrows_reach_the_messages_that_are_only_counted() {
+    let mut session = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0");
+    let mut seen = BTreeSet::new();
+    for _ in 0..15 {
+        let frame = Frame::of(session.press("down"));
+        let selected = session
+            .app
+            .view_model()
+            .unwrap()
+            .selected_message()
+            .unwrap()
+            .clone();
+        assert!(frame.digits().contains_key(&selected), "{frame}");
+        seen.insert(selected);
+    }
+    assert_eq!(seen, in_flight(&session));
+}
+
+#[test]
+fn message_waits_next_to_its_receiver_but_never_beyond_a_wall() {
+    let column_of = |frame: &Frame, wanted: &str, process: &str| {
+        let (_, label) = frame
+            .messages()
+            .find(|(envelope, _)| link(envelope) == wanted)
+            .unwrap();
+        let node = frame.node_area(process.parse().unwrap());
+        assert!(
+            node.x <= label.x && label.right() <= node.right(),
+            "{wanted}\n{frame}"
+        );
+    };
+    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k v; phase2 L0 A0 A1");
+    session.resize(100, 30);
+    column_of(&Frame::of(&session), "L0>R1", "R1");
+    column_of(&Frame::of(&session), "L0>A2", "A2");
+    session.apply("partition L0 R0 R1 A0 A1 | L1 A2");
+    column_of(&Frame::of(&session), "L0>A2", "L0");
+}
+
+#[test]
+fn space_goes_on_with_the_election_that_the_user_started() {
+    for presses in 0..45 {
+        let mut session = default_sandbox();
+        session.repeat("space", presses).press("e L 1");
+        while !session.is_active(1) {
+            let envelope = last_delivery(session.press("space")).unwrap();
+            let leader = envelope
+                .message
+                .request_ballot()
+                .map(|ballot| ballot.leader.into());
+            let is_phase1 = matches!(envelope.message.kind(), MessageKind::P1a | MessageKind::P1b);
+            assert!(
+                is_phase1 && leader == "L1".parse::<ProcessId>().ok(),
+                "{}",
+                session.text()
+            );
+        }
+    }
+}
+
+#[test]
+fn message_can_be_held_back_through_a_takeover_as_the_help_says() {
+    let mut session = default_sandbox();
+    session.press("?").shows("x 3 holds message 3 back until h");
+    session.press("esc").repeat("space", 14);
+    let digits = Frame::of(&session).digits();
+    let (p2a, digit) = digits
+        .iter()
+        .find(|(envelope, _)| link(envelope) == "L0>A2")
+        .unwrap();
+    session.press(&format!("x {digit} c L 0"));
+    session.press_until("space", 100, |session| {
+        let log = &session.world().replicas()[0].state.log;
+        session.is_active(1) && log.len() == 2
+    });
+    let digit = Frame::of(session.press("h")).digits()[p2a];
+    session
+        .press(&digit.to_string())
+        .shows("A2 rejects p2a(⟨0.0, 1, A⟩)");
+}
+
+#[test]
+fn solution_of_every_task_delivers_only_messages_that_have_a_digit() {
+    let (mut deliveries, mut problems) = (0, Vec::new());
+    for lesson in built_in_lessons() {
+        let mut session = Session::lesson(lesson);
+        session.resize(100, 30);
+        let frames = session
+            .app
+            .session()
+            .unwrap()
+            .guide()
+            .unwrap()
+            .frames()
+            .to_vec();
+        for (index, task) in frames
+            .iter()
+            .enumerate()
+            .filter(|(_, frame)| frame.task().is_some())
+        {
+            session.app.seek(index);
+            let solution = frames[index + 1]
+                .run
+                .actions()
+                .split_off(task.run.step_number() as usize);
+            for action in solution {
+                if !session.is_in_task() {
+                    break;
+                }
+                let frame = Frame::of(&session);
+                let Action::Deliver(envelope) = &action else {
+                    let line = paxoscope::syntax::format_action(&action, session.world());
+                    session.apply(&line);
+                    continue;
+                };
+                let Some(digit) = frame.digits().get(envelope).copied() else {
+                    problems.push(format!(
+                        "{}/{}: {envelope:?}\n{frame}",
+                        lesson.id, task.page
+                    ));
+                    break;
+                };
+                session.press(&digit.to_string());
+                deliveries += 1;
+            }
+            assert!(!session.is_in_experiment(), "{}/{}", lesson.id, task.page);
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+    assert!(deliveries > 100, "{deliveries}");
+}
+
+#[test]
+fn label_keeps_its_ballot_slot_and_command_in_narrow_boxes_and_tables() {
+    for (acceptors, others) in [(5, 2), (9, 5)] {
+        let mut session = Session::sandbox(cluster(acceptors, others, others));
+        session.apply("elect L1; deliver all; propose L1 7 put k v");
+        let frame = Frame::of(&session);
+        assert_eq!(frame.messages().count(), usize::from(acceptors), "{frame}");
+        for (_, area) in frame.messages() {
+            assert!(frame.text_in(area).contains("⟨0.1,7,A⟩"), "{frame}");
+        }
+    }
+}
+
+#[test]
+fn p1b_lists_its_pvalues_if_they_fit() {
+    let votes = "elect L0; deliver all; propose L0 1 put k a; deliver all";
+    let mut session = sandbox_after(&format!("{votes}; elect L1; deliver L1>A0; deliver L1>A1"));
+    session
+        .shows("p1b(0.1,[⟨0.0,1,A⟩])")
+        .does_not_show("1 pvalue");
+}
+
+#[test]
+fn h_gives_a_hint_in_a_task() {
+    let mut session = Session::lesson(&lesson("lost-message"));
+    session.press_until("page-down", 50, Session::is_in_task);
+    session.press("h").shows("Hint:");
+}
