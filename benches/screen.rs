@@ -28,11 +28,15 @@ fn default_run(steps: u32) -> RunTree {
     let session = Session::sandbox(Cluster::default()).expect("the cluster is valid");
     let mut run = session.run().clone();
     for _ in 0..steps {
-        let action = suggested_action(&run, CommandSubmissionMode::Continuous);
-        run.apply(action.expect("the run never ends"))
-            .expect("the action is enabled");
+        take_default_step(&mut run);
     }
     run
+}
+
+fn take_default_step(run: &mut RunTree) {
+    let action = suggested_action(run, CommandSubmissionMode::Continuous);
+    run.apply(action.expect("the run never ends"))
+        .expect("the action is enabled");
 }
 
 /// Returns a sandbox that shows `run`, after `keys`.
@@ -63,6 +67,17 @@ fn step(bencher: Bencher<'_, '_>, steps: u32) {
 #[divan::bench(args = RUN_LENGTHS, sample_count = 50, sample_size = 1)]
 fn step_back(bencher: Bencher<'_, '_>, steps: u32) {
     key_to_frame(bencher, sandbox(default_run(steps), ""), Key::Left);
+}
+
+/// Nothing takes the messages for a crashed node out of the network.
+#[divan::bench(sample_count = 50, sample_size = 1)]
+fn step_with_1000_waiting_messages(bencher: Bencher<'_, '_>) {
+    let mut run = default_run(0);
+    run.apply_line("crash A2").expect("A2 is up");
+    while run.messages_in_flight().count() < 1_000 {
+        take_default_step(&mut run);
+    }
+    key_to_frame(bencher, sandbox(run, ""), Key::SPACE);
 }
 
 /// Lands on a state that has never been displayed, far from any that has.
