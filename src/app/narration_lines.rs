@@ -41,7 +41,7 @@ pub enum StatusLineTopic {
     Reminder,
     /// The caption of the current step.
     Caption,
-    /// The explanation of an open menu or prompt.
+    /// The explanation of an open menu or prompt, or of a stall. It is always shown in full.
     Explanation,
     /// Feedback on the last key press.
     Notice,
@@ -117,8 +117,10 @@ fn stall_hint(model: &RunViewModel<'_>) -> Option<String> {
 }
 
 fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
-    let pending = || pending_configuration_remark(model.view, model.world());
-    if let Some(hint) = stall_hint(model).or_else(pending) {
+    if let Some(hint) = stall_hint(model) {
+        return Some(StatusLine::new(StatusLineTopic::Explanation, hint));
+    }
+    if let Some(hint) = pending_configuration_remark(model.view, model.world()) {
         return Some(StatusLine::new(StatusLineTopic::Note, hint));
     }
     if model.run.last_step().is_some_and(Step::retries_at_once) {

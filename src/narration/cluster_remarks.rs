@@ -1,97 +1,131 @@
 //! Remarks about the state of the cluster as a whole.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::protocol::{Ballot, CommandId, Configuration, Leader, Phase, ProcessId, Slot};
+use crate::protocol::{Ballot, CommandId, Configuration, Leader, Phase, ProcessId, Quorum, Slot};
 use crate::sim::format::format_count;
-use crate::sim::{Clock, Stall, World};
+use crate::sim::{AwaitedReply, Clock, Wait, WaitCause, World};
 
-use super::status::is_waiting_for_decision;
+use super::phrases::{MAX_LISTED, format_n_more, join_with_and};
 use super::view_options::ViewOptions;
 
-/// Returns the reason why new commands cannot complete until the user intervenes:
-/// `There is no majority: only 1 of 3 acceptors is up.`
+/// Returns who is stuck until the user intervenes, and why:
+/// `L0 needs 1 more vote for slot 2, but A0 and A1 are down.`
 ///
-/// Messages that are already in flight may still be delivered. `None` does not promise progress.
+/// Returns `None` while a message is deliverable, because it may be the one that is missing.
 pub fn stuck_cluster_hint(world: &World) -> Option<String> {
-    if let Some(hint) = too_few_acceptors_hint(world) {
-        return Some(hint);
+    if world.deliverable_messages().next().is_some() {
+        return None;
     }
-    if are_all_down(world, world.cluster().leaders()) {
-        return Some("No leader is up.".to_owned());
-    }
-    if are_all_down(world, world.cluster().replicas()) {
-        return Some("No replica is up.".to_owned());
-    }
-    let mut running = world.leaders().iter().filter(|leader| leader.up);
-    if running.any(|leader| can_reach_quorum(world, &leader.state)) {
-        return Stall::find_lasting(world).map(describe_stall);
-    }
-    let quorum = match [Phase::One, Phase::Two].map(|phase| world.current_quorum(phase).noun()) {
-        [first, second] if first == second => first,
-        _ => "quorum",
-    };
-    Some(format!(
-        "No running leader can reach a {quorum} of the acceptors."
-    ))
+    let wait = Wait::find(world).filter(Wait::is_lasting)?;
+    Some(describe_wait(world, &wait))
 }
 
 /// Returns the reason why a timed run completes no commands at `now`, lasting or not.
 pub fn timed_stall_hint(world: &World, clock: &Clock, now: Duration) -> Option<String> {
-    stuck_cluster_hint(world).or_else(|| Stall::find_passing(world, clock, now).map(describe_stall))
-}
-
-fn describe_stall(stall: Stall) -> String {
-    match stall {
-        Stall::UnsuspectedWithoutQuorum(leader) => {
-            format!("{leader} can't reach a quorum, but it answers pings, so nobody replaces it.")
-        }
-        Stall::UnsuspectedWithoutClients(leader) => {
-            format!("No command can reach {leader}, but it answers pings, so nobody replaces it.")
-        }
-        Stall::AbandonedSlot(leader, slot) => {
-            format!(
-                "{leader}'s commander gave up on slot {slot}. Only an election can decide it now."
-            )
-        }
-        Stall::Duel { elections, span } => format!(
-            "The leaders are dueling: {elections} elections in {:.0} s, and no command completed.",
-            span.as_secs_f64()
-        ),
-        Stall::Reproposing(leader, slots) => {
-            let slots = format_count(slots, "old slot", "old slots");
-            format!("{leader} has taken over and is re-proposing {slots}. New commands must wait.")
-        }
-        Stall::AwaitingTimeout(leader) => {
-            format!("No leader is in charge until {leader}'s timeout expires.")
-        }
+    let wait = Wait::find_timed(world, clock, now)?;
+    let (text, loss) = (describe_wait(world, &wait), clock.settings().loss_percent);
+    if loss > 0 && !wait.is_lasting() {
+        return Some(format!("{text} The network loses {loss}% of all messages."));
     }
+    Some(text)
 }
 
 /// Explains why a schedule has no next step.
 pub fn no_next_step_reason(world: &World) -> String {
-    stuck_cluster_hint(world)
-        .or_else(|| waiting_replica_hint(world))
-        .unwrap_or_else(|| "Nothing is left to do.".to_owned())
+    match Wait::find(world) {
+        Some(wait) => describe_wait(world, &wait),
+        None => "Nothing is left to do.".to_owned(),
+    }
 }
 
-/// Names a replica that waits for a decision, whose slot may belong to a retired configuration.
-fn waiting_replica_hint(world: &World) -> Option<String> {
-    let running = world.replicas().iter().filter(|replica| replica.up);
-    let mut states = running.map(|replica| &replica.state);
-    let replica = states.find(|replica| is_waiting_for_decision(replica))?;
-    let (context, slot) = (world.context(), replica.slot_out);
-    let quorum = context.effective_quorum(Phase::Two, replica.configuration_of(context, slot)?);
-    let up = quorum.with_replies_where(|id| world.is_up(id.into()));
-    let obstacle = if up.is_reached() {
-        "no scheduled step would help"
-    } else {
-        "too few of that slot's acceptors are up"
+fn describe_wait(world: &World, wait: &Wait) -> String {
+    let subject = format!(
+        "{} needs {}",
+        wait.waiter,
+        describe_awaited(world, wait.awaited)
+    );
+    let obstacle = match &wait.cause {
+        WaitCause::Delayed(_) => return format!("{subject}."),
+        WaitCause::NoLeader(_) => "no leader takes over until a timeout".to_owned(),
+        WaitCause::Reproposing(slots) => {
+            format!(
+                "is still re-proposing {}",
+                format_count(*slots, "old slot", "old slots")
+            )
+        }
+        WaitCause::Duel(count) => format!("the leaders are dueling: {count} elections"),
+        WaitCause::Unreachable(peers) => describe_unreachable(world, wait.waiter, peers),
+        WaitCause::Abandoned(leader) => format!("{leader}'s commander has given up on it"),
+        WaitCause::AlreadyAnswered(replica) => format!("{replica} responds only once"),
     };
-    Some(format!(
-        "{} is waiting for slot {slot}, but {obstacle}.",
-        replica.id
-    ))
+    let remark = match (wait.held_back, wait.awaited) {
+        (Some((passive, rival)), _) => {
+            format!(" {passive} won't take over, because {rival} still answers its pings.")
+        }
+        (None, AwaitedReply::Decision(slot))
+            if world.leaders().iter().any(|it| slot < it.state.gc_slot) =>
+        {
+            " The slot has been garbage collected.".to_owned()
+        }
+        (None, _) => String::new(),
+    };
+    format!("{subject}, but {obstacle}.{remark}")
+}
+
+fn describe_awaited(world: &World, awaited: AwaitedReply) -> String {
+    let missing =
+        |quorum: Quorum, noun: &str| match (quorum.replies().count(), quorum.missing().max(1)) {
+            (0, count) => format_count(count, noun, &format!("{noun}s")),
+            (_, count) => format_n_more(count, noun),
+        };
+    match awaited {
+        AwaitedReply::Response(_) => "a response".to_owned(),
+        AwaitedReply::Decision(slot) => format!("slot {slot}'s decision"),
+        AwaitedReply::Promises(ballot) => {
+            let scout = &world.leader_state(ballot.leader).scouts[&ballot];
+            format!(
+                "{} for ballot {ballot}",
+                missing(scout.quorum(world.context()), "promise")
+            )
+        }
+        AwaitedReply::Votes(pvalue) => {
+            let commander = &world.leader_state(pvalue.ballot.leader).commanders[&pvalue];
+            format!(
+                "{} for slot {}",
+                missing(commander.quorum(world.context()), "vote"),
+                pvalue.slot
+            )
+        }
+    }
+}
+
+/// Says what is wrong with each of the `peers` of `waiter`: `A0 is down and it can't hear from A1`.
+fn describe_unreachable(world: &World, waiter: ProcessId, peers: &[ProcessId]) -> String {
+    let mut by_fault: BTreeMap<_, Vec<ProcessId>> = BTreeMap::new();
+    for &peer in peers {
+        let links =
+            [(waiter, peer), (peer, waiter)].map(|(from, to)| world.are_connected(from, to));
+        let fault = world.is_up(peer).then_some(links);
+        by_fault.entry(fault).or_default().push(peer);
+    }
+    if by_fault.is_empty() {
+        return "there is no node left to ask".to_owned();
+    }
+    join_with_and(by_fault.into_iter().map(|(fault, peers)| {
+        let names = match peers.len() {
+            count if count > MAX_LISTED => format!("{} and {} others", peers[0], count - 1),
+            _ => join_with_and(&peers),
+        };
+        match fault {
+            None if peers.len() == 1 => format!("{names} is down"),
+            None => format!("{names} are down"),
+            Some([false, false]) => format!("it is cut off from {names}"),
+            Some([false, true]) => format!("its messages can't reach {names}"),
+            Some([true, _]) => format!("it can't hear from {names}"),
+        }
+    }))
 }
 
 /// Returns a hint if too few acceptors are up to choose any command.
@@ -112,19 +146,6 @@ pub(super) fn too_few_acceptors_hint(world: &World) -> Option<String> {
         1 => format!("There is no {quorum}: only 1 of {total} acceptors is up."),
         _ => format!("There is no {quorum}: only {up} of {total} acceptors are up."),
     })
-}
-
-/// Returns `true` if there are such processes and none of them is up.
-fn are_all_down<P: Into<ProcessId>>(world: &World, processes: impl Iterator<Item = P>) -> bool {
-    let mut processes = processes.map(Into::into).peekable();
-    processes.peek().is_some() && processes.all(|process| !world.is_up(process))
-}
-
-fn can_reach_quorum(world: &World, leader: &Leader) -> bool {
-    let can_complete =
-        |phase| world.can_reach_quorum_of(leader.id, world.current_configuration(), phase);
-    // A running scout may already hold promises from acceptors that are now out of reach.
-    can_complete(Phase::Two) && (leader.is_active_or_campaigning() || can_complete(Phase::One))
 }
 
 /// Returns the slot at which the next reconfiguration will take effect, from when a replica proposes

@@ -241,7 +241,7 @@ pub fn process_status_line(
 }
 
 /// A replica waits for `slot_out` if it has an open proposal or knows a later decision.
-pub(super) fn is_waiting_for_decision(replica: &Replica) -> bool {
+fn is_waiting_for_decision(replica: &Replica) -> bool {
     let knows_later_slot = replica.decisions.range(replica.slot_out..).next().is_some();
     knows_later_slot || !replica.proposals.is_empty()
 }

@@ -1,140 +1,293 @@
-//! Finds out why a cluster makes no progress, and why a leader starts an election.
+//! Finds out who is waiting for what, and why it has not arrived.
 //!
-//! This looks at the whole cluster, as no process can. It is only for telling the user.
+//! There is one rule: follow the wait. A client waits for a replica, a replica for a leader, and a
+//! leader for its acceptors. The chain ends at a process that a timer will help, or at one whose
+//! reply can't arrive. This looks at the whole cluster, as no process can. It serves to tell the
+//! user, and to skip the futile retries in a run without a clock.
 
+use std::cmp::Reverse;
 use std::time::Duration;
 
-use crate::protocol::{LeaderId, Slot};
-use crate::sim::{Clock, World};
-
-use super::schedule::recovery_timers::{
-    answering_rival, can_leader_serve_client, is_before_first_election, will_lead,
+use crate::protocol::{
+    Ballot, ClientId, CommandId, Leader, LeaderId, OnDuplicateRequest, PValue, Phase, ProcessId,
+    Quorum, Replica, Slot,
 };
-use super::schedule::retry::{has_abandoned_slot, viable_leaders};
+use crate::sim::{Action, Clock, World};
 
-/// The time over which elections are counted, to tell a duel from a takeover.
-const DUEL_WINDOW: Duration = Duration::from_secs(2);
+/// The end of a chain of waiting processes.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Wait {
+    /// The process that is waiting.
+    pub waiter: ProcessId,
+    /// What it is waiting for.
+    pub awaited: AwaitedReply,
+    /// Why that has not arrived.
+    pub cause: WaitCause,
+    /// A passive leader that could do the work, and the rival whose pongs keep it passive.
+    pub held_back: Option<(LeaderId, LeaderId)>,
+}
 
-/// A reason why commands don't complete, although some leader can reach a quorum.
+/// A reply that a process is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Stall {
-    /// This leader can't reach a quorum, but nobody replaces it because it answers pings.
-    UnsuspectedWithoutQuorum(LeaderId),
-    /// No command can reach this leader, but nobody replaces it because it answers pings.
-    UnsuspectedWithoutClients(LeaderId),
-    /// The leader's commander for the slot has exited without a decision.
-    AbandonedSlot(LeaderId, Slot),
-    /// Leaders keep preempting each other.
-    Duel {
-        /// The number of elections in `span`.
-        elections: u32,
-        /// The recent time in which no command completed.
-        span: Duration,
-    },
-    /// A new leader is repeating phase 2 for this many slots that are already chosen.
-    Reproposing(LeaderId, usize),
-    /// No leader that could make progress is leading, and this one's timeout has yet to expire.
-    AwaitingTimeout(LeaderId),
+pub enum AwaitedReply {
+    /// A client's response.
+    Response(CommandId),
+    /// The decision for a replica's `slot_out`.
+    Decision(Slot),
+    /// A scout's quorum of promises.
+    Promises(Ballot),
+    /// A commander's quorum of votes.
+    Votes(PValue),
 }
 
-impl Stall {
-    /// Returns a reason that lasts until the user intervenes, in timed and in untimed mode.
-    pub fn find_lasting(world: &World) -> Option<Self> {
-        find_unsuspected_leader(world).or_else(|| find_abandoned_slot(world))
+/// The reason why an [`AwaitedReply`] has not arrived.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum WaitCause {
+    /// A message is still on its way, or it was lost and this retransmission replaces it.
+    Delayed(Action),
+    /// No leader is doing the work, but this one will time out and take over.
+    NoLeader(LeaderId),
+    /// The leader is still repeating phase 2 for this many earlier slots. Only with a clock.
+    Reproposing(usize),
+    /// The leaders have started this many elections in a row. Only with a clock.
+    Duel(usize),
+    /// It takes a reply from one of these processes. Each is down, or its link to the waiter is
+    /// cut in at least one direction.
+    Unreachable(Vec<ProcessId>),
+    /// This leader's commander has exited without a decision, although the leader is still active.
+    /// That takes a bug, or the option `lower_p2b: exit`.
+    Abandoned(LeaderId),
+    /// This replica has performed the command, and as in Figure 1 it responds only once.
+    AlreadyAnswered(ProcessId),
+}
+
+impl Wait {
+    /// Returns the wait that holds up the clients or, if none of them is waiting, any other.
+    ///
+    /// Messages in flight are ignored, so this is meant for a cluster that has stalled.
+    pub fn find(world: &World) -> Option<Self> {
+        let clients = world.cluster().clients();
+        let of_clients = clients.flat_map(|client| {
+            let newest = world.client(client).and_then(|it| it.state.pending.last());
+            let commands = newest.into_iter();
+            commands.flat_map(move |&command| follow_client(world, client, command))
+        });
+        // A replica that lags may be catching up, only to wait for the same thing as the others.
+        let foremost = of_clients.min_by_key(|(slot, wait)| (Reverse(*slot), wait.rank()));
+        let foremost = foremost.map(|(_, wait)| wait);
+        foremost.or_else(|| most_promising(follow_servers(world)))
     }
 
-    /// Returns the reason why a timed run is [stalled](Clock::is_stalled) at `now`, if it is one
-    /// that may pass by itself.
-    pub(crate) fn find_passing(world: &World, clock: &Clock, now: Duration) -> Option<Self> {
-        if !clock.is_stalled(now) {
-            return None;
+    /// Returns the wait that keeps a timed run [stalled](Clock::is_stalled) at `now`, if it is.
+    pub fn find_timed(world: &World, clock: &Clock, now: Duration) -> Option<Self> {
+        let mut wait = clock.is_stalled(now).then(|| Self::find(world))??;
+        if wait.is_lasting() {
+            return Some(wait);
         }
-        find_duel(world, clock, now)
-            .or_else(|| find_reproposals(world))
-            .or_else(|| find_running_timeout(world, clock))
-    }
-}
-
-fn find_unsuspected_leader(world: &World) -> Option<Stall> {
-    let viable: Vec<LeaderId> = viable_leaders(world).collect();
-    let mut useful = viable.clone();
-    useful.retain(|&leader| {
-        let mut clients = world.cluster().clients();
-        clients.any(|client| can_leader_serve_client(world, leader, client))
-    });
-    if useful.iter().any(|&leader| will_lead(world, leader)) {
-        return None;
-    }
-    let mut rivals = useful
-        .iter()
-        .filter_map(|&leader| answering_rival(world, leader));
-    let rival = rivals.find(|rival| !useful.contains(rival))?;
-    Some(if viable.contains(&rival) {
-        Stall::UnsuspectedWithoutClients(rival)
-    } else {
-        Stall::UnsuspectedWithoutQuorum(rival)
-    })
-}
-
-fn find_abandoned_slot(world: &World) -> Option<Stall> {
-    let leader = world.current_leader()?;
-    let replicas = world.replicas().iter();
-    let slot = replicas.map(|node| node.state.slot_out).max()?;
-    // A commander that was preempted has exited too, but its leader is about to step down.
-    let is_preempted = |id| world.promised_ballot(id) > Some(leader.ballot_num);
-    let is_abandoned =
-        has_abandoned_slot(world, leader, slot) && !world.cluster().acceptors().any(is_preempted);
-    is_abandoned.then_some(Stall::AbandonedSlot(leader.id, slot))
-}
-
-/// In an ordinary takeover, each leader starts at most one election.
-fn find_duel(world: &World, clock: &Clock, now: Duration) -> Option<Stall> {
-    let span = clock
-        .metrics()
-        .time_since_last_response(now)
-        .min(DUEL_WINDOW);
-    let elections = clock.measure(now.saturating_sub(span)..now).elections;
-    let is_duel = elections > u32::from(world.cluster().leaders);
-    is_duel.then_some(Stall::Duel { elections, span })
-}
-
-fn find_reproposals(world: &World) -> Option<Stall> {
-    let leader = world.current_leader().filter(|leader| leader.active)?;
-    let replicas = world.replicas().iter();
-    let end_of_log = replicas.map(|node| node.state.slot_out).max()?;
-    let pvalues = leader.commanders.keys();
-    let old = pvalues.filter(|it| it.ballot == leader.ballot_num && it.slot < end_of_log);
-    let count = old.count();
-    (count > 0).then_some(Stall::Reproposing(leader.id, count))
-}
-
-fn find_running_timeout(world: &World, clock: &Clock) -> Option<Stall> {
-    let mut deadlines = Vec::new();
-    for leader in viable_leaders(world) {
-        // A leader without a failure detector is leading.
-        deadlines.push((clock.failure_detector_of_leader(leader)?.deadline, leader));
-    }
-    let (_, leader) = deadlines.into_iter().min()?;
-    Some(Stall::AwaitingTimeout(leader))
-}
-
-/// The reason why a schedule makes a leader start an election without a timeout.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ElectionReason {
-    /// No leader has run for office yet.
-    First,
-    /// The leader is idle, and there is no other.
-    OnlyLeader,
-}
-
-impl ElectionReason {
-    /// Returns the reason why `leader` has to start an election in `world`, if there is one.
-    pub fn find(world: &World, leader: LeaderId) -> Option<Self> {
-        let state = &world.leader(leader)?.state;
-        if is_before_first_election(world) {
-            return Some(Self::First);
+        // In an ordinary takeover, each leader starts at most one election.
+        let elections = clock.metrics().elections_in_a_row();
+        if elections > world.leaders().len()
+            && let Some((command, client)) = pending_commands(world).pop()
+        {
+            let awaited = AwaitedReply::Response(command);
+            return Some(Self::new(client, awaited, WaitCause::Duel(elections)));
         }
-        let is_alone = world.cluster().leaders == 1 && !state.is_active_or_campaigning();
-        is_alone.then_some(Self::OnlyLeader)
+        if let AwaitedReply::Votes(PValue { ballot, slot, .. }) = wait.awaited {
+            let pvalues = world.leader_state(ballot.leader).commanders.keys();
+            let earlier = pvalues.filter(|it| it.ballot == ballot && it.slot < slot);
+            if let count @ 1.. = earlier.count() {
+                wait.cause = WaitCause::Reproposing(count);
+            }
+        }
+        Some(wait)
     }
+
+    /// Returns the wait, among those of all processes, that is closest to its end.
+    pub(super) fn most_promising(world: &World) -> Option<Self> {
+        let commands = pending_commands(world).into_iter();
+        let of_clients =
+            commands.flat_map(|(command, client)| follow_client(world, client, command));
+        most_promising(
+            of_clients
+                .map(|(_, wait)| wait)
+                .chain(follow_servers(world)),
+        )
+    }
+
+    /// Returns `true` if no timer can help, so that the wait lasts until the user intervenes.
+    pub const fn is_lasting(&self) -> bool {
+        self.rank() == 2
+    }
+
+    const fn rank(&self) -> u8 {
+        match self.cause {
+            WaitCause::Delayed(_) | WaitCause::Reproposing(_) => 0,
+            WaitCause::NoLeader(_) | WaitCause::Duel(_) => 1,
+            WaitCause::Unreachable(_) | WaitCause::Abandoned(_) | WaitCause::AlreadyAnswered(_) => {
+                2
+            }
+        }
+    }
+
+    fn new(waiter: impl Into<ProcessId>, awaited: AwaitedReply, cause: WaitCause) -> Self {
+        Self {
+            waiter: waiter.into(),
+            awaited,
+            cause,
+            held_back: None,
+        }
+    }
+}
+
+/// Returns the first of the `waits` that are closest to their end.
+fn most_promising(waits: impl Iterator<Item = Wait>) -> Option<Wait> {
+    waits.min_by_key(Wait::rank)
+}
+
+/// Returns the unanswered commands with their clients, oldest first.
+fn pending_commands(world: &World) -> Vec<(CommandId, ClientId)> {
+    let mut commands = Vec::new();
+    for (client, node) in world.cluster().clients().zip(world.clients()) {
+        commands.extend(node.state.pending.iter().map(|&command| (command, client)));
+    }
+    commands.sort_unstable();
+    commands
+}
+
+/// Follows the wait for `command` through each replica that `client` can reach, most advanced
+/// first, and returns it with that replica's `slot_out`.
+pub(super) fn follow_client(
+    world: &World,
+    client: ClientId,
+    command: CommandId,
+) -> Vec<(Option<Slot>, Wait)> {
+    let wait = |cause| Wait::new(client, AwaitedReply::Response(command), cause);
+    let mut replicas: Vec<&Replica> = world.replicas().iter().map(|it| &*it.state).collect();
+    replicas.retain(|replica| world.can_reach(client, replica.id));
+    if replicas.is_empty() {
+        let all = world.cluster().replicas().map(ProcessId::from).collect();
+        return vec![(None, wait(WaitCause::Unreachable(all)))];
+    }
+    replicas.sort_by_key(|replica| Reverse(replica.slot_out));
+    let answers_once = world.context().options.duplicate_request == OnDuplicateRequest::Propose;
+    let through = |replica: &Replica| {
+        let is_performed = replica.results.contains_key(&command);
+        if is_performed && answers_once {
+            wait(WaitCause::AlreadyAnswered(replica.id.into()))
+        } else if is_performed || !replica.proposals.contains_key(&replica.slot_out) {
+            wait(WaitCause::Delayed(Action::RetryRequest(client, command)))
+        } else {
+            follow_replica(world, replica)
+        }
+    };
+    let replicas = replicas.into_iter();
+    replicas
+        .map(|it| (Some(it.slot_out), through(it)))
+        .collect()
+}
+
+/// Follows the waits that no client may depend on: those of leaders in their current ballot, and
+/// those of replicas.
+fn follow_servers(world: &World) -> impl Iterator<Item = Wait> {
+    let leaders = world.leaders().iter().map(|node| &node.state);
+    let of_leaders = leaders
+        .filter(|leader| leader.is_active_or_campaigning())
+        .flat_map(|leader| {
+            let pvalues = leader.commanders.keys();
+            let commanders = pvalues.filter_map(|&pvalue| follow_commander(world, leader, pvalue));
+            commanders.chain(follow_scout(world, leader))
+        });
+    let replicas = world.replicas().iter();
+    let waiting = replicas.filter(|node| node.up && node.state.awaits_decision());
+    of_leaders.chain(waiting.map(|node| follow_replica(world, &node.state)))
+}
+
+/// Follows the wait of `replica` for the decision of its `slot_out`.
+fn follow_replica(world: &World, replica: &Replica) -> Wait {
+    let slot = replica.slot_out;
+    let wait = |cause| Wait::new(replica.id, AwaitedReply::Decision(slot), cause);
+    let resend = wait(WaitCause::Delayed(Action::Resend(replica.id.into())));
+    let informed = processes_that_know_decision(world, slot);
+    if informed.iter().any(|&id| world.can_reach(replica.id, id)) {
+        return resend;
+    }
+    let (mut near, far): (Vec<_>, Vec<_>) =
+        (world.cluster().leaders()).partition(|&leader| world.can_reach(replica.id, leader));
+    let is_collected = |&leader: &LeaderId| slot < world.leader_state(leader).gc_slot;
+    if !replica.proposals.contains_key(&slot) || near.iter().any(is_collected) {
+        return wait(WaitCause::Unreachable(informed));
+    }
+    let configuration = replica
+        .configuration_of(world.context(), slot)
+        .unwrap_or_default();
+    let can_decide = |leader| world.can_reach_quorum_of(leader, configuration, Phase::Two);
+    near.sort_by_key(|&leader| !can_decide(leader));
+    let through = |&id: &LeaderId| {
+        let leader = world.leader_state(id);
+        if !leader.is_active_or_campaigning() {
+            let will_time_out = world.answering_rival(id).is_none();
+            return will_time_out.then(|| wait(WaitCause::NoLeader(id)));
+        }
+        if leader.needs_proposal_for(world.context(), slot) {
+            return Some(resend.clone());
+        }
+        follow_leader(world, leader, slot).or_else(|| Some(wait(WaitCause::Abandoned(id))))
+    };
+    let far = far.into_iter().map(ProcessId::from).collect();
+    let mut best = most_promising(near.iter().filter_map(through))
+        .unwrap_or_else(|| wait(WaitCause::Unreachable(far)));
+    if best.is_lasting() {
+        let mut able = near.into_iter().filter(|&leader| can_decide(leader));
+        best.held_back = able.find_map(|id| Some((id, world.answering_rival(id)?)));
+    }
+    best
+}
+
+fn processes_that_know_decision(world: &World, slot: Slot) -> Vec<ProcessId> {
+    let replicas = world.replicas().iter().map(|node| &node.state);
+    let replicas = replicas.map(|replica| (ProcessId::from(replica.id), &replica.decisions));
+    let leaders = world.leaders().iter().map(|node| &node.state);
+    let all = replicas.chain(leaders.map(|leader| (leader.id.into(), &leader.decisions)));
+    let informed = all.filter(|(_, decisions)| decisions.contains_key(&slot));
+    informed.map(|(process, _)| process).collect()
+}
+
+/// Follows the commander for `slot`, or else the scout that must finish before there can be one.
+fn follow_leader(world: &World, leader: &Leader, slot: Slot) -> Option<Wait> {
+    if !leader.active || leader.phase2_configuration(world.context(), slot).is_none() {
+        return follow_scout(world, leader);
+    }
+    let mut commanders = leader.commanders.range(PValue::range_for_slot(slot));
+    commanders.find_map(|(&pvalue, _)| follow_commander(world, leader, pvalue))
+}
+
+fn follow_scout(world: &World, leader: &Leader) -> Option<Wait> {
+    let quorum = leader
+        .scouts
+        .get(&leader.ballot_num)?
+        .quorum(world.context());
+    let cause = cause_of_missing_replies(world, leader.id, quorum);
+    Some(Wait::new(
+        leader.id,
+        AwaitedReply::Promises(leader.ballot_num),
+        cause,
+    ))
+}
+
+/// Returns `None` for the commander of an earlier ballot, on which nothing depends.
+fn follow_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<Wait> {
+    let quorum = leader.commanders.get(&pvalue)?.quorum(world.context());
+    let cause = cause_of_missing_replies(world, leader.id, quorum);
+    (pvalue.ballot == leader.ballot_num)
+        .then(|| Wait::new(leader.id, AwaitedReply::Votes(pvalue), cause))
+}
+
+fn cause_of_missing_replies(world: &World, leader: LeaderId, quorum: Quorum) -> WaitCause {
+    let waitfor = quorum.waitfor();
+    let unreachable = waitfor.filter(|acceptor| !world.can_reach(leader, acceptor));
+    // A quorum that has just been lowered is noticed only with the next reply.
+    if unreachable != waitfor && quorum.waiting_for(unreachable).is_reached() {
+        return WaitCause::Delayed(Action::Resend(leader.into()));
+    }
+    WaitCause::Unreachable(unreachable.iter().map(ProcessId::from).collect())
 }

@@ -36,7 +36,7 @@ mod world;
 
 pub use action::{Action, ActionClass, ActionKind};
 pub use costs::{MessageCost, RunCosts};
-pub use diagnosis::{ElectionReason, Stall};
+pub use diagnosis::{AwaitedReply, Wait, WaitCause};
 pub use event::Event;
 pub use fields::{FieldValue, ProcessField, process_fields, recent_process_fields};
 pub use history::History;
@@ -52,6 +52,7 @@ pub(crate) use predicate::message_tokens;
 pub use predicate::{MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature};
 pub use process::{Process, ProcessRef};
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
+pub use schedule::recovery_timers::ElectionReason;
 pub(crate) use schedule::recovery_timers::recovery_action;
 pub use schedule::workload::{CommandSubmissionMode, next_client_request};
 pub use setup::{

@@ -21,8 +21,8 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
 /// leader is replaced only after a ping and a timeout.
 ///
-/// The schedule never restarts a node or heals the network, so it returns `None` while no
-/// leader can reach a quorum, or while one that can't keeps answering pings.
+/// The schedule never restarts a node or heals the network, so it returns `None` once every
+/// client is waiting for something that can't arrive.
 pub fn suggested_action(run: &RunTree, workload: CommandSubmissionMode) -> Option<Action> {
     match next_message(run) {
         Some(envelope) => Some(Action::Deliver(envelope.clone())),

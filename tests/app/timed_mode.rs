@@ -215,13 +215,10 @@ fn play_until_shown(session: &mut Session, seconds: u64, text: &str) {
 #[test]
 fn screen_says_why_there_is_no_progress() {
     for (fault, reason) in [
-        ("crash A0; crash A1", "There is no majority"),
-        (
-            "partition leader | A0 A1 A2",
-            "can't reach a quorum, but it answers pings",
-        ),
-        ("partition R0 R1 > leader", "No command can reach L1"),
-        ("crash leader", "L0 has taken over and is re-proposing"),
+        ("crash A0; crash A1", "but A0 and A1 are down"),
+        ("partition leader | A0 A1 A2", "L1 still answers its pings"),
+        ("partition R0 R1 > leader", "its messages can't reach L1"),
+        ("crash leader", "is still re-proposing"),
     ] {
         let mut session = sandbox();
         play(session.press("t"), 8).enter(":", fault);
@@ -229,7 +226,7 @@ fn screen_says_why_there_is_no_progress() {
     }
     let mut duel = Session::sandbox(cluster(3, 3, 2));
     play(duel.press("t"), 5).press("k k g g");
-    play_until_shown(&mut duel, 4, "The leaders are dueling");
+    play_until_shown(&mut duel, 4, "the leaders are dueling");
 }
 
 #[test]

@@ -2,8 +2,7 @@
 
 use paxoscope::narration::{
     LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteTable, describe_violation,
-    no_next_step_reason, process_status_line, stale_leader_remark, stuck_cluster_hint,
-    visible_fields,
+    process_status_line, stale_leader_remark, visible_fields,
 };
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::{Detail, Invariant, ProcessField, process_fields};
@@ -88,44 +87,6 @@ fn status_shows_preemption_and_pending_slots() {
     };
     assert_eq!(line("L0").unwrap(), "preempted by 0.1");
     assert_eq!(line("R0").unwrap(), "waiting for slot 1");
-}
-
-#[test]
-fn stuck_hint_explains_why_there_is_no_progress() {
-    let hint = |script| stuck_cluster_hint(&Run::new("", script).state.world);
-    assert_eq!(hint("crash A0; crash L0; crash R0"), None);
-    assert_eq!(hint("partition L0 A0 | L1 A1 A2"), None);
-    for (script, expected) in [
-        (
-            "crash A0; crash A1",
-            "There is no majority: only 1 of 3 acceptors is up.",
-        ),
-        ("crash L0; crash L1", "No leader is up."),
-        ("crash R0; crash R1", "No replica is up."),
-        (
-            "partition L0 A0 | L1 A1 A2; crash L1",
-            "No running leader can reach a majority of the acceptors.",
-        ),
-    ] {
-        assert_eq!(hint(script).as_deref(), Some(expected));
-    }
-}
-
-#[test]
-fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
-    let reason = |script: &str| {
-        let script = format!("elect L0; deliver all; reconfigure A3 A4 A5; deliver all; {script}");
-        let run = Run::after_unchecked("cluster: (standby: 3), rules: (window: 2)", &script);
-        no_next_step_reason(&run.state.world)
-    };
-    assert_eq!(reason("crash R1"), "Nothing is left to do.");
-    assert_eq!(
-        reason(
-            "crash R1; put k a; deliver all; drop L0>R1; \
-             crash R0; crash A0; crash A1; restart L0; restart R1; deliver C0>R1"
-        ),
-        "R1 is waiting for slot 2, but too few of that slot's acceptors are up."
-    );
 }
 
 #[test]

@@ -1,9 +1,9 @@
 //! The default schedule completes commands whenever a quorum and a leader are available.
 
-use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, ProcessId, Slot};
+use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, ProcessId};
 use paxoscope::sim::{
     AcceptorStatus, Action, ActionKind, CommandSubmissionMode, ElectionReason, Machine, Setup,
-    Stall, World,
+    Wait, WaitCause, World,
 };
 use paxoscope::syntax::format_action;
 use paxoscope::timeline::{RunTree, suggested_action};
@@ -24,13 +24,13 @@ fn sandbox(leaders: u8) -> RunTree {
     RunTree::new(setup).unwrap()
 }
 
-fn responses(world: &World) -> usize {
+pub(super) fn responses(world: &World) -> usize {
     let clients = world.clients().iter();
     clients.map(|client| client.state.responses.len()).sum()
 }
 
 /// Follows the schedule until it stops or `is_done` holds, and returns the steps as text.
-fn follow(
+pub(super) fn follow(
     run: &mut RunTree,
     workload: CommandSubmissionMode,
     is_done: impl Fn(&World) -> bool,
@@ -135,12 +135,12 @@ fn leader_that_answers_pings_is_not_replaced() {
     let mut run = sandbox(2);
     complete(&mut run, 1);
     run.apply_line("partition L0 | A0 A1 A2").unwrap();
-    assert_eq!(
-        suggested_action(&run, CommandSubmissionMode::Continuous),
-        None
+    let steps = follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
+    assert!(
+        !steps.iter().any(|line| line.starts_with("timeout")),
+        "{steps:?}"
     );
-    let stall = Stall::UnsuspectedWithoutQuorum(LeaderId(0));
-    assert_eq!(Stall::find_lasting(run.world()), Some(stall));
+    assert_eq!(responses(run.world()), 1);
     run.apply_line("elect L1").unwrap();
     complete(&mut run, 1);
 }
@@ -168,20 +168,18 @@ fn acceptor_that_missed_the_p1a_gets_it_again() {
 fn commander_that_exits_without_a_decision_is_diagnosed() {
     let mut run = after_missed_p1a("exit");
     follow(&mut run, CommandSubmissionMode::Manual, |_| false);
-    let stall = Stall::AbandonedSlot(LeaderId(0), Slot(1));
-    assert_eq!(Stall::find_lasting(run.world()), Some(stall));
+    let cause = Wait::find(run.world()).unwrap().cause;
+    assert_eq!(cause, WaitCause::Abandoned(LeaderId(0)));
 }
 
 #[test]
-fn no_action_is_suggested_without_a_quorum() {
+fn schedule_stops_without_a_quorum() {
     let mut run = sandbox(2);
     complete(&mut run, 1);
-    run.apply_line("crash A0").unwrap();
-    run.apply_line("crash A1").unwrap();
-    assert_eq!(
-        suggested_action(&run, CommandSubmissionMode::Continuous),
-        None
-    );
+    run.apply_line("crash A0; crash A1").unwrap();
+    let mut steps = follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
+    steps.retain(|line| !line.starts_with("deliver"));
+    assert_eq!(steps, ["request C1 put k1 v2", "request C0 put k1 v3"]);
 }
 
 /// Returns `true` if some client reaches a majority through a replica and a leader.
@@ -212,12 +210,8 @@ fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
         if responses(run.world()) >= goal {
             return;
         }
-        let Some(
-            Stall::UnsuspectedWithoutQuorum(leader) | Stall::UnsuspectedWithoutClients(leader),
-        ) = Stall::find_lasting(run.world())
-        else {
-            panic!("stuck without a reason");
-        };
+        let wait = Wait::find(run.world()).unwrap();
+        let (_, leader) = wait.held_back.unwrap_or_else(|| panic!("{wait:?}"));
         // After a restart it is idle, so it no longer answers pings.
         let machine = Machine::hosting(leader.into(), run.world().cluster());
         run.apply(Action::Restart(machine)).unwrap();
@@ -248,10 +242,9 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
             available += 1;
             complete_despite_unsuspected_leaders(&mut run, 2);
         } else {
-            assert_eq!(
-                suggested_action(&run, CommandSubmissionMode::Continuous),
-                None
-            );
+            let before = responses(run.world());
+            follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
+            assert_eq!(responses(run.world()), before);
         }
     }
     assert!(available > rounds / 3 && available < rounds, "{available}");

@@ -2,6 +2,7 @@
 
 mod costs;
 mod default_schedule;
+mod diagnosis;
 mod experiments;
 mod incremental_check;
 mod invariants;

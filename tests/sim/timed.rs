@@ -159,7 +159,7 @@ fn long_timeout_is_named_as_the_reason_for_a_stall() {
         .apply_at(ms(3_000), &Action::Crash(L1.into()))
         .unwrap();
     simulation.run_before(ms(6_000)).unwrap();
-    let expected = "No leader is in charge until L0's timeout expires.";
+    let expected = "R0 needs slot 5's decision, but no leader takes over until a timeout.";
     assert_eq!(hint(&simulation, ms(6_000)).as_deref(), Some(expected));
 }
 

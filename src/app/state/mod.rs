@@ -253,6 +253,7 @@ impl App {
             None => Vec::new(),
         };
         let notice = self.notice.clone().or_else(|| self.stale_lesson_notice());
+        lines.retain(|line| Some(&line.text) != notice.as_ref());
         lines.extend(notice.map(|notice| StatusLine::new(StatusLineTopic::Notice, notice)));
         lines
     }

@@ -41,6 +41,14 @@ impl Leader {
         self.membership.phase2_configuration(ctx, slot)
     }
 
+    /// Returns `true` unless the leader has a command for `slot` and knows its configuration. A
+    /// command that phase 1 reported doesn't say which that is.
+    pub fn needs_proposal_for(&self, ctx: &ProtocolContext, slot: Slot) -> bool {
+        let known = self.membership.known();
+        !self.proposals.contains_key(&slot)
+            || known.is_some_and(|known| known.configuration_of(ctx, slot).is_none())
+    }
+
     /// Returns the configurations that the leader knows to have adopted `ballot_num`.
     fn adopted_configurations(&self) -> impl Iterator<Item = Configuration> {
         self.membership.adopted_configurations(self.active)

@@ -8,6 +8,13 @@ use crate::protocol::{
 use super::{Replica, respond};
 
 impl Replica {
+    /// Returns `true` if the replica has proposed for `slot_out`, or knows a decision beyond it.
+    pub fn awaits_decision(&self) -> bool {
+        let last_decided = self.decisions.keys().next_back();
+        let is_decided = self.decisions.contains_key(&self.slot_out);
+        !is_decided && (self.slot_in > self.slot_out || last_decided > Some(&self.slot_out))
+    }
+
     /// Retransmits every undecided proposal, and asks replicas and leaders for missing decisions.
     pub fn resend(&self, ctx: &ProtocolContext, effects: &mut Effects) {
         for (&slot, &command) in &self.proposals {

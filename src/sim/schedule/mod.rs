@@ -2,5 +2,4 @@
 
 pub(super) mod preemption;
 pub(super) mod recovery_timers;
-pub(super) mod retry;
 pub(super) mod workload;

@@ -1,15 +1,14 @@
-//! Picks the timer to fire in a run without a clock, when no message in flight can make progress.
+//! Picks the timer to fire in a run without a clock, when no message is deliverable.
 //!
-//! It picks only a timer that helps, and never restarts a node or heals the network.
+//! The timers are those of timed mode, and they do the same things. But a run without a clock has
+//! no "later", and each futile retry would cost the user key presses. So a timer fires only if it
+//! ends a [`Wait`]. Nothing here restarts a node or heals the network.
 
-use crate::protocol::{ClientId, CommandId, LeaderId, ReplicaId};
-use crate::sim::{Action, World};
+use crate::protocol::{ClientId, LeaderId, P2aRule, Phase};
+use crate::sim::diagnosis::follow_client;
+use crate::sim::{Action, Wait, WaitCause, World};
 
-use super::retry::{
-    action_to_unblock_replica, awaits_decision, can_learn_next_decision, leader_retry_action,
-    missed_p1a_action, viable_leaders,
-};
-use super::workload::{CommandSubmissionMode, clients_in_turn_order, command_to_retry, next_op};
+use super::workload::{CommandSubmissionMode, clients_in_turn_order, next_op};
 
 /// Returns the action that keeps the cluster going, assuming that no message is deliverable.
 ///
@@ -23,71 +22,59 @@ pub(crate) fn recovery_action(
     if let Some(action) = missed_p1a_action(world) {
         return Some(action);
     }
-    let mut leaders: Vec<LeaderId> = viable_leaders(world).collect();
-    let is_served = |client| {
-        let mut servers = leaders.clone();
-        servers.retain(|&leader| can_leader_serve_client(world, leader, client));
-        servers.into_iter().any(|leader| will_lead(world, leader))
+    let successor = match Wait::most_promising(world).map(|wait| wait.cause) {
+        Some(WaitCause::Delayed(retry)) => return Some(retry),
+        Some(WaitCause::NoLeader(leader)) => Some(leader),
+        _ => successor_of_failed_leader(world),
     };
-    let mut clients = clients_in_turn_order(world)
-        .filter(|&client| is_served(client))
-        .peekable();
-    let next_client = clients.peek().copied();
-    let waiting = clients
-        .filter_map(|client| Some((command_to_retry(world, client)?, client)))
-        .min();
-
-    if let Some((command, client)) = waiting {
-        leaders.retain(|&leader| can_leader_serve_client(world, leader, client));
-        let Some(leader) = world.current_leader_among(leaders.iter().copied()) else {
-            return next_action_toward_election(world, &leaders, pinger);
-        };
-        return leader_retry_action(world, leader)
-            .or_else(|| command_retry_action(world, leader.id, client, command));
+    if let Some(leader) = successor {
+        return Some(next_action_toward_election(world, leader, pinger));
     }
-    let repair = match world.current_leader_among(leaders.iter().copied()) {
-        Some(leader) => leader_retry_action(world, leader),
-        None if is_before_first_election(world) => None,
-        None => next_action_toward_election(world, &leaders, pinger),
+    let client = clients_in_turn_order(world).find(|&client| can_submit(world, client))?;
+    (workload == CommandSubmissionMode::Continuous).then(|| Action::Request(client, next_op(world)))
+}
+
+/// Repeats the p1a of an active leader for an acceptor that would keep rejecting its p2a messages.
+fn missed_p1a_action(world: &World) -> Option<Action> {
+    let context = world.context();
+    if context.options.p2a == P2aRule::AtLeast {
+        return None;
+    }
+    let leaders = world.leaders().iter().map(|node| &node.state);
+    let mut in_phase2 = leaders.filter(|leader| !leader.proposals.is_empty());
+    in_phase2.find_map(|leader| {
+        let configurations = leader.active_configurations();
+        let mut acceptors = configurations.flat_map(|it| context.acceptors_of(it).iter());
+        let behind = acceptors.find(|&id| {
+            world.can_reach(leader.id, id) && world.promised_ballot(id) < Some(leader.ballot_num)
+        })?;
+        Some(Action::ResendP1a(leader.id, behind))
+    })
+}
+
+/// Returns the leader that times out because none with a quorum leads, even if no command waits.
+fn successor_of_failed_leader(world: &World) -> Option<LeaderId> {
+    let configuration = world.current_configuration();
+    let leaders = world.cluster().leaders();
+    let able: Vec<LeaderId> = leaders
+        .filter(|&leader| world.can_reach_quorum_of(leader, configuration, Phase::One))
+        .collect();
+    let is_led = world.current_leader_among(able.iter().copied()).is_some();
+    if is_led || is_before_first_election(world) {
+        return None;
+    }
+    able.into_iter()
+        .find(|&leader| world.answering_rival(leader).is_none())
+}
+
+/// A client submits one command at a time, but abandons one that no replica will answer again.
+fn can_submit(world: &World, client: ClientId) -> bool {
+    let is_abandoned = |&command| {
+        let mut waits = follow_client(world, client, command).into_iter();
+        waits.any(|(_, wait)| matches!(wait.cause, WaitCause::AlreadyAnswered(_)))
     };
-    repair
-        .or_else(|| replica_catch_up_action(world))
-        .or_else(|| match workload {
-            CommandSubmissionMode::Continuous => {
-                Some(Action::Request(next_client?, next_op(world)))
-            }
-            CommandSubmissionMode::Manual => None,
-        })
-}
-
-/// Returns `true` if `leader` leads, or will start an election because nobody answers its pings.
-pub(crate) fn will_lead(world: &World, leader: LeaderId) -> bool {
-    world.leader_state(leader).is_active_or_campaigning()
-        || answering_rival(world, leader).is_none()
-}
-
-/// Returns a leader that `leader` monitors, and that answers its pings.
-pub(crate) fn answering_rival(world: &World, leader: LeaderId) -> Option<LeaderId> {
-    let monitored = world
-        .leader_state(leader)
-        .monitored_ballots(world.context());
-    let mut rivals = monitored.into_iter().map(|ballot| ballot.leader);
-    rivals.find(|&rival| world.can_reach(leader, rival) && !world.leader_state(rival).is_idle())
-}
-
-pub(crate) fn can_leader_serve_client(world: &World, leader: LeaderId, client: ClientId) -> bool {
-    replicas_linking_client_to_leader(world, client, leader)
-        .next()
-        .is_some()
-}
-
-fn replicas_linking_client_to_leader(
-    world: &World,
-    client: ClientId,
-    leader: LeaderId,
-) -> impl Iterator<Item = ReplicaId> {
-    let replicas = world.cluster().replicas();
-    replicas.filter(move |&id| world.can_reach(client, id) && world.can_reach(id, leader))
+    let node = world.client(client);
+    node.is_some_and(|node| node.up && node.state.pending.iter().all(is_abandoned))
 }
 
 pub(crate) fn is_before_first_election(world: &World) -> bool {
@@ -95,48 +82,39 @@ pub(crate) fn is_before_first_election(world: &World) -> bool {
     leaders.all(|node| node.up && !node.state.has_scouted)
 }
 
-/// Returns the next step toward an election by one of `candidates`: a ping that goes
-/// unanswered, and then the timeout.
-///
-/// The first election needs no failure detector, and a lone leader has none.
+/// Returns the next step toward an election by `candidate`: a ping that goes unanswered, and then
+/// the timeout.
 fn next_action_toward_election(
     world: &World,
-    candidates: &[LeaderId],
+    candidate: LeaderId,
     pinger: Option<LeaderId>,
-) -> Option<Action> {
-    let mut candidates = candidates.iter().copied();
-    let candidate = candidates.find(|&leader| will_lead(world, leader))?;
-    if is_before_first_election(world) || world.cluster().leaders == 1 {
-        return Some(Action::StartElection(candidate));
+) -> Action {
+    if ElectionReason::find(world, candidate).is_some() {
+        return Action::StartElection(candidate);
     }
     if pinger != Some(candidate) {
-        return Some(Action::Ping(candidate));
+        return Action::Ping(candidate);
     }
-    Some(Action::Timeout(candidate))
+    Action::Timeout(candidate)
 }
 
-/// Returns the retry that moves `command` forward while `leader` has nothing to do.
-fn command_retry_action(
-    world: &World,
-    leader: LeaderId,
-    client: ClientId,
-    command: CommandId,
-) -> Option<Action> {
-    let replica = replicas_linking_client_to_leader(world, client, leader)
-        .map(|replica| world.replica_state(replica))
-        .max_by_key(|replica| replica.slot_out)?;
-    let is_proposing = replica.proposals.contains_key(&replica.slot_out);
-    if !is_proposing || replica.results.contains_key(&command) {
-        return Some(Action::RetryRequest(client, command));
-    }
-    action_to_unblock_replica(world, replica)
+/// The reason why a schedule makes a leader start an election without a timeout.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ElectionReason {
+    /// No leader has run for office yet.
+    First,
+    /// The leader is idle, and there is no other.
+    OnlyLeader,
 }
 
-/// Makes a replica that missed a decision ask its peers for it.
-fn replica_catch_up_action(world: &World) -> Option<Action> {
-    let replicas = world.cluster().replicas();
-    replicas
-        .map(|replica| world.replica_state(replica))
-        .find(|replica| awaits_decision(replica) && can_learn_next_decision(world, replica))
-        .map(|replica| Action::Resend(replica.id.into()))
+impl ElectionReason {
+    /// Returns the reason why `leader` has to start an election in `world`, if there is one.
+    pub fn find(world: &World, leader: LeaderId) -> Option<Self> {
+        let state = &world.leader(leader)?.state;
+        if is_before_first_election(world) {
+            return Some(Self::First);
+        }
+        let is_alone = world.cluster().leaders == 1 && !state.is_active_or_campaigning();
+        is_alone.then_some(Self::OnlyLeader)
+    }
 }

@@ -1,6 +1,6 @@
 //! The commands that clients submit on their own.
 
-use crate::protocol::{ClientId, CommandId, OnDuplicateRequest, Op};
+use crate::protocol::{ClientId, Op};
 use crate::sim::{ClientRequest, World};
 
 /// Whether a schedule makes clients submit new commands.
@@ -33,21 +33,4 @@ pub(crate) fn next_op(world: &World) -> Op {
         key: "k1".to_owned(),
         value: format!("v{number}"),
     }
-}
-
-/// Returns the oldest unanswered command of `client` for which a retry can bring a response.
-///
-/// In Figure 1 a replica responds only when it first performs a command. If all those responses
-/// are lost, retrying is futile unless replicas answer duplicate requests.
-pub(crate) fn command_to_retry(world: &World, client: ClientId) -> Option<CommandId> {
-    let answers_duplicates =
-        world.context().options.duplicate_request == OnDuplicateRequest::Answer;
-    let is_performed = |command: &CommandId| {
-        let mut replicas = world.cluster().replicas();
-        replicas.any(|id| {
-            world.can_reach(client, id) && world.replica_state(id).results.contains_key(command)
-        })
-    };
-    let mut pending = world.client(client)?.state.pending.iter().copied();
-    pending.find(|command| answers_duplicates || !is_performed(command))
 }

@@ -167,8 +167,7 @@ impl Metrics {
 
     /// Returns the time since the last command completed, or since the clock started if none has.
     pub fn time_since_last_response(&self, now: Duration) -> Duration {
-        let last = self.completions.get_max().map(|((time, _), _)| *time);
-        now.saturating_sub(last.unwrap_or_default())
+        now.saturating_sub(self.last_response_time())
     }
 
     /// Returns how long `command` has been waiting, or `None` if it is complete or was submitted
@@ -204,6 +203,19 @@ impl Metrics {
     pub fn marks_since(&self, start: Duration) -> impl Iterator<Item = (Duration, TimeAxisMark)> {
         let marks = self.marks.range((start, 0)..);
         marks.map(|(&(time, _), &mark)| (time, mark))
+    }
+
+    /// Returns the number of elections since the last response, fault or change of a setting.
+    pub(crate) fn elections_in_a_row(&self) -> usize {
+        let marks = self.marks.range((self.last_response_time(), 0)..).rev();
+        marks
+            .take_while(|(_, mark)| matches!(mark, TimeAxisMark::Election(_)))
+            .count()
+    }
+
+    fn last_response_time(&self) -> Duration {
+        let last = self.completions.get_max();
+        last.map_or(Duration::ZERO, |((time, _), _)| *time)
     }
 
     /// Returns the median latency of the latest commands.

@@ -8,24 +8,15 @@ use std::time::Duration;
 
 use imbl::{OrdMap, OrdSet};
 
-use crate::protocol::{Ballot, CommandId, OnDuplicateRequest, PValue, ProcessId, Slot};
-use crate::sim::schedule::retry::awaits_decision;
-use crate::sim::{Action, World};
+use crate::protocol::{CommandId, OnDuplicateRequest, ProcessId};
+use crate::sim::{Action, AwaitedReply, World};
 
 /// The number of retries after which a client abandons a command, if replicas answer only once.
 const MAX_RETRIES: u32 = 3;
 
-/// The oldest reply that a process is waiting for. Its timer restarts when this changes.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum AwaitedReply {
-    Response(CommandId),
-    Decision(Slot),
-    Promises(Ballot),
-    Votes(PValue),
-}
-
 #[derive(Clone, Copy, Debug)]
 struct Timer {
+    /// The oldest reply that the process is waiting for. The timer restarts when this changes.
     awaited: AwaitedReply,
     started: Duration,
     retries: u32,
@@ -135,7 +126,7 @@ impl RetransmissionTimers {
             }
             ProcessId::Replica(replica) => {
                 let replica = world.replica_state(replica);
-                let is_waiting = world.is_up(process) && awaits_decision(replica);
+                let is_waiting = world.is_up(process) && replica.awaits_decision();
                 is_waiting.then_some(AwaitedReply::Decision(replica.slot_out))
             }
             ProcessId::Leader(leader) => {

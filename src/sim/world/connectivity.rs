@@ -36,11 +36,11 @@ impl World {
         acceptors.filter(move |&acceptor| self.can_reach(leader, acceptor))
     }
 
-    /// Returns `true` if `leader` can reach enough acceptors to complete `phase`, in the current
-    /// configuration and in those that are about to take over.
-    pub(crate) fn can_reach_quorum(&self, leader: LeaderId, phase: Phase) -> bool {
-        let mut configurations = self.configurations_in_use().into_iter();
-        configurations.all(|configuration| self.can_reach_quorum_of(leader, configuration, phase))
+    /// Returns a leader that `leader` monitors, and that answers its pings.
+    pub(crate) fn answering_rival(&self, leader: LeaderId) -> Option<LeaderId> {
+        let monitored = self.leader_state(leader).monitored_ballots(self.context());
+        let mut rivals = monitored.into_iter().map(|ballot| ballot.leader);
+        rivals.find(|&rival| self.can_reach(leader, rival) && !self.leader_state(rival).is_idle())
     }
 
     /// Returns `true` if `leader` can reach enough members of `configuration` to complete `phase`.

@@ -1,0 +1,364 @@
+//! A cluster that stays stuck is told who is waiting for what, and what it is told is true.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use paxoscope::narration::{no_next_step_reason, timed_stall_hint};
+use paxoscope::protocol::{LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, Quorum};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{
+    Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, Partition, Setup, Simulation,
+    State, TimingSettings, Wait, WaitCause, World,
+};
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::{RunTree, TimedRun, suggested_action};
+
+use super::default_schedule::{follow, responses};
+use super::progress::{random_reconfiguration, varied_setup};
+
+/// Plays `script`, follows the schedule to its end, and returns the reason why it ended.
+fn reason(fields: &str, script: &str) -> String {
+    let scenario = Scenario::parse("run.ron", &format!("(format: 1, {fields})")).unwrap();
+    let mut run = RunTree::new(scenario.setup).unwrap();
+    run.apply_line(script).unwrap();
+    follow(&mut run, CommandSubmissionMode::Manual, |_| false);
+    no_next_step_reason(run.world())
+}
+
+#[test]
+fn reason_names_the_waiter_and_the_fault() {
+    let held_back = "L0 won't take over, because L1 still answers its pings.";
+    for (fault, expected) in [
+        ("crash A0", "Nothing is left to do.".to_owned()),
+        (
+            "crash A0; crash A1",
+            "L1 needs 1 more vote for slot 1, but A0 and A1 are down.".to_owned(),
+        ),
+        (
+            "crash L0; crash L1",
+            "R0 needs slot 1's decision, but L0 and L1 are down.".to_owned(),
+        ),
+        (
+            "crash R0",
+            "C0 needs a response, but R0 is down.".to_owned(),
+        ),
+        (
+            "partition R0 > C0",
+            "C0 needs a response, but it can't hear from R0.".to_owned(),
+        ),
+        (
+            "partition L1 > R0",
+            format!("R0 needs slot 1's decision, but it can't hear from L1. {held_back}"),
+        ),
+        (
+            "partition R0 > L1",
+            format!("R0 needs slot 1's decision, but its messages can't reach L1. {held_back}"),
+        ),
+        (
+            "partition A0 A1 > L1",
+            format!(
+                "L1 needs 1 more vote for slot 1, but it can't hear from A0 and A1. {held_back}"
+            ),
+        ),
+        (
+            "crash A0; partition A1 | L1",
+            format!(
+                "L1 needs 1 more vote for slot 1, but A0 is down and it is cut off from A1. {held_back}"
+            ),
+        ),
+    ] {
+        let script = format!("elect L1; deliver all; {fault}; put k a");
+        assert_eq!(reason("cluster: (replicas: 1)", &script), expected);
+    }
+}
+
+#[test]
+fn lost_response_is_final_if_replicas_respond_only_once() {
+    let script = "elect L0; partition R0 > C0; put k a; deliver all; drop R0>C0; heal";
+    assert_eq!(
+        reason("cluster: (replicas: 1)", script),
+        "C0 needs a response, but R0 responds only once."
+    );
+}
+
+#[test]
+fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
+    let script = "elect L0; deliver all; reconfigure A3 A4 A5; deliver all; \
+                  crash R1; put k a; deliver all; drop L0>R1; \
+                  crash R0; crash A0; crash A1; restart L0; restart R1; deliver C0>R1";
+    assert_eq!(
+        reason("cluster: (standby: 3), rules: (window: 2)", script),
+        "L0 needs 1 more promise for ballot 1.0, but A0 and A1 are down."
+    );
+}
+
+#[test]
+fn replica_that_missed_a_collected_slot_needs_its_peers() {
+    let script = "elect L0; crash R2; put k a; deliver all; drop L0>R2; drop C0>R2; \
+                  crash R0; crash R1; restart R2; put k b";
+    assert_eq!(
+        reason(
+            "cluster: (replicas: 3), rules: (garbage_collection: true)",
+            script
+        ),
+        "R2 needs slot 1's decision, but R0 and R1 are down. \
+         The slot has been garbage collected."
+    );
+}
+
+#[test]
+fn total_loss_is_named() {
+    let settings = TimingSettings {
+        loss_percent: 100,
+        ..TimingSettings::default()
+    };
+    let mut run = Simulation::new(State::new(&Setup::default()).unwrap(), settings).unwrap();
+    let now = Duration::from_secs(5);
+    run.run_before(now).unwrap();
+    assert_eq!(
+        timed_stall_hint(&run.state().world, run.clock(), now).unwrap(),
+        "C0 needs a response. The network loses 100% of all messages."
+    );
+}
+
+fn has_round_trip(world: &World, a: impl Into<ProcessId>, b: impl Into<ProcessId>) -> bool {
+    let (a, b) = (a.into(), b.into());
+    world.is_up(a) && world.is_up(b) && world.are_connected(a, b) && world.are_connected(b, a)
+}
+
+/// Checks that the waiter really lacks what it is said to wait for. Returns its quorum so far, if
+/// it is a leader.
+fn check_awaited(world: &World, wait: &Wait) -> Option<Quorum> {
+    assert!(world.is_up(wait.waiter));
+    let leader = |id| &world.leader(id).unwrap().state;
+    let quorum = match (wait.waiter, wait.awaited) {
+        (ProcessId::Client(id), AwaitedReply::Response(command)) => {
+            assert!(world.client(id).unwrap().state.pending.contains(&command));
+            return None;
+        }
+        (ProcessId::Replica(id), AwaitedReply::Decision(slot)) => {
+            let replica = &world.replica(id).unwrap().state;
+            assert!(replica.slot_out == slot && !replica.decisions.contains_key(&slot));
+            return None;
+        }
+        (ProcessId::Leader(id), AwaitedReply::Promises(ballot)) => {
+            leader(id).scouts[&ballot].quorum(world.context())
+        }
+        (ProcessId::Leader(id), AwaitedReply::Votes(pvalue)) => {
+            leader(id).commanders[&pvalue].quorum(world.context())
+        }
+        other => panic!("{other:?}"),
+    };
+    assert!(!quorum.is_reached());
+    Some(quorum)
+}
+
+/// Checks each claim of a diagnosis that lasts, and returns a name for its kind.
+fn check_lasting(world: &World, wait: &Wait) -> &'static str {
+    let quorum = check_awaited(world, wait);
+    let leader = |id: LeaderId| &world.leader(id).unwrap().state;
+    if let Some((passive, rival)) = wait.held_back {
+        assert!(!leader(passive).active && !leader(rival).is_idle());
+        assert!(has_round_trip(world, passive, rival));
+    }
+    match (&wait.cause, wait.awaited) {
+        (WaitCause::Unreachable(peers), awaited) => {
+            assert!(!peers.is_empty());
+            assert!(
+                !peers
+                    .iter()
+                    .any(|&peer| has_round_trip(world, wait.waiter, peer))
+            );
+            if let Some(quorum) = quorum {
+                let others = quorum.waitfor().filter(|id| !peers.contains(&id.into()));
+                assert!(others.count() < quorum.missing());
+            }
+            match awaited {
+                AwaitedReply::Response(_) => "response",
+                AwaitedReply::Decision(_) => "decision",
+                AwaitedReply::Promises(_) => "promises",
+                AwaitedReply::Votes(_) => "votes",
+            }
+        }
+        (&WaitCause::Abandoned(id), AwaitedReply::Decision(slot)) => {
+            assert_eq!(world.context().options.lower_p2b, OnLowerP2b::Exit);
+            let mut pvalues = leader(id).commanders.keys();
+            assert!(!pvalues.any(|it| it.slot == slot && it.ballot == leader(id).ballot_num));
+            "abandoned"
+        }
+        (&WaitCause::AlreadyAnswered(ProcessId::Replica(id)), AwaitedReply::Response(command)) => {
+            assert!(
+                world
+                    .replica(id)
+                    .unwrap()
+                    .state
+                    .results
+                    .contains_key(&command)
+            );
+            "answered"
+        }
+        other => panic!("not a reason to stay stuck: {other:?}"),
+    }
+}
+
+fn random_setup(rng: &mut Rng) -> Setup {
+    let mut setup = varied_setup(rng);
+    match rng.next_below(8) {
+        0 => setup.options.duplicate_request = OnDuplicateRequest::Propose,
+        1 => setup.options.lower_p2b = OnLowerP2b::Exit,
+        _ => {}
+    }
+    setup
+}
+
+/// Returns any fault. A partition leaves some machines out, and is often one-way.
+fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
+    let machines: Vec<Machine> = Machine::all(world.cluster()).collect();
+    let machine = *rng.pick(&machines)?;
+    let mut sides = [BTreeSet::new(), BTreeSet::new(), BTreeSet::new()];
+    for &machine in &machines {
+        sides[rng.next_below(3)].insert(machine);
+    }
+    let [left, right, _] = sides;
+    let action = match rng.next_below(9) {
+        0 | 1 => Action::Partition(Partition::one_way(&left, &right)?),
+        2 => Action::Partition(Partition::new([left, right])?),
+        3 => random_reconfiguration(rng, world)?,
+        4 => Action::Restart(machine),
+        5 if rng.next_below(3) == 0 => Action::Slow(machine),
+        _ => Action::Crash(machine),
+    };
+    world.clone().apply(&action).is_ok().then_some(action)
+}
+
+fn is_any_client_up(world: &World) -> bool {
+    world.clients().iter().any(|client| client.up)
+}
+
+/// Injects faults and leaves them in place. Returns the kind of diagnosis if service stops.
+fn check_timed_run(seed: u64) -> Option<&'static str> {
+    let mut rng = Rng::new(seed);
+    let setup = random_setup(&mut rng);
+    let settings = TimingSettings {
+        seed,
+        back_off: [
+            BackOff::Fixed,
+            BackOff::Aimd,
+            BackOff::Fixed,
+            BackOff::AtOnce,
+        ][rng.next_below(4)],
+        ..TimingSettings::default()
+    };
+    let mut run = Simulation::new(State::new(&setup).unwrap(), settings).unwrap();
+    let mut now = Duration::ZERO;
+    for _ in 0..8 {
+        now += Duration::from_millis(rng.next_below(800) as u64);
+        run.run_before(now).unwrap();
+        if let Some(fault) = random_fault(&mut rng, &run.state().world) {
+            run.apply_at(now, &fault).unwrap();
+        }
+    }
+    // A window of commands may still complete before the stall shows.
+    let goal = responses(&run.state().world) + 12;
+    let silence = |run: &Simulation, now| run.clock().metrics().time_since_last_response(now);
+    let faults_end = now;
+    while silence(&run, now).min(now.saturating_sub(faults_end)) < Duration::from_secs(20) {
+        if responses(&run.state().world) >= goal || !is_any_client_up(&run.state().world) {
+            return None;
+        }
+        now += Duration::from_secs(1);
+        run.run_before(now).unwrap();
+    }
+    let world = &run.state().world;
+    let wait = Wait::find_timed(world, run.clock(), now).unwrap();
+    println!(
+        "seed {seed}: {}",
+        timed_stall_hint(world, run.clock(), now).unwrap()
+    );
+    if let WaitCause::Duel(elections) = wait.cause {
+        check_awaited(world, &wait);
+        let silent = now.saturating_sub(silence(&run, now))..now;
+        assert!(run.clock().measure(silent).elections as usize >= elections);
+        return Some("duel");
+    }
+    let (before, kind) = (
+        responses(world),
+        wait.is_lasting().then(|| check_lasting(world, &wait)),
+    );
+    check_awaited(world, &wait);
+    // What is said to last must last, and everything else must pass.
+    run.run_before(now + Duration::from_secs(40)).unwrap();
+    let has_resumed = responses(&run.state().world) > before;
+    let later = Wait::find_timed(
+        &run.state().world,
+        run.clock(),
+        now + Duration::from_secs(40),
+    );
+    let is_explained =
+        later.is_some_and(|it| it.is_lasting() || matches!(it.cause, WaitCause::Duel(_)));
+    assert!(
+        if kind.is_some() {
+            !has_resumed
+        } else {
+            has_resumed || is_explained
+        },
+        "seed {seed}: {wait:?}"
+    );
+    kind
+}
+
+/// The same without a clock: a schedule that ends with a client waiting must say why.
+fn check_untimed_run(seed: u64) -> Option<&'static str> {
+    let mut rng = Rng::new(seed);
+    let mut run = RunTree::new(random_setup(&mut rng)).unwrap();
+    for _ in 0..8 {
+        for _ in 0..rng.next_below(20) {
+            let Some(action) = suggested_action(&run, CommandSubmissionMode::Continuous) else {
+                break;
+            };
+            let loss = action
+                .envelope()
+                .filter(|it| run.world().check_droppable(it).is_ok() && rng.next_below(10) == 0);
+            run.apply(loss.cloned().map_or(action.clone(), Action::Drop))
+                .unwrap();
+        }
+        if let Some(fault) = random_fault(&mut rng, run.world()) {
+            run.apply(fault).unwrap();
+        }
+    }
+    let goal = responses(run.world()) + 3;
+    println!("seed {seed}");
+    follow(&mut run, CommandSubmissionMode::Continuous, |world| {
+        responses(world) >= goal
+    });
+    let world = run.world();
+    if responses(world) >= goal || !is_any_client_up(world) {
+        return None;
+    }
+    println!("seed {seed}: {}", no_next_step_reason(world));
+    Some(check_lasting(world, &Wait::find(world).unwrap()))
+}
+
+fn check_diagnoses(runs: u64, check: fn(u64) -> Option<&'static str>) {
+    let kinds: BTreeSet<_> = (0..runs).filter_map(check).collect();
+    for kind in ["response", "decision", "promises", "votes"] {
+        assert!(kinds.contains(kind), "{kinds:?}");
+    }
+}
+
+#[test]
+fn timed_run_that_stays_stuck_gets_a_true_diagnosis() {
+    check_diagnoses(crate::rounds(25), check_timed_run);
+}
+
+#[test]
+fn schedule_that_ends_gives_a_true_reason() {
+    check_diagnoses(crate::rounds(100), check_untimed_run);
+}
+
+#[test]
+#[ignore = "takes minutes without --release"]
+fn diagnoses_are_true_in_a_thousand_runs() {
+    check_diagnoses(1_000, check_timed_run);
+    check_diagnoses(1_000, check_untimed_run);
+}
