@@ -1,11 +1,11 @@
 //! Milestones: the steps of a run that a class must not miss.
 
-use crate::protocol::{AcceptorId, Ballot, CommandId, Message, ProcessId, Slot};
+use crate::protocol::{AcceptorId, Ballot, CommandId, Configuration, Message, ProcessId, Slot};
 use crate::sim::{Envelope, Step};
 
 use super::ViewOptions;
 
-/// An election result, a rejection, a decision or a violation.
+/// An election result, a rejection, a decision, a new configuration or a violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Milestone {
     /// An invariant became violated.
@@ -18,6 +18,8 @@ pub enum Milestone {
     Rejection(AcceptorId, Ballot),
     /// A command was decided for a slot, for the first time.
     Decision(Slot, CommandId),
+    /// The log reached the first slot of the configuration that this command installed.
+    Reconfigured(Slot, CommandId),
 }
 
 impl Milestone {
@@ -27,7 +29,9 @@ impl Milestone {
             return Some(Self::Violation);
         }
         let of_message = |sent| Self::rejection(sent).or_else(|| Self::first_decision(step, sent));
-        Self::election_result(step).or_else(|| step.sent_messages().find_map(of_message))
+        Self::election_result(step)
+            .or_else(|| Self::new_configuration(step))
+            .or_else(|| step.sent_messages().find_map(of_message))
     }
 
     /// Names the milestone in a few words, such as "L1 is elected with ballot 0.1".
@@ -39,6 +43,10 @@ impl Milestone {
             Self::Rejection(acceptor, ballot) => format!("{acceptor} rejects ballot {ballot}"),
             Self::Decision(slot, command) => {
                 format!("{} is decided for slot {slot}", view.command_name(command))
+            }
+            Self::Reconfigured(slot, command) => {
+                let name = view.command_name(command);
+                format!("Reconfiguration {name} takes effect at slot {slot}")
             }
         }
     }
@@ -56,6 +64,19 @@ impl Milestone {
         let has_given_up = after.preempted_by.is_some() || after.ballot_num != before.ballot_num;
         (before.preempted_by.is_none() && has_given_up)
             .then_some(Self::Preempted(before.ballot_num))
+    }
+
+    fn new_configuration(step: &Step) -> Option<Self> {
+        let current = step.after.world.current_configuration();
+        let Configuration::Installed {
+            first_slot,
+            command,
+        } = current
+        else {
+            return None;
+        };
+        let is_new = current > step.before.world.current_configuration();
+        is_new.then_some(Self::Reconfigured(first_slot, command))
     }
 
     fn rejection(sent: &Envelope) -> Option<Self> {

@@ -172,6 +172,14 @@ fn milestone_keys_stop_at_elections_rejections_decisions_and_an_empty_network() 
 }
 
 #[test]
+fn milestone_key_stops_where_a_reconfiguration_takes_effect() {
+    let mut session = sandbox();
+    session.enter(":", "rule window 2; reconfigure A1 A2");
+    let expected = "Reconfiguration A takes effect at slot 3.";
+    session.press_until(">", 12, |session| session.text().contains(expected));
+}
+
+#[test]
 fn milestone_key_stops_at_a_violation() {
     let mut session =
         sandbox_after("rule bugs +amnesia; elect L0; deliver L0>A0; restart A0; crash R1");
