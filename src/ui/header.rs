@@ -141,6 +141,7 @@ fn warning_spans(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
         let text = match context.options.bugs.len() {
             1 => "bug enabled".to_owned(),
             count @ 2.. => format!("{count} bugs enabled"),
+            _ if !context.quorums_intersect() => "unsafe quorums".to_owned(),
             _ => "modified protocol".to_owned(),
         };
         spans.extend([Span::raw("  "), Span::styled(text, FAULT.patch(BOLD))]);
