@@ -20,7 +20,7 @@ export_screen() {
 
 export_screen sandbox assets/images/sandbox.ron --size 80x24 --step 8 --end-step 23
 export_screen slides slides/31 --size 100x28 --step 1
-export_screen timed slides/29 --size 80x24 --step 13
+export_screen timed slides/29 --size 80x24 --step 7
 
 for image in "$new"/*.svg; do
     tracked=assets/images/$(basename "$image")

@@ -18,6 +18,7 @@ use crate::timeline::{
     ExperimentError, MAX_EXPERIMENT_TIME, TimedRun, run_from_scenario, scenario_from_run,
 };
 
+use super::check::warn_of_unsafe_quorums;
 use super::cluster_args::ClusterArgs;
 use super::input;
 use super::output::{self, CliError};
@@ -171,6 +172,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let lines = args.lines_to_play(std::mem::take(&mut scenario.experiment));
     let mut run = run_from_scenario(&scenario).map_err(|error| source.locate(&error))?;
     run.jump_to_end();
+    warn_of_unsafe_quorums(run.world().context());
     let clock = match run.clock() {
         Some(clock) => clock.clone(),
         None => Clock::new(args.timing_settings(), run.world())
@@ -241,7 +243,7 @@ struct Figures {
     from_seconds: f64,
     to_seconds: f64,
     #[serde(flatten, serialize_with = "serialize_by_name")]
-    values: [Figure; 10],
+    values: Vec<Figure>,
 }
 
 impl Figures {
@@ -256,7 +258,10 @@ impl Figures {
     /// Returns the name and the value of each row of the table.
     fn cells(&self) -> impl Iterator<Item = (&'static str, String)> {
         let time = format!("{}-{} s", self.from_seconds, self.to_seconds);
-        let figures = self.values.map(|figure| (figure.name, figure.to_string()));
+        let figures = self
+            .values
+            .iter()
+            .map(|figure| (figure.name, figure.to_string()));
         [("Virtual time", time)].into_iter().chain(figures)
     }
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use crate::protocol::{CommandId, ProcessId, Slot};
 use crate::sim::format::comma_separated;
-use crate::sim::{Measurements, SetupError, World, process_fields};
+use crate::sim::{Figure, Measurements, SetupError, World, process_fields};
 use crate::syntax::{ActionError, parse_action, suggestion_suffix};
 use crate::timeline::RunTree;
 
@@ -81,11 +81,13 @@ pub(super) fn check_timed_assertion(
     if subject.contains('.') || subject == "in flight" {
         return check_assertion(assertion, run);
     }
-    let figures = figures
-        .figures()
-        .map(|figure| (figure.name.to_lowercase(), figure.value));
-    let Some(&(_, actual)) = figures.iter().find(|(name, _)| name == subject) else {
-        let suggestion = suggestion_suffix(subject, figures.iter().map(|(name, _)| name.as_str()));
+    let Some(Figure { value: actual, .. }) = asserted_figure(assertion, figures) else {
+        let names: Vec<_> = figures
+            .figures()
+            .iter()
+            .map(|it| it.name.to_lowercase())
+            .collect();
+        let suggestion = suggestion_suffix(subject, names.iter().map(String::as_str));
         return Err(AssertionError::NoSuchFigure(subject.to_owned(), suggestion));
     };
     let (min, max) = expected.split_once(" to ").unwrap_or((expected, expected));
@@ -100,6 +102,13 @@ pub(super) fn check_timed_assertion(
         expected: expected.to_owned(),
         actual: actual.map_or("undefined".to_owned(), |actual| format!("{actual:.1}")),
     })
+}
+
+/// Returns the figure that `assertion` is about, if it is about one.
+pub(super) fn asserted_figure(assertion: &str, figures: &Measurements) -> Option<Figure> {
+    let subject = assertion.split(':').next()?.trim();
+    let mut figures = figures.figures().into_iter();
+    figures.find(|figure| figure.name.eq_ignore_ascii_case(subject))
 }
 
 fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {

@@ -7,9 +7,11 @@ use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
-use crate::sim::Setup;
-use crate::syntax::{FieldError, FieldPath, TimedLine, TimedSpec};
+use crate::sim::{Clock, Figure, PlotQuantity, Setup};
+use crate::syntax::{FieldError, FieldPath, LessonText, TimedLine, TimedSpec};
 use crate::timeline::{RunTree, TimedRun};
+
+use super::assertions::asserted_figure;
 
 /// Each part keeps a copy of the run, so this bounds memory.
 const MAX_PARTS: usize = 12;
@@ -21,11 +23,14 @@ pub struct TimedPart {
     pub interval: Range<Duration>,
     /// The time at which the whole experiment ends.
     pub experiment_end: Duration,
+    /// The quantity on the plot.
+    pub plot: PlotQuantity,
     /// The experiment's run before any step.
     pub(super) initial: RunTree,
     previous: Option<Arc<Self>>,
     path: FieldPath,
     lines: Vec<TimedLine>,
+    assertions: Vec<LessonText>,
     played: OnceLock<(RunTree, Result<(), FieldError>)>,
 }
 
@@ -60,10 +65,12 @@ impl TimedPart {
             parts.push(Arc::new(Self {
                 interval: interval.clone(),
                 experiment_end,
+                plot: spec.plot,
                 initial: initial.clone(),
                 previous: parts.last().cloned(),
                 path: path.join_index(index),
                 lines: part.experiment.clone(),
+                assertions: part.expect.clone(),
                 played: OnceLock::new(),
             }));
         }
@@ -80,6 +87,24 @@ impl TimedPart {
     pub fn first_step(&self) -> Option<u32> {
         let previous = self.previous.as_ref().filter(|_| !self.lines.is_empty())?;
         Some(previous.run().step_number())
+    }
+
+    /// Returns the time that the part has covered on `clock`, and then the figures that the part is
+    /// about, which are the first two that it asserts: `["5-11 s", "Elections: 31"]`.
+    pub fn caption(&self, clock: &Clock) -> Vec<String> {
+        let (start, now) = (self.interval.start, clock.now());
+        let measured = clock.measure(start..now);
+        let asserted = self.assertions.iter();
+        let figures = asserted.filter_map(|assertion| asserted_figure(assertion, &measured));
+        let described = figures.take(2).map(|figure| match figure.name {
+            Figure::LONGEST_GAP => {
+                let seconds = measured.longest_gap.as_secs_f64();
+                format!("Longest gap between responses: {seconds:.1} s")
+            }
+            name => format!("{name}: {figure}"),
+        });
+        let time = format!("{:.0}-{:.0} s", start.as_secs_f64(), now.as_secs_f64());
+        [time].into_iter().chain(described).collect()
     }
 
     /// Returns the first line of this part that could not be played, if any.

@@ -24,7 +24,7 @@ pub fn stuck_cluster_hint(world: &World) -> Option<String> {
 
 /// Returns the reason why a timed run completes no commands at `now`, lasting or not.
 pub fn timed_stall_hint(world: &World, clock: &Clock, now: Duration) -> Option<String> {
-    let wait = Wait::find_timed(world, clock, now)?;
+    let wait = clock.diagnose_stall(world, now)?;
     let (text, loss) = (describe_wait(world, &wait), clock.settings().loss_percent);
     if loss > 0 && !wait.is_lasting() {
         return Some(format!("{text} The network loses {loss}% of all messages."));
@@ -55,7 +55,7 @@ fn describe_wait(world: &World, wait: &Wait) -> String {
                 format_count(*slots, "old slot", "old slots")
             )
         }
-        WaitCause::Duel(count) => format!("the leaders are dueling: {count} elections"),
+        WaitCause::Duel => "the leaders keep preempting each other".to_owned(),
         WaitCause::Unreachable(peers) => describe_unreachable(world, wait.waiter, peers),
         WaitCause::Abandoned(leader) => format!("{leader}'s commander has given up on it"),
         WaitCause::AlreadyAnswered(replica) => format!("{replica} responds only once"),

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use crate::protocol::{
-    AcceptorId, Ballot, Leader, Message, MessageKind, PValue, Phase, ProcessId, Quorum, Replica,
+    AcceptorId, Ballot, Leader, Message, MessageKind, PValue, Phase, ProcessId, Quorum,
 };
 use crate::sim::format::comma_separated;
 use crate::sim::{Action, Detail, Envelope, ProcessField, ProcessRef, State, Step, World};
@@ -230,7 +230,7 @@ pub fn process_status_line(
         ProcessRef::Leader(leader) if shows_status && !leader.state.active => {
             Some(format!("preempted by {}", leader.state.preempted_by?))
         }
-        ProcessRef::Replica(replica) if shows_status && is_waiting_for_decision(&replica.state) => {
+        ProcessRef::Replica(replica) if shows_status && replica.state.awaits_decision() => {
             Some(format!("waiting for slot {}", replica.state.slot_out))
         }
         ProcessRef::Client(_)
@@ -238,12 +238,6 @@ pub fn process_status_line(
         | ProcessRef::Leader(_)
         | ProcessRef::Acceptor(_) => None,
     }
-}
-
-/// A replica waits for `slot_out` if it has an open proposal or knows a later decision.
-fn is_waiting_for_decision(replica: &Replica) -> bool {
-    let knows_later_slot = replica.decisions.range(replica.slot_out..).next().is_some();
-    knows_later_slot || !replica.proposals.is_empty()
 }
 
 /// The pvalues that the promises have reported are worth a line as long as there is only one slot.

@@ -6,13 +6,12 @@
 //! user, and to skip the futile retries in a run without a clock.
 
 use std::cmp::Reverse;
-use std::time::Duration;
 
 use crate::protocol::{
     Ballot, ClientId, CommandId, Leader, LeaderId, OnDuplicateRequest, PValue, Phase, ProcessId,
     Quorum, Replica, Slot,
 };
-use crate::sim::{Action, Clock, World};
+use crate::sim::{Action, World};
 
 /// The end of a chain of waiting processes.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -49,8 +48,8 @@ pub enum WaitCause {
     NoLeader(LeaderId),
     /// The leader is still repeating phase 2 for this many earlier slots. Only with a clock.
     Reproposing(usize),
-    /// The leaders have started this many elections in a row. Only with a clock.
-    Duel(usize),
+    /// The leaders keep preempting each other. Only with a clock.
+    Duel,
     /// It takes a reply from one of these processes. Each is down, or its link to the waiter is
     /// cut in at least one direction.
     Unreachable(Vec<ProcessId>),
@@ -78,19 +77,18 @@ impl Wait {
         foremost.or_else(|| most_promising(follow_servers(world)))
     }
 
-    /// Returns the wait that keeps a timed run [stalled](Clock::is_stalled) at `now`, if it is.
-    pub fn find_timed(world: &World, clock: &Clock, now: Duration) -> Option<Self> {
-        let mut wait = clock.is_stalled(now).then(|| Self::find(world))??;
+    /// Like [`Self::find`], for a timed run that has had `elections` in a row without a response.
+    pub(super) fn find_timed(world: &World, elections: usize) -> Option<Self> {
+        let mut wait = Self::find(world)?;
         if wait.is_lasting() {
             return Some(wait);
         }
         // In an ordinary takeover, each leader starts at most one election.
-        let elections = clock.metrics().elections_in_a_row();
         if elections > world.leaders().len()
             && let Some((command, client)) = pending_commands(world).pop()
         {
             let awaited = AwaitedReply::Response(command);
-            return Some(Self::new(client, awaited, WaitCause::Duel(elections)));
+            return Some(Self::new(client, awaited, WaitCause::Duel));
         }
         if let AwaitedReply::Votes(PValue { ballot, slot, .. }) = wait.awaited {
             let pvalues = world.leader_state(ballot.leader).commanders.keys();
@@ -122,7 +120,7 @@ impl Wait {
     const fn rank(&self) -> u8 {
         match self.cause {
             WaitCause::Delayed(_) | WaitCause::Reproposing(_) => 0,
-            WaitCause::NoLeader(_) | WaitCause::Duel(_) => 1,
+            WaitCause::NoLeader(_) | WaitCause::Duel => 1,
             WaitCause::Unreachable(_) | WaitCause::Abandoned(_) | WaitCause::AlreadyAnswered(_) => {
                 2
             }

@@ -61,6 +61,6 @@ pub use setup::{
 pub use step::{State, Step};
 pub use timed::{
     BackOff, Clock, FailureDetector, Figure, InvalidTiming, Measurements, Metrics,
-    ParseTimingError, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
+    ParseTimingError, PlotQuantity, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
 pub use world::{AcceptorStatus, MembershipChange, NotEnabled, World};

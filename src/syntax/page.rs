@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer};
 use crate::narration::ViewItem;
 use crate::narration::pseudocode::{CodeLine, Listing};
 use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
-use crate::sim::{ActionKind, Predicate};
+use crate::sim::{ActionKind, PlotQuantity, Predicate};
 
 use super::error::unknown_name_message;
 use super::lesson_text::LessonText;
@@ -200,6 +200,9 @@ pub struct TimedSpec {
     /// The initial protocol options.
     #[serde(default)]
     pub rules: ProtocolOptions,
+    /// The quantity on the plot.
+    #[serde(default)]
+    pub plot: PlotQuantity,
     /// The parts, each of which starts where the last one ended.
     pub parts: Vec<TimedPartSpec>,
 }
@@ -213,7 +216,8 @@ pub struct TimedPartSpec {
     /// The lines of the experiment. The part ends at the time of the last one.
     #[serde(default)]
     pub experiment: Vec<TimedLine>,
-    /// Assertions about the final state, or about the part's figures: `elections: 0 to 2`.
+    /// Assertions about the final state, or about the part's figures: `elections: 0 to 2`. The
+    /// plot's caption shows the first two figures that they name.
     #[serde(default)]
     pub expect: Vec<LessonText>,
 }

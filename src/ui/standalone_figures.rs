@@ -10,8 +10,8 @@ use super::cluster::{self, ClusterDiagram};
 use super::display_options::DisplayOptions;
 use super::grids::VoteGrid;
 
-/// The height of a timed experiment's plot, with its figures and leaders.
-const TIMED_PART_ROWS: u16 = 16;
+/// The size of a timed experiment's plot, with its figures and leaders.
+const TIMED_PART_SIZE: (u16, u16) = (80, 18);
 
 /// Renders the whole screen at the given size, in columns and rows.
 pub fn render_screen(app: &App, display: DisplayOptions, (width, height): (u16, u16)) -> Buffer {
@@ -39,7 +39,8 @@ pub fn render_cluster_to_fit(
     max_width: u16,
 ) -> Buffer {
     if model.timed_part().is_some() {
-        return render_cluster(model, display, (max_width, TIMED_PART_ROWS));
+        let (width, height) = TIMED_PART_SIZE;
+        return render_cluster(model, display, (width.min(max_width), height));
     }
     match cluster::render_to_fit(model, max_width) {
         Some(buf) => crop(display, buf),

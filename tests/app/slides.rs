@@ -183,11 +183,11 @@ fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     assert!(!session.app.needs_frequent_ticks());
     session
         .shows("5 s: retry at once")
-        .shows("the leaders are dueling");
+        .shows("the leaders keep preempting each other");
 
     session.press("page-down").wait(5_000);
     assert_eq!(plot_outline(&session), "#_#");
     insta::assert_snapshot!(session.text());
     session.press("page-up").shows("5-11 s");
-    assert_eq!(session.repeat("page-down", 3).frame().page, 30);
+    assert_eq!(session.repeat("page-down", 2).frame().page, 30);
 }

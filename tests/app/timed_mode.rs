@@ -157,19 +157,17 @@ fn k_cycles_through_the_back_off_policies() {
 fn plot_survives_a_change_of_policy_and_names_it() {
     let mut session = steady_state();
     session
-        .shows("back-off: ")
         .shows("Leader utilization")
         .shows("Slots per command");
     play(session.press("k"), 1)
         .shows("┴")
         .shows("3 s: adaptive timeout");
-    assert!(
-        clock(&session)
-            .metrics()
-            .throughput_at(Duration::from_secs(2))
-            > 0.0
-    );
-    session.resize(80, 24).press("esc").shows("aimd");
+    let earlier = clock(&session).measure(Duration::ZERO..Duration::from_secs(3));
+    assert!(earlier.commands > 0);
+    session
+        .resize(80, 24)
+        .press("esc")
+        .shows("3 s: adaptive timeout");
 }
 
 #[test]
@@ -226,7 +224,7 @@ fn screen_says_why_there_is_no_progress() {
     }
     let mut duel = Session::sandbox(cluster(3, 3, 2));
     play(duel.press("t"), 5).press("k k g g");
-    play_until_shown(&mut duel, 4, "the leaders are dueling");
+    play_until_shown(&mut duel, 4, "the leaders keep preempting each other");
 }
 
 #[test]

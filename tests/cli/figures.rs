@@ -4,7 +4,7 @@ use paxoscope::sim::Envelope;
 use paxoscope::syntax::Scenario;
 use paxoscope::timeline::run_from_scenario;
 
-use crate::common::binary::with_stdin;
+use crate::common::binary::{paxoscope, with_stdin};
 
 /// L0 crashes while its p2a messages are in flight. One is duplicated and one is lost.
 const CRASH: &str = r#"(format: 1, cluster: (leaders: 1), actions: [
@@ -128,5 +128,44 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
         let pvalues = text.replace(", ", ",").matches("⟨0.0,").count();
         assert_eq!(pvalues, 12 * run.world().acceptors().len(), "{text}");
         assert!(!text.contains(['…', '+']), "{text}");
+    }
+}
+
+#[test]
+fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
+    let directory = tempfile::tempdir().unwrap();
+    for (page, step, texts) in [
+        (
+            "slides/29",
+            "7",
+            &["5 s: retry at once", "11 s: back off", "Elections: 0"][..],
+        ),
+        (
+            "costs/6",
+            "3",
+            &["Latency", "21 s: disk write 200 ms", "21 s: network heals"],
+        ),
+        (
+            "dueling-leaders/9",
+            "3",
+            &["0 s: timeout 4000 ms", "13 s: timeout 100 ms"],
+        ),
+        (
+            "garbage-collection/7",
+            "3",
+            &["14 s: garbage_collection true"],
+        ),
+    ] {
+        for view in ["cluster", "screen"] {
+            let arguments = [
+                "export", page, "--step", step, "--view", view, "--format", "text",
+            ];
+            let figure = paxoscope(directory.path(), &arguments).out;
+            assert!(texts.iter().all(|text| figure.contains(text)), "{figure}");
+            assert!(
+                figure.lines().all(|row| row.chars().count() <= 80),
+                "{figure}"
+            );
+        }
     }
 }

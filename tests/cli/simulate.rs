@@ -152,3 +152,30 @@ fn report_is_printed_even_if_saving_fails() {
     assert_eq!(output.code, Some(2));
     assert!(output.out.contains("Elections"), "{output:?}");
 }
+
+#[test]
+fn unsafe_quorums_are_run_with_a_warning() {
+    let directory = tempfile::tempdir().unwrap();
+    for (phase1, is_safe) in [(2, false), (3, true)] {
+        let rules = format!("phase1_quorum: {phase1}, phase2_quorum: 1");
+        let text = format!(r#"(format: 1, rules: ({rules}), experiment: ["at 2s"])"#);
+        std::fs::write(directory.path().join("run.ron"), text).unwrap();
+        for (command, result) in [("simulate", "Invariants"), ("check", "ok")] {
+            let output = paxoscope(directory.path(), &[command, "run.ron"]);
+            assert!(output.out.contains(result), "{output:?}");
+            assert_eq!(
+                output.err.contains("need not intersect"),
+                !is_safe,
+                "{output:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn servers_have_one_utilization() {
+    let directory = tempfile::tempdir().unwrap();
+    let output = paxoscope(directory.path(), &arguments("--servers 3 --seconds 2"));
+    assert!(output.out.contains("Server utilization"), "{output:?}");
+    assert_eq!(output.out.matches("utilization").count(), 1);
+}

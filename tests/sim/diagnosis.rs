@@ -270,15 +270,15 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
         run.run_before(now).unwrap();
     }
     let world = &run.state().world;
-    let wait = Wait::find_timed(world, run.clock(), now).unwrap();
+    let wait = run.clock().diagnose_stall(world, now).unwrap();
     println!(
         "seed {seed}: {}",
         timed_stall_hint(world, run.clock(), now).unwrap()
     );
-    if let WaitCause::Duel(elections) = wait.cause {
+    if wait.cause == WaitCause::Duel {
         check_awaited(world, &wait);
-        let silent = now.saturating_sub(silence(&run, now))..now;
-        assert!(run.clock().measure(silent).elections as usize >= elections);
+        let recent = now.saturating_sub(Duration::from_secs(20))..now;
+        assert!(run.clock().measure(recent).elections > 2, "seed {seed}");
         return Some("duel");
     }
     let (before, kind) = (
@@ -289,13 +289,10 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     // What is said to last must last, and everything else must pass.
     run.run_before(now + Duration::from_secs(40)).unwrap();
     let has_resumed = responses(&run.state().world) > before;
-    let later = Wait::find_timed(
-        &run.state().world,
-        run.clock(),
-        now + Duration::from_secs(40),
-    );
-    let is_explained =
-        later.is_some_and(|it| it.is_lasting() || matches!(it.cause, WaitCause::Duel(_)));
+    let later = run
+        .clock()
+        .diagnose_stall(&run.state().world, now + Duration::from_secs(40));
+    let is_explained = later.is_some_and(|it| it.is_lasting() || it.cause == WaitCause::Duel);
     assert!(
         if kind.is_some() {
             !has_resumed

@@ -7,8 +7,8 @@ use paxoscope::narration::timed_stall_hint;
 use paxoscope::protocol::{AcceptorId, Cluster, LeaderId, OnDuplicateRequest, OnPreempted};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, BackOff, Machine, Partition, Setup, Simulation, State, TimeAxisMark, TimingSetting,
-    TimingSettings, World,
+    Action, BackOff, Machine, Partition, PlotQuantity, Setup, Simulation, State, TimeAxisMark,
+    TimingSetting, TimingSettings, World,
 };
 use paxoscope::syntax::{Scenario, parse_action};
 use paxoscope::timeline::{
@@ -143,11 +143,6 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
         marks[..],
         [TimeAxisMark::Crash(_), TimeAxisMark::Election(_)]
     ));
-
-    let rates = (20..70).map(|tenth| metrics.throughput_at(ms(tenth * 100)));
-    let mut is_flowing: Vec<bool> = rates.map(|rate| rate > 0.0).collect();
-    is_flowing.dedup();
-    assert_eq!(is_flowing, [true, false, true]);
 }
 
 #[test]
@@ -164,12 +159,32 @@ fn long_timeout_is_named_as_the_reason_for_a_stall() {
 }
 
 #[test]
-fn steady_throughput_is_the_inverse_of_the_latency() {
-    let simulation = simulate(&setup(3, 2), exact_delays(), ms(5_000));
-    for tenth in 12..50 {
-        let rate = simulation.clock().metrics().throughput_at(ms(tenth * 100));
-        assert!((rate - 1.0 / 0.6).abs() < 1e-9, "{rate}");
+fn bars_show_the_commands_that_completed_and_no_others() {
+    let mut simulation = simulate(&setup(3, 2), exact_delays(), ms(3_100));
+    for slow in [1, 2] {
+        let action = Action::Slow(AcceptorId(slow).into());
+        simulation.apply_at(ms(3_100), &action).unwrap();
     }
+    simulation.run_before(ms(12_000)).unwrap();
+    let metrics = simulation.clock().metrics();
+    let bars = |quantity, width: u64| -> Vec<f64> {
+        let starts = (0..12_000).step_by(width as usize);
+        starts
+            .map(|start| metrics.bar_height(quantity, ms(start)..ms(start + width)))
+            .collect()
+    };
+    // Commands complete every 600 ms up to 3 s, and then every 2.4 s.
+    let per_second = [1, 2, 1, 1, 0, 1, 0, 1, 0, 0, 1, 0].map(f64::from);
+    assert_eq!(bars(PlotQuantity::Throughput, 1_000), per_second);
+    assert_eq!(
+        bars(PlotQuantity::Throughput, 500),
+        per_second.map(|bar| [bar; 2]).concat()
+    );
+    assert_eq!(bars(PlotQuantity::Throughput, 4_000), [1.25, 0.5, 0.25]);
+    assert_eq!(
+        bars(PlotQuantity::Latency, 4_000),
+        [600.0, 2_400.0, 2_400.0]
+    );
 }
 
 #[test]

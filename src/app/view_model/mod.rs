@@ -12,7 +12,6 @@ use std::time::Duration;
 
 use crate::lesson::{LessonFrame, TimedPart};
 use crate::narration::{SpoilerLevel, ViewOptions};
-use crate::sim::format::format_count;
 use crate::sim::{Action, Clock, Envelope, Machine, State, Step, World};
 use crate::timeline::RunTree;
 
@@ -99,6 +98,10 @@ impl<'a> RunViewModel<'a> {
     /// Returns the model of the same state for a figure, which has no digits and no highlights.
     #[must_use]
     pub fn into_figure(self) -> Self {
+        // A plot is a figure already, and only its lesson frame can draw it.
+        if self.timed_part().is_some() {
+            return self;
+        }
         let presentation = PresentationMode::Figure {
             wired_message: self.wired_message(),
             spoiler_level: self.spoiler_level(),
@@ -193,32 +196,9 @@ impl<'a> RunViewModel<'a> {
         }
     }
 
-    /// Returns the figures of [`Self::timed_part`] so far, the most important first.
+    /// Returns the caption of [`Self::timed_part`]: its time so far, and then its figures.
     pub fn timed_part_figures(&self) -> Option<Vec<String>> {
-        let (start, clock) = (self.timed_part()?.interval.start, self.run.clock()?);
-        let measured = clock.measure(start..clock.now());
-        let [from, to] = [start, clock.now()].map(|time| time.as_secs_f64());
-        let mut figures = vec![format!(
-            "{from:.0}-{to:.0} s: {:.1} commands/s",
-            measured.throughput
-        )];
-        figures.extend(
-            measured
-                .median_latency
-                .map(|time| format!("latency {} ms", time.as_millis())),
-        );
-        figures.push(format!(
-            "longest gap {:.1} s",
-            measured.longest_gap.as_secs_f64()
-        ));
-        if measured.elections > 0 {
-            figures.push(format_count(measured.elections, "election", "elections"));
-        }
-        figures.push(format!(
-            "leader {:.0}% busy",
-            measured.leader_utilization * 100.0
-        ));
-        Some(figures)
+        Some(self.timed_part()?.caption(self.run.clock()?))
     }
 
     /// Returns the last step, if it is narrated.

@@ -9,7 +9,7 @@ use imbl::OrdSet;
 use crate::protocol::{AcceptorBranch, HandlerBranch, LeaderId, Message, ProcessId};
 use crate::sim::schedule::recovery_timers::is_before_first_election;
 use crate::sim::schedule::workload::{clients_in_turn_order, next_op};
-use crate::sim::{Action, ActionClass, Envelope, Event, Machine, World};
+use crate::sim::{Action, ActionClass, Envelope, Event, Machine, Wait, World};
 
 use super::arrival_queue::ArrivalQueue;
 use super::failure_detector::{FailureDetector, FailureDetectors};
@@ -56,6 +56,7 @@ impl Clock {
             metrics: Metrics::new(world),
             settings: Arc::new(settings),
         };
+        clock.mark_changes_since(&TimingSettings::default());
         if is_before_first_election(world) {
             clock.starting = world.cluster().leaders().collect();
         }
@@ -96,13 +97,16 @@ impl Clock {
                     .sync_with_leader_state(leader, self.now, world);
             }
         }
-        for change in settings.changes_since(old) {
-            clock
-                .metrics
-                .record_mark(self.now, TimeAxisMark::Setting(change));
-        }
         clock.settings = Arc::new(settings);
+        clock.mark_changes_since(old);
         Ok(clock)
+    }
+
+    fn mark_changes_since(&mut self, earlier: &TimingSettings) {
+        for change in self.settings.changes_since(earlier) {
+            let mark = TimeAxisMark::Setting(change);
+            self.metrics.record_mark(self.now, mark);
+        }
     }
 
     /// Returns the time of the last step.
@@ -135,11 +139,21 @@ impl Clock {
     /// Returns `true` if commands have stopped completing at `now`: none has for twice the usual
     /// latency or, before the first one, for a retransmission interval.
     pub fn is_stalled(&self, now: Duration) -> bool {
+        let interval = self.settings.retransmission_interval();
         let patience = match self.metrics.usual_latency() {
-            Some(latency) => latency * 2,
-            None => self.settings.retransmission_interval(),
+            // The commands that sat out an earlier stall must not hide the next one.
+            Some(latency) => (latency * 2).min(interval * 4),
+            None => interval,
         };
         self.metrics.time_since_last_response(now) > patience
+    }
+
+    /// Returns the wait that keeps the run [stalled](Self::is_stalled) at `now`, if it is.
+    pub fn diagnose_stall(&self, world: &World, now: Duration) -> Option<Wait> {
+        if !self.is_stalled(now) {
+            return None;
+        }
+        Wait::find_timed(world, self.metrics.elections_in_a_row())
     }
 
     /// Returns the time at which the first copy of `envelope` arrives or is dropped, or `None` if

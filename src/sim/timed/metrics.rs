@@ -9,14 +9,11 @@ use imbl::OrdMap;
 use crate::protocol::{
     Ballot, ClientBranch, Cluster, CommandId, HandlerBranch, LeaderBranch, ProcessId,
 };
-use crate::sim::{Action, ActionClass, Event, Machine, World};
+use crate::sim::{Action, ActionClass, Event, Machine, OptionChange, World};
 
 use super::arrival_queue::has_cost;
 use super::processors::Processors;
 use super::settings::TimingSetting;
-
-/// The shortest interval over which throughput is averaged.
-const SMOOTHING: Duration = Duration::from_secs(1);
 
 /// The running totals are saved this often, so they are exact at its multiples.
 const CHECKPOINT_MILLIS: u32 = 100;
@@ -41,6 +38,19 @@ pub enum TimeAxisMark {
     NetworkRepair,
     /// A setting took this value.
     Setting(TimingSetting),
+    /// An option of the protocol changed.
+    Option(OptionChange),
+}
+
+/// The quantity that a plot shows over time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PlotQuantity {
+    /// The number of commands that completed in each second.
+    #[default]
+    Throughput,
+    /// The latency of the command that completed last, in milliseconds.
+    Latency,
 }
 
 /// The figures for one interval of a timed run.
@@ -69,11 +79,13 @@ pub struct Measurements {
     pub leader_utilization: f64,
     /// The utilization of the busiest acceptor.
     pub acceptor_utilization: f64,
+    /// Whether the roles share servers, so that the three utilizations are one.
+    is_colocated: bool,
 }
 
 impl Measurements {
     /// Returns the figures by name: the number of commands, and then the most important first.
-    pub fn figures(&self) -> [Figure; 10] {
+    pub fn figures(&self) -> Vec<Figure> {
         let figure = |name, value, unit, decimals| Figure {
             name,
             value,
@@ -86,18 +98,23 @@ impl Measurements {
             figure(name, time.map(|time| time.as_millis() as f64), " ms", 0)
         };
         let percent = |name, fraction: f64| figure(name, Some(fraction * 100.0), "%", 0);
-        [
+        let mut figures = vec![
             count("Commands", self.commands),
             ratio("Commands per second", Some(self.throughput)),
             time("Median latency", self.median_latency),
             time(Figure::LONGEST_GAP, Some(self.longest_gap)),
             count("Elections", self.elections),
-            percent("Leader utilization", self.leader_utilization),
-            percent("Acceptor utilization", self.acceptor_utilization),
-            percent("Replica utilization", self.replica_utilization),
-            ratio("Slots per command", self.slots_per_command),
-            ratio("Messages per command", self.messages_per_command),
-        ]
+        ];
+        if self.is_colocated {
+            figures.push(percent("Server utilization", self.leader_utilization));
+        } else {
+            figures.push(percent("Leader utilization", self.leader_utilization));
+            figures.push(percent("Acceptor utilization", self.acceptor_utilization));
+            figures.push(percent("Replica utilization", self.replica_utilization));
+        }
+        figures.push(ratio("Slots per command", self.slots_per_command));
+        figures.push(ratio("Messages per command", self.messages_per_command));
+        figures
     }
 }
 
@@ -176,37 +193,38 @@ impl Metrics {
         Some(now.saturating_sub(*self.submitted.get(&command)?))
     }
 
-    /// Returns the commands per second at `time`.
+    /// Returns the height of the bar that stands for `interval` in a plot of `quantity`.
     ///
-    /// The rate is averaged over at least a second and holds from one completion to the next. It
-    /// is zero throughout a gap of more than 1.5 times the latency, and ignores earlier gaps.
-    pub fn throughput_at(&self, time: Duration) -> f64 {
-        let Some((&(end, last), latency)) = self.completions.get_prev(&(time, usize::MAX)) else {
-            return 0.0;
-        };
-        let usual = self.usual_latency_up_to(time).or(*latency);
-        let hold = usual.unwrap_or_default().mul_f64(1.5);
-        let next = self.completions.get_next(&(time, usize::MAX));
-        let gap_end = next.map_or(self.now.max(time), |(&(next, _), _)| next);
-        if gap_end > end + hold.max(SMOOTHING / 2) {
-            return 0.0;
+    /// Throughput is counted in whole seconds: those that begin in the interval, or else the one
+    /// that contains it. Nothing is smoothed, so it is zero exactly if no command completed.
+    pub fn bar_height(&self, quantity: PlotQuantity, interval: Range<Duration>) -> f64 {
+        match quantity {
+            PlotQuantity::Throughput => {
+                let next_second = |time: Duration| time.as_secs_f64().ceil() as u64;
+                let end = next_second(interval.end).max(1);
+                let start = next_second(interval.start).min(end - 1);
+                let keys = (Duration::from_secs(start), 0)..(Duration::from_secs(end), 0);
+                self.completions.range(keys).count() as f64 / (end - start) as f64
+            }
+            PlotQuantity::Latency => {
+                let last = self.completions.get_prev(&(interval.end, usize::MAX));
+                let latency = last.and_then(|(_, latency)| *latency);
+                latency.unwrap_or_default().as_millis() as f64
+            }
         }
-        let window_start = (end.saturating_sub(SMOOTHING), usize::MAX);
-        let (interval, count) = match self.completions.get_prev(&window_start) {
-            Some((&(start, first), _)) => (end.saturating_sub(start), last - first),
-            None => (end, last + 1),
-        };
-        count as f64 / interval.clamp(SMOOTHING, SMOOTHING + hold).as_secs_f64()
     }
 
     /// Returns the faults, elections and changes of settings from `start` on, oldest first.
-    pub fn marks_since(&self, start: Duration) -> impl Iterator<Item = (Duration, TimeAxisMark)> {
+    pub fn marks_since(
+        &self,
+        start: Duration,
+    ) -> impl DoubleEndedIterator<Item = (Duration, TimeAxisMark)> {
         let marks = self.marks.range((start, 0)..);
         marks.map(|(&(time, _), &mark)| (time, mark))
     }
 
     /// Returns the number of elections since the last response, fault or change of a setting.
-    pub(crate) fn elections_in_a_row(&self) -> usize {
+    pub(super) fn elections_in_a_row(&self) -> usize {
         let marks = self.marks.range((self.last_response_time(), 0)..).rev();
         marks
             .take_while(|(_, mark)| matches!(mark, TimeAxisMark::Election(_)))
@@ -220,11 +238,7 @@ impl Metrics {
 
     /// Returns the median latency of the latest commands.
     pub(super) fn usual_latency(&self) -> Option<Duration> {
-        self.usual_latency_up_to(self.now)
-    }
-
-    fn usual_latency_up_to(&self, time: Duration) -> Option<Duration> {
-        let newest_first = self.completions.range(..(time, usize::MAX)).rev();
+        let newest_first = self.completions.iter().rev();
         let latencies = newest_first.filter_map(|(_, latency)| *latency);
         median(latencies.take(USUAL_LATENCY_SAMPLES).collect())
     }
@@ -273,6 +287,7 @@ impl Metrics {
             replica_utilization: busiest(|process| matches!(process, ProcessId::Replica(_))),
             leader_utilization: busiest(|process| matches!(process, ProcessId::Leader(_))),
             acceptor_utilization: busiest(|process| matches!(process, ProcessId::Acceptor(_))),
+            is_colocated: self.cluster.is_colocated,
         }
     }
 
@@ -365,6 +380,9 @@ impl Metrics {
 }
 
 fn mark_for(action: &Action) -> Option<TimeAxisMark> {
+    if let Action::SetOption(change) = *action {
+        return Some(TimeAxisMark::Option(change));
+    }
     match action.class() {
         ActionClass::Crash(machine) => Some(TimeAxisMark::Crash(machine)),
         ActionClass::Restart(machine) => Some(TimeAxisMark::Restart(machine)),

@@ -18,6 +18,6 @@ mod simulation;
 
 pub use clock::Clock;
 pub use failure_detector::FailureDetector;
-pub use metrics::{Figure, Measurements, Metrics, TimeAxisMark};
+pub use metrics::{Figure, Measurements, Metrics, PlotQuantity, TimeAxisMark};
 pub use settings::{BackOff, InvalidTiming, ParseTimingError, TimingSetting, TimingSettings};
 pub use simulation::Simulation;

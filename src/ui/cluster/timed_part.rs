@@ -44,13 +44,14 @@ pub(super) fn draw(
     let [plot, summary] = [plot, summary].map(|area| area.inner(Margin::new(1, 0)));
     ThroughputPlot {
         clock,
+        quantity: part.plot,
         now: clock.now(),
         span: Duration::ZERO..part.experiment_end,
     }
     .render(plot, buf);
     let wordings = (1..=figures.len())
         .rev()
-        .map(|count| figures[..count].join(", "));
+        .map(|count| figures[..count].join("   "));
     Line::styled(first_fitting_text(wordings, summary.width), BOLD).render(summary, buf);
     if let Some(layout) = ClusterLayout::new(model, leaders, None) {
         draw_boxes(model, &layout, buf, clicks);

@@ -10,7 +10,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
 use crate::app::RunViewModel;
-use crate::sim::{Clock, Figure, Measurements, MessageCost};
+use crate::sim::{Clock, Figure, Measurements, MessageCost, PlotQuantity};
 use crate::ui::text::{first_fitting_text, format_seconds, pad_to_width};
 use crate::ui::theme::{self, BOLD, DIM, FAULT};
 use crate::ui::throughput_plot::ThroughputPlot;
@@ -125,6 +125,7 @@ impl<'a> LiveMetrics<'a> {
     fn plot(&self) -> ThroughputPlot<'a> {
         ThroughputPlot {
             clock: self.clock,
+            quantity: PlotQuantity::Throughput,
             now: self.now,
             span: self.span(),
         }
@@ -144,7 +145,7 @@ impl<'a> LiveMetrics<'a> {
         }
         let measured = self.measurements();
         let Some(latency) = measured.median_latency else {
-            return Line::styled("measuring…", DIM);
+            return Line::styled("no response yet", DIM);
         };
         let latency = format!("latency {} ms", latency.as_millis());
         let load = measured.leader_utilization * 100.0;
@@ -161,7 +162,7 @@ impl<'a> LiveMetrics<'a> {
             }
             (figure.name, value)
         };
-        let [_commands, figures @ ..] = self.measurements().figures();
-        figures.map(row).to_vec()
+        let without_count = self.measurements().figures().into_iter().skip(1);
+        without_count.map(row).collect()
     }
 }
