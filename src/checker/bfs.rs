@@ -11,16 +11,14 @@ use std::collections::BTreeSet;
 use std::hash::BuildHasher;
 
 use foldhash::quality::FixedState;
-use rustc_hash::FxHashSet;
+use indexmap::IndexSet;
+use rustc_hash::{FxBuildHasher, FxHashSet};
 
 use crate::protocol::MessageKind;
 use crate::sim::{Action, ActionKind, Envelope, Event, Predicate, State, World};
 
-use super::budget::Budget;
-use super::query::{Query, SearchOutcome, UnreachabilityCaveats};
+use super::query::{Budget, Query, SearchOutcome, SearchState, UnreachabilityCaveats};
 use super::reorder::reorder_for_reading;
-use super::search_state::SearchState;
-use super::search_tree::{NodeId, SearchTree};
 
 /// A state in the search, with the budget that is left on the path to it.
 #[derive(Clone, Debug)]
@@ -300,4 +298,59 @@ impl BreadthFirstSearch {
 
 fn is_about_messages_in_flight(atom: &Predicate) -> bool {
     matches!(atom, Predicate::InFlight(_) | Predicate::InFlightTo(_))
+}
+
+/// A node of a [`SearchTree`]. Nodes are ordered by when they were added.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct NodeId(usize);
+
+impl NodeId {
+    const ROOT: Self = Self(0);
+}
+
+#[derive(Debug)]
+struct Edge {
+    parent: NodeId,
+    action_index: usize,
+}
+
+/// The tree of shortest paths, at two words per state. Its edges are actions. It starts with just
+/// the root, and is also the search's queue.
+#[derive(Debug, Default)]
+struct SearchTree {
+    /// The edge into each node except the root.
+    edges: Vec<Edge>,
+    /// Millions of edges share a few hundred actions, so each is stored once.
+    actions: IndexSet<Action, FxBuildHasher>,
+    expanded_count: usize,
+}
+
+impl SearchTree {
+    fn add_child(&mut self, parent: NodeId, action: Action) {
+        let (action_index, _) = self.actions.insert_full(action);
+        self.edges.push(Edge {
+            parent,
+            action_index,
+        });
+    }
+
+    /// Returns the oldest node that this method has not yet returned.
+    fn pop_unexpanded(&mut self) -> Option<NodeId> {
+        if self.expanded_count > self.edges.len() {
+            return None;
+        }
+        let node = NodeId(self.expanded_count);
+        self.expanded_count += 1;
+        Some(node)
+    }
+
+    /// Returns the parent of `node`, which must not be the root.
+    fn parent(&self, node: NodeId) -> NodeId {
+        self.edges[node.0 - 1].parent
+    }
+
+    /// Returns the action that leads to `node`, which must not be the root.
+    fn incoming_action(&self, node: NodeId) -> &Action {
+        &self.actions[self.edges[node.0 - 1].action_index]
+    }
 }

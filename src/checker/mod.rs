@@ -8,14 +8,10 @@
 //! `examples/counterexample.rs`.
 
 mod bfs;
-mod budget;
 mod query;
 mod random_walk;
 mod reorder;
-mod search_state;
-mod search_tree;
 
 pub use bfs::BreadthFirstSearch;
-pub use budget::Budget;
-pub use query::{Goal, Query, SearchOutcome, UnreachabilityCaveats};
+pub use query::{Budget, Goal, Query, SearchOutcome, UnreachabilityCaveats};
 pub use random_walk::RandomWalk;

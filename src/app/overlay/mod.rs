@@ -7,7 +7,6 @@ mod options;
 mod picker;
 mod ranking;
 mod reachability_search;
-mod search_summary;
 mod target_prompt;
 mod text_input;
 
