@@ -98,6 +98,8 @@ pub(super) enum InputError {
     RulesAreFixed,
     #[error("The replay would give away what this page hides.")]
     BugIsConcealed,
+    #[error("The model checker could give away the answer. Finish this question or task first.")]
+    SearchWouldSpoil,
     #[error("{}", format_as_sentence(.0))]
     NotAllowed(#[from] ActionNotAllowed),
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use crate::narration::{SpoilerLevel, join_with_and};
-use crate::syntax::{Lesson, LessonText, PageKind};
+use crate::syntax::{Lesson, LessonText, PageKind, reach_example};
 
 use super::command::{Command, Menu};
 use super::injection::{Injection, MessageOperation, NodeOperation};
@@ -14,7 +14,7 @@ use super::view_model::RunViewModel;
 const CURRENT_RUN_GROUP: &str = "About this run";
 const CURRENT_PAGE_GROUP: &str = "About this page";
 const TOPICS_GROUP: &str = "Topics";
-const SEARCH_GROUP: &str = "Can it happen that…?";
+const SEARCH_GROUP: &str = "Model checker";
 /// Maximum number of slots listed in the answer about chosen commands. The newest are kept.
 const MAX_LISTED_SLOTS: usize = 5;
 
@@ -192,5 +192,13 @@ fn reachability_questions(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
         .with_group(SEARCH_GROUP)
         .with_detail("Enter searches for a run from here that gets there.")
     });
-    entries.collect()
+    let example = reach_example(model.world().cluster());
+    let typed = PickerEntry::new(format!("Type: {example}"), Menu::Reach.into())
+        .with_group(SEARCH_GROUP)
+        .with_keywords("acceptors state possible exam happen")
+        .with_detail(
+            "Can the acceptors be in this state? It gives the ballot and command of each one's \
+             highest pvalue for the first slot.\n\nEnter lets you type your own question.",
+        );
+    entries.chain([typed]).collect()
 }

@@ -17,7 +17,7 @@ use rustc_hash::{FxBuildHasher, FxHashSet};
 use crate::protocol::MessageKind;
 use crate::sim::{Action, ActionKind, Envelope, Event, Predicate, State, World};
 
-use super::query::{Budget, Query, SearchOutcome, SearchState, UnreachabilityCaveats};
+use super::query::{Budget, Query, SearchOutcome, SearchState};
 use super::reorder::reorder_for_reading;
 
 /// A state in the search, with the budget that is left on the path to it.
@@ -65,9 +65,7 @@ pub struct BreadthFirstSearch {
 
 impl BreadthFirstSearch {
     /// Creates a search from `start`. No work is done until it is advanced.
-    pub fn new(start: &State, mut query: Query) -> Self {
-        let requests = u8::try_from(query.max_requests(start)).ok();
-        query.budget = query.budget.with_limit(ActionKind::Request, requests);
+    pub fn new(start: &State, query: Query) -> Self {
         let atoms = query.goal.leaf_predicates();
         let goal_counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
         let goal_observes_network =
@@ -134,11 +132,6 @@ impl BreadthFirstSearch {
         }
     }
 
-    /// Returns the query, with its request budget capped at the size of the remaining workload.
-    pub fn query(&self) -> &Query {
-        &self.query
-    }
-
     /// Returns the number of distinct states seen so far.
     pub fn state_count(&self) -> usize {
         self.visited.len()
@@ -147,11 +140,6 @@ impl BreadthFirstSearch {
     /// Returns the length, in actions, up to which every schedule has been checked.
     pub fn completed_depth(&self) -> usize {
         self.path.len() - 1
-    }
-
-    /// Returns the caveats that apply if the outcome is [`SearchOutcome::Exhausted`].
-    pub fn unreachability_caveats(&self) -> UnreachabilityCaveats {
-        self.query.unreachability_caveats(&self.start)
     }
 
     fn current_node_id(&self) -> NodeId {

@@ -1,17 +1,20 @@
 //! A model checker that runs on the simulator's own states and actions.
 //!
-//! A [`Query`] asks whether a [`Goal`] can be reached within a [`Budget`] of faults and elections.
-//! [`BreadthFirstSearch`] finds a shortest schedule or shows that there is none. [`RandomWalk`]
-//! reaches deeper states, but proves nothing when it fails.
+//! Two searches look for a run that reaches a [`Goal`]:
+//!
+//! - [`BallotSearch`] tries one ballot at a time. It covers any number of elections, but supports
+//!   only some goals, and rules a goal out only in correct Paxos.
+//! - [`BreadthFirstSearch`] tries every order of actions within a [`Budget`] of faults and
+//!   elections. It supports every goal and finds a shortest run, but finishes only small cases.
 //!
 //! Results are plain data, and the caller decides how long a search runs. See
 //! `examples/counterexample.rs`.
 
+mod ballot_search;
 mod bfs;
 mod query;
-mod random_walk;
 mod reorder;
 
+pub use ballot_search::{BallotSearch, SortedRun};
 pub use bfs::BreadthFirstSearch;
-pub use query::{Budget, Goal, Query, SearchOutcome, UnreachabilityCaveats};
-pub use random_walk::RandomWalk;
+pub use query::{Budget, Goal, Query, SearchOutcome};

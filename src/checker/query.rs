@@ -1,8 +1,9 @@
 //! The input and the result of a search.
 
-use crate::protocol::{Bug, ProcessId, StableField};
+use crate::protocol::{Ballot, CommandId, OnDuplicateRequest, Replica};
 use crate::sim::{
-    Action, ActionKind, Event, History, NotEnabled, Predicate, State, World, violates_agreement,
+    Action, ActionKind, Event, HighestPValues, History, NotEnabled, Pattern, Predicate, State,
+    World, violates_agreement,
 };
 
 /// The kind of state that a search looks for.
@@ -12,6 +13,8 @@ pub enum Goal {
     Predicate(Predicate),
     /// A state in which two different commands are chosen or decided for one slot.
     AgreementViolated,
+    /// A state in which some acceptors have given pvalues as their highest for the first slot.
+    HighestPValues(HighestPValues),
 }
 
 impl Goal {
@@ -24,14 +27,52 @@ impl Goal {
         match self {
             Self::Predicate(predicate) => predicate.holds_in(world, history),
             Self::AgreementViolated => violates_agreement(world, history),
+            Self::HighestPValues(wanted) => wanted.match_in(world).is_some(),
         }
+    }
+
+    /// If the goal is that a command is chosen for a slot, returns that command if no replica will
+    /// ever propose it there: all of them have performed it and answer a repeated request from
+    /// their results, and no earlier proposal is left. A [`BallotSearch`](super::BallotSearch)
+    /// can't tell, because it lets a leader have any command.
+    pub fn performed_command(&self, start: &State) -> Option<CommandId> {
+        let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command))) =
+            *self
+        else {
+            return None;
+        };
+        let (world, context) = (&start.world, start.world.context());
+        let is_done = |replica: &Replica| {
+            replica.results.contains_key(&command)
+                && !replica.requests.contains(&command)
+                && !replica.proposals.values().any(|&it| it == command)
+        };
+        let mut commanders = start.history().commander_counts_in_slot(slot);
+        let mut leaders = world.leaders().iter();
+        let mut messages = world.network().all_copies().map(|it| &it.message);
+        let is_proposed = commanders.any(|(pvalue, _)| pvalue.command == command)
+            || leaders.any(|leader| leader.state.proposals.get(&slot) == Some(&command))
+            || messages.any(|it| it.slot() == Some(slot) && it.command() == Some(command));
+        let is_performed = context.is_correct_paxos()
+            && context.options.duplicate_request == OnDuplicateRequest::Answer
+            && world.replicas().iter().all(|it| is_done(&it.state));
+        (is_performed && !is_proposed).then_some(command)
+    }
+
+    /// Returns the ballots in which [`Self::HighestPValues`] needs votes.
+    pub(super) fn named_ballots(&self) -> impl Iterator<Item = Ballot> {
+        let pvalues = match self {
+            Self::HighestPValues(wanted) => Some(wanted.by_acceptor.values().flatten()),
+            Self::Predicate(_) | Self::AgreementViolated => None,
+        };
+        pvalues.into_iter().flatten().map(|&(ballot, _)| ballot)
     }
 
     /// Returns the leaves of the goal's predicate, below any `Not`, `All` and `Any`.
     pub(super) fn leaf_predicates(&self) -> Vec<&Predicate> {
         match self {
             Self::Predicate(predicate) => leaf_predicates(predicate),
-            Self::AgreementViolated => Vec::new(),
+            Self::AgreementViolated | Self::HighestPValues(_) => Vec::new(),
         }
     }
 
@@ -39,38 +80,6 @@ impl Goal {
     pub(super) fn is_reached_by_schedule(&self, schedule: &[&Action], start: &State) -> bool {
         let mut state = SearchState::from(start);
         schedule.iter().all(|action| state.apply(action).is_ok()) && self.holds_in(&state)
-    }
-
-    /// Returns `true` if reaching the goal may require two commands to be chosen.
-    fn needs_competing_commands(&self) -> bool {
-        let is_chosen_or_decided =
-            |atom: &&Predicate| matches!(atom, Predicate::Chosen(..) | Predicate::Decided(..));
-        *self == Self::AgreementViolated
-            || self
-                .leaf_predicates()
-                .into_iter()
-                .filter(is_chosen_or_decided)
-                .count()
-                > 1
-    }
-
-    /// Returns `true` if the goal mentions only ballots and the status of leaders.
-    fn mentions_only_leader_state(&self) -> bool {
-        *self != Self::AgreementViolated
-            && self
-                .leaf_predicates()
-                .into_iter()
-                .all(is_leader_state_predicate)
-    }
-
-    /// Returns `true` if the goal may depend on retransmitting a message lost before `start`.
-    ///
-    /// The search itself never needs to lose a message and then resend it, and a retransmission
-    /// cannot violate agreement.
-    fn may_need_resend(&self, start: &State) -> bool {
-        let mut processes = start.world.cluster().processes();
-        *self != Self::AgreementViolated
-            && processes.any(|process| has_lost_message_to_resend(&start.world, process))
     }
 }
 
@@ -82,23 +91,6 @@ fn leaf_predicates(predicate: &Predicate) -> Vec<&Predicate> {
         }
         _ => vec![predicate],
     }
-}
-
-fn is_leader_state_predicate(atom: &Predicate) -> bool {
-    matches!(
-        atom,
-        Predicate::Active(_) | Predicate::Scouting(_) | Predicate::BallotNum(..)
-    )
-}
-
-/// Returns `true` if `process` would retransmit a message that is no longer in flight.
-fn has_lost_message_to_resend(world: &World, process: ProcessId) -> bool {
-    let Ok(events) = world.clone().apply(&Action::Resend(process)) else {
-        return false;
-    };
-    events
-        .iter()
-        .any(|event| matches!(event, Event::Sent(sent) if !world.network().contains(sent)))
 }
 
 /// The stored count that means "any number of times".
@@ -177,75 +169,6 @@ pub struct Query {
     pub max_states: Option<usize>,
 }
 
-impl Query {
-    /// Creates a query with no limit on states, and a budget suited to `goal` and `start`.
-    ///
-    /// The budget allows the remaining workload and two or three elections. If some state is not in
-    /// stable storage, it adds one restart, and another for each machine that is down. It also adds
-    /// one duplicate for [`Bug::CountDuplicates`], and one resend if a message has been lost.
-    pub fn new(start: &State, goal: Goal) -> Self {
-        let options = &start.world.context().options;
-        // Some bugs need a third election before they violate agreement.
-        let elections = if goal.needs_competing_commands() {
-            3
-        } else {
-            2
-        };
-        let mut budget = Budget::default()
-            .with_limit(ActionKind::Request, None)
-            .with_limit(ActionKind::Elect, Some(elections));
-        if !StableField::REQUIRED
-            .iter()
-            .all(|&field| options.survives_crash(field))
-        {
-            let restarts = 1 + start.world.crashed_machines().count();
-            budget = budget.with_limit(ActionKind::Restart, u8::try_from(restarts).ok());
-        }
-        if options.has_bug(Bug::CountDuplicates) {
-            budget = budget.with_limit(ActionKind::Duplicate, Some(1));
-        }
-        if goal.may_need_resend(start) {
-            budget = budget.with_limit(ActionKind::Resend, Some(1));
-        }
-        Self {
-            goal,
-            budget,
-            max_states: None,
-        }
-    }
-
-    /// Returns the number of requests that both the budget and the remaining workload allow.
-    pub(super) fn max_requests(&self, start: &State) -> usize {
-        let workload = start.world.remaining_workload().len();
-        match self.budget.remaining_of_kind(ActionKind::Request) {
-            Some(limit) => workload.min(limit.into()),
-            None => workload,
-        }
-    }
-
-    pub(super) fn unreachability_caveats(&self, start: &State) -> UnreachabilityCaveats {
-        let mut clients = start.world.clients().iter();
-        let has_pending_request = clients.any(|client| !client.state.pending.is_empty());
-        let has_requests = has_pending_request || self.max_requests(start) > 0;
-        let replicas_matter = has_requests && !self.goal.mentions_only_leader_state();
-        UnreachabilityCaveats {
-            no_replica_restarts: replicas_matter && !self.budget.allows(ActionKind::Restart),
-            no_repeated_requests: replicas_matter && !self.budget.allows(ActionKind::Resend),
-        }
-    }
-}
-
-/// Events outside the budget that could make the goal of an exhausted search reachable.
-///
-/// A replica that restarts or receives a request twice may propose the command for another slot.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct UnreachabilityCaveats {
-    /// The result holds only if no replica restarts.
-    pub no_replica_restarts: bool,
-    /// The result holds only if no replica receives the same request twice.
-    pub no_repeated_requests: bool,
-}
-
 /// The result of a search.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum SearchOutcome {
@@ -254,9 +177,9 @@ pub enum SearchOutcome {
         /// A schedule that ends in a goal state. It is empty if the start state is one.
         actions: Vec<Action>,
     },
-    /// Every state reachable within the budget was visited, and none satisfies the goal.
+    /// Every state that the search covers was visited, and none satisfies the goal.
     Exhausted,
-    /// The search gave up at [`Query::max_states`], so the result is inconclusive.
+    /// The search reached one of its limits, so the result is inconclusive.
     LimitReached,
 }
 

@@ -16,7 +16,6 @@ mod diagnosis;
 mod event;
 mod fields;
 pub mod format;
-mod future_guarantees;
 mod history;
 mod invariants;
 mod machine;
@@ -40,8 +39,8 @@ pub use diagnosis::{AwaitedReply, Wait, WaitCause};
 pub use event::Event;
 pub use fields::{FieldValue, ProcessField, process_fields, recent_process_fields};
 pub use history::History;
-pub(crate) use invariants::violates_agreement;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
+pub(crate) use invariants::{violates_agreement, violates_agreement_in};
 pub use machine::Machine;
 pub use names::{BallotNum, ParseNameError};
 pub use network::{Envelope, Network};
@@ -49,11 +48,14 @@ pub use notation::{Detail, Notation};
 pub use option_change::{OptionChange, SetChange};
 pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;
-pub use predicate::{MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature};
+pub use predicate::{
+    HighestPValues, MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature,
+};
 pub use process::{Process, ProcessRef};
 pub use schedule::preemption::{CannotPreempt, plan_preemption};
 pub use schedule::recovery_timers::ElectionReason;
 pub(crate) use schedule::recovery_timers::recovery_action;
+pub(crate) use schedule::workload::next_op;
 pub use schedule::workload::{CommandSubmissionMode, next_client_request};
 pub use setup::{
     ClientRequest, DirectProposal, InvalidReconfiguration, NewOrExistingCommand, Setup, SetupError,
@@ -63,4 +65,5 @@ pub use timed::{
     BackOff, Clock, FailureDetector, Figure, InvalidTiming, Measurements, Metrics,
     ParseTimingError, PlotQuantity, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
+pub(crate) use world::MAX_ROUND;
 pub use world::{AcceptorStatus, MembershipChange, NotEnabled, World};

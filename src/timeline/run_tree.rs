@@ -354,13 +354,6 @@ impl RunTree {
             .next()
     }
 
-    /// Returns `true` if chosen commands can't change, even in the steps ahead, which may inject
-    /// a bug.
-    pub fn are_chosen_commands_final(&self) -> bool {
-        self.state_at_node(self.branch_end())
-            .will_chosen_stay_chosen()
-    }
-
     /// Returns the children of the current node, in creation order.
     pub fn children_of_current_node(&self) -> impl Iterator<Item = NodeId> + '_ {
         self.nodes.children(self.current_node_id()).iter().copied()

@@ -91,6 +91,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("resend L0", "Send unanswered requests again."),
     ("ping L1", "Ping the rival. `timeout L1` gives up on it."),
     ("reconfigure A0 A1 A3", "Change the acceptors. Add standbys with [o]."),
+    ("reach A0 0.0 A, A1 none", "Ask if these can become the highest pvalues."),
     ("save next-year", "Name the run, and write it to next-year.ron."),
 ];
 const ACTIONS_FOOTER: &str =

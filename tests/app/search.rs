@@ -2,17 +2,18 @@
 
 use std::time::Duration;
 
-use paxoscope::app::{Key, Overlay};
-use paxoscope::protocol::{Bug, CommandId, Slot};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, OptionChange, SetChange, Setup};
-use paxoscope::timeline::RunTree;
+use paxoscope::app::Key;
+use paxoscope::protocol::{Cluster, CommandId, Slot};
+use paxoscope::sim::{Action, Setup};
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::{RunTree, run_from_scenario};
 
-use crate::common::random_run::Schedule;
 use crate::common::screen::Session;
-use crate::rounds;
 
 use super::fixtures::{sandbox, sandbox_after};
+
+const NO: &str = "No, in any order of messages and with any number of elections.";
+const HANDED: &str = "hands a leader a command directly";
 
 /// Chooses A for slot 1 at A0 and A1, while B is still on its way to the replicas.
 const A_IS_CHOSEN: &str = "put k1 v1; put k1 v2; deliver C0>R0 request(A); deliver R0>L0; \
@@ -25,15 +26,20 @@ fn run_of(actions: &str) -> RunTree {
     run
 }
 
-/// Asks the question that contains `goal`, and returns the answer or the title of the found run.
+/// Asks the question that contains `goal`, and returns the answer or the found run's first caption.
 fn ask(session: &mut Session, goal: &str) -> String {
     session
         .press("/")
         .pick(&format!("Can it happen that {goal}"));
-    match session.app.overlay() {
-        Some(Overlay::Search(_)) => session.app.status_lines(None).swap_remove(0).text,
-        _ => session.app.heading().title,
-    }
+    answer(session)
+}
+
+fn answer(session: &Session) -> String {
+    let Some(notice) = &session.app.notice else {
+        return session.run_tree().caption().unwrap().to_owned();
+    };
+    let answer = notice.split_once("? ").map_or(&notice[..], |it| it.1);
+    answer.to_owned()
 }
 
 #[track_caller]
@@ -53,7 +59,7 @@ fn found_run_plays_to_the_goal_and_leaves_the_sandbox_unchanged() {
     let before = session.text();
     assert_eq!(
         ask(&mut session, "L1"),
-        "Yes, in 5 steps: L1 becomes active"
+        "Yes, in 5 steps: L1 becomes active."
     );
     session.repeat("space", 5).shows("So it can happen");
     assert!(session.is_active(1));
@@ -85,11 +91,7 @@ fn found_run_plays_one_step_a_second_and_stops_at_its_conclusion() {
 #[test]
 fn chosen_command_is_final_across_a_restart() {
     let run = run_of(&format!("{A_IS_CHOSEN}; restart A1"));
-    assert_answer(
-        &run,
-        "B is chosen for slot 1",
-        "No: A is chosen, and that is final.",
-    );
+    assert_answer(&run, "B is chosen for slot 1", NO);
 }
 
 #[test]
@@ -101,18 +103,13 @@ fn chosen_command_is_not_final_after_a_wiped_disk() {
 }
 
 #[test]
-fn goal_becomes_reachable_once_the_stated_condition_is_met() {
-    let all_decided = run_of("put k v; elect L0; deliver all");
-    let missed = "put k v; crash R1; elect L0; deliver all; drop C0>R1; drop L0>R1; restart R1";
-    for mut run in [all_decided, sandbox_after(missed).run_tree().clone()] {
-        assert_answer(
-            &run,
-            "A is chosen for slot 2",
-            "No, unless a client requests A again.",
-        );
-        run.apply_line("request C0 A").unwrap();
-        assert_answer(&run, "A is chosen for slot 2", "Yes");
-    }
+fn run_that_hands_a_leader_a_command_says_so() {
+    let mut run = run_of("put k v; elect L0; deliver all");
+    let before = ask(&mut Session::run(&run), "A is chosen for slot 2");
+    assert!(before.starts_with("Yes") && before.contains(HANDED));
+    run.apply_line("request C0 A").unwrap();
+    let after = ask(&mut Session::run(&run), "A is chosen for slot 2");
+    assert_eq!(after, "Yes, in 4 steps: A is chosen for slot 2.");
 }
 
 #[test]
@@ -135,17 +132,139 @@ fn answer_names_the_faults_that_prevent_a_quorum() {
         ),
     ] {
         let session = sandbox_after(&format!("put k1 v1; put k2 v2; {faults}"));
-        for (goal, reason) in [
-            ("L1 becomes active", "L1 cannot reach a quorum."),
-            ("A is chosen for slot 1", "no leader can reach a quorum."),
-        ] {
-            assert_answer(
-                session.run_tree(),
-                goal,
-                &format!("Not while {condition}: {reason}"),
-            );
+        for goal in ["L1 becomes active", "A is chosen for slot 1"] {
+            let expected = format!("Not while {condition}, in any order");
+            assert_answer(session.run_tree(), goal, &expected);
         }
+        // The faults are not the reason for this one.
+        assert_answer(session.run_tree(), "two commands", NO);
     }
+}
+
+#[test]
+fn answer_after_a_reconfiguration_states_its_bound() {
+    let run = run_of("reconfigure A0 A1; crash L1; crash R0; crash R1; crash A2; crash A1");
+    assert_answer(
+        &run,
+        "L0 becomes active",
+        "Not while L1, A1 and A2 are down, with at most two elections",
+    );
+}
+
+#[test]
+fn search_with_a_bug_never_says_no() {
+    let run = run_of("rule bugs +no_dedup; crash A1; crash A2; crash L1");
+    assert_answer(&run, "L0 becomes active", "Inconclusive");
+}
+
+fn three_leaders() -> Session {
+    Session::sandbox(Cluster {
+        leaders: 3,
+        ..Cluster::default()
+    })
+}
+
+#[test]
+fn typed_question_gets_a_no_or_a_run() {
+    let mut session = three_leaders();
+    session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 C");
+    assert_eq!(answer(&session), NO);
+    session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
+    let yes = answer(&session);
+    assert!(yes.starts_with("Yes, in 20 steps") && yes.contains(HANDED));
+    let acceptors = session.press("end").world().acceptors().iter();
+    let highest = acceptors.map(|acceptor| *acceptor.state.accepted.last().unwrap());
+    let highest = highest.map(|pvalue| format!("{} {}", pvalue.ballot, pvalue.command));
+    assert_eq!(highest.collect::<Vec<_>>(), ["1.0 A", "2.1 B", "3.2 A"]);
+}
+
+#[test]
+fn answer_says_what_new_commands_are_called() {
+    let answer = answer(sandbox().enter(":", "reach a0 0.1 x, a1 0.0 y"));
+    assert!(answer.ends_with("Your X is called B. Your Y is called A."));
+}
+
+#[test]
+fn faq_screen_shows_the_typed_question_and_asks_its_example() {
+    let mut session = sandbox();
+    session.press("/").shows("Model checker");
+    session.shows("reach A0 1.0 A, A1 2.1 B, A2 3.0 A");
+    assert!(answer(session.pick("reach").press("enter")).starts_with("Yes"));
+}
+
+#[test]
+fn invalid_question_gets_an_error_with_an_example() {
+    for (question, problem) in [
+        ("", "expected an acceptor"),
+        ("A3 0.0 A", "there is no A3"),
+        ("A0 3.2 A", "ballot 3.2 belongs to L2, but there is no L2"),
+        ("A0 A", "expected a ballot or `none`, but found `A`"),
+        ("A0 0.0", "expected the letter of a command"),
+        ("A0 0.0 A A1 0.0 A", "expected a comma, but found `A1`"),
+        ("A0 0.0 A, A0 none", "A0 is listed twice"),
+        ("A0 4000000000.0 A", "is above 1000000"),
+    ] {
+        let mut session = sandbox();
+        session.enter(":", &format!("reach {question}"));
+        let error = session.app.notice.unwrap();
+        assert!(error.contains(problem), "{error}");
+        assert!(error.ends_with("Example: reach A0 1.0 A, A1 2.1 B, A2 3.0 A"));
+    }
+}
+
+/// Checks that each bug's counterexample is found in at most the given number of steps, starting
+/// after the proposals and requests with which its scenario opens.
+fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
+    for &(name, max_steps) in bugs {
+        let text = std::fs::read_to_string(format!("tests/scenarios/bugs/{name}.ron")).unwrap();
+        let mut run = run_from_scenario(&Scenario::parse(name, &text).unwrap()).unwrap();
+        run.jump_to_step(0);
+        while let Some(Action::Propose(_) | Action::Request(..)) = run.next_action() {
+            run.forward();
+        }
+        run.clear_redo();
+        let mut session = Session::run(&run);
+        let answer = ask(&mut session, "two commands");
+        assert!(answer.starts_with("Yes"), "{name}: {answer}");
+        assert!(session.run_tree().steps_ahead() <= max_steps, "{name}");
+        assert!(session.press("end").run_tree().state().violates_agreement());
+    }
+}
+
+#[test]
+fn counterexamples_are_found() {
+    assert_counterexamples_are_found(&[
+        ("scout_quorum1", 12),
+        ("overwrite_proposal", 13),
+        ("accept_lower", 14),
+        ("commander_quorum1", 14),
+        ("hide_accepted", 14),
+        ("ignore_pvalues", 14),
+        ("prefer_own_proposal", 14),
+        ("promise_forgets", 14),
+        ("adopt_lower", 15),
+        ("amnesia", 15),
+        ("forget_accepted", 15),
+        ("no_tiebreak", 16),
+        ("reuse_ballot", 16),
+        ("count_duplicates", 18),
+        ("half_quorum", 18),
+        ("rejection_is_vote", 18),
+        ("pmax_first", 20),
+        ("pmax_lowest", 20),
+    ]);
+}
+
+#[test]
+#[ignore = "seconds with --release"]
+fn deep_counterexamples_are_found() {
+    assert_counterexamples_are_found(&[
+        ("newest_log", 16),
+        ("forget_ballot", 16),
+        ("stale_p1b", 16),
+        ("accept_no_raise", 20),
+        ("stale_p2b", 23),
+    ]);
 }
 
 #[test]
@@ -172,46 +291,4 @@ fn escape_cancels_a_running_search() {
     session.shows("Searching").press("esc");
     assert!(!session.app.needs_frequent_ticks());
     assert_eq!(session.depth(), 1);
-}
-
-/// The search says "that is final" if `are_chosen_commands_final` holds. Only a new bug may
-/// overturn that.
-#[test]
-fn command_reported_as_final_never_changes_in_random_runs() {
-    const STEPS: usize = 100;
-    let mut claims = 0;
-    for seed in 0..rounds(40) {
-        let mut run = RunTree::new(Setup::default()).unwrap();
-        let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
-        let mut rng = Rng::new(seed);
-        let bug = *rng.pick(Bug::ALL).unwrap();
-        // In half of the runs, the bug is never turned on.
-        let on = rng.next_below(2 * STEPS);
-        let off = on + 1 + rng.next_below(STEPS / 4);
-        let mut final_choices = Vec::new();
-        for step in 0..STEPS {
-            if step == on || step == off {
-                let change = if step == on {
-                    SetChange::Add(bug)
-                } else {
-                    SetChange::Remove(bug)
-                };
-                // Some bugs are refused in the default cluster.
-                let _ = run.apply(Action::SetOption(OptionChange::Bugs(change)));
-                final_choices.retain(|_| step == off);
-            }
-            let Some(action) = schedule.next(run.world()) else {
-                break;
-            };
-            run.apply(action).unwrap();
-            if run.are_chosen_commands_final() {
-                final_choices.extend(run.quorum_completing_votes());
-            }
-            for vote in &final_choices {
-                assert_eq!(chosen(&run, vote.slot), [vote.command], "seed {seed}");
-            }
-            claims += final_choices.len();
-        }
-    }
-    assert!(claims > 0);
 }

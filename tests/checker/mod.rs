@@ -1,5 +1,6 @@
 //! Tests of the model checker.
 
+mod ballot_search;
 mod differential;
 mod invariant_search;
 mod random_case;

@@ -1,8 +1,8 @@
 //! Breadth-first search: state counts, shortest schedules and limits.
 
-use paxoscope::checker::{BreadthFirstSearch, Goal, Query, RandomWalk, SearchOutcome};
+use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
 use paxoscope::protocol::ProcessId;
-use paxoscope::sim::{Action, ActionKind, State};
+use paxoscope::sim::{Action, State};
 use paxoscope::syntax::{Scenario, parse_ron};
 
 use super::stateright_model::{count_quiescent_states, parse_budget, stateright_state_count};
@@ -338,8 +338,6 @@ fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
         no_more_elections.run_to_completion(),
         SearchOutcome::Exhausted
     );
-    let default_budget = Query::new(&start, Goal::AgreementViolated).budget;
-    assert_eq!(default_budget.remaining_of_kind(ActionKind::Elect), Some(3));
 }
 
 #[test]
@@ -351,19 +349,4 @@ fn completed_depth_counts_only_fully_checked_levels() {
     let mut search = BreadthFirstSearch::new(&start, query);
     search.run_to_completion();
     assert_eq!(search.completed_depth(), 2);
-}
-
-#[test]
-fn random_walk_returns_a_schedule_with_no_redundant_action() {
-    let start = final_state("(format: 1)");
-    let query = unbounded_query(predicate_goal("Active(L1)"), "elect=2,drop");
-    let mut walk = RandomWalk::new(&start, &query);
-    let schedule = (0..100).find_map(|_| walk.run_once()).unwrap();
-    // One election, and a p1a and a p1b for each of two acceptors.
-    assert_eq!(schedule.len(), 5, "{schedule:?}");
-    let mut state = start;
-    for action in &schedule {
-        state.apply(action).unwrap();
-    }
-    assert!(query.goal.is_reached_in(&state));
 }

@@ -162,3 +162,12 @@ fn invalid_utf8_does_not_end_the_session() {
     assert_eq!((result.code, result.err.as_str()), (Some(0), ""));
     assert_in_order(&result.out, &["L0 starts an election"]);
 }
+
+#[test]
+fn model_checker_answers_one_question_after_another() {
+    let lines = "reach A0 0.0 A, A1 0.0 B\nreach A0 0.2 A\nesc\nreach A0 0.0 A\n";
+    assert_in_order(
+        &run_plain(&["sandbox"], lines),
+        &["No, in any order", "there is no L2", "Yes, in 7 steps"],
+    );
+}

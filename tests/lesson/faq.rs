@@ -87,7 +87,7 @@ fn outcomes_described_as_impossible_are_not_reached() {
         let query = Query {
             budget: parse_budget(budget),
             max_states: Some(rounds(10_000) as usize),
-            ..Query::new(start, Goal::Predicate(parse_ron("", goal).unwrap()))
+            goal: Goal::Predicate(parse_ron("", goal).unwrap()),
         };
         let outcome = BreadthFirstSearch::new(start, query).run_to_completion();
         assert!(

@@ -1,12 +1,13 @@
 //! The command line, which accepts actions, and the other prompts for one line of text.
 
 use crate::app::InputError;
-use crate::app::command::{Command, Move};
+use crate::app::command::{Command, DescribedGoal, Move};
 use crate::app::injection::{Injection, NodeOperation};
 use crate::app::key::Key;
 use crate::app::keymap::KeyHint;
+use crate::checker::Goal;
 use crate::sim::World;
-use crate::syntax::parse_actions;
+use crate::syntax::{format_reach, parse_actions, parse_reach};
 
 use super::text_input::TextInput;
 
@@ -16,6 +17,8 @@ pub(in crate::app) enum LinePurpose {
     Actions,
     /// A client's command. Enter submits this suggestion if nothing is typed.
     Submit(String),
+    /// A `reach` question for the model checker. Enter asks this example if nothing is typed.
+    Reach(String),
     /// The caption of the current step. The line starts out as this text, the existing caption.
     Caption(String),
     /// The name to save the run under.
@@ -56,7 +59,7 @@ impl CommandLine {
     /// Returns the default text, which Enter submits if the input is empty.
     pub fn default_input(&self) -> Option<&str> {
         match &self.purpose {
-            LinePurpose::Submit(suggestion) => Some(suggestion),
+            LinePurpose::Submit(suggestion) | LinePurpose::Reach(suggestion) => Some(suggestion),
             LinePurpose::Actions | LinePurpose::Caption(_) | LinePurpose::Save => None,
         }
     }
@@ -64,7 +67,7 @@ impl CommandLine {
     /// Returns the text in front of the input field.
     pub const fn prompt(&self) -> &'static str {
         match self.purpose {
-            LinePurpose::Actions | LinePurpose::Submit(_) => ": ",
+            LinePurpose::Actions | LinePurpose::Submit(_) | LinePurpose::Reach(_) => ": ",
             LinePurpose::Caption(_) => "Caption: ",
             LinePurpose::Save => "Save as: ",
         }
@@ -78,6 +81,9 @@ impl CommandLine {
             LinePurpose::Submit(_) => {
                 "Submit a command: put KEY VALUE, get KEY or append KEY VALUE. Type your own, or press Enter to take the suggestion."
             }
+            LinePurpose::Reach(_) => {
+                "Type reach, then each acceptor with the ballot and command of its highest pvalue for the first slot, or with none. An unused letter is a new command."
+            }
             LinePurpose::Caption(_) => {
                 "Type or edit the caption of this step. An empty line removes it, and ctrl-u clears the line."
             }
@@ -90,7 +96,7 @@ impl CommandLine {
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
         let confirm = |label| KeyHint::labeled(Move::Confirm, label);
         match self.purpose {
-            LinePurpose::Actions | LinePurpose::Submit(_) => {
+            LinePurpose::Actions | LinePurpose::Submit(_) | LinePurpose::Reach(_) => {
                 vec![confirm("run"), KeyHint::labeled(Move::Up, "history")]
             }
             LinePurpose::Caption(_) => vec![confirm("caption")],
@@ -108,7 +114,7 @@ impl CommandLine {
     }
 
     const fn takes_actions(&self) -> bool {
-        matches!(self.purpose, LinePurpose::Actions | LinePurpose::Submit(_))
+        !matches!(self.purpose, LinePurpose::Caption(_) | LinePurpose::Save)
     }
 
     pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
@@ -138,8 +144,12 @@ impl CommandLine {
             (LinePurpose::Caption(_), text) => Ok(Command::Caption(text.to_owned())),
             (LinePurpose::Actions | LinePurpose::Save, "") => Ok(Command::Cancel),
             (LinePurpose::Save, name) => Ok(save_as(name)),
-            (LinePurpose::Submit(suggestion), "") => self.parse_actions(suggestion),
-            (LinePurpose::Actions | LinePurpose::Submit(_), line) => self.parse_actions(line),
+            (LinePurpose::Submit(suggestion) | LinePurpose::Reach(suggestion), "") => {
+                self.parse_actions(suggestion)
+            }
+            (LinePurpose::Actions | LinePurpose::Submit(_) | LinePurpose::Reach(_), line) => {
+                self.parse_actions(line)
+            }
         }
     }
 
@@ -149,6 +159,13 @@ impl CommandLine {
         match verb.to_lowercase().as_str() {
             "save" if argument.is_empty() => Err(InputError::ExpectedName),
             "save" => Ok(save_as(argument)),
+            "reach" => {
+                let wanted = parse_reach(argument, &self.world)?;
+                Ok(Command::Search(DescribedGoal {
+                    text: format!("the highest pvalues are {}", format_reach(&wanted)),
+                    goal: Goal::HighestPValues(wanted),
+                }))
+            }
             "preempt" => {
                 let leader = argument.to_uppercase().parse();
                 let leader = leader.map_err(|_| InputError::ExpectedLeader)?;

@@ -24,7 +24,7 @@ pub use help::HelpPage;
 pub use options::OptionsMenu;
 pub use picker::{Picker, PickerEntry};
 pub use reachability_search::ReachabilitySearch;
-pub(super) use reachability_search::{STEPS_PER_SLICE, suggested_goals};
+pub(super) use reachability_search::{STEPS_PER_SLICE, SearchAnswer, suggested_goals};
 pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
 
@@ -104,7 +104,7 @@ impl Overlay {
 
     /// Returns `true` if the overlay is searching.
     pub(super) fn is_busy(&self) -> bool {
-        matches!(self, Self::Search(search) if search.is_running())
+        matches!(self, Self::Search(_))
     }
 
     /// Applies `edit` to the line that is being typed, if there is one.
@@ -124,7 +124,7 @@ impl Overlay {
                 vec![KeyHint::labeled(Command::NextPanel, "next page")],
                 "close",
             ),
-            Self::Search(_) => (Vec::new(), "close"),
+            Self::Search(_) => (Vec::new(), "cancel"),
             Self::FaultMenu(_) | Self::Picker(_) => (vec![select, confirm("open")], "close"),
             Self::Prompt(prompt) => (prompt.key_hints(), "cancel"),
             Self::CommandLine(line) => (line.key_hints(), "cancel"),
@@ -145,7 +145,7 @@ impl Overlay {
             Self::Prompt(prompt) => prompt.question_and_preview(),
             Self::CommandLine(line) => vec![line.usage_hint().to_owned()],
             Self::Options(menu) => menu.selected_setting_explanation(),
-            Self::Search(search) => search.progress_or_answer_lines(),
+            Self::Search(search) => vec![search.progress_line()],
         }
     }
 }

@@ -10,8 +10,9 @@ use crate::app::overlay::{
 use crate::app::pickers::{bug_picker, pseudocode_line_picker};
 use crate::app::session::Session;
 use crate::app::view_model::RunViewModel;
-use crate::narration::HideableConcept;
+use crate::narration::{HideableConcept, SpoilerLevel};
 use crate::sim::next_client_request;
+use crate::syntax::reach_example;
 
 use super::App;
 
@@ -76,6 +77,10 @@ impl App {
                     next_client_request(model()?.world()).ok_or(InputError::NoClientIsUp)?;
                 return line(LinePurpose::Submit(request.op.to_string()));
             }
+            Menu::Reach => {
+                let example = reach_example(model()?.world().cluster());
+                return line(LinePurpose::Reach(example));
+            }
             Menu::Caption => {
                 let caption = session()?.run().caption().unwrap_or_default();
                 return line(LinePurpose::Caption(caption.to_owned()));
@@ -86,6 +91,9 @@ impl App {
 
     pub(super) fn search_overlay(&self, goal: DescribedGoal) -> Result<Overlay, InputError> {
         let model = self.view_model().ok_or(InputError::NoRun)?;
+        if model.spoiler_level() == SpoilerLevel::Nothing {
+            return Err(InputError::SearchWouldSpoil);
+        }
         let search = ReachabilitySearch::new(goal, model.run.clone(), model.view.clone());
         Ok(Overlay::Search(Box::new(search)))
     }

@@ -17,7 +17,7 @@ use super::home::{Home, HomeItem};
 use super::keymap::KeyHint;
 use super::library::ContentLibrary;
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
-use super::overlay::Overlay;
+use super::overlay::{Overlay, SearchAnswer};
 use super::panel::{PanelState, PanelTab};
 use super::save_data::SaveData;
 use super::session::{Heading, Session};
@@ -316,11 +316,13 @@ impl App {
     /// An open overlay pauses the session.
     fn advance_search_or_session(&mut self, elapsed: Duration) -> Result<(), InputError> {
         match (&mut self.overlay, self.sessions.last_mut()) {
-            (Some(Overlay::Search(search)), _) => {
-                if let Some(found) = search.run_time_slice() {
-                    self.push(Session::experiment(&found.title, found.run, found.view));
+            (Some(Overlay::Search(search)), _) => match search.run_time_slice() {
+                Some(SearchAnswer::Run { title, run, view }) => {
+                    self.push(Session::experiment(&title, *run, view));
                 }
-            }
+                Some(SearchAnswer::Text(text)) => (self.overlay, self.notice) = (None, Some(text)),
+                None => {}
+            },
             (None, Some(session)) => {
                 session.advance_task_search();
                 session.tick_playback(elapsed);

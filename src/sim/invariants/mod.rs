@@ -15,7 +15,7 @@ use crate::protocol::{
 
 pub use crate::protocol::Invariant;
 pub use monitor::Monitor;
-pub(crate) use state_check::violates_agreement;
+pub(crate) use state_check::{violates_agreement, violates_agreement_in};
 
 /// A counterexample to an [`Invariant`].
 ///

@@ -64,12 +64,17 @@ impl Violations {
 
 /// Returns `true` if R1 or D2 is violated in any slot.
 pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
+    let slots = InvariantCheck::new(world, history).slots_to_check();
+    let is_violated = |slot| violates_agreement_in(world, history, slot);
+    slots.into_iter().any(is_violated)
+}
+
+/// Returns `true` if R1 or D2 is violated in `slot`.
+pub(crate) fn violates_agreement_in(world: &World, history: &History, slot: Slot) -> bool {
     let check = InvariantCheck::new(world, history);
-    check.slots_to_check().into_iter().any(|slot| {
-        let chosen = check.chosen_commands(slot);
-        check.check_one_command_chosen(slot, &chosen).is_some()
-            || check.check_same_decisions(slot).is_some()
-    })
+    let chosen = check.chosen_commands(slot);
+    check.check_one_command_chosen(slot, &chosen).is_some()
+        || check.check_same_decisions(slot).is_some()
 }
 
 /// A state whose invariants can be checked.

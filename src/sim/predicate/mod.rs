@@ -3,6 +3,8 @@
 mod args;
 mod message_pattern;
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use serde::{Deserialize, Serialize};
 
 use crate::protocol::{
@@ -173,13 +175,14 @@ fn is_matching_command_chosen(
     slot: &Pattern<Slot>,
     command: &Pattern<CommandId>,
 ) -> bool {
-    for known in history.used_slots() {
-        let mut chosen = history.chosen_commands_in_slot(known);
-        if slot.matches(&known) && chosen.any(|(chosen, _)| command.matches(&chosen)) {
-            return true;
-        }
+    let is_chosen_for = |slot| {
+        let mut chosen = history.chosen_commands_in_slot(slot);
+        chosen.any(|(chosen, _)| command.matches(&chosen))
+    };
+    match slot {
+        Pattern::Exact(slot) => is_chosen_for(*slot),
+        Pattern::Any => history.used_slots().any(is_chosen_for),
     }
-    false
 }
 
 impl MentionsMachines for Vec<Predicate> {
@@ -238,4 +241,56 @@ fn all_state_parts<'a>(
     processes
         .chain(messages)
         .chain([StatePart::History(history)])
+}
+
+/// A state of the acceptors, as an exam question describes it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct HighestPValues {
+    /// The ballot and command of each acceptor's highest pvalue for the first slot, or `None` if it
+    /// is to have none. An acceptor that is left out may have any.
+    pub by_acceptor: BTreeMap<AcceptorId, Option<(Ballot, CommandId)>>,
+    /// The first command that didn't exist when the question was asked. It and the later ones are
+    /// placeholders: each stands for a different new command, whichever id that command gets.
+    pub first_new_command: CommandId,
+}
+
+impl HighestPValues {
+    /// If `world` is in this state, returns the command that each one in the question stands for.
+    pub fn match_in(&self, world: &World) -> Option<BTreeMap<CommandId, CommandId>> {
+        self.match_where(world, |_| true)
+    }
+
+    /// Like [`Self::match_in`], but only for the acceptors whose wanted ballot `is_checked`.
+    pub(crate) fn match_where(
+        &self,
+        world: &World,
+        is_checked: impl Fn(Option<Ballot>) -> bool,
+    ) -> Option<BTreeMap<CommandId, CommandId>> {
+        let first_slot = PValue::range_for_slot(world.context().options.first_slot);
+        let mut commands = BTreeMap::new();
+        for (&id, &wanted) in &self.by_acceptor {
+            let ballot = wanted.map(|(ballot, _)| ballot);
+            if !is_checked(ballot) {
+                continue;
+            }
+            let accepted = &world.acceptor(id)?.state.accepted;
+            let highest = accepted.range(first_slot.clone()).next_back();
+            if highest.map(|pvalue| pvalue.ballot) != ballot {
+                return None;
+            }
+            if let Some(((_, named), &PValue { command, .. })) = wanted.zip(highest) {
+                let may_match = named == command || named.min(command) >= self.first_new_command;
+                if !may_match || *commands.entry(named).or_insert(command) != command {
+                    return None;
+                }
+            }
+        }
+        let distinct: BTreeSet<_> = commands.values().collect();
+        (distinct.len() == commands.len()).then_some(commands)
+    }
+
+    pub(crate) fn commands(&self) -> impl Iterator<Item = CommandId> {
+        let pvalues = self.by_acceptor.values().flatten();
+        pvalues.map(|&(_, command)| command)
+    }
 }

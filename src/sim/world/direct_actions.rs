@@ -1,7 +1,7 @@
 //! Actions that let the author of an example pick a leader's ballot or proposal directly.
 //!
 //! They stand in for steps that the protocol could take on its own, such as failed elections or a
-//! replica's `propose`, so they preserve the invariants. Searches never use them.
+//! replica's `propose`, so they preserve the invariants.
 
 use crate::protocol::{Ballot, Command, CommandId, Configuration, Message, Op, ReplicaId, Slot};
 use crate::sim::{DirectProposal, NewOrExistingCommand};

@@ -20,8 +20,7 @@ use crate::protocol::{
 use super::setup::{ClientRequest, Setup, SetupError, check_cluster, check_options};
 use super::{Machine, Network, Partition, Process, ProcessRef};
 
-pub(super) use direct_actions::MAX_ROUND;
-
+pub(crate) use direct_actions::MAX_ROUND;
 pub use not_enabled::NotEnabled;
 pub use reconfiguration::{AcceptorStatus, MembershipChange};
 
@@ -116,13 +115,6 @@ impl World {
             }
         }
         id
-    }
-
-    /// Returns the requests of the workload that have not been submitted.
-    pub(crate) fn remaining_workload(&self) -> &[ClientRequest] {
-        self.workload
-            .get(self.requests_issued..)
-            .unwrap_or_default()
     }
 
     /// Returns the cluster size, the options and the commands requested so far.

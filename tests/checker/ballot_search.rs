@@ -1,0 +1,545 @@
+//! The search by ballot never says "no" to a state that can be reached, and its runs are real.
+
+// The iteration order of the visited sets is never observed.
+#![allow(clippy::disallowed_types)]
+
+use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
+
+use paxoscope::checker::{BallotSearch, Goal, SearchOutcome, SortedRun};
+use paxoscope::protocol::{Ballot, Bug, CommandId, MessageKind, Op, PValue, Slot};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{
+    Action, ActionKind, DirectProposal, HighestPValues, Machine, NewOrExistingCommand, Pattern,
+    Predicate, State, World,
+};
+use paxoscope::syntax::{Scenario, format_action, parse_actions, parse_reach, parse_ron};
+
+use crate::rounds;
+
+/// A search that hits this limit makes no claim, so its time is wasted.
+const MAX_STEPS: usize = if cfg!(debug_assertions) {
+    3_000
+} else {
+    100_000
+};
+
+fn state_after(fields: &str, actions: &str) -> State {
+    let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
+    let mut state = State::new(&scenario.setup).unwrap();
+    for line in actions.split_terminator(';') {
+        for action in parse_actions(line, &state.world).unwrap() {
+            state.apply(&action).unwrap();
+        }
+    }
+    state
+}
+
+fn reach(start: &State, question: &str) -> Goal {
+    Goal::HighestPValues(parse_reach(question, &start.world).unwrap())
+}
+
+/// Searches, and checks that a run reaches the goal, but not without any one of its steps.
+fn search(start: &State, goal: &Goal, max_steps: usize) -> SearchOutcome {
+    let mut search = BallotSearch::new(start, goal, max_steps).unwrap();
+    let outcome = search.run_to_completion();
+    if let SearchOutcome::Found { actions } = &outcome {
+        let works_without = |skipped| {
+            let mut state = start.clone();
+            let mut others = actions.iter().enumerate().filter(|it| it.0 != skipped);
+            others.all(|(_, action)| state.apply(action).is_ok()) && goal.is_reached_in(&state)
+        };
+        assert!(works_without(actions.len()), "{actions:?}");
+        assert_eq!((0..actions.len()).find(|&it| works_without(it)), None);
+    }
+    outcome
+}
+
+#[track_caller]
+fn assert_reachable(start: &State, question: &str, is_reachable: bool) {
+    match search(start, &reach(start, question), usize::MAX) {
+        SearchOutcome::Found { .. } => assert!(is_reachable, "{question}"),
+        SearchOutcome::Exhausted => assert!(!is_reachable, "{question}"),
+        SearchOutcome::LimitReached => panic!("{question} is inconclusive"),
+    }
+}
+
+#[test]
+fn exam_questions_get_the_textbook_answers() {
+    let three = state_after("cluster: (leaders: 3)", "");
+    assert_reachable(&three, "A0 0.0 A, A1 0.1 B, A2 0.2 C", false);
+    assert_reachable(&three, "A0 0.0 A, A1 0.1 B, A2 0.2 B", true);
+    assert_reachable(&three, "A0 0.0 A, A1 0.0 A, A2 5.1 B", false);
+    assert_reachable(&three, "A0 0.0 A, A1 0.0 B", false);
+    assert_reachable(&three, "A0 0.1 Y, A1 0.0 X, A2 none", true);
+    let five = state_after("cluster: (acceptors: 5, leaders: 3)", "");
+    let minorities = "A0 0.0 A, A1 0.1 B, A2 0.2 C, A3 none, A4 none";
+    assert_reachable(&five, minorities, true);
+}
+
+#[test]
+fn leader_may_restart_and_propose_another_command() {
+    let start = state_after("cluster: (leaders: 1)", "");
+    assert_reachable(&start, "A0 0.0 A, A1 1.0 B", true);
+}
+
+#[test]
+fn ballot_that_the_question_does_not_name_may_be_needed() {
+    // L0 can't reach A2, so it hears of A, unless L1 first gets A1 to vote for B.
+    let start = state_after(
+        "",
+        "propose L0 1 put k a; elect L0; phase1 L0 A0 A1; phase2 L0 A0; partition L0 | A2",
+    );
+    assert_reachable(&start, "A0 1.0 B, A1 1.0 B, A2 none", true);
+}
+
+#[test]
+fn lost_messages_may_be_sent_again() {
+    let elected = "propose L0 1 put k a; elect L0; drop L0>A2; phase1 L0 A0 A1; drop L0>A2";
+    assert_reachable(&state_after("", elected), "A2 0.0 A", true);
+}
+
+#[test]
+fn old_ballot_lives_on_in_its_messages() {
+    let moved_on = "propose L0 1 put k a; elect L0; phase1 L0 A0 A1; elect L0; phase1 L0 A0 A1";
+    assert_reachable(&state_after("", moved_on), "A2 0.0 A", true);
+}
+
+#[test]
+fn vote_counts_although_its_acceptor_has_moved_on() {
+    let start = state_after(
+        "",
+        "propose L0 1 put k a; elect L0; phase1 L0 A0 A1; deliver L0>A0; crash L0; \
+         propose L1 1 put k b; elect L1; deliver L1>A0; crash L1",
+    );
+    let goal = Goal::Predicate(parse_ron("goal", "Chosen(1, A)").unwrap());
+    let outcome = search(&start, &goal, MAX_STEPS);
+    assert!(matches!(outcome, SearchOutcome::Found { actions } if actions.len() == 1));
+}
+
+#[test]
+fn ballot_too_high_to_pick_makes_the_search_inconclusive() {
+    let start = state_after("", "elect L1 1000000.1; deliver all");
+    let goal = Goal::Predicate(parse_ron("goal", "Active(L0)").unwrap());
+    assert_eq!(
+        search(&start, &goal, MAX_STEPS),
+        SearchOutcome::LimitReached
+    );
+}
+
+#[test]
+fn agreement_is_ruled_out_only_where_sorting_is_proved() {
+    let outcome = |fields, actions| {
+        let start = state_after(&format!("cluster: (acceptors: 1), {fields}"), actions);
+        search(&start, &Goal::AgreementViolated, MAX_STEPS)
+    };
+    let decide = "put k a; elect L0; deliver all";
+    assert_eq!(outcome("", decide), SearchOutcome::Exhausted);
+    let collected = format!("{decide}; rule garbage_collection false");
+    for (fields, actions) in [
+        ("rules: (bugs: [no_dedup])", ""),
+        ("rules: (garbage_collection: true)", ""),
+        ("rules: (garbage_collection: true)", &collected),
+        ("", "elect L0; deliver all; wipe A0"),
+    ] {
+        assert_ne!(outcome(fields, actions), SearchOutcome::Exhausted);
+    }
+}
+
+#[test]
+fn agreement_is_checked_in_old_slots_and_in_an_unused_one() {
+    let decide = "put k a; put k b; elect L0; deliver all";
+    let is_found = |start: &State| {
+        let outcome = search(start, &Goal::AgreementViolated, 100_000);
+        matches!(outcome, SearchOutcome::Found { .. })
+    };
+    // The quorums don't intersect, but every acceptor has voted in slots 1 and 2.
+    let quorums = "rules: (phase1_quorum: 1, phase2_quorum: 2)";
+    assert!(is_found(&state_after(quorums, decide)));
+    assert!(is_found(&state_after(
+        "",
+        &format!("{decide}; wipe A0; wipe A1")
+    )));
+}
+
+/// A random state to search from, and the text that reproduces it.
+struct Case {
+    start: State,
+    description: String,
+}
+
+/// Plays a short run with random options and faults. Every fourth one has a bug.
+fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
+    let bugs = rng.pick(Bug::ALL).filter(|_| seed % 4 == 3);
+    let bug = bugs.filter(|&&bug| bug != Bug::HalfQuorum || acceptors == 2);
+    let mut rules = format!("bugs: [{}]", bug.map_or("", |bug| bug.name()));
+    for (variant, one_in) in [
+        ("on_preempted: rescout", 4),
+        ("p2a: at_least", 4),
+        ("lower_p2b: exit", 4),
+        ("start: run", 4),
+        ("local: stepped", 4),
+        ("state_reduction: true", 4),
+        ("phase1_quorum: 1", 10),
+        ("phase2_quorum: 1", 10),
+        ("garbage_collection: true", 20),
+    ] {
+        if rng.next_below(one_in) == 0 {
+            rules += &format!(", {variant}");
+        }
+    }
+    let cluster = match rng.next_below(4) {
+        0 => format!("servers: {acceptors}"),
+        leaders => format!("acceptors: {acceptors}, leaders: {leaders}, replicas: 1"),
+    };
+    let fields = format!("cluster: ({cluster}), rules: ({rules})");
+    let mut start = state_after(&fields, "");
+    let mut lines = wander(&mut start, rng.next_below(40), rng);
+    let machines: Vec<_> = Machine::all(start.world.cluster()).collect();
+    let fault = match rng.next_below(12) {
+        0 | 1 => format!("crash {}", rng.pick(&machines).unwrap()),
+        2 => "partition L0 A0 | L1 A1".to_owned(),
+        3 => "partition A0 > L0".to_owned(),
+        4 => "partition L0 > A1".to_owned(),
+        _ => "wait".to_owned(),
+    };
+    for action in parse_actions(&fault, &start.world).unwrap_or_default() {
+        start.apply(&action).unwrap();
+        lines.push(fault.clone());
+    }
+    let description = format!("seed {seed}: {fields}, after {}", lines.join("; "));
+    Case { start, description }
+}
+
+/// Returns the actions of `kind` that a "no" has to withstand.
+fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
+    let mut actions = world.enabled_actions_of_kind(kind);
+    actions.retain(|it| !matches!(it, Action::Restart(it) if !world.is_machine_up(*it)));
+    for leader in world.cluster().leaders() {
+        if kind == ActionKind::Elect {
+            let promised = world
+                .acceptors()
+                .iter()
+                .filter_map(|it| it.state.ballot_num);
+            let seqnum = promised.max().map_or(0, |highest| highest.seqnum + 1);
+            actions.push(Action::StartElectionWith(Ballot { seqnum, leader }));
+        }
+        if kind == ActionKind::Resend {
+            let acceptors = world.cluster().acceptors();
+            actions.extend(acceptors.map(|acceptor| Action::ResendP1a(leader, acceptor)));
+        }
+        if kind == ActionKind::Propose {
+            let known = (0..world.context().commands.len().min(2) as u16).map(CommandId);
+            let commands = known.map(NewOrExistingCommand::Existing);
+            for command in commands.chain([NewOrExistingCommand::New(Op::Noop)]) {
+                let slot = Slot(1);
+                actions.push(Action::Propose(DirectProposal {
+                    leader,
+                    slot,
+                    command,
+                }));
+            }
+        }
+    }
+    if kind == ActionKind::Request {
+        let clients = world.cluster().clients();
+        actions.extend(clients.map(|client| Action::Request(client, Op::Noop)));
+    }
+    actions
+}
+
+/// Takes `steps` random actions, and returns those that were enabled.
+///
+/// A uniform choice seldom gets a vote through, so most steps deliver a message of the highest
+/// ballot, and a `p2a` is often followed by an election, which leaves its vote in the minority.
+fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
+    use ActionKind::{Deliver, Drop, Duplicate, Elect, Propose, Request, Resend, Restart};
+    const ANY: &[ActionKind] = &[
+        Deliver, Deliver, Drop, Drop, Duplicate, Propose, Request, Resend, Restart,
+    ];
+    let mut lines = Vec::new();
+    let other_one_in = 3 + rng.next_below(6);
+    let mut follows_p2a = false;
+    for _ in 0..steps {
+        let ballot_of = |action: &Action| action.envelope()?.message.request_ballot();
+        let mut actions = covered_actions(&state.world, Deliver);
+        let leaders = state
+            .world
+            .leaders()
+            .iter()
+            .filter(|it| it.state.has_scouted);
+        let highest = leaders.map(|leader| leader.state.ballot_num).max();
+        actions.retain(|action| highest.is_some() && ballot_of(action) == highest);
+        let kinds = if follows_p2a && rng.next_below(2) == 0 {
+            &[Elect]
+        } else if rng.next_below(other_one_in) == 0 {
+            ANY
+        } else if actions.is_empty() {
+            &[Elect, Propose, Propose]
+        } else {
+            &[][..]
+        };
+        if let Some(&kind) = rng.pick(kinds) {
+            actions = covered_actions(&state.world, kind);
+        }
+        let Some(action) = rng.pick(&actions) else {
+            continue;
+        };
+        let message = action.envelope().map(|envelope| envelope.message.kind());
+        follows_p2a = message == Some(MessageKind::P2a);
+        let line = format_action(action, &state.world);
+        if state.apply(action).is_ok() {
+            lines.push(line);
+        }
+    }
+    lines
+}
+
+/// Returns the goals that `end` satisfies. The first describes all its acceptors.
+fn goals_reached_in(end: &State, start: &State) -> Vec<Goal> {
+    let world = &end.world;
+    let first_new_command = CommandId(start.world.context().commands.len() as u16);
+    let acceptors = world.cluster().acceptors().zip(world.acceptors());
+    let by_acceptor = acceptors.map(|(id, acceptor)| {
+        let mut pvalues = acceptor
+            .state
+            .accepted
+            .range(PValue::range_for_slot(Slot(1)));
+        (id, pvalues.next_back().map(|it| (it.ballot, it.command)))
+    });
+    let mut goals = vec![Goal::HighestPValues(HighestPValues {
+        by_acceptor: by_acceptor.collect(),
+        first_new_command,
+    })];
+    let mut predicates = Vec::new();
+    for leader in world.cluster().leaders() {
+        predicates.push(Predicate::Active(Pattern::Exact(leader)));
+    }
+    for command in (0..first_new_command.0).map(|id| Pattern::Exact(CommandId(id))) {
+        let chosen = |slot| Predicate::Chosen(Pattern::Exact(Slot(slot)), command.clone());
+        predicates.extend([1, 2].map(chosen));
+    }
+    goals.extend(predicates.into_iter().map(Goal::Predicate));
+    goals.push(Goal::AgreementViolated);
+    goals.retain(|goal| goal.is_reached_in(end));
+    goals
+}
+
+/// Returns a goal like `goal`, with one acceptor left out or given the pvalue of another.
+fn variation(goal: &Goal, rng: &mut Rng) -> Goal {
+    let Goal::HighestPValues(mut wanted) = goal.clone() else {
+        return goal.clone();
+    };
+    let entries = Vec::from_iter(wanted.by_acceptor.clone());
+    let (&(acceptor, _), &(_, other)) = (rng.pick(&entries).unwrap(), rng.pick(&entries).unwrap());
+    let command = CommandId(rng.next_below(3) as u16);
+    match other {
+        Some((ballot, _)) => wanted.by_acceptor.insert(acceptor, Some((ballot, command))),
+        None => wanted.by_acceptor.remove(&acceptor),
+    };
+    Goal::HighestPValues(wanted)
+}
+
+/// The number of searches with each outcome.
+#[derive(Default, Debug)]
+struct Tally {
+    found: u64,
+    exhausted: u64,
+    inconclusive: u64,
+}
+
+impl Tally {
+    /// Searches for `goal`, and fails on a wrong "no".
+    fn check(&mut self, case: &Case, goal: &Goal, is_reachable: bool) {
+        if goal.is_reached_in(&case.start) {
+            return;
+        }
+        // Without a proof, the search only has to keep from saying no.
+        let can_rule_out = BallotSearch::can_rule_out(&case.start);
+        let max_steps = if can_rule_out {
+            MAX_STEPS
+        } else {
+            MAX_STEPS / 10
+        };
+        match search(&case.start, goal, max_steps) {
+            SearchOutcome::Found { .. } => self.found += 1,
+            SearchOutcome::LimitReached => self.inconclusive += 1,
+            SearchOutcome::Exhausted => {
+                assert!(!is_reachable, "{goal:?}\n{}", case.description);
+                self.exhausted += 1;
+            }
+        }
+    }
+}
+
+#[test]
+fn states_that_random_runs_reach_are_never_ruled_out() {
+    let mut tally = Tally::default();
+    for seed in 0..rounds(24) {
+        let rng = &mut Rng::new(seed);
+        let mut case = random_case(seed, 3 + usize::from(seed % 8 == 0), rng);
+        let mut end = case.start.clone();
+        let mut asked = Vec::new();
+        for _ in 0..4 {
+            let lines = wander(&mut end, 20, rng);
+            case.description += &format!("\nthen {}", lines.join("; "));
+            for goal in goals_reached_in(&end, &case.start) {
+                if !asked.contains(&goal) {
+                    tally.check(&case, &goal, true);
+                    asked.push(goal);
+                }
+            }
+        }
+    }
+    println!("{tally:?}");
+    assert!(tally.found > 2 * tally.inconclusive, "{tally:?}");
+}
+
+/// Returns the states that a search without any reduction visits first. Beyond deliveries, it takes
+/// each of `kinds` at most once per run.
+fn unreduced_search(start: &State, kinds: &[ActionKind], max_states: usize) -> Vec<State> {
+    let mut queue = VecDeque::from([(start.clone(), kinds.to_vec())]);
+    let mut visited = HashSet::new();
+    let mut states = Vec::new();
+    while let Some((state, kinds)) = queue.pop_front().filter(|_| visited.len() < max_states) {
+        for &kind in kinds.iter().chain(&[ActionKind::Deliver]) {
+            let left: Vec<_> = kinds.iter().copied().filter(|&it| it != kind).collect();
+            for action in covered_actions(&state.world, kind) {
+                if let Ok(step) = state.step(action)
+                    && visited.insert((step.after.world.clone(), left.clone()))
+                {
+                    states.push(step.after.clone());
+                    queue.push_back((step.after, left.clone()));
+                }
+            }
+        }
+    }
+    states
+}
+
+#[test]
+fn search_agrees_with_the_unreduced_search() {
+    use ActionKind::{Elect, Propose, Resend, Restart};
+    let mut tally = Tally::default();
+    for seed in 0..rounds(24) {
+        let rng = &mut Rng::new(seed);
+        let case = random_case(seed, 2 + rng.next_below(2), rng);
+        let mut kinds = vec![Elect, Propose, Resend, Restart];
+        kinds.retain(|_| rng.next_below(2) == 0);
+        let states = unreduced_search(&case.start, &kinds, MAX_STEPS / 10);
+        let mut goals = Vec::new();
+        for goal in states
+            .iter()
+            .flat_map(|it| goals_reached_in(it, &case.start))
+        {
+            if !goals.contains(&goal) {
+                goals.extend([variation(&goal, rng), goal]);
+            }
+        }
+        for goal in goals {
+            let is_reachable = states.iter().any(|state| goal.is_reached_in(state));
+            tally.check(&case, &goal, is_reachable);
+        }
+    }
+    println!("{tally:?}");
+    assert!(tally.found > 1 && tally.exhausted > 1, "{tally:?}");
+}
+
+/// Returns the fingerprints that `run` can move to, with `None` for a goal state.
+///
+/// Between rounds, it follows the whole next round, because which leader runs that round depends on
+/// the number of the last one.
+fn future(run: &SortedRun) -> BTreeSet<Option<u64>> {
+    let name = |run: &SortedRun| (!run.reaches_goal()).then(|| run.fingerprint());
+    let mut pending = run.extensions().unwrap();
+    if pending.iter().all(|next| next.round() == run.round()) {
+        return pending.iter().map(name).collect();
+    }
+    let (mut visited, mut ends) = (BTreeSet::new(), BTreeSet::new());
+    while let Some(run) = pending.pop() {
+        if !visited.insert(name(&run)) {
+            continue;
+        }
+        let extensions = run.extensions().unwrap();
+        if run.reaches_goal() || extensions.iter().any(|next| next.round() != run.round()) {
+            ends.insert(name(&run));
+        } else {
+            pending.extend(extensions);
+        }
+    }
+    ends
+}
+
+/// Checks that of two runs with one fingerprint, the one in the lower round can do all that the
+/// other can. Returns the number of pairs that were compared.
+fn audit(start: &State, goal: &Goal, max_pairs: usize, description: &str) -> usize {
+    let root = BallotSearch::new(start, goal, 0).unwrap().next_root();
+    let mut known: BTreeMap<u64, (Option<Ballot>, BTreeSet<Option<u64>>)> = BTreeMap::new();
+    // Depth first, so that even a short audit gets to states with many votes.
+    let mut stack = Vec::from_iter(root);
+    let mut pairs = 0;
+    while let Some(run) = stack.pop().filter(|_| pairs < max_pairs) {
+        if run.reaches_goal() {
+            continue;
+        }
+        let (fingerprint, own) = (run.fingerprint(), future(&run));
+        let Some((round, other)) = known.get(&fingerprint) else {
+            known.insert(fingerprint, (run.round(), own));
+            stack.extend(run.extensions().unwrap().into_iter().rev());
+            continue;
+        };
+        // A move to the same fingerprint leads nowhere new.
+        let covers = |all: &BTreeSet<_>, part: &BTreeSet<_>| {
+            part.difference(all).all(|&it| it == Some(fingerprint))
+        };
+        assert!(run.round() < *round || covers(other, &own), "{description}");
+        assert!(run.round() > *round || covers(&own, other), "{description}");
+        pairs += 1;
+    }
+    pairs
+}
+
+#[test]
+fn runs_with_the_same_fingerprint_have_the_same_future() {
+    for (fields, actions) in [
+        ("", ""),
+        ("", "partition L0 | A0"),
+        (
+            "cluster: (acceptors: 2), rules: (phase1_quorum: 1, phase2_quorum: 1)",
+            "",
+        ),
+    ] {
+        let start = state_after(fields, actions);
+        let description = format!("{fields}{actions}");
+        assert!(
+            audit(
+                &start,
+                &Goal::AgreementViolated,
+                MAX_STEPS / 5,
+                &description
+            ) > 10
+        );
+    }
+}
+
+#[test]
+fn random_runs_with_the_same_fingerprint_have_the_same_future() {
+    let mut pairs = 0;
+    for seed in 0..rounds(12) {
+        let rng = &mut Rng::new(seed);
+        let case = random_case(seed, 3, rng);
+        let mut end = case.start.clone();
+        wander(&mut end, 60, rng);
+        let mut goals = goals_reached_in(&end, &case.start);
+        goals.extend([variation(&goals[0], rng), Goal::AgreementViolated]);
+        goals.retain(|goal| !goal.is_reached_in(&case.start));
+        let Some(goal) = rng.pick(&goals) else {
+            continue;
+        };
+        if BallotSearch::can_rule_out(&case.start) {
+            let description = format!("{goal:?}\n{}", case.description);
+            pairs += audit(&case.start, goal, MAX_STEPS / 40, &description);
+        }
+    }
+    println!("{pairs} pairs");
+    assert!(pairs > 100);
+}
