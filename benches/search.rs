@@ -1,8 +1,9 @@
-//! The model checker against Stateright, on the same model: `cargo bench --bench search`.
+//! The model checker's searches against each other and against Stateright:
+//! `cargo bench --bench search`.
 //!
-//! Add `-- small` or `-- large` to run only one case. Both checkers use one thread and the same
-//! simulator, and must visit the same number of states. Each search runs in a process of its own,
-//! so that its peak memory can be measured. CPU time and memory are available only on Linux.
+//! Add `-- small`, `-- large` or `-- agreement` to run only some cases. All searches use one thread
+//! and the same simulator. Each runs in a process of its own, so that its peak memory can be
+//! measured. CPU time and memory are available only on Linux.
 
 #![allow(clippy::expect_used, missing_docs)]
 
@@ -10,14 +11,15 @@ use std::process::Command;
 use std::time::Instant;
 use std::{env, fs};
 
-use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query};
-use paxoscope::sim::{Action, State, World};
+use paxoscope::checker::{BallotSearch, BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
+use paxoscope::sim::{Action, ActionKind, State, World};
 use paxoscope::syntax::{Scenario, parse_ron};
 use paxoscope::timeline::run_from_scenario;
 use serde::{Deserialize, Serialize};
 use stateright::{Checker, Model, Property};
 
 /// In each case, two leaders compete for the same slots, and messages are delivered in every order.
+/// The breadth-first search and Stateright must visit the same number of states.
 const CASES: [(&str, &str); 2] = [
     (
         "small",
@@ -31,12 +33,20 @@ const CASES: [(&str, &str); 2] = [
     ),
 ];
 
+/// The clusters in which both of our searches are asked whether two commands can be chosen.
+const AGREEMENT_CASES: [(&str, u8); 2] =
+    [("agreement, 3 acceptors", 3), ("agreement, 5 acceptors", 5)];
+
+/// The breadth-first search gives up on that question after this many states.
+const MAX_STATES: usize = 1_000_000;
+
 /// The first argument of a child process. The checker and the scenario follow.
 const CHILD_FLAG: &str = "--child";
 
 #[derive(Serialize, Deserialize)]
 struct Measurement {
     states: usize,
+    is_exhausted: bool,
     wall_seconds: f64,
     cpu_seconds: Option<f64>,
     peak_mebibytes: Option<f64>,
@@ -56,11 +66,39 @@ fn main() {
         return;
     }
     let filter = args.iter().find(|arg| !arg.starts_with('-'));
-    for (name, scenario) in CASES {
-        if filter.is_none_or(|filter| name.contains(filter.as_str())) {
-            compare(name, scenario);
-        }
+    let is_selected = |name: &str| filter.is_none_or(|filter| name.contains(filter.as_str()));
+    for (name, scenario) in CASES.into_iter().filter(|case| is_selected(case.0)) {
+        compare(name, scenario);
     }
+    for (name, acceptors) in AGREEMENT_CASES
+        .into_iter()
+        .filter(|case| is_selected(case.0))
+    {
+        compare_on_agreement(name, acceptors);
+    }
+}
+
+/// The search by ballot covers any number of elections, and the breadth-first search only two.
+fn compare_on_agreement(name: &str, acceptors: u8) {
+    let scenario = format!(
+        r#"(format: 1, cluster: (acceptors: {acceptors}),
+            actions: ["propose L0 1 put k A", "propose L1 1 put k B"])"#
+    );
+    let sorted = measure_in_child("by-ballot", &scenario);
+    let unsorted = measure_in_child("two-elections", &scenario);
+    println!("{name:24}{:>12}{:>12}{:>8}", "By ballot", "BFS", "ratio");
+    let answer = |it: &Measurement| if it.is_exhausted { "no" } else { "gave up" };
+    println!(
+        "  {:22}{:>12}{:>12}",
+        "answer",
+        answer(&sorted),
+        answer(&unsorted)
+    );
+    println!(
+        "  {:22}{:12}{:12}",
+        "states", sorted.states, unsorted.states
+    );
+    print_costs(&sorted, &unsorted);
 }
 
 fn compare(name: &str, scenario: &str) {
@@ -72,6 +110,10 @@ fn compare(name: &str, scenario: &str) {
         "{title:24}{:>12}{:>12}{:>8}",
         "Paxoscope", "Stateright", "ratio"
     );
+    print_costs(&ours, &theirs);
+}
+
+fn print_costs(ours: &Measurement, theirs: &Measurement) {
     print_row(
         "wall time (s)",
         Some(ours.wall_seconds),
@@ -106,12 +148,18 @@ fn measure(checker: &str, scenario: &str) -> Measurement {
     let mut run = run_from_scenario(&scenario).expect("the actions are valid");
     run.jump_to_end();
     let start = Instant::now();
-    let states = match checker {
-        "paxoscope" => paxoscope_state_count(run.state()),
-        _ => stateright_state_count(run.state()),
+    let (states, outcome) = match checker {
+        "paxoscope" => search_breadth_first(run.state(), every_delivery()),
+        "two-elections" => search_breadth_first(run.state(), agreement_with_two_elections()),
+        "by-ballot" => search_by_ballot(run.state()),
+        _ => (
+            stateright_state_count(run.state()),
+            SearchOutcome::Exhausted,
+        ),
     };
     Measurement {
         states,
+        is_exhausted: outcome == SearchOutcome::Exhausted,
         wall_seconds: start.elapsed().as_secs_f64(),
         cpu_seconds: cpu_seconds(),
         peak_mebibytes: peak_mebibytes(),
@@ -136,17 +184,35 @@ fn peak_mebibytes() -> Option<f64> {
     Some(kibibytes / 1024.0)
 }
 
-fn paxoscope_state_count(start: &State) -> usize {
+fn every_delivery() -> Query {
     // The goal is a contradiction. It mentions messages, so the search can't skip any state.
     let goal = parse_ron("goal", "All([InFlight(p1a), Not(InFlight(p1a))])");
-    let query = Query {
+    Query {
         goal: Goal::Predicate(goal.expect("the predicate is valid")),
         budget: Budget::default(),
         max_states: None,
-    };
+    }
+}
+
+fn agreement_with_two_elections() -> Query {
+    Query {
+        goal: Goal::AgreementViolated,
+        budget: Budget::default().with_limit(ActionKind::Elect, Some(2)),
+        max_states: Some(MAX_STATES),
+    }
+}
+
+fn search_breadth_first(start: &State, query: Query) -> (usize, SearchOutcome) {
     let mut search = BreadthFirstSearch::new(start, query);
-    search.run_to_completion();
-    search.state_count()
+    let outcome = search.run_to_completion();
+    (search.state_count(), outcome)
+}
+
+fn search_by_ballot(start: &State) -> (usize, SearchOutcome) {
+    let search = BallotSearch::new(start, &Goal::AgreementViolated, usize::MAX);
+    let mut search = search.expect("the goal is supported");
+    let outcome = search.run_to_completion();
+    (search.state_count(), outcome)
 }
 
 fn stateright_state_count(start: &State) -> usize {
