@@ -99,21 +99,15 @@ fn lost_messages_may_be_sent_again() {
 }
 
 #[test]
-fn old_ballot_lives_on_in_its_messages() {
-    let moved_on = "propose L0 1 put k a; elect L0; phase1 L0 A0 A1; elect L0; phase1 L0 A0 A1";
-    assert_reachable(&state_after("", moved_on), "A2 0.0 A", true);
-}
-
-#[test]
-fn vote_counts_although_its_acceptor_has_moved_on() {
+fn old_ballot_can_still_choose_after_every_process_has_left_it() {
     let start = state_after(
-        "",
-        "propose L0 1 put k a; elect L0; phase1 L0 A0 A1; deliver L0>A0; crash L0; \
-         propose L1 1 put k b; elect L1; deliver L1>A0; crash L1",
+        "cluster: (leaders: 1)",
+        "propose L0 1 put k a; elect L0; phase1 L0 A0 A1; deliver L0>A0; restart L0; elect L0; \
+         deliver L0>A0 p1a(1.0); deliver L0>A1 p1a(1.0); crash L0",
     );
     let goal = Goal::Predicate(parse_ron("goal", "Chosen(1, A)").unwrap());
     let outcome = search(&start, &goal, MAX_STEPS);
-    assert!(matches!(outcome, SearchOutcome::Found { actions } if actions.len() == 1));
+    assert!(matches!(outcome, SearchOutcome::Found { actions } if actions.len() == 2));
 }
 
 #[test]
@@ -502,11 +496,8 @@ fn audit(start: &State, goal: &Goal, max_pairs: usize, description: &str) -> usi
 fn runs_with_the_same_fingerprint_have_the_same_future() {
     for (fields, actions) in [
         ("", ""),
-        ("", "partition L0 | A0"),
-        (
-            "cluster: (acceptors: 2), rules: (phase1_quorum: 1, phase2_quorum: 1)",
-            "",
-        ),
+        ("", "partition L0 | A0, L1 | A1"),
+        ("rules: (phase1_quorum: 1)", ""),
     ] {
         let start = state_after(fields, actions);
         let description = format!("{fields}{actions}");
