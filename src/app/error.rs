@@ -5,7 +5,7 @@ use crate::sim::{InvalidTiming, NotEnabled, SetupError};
 use crate::syntax::{ActionError, FileError};
 
 use super::command::Command;
-use super::injection::{InjectionError, NodeOperation};
+use super::faults::{InjectionError, NodeOperation};
 use super::key::Key;
 use super::keymap::KeyBinding;
 

@@ -6,7 +6,7 @@ use crate::narration::{SpoilerLevel, join_with_and};
 use crate::syntax::{Lesson, LessonText, PageKind, reach_example};
 
 use super::command::{Command, Menu};
-use super::injection::{Injection, MessageOperation, NodeOperation};
+use super::faults::{Injection, MessageOperation, NodeOperation};
 use super::library::ContentLibrary;
 use super::overlay::{Picker, PickerEntry, suggested_goals};
 use super::view_model::RunViewModel;

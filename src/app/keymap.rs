@@ -1,7 +1,7 @@
 //! The key binding table, shared by key handling, the key bar, the fault menu and the help.
 
 use super::command::{Command, Menu, Move};
-use super::injection::{MessageOperation, NodeOperation};
+use super::faults::{MessageOperation, NodeOperation};
 use super::key::Key;
 
 /// The heading under which the help and the fault menu list a binding.

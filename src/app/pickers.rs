@@ -9,7 +9,7 @@ use crate::syntax::{Lesson, LessonTrack, escape_markdown};
 use crate::timeline::RunTree;
 
 use super::command::{Command, Menu};
-use super::injection::Injection;
+use super::faults::Injection;
 use super::library::{ContentLibrary, SavedRun};
 use super::overlay::{Picker, PickerEntry};
 

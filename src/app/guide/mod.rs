@@ -13,7 +13,7 @@ use crate::timeline::RunTree;
 
 use super::InputError;
 use super::command::{Command, Menu, Move};
-use super::injection::NodeOperation;
+use super::faults::NodeOperation;
 use super::keymap::KeyHint;
 use super::overlay::{Picker, PickerEntry};
 use super::view_model::{PresentationMode, RunViewModel};

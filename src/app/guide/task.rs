@@ -2,7 +2,7 @@
 
 use crate::app::InputError;
 use crate::app::command::{Menu, Move};
-use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation};
+use crate::app::faults::{Injection, InjectionPlan, MessageOperation, NodeOperation};
 use crate::app::keymap::KeyHint;
 use crate::app::overlay::STEPS_PER_SLICE;
 use crate::app::view_model::RunViewModel;

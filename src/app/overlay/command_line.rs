@@ -2,7 +2,7 @@
 
 use crate::app::InputError;
 use crate::app::command::{Command, DescribedGoal, Move};
-use crate::app::injection::{Injection, NodeOperation};
+use crate::app::faults::{Injection, NodeOperation};
 use crate::app::key::Key;
 use crate::app::keymap::KeyHint;
 use crate::checker::Goal;

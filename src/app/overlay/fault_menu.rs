@@ -3,7 +3,7 @@
 use crate::app::InputError;
 use crate::app::command::{Command, Menu, Move};
 use crate::app::direction::CycleDirection;
-use crate::app::injection::{MessageOperation, NodeOperation};
+use crate::app::faults::{MessageOperation, NodeOperation};
 use crate::app::key::Key;
 use crate::app::keymap::{BINDINGS, KeyBinding, KeyGroup};
 use crate::app::view_model::RunViewModel;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::app::InputError;
 use crate::app::command::{Command, Menu, Move};
 use crate::app::direction::CycleDirection;
-use crate::app::injection::{Injection, InjectionPlan, MessageOperation, NodeOperation, is_client};
+use crate::app::faults::{Injection, InjectionPlan, MessageOperation, NodeOperation, is_client};
 use crate::app::key::Key;
 use crate::app::keymap::KeyHint;
 use crate::app::view_model::{RunViewModel, Selection};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use crate::app::InputError;
 use crate::app::command::Move;
-use crate::app::injection::{Injection, InjectionPlan};
+use crate::app::faults::{Injection, InjectionPlan};
 use crate::narration::{Milestone, no_next_step_reason, stale_leader_remark, summarize_step};
 use crate::sim::Action;
 use crate::timeline::NodeId;

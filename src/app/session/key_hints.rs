@@ -1,7 +1,7 @@
 //! The key bar of a session, with the most important keys first.
 
 use crate::app::command::{Command, Menu, Move};
-use crate::app::injection::NodeOperation;
+use crate::app::faults::NodeOperation;
 use crate::app::keymap::{KeyAvailability, KeyHint};
 use crate::app::overlay::check_command_available;
 use crate::app::view_model::RunViewModel;

@@ -3,8 +3,8 @@
 use crate::app::InputError;
 use crate::app::command::{Command, Menu, Move};
 use crate::app::direction::CycleDirection;
+use crate::app::faults::Injection;
 use crate::app::home::{Home, HomeItem};
-use crate::app::injection::Injection;
 use crate::app::option_values::OptionsMenuValues;
 use crate::app::overlay::Overlay;
 use crate::app::panel::{PanelSize, PanelTab};
