@@ -1,11 +1,12 @@
 //! The reasons why an input is rejected.
 
 use crate::lesson::ActionNotAllowed;
+use crate::sim::CannotPreempt;
 use crate::sim::{InvalidTiming, NotEnabled, SetupError};
 use crate::syntax::{ActionError, FileError};
 
 use super::command::Command;
-use super::faults::{InjectionError, NodeOperation};
+use super::faults::FaultError;
 use super::key::Key;
 use super::keymap::KeyBinding;
 
@@ -33,8 +34,10 @@ pub(super) enum InputError {
     IncompleteNodeName,
     #[error("This cluster has no {0}.")]
     NoSuchNode(String),
-    #[error("{}", .0.no_target_message())]
-    NoTarget(NodeOperation),
+    #[error("{0}")]
+    NoTarget(&'static str),
+    #[error(transparent)]
+    Fault(#[from] FaultError),
     #[error("No message is numbered {0}.")]
     NoSuchDigit(char),
     #[error("No message is in flight.")]
@@ -77,7 +80,7 @@ pub(super) enum InputError {
     #[error("{}", .remark.as_deref().unwrap_or("A rival has already taken over."))]
     AlreadyPreempted { remark: Option<String> },
     #[error("{}", format_as_sentence(.0))]
-    Injection(#[from] InjectionError),
+    CannotPreempt(#[from] CannotPreempt),
     #[error("{}", format_as_sentence(.0))]
     NotEnabled(#[from] NotEnabled),
     #[error("{}", format_as_sentence(.0))]

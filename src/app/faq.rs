@@ -2,11 +2,12 @@
 
 use std::sync::Arc;
 
+use super::faults::Injection;
 use crate::narration::{SpoilerLevel, join_with_and};
+use crate::sim::{Action, Machine};
 use crate::syntax::{Lesson, LessonText, PageKind, reach_example};
 
 use super::command::{Command, Menu};
-use super::faults::{Injection, MessageOperation, NodeOperation};
 use super::library::ContentLibrary;
 use super::overlay::{Picker, PickerEntry, suggested_goals};
 use super::view_model::RunViewModel;
@@ -96,21 +97,16 @@ fn group_into_topic_folders(mut answers: Vec<FaqPickerEntry<'_>>) -> Vec<PickerE
 }
 
 fn current_run_question_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
-    let experiment = |question: &str, keywords: &str, injection| {
-        PickerEntry::new(question, Command::Inject(injection))
+    let experiment = |question: &str, keywords: &str, command| {
+        PickerEntry::new(question, command)
             .with_detail("Enter tries it on this run. Space then shows what happens next.")
             .with_keywords(keywords)
     };
     let mut entries = Vec::new();
-    if let Some(leader) = NodeOperation::Preempt
-        .eligible_targets(model.world())
-        .first()
-    {
-        let host = leader.processes().next().map_or(*leader, |process| {
-            crate::sim::Machine::hosting(process, model.world().cluster())
-        });
-        let crash = Injection::OnNode(NodeOperation::Crash, host);
-        let preempt = Injection::OnNode(NodeOperation::Preempt, *leader);
+    if let Some(leader) = model.world().current_leader() {
+        let crash =
+            Action::Crash(Machine::hosting(leader.id.into(), model.world().cluster())).into();
+        let preempt = Command::Inject(Injection::Preemption(leader.id));
         entries.push(experiment(
             "What if the leader crashes now?",
             "fails dies failover",
@@ -123,16 +119,15 @@ fn current_run_question_entries(model: &RunViewModel<'_>) -> Vec<PickerEntry> {
         ));
     }
     if let Some(envelope) = model.selected_message() {
-        let on_message = |operation| Injection::OnMessage(operation, envelope.clone());
         entries.push(experiment(
             "What if this message is dropped?",
             "lost loss",
-            on_message(MessageOperation::Drop),
+            Action::Drop(envelope.clone()).into(),
         ));
         entries.push(experiment(
             "What if this message is duplicated?",
             "twice",
-            on_message(MessageOperation::Duplicate),
+            Action::Duplicate(envelope.clone()).into(),
         ));
     }
     let answer = describe_chosen_commands(model);

@@ -1,85 +1,273 @@
-//! Faults and other operations that the user injects into a run, and the actions they expand to.
+//! The table of faults: each with its key, its texts, its targets, and what it does to one.
+//!
+//! The key bindings, the fault menu, the help and the prompt for a target are all made from it.
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use crate::protocol::{LeaderId, ProcessId};
-use crate::sim::{
-    Action, CannotPreempt, Envelope, Machine, NotEnabled, Partition, World, plan_preemption,
+use crate::protocol::{Leader, LeaderId, ProcessId};
+use crate::sim::ProcessRef;
+use crate::sim::{Action, Envelope, Machine, Partition, World};
+
+use super::key::KeyGroup;
+
+/// A fault, or something else that the user does to a target in the cluster.
+#[derive(Debug)]
+pub struct Fault {
+    pub(super) key: char,
+    pub(super) group: KeyGroup,
+    /// The verb in the key bar.
+    pub(super) label: &'static str,
+    /// The entry in the help and the fault menu.
+    pub(super) help: &'static str,
+    /// The sentence below the fault menu.
+    pub(super) explanation: &'static str,
+    /// The prompt for the target.
+    pub(super) question: &'static str,
+    pub(super) targets: Targets,
+}
+
+/// The things that a fault can be applied to, and the result of picking one.
+#[derive(Debug)]
+pub(super) enum Targets {
+    Nodes(NodeTargets),
+    Messages(fn(&World, Envelope) -> Result<Action, FaultError>),
+    /// Any set of machines, which becomes one side of a partition.
+    Side,
+    /// Any process, which the State panel then shows.
+    Inspection,
+}
+
+#[derive(Debug)]
+pub(super) struct NodeTargets {
+    /// Whether the co-located roles of a server are hit together.
+    pub(super) are_whole_machines: bool,
+    is_eligible: fn(&World, Machine) -> bool,
+    /// The error if no node is eligible.
+    pub(super) if_none: &'static str,
+    pub(super) injection: fn(&World, Machine) -> Result<Injection, FaultError>,
+}
+
+/// Every fault, in the order of the fault menu.
+pub(super) const FAULTS: &[&Fault] = &[
+    &CRASH,
+    &RESTART,
+    &WIPE,
+    &SLOW,
+    &RESEND,
+    &PREEMPT,
+    &ELECT,
+    &DROP,
+    &DUPLICATE,
+    &CUT_LINK,
+    &CUT_ONE_WAY,
+    &PARTITION,
+    &INSPECT,
+];
+
+pub(super) const CRASH: Fault = Fault {
+    key: 'c',
+    group: KeyGroup::Nodes,
+    label: "crash",
+    help: "crash a node",
+    explanation: "A crash stops a node. It keeps what is on disk and loses the rest.",
+    question: "Crash which node? Type its name, such as A2.",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: true,
+        is_eligible: |world, machine| world.is_machine_up(machine) && !is_client(machine),
+        if_none: "Every node is already down.",
+        injection: |_, machine| Ok(Action::Crash(machine).into()),
+    }),
 };
 
-/// An operation whose target is a node.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum NodeOperation {
-    /// Stop the node. It keeps only what is in stable storage.
-    Crash,
-    /// Restart a crashed node.
-    Restart,
-    /// Restart an acceptor with an empty disk.
-    WipeDisk,
-    /// Make the messages to and from the node slow.
-    Slow,
-    /// Make the node retransmit its unanswered requests.
-    Resend,
-    /// Make a rival leader get a higher ballot adopted.
-    Preempt,
-    /// Make a leader start phase 1.
-    Elect,
-    /// Show all of the node's state. The run is not changed.
-    Inspect,
-}
+pub(super) const RESTART: Fault = Fault {
+    key: 'r',
+    group: KeyGroup::Nodes,
+    label: "restart",
+    help: "restart a node",
+    explanation: "A restarted node recovers its state from disk.",
+    question: "Restart which node? Type its name.",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: true,
+        is_eligible: |world, machine| !world.is_machine_up(machine),
+        if_none: "No node is down.",
+        injection: |world, machine| {
+            if world.is_machine_up(machine) {
+                return Err(FaultError::NotDown(machine));
+            }
+            Ok(Action::Restart(machine).into())
+        },
+    }),
+};
 
-/// An operation whose target is a message in flight.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum MessageOperation {
-    /// Remove the message from the network.
-    Drop,
-    /// Add a copy of the message to the network.
-    Duplicate,
-    /// Cut the link that the message travels on, or restore it if it is cut.
-    CutLink,
-    /// Like `CutLink`, but only in the direction of the message.
-    CutOneWay,
-}
+const WIPE: Fault = Fault {
+    key: 'w',
+    group: KeyGroup::Nodes,
+    label: "wipe disk",
+    help: "wipe a disk",
+    explanation: "The acceptor restarts with an empty disk. Paxos does not tolerate this.",
+    question: "Wipe which acceptor's disk? Type its name.",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: true,
+        is_eligible: |_, machine| machine.hosted_acceptor().is_some(),
+        if_none: "This cluster has no acceptor.",
+        injection: |_, machine| Ok(Action::Wipe(machine).into()),
+    }),
+};
 
-/// A fault or other operation that the user injects into a run.
+const SLOW: Fault = Fault {
+    key: 'l',
+    group: KeyGroup::Nodes,
+    label: "slow",
+    help: "slow down a node",
+    explanation: "The node's messages arrive last. In timed mode they take ten times as long.",
+    question: "Slow down which node? Type its name, such as A2.",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: true,
+        is_eligible: |world, machine| {
+            !is_client(machine) && !machine.processes().any(|id| world.is_slow(id))
+        },
+        if_none: "Every node is already slow.",
+        injection: |_, machine| Ok(Action::Slow(machine).into()),
+    }),
+};
+
+const RESEND: Fault = Fault {
+    key: 'y',
+    group: KeyGroup::Nodes,
+    label: "resend",
+    help: "resend requests",
+    explanation: "The node sends its unanswered requests again.",
+    question: "Which node resends? Type its name.",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: false,
+        is_eligible: |world, machine| {
+            world.is_machine_up(machine) && resend_or_ping(world, machine).is_ok()
+        },
+        if_none: "No node is waiting for a reply.",
+        injection: |world, machine| Ok(resend_or_ping(world, machine)?.into()),
+    }),
+};
+
+pub(super) const PREEMPT: Fault = Fault {
+    key: 'p',
+    group: KeyGroup::Leaders,
+    label: "preempt",
+    help: "preempt a leader",
+    explanation: "A rival gets a higher ballot adopted. Space delivers each message.",
+    question: "Preempt which leader? Type its name.",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: false,
+        is_eligible: |world, machine| leader_in_charge(world, machine).is_some(),
+        if_none: "No leader is active or in phase 1. Press e to start an election.",
+        injection: |_, machine| Ok(Injection::Preemption(leader_on(machine)?)),
+    }),
+};
+
+pub(super) const ELECT: Fault = Fault {
+    key: 'e',
+    group: KeyGroup::Leaders,
+    label: "elect",
+    help: "start an election",
+    explanation: "The leader starts phase 1 with a new ballot.",
+    question: "Which leader starts an election? Type its name.",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: false,
+        is_eligible: |world, machine| world.is_machine_up(machine) && leader_on(machine).is_ok(),
+        if_none: "No leader is up.",
+        injection: |_, machine| Ok(Action::StartElection(leader_on(machine)?).into()),
+    }),
+};
+
+const DROP: Fault = Fault {
+    key: 'd',
+    group: KeyGroup::Messages,
+    label: "drop",
+    help: "drop a message",
+    explanation: "The network loses a message.",
+    question: "Drop which message? Type its digit.",
+    targets: Targets::Messages(|_, envelope| Ok(Action::Drop(envelope))),
+};
+
+const DUPLICATE: Fault = Fault {
+    key: 'u',
+    group: KeyGroup::Messages,
+    label: "duplicate",
+    help: "duplicate a message",
+    explanation: "The network makes a second copy of a message.",
+    question: "Duplicate which message? Type its digit.",
+    targets: Targets::Messages(|_, envelope| Ok(Action::Duplicate(envelope))),
+};
+
+const CUT_LINK: Fault = Fault {
+    key: 'x',
+    group: KeyGroup::Messages,
+    label: "cut link",
+    help: "cut its link",
+    explanation: "Cuts the link that a message travels on, or restores it.",
+    question: "Cut or restore which message's link? Type its digit.",
+    targets: Targets::Messages(|world, envelope| {
+        toggle_link(world, Partition::new(ends(world, &envelope)))
+    }),
+};
+
+const CUT_ONE_WAY: Fault = Fault {
+    key: 'X',
+    label: "one way",
+    help: "cut it one way",
+    explanation: "Cuts a link only in the direction of a message, or restores that direction.",
+    targets: Targets::Messages(|world, envelope| {
+        let [from, to] = ends(world, &envelope);
+        toggle_link(world, Partition::one_way(&from, &to))
+    }),
+    ..CUT_LINK
+};
+
+const PARTITION: Fault = Fault {
+    key: 'n',
+    group: KeyGroup::Network,
+    label: "partition",
+    help: "make a partition",
+    explanation: "Separates some nodes from the rest. Messages between the two sides are held.",
+    question: "Type the nodes on one side, such as L0 A0, then press Enter.",
+    targets: Targets::Side,
+};
+
+/// Not a fault, but its target is picked in the same way.
+const INSPECT: Fault = Fault {
+    key: 'i',
+    group: KeyGroup::View,
+    label: "inspect",
+    help: "inspect a node",
+    explanation: "The State panel shows all variables of the node.",
+    question: "Inspect which node? Type its name, such as A2.",
+    targets: Targets::Inspection,
+};
+
+/// What a fault does to a run, once it has its target.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Injection {
-    /// Applies the operation to a node.
-    OnNode(NodeOperation, Machine),
-    /// Applies the operation to a message.
-    OnMessage(MessageOperation, Envelope),
-    /// Cuts these machines off from all other machines except clients.
-    Isolate(BTreeSet<Machine>),
-    /// Applies these actions as one undo group.
+    /// These actions are applied at once, and undone together.
     Actions(Vec<Action>),
+    /// A rival takes over from this leader, one step at a time.
+    Preemption(LeaderId),
+    /// These machines are cut off from all others except the clients.
+    Isolation(BTreeSet<Machine>),
 }
 
-/// The reason an injection was rejected.
+/// The reason why a fault can't be applied to a target.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum InjectionError {
-    #[error("{0} is not a leader")]
+pub(super) enum FaultError {
+    #[error("{0} is not a leader.")]
     NotALeader(Machine),
-    #[error("{0} is not down")]
+    #[error("{0} is not down.")]
     NotDown(Machine),
-    #[error("{0} has nothing to resend")]
+    #[error("{0} has nothing to resend.")]
     NothingToResend(Machine),
-    #[error("this message stays within one node, so it has no link to cut")]
+    #[error("This message stays within one node, so it has no link to cut.")]
     NoLink,
-    #[error("a partition needs at least one node on each side")]
+    #[error("A partition needs at least one node on each side.")]
     EmptySide,
-    #[error(transparent)]
-    CannotPreempt(#[from] CannotPreempt),
-    #[error(transparent)]
-    NotEnabled(#[from] NotEnabled),
-}
-
-/// The actions that an injection expands to.
-pub(super) enum InjectionPlan {
-    /// Actions that are applied at once, and undone together.
-    Group(Vec<Action>),
-    /// The steps of a preemption, which are played and undone one at a time. There are none if a
-    /// rival has already taken over.
-    Preemption(Vec<Action>),
 }
 
 impl From<Action> for Injection {
@@ -88,197 +276,111 @@ impl From<Action> for Injection {
     }
 }
 
-impl Injection {
-    pub(super) fn plan_actions(&self, world: &World) -> Result<InjectionPlan, InjectionError> {
-        use NodeOperation::{Crash, Elect, Inspect, Preempt, Resend, Restart, Slow, WipeDisk};
-        let actions = match *self {
-            Self::OnNode(Preempt, machine) => {
-                let steps = plan_preemption(world, leader_on_machine(machine)?)?;
-                return Ok(InjectionPlan::Preemption(steps));
-            }
-            Self::OnNode(Crash, machine) => vec![Action::Crash(machine)],
-            Self::OnNode(Restart, machine) if world.is_machine_up(machine) => {
-                return Err(InjectionError::NotDown(machine));
-            }
-            Self::OnNode(Restart, machine) => vec![Action::Restart(machine)],
-            Self::OnNode(WipeDisk, machine) => vec![Action::Wipe(machine)],
-            Self::OnNode(Slow, machine) => vec![Action::Slow(machine)],
-            Self::OnNode(Resend, machine) => vec![resend_or_ping_action(machine, world)?],
-            Self::OnNode(Elect, machine) => {
-                vec![Action::StartElection(leader_on_machine(machine)?)]
-            }
-            Self::OnNode(Inspect, _) => Vec::new(),
-            Self::OnMessage(operation, ref envelope) => {
-                vec![message_operation_action(operation, envelope, world)?]
-            }
-            Self::Isolate(ref side) => vec![isolate_side_action(side, world)?],
-            Self::Actions(ref actions) => actions.clone(),
-        };
-        Ok(InjectionPlan::Group(actions))
+impl PartialEq for Fault {
+    fn eq(&self, other: &Self) -> bool {
+        self.key == other.key
     }
 }
 
-impl NodeOperation {
-    /// Returns the machines that the operation can target, most relevant first.
-    pub(super) fn eligible_targets(self, world: &World) -> Vec<Machine> {
-        let mut machines: Vec<Machine> = if self.affects_whole_machine() {
-            Machine::all(world.cluster()).collect()
-        } else {
-            world.cluster().processes().map(Machine::from).collect()
+impl Fault {
+    /// Returns the nodes that the fault can be applied to, the most likely target first.
+    pub(super) fn eligible_nodes(&self, world: &World) -> Vec<Machine> {
+        let all_machines = Machine::all(world.cluster());
+        let mut nodes: Vec<Machine> = match &self.targets {
+            Targets::Messages(_) => Vec::new(),
+            Targets::Side => all_machines
+                .filter(|machine| !is_client(*machine))
+                .collect(),
+            Targets::Nodes(targets) if targets.are_whole_machines => all_machines.collect(),
+            Targets::Nodes(_) | Targets::Inspection => {
+                world.cluster().processes().map(Machine::from).collect()
+            }
         };
-        machines.retain(|machine| self.applies_to(*machine, world));
-        machines.sort_by_key(|machine| {
-            let leader = leader_on_machine(*machine)
-                .ok()
-                .and_then(|id| world.leader(id));
-            let rank = leader.map(|node| {
-                (
-                    node.state.active,
-                    node.state.is_scouting(),
-                    node.state.ballot_num,
-                )
-            });
-            // An election is most interesting for the leader that is least in charge.
-            let is_in_charge = rank.is_some_and(|(active, scouting, _)| active || scouting);
+        if let Targets::Nodes(targets) = &self.targets {
+            nodes.retain(|node| (targets.is_eligible)(world, *node));
+        }
+        nodes.sort_by_key(|&node| {
+            let rank =
+                leader_in_charge(world, node).map(|leader| (leader.active, leader.ballot_num));
+            // An election is most interesting for a leader that is not in charge.
+            let is_pointless = *self == ELECT && rank.is_some();
             (
-                self == Self::Elect && is_in_charge,
-                std::cmp::Reverse(rank.filter(|_| is_in_charge)),
-                is_client(*machine),
-                leader.is_none(),
+                is_pointless,
+                Reverse(rank),
+                is_client(node),
+                leader_on(node).is_err(),
             )
         });
-        machines
-    }
-
-    /// Returns `true` if the operation hits all co-located roles of a server together.
-    pub(super) const fn affects_whole_machine(self) -> bool {
-        matches!(
-            self,
-            Self::Crash | Self::Restart | Self::WipeDisk | Self::Slow
-        )
-    }
-
-    fn applies_to(self, machine: Machine, world: &World) -> bool {
-        let is_up = world.is_machine_up(machine);
-        let leader = leader_on_machine(machine)
-            .ok()
-            .and_then(|id| world.leader(id));
-        match self {
-            Self::Crash => is_up && !is_client(machine),
-            Self::Restart => !is_up,
-            Self::WipeDisk => machine.hosted_acceptor().is_some(),
-            Self::Slow => {
-                !is_client(machine) && !machine.processes().any(|process| world.is_slow(process))
-            }
-            Self::Resend => {
-                is_up
-                    && machine
-                        .processes()
-                        .any(|process| can_resend_or_ping(process, world))
-            }
-            Self::Preempt => {
-                is_up && leader.is_some_and(|node| node.state.active || node.state.is_scouting())
-            }
-            Self::Elect => is_up && leader.is_some(),
-            Self::Inspect => true,
-        }
-    }
-
-    /// Returns the message to show when [`Self::eligible_targets`] is empty.
-    pub(super) const fn no_target_message(self) -> &'static str {
-        match self {
-            Self::Crash => "Every node is already down.",
-            Self::Restart => "No node is down.",
-            Self::Slow => "Every node is already slow.",
-            Self::Resend => "No node is waiting for a reply.",
-            Self::Preempt => "No leader is active or scouting. Press e to start an election.",
-            Self::Elect => "No leader is up.",
-            Self::WipeDisk | Self::Inspect => "No such node is on screen.",
-        }
+        nodes
     }
 }
 
-fn resend_or_ping_action(machine: Machine, world: &World) -> Result<Action, InjectionError> {
-    let waiting = machine
-        .processes()
-        .find(|process| can_resend_or_ping(*process, world));
-    match waiting.ok_or(InjectionError::NothingToResend(machine))? {
-        ProcessId::Leader(id)
-            if world
-                .leader(id)
-                .is_some_and(|node| node.state.preempted_by.is_some()) =>
-        {
-            Ok(Action::Ping(id))
-        }
-        process => Ok(Action::Resend(process)),
-    }
+/// Returns the action that cuts `side` off from all other machines except the clients.
+pub(super) fn isolate(world: &World, side: &BTreeSet<Machine>) -> Result<Action, FaultError> {
+    let others = Machine::all(world.cluster())
+        .filter(|machine| !side.contains(machine) && !is_client(*machine));
+    let links = Partition::new([side.clone(), others.collect()]).ok_or(FaultError::EmptySide)?;
+    Ok(cut_as_well(world, links))
 }
 
-/// Returns `true` if `process` has sent a request that is still unanswered, or monitors a rival.
-fn can_resend_or_ping(process: ProcessId, world: &World) -> bool {
-    match process {
-        ProcessId::Client(id) => world
-            .client(id)
-            .is_some_and(|node| !node.state.pending.is_empty()),
-        ProcessId::Replica(id) => world.replica(id).is_some_and(|node| {
-            let replica = &node.state;
-            !replica.proposals.is_empty()
-                || replica.decisions.range(replica.slot_out..).next().is_some()
-        }),
-        ProcessId::Leader(id) => world.leader(id).is_some_and(|node| {
-            let leader = &node.state;
-            !leader.scouts.is_empty()
-                || !leader.commanders.is_empty()
-                || leader.preempted_by.is_some()
-        }),
-        ProcessId::Acceptor(_) => false,
-    }
+fn ends(world: &World, envelope: &Envelope) -> [BTreeSet<Machine>; 2] {
+    [envelope.from, envelope.to].map(|end| [Machine::hosting(end, world.cluster())].into())
 }
 
-fn message_operation_action(
-    operation: MessageOperation,
-    envelope: &Envelope,
-    world: &World,
-) -> Result<Action, InjectionError> {
-    let [from, to] = [envelope.from, envelope.to]
-        .map(|end| BTreeSet::from([Machine::hosting(end, world.cluster())]));
-    let link = match operation {
-        MessageOperation::Drop => return Ok(Action::Drop(envelope.clone())),
-        MessageOperation::Duplicate => return Ok(Action::Duplicate(envelope.clone())),
-        MessageOperation::CutLink => Partition::new([from, to]),
-        MessageOperation::CutOneWay => Partition::one_way(&from, &to),
-    };
-    let link = link.ok_or(InjectionError::NoLink)?;
+/// Returns the action that restores `link` if it is cut, and otherwise cuts it.
+fn toggle_link(world: &World, link: Option<Partition>) -> Result<Action, FaultError> {
+    let link = link.ok_or(FaultError::NoLink)?;
     Ok(match world.partition() {
         Some(cut) if cut.cuts_all_links_of(&link) => cut
             .difference(&link)
             .map_or(Action::Heal, Action::Partition),
-        _ => cut_additional_links_action(link, world),
+        Some(_) | None => cut_as_well(world, link),
     })
 }
 
-fn isolate_side_action(side: &BTreeSet<Machine>, world: &World) -> Result<Action, InjectionError> {
-    let others = Machine::all(world.cluster())
-        .filter(|machine| !side.contains(machine) && !is_client(*machine));
-    let links =
-        Partition::new([side.clone(), others.collect()]).ok_or(InjectionError::EmptySide)?;
-    Ok(cut_additional_links_action(links, world))
-}
-
 /// Returns the action that cuts `links` in addition to those that are already cut.
-fn cut_additional_links_action(links: Partition, world: &World) -> Action {
+fn cut_as_well(world: &World, links: Partition) -> Action {
     Action::Partition(match world.partition() {
         Some(cut) => links.union(cut),
         None => links,
     })
 }
 
-fn leader_on_machine(machine: Machine) -> Result<LeaderId, InjectionError> {
+/// Returns the action by which a process on `machine` repeats its unanswered requests, or pings the
+/// leader that has preempted it.
+fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, FaultError> {
+    let action_of = |process| {
+        let is_waiting = match world.process(process)? {
+            ProcessRef::Client(client) => !client.state.pending.is_empty(),
+            ProcessRef::Replica(replica) => replica.state.awaits_decision(),
+            ProcessRef::Leader(leader) if leader.state.preempted_by.is_some() => {
+                return Some(Action::Ping(leader.state.id));
+            }
+            ProcessRef::Leader(leader) => {
+                !leader.state.scouts.is_empty() || !leader.state.commanders.is_empty()
+            }
+            ProcessRef::Acceptor(_) => false,
+        };
+        is_waiting.then_some(Action::Resend(process))
+    };
+    machine
+        .processes()
+        .find_map(action_of)
+        .ok_or(FaultError::NothingToResend(machine))
+}
+
+/// Returns the leader on `machine` if it is active or in phase 1.
+fn leader_in_charge(world: &World, machine: Machine) -> Option<&Leader> {
+    let leader = &world.leader(leader_on(machine).ok()?)?.state;
+    (leader.active || leader.is_scouting()).then_some(leader)
+}
+
+pub(super) fn leader_on(machine: Machine) -> Result<LeaderId, FaultError> {
     let leader = machine.processes().find_map(|process| match process {
         ProcessId::Leader(leader) => Some(leader),
-        _ => None,
+        ProcessId::Client(_) | ProcessId::Replica(_) | ProcessId::Acceptor(_) => None,
     });
-    leader.ok_or(InjectionError::NotALeader(machine))
+    leader.ok_or(FaultError::NotALeader(machine))
 }
 
 pub(super) const fn is_client(machine: Machine) -> bool {

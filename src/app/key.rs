@@ -98,3 +98,37 @@ impl FromStr for Key {
         key.map_err(|_| ParseKeyError(text.to_owned()))
     }
 }
+
+/// The heading under which the help and the fault menu list a binding.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
+pub enum KeyGroup {
+    /// Moving through a run.
+    Step,
+    /// Autoplay and timed mode.
+    Play,
+    /// Faults of one node.
+    Nodes,
+    /// Elections and preemptions.
+    Leaders,
+    /// Faults of one message.
+    Messages,
+    /// Partitions.
+    Network,
+    /// Commands and deliberate bugs.
+    Protocol,
+    /// Panels.
+    View,
+    /// Everything else.
+    General,
+}
+
+impl KeyGroup {
+    /// The groups of the fault menu, in order.
+    pub const FAULTS: [Self; 5] = [
+        Self::Nodes,
+        Self::Leaders,
+        Self::Messages,
+        Self::Network,
+        Self::Protocol,
+    ];
+}

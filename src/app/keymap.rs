@@ -1,45 +1,13 @@
 //! The key binding table, shared by key handling, the key bar, the fault menu and the help.
 
+use std::sync::LazyLock;
+
 use super::command::{Command, Menu, Move};
-use super::faults::{MessageOperation, NodeOperation};
-use super::key::Key;
-
-/// The heading under which the help and the fault menu list a binding.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
-pub enum KeyGroup {
-    /// Moving through a run.
-    Step,
-    /// Autoplay and timed mode.
-    Play,
-    /// Faults of one node.
-    Nodes,
-    /// Elections and preemptions.
-    Leaders,
-    /// Faults of one message.
-    Messages,
-    /// Partitions.
-    Network,
-    /// Commands and deliberate bugs.
-    Protocol,
-    /// Panels.
-    View,
-    /// Everything else.
-    General,
-}
-
-impl KeyGroup {
-    /// The groups of the fault menu, in order.
-    pub const FAULTS: [Self; 5] = [
-        Self::Nodes,
-        Self::Leaders,
-        Self::Messages,
-        Self::Network,
-        Self::Protocol,
-    ];
-}
+use super::faults::FAULTS;
+use super::key::{Key, KeyGroup};
 
 /// A row of the binding table.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct KeyBinding {
     /// The key.
     pub key: Key,
@@ -54,14 +22,23 @@ pub struct KeyBinding {
 }
 
 /// Every key binding.
+pub static BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
+    let faults = FAULTS.iter().map(|fault| KeyBinding {
+        key: Key::Char(fault.key),
+        command: Menu::Target(fault).into(),
+        group: fault.group,
+        label: fault.label,
+        help: fault.help,
+    });
+    faults.chain(OTHER_BINDINGS.iter().cloned()).collect()
+});
+
+/// The keys that need no target. The others are in the table of faults.
 #[rustfmt::skip]
-pub const BINDINGS: &[KeyBinding] = {
+const OTHER_BINDINGS: &[KeyBinding] = {
     use Command::{Move as Go, Open};
-    use Menu::{OnMessage, OnNode};
-    use MessageOperation::{CutLink, CutOneWay, Drop, Duplicate};
-    use NodeOperation::{Crash, Elect, Inspect, Preempt, Resend, Restart, Slow, WipeDisk};
     use Key::Char;
-    use KeyGroup::{General, Leaders, Messages, Network, Nodes, Play, Protocol, Step, View};
+    use KeyGroup::{General, Network, Play, Protocol, Step, View};
     const fn bind(key: Key, command: Command, group: KeyGroup, label: &'static str, help: &'static str) -> KeyBinding {
         KeyBinding { key, command, group, label, help }
     }
@@ -87,18 +64,6 @@ pub const BINDINGS: &[KeyBinding] = {
         bind(Char('-'),     Command::Slower,             Play,     "slower",         "slower"),
         bind(Char('t'),     Command::Timed,              Play,     "timed",          "timed mode"),
         bind(Char('k'),     Command::BackOff,            Play,     "back-off",       "back-off policy"),
-        bind(Char('c'),     Open(OnNode(Crash)),         Nodes,    "crash",          "crash a node"),
-        bind(Char('r'),     Open(OnNode(Restart)),       Nodes,    "restart",        "restart a node"),
-        bind(Char('w'),     Open(OnNode(WipeDisk)),      Nodes,    "wipe disk",      "wipe a disk"),
-        bind(Char('l'),     Open(OnNode(Slow)),          Nodes,    "slow",           "slow down a node"),
-        bind(Char('y'),     Open(OnNode(Resend)),        Nodes,    "resend",         "resend requests"),
-        bind(Char('p'),     Open(OnNode(Preempt)),       Leaders,  "preempt",        "preempt a leader"),
-        bind(Char('e'),     Open(OnNode(Elect)),         Leaders,  "elect",          "start an election"),
-        bind(Char('d'),     Open(OnMessage(Drop)),       Messages, "drop",           "drop a message"),
-        bind(Char('u'),     Open(OnMessage(Duplicate)),  Messages, "duplicate",      "duplicate a message"),
-        bind(Char('x'),     Open(OnMessage(CutLink)),    Messages, "cut link",       "cut its link"),
-        bind(Char('X'),     Open(OnMessage(CutOneWay)),  Messages, "one way",        "cut it one way"),
-        bind(Char('n'),     Open(Menu::Partition),       Network,  "partition",      "make a partition"),
         bind(Char('h'),     Command::Heal,               Network,  "heal",           "heal all links"),
         bind(Char('s'),     Open(Menu::Submit),          Protocol, "submit",         "submit a command"),
         bind(Char('!'),     Open(Menu::Bugs),            Protocol, "bug",            "toggle a bug"),
@@ -106,7 +71,6 @@ pub const BINDINGS: &[KeyBinding] = {
         bind(Key::Tab,      Command::NextPanel,          View,     "panels",         "next panel"),
         bind(Key::BackTab,  Command::PreviousPanel,      View,     "panels",         ""),
         bind(Char('m'),     Command::Maximize,           View,     "maximize",       "maximize panel"),
-        bind(Char('i'),     Open(OnNode(Inspect)),       View,     "inspect",        "inspect a node"),
         bind(Char('b'),     Command::Blank,              View,     "blank",          "blank the screen"),
         bind(Char('.'),     Command::Blank,              View,     "blank",          ""),
         bind(Char('f'),     Open(Menu::Faults),          General,  "faults",         "fault menu"),

@@ -9,7 +9,6 @@ use crate::syntax::{Lesson, LessonTrack, escape_markdown};
 use crate::timeline::RunTree;
 
 use super::command::{Command, Menu};
-use super::faults::Injection;
 use super::library::{ContentLibrary, SavedRun};
 use super::overlay::{Picker, PickerEntry};
 
@@ -96,10 +95,12 @@ pub(super) fn bug_picker(options: &ProtocolOptions) -> Picker {
         } else {
             (SetChange::Add(*bug), "off")
         };
-        let injection = Injection::Actions(vec![Action::SetOption(OptionChange::Bugs(change))]);
-        PickerEntry::new(bug.name(), Command::Inject(injection))
-            .with_status(status)
-            .with_detail(bug.help_text())
+        PickerEntry::new(
+            bug.name(),
+            Action::SetOption(OptionChange::Bugs(change)).into(),
+        )
+        .with_status(status)
+        .with_detail(bug.help_text())
     });
     Picker::new("Turn a bug on or off", entries.collect()).with_filtering_enabled()
 }

@@ -7,7 +7,7 @@ use super::fixtures::{EVERY_SCREEN, sandbox};
 
 #[test]
 fn no_key_is_bound_twice() {
-    for binding in BINDINGS {
+    for binding in &*BINDINGS {
         let rows = BINDINGS.iter().filter(|other| other.key == binding.key);
         assert_eq!(rows.count(), 1, "{} is bound twice", binding.key);
         assert_eq!(
@@ -19,7 +19,7 @@ fn no_key_is_bound_twice() {
 
 #[test]
 fn every_key_can_be_parsed_from_its_label() {
-    for binding in BINDINGS {
+    for binding in &*BINDINGS {
         assert_eq!(binding.key.to_string().parse(), Ok(binding.key));
     }
 }
@@ -28,7 +28,7 @@ fn every_key_can_be_parsed_from_its_label() {
 fn help_describes_every_binding_on_the_standard_screen() {
     let mut session = sandbox();
     let help = session.press("?").text();
-    for binding in BINDINGS {
+    for binding in &*BINDINGS {
         let mut rows = BINDINGS.iter().filter(|other| other.label == binding.label);
         assert!(
             rows.any(|row| !row.help.is_empty()),

@@ -29,7 +29,9 @@ fn preempt_works_at_each_of_the_first_200_steps() {
             assert!(ballot_of(&session, 1) > old_ballot, "step {step}");
             preemptions += 1;
         } else {
-            session.press("p").shows("No leader is active or scouting.");
+            session
+                .press("p")
+                .shows("No leader is active or in phase 1.");
         }
         let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
         run.apply(action).unwrap();

@@ -6,6 +6,7 @@ mod task;
 
 use std::sync::Arc;
 
+use super::faults::{CRASH, PREEMPT};
 use crate::lesson::{FrameKind, Help, LessonFrame, LessonProgress};
 use crate::sim::Action;
 use crate::syntax::Lesson;
@@ -13,7 +14,6 @@ use crate::timeline::RunTree;
 
 use super::InputError;
 use super::command::{Command, Menu, Move};
-use super::faults::NodeOperation;
 use super::keymap::KeyHint;
 use super::overlay::{Picker, PickerEntry};
 use super::view_model::{PresentationMode, RunViewModel};
@@ -163,8 +163,7 @@ impl Guide {
         hints.push(self.back_key_hint());
         hints.extend([Menu::Faults, Menu::Faq, Menu::Jump].map(KeyHint::new));
         hints.push(KeyHint::new(Command::NextPanel));
-        let faults = [NodeOperation::Crash, NodeOperation::Preempt];
-        hints.extend(faults.map(Menu::OnNode).map(KeyHint::new));
+        hints.extend([&CRASH, &PREEMPT].map(Menu::Target).map(KeyHint::new));
         hints
     }
 

@@ -1,8 +1,9 @@
 //! A frame that poses a task. The learner picks every step, while the guide searches for dead ends.
 
 use crate::app::InputError;
+
 use crate::app::command::{Menu, Move};
-use crate::app::faults::{Injection, InjectionPlan, MessageOperation, NodeOperation};
+use crate::app::faults::{FAULTS, Fault, Injection, Targets};
 use crate::app::keymap::KeyHint;
 use crate::app::overlay::STEPS_PER_SLICE;
 use crate::app::view_model::RunViewModel;
@@ -81,26 +82,25 @@ impl Guide {
         hints
     }
 
-    /// Returns the prompts for the operations other than delivery that the task currently allows.
+    /// Returns the prompts for the faults that the task currently allows on some target.
     fn allowed_faults(&self, model: &RunViewModel<'_>) -> Vec<Menu> {
-        use NodeOperation::{Crash, Elect, Resend, Restart};
-        let is_allowed = |injection| self.task_move(&injection).is_some();
-        let mut prompts = Vec::new();
-        for operation in [Elect, Crash, Restart, Resend] {
-            let mut targets = operation.eligible_targets(model.world()).into_iter();
-            if targets.any(|target| is_allowed(Injection::OnNode(operation, target))) {
-                prompts.push(Menu::OnNode(operation));
+        let world = model.world();
+        let is_allowed = |injection| matches!(injection, Ok(Injection::Actions(actions)) if self.is_task_move(&actions));
+        let has_allowed_target = |fault: &Fault| match &fault.targets {
+            Targets::Nodes(targets) => {
+                let mut nodes = fault.eligible_nodes(world).into_iter();
+                nodes.any(|node| is_allowed((targets.injection)(world, node)))
             }
-        }
-        for operation in [MessageOperation::Drop, MessageOperation::Duplicate] {
-            let mut targets = model
-                .messages_in_flight()
-                .map(|message| message.envelope.clone());
-            if targets.any(|target| is_allowed(Injection::OnMessage(operation, target))) {
-                prompts.push(Menu::OnMessage(operation));
+            Targets::Messages(action) => {
+                let mut messages = model.messages_in_flight();
+                messages.any(|message| {
+                    is_allowed(action(world, message.envelope.clone()).map(Injection::from))
+                })
             }
-        }
-        prompts
+            Targets::Side | Targets::Inspection => false,
+        };
+        let allowed = FAULTS.iter().filter(|fault| has_allowed_target(fault));
+        allowed.map(|fault| Menu::Target(fault)).collect()
     }
 
     /// Returns `true` if the learner has taken steps in the open task.
@@ -108,16 +108,13 @@ impl Guide {
         self.run().step_number() > self.frame().shown_run().step_number()
     }
 
-    /// Returns the actions of `injection` if they are a single move in the open task: a group of
-    /// allowed actions that involve at most one message.
-    pub(in crate::app) fn task_move(&self, injection: &Injection) -> Option<Vec<Action>> {
-        let task = self.frame().task()?;
-        let Ok(InjectionPlan::Group(actions)) = injection.plan_actions(self.run().world()) else {
-            return None;
-        };
+    /// Returns `true` if `actions` are a single move in the open task: they are allowed, and involve
+    /// at most one message.
+    pub(in crate::app) fn is_task_move(&self, actions: &[Action]) -> bool {
         let message = actions.first().and_then(Action::envelope);
         let is_one_move = actions.iter().all(|action| action.envelope() == message);
-        (is_one_move && task.check_allowed(self.run(), &actions).is_ok()).then_some(actions)
+        let task = self.frame().task();
+        is_one_move && task.is_some_and(|task| task.check_allowed(self.run(), actions).is_ok())
     }
 }
 

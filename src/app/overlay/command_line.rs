@@ -2,7 +2,7 @@
 
 use crate::app::InputError;
 use crate::app::command::{Command, DescribedGoal, Move};
-use crate::app::faults::{Injection, NodeOperation};
+use crate::app::faults::{Injection, leader_on};
 use crate::app::key::Key;
 use crate::app::keymap::KeyHint;
 use crate::checker::Goal;
@@ -169,10 +169,7 @@ impl CommandLine {
             "preempt" => {
                 let leader = argument.to_uppercase().parse();
                 let leader = leader.map_err(|_| InputError::ExpectedLeader)?;
-                Ok(Command::Inject(Injection::OnNode(
-                    NodeOperation::Preempt,
-                    leader,
-                )))
+                Ok(Command::Inject(Injection::Preemption(leader_on(leader)?)))
             }
             _ => Ok(Command::Inject(Injection::Actions(parse_actions(
                 line,

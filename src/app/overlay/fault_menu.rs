@@ -3,9 +3,9 @@
 use crate::app::InputError;
 use crate::app::command::{Command, Menu, Move};
 use crate::app::direction::CycleDirection;
-use crate::app::faults::{MessageOperation, NodeOperation};
-use crate::app::key::Key;
-use crate::app::keymap::{BINDINGS, KeyBinding, KeyGroup};
+use crate::app::faults::Targets;
+use crate::app::key::{Key, KeyGroup};
+use crate::app::keymap::{BINDINGS, KeyBinding};
 use crate::app::view_model::RunViewModel;
 use crate::sim::next_client_request;
 
@@ -76,12 +76,17 @@ pub(in crate::app) fn check_command_available(
 ) -> Result<(), InputError> {
     let world = model.world();
     match command {
-        Command::Open(Menu::OnNode(operation)) if operation.eligible_targets(world).is_empty() => {
-            Err(InputError::NoTarget(*operation))
-        }
-        Command::Open(Menu::OnMessage(_)) if model.messages_in_flight().next().is_none() => {
-            Err(InputError::NoMessageInFlight)
-        }
+        Command::Open(Menu::Target(fault)) => match &fault.targets {
+            Targets::Nodes(targets) if fault.eligible_nodes(world).is_empty() => {
+                Err(InputError::NoTarget(targets.if_none))
+            }
+            Targets::Messages(_) if model.messages_in_flight().next().is_none() => {
+                Err(InputError::NoMessageInFlight)
+            }
+            Targets::Nodes(_) | Targets::Messages(_) | Targets::Side | Targets::Inspection => {
+                Ok(())
+            }
+        },
         Command::Move(Move::Digit(_) | Move::Up)
             if model.is_interactive() && world.deliverable_messages().next().is_none() =>
         {
@@ -104,40 +109,7 @@ pub(in crate::app) fn check_command_available(
 
 const fn fault_explanation(command: &Command) -> &'static str {
     match command {
-        Command::Open(Menu::OnNode(NodeOperation::Crash)) => {
-            "A crash stops a node. It keeps what is on disk and loses the rest."
-        }
-        Command::Open(Menu::OnNode(NodeOperation::Restart)) => {
-            "A restarted node recovers its state from disk."
-        }
-        Command::Open(Menu::OnNode(NodeOperation::WipeDisk)) => {
-            "The acceptor restarts with an empty disk. Paxos does not tolerate this."
-        }
-        Command::Open(Menu::OnNode(NodeOperation::Slow)) => {
-            "The node's messages arrive last. In timed mode they take ten times as long."
-        }
-        Command::Open(Menu::OnNode(NodeOperation::Resend)) => {
-            "The node sends its unanswered requests again."
-        }
-        Command::Open(Menu::OnNode(NodeOperation::Preempt)) => {
-            "A rival gets a higher ballot adopted. Space delivers each message."
-        }
-        Command::Open(Menu::OnNode(NodeOperation::Elect)) => {
-            "The leader starts phase 1 with a new ballot."
-        }
-        Command::Open(Menu::OnMessage(MessageOperation::Drop)) => "The network loses a message.",
-        Command::Open(Menu::OnMessage(MessageOperation::Duplicate)) => {
-            "The network makes a second copy of a message."
-        }
-        Command::Open(Menu::OnMessage(MessageOperation::CutLink)) => {
-            "Cuts the link that a message travels on, or restores it."
-        }
-        Command::Open(Menu::OnMessage(MessageOperation::CutOneWay)) => {
-            "Cuts a link only in the direction of a message, or restores that direction."
-        }
-        Command::Open(Menu::Partition) => {
-            "Separates some nodes from the rest. Messages between the two sides are held."
-        }
+        Command::Open(Menu::Target(fault)) => fault.explanation,
         Command::Heal => "Restores all links, and makes slow nodes fast again.",
         Command::Open(Menu::Submit) => "A client sends a command to every replica.",
         Command::Open(Menu::Bugs) => {

@@ -84,21 +84,21 @@ impl Overlay {
         }
     }
 
-    /// Handles a click. Returning a command closes the overlay.
-    pub(super) fn handle_click(&mut self, target: &ClickTarget) -> Option<Command> {
+    pub(super) fn handle_click(
+        &mut self,
+        target: &ClickTarget,
+    ) -> Result<Option<Command>, InputError> {
         match (self, target) {
             (Self::Prompt(prompt), ClickTarget::Node(process)) => {
                 prompt.pick_node((*process).into())
             }
-            (Self::Prompt(prompt), ClickTarget::Message(envelope)) => {
-                prompt.command_for_message(envelope)
-            }
-            (Self::Picker(picker), ClickTarget::Row(row)) => picker.activate_row(*row),
+            (Self::Prompt(prompt), ClickTarget::Message(envelope)) => prompt.pick_message(envelope),
+            (Self::Picker(picker), ClickTarget::Row(row)) => Ok(picker.activate_row(*row)),
             (Self::Options(menu), ClickTarget::Row(row)) => {
                 menu.select_row(*row);
-                None
+                Ok(None)
             }
-            _ => None,
+            _ => Ok(None),
         }
     }
 

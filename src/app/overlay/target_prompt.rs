@@ -1,96 +1,55 @@
-//! The prompt for an operation's target: a node, a message or one side of a partition.
+//! The prompt for the target of a fault: a node, a message or one side of a partition.
 
 use std::collections::BTreeSet;
 
 use crate::app::InputError;
-use crate::app::command::{Command, Menu, Move};
+use crate::app::command::{Command, Move};
 use crate::app::direction::CycleDirection;
-use crate::app::faults::{Injection, InjectionPlan, MessageOperation, NodeOperation, is_client};
+use crate::app::faults::{Fault, Injection, Targets, is_client};
 use crate::app::key::Key;
 use crate::app::keymap::KeyHint;
+use crate::app::view_model::MessageView;
 use crate::app::view_model::{RunViewModel, Selection};
 use crate::narration::{ViewOptions, describe_action, join_with_and, preview_action_narration};
 use crate::sim::{Action, Envelope, Machine, State};
 
-/// An operation that is waiting for its target.
+/// A fault that is waiting for its target.
 pub struct TargetPrompt {
-    request: PendingOperation,
-    /// The index of the suggested target.
+    fault: &'static Fault,
+    /// The candidates, if the target is a node or a side.
+    nodes: Vec<Machine>,
+    /// The candidates with their digits, if the target is a message.
+    messages: Vec<(Envelope, Option<u8>)>,
+    /// The index of the suggested candidate.
     selected: usize,
+    /// The nodes of a side that have been picked so far.
+    side: BTreeSet<Machine>,
     /// The partial node name typed so far.
     typed: String,
     state: State,
     view: ViewOptions,
 }
 
-enum PendingOperation {
-    Node(NodeOperation, Vec<Machine>),
-    /// The targets are the messages with their digits.
-    Message(MessageOperation, Vec<(Envelope, Option<u8>)>),
-    Side(PartitionSide),
-}
-
-/// The side of a partition that the user is picking.
-struct PartitionSide {
-    candidates: Vec<Machine>,
-    members: BTreeSet<Machine>,
-}
-
-impl PartitionSide {
-    /// Returns the members picked so far, or else the candidate at `index` alone.
-    fn members_or_candidate(&self, index: usize) -> BTreeSet<Machine> {
-        if self.members.is_empty() {
-            return [self.candidates[index]].into();
-        }
-        self.members.clone()
-    }
-}
-
 impl TargetPrompt {
-    /// Creates a prompt for the target of `operation`, which must have one.
-    pub(in crate::app) fn for_node_operation(
-        operation: NodeOperation,
-        model: &RunViewModel<'_>,
-    ) -> Self {
-        let targets =
-            sort_visible_machines_first(operation.eligible_targets(model.world()), model.view);
-        Self::new(PendingOperation::Node(operation, targets), model)
-    }
-
-    /// Creates a prompt for the target of `operation`. A message must be in flight.
-    pub(in crate::app) fn for_message_operation(
-        operation: MessageOperation,
-        model: &RunViewModel<'_>,
-    ) -> Self {
-        let targets = model
+    /// Creates a prompt for `fault`, which must have a candidate.
+    pub(in crate::app) fn new(fault: &'static Fault, model: &RunViewModel<'_>) -> Self {
+        let mut nodes = fault.eligible_nodes(model.world());
+        nodes.sort_by_key(|node| !model.view.shows_machine(*node));
+        let messages: Vec<_> = model
             .messages_in_flight()
-            .map(|message| (message.envelope.clone(), model.digit_of(message)));
-        let selected = model
-            .messages_in_flight()
+            .filter(|_| nodes.is_empty())
+            .collect();
+        let selected = messages
+            .iter()
             .position(|message| model.is_selected(message));
+        let with_digit =
+            |message: &MessageView<'_>| (message.envelope.clone(), model.digit_of(message));
         Self {
+            fault,
+            nodes,
+            messages: messages.into_iter().map(with_digit).collect(),
             selected: selected.unwrap_or(0),
-            ..Self::new(
-                PendingOperation::Message(operation, targets.collect()),
-                model,
-            )
-        }
-    }
-
-    pub(in crate::app) fn for_partition(model: &RunViewModel<'_>) -> Self {
-        let mut candidates = NodeOperation::Crash.eligible_targets(model.world());
-        candidates.extend(NodeOperation::Restart.eligible_targets(model.world()));
-        let side = PartitionSide {
-            candidates: sort_visible_machines_first(candidates, model.view),
-            members: BTreeSet::new(),
-        };
-        Self::new(PendingOperation::Side(side), model)
-    }
-
-    fn new(request: PendingOperation, model: &RunViewModel<'_>) -> Self {
-        Self {
-            request,
-            selected: 0,
+            side: BTreeSet::new(),
             typed: String::new(),
             state: model.state().clone(),
             view: model.view.clone(),
@@ -99,72 +58,89 @@ impl TargetPrompt {
 
     /// Returns the targets to mark in the cluster.
     pub(in crate::app) fn selection(&self) -> Selection<'_> {
-        match &self.request {
-            PendingOperation::Node(_, targets) => Selection::Machines {
-                candidates: targets,
-                selected: vec![targets[self.selected]],
-            },
-            PendingOperation::Message(_, targets) => Selection::Message(&targets[self.selected].0),
-            PendingOperation::Side(side) => Selection::Machines {
-                candidates: &side.candidates,
-                selected: Vec::from_iter(side.members_or_candidate(self.selected)),
+        match self.fault.targets {
+            Targets::Messages(_) => Selection::Message(&self.messages[self.selected].0),
+            Targets::Nodes(_) | Targets::Side | Targets::Inspection => Selection::Machines {
+                candidates: &self.nodes,
+                selected: self.selected_nodes(),
             },
         }
     }
 
+    /// Returns the side that has been picked so far, or else the suggested node.
+    fn selected_nodes(&self) -> BTreeSet<Machine> {
+        if self.side.is_empty() {
+            return [self.nodes[self.selected]].into();
+        }
+        self.side.clone()
+    }
+
     pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
+        let count = self.nodes.len() + self.messages.len();
         match key {
             Key::Up => {
-                self.selected =
-                    CycleDirection::Previous.neighbor_index(self.selected, self.target_count());
+                self.selected = CycleDirection::Previous.neighbor_index(self.selected, count);
             }
-            Key::Down => {
-                self.selected =
-                    CycleDirection::Next.neighbor_index(self.selected, self.target_count());
-            }
+            Key::Down => self.selected = CycleDirection::Next.neighbor_index(self.selected, count),
             Key::Enter | Key::SPACE if self.typed.len() > 1 => return self.pick_typed_node(),
-            Key::Enter => return Ok(self.command_for_injection(self.selected_injection())),
-            Key::SPACE => {}
-            Key::Char(',') if matches!(self.request, PendingOperation::Side(_)) => {}
+            Key::Enter => return self.suggested_command().map(Some),
+            Key::Char(' ' | ',') => {}
             Key::Backspace => _ = self.typed.pop(),
-            Key::Char(symbol) if symbol != 'q' => return self.handle_typed_char(symbol),
+            Key::Char('q') => return Err(InputError::OverlayIsOpen),
+            Key::Char(symbol) if self.nodes.is_empty() => return self.pick_digit(symbol),
+            Key::Char(symbol) => return self.type_node_name(symbol),
             _ => return Err(InputError::OverlayIsOpen),
         }
         Ok(None)
     }
 
-    pub(super) fn command_for_message(&self, envelope: &Envelope) -> Option<Command> {
-        let PendingOperation::Message(operation, _) = self.request else {
-            return None;
+    fn suggested_command(&self) -> Result<Command, InputError> {
+        match &self.fault.targets {
+            Targets::Nodes(_) | Targets::Inspection => {
+                self.command_for_node(self.nodes[self.selected])
+            }
+            Targets::Messages(action) => {
+                Ok(action(&self.state.world, self.messages[self.selected].0.clone())?.into())
+            }
+            Targets::Side => Ok(Command::Inject(Injection::Isolation(self.selected_nodes()))),
+        }
+    }
+
+    fn command_for_node(&self, node: Machine) -> Result<Command, InputError> {
+        if let Targets::Nodes(targets) = &self.fault.targets {
+            return Ok(Command::Inject((targets.injection)(
+                &self.state.world,
+                node,
+            )?));
+        }
+        let process = node.processes().next();
+        process
+            .map(Command::Inspect)
+            .ok_or(InputError::NoSuchNode(node.to_string()))
+    }
+
+    fn pick_digit(&self, symbol: char) -> Result<Option<Command>, InputError> {
+        let typed = symbol.to_digit(10).map(|digit| digit as u8);
+        let mut messages = self.messages.iter();
+        let found = messages.find(|(_, digit)| typed.is_some() && *digit == typed);
+        let (envelope, _) = found.ok_or(InputError::NoSuchDigit(symbol))?;
+        self.pick_message(envelope)
+    }
+
+    pub(super) fn pick_message(&self, envelope: &Envelope) -> Result<Option<Command>, InputError> {
+        let Targets::Messages(action) = self.fault.targets else {
+            return Ok(None);
         };
-        self.command_for_injection(Injection::OnMessage(operation, envelope.clone()))
+        Ok(Some(action(&self.state.world, envelope.clone())?.into()))
     }
 
-    fn target_count(&self) -> usize {
-        match &self.request {
-            PendingOperation::Node(_, machines) => machines.len(),
-            PendingOperation::Side(side) => side.candidates.len(),
-            PendingOperation::Message(_, messages) => messages.len(),
-        }
-    }
-
-    fn handle_typed_char(&mut self, symbol: char) -> Result<Option<Command>, InputError> {
-        if let PendingOperation::Message(_, targets) = &self.request {
-            let digit = symbol.to_digit(10).map(|digit| digit as u8);
-            return match targets
-                .iter()
-                .find(|(_, target)| digit.is_some() && *target == digit)
-            {
-                Some((envelope, _)) => Ok(self.command_for_message(envelope)),
-                None => Err(InputError::NoSuchDigit(symbol)),
-            };
-        }
+    fn type_node_name(&mut self, symbol: char) -> Result<Option<Command>, InputError> {
         if "ACLRS".contains(symbol.to_ascii_uppercase()) {
             self.typed = symbol.to_ascii_uppercase().to_string();
             return Ok(None);
         }
         if self.typed.is_empty() {
-            self.typed.extend(self.implied_role_letter());
+            self.typed.extend(self.implied_letter());
         }
         if self.typed.is_empty() || !symbol.is_ascii_digit() {
             self.typed.clear();
@@ -180,87 +156,49 @@ impl TargetPrompt {
         self.pick_typed_node()
     }
 
-    /// Returns the letter of the only role to which the operation applies.
-    const fn implied_role_letter(&self) -> Option<char> {
-        match self.request {
-            PendingOperation::Node(NodeOperation::Preempt | NodeOperation::Elect, _) => Some('L'),
-            PendingOperation::Node(NodeOperation::WipeDisk, _) => Some('A'),
-            _ => None,
-        }
+    /// Returns the letter with which the names of all candidates begin, if they have one role.
+    fn implied_letter(&self) -> Option<char> {
+        let mut letters = self.nodes.iter().map(|node| node.to_string().remove(0));
+        let first = letters.next()?;
+        letters.all(|letter| letter == first).then_some(first)
     }
 
     fn pick_typed_node(&mut self) -> Result<Option<Command>, InputError> {
         let name = std::mem::take(&mut self.typed);
         match name.parse::<Machine>() {
-            Ok(machine) if machine.exists_in(self.state.world.cluster()) => {
-                Ok(self.pick_node(machine))
-            }
+            Ok(machine) if machine.exists_in(self.state.world.cluster()) => self.pick_node(machine),
             _ => Err(InputError::NoSuchNode(name)),
         }
     }
 
     /// Picks `named`, or the server that hosts it, as the target.
-    pub(super) fn pick_node(&mut self, named: Machine) -> Option<Command> {
+    pub(super) fn pick_node(&mut self, named: Machine) -> Result<Option<Command>, InputError> {
         let host = match named {
             Machine::Process(process) => Machine::hosting(process, self.state.world.cluster()),
             Machine::Server(_) => named,
         };
-        match self.request {
-            PendingOperation::Node(operation, _) => {
-                let target = if operation.affects_whole_machine() {
-                    host
-                } else {
-                    named
-                };
-                self.command_for_injection(Injection::OnNode(operation, target))
+        match &self.fault.targets {
+            Targets::Nodes(targets) if targets.are_whole_machines => {
+                return self.command_for_node(host).map(Some);
             }
-            PendingOperation::Side(ref mut side) => {
-                if !side.members.remove(&host) {
-                    side.members.insert(host);
-                }
-                None
+            Targets::Nodes(_) | Targets::Inspection => {
+                return self.command_for_node(named).map(Some);
             }
-            PendingOperation::Message(..) => None,
+            Targets::Side if self.side.contains(&host) => _ = self.side.remove(&host),
+            Targets::Side => _ = self.side.insert(host),
+            Targets::Messages(_) => {}
         }
-    }
-
-    fn selected_injection(&self) -> Injection {
-        match &self.request {
-            PendingOperation::Node(operation, targets) => {
-                Injection::OnNode(*operation, targets[self.selected])
-            }
-            PendingOperation::Message(operation, targets) => {
-                Injection::OnMessage(*operation, targets[self.selected].0.clone())
-            }
-            PendingOperation::Side(side) => {
-                Injection::Isolate(side.members_or_candidate(self.selected))
-            }
-        }
-    }
-
-    fn command_for_injection(&self, injection: Injection) -> Option<Command> {
-        let Injection::OnNode(NodeOperation::Inspect, machine) = injection else {
-            return Some(Command::Inject(injection));
-        };
-        let mut processes = machine.processes();
-        let process = processes.find(|process| self.state.world.cluster().contains(*process));
-        process.map(Command::Inspect)
-    }
-
-    const fn menu(&self) -> Menu {
-        match self.request {
-            PendingOperation::Node(operation, _) => Menu::OnNode(operation),
-            PendingOperation::Message(operation, _) => Menu::OnMessage(operation),
-            PendingOperation::Side(_) => Menu::Partition,
-        }
+        Ok(None)
     }
 
     pub(super) fn key_hints(&self) -> Vec<KeyHint> {
-        let verb = KeyHint::new(self.menu()).label;
-        let label = match self.selected_injection() {
-            Injection::OnNode(_, machine) => format!("{verb} {machine}"),
-            Injection::Isolate(side) => format!("isolate {}", join_with_and(side)),
-            _ => format!("{verb} the selected message"),
+        let verb = self.fault.label;
+        let label = match self.fault.targets {
+            Targets::Nodes(_) | Targets::Inspection => {
+                format!("{verb} {}", self.nodes[self.selected])
+            }
+            Targets::Messages(_) => format!("{verb} the selected message"),
+            Targets::Side => format!("isolate {}", join_with_and(self.selected_nodes())),
         };
         vec![
             KeyHint::labeled(Move::Confirm, label),
@@ -269,66 +207,26 @@ impl TargetPrompt {
     }
 
     pub(super) fn question_and_preview(&self) -> Vec<String> {
-        let question = match self.request {
-            PendingOperation::Node(NodeOperation::Crash, _) => {
-                "Crash which node? Type its name, such as A2."
-            }
-            PendingOperation::Node(NodeOperation::Restart, _) => {
-                "Restart which node? Type its name."
-            }
-            PendingOperation::Node(NodeOperation::WipeDisk, _) => {
-                "Wipe which acceptor's disk? Type its name."
-            }
-            PendingOperation::Node(NodeOperation::Slow, _) => {
-                "Slow down which node? Type its name, such as A2."
-            }
-            PendingOperation::Node(NodeOperation::Resend, _) => {
-                "Which node resends? Type its name."
-            }
-            PendingOperation::Node(NodeOperation::Preempt, _) => {
-                "Preempt which leader? Type its name."
-            }
-            PendingOperation::Node(NodeOperation::Elect, _) => {
-                "Which leader starts an election? Type its name."
-            }
-            PendingOperation::Node(NodeOperation::Inspect, _) => {
-                "Inspect which node? Type its name, such as A2."
-            }
-            PendingOperation::Message(MessageOperation::Drop, _) => {
-                "Drop which message? Type its digit."
-            }
-            PendingOperation::Message(MessageOperation::Duplicate, _) => {
-                "Duplicate which message? Type its digit."
-            }
-            PendingOperation::Message(
-                MessageOperation::CutLink | MessageOperation::CutOneWay,
-                _,
-            ) => "Cut or restore which message's link? Type its digit.",
-            PendingOperation::Side(_) => {
-                "Type the nodes on one side, such as L0 A0, then press Enter."
-            }
-        };
         vec![
-            format!("{question} {}", self.typed),
-            self.describe_enter_effect(),
+            format!("{} {}", self.fault.question, self.typed),
+            format!("Enter: {}", self.describe_suggested_command()),
         ]
     }
 
-    /// Describes what Enter would do.
-    fn describe_enter_effect(&self) -> String {
-        let suggestion = self.selected_injection();
-        let description = match &suggestion {
-            Injection::OnNode(NodeOperation::Preempt, leader) => {
+    fn describe_suggested_command(&self) -> String {
+        let describe = |action: &Action| match action {
+            Action::Crash(_) => preview_action_narration(&self.view, &self.state, action),
+            _ => describe_action(&self.view, &self.state.world, action),
+        };
+        match self.suggested_command() {
+            Ok(Command::Inject(Injection::Actions(actions))) => {
+                actions.iter().map(describe).collect()
+            }
+            Ok(Command::Inject(Injection::Preemption(leader))) => {
                 format!("another leader starts an election with a ballot above {leader}'s.")
             }
-            Injection::OnNode(NodeOperation::WipeDisk, acceptor) => {
-                format!("{acceptor} restarts with an empty disk.")
-            }
-            Injection::OnNode(NodeOperation::Inspect, node) => {
-                format!("the State panel shows {node}.")
-            }
-            Injection::Isolate(side) => {
-                let has_client = side.iter().any(|machine| is_client(*machine));
+            Ok(Command::Inject(Injection::Isolation(side))) => {
+                let has_client = side.iter().copied().any(is_client);
                 let clients = if has_client {
                     ""
                 } else {
@@ -336,26 +234,8 @@ impl TargetPrompt {
                 };
                 format!("cut {} off from the rest.{clients}", join_with_and(side))
             }
-            _ => match suggestion.plan_actions(&self.state.world) {
-                Ok(InjectionPlan::Group(actions) | InjectionPlan::Preemption(actions)) => actions
-                    .iter()
-                    .map(|action| self.describe_planned_action(action))
-                    .collect(),
-                Err(error) => error.to_string(),
-            },
-        };
-        format!("Enter: {description}")
-    }
-
-    fn describe_planned_action(&self, action: &Action) -> String {
-        match action {
-            Action::Crash(_) => preview_action_narration(&self.view, &self.state, action),
-            _ => describe_action(&self.view, &self.state.world, action),
+            Ok(_) => self.fault.explanation.to_owned(),
+            Err(error) => error.to_string(),
         }
     }
-}
-
-fn sort_visible_machines_first(mut machines: Vec<Machine>, view: &ViewOptions) -> Vec<Machine> {
-    machines.sort_by_key(|machine| !view.shows_machine(*machine));
-    machines
 }

@@ -4,9 +4,10 @@ use std::time::Duration;
 
 use crate::app::InputError;
 use crate::app::command::Move;
-use crate::app::faults::{Injection, InjectionPlan};
 use crate::narration::{Milestone, no_next_step_reason, stale_leader_remark, summarize_step};
+use crate::protocol::LeaderId;
 use crate::sim::Action;
+use crate::sim::plan_preemption;
 use crate::timeline::NodeId;
 
 use super::Session;
@@ -166,25 +167,21 @@ impl Session {
         result
     }
 
-    pub(super) fn inject_in_free_play(&mut self, injection: &Injection) -> Result<(), InputError> {
-        let world = self.run.world();
-        match injection.plan_actions(world)? {
-            InjectionPlan::Group(actions) => self.apply_group(&actions),
-            InjectionPlan::Preemption(steps) if steps.is_empty() => {
-                let remark = stale_leader_remark(world);
-                Err(InputError::AlreadyPreempted { remark })
-            }
-            InjectionPlan::Preemption(steps) => {
-                self.selected = None;
-                self.scheduler
-                    .set_plan(&self.run, self.virtual_time(), steps);
-                self.take_next_step()
-            }
+    /// Takes the first step by which a rival takes over from `leader`, and plans the others.
+    pub(in crate::app) fn preempt(&mut self, leader: LeaderId) -> Result<(), InputError> {
+        let steps = plan_preemption(self.run.world(), leader)?;
+        if steps.is_empty() {
+            let remark = stale_leader_remark(self.run.world());
+            return Err(InputError::AlreadyPreempted { remark });
         }
+        self.selected = None;
+        self.scheduler
+            .set_plan(&self.run, self.virtual_time(), steps);
+        self.take_next_step()
     }
 
     /// Applies `actions` now, as one undo group, stopping at the first one that fails.
-    pub(super) fn apply_group(&mut self, actions: &[Action]) -> Result<(), InputError> {
+    pub(in crate::app) fn apply_group(&mut self, actions: &[Action]) -> Result<(), InputError> {
         let (before, now) = (self.run.step_number(), self.virtual_time());
         let result = actions
             .iter()

@@ -1,7 +1,7 @@
 //! The key bar of a session, with the most important keys first.
 
 use crate::app::command::{Command, Menu, Move};
-use crate::app::faults::NodeOperation;
+use crate::app::faults::{CRASH, ELECT, PREEMPT, RESTART};
 use crate::app::keymap::{KeyAvailability, KeyHint};
 use crate::app::overlay::check_command_available;
 use crate::app::view_model::RunViewModel;
@@ -49,10 +49,9 @@ impl Session {
     }
 
     fn other_free_play_hints(&self) -> Vec<KeyHint> {
-        use NodeOperation::{Crash, Elect, Preempt, Restart};
-        let faults = [Elect, Preempt, Crash].map(Menu::OnNode);
+        let faults = [&ELECT, &PREEMPT, &CRASH].map(Menu::Target);
         let mut hints = Vec::from(faults.map(KeyHint::new));
-        hints.extend([Menu::Faults, Menu::OnNode(Restart)].map(KeyHint::new));
+        hints.extend([Menu::Faults, Menu::Target(&RESTART)].map(KeyHint::new));
         hints.extend([Command::Heal, Command::ReplayWithoutBug].map(KeyHint::new));
         if self.is_timed() {
             hints.extend([
@@ -80,13 +79,13 @@ impl Session {
 }
 
 /// A key that undoes a fault matters only after that fault. Any other key keeps its place.
-const fn availability_without_target(command: &Command) -> KeyAvailability {
-    let undoes_fault = matches!(
-        command,
-        Command::Heal
-            | Command::ReplayWithoutBug
-            | Command::Open(Menu::OnNode(NodeOperation::Restart))
-    );
+fn availability_without_target(command: &Command) -> KeyAvailability {
+    let undoes_fault = [
+        Command::Heal,
+        Command::ReplayWithoutBug,
+        Menu::Target(&RESTART).into(),
+    ]
+    .contains(command);
     if undoes_fault {
         KeyAvailability::Irrelevant
     } else {

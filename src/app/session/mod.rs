@@ -26,7 +26,6 @@ use super::InputError;
 use super::command::Move;
 use super::digit_keys::DigitKeys;
 use super::direction::CycleDirection;
-use super::faults::Injection;
 use super::guide::{Ending, Guide};
 use super::library::ContentLibrary;
 use super::save_data::{DEFAULT_RUN_TITLE, SaveData, SaveFileKey};
@@ -420,24 +419,15 @@ impl Session {
     pub(super) fn deliver(&mut self, envelope: Envelope) -> Result<(), InputError> {
         let action = Action::Deliver(envelope);
         if self.guide.is_some() {
-            return self.update_guide(|guide| guide.play_in_task(vec![action]));
+            return self.play_in_task(vec![action]);
         }
         self.autoplay.is_playing = false;
         self.take_step(&action)
     }
 
-    /// Returns `true` if `injection` is a move that the open task allows.
-    pub(super) fn is_task_move(&self, injection: &Injection) -> bool {
-        self.guide()
-            .is_some_and(|guide| guide.task_move(injection).is_some())
-    }
-
-    /// Applies an injection in free play, or as a [move in a task](Self::is_task_move).
-    pub(super) fn inject(&mut self, injection: &Injection) -> Result<(), InputError> {
-        match self.guide().and_then(|guide| guide.task_move(injection)) {
-            Some(actions) => self.update_guide(|guide| guide.play_in_task(actions)),
-            None => self.inject_in_free_play(injection),
-        }
+    /// Applies `actions` as the learner's move in the open task.
+    pub(super) fn play_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
+        self.update_guide(|guide| guide.play_in_task(actions))
     }
 
     /// Moves to `page` (from 1) of the lesson. Returns `false` if there is no such page.

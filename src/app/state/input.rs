@@ -50,7 +50,7 @@ impl App {
         if let ClickTarget::Key(key) = target {
             return self.handle_key(*key);
         }
-        self.handle_input(|app| match app.command_for_click(target) {
+        self.handle_input(|app| match app.command_for_click(target)? {
             Some(command) => app.update(command),
             None => Ok(()),
         })
@@ -148,18 +148,18 @@ impl App {
         Ok(Some(command).filter(|command| *command != Command::Cancel))
     }
 
-    fn command_for_click(&mut self, target: &ClickTarget) -> Option<Command> {
+    fn command_for_click(&mut self, target: &ClickTarget) -> Result<Option<Command>, InputError> {
         if let Some(overlay) = &mut self.overlay {
             let command = overlay.handle_click(target)?;
-            self.overlay = None;
-            return Some(command);
+            self.overlay.take_if(|_| command.is_some());
+            return Ok(command);
         }
-        match target {
+        Ok(match target {
             ClickTarget::Message(envelope) => Some(Command::Deliver(envelope.clone())),
             ClickTarget::Node(process) => Some(Command::Inspect(*process)),
             ClickTarget::Tab(tab) => Some(Command::ShowPanel(*tab)),
             ClickTarget::Key(_) | ClickTarget::Row(_) => None,
-        }
+        })
     }
 
     fn reject_unbound_key(&mut self, key: Key) -> InputError {

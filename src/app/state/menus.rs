@@ -64,13 +64,7 @@ impl App {
                 Overlay::Options(Box::new(OptionsMenu::new(values)))
             }
             Menu::Pseudocode => Overlay::Picker(pseudocode_line_picker(session()?.run())),
-            Menu::OnNode(operation) => {
-                TargetPrompt::for_node_operation(operation, &model()?).into()
-            }
-            Menu::OnMessage(operation) => {
-                TargetPrompt::for_message_operation(operation, &model()?).into()
-            }
-            Menu::Partition => TargetPrompt::for_partition(&model()?).into(),
+            Menu::Target(fault) => TargetPrompt::new(fault, &model()?).into(),
             Menu::CommandLine => return line(LinePurpose::Actions),
             Menu::Submit => {
                 let request =

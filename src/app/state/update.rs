@@ -3,7 +3,7 @@
 use crate::app::InputError;
 use crate::app::command::{Command, Menu, Move};
 use crate::app::direction::CycleDirection;
-use crate::app::faults::Injection;
+use crate::app::faults::{Injection, isolate};
 use crate::app::home::{Home, HomeItem};
 use crate::app::option_values::OptionsMenuValues;
 use crate::app::overlay::Overlay;
@@ -33,9 +33,9 @@ impl App {
             Command::Deliver(envelope) if self.session_mut()?.is_interactive() => {
                 self.session_mut()?.deliver(envelope)?;
             }
-            Command::Deliver(envelope) => self.inject(&Action::Deliver(envelope).into())?,
-            Command::Inject(injection) => self.inject(&injection)?,
-            Command::Heal => self.inject(&Action::Heal.into())?,
+            Command::Deliver(envelope) => self.inject(Action::Deliver(envelope).into())?,
+            Command::Inject(injection) => self.inject(injection)?,
+            Command::Heal => self.inject(Action::Heal.into())?,
             Command::ApplyOptions(values) => self.apply_options(&values)?,
             Command::Caption(text) => self.in_free_play(|session| {
                 session.set_caption(&text);
@@ -137,12 +137,24 @@ impl App {
     }
 
     /// Applies `injection` to the run, or to an experiment if it would leave a lesson's script.
-    fn inject(&mut self, injection: &Injection) -> Result<(), InputError> {
+    fn inject(&mut self, injection: Injection) -> Result<(), InputError> {
         let session = self.session_mut()?;
-        if session.is_task_move(injection) {
-            return session.inject(injection);
+        match injection {
+            Injection::Actions(actions)
+                if session
+                    .guide()
+                    .is_some_and(|guide| guide.is_task_move(&actions)) =>
+            {
+                session.play_in_task(actions)
+            }
+            Injection::Actions(actions) => {
+                self.in_free_play(|session| session.apply_group(&actions))
+            }
+            Injection::Preemption(leader) => self.in_free_play(|session| session.preempt(leader)),
+            Injection::Isolation(side) => self.in_free_play(|session| {
+                session.apply_group(&[isolate(session.run().world(), &side)?])
+            }),
         }
-        self.in_free_play(|session| session.inject(injection))
     }
 
     /// Applies the options to the run. A different cluster replaces the session.

@@ -8,6 +8,7 @@ mod processes;
 mod progress;
 
 use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::lesson::{LessonFrame, TimedPart};
@@ -71,7 +72,7 @@ pub enum Selection<'a> {
         /// The valid targets.
         candidates: &'a [Machine],
         /// The targets that Enter would confirm.
-        selected: Vec<Machine>,
+        selected: BTreeSet<Machine>,
     },
 }
 
