@@ -3,8 +3,9 @@
 use std::fmt;
 
 use crate::protocol::{
-    AcceptorId, Ballot, Leader, Message, MessageKind, PValue, Phase, ProcessId, Quorum,
+    AcceptorId, Ballot, Leader, Message, MessageKind, PValue, ProcessId, Quorum,
 };
+use crate::protocol::{HandlerBranch, LeaderBranch};
 use crate::sim::format::comma_separated;
 use crate::sim::{Action, Detail, Envelope, ProcessField, ProcessRef, State, Step, World};
 
@@ -112,36 +113,30 @@ impl Tally {
         let shows = |field| {
             view.shows_concept(HideableConcept::Status) || view.shows_field(leader.id.into(), field)
         };
-        let (quorum, phase, configuration, mut subjects) = match request {
+        let (quorum, mut subjects) = match request {
             Request::P1a(ballot) if shows(ProcessField::Scouts) => {
                 let scout = leader.scouts.get(&ballot)?;
-                let subjects = vec![format!("promises for {ballot}"), "promises".to_owned()];
-                (
-                    scout.quorum(context),
-                    Phase::One,
-                    scout.configuration,
-                    subjects,
-                )
+                let subject = if ballot == leader.ballot_num {
+                    "promises".to_owned()
+                } else {
+                    format!("promises for {ballot}")
+                };
+                (scout.quorum(context), vec![subject])
             }
             Request::P2a(pvalue)
                 if shows(ProcessField::Commanders)
                     && !view.hidden_messages.contains(&MessageKind::P2b) =>
             {
                 let commander = leader.commanders.get(&pvalue)?;
-                let subjects = vote_subjects(state, leader, pvalue);
                 (
                     commander.quorum(context),
-                    Phase::Two,
-                    commander.configuration,
-                    subjects,
+                    vote_subjects(state, leader, pvalue),
                 )
             }
             Request::P1a(_) | Request::P2a(_) => return None,
         };
         // A wrong quorum size would give away the bug that the learner is looking for.
-        let is_secret = view.conceals_bug(context)
-            && quorum.size() != context.quorum(phase, configuration).size();
-        if !quorum.is_majority() && !is_secret {
+        if !view.conceals_bug(context) {
             subjects.insert(0, format!("{} ({} needed)", subjects[0], quorum.size()));
         }
         Some(Self {
@@ -152,15 +147,13 @@ impl Tally {
     }
 }
 
-/// Words the votes for `pvalue` so that a slot that is proposed again doesn't seem to have reopened.
+/// Words the votes for `pvalue` so that a chosen slot that is proposed again doesn't seem to have reopened.
 fn vote_subjects(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> {
-    let PValue {
-        slot,
-        ballot,
-        command,
-    } = pvalue;
+    let PValue { slot, ballot, .. } = pvalue;
     let mut votes = state.history().votes_in_slot(slot);
-    let is_repeated = votes.any(|(vote, _)| vote.ballot < ballot && vote.command == command);
+    // Phase 1 has then reported the command, so the leader knows that it is not new.
+    let is_repeated =
+        votes.any(|(vote, _)| vote.ballot < ballot && state.history().is_pvalue_chosen(vote));
     let wordings = if ballot != leader.ballot_num {
         [
             format!("slot {slot} votes in {ballot}"),
@@ -214,18 +207,36 @@ impl fmt::Display for Tally {
 
 /// Returns what else `process` is waiting for or has heard, if it is up.
 ///
-/// The line has a shorter wording if the full one is wider than `width` columns.
+/// `last_step` is the step that led to `world`, if it is on screen. The line has a shorter wording
+/// if the full one is wider than `width` columns.
 pub fn process_status_line(
     view: &ViewOptions,
     world: &World,
+    last_step: Option<&Step>,
     process: ProcessId,
     width: usize,
 ) -> Option<String> {
     let shows_status = view.shows_concept(HideableConcept::Status);
+    let shows_reports = shows_status || view.shows_field(process, ProcessField::Scouts);
     match world.process(process).filter(|_| world.is_up(process))? {
         ProcessRef::Leader(leader) if leader.state.is_scouting() => {
-            let is_shown = shows_status || view.shows_field(process, ProcessField::Scouts);
-            reported_vote_line(view, &leader.state, width).filter(|_| is_shown)
+            let scout = leader.state.scouts.get(&leader.state.ballot_num)?;
+            reported_vote_line(
+                view,
+                &scout.pvalues.iter().copied().collect::<Vec<_>>(),
+                width,
+            )
+            .filter(|_| shows_reports)
+        }
+        // In the step that applies pmax, its reason stays on screen.
+        ProcessRef::Leader(leader) if leader.state.active && shows_reports => {
+            let step = last_step
+                .filter(|step| step.action.envelope().is_some_and(|it| it.to == process))?;
+            let highest = step.handler_branches().filter_map(|branch| match branch {
+                HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) => Some(*accepted),
+                _ => None,
+            });
+            reported_vote_line(view, &highest.collect::<Vec<_>>(), width)
         }
         ProcessRef::Leader(leader) if shows_status && !leader.state.active => {
             Some(format!("preempted by {}", leader.state.preempted_by?))
@@ -241,9 +252,8 @@ pub fn process_status_line(
 }
 
 /// The pvalues that the promises have reported are worth a line as long as there is only one slot.
-fn reported_vote_line(view: &ViewOptions, leader: &Leader, width: usize) -> Option<String> {
-    let pvalues = &leader.scouts.get(&leader.ballot_num)?.pvalues;
-    let (lowest, highest) = (pvalues.iter().next()?, pvalues.iter().next_back()?);
+fn reported_vote_line(view: &ViewOptions, pvalues: &[PValue], width: usize) -> Option<String> {
+    let (lowest, highest) = (pvalues.first()?, pvalues.last()?);
     if lowest.slot != highest.slot {
         return None;
     }

@@ -245,6 +245,24 @@ fn tally_marks_a_rejection_and_a_slot_that_is_proposed_again() {
 }
 
 #[test]
+fn leader_that_was_told_nothing_does_not_propose_again() {
+    let minority = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; propose L1 1 A";
+    sandbox_after(&format!(
+        "{minority}; elect L1; phase1 L1 A1 A2; phase2 L1 A1"
+    ))
+    .resize(120, 36)
+    .shows("slot 1 votes (2 needed) ○ ● ○")
+    .does_not_show("again");
+}
+
+#[test]
+fn slides_tell_a_message_in_flight_from_one_that_has_arrived() {
+    let mut slides = Session::lesson(&lesson("slides"));
+    slides.enter("j", "11").shows("to L1 in flight");
+    slides.press("space").shows("p1b(0.1, []) delivered");
+}
+
+#[test]
 fn refusal_with_a_lower_ballot_is_a_rejection() {
     sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; deliver L0>A2 p2a")
         .shows("✗ p2b(0, 1) rejects 0.0");
@@ -274,6 +292,7 @@ fn new_leader_names_the_report_that_binds_it() {
         "{votes}; propose L1 1 put k b; elect L1; phase1 L1 A1 A2"
     ))
     .shows("It must propose A, not B, because A2 reported ⟨0.0, 1, A⟩.")
+    .shows("reported: ⟨0.0, 1, A⟩")
     .shows("⟨1, B → A⟩");
 }
 

@@ -52,7 +52,13 @@ fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
     }
     let world = &step.after.world;
     for leader in world.leaders().iter().filter(|leader| leader.state.active) {
-        let status = comma_separated(process_status_line(view, world, leader.state.id.into(), 80));
+        let status = comma_separated(process_status_line(
+            view,
+            world,
+            None,
+            leader.state.id.into(),
+            80,
+        ));
         assert!(!status.contains("preempted"), "{status}");
     }
 }

@@ -39,12 +39,12 @@ fn status_counts_only_replies_that_have_arrived() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "promises for 0.0: from A0; none yet from A1 and A2"
+        "promises (2 needed): from A0; none yet from A1 and A2"
     );
     run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 votes: none yet from A0, A1 and A2"
+        "slot 1 votes (2 needed): none yet from A0, A1 and A2"
     );
     assert_eq!(status(&run, &showing(&["L0.proposals"]), "L0"), "");
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
@@ -59,17 +59,17 @@ fn status_does_not_count_standby_acceptors_as_replies() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "promises for 0.0: none yet from A0, A1 and A2"
+        "promises (2 needed): none yet from A0, A1 and A2"
     );
     run.play("deliver L0>A0; deliver A0>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "promises for 0.0: from A0; none yet from A1 and A2"
+        "promises (2 needed): from A0; none yet from A1 and A2"
     );
     run.play("deliver L0>A1; deliver A1>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 votes: none yet from A0, A1 and A2"
+        "slot 1 votes (2 needed): none yet from A0, A1 and A2"
     );
 }
 
@@ -83,7 +83,13 @@ fn status_shows_preemption_and_pending_slots() {
         ),
     );
     let line = |process: &str| {
-        process_status_line(&notation(), &run.state.world, process.parse().unwrap(), 80)
+        process_status_line(
+            &notation(),
+            &run.state.world,
+            None,
+            process.parse().unwrap(),
+            80,
+        )
     };
     assert_eq!(line("L0").unwrap(), "preempted by 0.1");
     assert_eq!(line("R0").unwrap(), "waiting for slot 1");
@@ -268,10 +274,17 @@ fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
     let run = Run::new(RIVALS, &script);
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "promises for 1.0: from A0; none yet from A1 and A2"
+        "promises (2 needed): from A0; none yet from A1 and A2"
     );
-    let line =
-        |width| process_status_line(&notation(), &run.state.world, "L0".parse().unwrap(), width);
+    let line = |width| {
+        process_status_line(
+            &notation(),
+            &run.state.world,
+            None,
+            "L0".parse().unwrap(),
+            width,
+        )
+    };
     assert_eq!(line(21).unwrap(), "reported: ⟨0.0, 1, A⟩");
     let run = Run::new(
         RIVALS,
@@ -279,6 +292,6 @@ fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 again, votes: none yet from A0, A1 and A2"
+        "slot 1 votes (2 needed): none yet from A0, A1 and A2"
     );
 }

@@ -109,7 +109,13 @@ impl RunViewModel<'_> {
 
     /// Returns what `process` is waiting for or has heard, worded to fit `width` columns.
     pub fn process_status_line(&self, process: ProcessId, width: usize) -> Option<String> {
-        process_status_line(self.view, self.world(), process, width)
+        process_status_line(
+            self.view,
+            self.world(),
+            self.emphasized_step(),
+            process,
+            width,
+        )
     }
 
     /// Returns the replies that `process` is counting, if it is a leader.

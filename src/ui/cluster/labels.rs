@@ -64,14 +64,22 @@ impl<'a> Label<'a> {
     /// Places the label at the left end of `row`.
     pub(super) fn place(self, model: &RunViewModel<'_>, row: Rect) -> PlacedLabel<'a> {
         let mut text = first_fitting_text(self.wordings(model), row.width);
-        let suffix = match model.time_to_arrival(self.message.envelope) {
-            _ if self.has_wire => " ".to_owned(),
-            Some(time) if !model.shows_message_digits() => format!(" {} ms", time.as_millis()),
-            Some(_) | None => String::new(),
+        let suffixes = match model.time_to_arrival(self.message.envelope) {
+            _ if self.message.state == MessageState::JustDelivered => {
+                [" delivered ".to_owned(), " ".to_owned()]
+            }
+            _ if self.has_wire => [" in flight ".to_owned(), " ".to_owned()],
+            Some(time) if !model.shows_message_digits() => {
+                [format!(" {} ms", time.as_millis()), String::new()]
+            }
+            Some(_) | None => Default::default(),
         };
-        if display_width(&text) + display_width(&suffix) <= row.width {
-            text += &suffix;
-        }
+        let room = row.width.saturating_sub(display_width(&text));
+        text.extend(
+            suffixes
+                .into_iter()
+                .find(|suffix| display_width(suffix) <= room),
+        );
         let area = Rect {
             width: display_width(&text),
             ..row
@@ -103,6 +111,7 @@ impl<'a> Label<'a> {
                 );
             }
         }
+        forms.push((Default::default(), Detail::Compact, 0));
         forms.push(([" ".to_owned(), String::new()], Detail::Minimal, 0));
         forms.push((Default::default(), Detail::Minimal, 0));
 
@@ -140,7 +149,7 @@ impl<'a> Label<'a> {
         match self.beside {
             // In "to L0 rejects 0.0", L0 would seem to be the one that rejects.
             ProcessId::Acceptor(_) if model.is_marked_as_rejection(self.message.envelope) => {
-                vec![neither]
+                vec![both, neither]
             }
             // An acceptor's column holds only its own messages.
             ProcessId::Acceptor(_) => vec![far_end, neither],
