@@ -38,7 +38,7 @@ pub(super) enum InputError {
     NoTarget(&'static str),
     #[error(transparent)]
     Fault(#[from] FaultError),
-    #[error("No message is numbered {0}.")]
+    #[error("No message on screen is numbered {0}. The arrows also reach the others.")]
     NoSuchDigit(char),
     #[error("No message is in flight.")]
     NoMessageInFlight,

@@ -126,7 +126,11 @@ impl Notation<'_> {
     }
 
     fn arguments(self, message: &Message, max_pvalues: usize) -> Vec<String> {
-        let ballot = || BallotNum(message.ballot()).to_string();
+        let ballot = || match message.ballot() {
+            // `p2b(0, 1)` would read like ballot 0.1.
+            None if self.detail != Detail::Exact => "none".to_owned(),
+            ballot => BallotNum(ballot).to_string(),
+        };
         let is_minimal = self.detail == Detail::Minimal;
         match message {
             Message::Request { command } => vec![self.command(*command)],

@@ -29,7 +29,9 @@ fn digit_delivers_the_message_labeled_with_it() {
     let mut session = sandbox_after("elect L0");
     session.shows("3▾ L0 p1a(0.0)");
     session.press("3").shows("A2 adopts");
-    session.press("9").shows("No message is numbered 9.");
+    session
+        .press("9")
+        .shows("No message on screen is numbered 9.");
     assert_eq!(session.step_number(), 2);
 }
 
@@ -504,4 +506,15 @@ fn caption_prompt_offers_the_existing_caption_for_editing() {
     let caption = session.press("enter").run_tree().caption();
     assert_eq!(caption, Some("First and second"));
     assert_eq!(session.press("C ctrl-u enter").run_tree().caption(), None);
+}
+
+#[test]
+fn jump_list_has_the_captions_of_other_branches() {
+    let mut session = sandbox();
+    session
+        .press("space space")
+        .enter("C", "Keep me.")
+        .press("left left c A 0");
+    session.press("j").pick("Keep me.");
+    assert_eq!(session.run_tree().caption(), Some("Keep me."));
 }

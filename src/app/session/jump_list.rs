@@ -17,6 +17,7 @@ impl Session {
             return guide.page_picker();
         }
         let mut entries = self.event_entries();
+        entries.extend(self.caption_entries());
         entries.extend(self.branch_entries());
         if !self.is_experiment() {
             entries.extend(self.other_run_entries(library));
@@ -26,7 +27,7 @@ impl Session {
             .with_entry_for_typed_number(step_entry)
     }
 
-    /// Returns the start, and then the marks and captions of the current branch.
+    /// Returns the start, and then the marks of the current branch.
     fn event_entries(&self) -> Vec<PickerEntry> {
         let marks = self.run.marks();
         let newest = &marks[marks.len().saturating_sub(MAX_ENTRIES)..];
@@ -34,11 +35,6 @@ impl Session {
             .iter()
             .map(|mark| (mark.step, self.describe_mark(mark)))
             .collect();
-        events.extend(
-            self.run
-                .captions()
-                .map(|(step, text)| (step, format!("\"{text}\""))),
-        );
         events.retain(|(step, _)| *step > self.first_step());
         events.push((self.first_step(), "Start".to_owned()));
         events.sort_by_key(|(step, _)| *step);
@@ -48,6 +44,15 @@ impl Session {
                 .with_status(format!("step {step}"))
         };
         events.into_iter().map(entry).collect()
+    }
+
+    /// Returns the captions of all branches.
+    fn caption_entries(&self) -> impl Iterator<Item = PickerEntry> {
+        self.run.captioned_nodes().filter_map(|node| {
+            let label = format!("\"{}\"", self.run.caption_at_node(node)?);
+            let entry = PickerEntry::new(label, Command::GoToNode(node)).with_group("Captions");
+            Some(entry.with_status(format!("step {}", self.run.step_number_of(node))))
+        })
     }
 
     fn branch_entries(&self) -> impl Iterator<Item = PickerEntry> {

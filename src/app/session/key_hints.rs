@@ -51,8 +51,14 @@ impl Session {
     fn other_free_play_hints(&self) -> Vec<KeyHint> {
         let faults = [&ELECT, &PREEMPT, &CRASH].map(Menu::Target);
         let mut hints = Vec::from(faults.map(KeyHint::new));
-        hints.extend([Menu::Faults, Menu::Target(&RESTART)].map(KeyHint::new));
-        hints.extend([Command::Heal, Command::ReplayWithoutBug].map(KeyHint::new));
+        hints.push(KeyHint::new(Menu::Faults));
+        // When the cluster is stuck, the repairs are the way forward.
+        let position = if self.next_action().is_some() {
+            hints.len()
+        } else {
+            0
+        };
+        hints.splice(position..position, repairs().map(KeyHint::new));
         if self.is_timed() {
             hints.extend([
                 KeyHint::labeled(Command::Timed, "untimed"),
@@ -78,15 +84,18 @@ impl Session {
     }
 }
 
-/// A key that undoes a fault matters only after that fault. Any other key keeps its place.
-fn availability_without_target(command: &Command) -> KeyAvailability {
-    let undoes_fault = [
+/// Returns the commands that undo a fault.
+fn repairs() -> [Command; 3] {
+    [
+        Menu::Target(&RESTART).into(),
         Command::Heal,
         Command::ReplayWithoutBug,
-        Menu::Target(&RESTART).into(),
     ]
-    .contains(command);
-    if undoes_fault {
+}
+
+/// A key that undoes a fault matters only after that fault. Any other key keeps its place.
+fn availability_without_target(command: &Command) -> KeyAvailability {
+    if repairs().contains(command) {
         KeyAvailability::Irrelevant
     } else {
         KeyAvailability::Unavailable

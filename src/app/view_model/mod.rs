@@ -12,6 +12,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::lesson::{LessonFrame, TimedPart};
+use crate::narration::HideableConcept;
 use crate::narration::{SpoilerLevel, ViewOptions};
 use crate::sim::{Action, Clock, Envelope, Machine, State, Step, World};
 use crate::timeline::RunTree;
@@ -148,6 +149,11 @@ impl<'a> RunViewModel<'a> {
     /// Returns `true` if the user controls the run, rather than paging through a lesson.
     pub const fn is_interactive(&self) -> bool {
         matches!(self.presentation, PresentationMode::Interactive { .. })
+    }
+
+    /// Returns `true` if the user controls the run in a lesson's simplified view.
+    pub fn is_task(&self) -> bool {
+        self.is_interactive() && !self.view.shows_concept(HideableConcept::Details)
     }
 
     /// Returns how much may be revealed about what happens next.

@@ -35,6 +35,14 @@ impl Spot {
         Self::between(layout, near, far)
     }
 
+    fn of_wired(layout: &ClusterLayout, message: &MessageView<'_>) -> Option<Self> {
+        let Envelope { from, to, .. } = *message.envelope;
+        if message.is_in_flight() && layout.facing_boxes(from, to).is_some() {
+            return Self::between(layout, from, to);
+        }
+        Self::of_waiting(layout, message)
+    }
+
     /// Returns the side of `near` that faces `far`, or the reverse if `near` has no box.
     fn between(layout: &ClusterLayout, near: ProcessId, far: ProcessId) -> Option<Self> {
         let node = layout.node_area(near).or(layout.node_area(far))?;
@@ -96,6 +104,23 @@ pub(super) struct Lanes<'a> {
 
 impl<'a> Lanes<'a> {
     pub(super) fn new(model: &'a RunViewModel<'a>, layout: &'a ClusterLayout) -> Self {
+        let wired = model
+            .wired_message()
+            .and_then(|message| Some((message, Spot::of_wired(layout, &message)?)));
+        let lanes = Self::place(model, layout, wired);
+        // In a task and in a lane of one row, the wire must not cost a waiting message its label.
+        let may_give_way = wired.is_some_and(|(_, spot)| spot.area.height == 1 || model.is_task());
+        let without_wire = may_give_way.then(|| Self::place(model, layout, None));
+        without_wire
+            .filter(|other| other.overflow_count() < lanes.overflow_count())
+            .unwrap_or(lanes)
+    }
+
+    fn place(
+        model: &'a RunViewModel<'a>,
+        layout: &'a ClusterLayout,
+        wired: Option<(MessageView<'a>, Spot)>,
+    ) -> Self {
         let mut lanes = Self {
             model,
             layout,
@@ -104,36 +129,22 @@ impl<'a> Lanes<'a> {
             overflow: BTreeMap::new(),
         };
         let mut waiting = model.messages().to_vec();
-        let wired = model
-            .wired_message()
-            .and_then(|message| Some((message, lanes.spot_of_wired(&message)?)));
-        // In a lane of one row, the waiting messages come first.
-        if let Some((message, spot)) = wired.filter(|(_, spot)| spot.area.height > 1) {
+        if let Some((message, spot)) = wired {
             lanes.place_wired(message, spot);
             waiting.retain(|other| *other != message);
         }
         lanes.place_waiting(&waiting);
-        if let Some((message, spot)) =
-            wired.filter(|(message, spot)| !message.is_in_flight() && lanes.is_free(spot.area))
-        {
-            lanes.place_wired(message, spot);
-        }
         lanes.add_fan();
         lanes
+    }
+
+    fn overflow_count(&self) -> usize {
+        self.overflow.values().sum()
     }
 
     pub(super) fn draw(self, buf: &mut Buffer, clicks: &mut ClickAreas) {
         Wire::draw_all(&self.wires, self.model.animation_progress(), buf);
         draw_labels(self.model, self.labels, buf, clicks);
-    }
-
-    fn spot_of_wired(&self, message: &MessageView<'_>) -> Option<Spot> {
-        let Envelope { from, to, .. } = *message.envelope;
-        if message.is_in_flight() && self.layout.facing_boxes(from, to).is_some() {
-            Spot::between(self.layout, from, to)
-        } else {
-            Spot::of_waiting(self.layout, message)
-        }
     }
 
     fn place_wired(&mut self, message: MessageView<'a>, spot: Spot) {
@@ -163,7 +174,6 @@ impl<'a> Lanes<'a> {
         // The spots above one box and below another share their rows.
         queues
             .sort_by_cached_key(|_, queue| !queue.iter().any(|message| model.is_selected(message)));
-        let wired = model.wired_message();
         for (spot, queue) in queues {
             let x = wire_column(spot.area) + 1;
             let rows = spot.rows().into_iter().map(|row| Rect {
@@ -179,10 +189,8 @@ impl<'a> Lanes<'a> {
             *self.overflow.entry(spot.process).or_default() +=
                 in_flight(&queue) - in_flight(&shown);
             for (message, row) in shown.into_iter().zip(rows) {
-                self.labels.push(
-                    spot.label(message, wired == Some(message))
-                        .place(model, row),
-                );
+                self.labels
+                    .push(spot.label(message, false).place(model, row));
             }
         }
     }

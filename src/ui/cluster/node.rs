@@ -10,7 +10,7 @@ use ratatui::widgets::{Block, Padding, Widget};
 use crate::app::{ElectionCountdown, NodeBadge, RunViewModel, Selection};
 use crate::narration::{Reply, Tally, VisibleField};
 use crate::protocol::ProcessId;
-use crate::sim::format::{comma_separated, format_count};
+use crate::sim::format::comma_separated;
 use crate::sim::{Machine, ProcessField};
 use crate::ui::highlight::highlight_notation;
 use crate::ui::text::{draw_lines, first_fitting_text, format_seconds, nth_row};
@@ -245,7 +245,14 @@ impl NodeBox<'_> {
         let names: Vec<_> = stored.map(|field| field.field).collect();
         let wordings = [
             format!("on disk: {}", comma_separated(&names)),
-            format!("{} on disk", format_count(names.len(), "field", "fields")),
+            format!(
+                "{} are on disk",
+                if names.len() == fields.len() {
+                    "these"
+                } else {
+                    "the others"
+                }
+            ),
             format!("{} on disk", names.len()),
         ];
         let spare_rows = area.height - fields.len() as u16;
