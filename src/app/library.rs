@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use crate::lesson::{LessonProgress, built_in_lessons};
-use crate::sim::format::format_count;
 use crate::syntax::{Lesson, LessonTrack, Scenario};
+use crate::wording::format_count;
 
 use super::command::Command;
 use super::overlay::PickerEntry;

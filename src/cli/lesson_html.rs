@@ -3,9 +3,9 @@
 use crate::app::Session;
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice, pseudocode_with_lesson_links};
 use crate::protocol::ProtocolOptions;
-use crate::sim::format::format_count;
 use crate::syntax::{Emphasis, Paragraph, parse_markdown};
 use crate::ui::{self, DisplayOptions};
+use crate::wording::format_count;
 
 /// The intended reader of a handout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

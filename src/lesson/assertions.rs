@@ -6,10 +6,10 @@
 use std::collections::BTreeSet;
 
 use crate::protocol::{CommandId, ProcessId, Slot};
-use crate::sim::format::comma_separated;
 use crate::sim::{Figure, Measurements, SetupError, World, process_fields};
 use crate::syntax::{ActionError, parse_action, suggestion_suffix};
 use crate::timeline::RunTree;
+use crate::wording::comma_separated;
 
 /// The reason an assertion is malformed or false.
 #[derive(Debug, thiserror::Error)]

@@ -8,8 +8,8 @@ use ron::ser::PrettyConfig;
 use serde::{Deserialize, Serialize};
 use strum::VariantArray;
 
-use crate::sim::format::format_count;
 use crate::syntax::{FileError, FormatVersion, Lesson, Page, is_valid_lesson_id, parse_ron};
+use crate::wording::format_count;
 
 const FILE_HEADER: &str = "// Progress in a Paxoscope lesson. Delete this file to start over.";
 

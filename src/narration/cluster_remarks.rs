@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use crate::protocol::{Ballot, CommandId, Configuration, Leader, Phase, ProcessId, Quorum, Slot};
-use crate::sim::format::format_count;
 use crate::sim::{AwaitedReply, Clock, Wait, WaitCause, World};
+use crate::wording::format_count;
 
 use super::phrases::{MAX_LISTED, format_n_more, join_with_and};
 use super::view_options::ViewOptions;

@@ -4,9 +4,11 @@ use std::collections::BTreeSet;
 
 use unicode_width::UnicodeWidthStr;
 
+use crate::protocol::Ballot;
 use crate::protocol::{CommandId, LeaderId, Message, PValue, ProcessId, Slot};
-use crate::sim::format::format_count;
+use crate::sim::BallotNum;
 use crate::sim::{Detail, Machine, World};
+use crate::wording::format_count;
 
 use super::view_options::ViewOptions;
 
@@ -36,6 +38,11 @@ pub fn first_that_fits(width: usize, candidates: impl IntoIterator<Item = String
         }
     }
     text
+}
+
+/// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
+pub(super) fn format_ballot_num(ballot: Option<Ballot>) -> String {
+    BallotNum(ballot).to_string()
 }
 
 /// Returns `A0 is` or `L0 and A0 are`.

@@ -6,8 +6,8 @@ use crate::protocol::{
     AcceptorId, Ballot, Leader, Message, MessageKind, PValue, ProcessId, Quorum,
 };
 use crate::protocol::{HandlerBranch, LeaderBranch};
-use crate::sim::format::comma_separated;
 use crate::sim::{Action, Detail, Envelope, ProcessField, ProcessRef, State, Step, World};
+use crate::wording::comma_separated;
 
 use super::phrases::{first_that_fits, join_with_and};
 use super::{HideableConcept, ViewOptions};

@@ -15,7 +15,7 @@ mod costs;
 mod diagnosis;
 mod event;
 mod fields;
-pub mod format;
+
 mod history;
 mod invariants;
 mod machine;

@@ -6,7 +6,7 @@ use crate::protocol::{CommandId, Configuration, Message, PValue, SharedSet, Slot
 use crate::protocol::{Op, OpResult};
 
 use super::BallotNum;
-use super::format::format_count;
+use crate::wording::format_count;
 
 /// How much of a message is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -7,7 +7,7 @@ use std::fmt;
 use crate::protocol::ProcessId;
 
 use super::Machine;
-use super::format::comma_separated;
+use crate::wording::comma_separated;
 
 /// A non-empty set of cut links. A cut link holds the messages that travel in its direction.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use ron::ser::PrettyConfig;
 
 use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId};
-use crate::sim::format::comma_separated;
 use crate::sim::{HighestPValues, MAX_ROUND, Predicate, World};
+use crate::wording::comma_separated;
 
 use super::error::ActionError;
 use super::lexer::{Lexer, parse_process};

@@ -10,9 +10,9 @@ use paxoscope::protocol::{
     Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Message, Phase,
     ProcessId, ScoutBranch,
 };
-use paxoscope::sim::format::comma_separated;
 use paxoscope::sim::{Action, Machine, Step, World, process_fields};
 use paxoscope::syntax::format_action;
+use paxoscope::wording::comma_separated;
 use unicode_width::UnicodeWidthStr;
 
 use super::{labeled, notation};

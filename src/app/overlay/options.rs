@@ -14,8 +14,8 @@ use crate::app::option_values::OptionsMenuValues;
 use crate::protocol::{
     Cluster, Configuration, Phase, ProtocolContext, ProtocolOption, ProtocolOptions, StableField,
 };
-use crate::sim::format::format_count;
 use crate::sim::{BackOff, MembershipChange, TimingSettings};
+use crate::wording::format_count;
 
 /// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
 const MAX_ACCEPTORS: u8 = 9;

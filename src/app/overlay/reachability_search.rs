@@ -4,9 +4,9 @@ use crate::app::command::DescribedGoal;
 use crate::checker::{BallotSearch, BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use crate::narration::{ViewOptions, join_with_and};
 use crate::protocol::{CommandId, LeaderId, ProcessId, Slot};
-use crate::sim::format::format_count;
 use crate::sim::{Action, ActionKind, Pattern, Predicate, State, World, next_client_request};
 use crate::timeline::RunTree;
+use crate::wording::format_count;
 
 /// Work budget for one time slice of a search. A slice takes about as long as a frame or two.
 pub(in crate::app) const STEPS_PER_SLICE: usize = 4_000;

@@ -3,7 +3,7 @@
 use crate::protocol::{
     CommandId, OnDuplicateRequest, ProtocolOptions, Replica, ReplicaBranch, Slot,
 };
-use crate::sim::format::comma_separated;
+use crate::wording::comma_separated;
 
 use super::listing::{header, line, listing};
 use super::trace::Trace;

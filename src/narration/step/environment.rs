@@ -8,8 +8,8 @@ use crate::narration::cluster_remarks::too_few_acceptors_hint;
 use crate::narration::phrases::{join_with_and, machines_with_is_or_are};
 use crate::narration::visibility::HideableConcept;
 use crate::protocol::{MessageKind, ProcessId, StableField};
-use crate::sim::format::format_count;
 use crate::sim::{Envelope, Machine, OptionChange, Partition, SetChange, Step, World};
+use crate::wording::format_count;
 
 use super::{StepDescription, first_fitting_narration, first_fitting_summary};
 

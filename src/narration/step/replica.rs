@@ -6,7 +6,7 @@ use crate::protocol::{
     CommandId, Configuration, HandlerBranch, Replica, ReplicaBranch, ReplicaId, Slot,
 };
 use crate::sim::Step;
-use crate::sim::format::format_count;
+use crate::wording::format_count;
 
 use super::{
     StepDescription, first_fitting_narration, first_fitting_summary, join_effect_and_cause,

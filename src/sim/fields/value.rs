@@ -4,8 +4,8 @@ use std::fmt;
 
 use crate::protocol::OpResult;
 use crate::protocol::{AcceptorId, Ballot, CommandId, PValue, Slot};
-use crate::sim::format::comma_separated;
 use crate::sim::{BallotNum, Notation};
+use crate::wording::comma_separated;
 
 /// The value of a process variable, or an entry of one. It is displayed as in a lesson's `expect`.
 #[derive(Clone, PartialEq, Eq, Debug)]

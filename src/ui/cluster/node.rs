@@ -10,11 +10,11 @@ use ratatui::widgets::{Block, Padding, Widget};
 use crate::app::{ElectionCountdown, NodeBadge, RunViewModel, Selection};
 use crate::narration::{Reply, Tally, VisibleField};
 use crate::protocol::ProcessId;
-use crate::sim::format::comma_separated;
 use crate::sim::{Machine, ProcessField};
 use crate::ui::highlight::highlight_notation;
 use crate::ui::text::{draw_lines, first_fitting_text, format_seconds, nth_row};
 use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
+use crate::wording::comma_separated;
 
 use super::fields::{FieldText, StyledField};
 

@@ -1,9 +1,6 @@
-//! Formats counts, lists and ballots.
+//! Counts and lists in English, for the messages of every layer.
 
 use std::fmt;
-
-use crate::protocol::Ballot;
-use crate::sim::BallotNum;
 
 /// Formats a count with its noun and thousands separators: `1 step`, `12,345 steps`.
 pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> String {
@@ -23,9 +20,4 @@ pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> 
 pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     let items = items.into_iter().map(|item| item.to_string());
     items.collect::<Vec<_>>().join(", ")
-}
-
-/// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
-pub(crate) fn format_ballot_num(ballot: Option<Ballot>) -> String {
-    BallotNum(ballot).to_string()
 }
