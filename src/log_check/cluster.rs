@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
-use super::error::{CheckResult, LogError};
-use super::event::{EventKind, LogCluster, LogSlot};
-use super::line::LogLine;
+use super::diagnostic::{CheckResult, LogError, NoteKind, quote_command, sanitize_node_name};
+use super::event::{EventKind, LogCluster, LogLine, LogSlot};
 
 pub(super) struct ClusterConfig {
     pub(super) acceptors: BTreeSet<String>,

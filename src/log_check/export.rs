@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
+use super::event::{LogBallot, LogCluster, LogEvent, LogPValue};
 use crate::protocol::{
     AcceptorBranch, Ballot, HandlerBranch, Message, Op, PValue, Phase, ProcessId, ReplicaBranch,
 };
 use crate::sim::{ActionClass, Envelope, Event, Step, World};
 use crate::timeline::RunTree;
-
-use super::event::{LogBallot, LogCluster, LogEvent, LogPValue};
 
 /// The error returned for a run that the log format can't express.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]

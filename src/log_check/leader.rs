@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use super::acceptor::{AcceptorRecord, PromiseCoverage, Vote};
-use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
-use super::error::{CheckResult, LogError, LogRule};
-use super::event::{EventKind, LogBallot, LogPValue, LogSlot};
-use super::line::LogLine;
+use super::diagnostic::{
+    CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
+};
+use super::event::{EventKind, LogBallot, LogLine, LogPValue, LogSlot};
 
 /// The acceptors' records, and the number of acceptors that make a quorum in one phase.
 pub(super) struct QuorumCheck<'a> {

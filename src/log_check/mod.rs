@@ -22,29 +22,23 @@
 
 mod acceptor;
 mod checker;
-mod chosen;
 mod cluster;
 mod diagnostic;
-mod error;
 mod event;
 mod export;
 mod leader;
-mod line;
 mod parse;
 mod replica;
-mod summary;
 
 use std::io::BufRead;
 
-pub use diagnostic::LogDiagnostic;
-pub use error::{LogError, LogRule};
+use checker::Checker;
+pub use checker::LogSummary;
+use diagnostic::NoteKind;
+pub use diagnostic::{LogDiagnostic, LogError, LogRule};
+use event::EventKind;
 pub use event::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
 pub use export::{UnsupportedReconfiguration, export_log};
-pub use summary::LogSummary;
-
-use checker::Checker;
-use diagnostic::NoteKind;
-use event::EventKind;
 use parse::LogReader;
 
 /// Checks a log, and returns its event counts if no event breaks a rule.

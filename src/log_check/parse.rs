@@ -5,10 +5,8 @@ use std::io::{BufRead, Read};
 use serde::de::IgnoredAny;
 use strum::VariantArray;
 
-use super::diagnostic::NoteKind;
-use super::error::LogError;
-use super::event::{EventKind, LogBallot, LogEvent, LogPValue, LogSlot};
-use super::line::{LogLine, Span};
+use super::diagnostic::{LogError, NoteKind};
+use super::event::{EventKind, LogBallot, LogEvent, LogLine, LogPValue, LogSlot, Span};
 
 /// Maximum length of a line. It bounds memory use on input without newlines.
 const MAX_LINE_BYTES: usize = 256 << 20;

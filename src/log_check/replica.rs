@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use super::chosen::ChosenCommands;
-use super::diagnostic::{NoteKind, quote_command, sanitize_node_name};
-use super::error::{CheckResult, LogError, LogRule};
-use super::event::LogSlot;
-use super::line::LogLine;
+use super::acceptor::ChosenCommands;
+use super::diagnostic::{
+    CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
+};
+use super::event::{LogLine, LogSlot};
 
 /// The position of every replica in the sequence of slots.
 pub(super) struct ReplicaNextSlots {

@@ -3,11 +3,10 @@
 use super::collections::{SharedMap, SharedSet};
 use super::command::{CommandId, OpResult};
 use super::context::ProtocolContext;
-use super::effects::Effects;
 use super::handler_branch::ClientBranch;
 use super::message::Message;
 use super::process_id::ProcessId;
-use super::role::Role;
+use super::role::{Effects, Role};
 
 /// The state of a client.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]

@@ -1,7 +1,7 @@
-//! The behavior that clients, replicas, leaders and acceptors have in common.
+//! What clients, replicas, leaders and acceptors have in common: a handler, and its effects.
 
 use super::context::ProtocolContext;
-use super::effects::Effects;
+use super::handler_branch::HandlerBranch;
 use super::message::Message;
 use super::process_id::ProcessId;
 
@@ -25,4 +25,36 @@ pub trait Role: Clone {
 pub(super) enum ThreadStatus {
     Running,
     Exited,
+}
+
+/// Everything that one step of a process produces besides its new state.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Effects {
+    /// The outgoing messages with their recipients, in the order sent.
+    pub sent: Vec<(ProcessId, Message)>,
+    /// The handler branches that ran, in order.
+    pub branches: Vec<HandlerBranch>,
+}
+
+impl Effects {
+    /// Queues `message` for `to`.
+    pub fn send(&mut self, to: impl Into<ProcessId>, message: Message) {
+        self.sent.push((to.into(), message));
+    }
+
+    /// Queues a copy of `message` for each process in `to`.
+    pub fn broadcast<P: Into<ProcessId>>(
+        &mut self,
+        to: impl IntoIterator<Item = P>,
+        message: &Message,
+    ) {
+        for process in to {
+            self.send(process, message.clone());
+        }
+    }
+
+    /// Records that `branch` ran. This is a trace for observers; no handler reads it.
+    pub fn record_branch(&mut self, branch: impl Into<HandlerBranch>) {
+        self.branches.push(branch.into());
+    }
 }

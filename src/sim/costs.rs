@@ -9,15 +9,14 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 
+use super::action::Action;
+use super::network::Envelope;
+use super::process::Event;
+use super::step::Step;
 use crate::protocol::{
     Ballot, ClientBranch, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message,
     ProcessId,
 };
-
-use super::action::Action;
-use super::event::Event;
-use super::network::Envelope;
-use super::step::Step;
 
 /// The cost of one command or election.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -7,11 +7,11 @@
 
 use std::cmp::Reverse;
 
+use super::{Action, World};
 use crate::protocol::{
     Ballot, ClientId, CommandId, Leader, LeaderId, OnDuplicateRequest, PValue, Phase, ProcessId,
     Quorum, Replica, Slot,
 };
-use crate::sim::{Action, World};
 
 /// The end of a chain of waiting processes.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -3,8 +3,8 @@
 use std::fmt;
 use std::str::FromStr;
 
+use super::ParseNameError;
 use crate::protocol::{AcceptorId, Cluster, LeaderId, ProcessId, ReplicaId, ServerId};
-use crate::sim::ParseNameError;
 
 /// A machine. All processes on it crash and restart together.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

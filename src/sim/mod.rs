@@ -13,18 +13,15 @@
 mod action;
 mod costs;
 mod diagnosis;
-mod event;
 mod fields;
-
 mod history;
 mod invariants;
 mod machine;
-mod names;
 mod network;
 mod notation;
-mod option_change;
 mod partition;
 mod predicate;
+mod preemption;
 mod process;
 pub mod rng;
 mod schedule;
@@ -33,30 +30,25 @@ mod step;
 mod timed;
 mod world;
 
-pub use action::{Action, ActionClass, ActionKind};
+pub use action::{Action, ActionClass, ActionKind, OptionChange, SetChange};
 pub use costs::{MessageCost, RunCosts};
 pub use diagnosis::{AwaitedReply, Wait, WaitCause};
-pub use event::Event;
 pub use fields::{FieldValue, ProcessField, process_fields, recent_process_fields};
 pub use history::History;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
 pub(crate) use invariants::{violates_agreement, violates_agreement_in};
 pub use machine::Machine;
-pub use names::{BallotNum, ParseNameError};
 pub use network::{Envelope, Network};
-pub use notation::{Detail, Notation};
-pub use option_change::{OptionChange, SetChange};
+pub use notation::{BallotNum, Detail, Notation, ParseNameError};
 pub use partition::{Partition, PartitionGroups};
 pub(crate) use predicate::message_tokens;
 pub use predicate::{
     HighestPValues, MessagePattern, Pattern, Predicate, PredicateArg, PredicateSignature,
 };
-pub use process::{Process, ProcessRef};
-pub use schedule::preemption::{CannotPreempt, plan_preemption};
-pub use schedule::recovery_timers::ElectionReason;
-pub(crate) use schedule::recovery_timers::recovery_action;
-pub(crate) use schedule::workload::next_op;
-pub use schedule::workload::{CommandSubmissionMode, next_client_request};
+pub use preemption::{CannotPreempt, plan_preemption};
+pub use process::{Event, Process, ProcessRef};
+pub use schedule::{CommandSubmissionMode, ElectionReason, next_client_request};
+pub(crate) use schedule::{next_op, recovery_action};
 pub use setup::{
     ClientRequest, DirectProposal, InvalidReconfiguration, NewOrExistingCommand, Setup, SetupError,
 };

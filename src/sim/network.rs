@@ -3,9 +3,8 @@
 use std::iter::repeat_n;
 use std::sync::Arc;
 
-use crate::protocol::{ClientId, Cluster, CommandId, Message, ProcessId, SharedMap};
-
 use super::Machine;
+use crate::protocol::{ClientId, Cluster, CommandId, Message, ProcessId, SharedMap};
 
 /// A message with its sender and receiver.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -4,9 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use crate::protocol::ProcessId;
-
 use super::Machine;
+use crate::protocol::ProcessId;
 use crate::wording::comma_separated;
 
 /// A non-empty set of cut links. A cut link holds the messages that travel in its direction.

@@ -3,11 +3,10 @@
 use std::fmt;
 use std::mem::discriminant;
 
+use super::machine::Machine;
 use crate::protocol::{
     AcceptorId, Bug, ClientId, Cluster, CommandId, LeaderId, Op, ProtocolOptions, Slot,
 };
-
-use super::machine::Machine;
 
 /// Leaves room for far more slots than any run can use, so slot numbers never overflow.
 const MAX_FIRST_SLOT: u32 = 1_000_000_000;

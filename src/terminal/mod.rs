@@ -8,14 +8,13 @@
 //! loses no work.
 
 mod event_loop;
-mod input;
 mod signals;
 #[cfg(debug_assertions)]
 mod test_hooks;
 
-use std::io::{self, IsTerminal, Write};
+use std::io::{IsTerminal, Write};
 use std::mem::ManuallyDrop;
-use std::panic;
+use std::{io, panic};
 
 use crossterm::style::{ResetColor, force_color_output};
 use crossterm::terminal::{
@@ -23,16 +22,14 @@ use crossterm::terminal::{
     is_raw_mode_enabled,
 };
 use crossterm::{cursor, event, execute};
+use event_loop::EventLoop;
+pub use event_loop::poll_key;
 use ratatui::backend::CrosstermBackend;
 use ratatui::{DefaultTerminal, Terminal};
+use signals::Signals;
 
 use crate::app::{App, Effect};
 use crate::ui::DisplayOptions;
-
-pub use input::poll_key;
-
-use event_loop::EventLoop;
-use signals::Signals;
 
 const PANIC_MESSAGE: &str = concat!(
     "Paxoscope ",

@@ -60,11 +60,10 @@ impl Signals {
 
 #[cfg(unix)]
 mod platform {
-    use std::io;
     use std::sync::Arc;
     use std::sync::atomic::Ordering;
-    use std::thread;
     use std::time::Duration;
+    use std::{io, thread};
 
     use rustix::process::{Signal, getpgrp, getsid, kill_current_process_group};
     use rustix::termios::tcgetpgrp;

@@ -1,6 +1,8 @@
-//! Listing and naming the branches of a run tree.
+//! What the user adds to a run tree: the names of branches, captions and undo groups.
 
-use super::run_tree::RunTree;
+use indexmap::IndexSet;
+
+use super::run_tree::{RunTree, UndoGroupPosition};
 use super::tree::{NodeId, ROOT};
 
 /// A branch: the part of a run after it forks from its parent branch.
@@ -104,5 +106,104 @@ impl RunTree {
             });
         }
         branches
+    }
+}
+
+// Captions: texts that are attached to steps, saved with the run, and shown when it is replayed.
+impl RunTree {
+    /// Returns the caption of the current step.
+    pub fn caption(&self) -> Option<&str> {
+        self.caption_at_node(self.current_node_id())
+    }
+
+    /// Returns the caption of the step that leads to `node`. The initial state can have one too.
+    pub fn caption_at_node(&self, node: NodeId) -> Option<&str> {
+        self.captions.get(&node).map(String::as_str)
+    }
+
+    /// Replaces the caption of the step that leads to `node`. An empty `text` removes it.
+    pub fn set_caption(&mut self, node: NodeId, text: &str) {
+        if text.is_empty() {
+            self.captions.shift_remove(&node);
+        } else {
+            self.captions.insert(node, text.to_owned());
+        }
+    }
+
+    /// Returns the nodes that have a caption, on all branches, in the order in which the captions
+    /// were written, except that a node always follows its ancestors.
+    pub fn captioned_nodes(&self) -> impl Iterator<Item = NodeId> {
+        let mut nodes = IndexSet::new();
+        for &node in self.captions.keys() {
+            let mut path: Vec<_> = self.nodes.ancestors(node).collect();
+            path.retain(|node| self.captions.contains_key(node));
+            nodes.extend(path.into_iter().rev());
+        }
+        nodes.into_iter()
+    }
+
+    /// Returns the captions of the current branch in no particular order, with their step numbers.
+    pub fn captions(&self) -> impl Iterator<Item = (u32, &str)> {
+        self.captions
+            .iter()
+            .filter(|(node, _)| self.nodes.is_on_branch(**node))
+            .map(|(node, text)| (self.step_number_of(*node), text.as_str()))
+    }
+}
+
+// Groups of steps that are undone and redone as a unit.
+//
+// Some user actions take several steps: `phase1 L0 A0 A1`, for example, is four deliveries. Groups
+// survive saving and loading.
+impl RunTree {
+    /// Groups the steps after step number `step`, up to the current state.
+    pub fn group_steps_since(&mut self, step: u32) {
+        let mut position = UndoGroupPosition::First;
+        for node in self.path_after_step(step) {
+            self.nodes[node].undo_position = position;
+            position = UndoGroupPosition::Continuation;
+        }
+    }
+
+    /// Moves back over the last step or group. Returns `false` in the initial state.
+    pub fn undo(&mut self) -> bool {
+        while self.continues_undo_group(self.current_node_id()) {
+            self.back();
+        }
+        self.back()
+    }
+
+    /// Moves forward over the next step or group. Returns `false` at the end of the branch.
+    pub fn redo(&mut self) -> bool {
+        let has_moved = self.forward();
+        while self
+            .redo_node()
+            .is_some_and(|next| self.continues_undo_group(next))
+        {
+            self.forward();
+        }
+        has_moved
+    }
+
+    /// Returns `true` if the step that leads to `node` is part of a group, even a group of one.
+    pub fn is_in_undo_group(&self, node: NodeId) -> bool {
+        self.nodes[node].undo_position != UndoGroupPosition::Ungrouped
+    }
+
+    /// Adds the last step to the group of the step before it, if there is such a step.
+    pub(super) fn group_with_previous_step(&mut self) {
+        if self.step_number() < 2 {
+            return;
+        }
+        let last = self.current_node_id();
+        let previous = self.nodes.parent(last);
+        if !self.is_in_undo_group(previous) {
+            self.nodes[previous].undo_position = UndoGroupPosition::First;
+        }
+        self.nodes[last].undo_position = UndoGroupPosition::Continuation;
+    }
+
+    pub(super) fn continues_undo_group(&self, node: NodeId) -> bool {
+        self.nodes[node].undo_position == UndoGroupPosition::Continuation
     }
 }

@@ -1,9 +1,8 @@
 //! Replays the first faulty step of a run with its bugs disabled, to show what correct Paxos does.
 
+use super::run_tree::RunTree;
 use crate::protocol::Bug;
 use crate::sim::{Action, OptionChange, SetChange, Step, World};
-
-use super::run_tree::RunTree;
 
 /// A run rewound to just before its first faulty step, with all bugs disabled.
 ///

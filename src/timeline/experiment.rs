@@ -5,10 +5,9 @@
 
 use std::time::Duration;
 
+use super::run_tree::RunTree;
 use crate::sim::{Action, Clock, InvalidTiming, NotEnabled, Simulation, TimingSettings, World};
 use crate::syntax::{ActionError, FieldError, FieldPath, TimedLine, parse_actions};
-
-use super::run_tree::RunTree;
 
 /// The time by which an experiment must end.
 pub const MAX_EXPERIMENT_TIME: Duration = Duration::from_secs(3_600);

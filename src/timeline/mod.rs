@@ -7,28 +7,24 @@
 //! The tree only records and navigates. [`suggested_action`] and [`next_timed_action`] choose its
 //! next step, and [`scenario_from_run`] and [`run_from_scenario`] save and load it.
 
-mod action_lines;
 mod branches;
 mod bug_free_replay;
-mod captions;
 mod experiment;
 mod mark;
 mod message_queue;
-mod node;
 mod run_tree;
 mod scenario;
 mod schedule;
-mod timed_mode;
 mod tree;
-mod undo_group;
 
-pub use action_lines::ApplyLineError;
 pub use branches::BranchInfo;
 pub use bug_free_replay::BugFreeReplayPlan;
 pub use experiment::{ExperimentError, MAX_EXPERIMENT_TIME, TimedRun};
 pub use mark::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use run_tree::RunTree;
-pub use scenario::{run_from_scenario, run_from_scenario_until_error, scenario_from_run};
+pub use scenario::{
+    ApplyLineError, run_from_scenario, run_from_scenario_until_error, scenario_from_run,
+};
 pub use schedule::{next_timed_action, suggested_action};
 pub use tree::NodeId;

@@ -8,13 +8,15 @@ use std::time::Duration;
 use indexmap::IndexMap;
 use rustc_hash::FxBuildHasher;
 
-use crate::protocol::PValue;
-use crate::sim::{Action, History, NotEnabled, RunCosts, Setup, SetupError, State, Step, World};
-
-use super::mark::{MarkKind, TimelineMark};
-use super::message_queue::InFlightMessage;
-use super::node::Node;
+use super::mark::{MarkKind, Marks, TimelineMark};
+use super::message_queue::{InFlightMessage, MessageQueue};
 use super::tree::{NodeId, ROOT, Tree};
+use crate::protocol::PValue;
+use crate::sim::{
+    Action, Clock, History, InvalidTiming, NotEnabled, RunCosts, Setup, SetupError, State, Step,
+    TimingSettings, World,
+};
+use crate::syntax::{TimedLine, format_action};
 
 /// The number of steps between two nodes that store their costs.
 const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
@@ -404,5 +406,129 @@ impl RunTree {
             Some(step) => &step.after,
             None => &self.start,
         }
+    }
+}
+
+/// The position of a step in a group of steps that are undone together.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum UndoGroupPosition {
+    Ungrouped,
+    First,
+    Continuation,
+}
+
+/// A step, and what follows from the path that ends with it.
+#[derive(Clone, Debug)]
+pub(super) struct Node {
+    /// `None` for the root.
+    pub(super) step: Option<Arc<Step>>,
+    /// The step in the action language. Naming a message takes a search of its link, which is too
+    /// slow to repeat for every step on every save.
+    pub(super) line: Arc<str>,
+    pub(super) undo_position: UndoGroupPosition,
+    pub(super) marks: Marks,
+    /// The costs since the root. Only some nodes store them, to save memory.
+    costs_checkpoint: Option<Arc<RunCosts>>,
+    /// The clock after `step`, or `None` if the step is untimed.
+    pub(super) clock: Option<Arc<Clock>>,
+    /// The clock for new steps from this node. Equal to `clock` unless the timing was changed here.
+    pub(super) next_clock: Option<Arc<Clock>>,
+    pub(super) message_queue: MessageQueue,
+}
+
+impl Node {
+    pub(super) fn root(world: &World) -> Self {
+        Self {
+            step: None,
+            line: Arc::default(),
+            undo_position: UndoGroupPosition::Ungrouped,
+            marks: Marks::default(),
+            costs_checkpoint: None,
+            clock: None,
+            next_clock: None,
+            message_queue: MessageQueue::new(world),
+        }
+    }
+
+    /// Creates the child that `step`, which is step `number` of its run, leads to at `time`.
+    fn new_child(&self, number: u32, time: Duration, step: Arc<Step>) -> Self {
+        let mut line = format_action(&step.action, &step.before.world);
+        let mut clock = self.next_clock.clone();
+        if let Some(clock) = clock.as_mut().map(Arc::make_mut) {
+            clock.observe(time, &step.action, &step.events, &step.after.world);
+            line = self.timed_line_of_child(clock, line).to_string();
+        }
+        Self {
+            line: line.into(),
+            undo_position: UndoGroupPosition::Ungrouped,
+            marks: self.marks.with_marks_of_step(number, &step),
+            costs_checkpoint: None,
+            next_clock: clock.clone(),
+            clock,
+            message_queue: self.message_queue.after_step(number, &step),
+            step: Some(step),
+        }
+    }
+
+    /// The first timed step lists every setting, so that the run doesn't depend on the defaults.
+    fn timed_line_of_child(&self, clock: &Clock, actions: String) -> TimedLine {
+        let settings = match &self.clock {
+            Some(earlier) => clock.settings().changes_since(earlier.settings()),
+            None => clock.settings().all().to_vec(),
+        };
+        TimedLine {
+            time: clock.now(),
+            settings,
+            actions,
+        }
+    }
+
+    pub(super) fn action(&self) -> Option<&Action> {
+        self.step.as_ref().map(|step| &step.action)
+    }
+}
+
+// Timed mode in a run tree. Each node keeps its own clock, so going back restores it.
+impl RunTree {
+    /// Enables timed mode or changes its settings, or disables it if `settings` is `None`. This
+    /// affects new steps from the current state; recorded steps keep their timing.
+    ///
+    /// See [`Clock::new`] and [`Clock::with_settings`] for the effects.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range. The tree is then unchanged.
+    pub fn set_timing(&mut self, settings: Option<TimingSettings>) -> Result<(), InvalidTiming> {
+        let clock = match (settings, &self.nodes.current().clock) {
+            (None, _) => None,
+            (Some(settings), None) => Some(Arc::new(Clock::new(settings, self.world())?)),
+            (Some(settings), Some(clock)) if settings == *clock.settings() => {
+                Some(Arc::clone(clock))
+            }
+            (Some(settings), Some(clock)) => {
+                Some(Arc::new(clock.with_settings(settings, self.world())?))
+            }
+        };
+        self.nodes.current_mut().next_clock = clock;
+        Ok(())
+    }
+
+    /// Returns the number of the first step so far that jumps past a step that was due earlier.
+    pub fn first_step_that_skips_time(&self) -> Option<u32> {
+        let mut path = self.path_after_step(0).into_iter();
+        let late = path.find(|&id| {
+            let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes.parent(id)]);
+            let (Some(step), Some(before)) = (&node.step, &parent.next_clock) else {
+                return false;
+            };
+            let due = before.next_action(&step.before.world);
+            due.is_some_and(|(due, _)| Some(due) < self.time_at_node(id))
+        });
+        late.map(|id| self.step_number_of(id))
+    }
+
+    /// Returns the clock of the current state, or `None` in untimed mode.
+    pub fn clock(&self) -> Option<&Clock> {
+        self.nodes.current().next_clock.as_deref()
     }
 }

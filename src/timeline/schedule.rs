@@ -2,12 +2,10 @@
 
 use std::time::Duration;
 
-use crate::protocol::{LeaderId, Message, ProcessId};
-use crate::sim::Step;
-use crate::sim::{Action, CommandSubmissionMode, Envelope, recovery_action};
-
 use super::message_queue::InFlightMessage;
 use super::run_tree::RunTree;
+use crate::protocol::{LeaderId, Message, ProcessId};
+use crate::sim::{Action, CommandSubmissionMode, Envelope, Step, recovery_action};
 
 /// Returns the action that the clock schedules next, and its time. Returns `None` in untimed
 /// mode, or if nothing will ever happen.

@@ -1,14 +1,13 @@
 //! Every invariant fires when a step breaks it. No injectable bug breaks some of them, so the
 //! faulty steps here are made by hand.
 
+use super::{Monitor, Violation};
 use crate::protocol::{
     AcceptorBranch, AcceptorId, Ballot, ClientBranch, ClientId, CommandId, CommanderBranch,
     Configuration, Effects, HandlerBranch, Invariant, LeaderId, Message, Op, OpResult, PValue,
     ProcessId, ReplicaId, SharedSet, Slot,
 };
 use crate::sim::{Action, Envelope, Event, Setup, State, World};
-
-use super::{Monitor, Violation};
 
 const A0: ProcessId = ProcessId::Acceptor(AcceptorId(0));
 const A1: ProcessId = ProcessId::Acceptor(AcceptorId(1));

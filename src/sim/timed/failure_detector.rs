@@ -4,10 +4,9 @@ use std::time::Duration;
 
 use imbl::OrdMap;
 
+use super::settings::{BackOff, TimingSettings};
 use crate::protocol::{Ballot, CommanderBranch, HandlerBranch, LeaderBranch, LeaderId, Slot};
 use crate::sim::{Action, World};
-
-use super::settings::{BackOff, TimingSettings};
 
 /// The additive decrease of an AIMD timeout, per command chosen. It must be small compared with a
 /// round trip, or one command undoes a doubling.

@@ -6,14 +6,12 @@ use std::time::Duration;
 
 use imbl::OrdMap;
 
+use super::queues::{Processors, has_cost};
+use super::settings::TimingSetting;
 use crate::protocol::{
     Ballot, ClientBranch, Cluster, CommandId, HandlerBranch, LeaderBranch, ProcessId,
 };
 use crate::sim::{Action, ActionClass, Event, Machine, OptionChange, World};
-
-use super::arrival_queue::has_cost;
-use super::processors::Processors;
-use super::settings::TimingSetting;
 
 /// The running totals are saved this often, so they are exact at its multiples.
 const CHECKPOINT_MILLIS: u32 = 100;

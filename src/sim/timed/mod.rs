@@ -7,17 +7,14 @@
 //! A message costs its sender and its receiver a service time, and each machine does one thing at a
 //! time, so queues form at a busy one. An acceptor also waits for its disk before it replies.
 
-mod arrival_queue;
 mod clock;
 mod failure_detector;
 mod metrics;
-mod processors;
+mod queues;
 mod retransmission;
 mod settings;
-mod simulation;
 
-pub use clock::Clock;
+pub use clock::{Clock, Simulation};
 pub use failure_detector::FailureDetector;
 pub use metrics::{Figure, Measurements, Metrics, PlotQuantity, TimeAxisMark};
 pub use settings::{BackOff, InvalidTiming, ParseTimingError, TimingSetting, TimingSettings};
-pub use simulation::Simulation;

@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
+use super::{NotEnabled, World};
 use crate::protocol::{
-    AcceptorId, ClientId, Command, CommandId, Effects, LeaderId, LeaderStart, Message, Op,
-    ProcessId, interceptors,
+    AcceptorId, Ballot, ClientId, Command, CommandId, Configuration, Effects, LeaderId,
+    LeaderStart, Message, Op, ProcessId, ReplicaId, Slot, StableField, interceptors,
 };
 use crate::sim::process::effects_to_events;
 use crate::sim::setup::check_options;
-use crate::sim::{Action, Envelope, Event, Machine, OptionChange, Partition};
-
-use super::{NotEnabled, World};
+use crate::sim::{
+    Action, DirectProposal, Envelope, Event, Machine, NewOrExistingCommand, OptionChange, Partition,
+};
 
 /// The limit on commands per run, set by the range of [`CommandId`].
 const MAX_COMMANDS: usize = u16::MAX as usize;
@@ -64,7 +65,7 @@ impl World {
         self.send_request(client, command)
     }
 
-    pub(super) fn require_valid_new_command(&self, op: &Op) -> Result<(), NotEnabled> {
+    fn require_valid_new_command(&self, op: &Op) -> Result<(), NotEnabled> {
         self.check_reconfiguration_op(op)?;
         if self.context.commands.len() >= MAX_COMMANDS {
             return Err(NotEnabled::TooManyCommands(MAX_COMMANDS));
@@ -322,12 +323,117 @@ impl World {
         Ok(())
     }
 
-    pub(super) fn require_up(&self, process: ProcessId) -> Result<(), NotEnabled> {
+    fn require_up(&self, process: ProcessId) -> Result<(), NotEnabled> {
         self.check_exists(process)?;
         if self.is_up(process) {
             Ok(())
         } else {
             Err(NotEnabled::ProcessDown(process))
         }
+    }
+}
+
+// Actions that let the author of an example pick a leader's ballot or proposal directly.
+//
+// They stand in for steps that the protocol could take on its own, such as failed elections or a
+// replica's `propose`, so they preserve the invariants.
+
+/// The highest round that can be picked. It leaves room for all later elections of a run.
+pub(crate) const MAX_ROUND: u32 = 1_000_000;
+
+/// The number of empty slots that a direct proposal may leave. Replicas ask about every gap.
+const MAX_SLOT_GAP: u32 = 100;
+
+impl World {
+    fn start_election_with_ballot(&mut self, ballot: Ballot) -> ApplyResult {
+        self.require_up(ballot.leader.into())?;
+        let leader = self.leader_state(ballot.leader);
+        // D7: a leader's ballots increase.
+        if leader.has_scouted && ballot <= leader.ballot_num {
+            let current = leader.ballot_num;
+            return Err(NotEnabled::BallotTooLow { ballot, current });
+        }
+        if ballot.seqnum > MAX_ROUND {
+            return Err(NotEnabled::RoundTooHigh(MAX_ROUND));
+        }
+        let effects = self.leaders[usize::from(ballot.leader)]
+            .run(|leader, effects| leader.start_phase1(&self.context, ballot, effects));
+        Ok(self.send(ballot.leader.into(), effects))
+    }
+
+    fn propose_directly(&mut self, proposal: &DirectProposal) -> ApplyResult {
+        self.require_up(proposal.leader.into())?;
+        let is_reconfiguration = matches!(
+            proposal.command,
+            NewOrExistingCommand::New(Op::Reconfigure(_))
+        );
+        if is_reconfiguration || self.context.has_reconfiguration() {
+            return Err(NotEnabled::ProposalNeedsReplica);
+        }
+        self.require_slot_in_range(proposal.slot)?;
+        let message = Message::Propose {
+            slot: proposal.slot,
+            command: self.find_or_add_command(&proposal.command)?,
+            configuration: Configuration::Initial,
+        };
+        self.note_unchecked_proposal(proposal.slot);
+        // A leader ignores which replica a proposal comes from.
+        Ok(self.receive(ReplicaId(0).into(), proposal.leader.into(), &message))
+    }
+
+    fn require_slot_in_range(&self, slot: Slot) -> Result<(), NotEnabled> {
+        let first = self.context.options.first_slot;
+        let last = Slot(first.0 + self.context.commands.len() as u32 + MAX_SLOT_GAP);
+        if !(first..=last).contains(&slot) {
+            return Err(NotEnabled::SlotOutOfRange { slot, first, last });
+        }
+        Ok(())
+    }
+
+    /// Returns the id of `command`, registering it as the first client's if it is new.
+    fn find_or_add_command(
+        &mut self,
+        command: &NewOrExistingCommand,
+    ) -> Result<CommandId, NotEnabled> {
+        match command {
+            NewOrExistingCommand::Existing(id) if self.context.command(*id).is_some() => Ok(*id),
+            NewOrExistingCommand::Existing(id) => Err(NotEnabled::NeverRequested(*id)),
+            NewOrExistingCommand::New(op) => {
+                self.require_valid_new_command(op)?;
+                let client = self.cluster().clients().next();
+                let op = op.clone();
+                Ok(self.add_command(Command { client, op }))
+            }
+        }
+    }
+}
+
+// Compares a step with the one that correct Paxos would take.
+impl World {
+    /// Returns `true` if correct Paxos would not have produced `events` and `after` from this
+    /// world and `action`. A bug that is enabled but has no effect is not a deviation.
+    pub(crate) fn step_deviates(&self, action: &Action, events: &[Event], after: &Self) -> bool {
+        if self.context.is_correct_paxos() && !matches!(action, Action::Wipe(_)) {
+            return false;
+        }
+        let mut correct = self.with_correct_paxos_options();
+        let Ok(correct_events) = correct.apply(&action.with_disk_intact()) else {
+            return false;
+        };
+        correct_events != events || !correct.processes().eq(after.processes())
+    }
+
+    /// Returns a copy with no bugs, the required fields in stable storage, and intersecting
+    /// quorums.
+    pub(crate) fn with_correct_paxos_options(&self) -> Self {
+        let mut world = self.clone();
+        let context = Arc::make_mut(&mut world.context);
+        context.options.bugs.clear();
+        context.options.stable.extend(StableField::REQUIRED);
+        // The quorums don't intersect, so fall back to majorities.
+        if !context.is_correct_paxos() {
+            (context.options.phase1_quorum, context.options.phase2_quorum) = (None, None);
+        }
+        world
     }
 }

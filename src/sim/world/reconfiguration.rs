@@ -6,10 +6,9 @@ use std::collections::BTreeSet;
 
 use strum::{Display, VariantArray};
 
+use super::{NotEnabled, World};
 use crate::protocol::{AcceptorId, AcceptorSet, Configuration, Op, Phase, Quorum, Replica, Slot};
 use crate::sim::InvalidReconfiguration;
-
-use super::{NotEnabled, World};
 
 /// An acceptor's part in the current configuration. It displays in lowercase.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Display)]

@@ -1,15 +1,16 @@
 //! The variables of each process by name. The boxes, the State tab, line mode and a lesson's
 //! assertions all read this one list.
 
-mod process_field;
-mod value;
+use std::fmt;
 
-use crate::protocol::{Acceptor, Client, CommandId, Leader, ProcessId, Replica, SharedMap, Slot};
+use strum::{Display, IntoStaticStr};
 
-use super::{ProcessRef, World};
-
-pub use process_field::ProcessField;
-pub use value::FieldValue;
+use super::{BallotNum, Notation, ProcessRef, World};
+use crate::protocol::{
+    Acceptor, AcceptorId, Ballot, Client, CommandId, Leader, OpResult, PValue, ProcessId, Replica,
+    SharedMap, Slot, StableField,
+};
+use crate::wording::comma_separated;
 
 /// Returns the variables of `process` in a fixed order, starting with `up`. The result is empty if
 /// the process doesn't exist.
@@ -155,4 +156,152 @@ impl FieldReader {
 
 fn text(value: &impl ToString) -> FieldValue {
     FieldValue::Text(value.to_string())
+}
+
+/// A variable of a process. It is displayed as its name.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Display, IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
+pub enum ProcessField {
+    /// Whether the process is running.
+    Up,
+    /// A client's unanswered commands.
+    Pending,
+    /// The results that a client has received.
+    Responses,
+    /// The next slot for which a replica will propose.
+    SlotIn,
+    /// The next slot that a replica will perform.
+    SlotOut,
+    /// The commands that a replica has yet to propose.
+    Requests,
+    /// A replica's or a leader's proposals.
+    Proposals,
+    /// A replica's decisions.
+    Decisions,
+    /// The commands that a replica has performed.
+    Log,
+    /// A replica's key-value state, which the paper calls `state`.
+    #[strum(serialize = "state")]
+    App,
+    /// Whether a leader is active.
+    Active,
+    /// A leader's or an acceptor's ballot.
+    BallotNum,
+    /// Whether a leader has spawned a scout.
+    Ran,
+    /// The ballot that preempted a leader.
+    Rival,
+    /// A leader's running scouts.
+    Scouts,
+    /// A leader's running commanders.
+    Commanders,
+    /// An acceptor's accepted pvalues.
+    Accepted,
+    /// The slot below which a leader or an acceptor has collected garbage.
+    GcSlot,
+    /// The `slot_out` that each replica has reported to a leader.
+    SlotOuts,
+}
+
+impl ProcessField {
+    /// Returns the name used on screen and in lesson files.
+    pub fn name(self) -> &'static str {
+        self.into()
+    }
+
+    /// Returns where `process` stores this field, or `None` if a crash always loses it.
+    pub const fn stable_field(self, process: ProcessId) -> Option<StableField> {
+        use ProcessId::{Acceptor, Leader, Replica};
+        Some(match (process, self) {
+            (Acceptor(_), Self::BallotNum) => StableField::AcceptorBallotNum,
+            (Acceptor(_), Self::Accepted | Self::GcSlot) => StableField::AcceptorAccepted,
+            (Leader(_), Self::BallotNum) => StableField::LeaderBallotNum,
+            (Replica(_), Self::Decisions) => StableField::ReplicaDecisions,
+            (Replica(_), Self::App | Self::Log) => StableField::ReplicaApp,
+            (Replica(_), Self::SlotOut) => StableField::ReplicaSlotOut,
+            (Replica(_), Self::Proposals | Self::SlotIn) => StableField::ReplicaProposals,
+            _ => return None,
+        })
+    }
+}
+
+/// The value of a process variable, or an entry of one. It is displayed as in a lesson's `expect`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum FieldValue {
+    /// A ballot, or `None` for the paper's ⊥.
+    Ballot(Option<Ballot>),
+    /// A command.
+    Command(CommandId),
+    /// Any other scalar, already formatted.
+    Text(String),
+    /// A pvalue.
+    PValue(PValue),
+    /// A proposal or a decision.
+    InSlot(Slot, CommandId),
+    /// A command with its result.
+    Response(CommandId, OpResult),
+    /// A key of a replica's state, with its value.
+    KeyValue(String, String),
+    /// The elements of a sequence, a set or a map, in ascending order.
+    List {
+        /// The number of elements before the first of `entries`.
+        omitted: usize,
+        /// The last elements.
+        entries: Vec<Self>,
+    },
+    /// A scout or a commander.
+    Thread {
+        /// The scout's ballot, or the commander's pvalue.
+        request: Box<Self>,
+        /// The acceptors that have not replied.
+        waitfor: Vec<AcceptorId>,
+    },
+}
+
+impl FieldValue {
+    /// Returns the entries of a list, or any other value as a single entry.
+    pub fn entries(&self) -> &[Self] {
+        if let Self::List { entries, .. } = self {
+            entries
+        } else {
+            std::slice::from_ref(self)
+        }
+    }
+}
+
+impl Notation<'_> {
+    /// Returns `value`, such as `[⟨0.1, 1, A⟩]`, or `0.1 {A0, A1}` for a scout.
+    pub fn value(self, value: &FieldValue) -> String {
+        match value {
+            FieldValue::Ballot(ballot) => BallotNum(*ballot).to_string(),
+            FieldValue::Command(command) => self.command(*command),
+            FieldValue::Text(text) => text.clone(),
+            FieldValue::PValue(pvalue) => self.pvalue(*pvalue),
+            FieldValue::InSlot(slot, command) => {
+                self.tuple(&[slot.to_string(), self.command(*command)])
+            }
+            FieldValue::Response(command, result) => {
+                self.tuple(&[self.command(*command), self.result(result)])
+            }
+            FieldValue::KeyValue(key, value) => {
+                format!("{} = {}", self.data(key), self.data(value))
+            }
+            FieldValue::List { omitted, entries } => {
+                let entries: Vec<String> = entries.iter().map(|entry| self.value(entry)).collect();
+                match omitted {
+                    0 => format!("[{}]", self.join(&entries)),
+                    _ => format!("{omitted} earlier, then [{}]", self.join(&entries)),
+                }
+            }
+            FieldValue::Thread { request, waitfor } => {
+                format!("{} {{{}}}", self.value(request), comma_separated(waitfor))
+            }
+        }
+    }
+}
+
+impl fmt::Display for FieldValue {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&Notation::EXACT.value(self))
+    }
 }

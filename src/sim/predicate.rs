@@ -1,24 +1,20 @@
 //! Predicates on states, used as the goals of lessons and searches.
 
-mod args;
-mod message_pattern;
-
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::str::FromStr;
 
-use serde::{Deserialize, Serialize};
+use ron::value::RawValue;
+use serde::de::{Error as _, Unexpected};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::protocol::{
-    AcceptorId, Ballot, CommandId, LeaderId, MessageKind, PValue, ProcessId, ReplicaId, SharedMap,
-    Slot,
+use super::{
+    BallotNum, Envelope, History, Machine, ParseNameError, ProcessRef, SetupError, State, World,
 };
-use crate::sim::BallotNum;
-
-use super::{Envelope, History, Machine, ProcessRef, SetupError, State, World};
-use args::MentionsMachines;
-
-pub use args::{Pattern, PredicateArg};
-pub use message_pattern::MessagePattern;
-pub(crate) use message_pattern::message_tokens;
+use crate::protocol::{
+    AcceptorId, Ballot, CommandId, LeaderId, Message, MessageKind, PValue, ProcessId, ReplicaId,
+    SharedMap, Slot,
+};
 
 /// A part of a state. An atomic predicate holds in a state if it holds for any part.
 #[derive(Clone, Copy, Debug)]
@@ -292,5 +288,211 @@ impl HighestPValues {
     pub(crate) fn commands(&self) -> impl Iterator<Item = CommandId> {
         let pvalues = self.by_acceptor.values().flatten();
         pvalues.map(|&(_, command)| command)
+    }
+}
+
+/// Matches either every message of a kind (`p1a`) or one with given fields (`p1a(0.0)`).
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MessagePattern {
+    kind: MessageKind,
+    text: String,
+}
+
+impl MessagePattern {
+    /// Returns `true` if `message` matches. Spacing and punctuation are ignored.
+    pub fn matches(&self, message: &Message) -> bool {
+        if message.kind() != self.kind {
+            return false;
+        }
+        let has_values = message_tokens(&self.text).nth(1).is_some();
+        !has_values || message_tokens(&message.to_string()).eq(message_tokens(&self.text))
+    }
+}
+
+impl fmt::Display for MessagePattern {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text)
+    }
+}
+
+impl FromStr for MessagePattern {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let error = ParseNameError {
+            example: "p1a(0.0)",
+        };
+        let name = match text.split_once('(') {
+            None => text,
+            Some((name, fields)) if fields.trim_end().ends_with(')') => name,
+            Some(_) => return Err(error),
+        };
+        Ok(Self {
+            kind: name.trim().parse().map_err(|_| error)?,
+            text: text.to_owned(),
+        })
+    }
+}
+
+/// Splits the text of a message into its name, its values and its square brackets, so that two
+/// spellings can be compared regardless of spacing and other punctuation.
+pub(crate) fn message_tokens(text: &str) -> impl Iterator<Item = &str> {
+    text.split([' ', ',', '(', ')', '⟨', '⟩'])
+        .flat_map(|token| token.split_inclusive(['[', ']']))
+        .filter(|token| !token.is_empty())
+}
+
+/// A specific value, or the wildcard `_`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Pattern<T> {
+    /// Matches every value.
+    Any,
+    /// Matches only this value.
+    Exact(T),
+}
+
+/// An argument that may name machines, which must exist in the cluster.
+trait MentionsMachines {
+    fn mentioned_machines(&self) -> Vec<Machine> {
+        Vec::new()
+    }
+}
+
+impl MentionsMachines for u64 {}
+
+impl<T: PredicateArg> MentionsMachines for Pattern<T> {
+    fn mentioned_machines(&self) -> Vec<Machine> {
+        if let Self::Exact(expected) = self {
+            expected.as_machine().into_iter().collect()
+        } else {
+            Vec::new()
+        }
+    }
+}
+
+impl<T: PartialEq> Pattern<T> {
+    fn matches(&self, value: &T) -> bool {
+        match self {
+            Self::Any => true,
+            Self::Exact(expected) => expected == value,
+        }
+    }
+}
+
+/// A type that can appear in a [`Pattern`].
+pub trait PredicateArg: FromStr + fmt::Display {
+    /// A description with an example, for error messages.
+    const EXPECTED: &'static str;
+
+    /// Returns the machine that this value names, if any.
+    fn as_machine(&self) -> Option<Machine> {
+        None
+    }
+
+    /// Serializes this value, by default as a string.
+    ///
+    /// # Errors
+    ///
+    /// Passes on the errors of `serializer`.
+    fn serialize_arg<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+macro_rules! arguments {
+    ($($type:ty: $expected:literal $(, names $machine:expr)?;)+) => {
+        $(impl PredicateArg for $type {
+            const EXPECTED: &'static str = $expected;
+
+            $(fn as_machine(&self) -> Option<Machine> {
+                let machine: fn(&Self) -> Machine = $machine;
+                Some(machine(self))
+            })?
+        })+
+    };
+}
+
+arguments! {
+    LeaderId: "a leader such as \"L0\"", names |process| (*process).into();
+    ReplicaId: "a replica such as \"R0\"", names |process| (*process).into();
+    AcceptorId: "an acceptor such as \"A0\"", names |process| (*process).into();
+    ProcessId: "a process such as \"A0\" or \"L0\"", names |process| (*process).into();
+    Machine: "a process such as \"A0\" or \"L0\"", names |machine| *machine;
+    Ballot: "a ballot such as \"0.0\"", names |ballot| ballot.leader.into();
+    BallotNum: "a ballot such as \"0.0\", or \"0\" for none yet";
+    CommandId: "a command such as \"A\"";
+    MessageKind: "a kind of message such as \"p1a\"";
+    MessagePattern: "a message such as \"p1a\" or \"p1a(0.0)\"";
+    String: "a quoted string";
+}
+
+impl PredicateArg for Slot {
+    const EXPECTED: &'static str = "a slot number";
+
+    fn serialize_arg<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        self.serialize(serializer)
+    }
+}
+
+impl<T: PredicateArg> Serialize for Pattern<T> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Any => serializer.serialize_unit_struct("_"),
+            Self::Exact(expected) => expected.serialize_arg(serializer),
+        }
+    }
+}
+
+impl<'de, T: PredicateArg> Deserialize<'de> for Pattern<T> {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let raw = <&RawValue>::deserialize(deserializer)?.trim();
+        // The quotes around a name are optional.
+        let text = raw.into_rust().unwrap_or_else(|_| raw.get_ron().to_owned());
+        if text == "_" {
+            return Ok(Self::Any);
+        }
+        let expected = format!("{}, or _ for any", T::EXPECTED);
+        text.parse()
+            .map(Self::Exact)
+            .map_err(|_| D::Error::invalid_value(Unexpected::Str(&text), &expected.as_str()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::protocol::{Ballot, CommandId, LeaderId, PValue, Slot};
+
+    #[test]
+    fn matching_ignores_spacing_and_brackets() {
+        let ballot = Ballot {
+            seqnum: 0,
+            leader: LeaderId(1),
+        };
+        let message = Message::P2a {
+            pvalue: PValue {
+                ballot,
+                slot: Slot(1),
+                command: CommandId(0),
+            },
+        };
+        let matches = |text: &str| {
+            text.parse::<MessagePattern>()
+                .map(|pattern| pattern.matches(&message))
+        };
+        for equivalent in [
+            "p2a",
+            "p2a(0.1, 1, A)",
+            "p2a(⟨0.1,1,A⟩)",
+            " p2a ( 0.1 , 1, A ) ",
+        ] {
+            assert_eq!(matches(equivalent), Ok(true), "{equivalent}");
+        }
+        for other in ["p2b", "p2a(0.1, 1, B)", "p2a(0.1)"] {
+            assert_eq!(matches(other), Ok(false), "{other}");
+        }
+        for invalid in ["", "p3a", "p2a(0.1", "(p2a)"] {
+            assert!(matches(invalid).is_err(), "{invalid}");
+        }
     }
 }

@@ -1,14 +1,12 @@
-//! Picks the timer to fire in a run without a clock, when no message is deliverable.
+//! What happens in a run without a clock when no message is deliverable: a timer or a new command.
 //!
 //! The timers are those of timed mode, and they do the same things. But a run without a clock has
 //! no "later", and each futile retry would cost the user key presses. So a timer fires only if it
 //! ends a [`Wait`]. Nothing here restarts a node or heals the network.
 
-use crate::protocol::{ClientId, LeaderId, P2aRule, Phase};
-use crate::sim::diagnosis::follow_client;
-use crate::sim::{Action, Wait, WaitCause, World};
-
-use super::workload::{CommandSubmissionMode, clients_in_turn_order, next_op};
+use super::diagnosis::follow_client;
+use super::{Action, ClientRequest, Wait, WaitCause, World};
+use crate::protocol::{ClientId, LeaderId, Op, P2aRule, Phase};
 
 /// Returns the action that keeps the cluster going, assuming that no message is deliverable.
 ///
@@ -116,5 +114,37 @@ impl ElectionReason {
         }
         let is_alone = world.cluster().leaders == 1 && !state.is_active_or_campaigning();
         is_alone.then_some(Self::OnlyLeader)
+    }
+}
+
+/// Whether a schedule makes clients submit new commands.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CommandSubmissionMode {
+    /// A client submits the next command whenever none is waiting.
+    Continuous,
+    /// Only the caller submits commands.
+    Manual,
+}
+
+/// Returns the next request of the continuous workload: `put k1 v1`, `put k1 v2` and so on, from
+/// the clients in turn. Crashed clients are skipped; `None` means that no client is up.
+pub fn next_client_request(world: &World) -> Option<ClientRequest> {
+    let client = clients_in_turn_order(world).find(|&client| world.is_up(client.into()))?;
+    let op = next_op(world);
+    Some(ClientRequest { client, op })
+}
+
+/// Returns all clients, starting with the one whose turn it is.
+pub(crate) fn clients_in_turn_order(world: &World) -> impl Iterator<Item = ClientId> + use<> {
+    let count = world.clients().len();
+    let submitted = world.context().commands.len();
+    (0..count).map(move |offset| ClientId(((submitted + offset) % count) as u8))
+}
+
+pub(crate) fn next_op(world: &World) -> Op {
+    let number = world.context().commands.len() + 1;
+    Op::Put {
+        key: "k1".to_owned(),
+        value: format!("v{number}"),
     }
 }

@@ -3,11 +3,10 @@
 //! The plan is built by running the real protocol on a copy of the world, so every step is an
 //! ordinary action and is enabled when its turn comes.
 
+use super::schedule::next_client_request;
+use super::world::MAX_ROUND;
+use super::{Action, Envelope, Event, World};
 use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};
-use crate::sim::world::MAX_ROUND;
-use crate::sim::{Action, Envelope, Event, World};
-
-use super::workload::next_client_request;
 
 /// The length at which planning is abandoned. Only an injected bug makes a plan this long.
 const MAX_PLAN_STEPS: usize = 1_000;

@@ -1,0 +1,404 @@
+//! The code of the deliberate [`Bug`]s. The roles know nothing about it.
+//!
+//! An *interceptor* is a function, named after its bug, that stands between the network and the
+//! correct handler. It can tamper with the message or the state, call [`Delivery::proceed`], and
+//! then tamper with the result. If several bugs are enabled, they see a message in the order of
+//! their declaration.
+
+use std::collections::btree_set;
+
+use super::replica::respond;
+use super::{
+    Acceptor, Ballot, Bug, Client, Effects, HandlerBranch, Leader, LeaderId, Message, Op, PValue,
+    ProcessId, ProtocolContext, Replica, ReplicaBranch, Role, Scout, SharedSet, Slot,
+};
+
+type Interceptor<R> = fn(&mut R, &mut Delivery<'_>);
+
+/// Where a bug is implemented.
+enum Code {
+    Acceptor(Interceptor<Acceptor>),
+    Leader(Interceptor<Leader>),
+    Replica(Interceptor<Replica>),
+    /// The bug only changes what survives a crash, or a parameter in [`ProtocolContext`].
+    Parameter,
+}
+
+fn code_of(bug: Bug) -> Code {
+    match bug {
+        Bug::HideAccepted => Code::Acceptor(hide_accepted),
+        Bug::HideGcSlot => Code::Acceptor(hide_gc_slot),
+        Bug::PromiseForgets => Code::Acceptor(promise_forgets),
+        Bug::AdoptLower => Code::Acceptor(adopt_lower),
+        Bug::AcceptLower => Code::Acceptor(accept_lower),
+        Bug::AcceptNoRaise => Code::Acceptor(accept_no_raise),
+        Bug::KeepFirstAccepted => Code::Acceptor(keep_first_accepted),
+        Bug::IgnorePvalues => Code::Leader(ignore_pvalues),
+        Bug::PreferOwnProposal => Code::Leader(prefer_own_proposal),
+        Bug::PmaxLowest => Code::Leader(pmax_lowest),
+        Bug::NoTiebreak => Code::Leader(no_tiebreak),
+        Bug::OverwriteProposal => Code::Leader(overwrite_proposal),
+        Bug::PmaxFirst => Code::Leader(pmax_first),
+        Bug::NewestLog => Code::Leader(newest_log),
+        Bug::StaleP1b => Code::Leader(stale_p1b),
+        Bug::RejectionIsVote => Code::Leader(rejection_is_vote),
+        Bug::CountDuplicates => Code::Leader(count_duplicates),
+        Bug::StaleP2b => Code::Leader(stale_p2b),
+        Bug::NoDedup => Code::Replica(no_dedup),
+        Bug::LocalReads => Code::Replica(local_reads),
+        Bug::NoRepropose => Code::Replica(no_repropose),
+        Bug::Amnesia
+        | Bug::ForgetAccepted
+        | Bug::ForgetBallot
+        | Bug::ReuseBallot
+        | Bug::ScoutQuorum1
+        | Bug::CommanderQuorum1
+        | Bug::HalfQuorum
+        | Bug::OldQuorumSize
+        | Bug::ReconfigureAtOnce => Code::Parameter,
+    }
+}
+
+/// A role into which bugs can be injected.
+pub(crate) trait Injectable: Role {
+    /// Returns the interceptor of `bug`, or `None` if it has none in this role.
+    fn interceptor(bug: Bug) -> Option<Interceptor<Self>>;
+
+    /// Like [`Role::handle`], but passes `message` through the enabled bugs.
+    fn handle_with_bugs(
+        &mut self,
+        ctx: &ProtocolContext,
+        from: ProcessId,
+        message: &Message,
+        effects: &mut Effects,
+    ) {
+        if ctx.options.bugs.is_empty() {
+            return self.handle(ctx, from, message, effects);
+        }
+        let mut delivery = Delivery {
+            ctx,
+            from,
+            message: message.clone(),
+            effects,
+            remaining: ctx.options.bugs.iter(),
+        };
+        delivery.proceed(self);
+    }
+}
+
+/// Implements [`Injectable`] for the roles that [`Code`] has a variant for.
+macro_rules! injectable {
+    ($($role:ident),+) => {$(
+        impl Injectable for $role {
+            fn interceptor(bug: Bug) -> Option<Interceptor<Self>> {
+                let Code::$role(interceptor) = code_of(bug) else {
+                    return None;
+                };
+                Some(interceptor)
+            }
+        }
+    )+};
+}
+
+injectable!(Acceptor, Leader, Replica);
+
+impl Injectable for Client {
+    fn interceptor(_: Bug) -> Option<Interceptor<Self>> {
+        None
+    }
+}
+
+/// A message on its way to the correct handler.
+pub(crate) struct Delivery<'a> {
+    ctx: &'a ProtocolContext,
+    from: ProcessId,
+    message: Message,
+    effects: &'a mut Effects,
+    /// The enabled bugs that the message has yet to pass.
+    remaining: btree_set::Iter<'a, Bug>,
+}
+
+impl Delivery<'_> {
+    /// Passes the message to the next enabled bug or, if there is none, to the correct handler.
+    fn proceed<R: Injectable>(&mut self, role: &mut R) {
+        match self.remaining.find_map(|&bug| R::interceptor(bug)) {
+            Some(intercept) => intercept(role, self),
+            None => role.handle(self.ctx, self.from, &self.message, self.effects),
+        }
+    }
+}
+
+/// Forgets `ballot_num` before a `p1a` with a lower ballot, so that it looks higher.
+fn adopt_lower(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
+    if let Message::P1a { ballot } = delivery.message
+        && Some(ballot) < acceptor.ballot_num
+    {
+        acceptor.ballot_num = None;
+    }
+    delivery.proceed(acceptor);
+}
+
+/// Clears `accepted` before adopting a ballot.
+fn promise_forgets(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
+    if let Message::P1a { ballot } = delivery.message
+        && Some(ballot) > acceptor.ballot_num
+    {
+        acceptor.accepted = SharedSet::new();
+    }
+    delivery.proceed(acceptor);
+}
+
+/// Removes the pvalues from the `p1b`.
+fn hide_accepted(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
+    delivery.proceed(acceptor);
+    if let Some((_, Message::P1b { accepted, .. })) = delivery.effects.sent.last_mut() {
+        *accepted = SharedSet::new();
+    }
+}
+
+/// Removes `gc_slot` from the `p1b`, so that the collected slots look unused.
+fn hide_gc_slot(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
+    delivery.proceed(acceptor);
+    if let Some((_, Message::P1b { gc_slot, .. })) = delivery.effects.sent.last_mut() {
+        *gc_slot = Slot::default();
+    }
+}
+
+/// Drops a `p2a` if the slot already has another command.
+fn keep_first_accepted(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
+    if let Message::P2a { pvalue } = delivery.message {
+        let mut same_slot = acceptor.accepted.range(PValue::range_for_slot(pvalue.slot));
+        if same_slot.any(|old| old.command != pvalue.command) {
+            return;
+        }
+    }
+    delivery.proceed(acceptor);
+}
+
+/// Handles a `p2a` from a lower ballot as if that were the adopted one.
+fn accept_lower(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
+    match delivery.message {
+        Message::P2a { pvalue } if Some(pvalue.ballot) < acceptor.ballot_num => {
+            proceed_as_if_adopted(pvalue.ballot, acceptor, delivery);
+        }
+        _ => delivery.proceed(acceptor),
+    }
+}
+
+/// Handles a `p2a` from a higher ballot as if that were the adopted one.
+fn accept_no_raise(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
+    match delivery.message {
+        Message::P2a { pvalue } if Some(pvalue.ballot) > acceptor.ballot_num => {
+            proceed_as_if_adopted(pvalue.ballot, acceptor, delivery);
+        }
+        _ => delivery.proceed(acceptor),
+    }
+}
+
+fn proceed_as_if_adopted(ballot: Ballot, acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
+    let ballot_num = acceptor.ballot_num.replace(ballot);
+    delivery.proceed(acceptor);
+    acceptor.ballot_num = ballot_num;
+}
+
+/// Turns a reply to an earlier scout into a promise for the newest one.
+fn stale_p1b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Message::P1b { ballot_num, to, .. } = &mut delivery.message
+        && let Some((&newest, _)) = leader.scouts.last_key_value()
+        && *ballot_num <= Some(newest)
+    {
+        (*ballot_num, *to) = (Some(newest), newest);
+    }
+    delivery.proceed(leader);
+}
+
+/// Keeps either the new report or the earlier one, whichever contains the highest ballot.
+fn newest_log(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    let highest_ballot = |log: &SharedSet<PValue>| log.iter().map(|pvalue| pvalue.ballot).max();
+    if let Some((scout, report)) = scout_and_report(leader, delivery) {
+        if highest_ballot(report) > highest_ballot(&scout.pvalues) {
+            scout.pvalues = SharedSet::new();
+        } else {
+            *report = SharedSet::new();
+        }
+    }
+    delivery.proceed(leader);
+}
+
+/// Cuts a report down to the first pvalue of each slot that the scout has not yet heard of.
+fn pmax_first(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Some((scout, report)) = scout_and_report(leader, delivery) {
+        *report = pmin(report);
+        report.retain(|new| scout.pvalues.iter().all(|old| old.slot != new.slot));
+    }
+    delivery.proceed(leader);
+}
+
+/// If the message is a promise that a scout will count, returns the scout and the reported pvalues.
+fn scout_and_report<'a>(
+    leader: &'a mut Leader,
+    delivery: &'a mut Delivery<'_>,
+) -> Option<(&'a mut Scout, &'a mut SharedSet<PValue>)> {
+    let (
+        Message::P1b {
+            ballot_num,
+            accepted,
+            to,
+            ..
+        },
+        ProcessId::Acceptor(from),
+    ) = (&mut delivery.message, delivery.from)
+    else {
+        return None;
+    };
+    let scout = leader.scouts.get_mut(to)?;
+    let asked = delivery.ctx.acceptors_of(scout.configuration);
+    let counts = *ballot_num == Some(*to) && asked.contains(from);
+    counts.then_some((scout, accepted))
+}
+
+/// Redirects a `p2b` to a commander with its slot and `ballot_num`, whichever `p2a` it answers.
+fn stale_p2b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Message::P2b { ballot_num, to } = &mut delivery.message {
+        let is_match = |other: &PValue| other.slot == to.slot && Some(other.ballot) == *ballot_num;
+        let matching = leader.commanders.keys().copied().find(is_match);
+        *to = matching.unwrap_or(*to);
+    }
+    delivery.proceed(leader);
+}
+
+/// Replaces the ballot in every `p2b` with the commander's own.
+fn rejection_is_vote(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Message::P2b { ballot_num, to } = &mut delivery.message {
+        *ballot_num = Some(to.ballot);
+    }
+    delivery.proceed(leader);
+}
+
+/// Credits a repeated `p2b` to an acceptor that has not voted.
+fn count_duplicates(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Message::P2b { to, .. } = delivery.message
+        && let ProcessId::Acceptor(from) = delivery.from
+        && let Some(commander) = leader.commanders.get(&to)
+        && !commander.waitfor.contains(from)
+        && let Some(other) = commander.waitfor.iter().next()
+    {
+        delivery.from = other.into();
+    }
+    delivery.proceed(leader);
+}
+
+/// Removes all pvalues from `adopted`.
+fn ignore_pvalues(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Message::Adopted { pvalues, .. } = &mut delivery.message {
+        *pvalues = SharedSet::new();
+    }
+    delivery.proceed(leader);
+}
+
+/// Leaves only the lowest pvalue of each slot in `adopted`.
+fn pmax_lowest(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Message::Adopted { pvalues, .. } = &mut delivery.message {
+        *pvalues = pmin(pvalues);
+    }
+    delivery.proceed(leader);
+}
+
+/// Removes from `adopted` the pvalues of the slots for which the leader has a proposal.
+fn prefer_own_proposal(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Message::Adopted { pvalues, .. } = &mut delivery.message {
+        pvalues.retain(|pvalue| !leader.proposals.contains_key(&pvalue.slot));
+    }
+    delivery.proceed(leader);
+}
+
+/// Forgets the proposal for a slot when another one arrives.
+fn overwrite_proposal(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    if let Message::Propose { slot, .. } = delivery.message {
+        leader.proposals.remove(&slot);
+    }
+    delivery.proceed(leader);
+}
+
+/// Uses the id of leader 0 in the election that a preemption starts. See also [`run_for_office`].
+fn no_tiebreak(leader: &mut Leader, delivery: &mut Delivery<'_>) {
+    match delivery.message {
+        Message::Preempted { .. } => as_leader_0(leader, |leader| delivery.proceed(leader)),
+        _ => delivery.proceed(leader),
+    }
+}
+
+/// Like [`Leader::run_for_office`], but subject to [`Bug::NoTiebreak`].
+pub(crate) fn run_for_office(leader: &mut Leader, ctx: &ProtocolContext, effects: &mut Effects) {
+    if ctx.options.has_bug(Bug::NoTiebreak) {
+        as_leader_0(leader, |leader| leader.run_for_office(ctx, effects));
+    } else {
+        leader.run_for_office(ctx, effects);
+    }
+}
+
+fn as_leader_0(leader: &mut Leader, step: impl FnOnce(&mut Leader)) {
+    let id = std::mem::replace(&mut leader.id, LeaderId(0));
+    step(leader);
+    leader.id = id;
+}
+
+/// Returns the pvalue with the lowest ballot for each slot.
+fn pmin(pvalues: &SharedSet<PValue>) -> SharedSet<PValue> {
+    let lowest = |pvalue: &PValue| pvalues.range(PValue::range_for_slot(pvalue.slot)).next();
+    pvalues.iter().filter_map(lowest).copied().collect()
+}
+
+/// Forgets the proposals for the slots that a decision makes ready, so that none is seen to lose.
+fn no_repropose(replica: &mut Replica, delivery: &mut Delivery<'_>) {
+    if let Message::Decision { slot: decided, .. } = delivery.message {
+        let mut slot = replica.slot_out;
+        while slot == decided || replica.decisions.contains_key(&slot) {
+            replica.proposals.remove(&slot);
+            slot = slot.next();
+        }
+    }
+    delivery.proceed(replica);
+}
+
+/// Undoes the executions of a decision, and repeats them with the skipped duplicates in between.
+fn no_dedup(replica: &mut Replica, delivery: &mut Delivery<'_>) {
+    let Message::Decision { .. } = delivery.message else {
+        return delivery.proceed(replica);
+    };
+    let before = replica.clone();
+    delivery.proceed(replica);
+
+    let effects = &mut *delivery.effects;
+    (replica.app, replica.log) = (before.app, before.log);
+    effects
+        .sent
+        .retain(|(_, sent)| !matches!(sent, Message::Response { .. }));
+    for branch in std::mem::take(&mut effects.branches) {
+        if let HandlerBranch::Replica(
+            ReplicaBranch::Perform { slot, command }
+            | ReplicaBranch::SkipDuplicate { slot, command },
+        ) = branch
+        {
+            effects.record_branch(ReplicaBranch::Perform { slot, command });
+            replica.execute(delivery.ctx, command, effects);
+        } else {
+            effects.record_branch(branch);
+        }
+    }
+}
+
+/// Answers a `get` at once, although the replica may not have learned the latest writes.
+fn local_reads(replica: &mut Replica, delivery: &mut Delivery<'_>) {
+    if let Message::Request { command } = delivery.message
+        && let Some(read) = delivery.ctx.command(command)
+        && let Op::Get { .. } = read.op
+    {
+        let result = read.op.perform(&mut replica.app);
+        let effects = &mut *delivery.effects;
+        effects.record_branch(ReplicaBranch::LocalRead { command });
+        respond(delivery.ctx, command, result, effects);
+    } else {
+        delivery.proceed(replica);
+    }
+}
