@@ -292,7 +292,7 @@ impl PageFrameBuilder<'_> {
 
     fn question_frames(&self, question: &QuestionSpec) -> Vec<LessonFrame> {
         let CompiledPage { start, end, .. } = self.compiled;
-        let choices = QuizChoice::shuffled_choices(question);
+        let choices = QuizChoice::in_display_order(self.lesson, self.index, question);
         let text = format!("{} {}", self.page().say, question.ask);
         vec![
             self.build_frame(FrameKind::Question(choices.clone()), start, text.trim()),

@@ -1,6 +1,7 @@
 //! Multiple-choice questions in lessons.
 
-use crate::syntax::{ChoiceSpec, QuestionSpec};
+use crate::sim::rng::Rng;
+use crate::syntax::{ChoiceSpec, Lesson, Page, QuestionSpec};
 
 /// One possible answer to a question.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -14,28 +15,30 @@ pub struct QuizChoice {
 }
 
 impl QuizChoice {
-    /// Returns the choices of `question` in display order.
+    /// Returns the choices of `question`, which is on the page at `index`, in display order.
     ///
-    /// The order is shuffled deterministically, so the whole class sees the same one.
-    pub(super) fn shuffled_choices(question: &QuestionSpec) -> Vec<Self> {
+    /// Among a lesson's questions with n choices, each group of n has one right answer in each
+    /// position. Their order looks random, but the whole class sees the same one.
+    pub(super) fn in_display_order(
+        lesson: &Lesson,
+        index: usize,
+        question: &QuestionSpec,
+    ) -> Vec<Self> {
+        let count = question.wrong.len() + 1;
+        let earlier = lesson.pages[..index].iter().filter_map(Page::question);
+        let turn = earlier.filter(|it| it.wrong.len() + 1 == count).count();
+        let seed: usize = lesson.id.bytes().map(usize::from).sum();
+        let mut rng = Rng::new((seed + turn / count) as u64);
+        let mut positions: Vec<usize> = (0..count).collect();
+        positions.sort_by_cached_key(|_| rng.next_u64());
+
         let new = |choice: &ChoiceSpec, is_correct| Self {
             text: choice.text.to_string(),
             feedback: choice.why.to_string(),
             is_correct,
         };
-        let mut choices = vec![new(&question.right, true)];
-        choices.extend(question.wrong.iter().map(|choice| new(choice, false)));
-        let seed = stable_hash(0, &question.ask);
-        choices.sort_by_key(|choice| stable_hash(seed, &choice.text));
+        let mut choices: Vec<Self> = question.wrong.iter().map(|it| new(it, false)).collect();
+        choices.insert(positions[turn % count], new(&question.right, true));
         choices
     }
-}
-
-/// FNV-1a with a final mixing step. The standard library's hashers may change between releases.
-fn stable_hash(seed: u64, text: &str) -> u64 {
-    let mut hash = 0xcbf2_9ce4_8422_2325 ^ seed;
-    for byte in text.bytes() {
-        hash = (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-    }
-    (hash ^ (hash >> 29)).wrapping_mul(0x94d0_49bb_1331_11eb) ^ (hash >> 32)
 }
