@@ -115,11 +115,9 @@ pub(super) fn pseudocode_line_picker(run: &RunTree) -> Picker {
             continue;
         };
         let entry = PickerEntry::new(line.text, Command::OpenAnswer(Arc::clone(lesson), page));
-        let detail = format!(
-            "Enter shows what goes wrong without this line: {}, page {page}.",
-            lesson.title
-        );
-        entries.push(entry.with_group(role).with_detail(detail));
+        entries.push(entry.with_group(role));
     }
-    Picker::new("Pseudocode", entries)
+    let mut picker = Picker::new("Pseudocode: Enter shows why a line is needed", entries);
+    picker.is_paged = true;
+    picker
 }

@@ -32,8 +32,6 @@ pub(super) enum PanelSpaceRequest {
     IfRoom,
     /// Enough space to be shown, even if the cluster has to collapse into tables.
     Required,
-    /// All space except what the collapsed cluster needs.
-    FullWidth,
     /// The space of the cluster as well.
     Maximized,
 }
@@ -63,18 +61,14 @@ impl ScreenLayout {
             PanelSpaceRequest::IfRoom | PanelSpaceRequest::Required => {
                 side_column_width(model, area.width)
             }
-            PanelSpaceRequest::Hidden
-            | PanelSpaceRequest::FullWidth
-            | PanelSpaceRequest::Maximized => None,
+            PanelSpaceRequest::Hidden | PanelSpaceRequest::Maximized => None,
         };
         let [main, side] = Layout::horizontal([Fill(1), Length(side_width.unwrap_or(0))])
             .areas(body.inner(Margin::new(0, margin)));
         let has_panel = match request {
             PanelSpaceRequest::Hidden => false,
             PanelSpaceRequest::IfRoom => area.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL,
-            PanelSpaceRequest::Required
-            | PanelSpaceRequest::FullWidth
-            | PanelSpaceRequest::Maximized => true,
+            PanelSpaceRequest::Required | PanelSpaceRequest::Maximized => true,
         };
         Self {
             header,
@@ -106,10 +100,9 @@ pub(super) fn used_area(
                 MAX_HEIGHT_WITH_SIDE_COLUMN,
             )
         }
-        PanelSpaceRequest::IfRoom
-        | PanelSpaceRequest::Required
-        | PanelSpaceRequest::FullWidth
-        | PanelSpaceRequest::Maximized => return screen,
+        PanelSpaceRequest::IfRoom | PanelSpaceRequest::Required | PanelSpaceRequest::Maximized => {
+            return screen;
+        }
     };
     screen.centered(Max(size.width), Max(size.height))
 }
@@ -126,14 +119,10 @@ fn widest_row_width(model: &RunViewModel<'_>) -> u16 {
 pub(super) fn split_off_bottom_panel(
     model: &RunViewModel<'_>,
     area: Rect,
-    request: PanelSpaceRequest,
 ) -> ([Rect; 2], ClusterDisplayMode) {
     let split = |rows| Layout::vertical([Length(rows), Fill(1)]).areas(area);
     let spacious: [Rect; 2] = split(area.height.saturating_sub(PREFERRED_PANEL_ROWS));
-    if request != PanelSpaceRequest::FullWidth
-        && model.has_visible_processes()
-        && cluster::fits_as_boxes(model, spacious[0])
-    {
+    if model.has_visible_processes() && cluster::fits_as_boxes(model, spacious[0]) {
         return (spacious, ClusterDisplayMode::Boxes);
     }
     let mut rows = cluster::tables_height(model, TableBorder::Rounded);

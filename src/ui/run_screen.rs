@@ -152,9 +152,6 @@ impl<'a> RunWidget<'a> {
         let has_side_column = side_column_width(self.model, screen_width).is_some();
         let shows_details = self.model.view.shows_concept(HideableConcept::Details);
         match (self.app.overlay(), self.app.panel_state().size) {
-            (Some(Overlay::Picker(picker)), _) if menu::picker_needs_full_width(picker) => {
-                PanelSpaceRequest::FullWidth
-            }
             (Some(Overlay::Picker(_) | Overlay::Options(_)), _) => PanelSpaceRequest::Required,
             (Some(Overlay::FaultMenu(_)), _) if has_side_column => PanelSpaceRequest::Required,
             (_, PanelSize::Maximized) => PanelSpaceRequest::Maximized,
@@ -208,7 +205,7 @@ impl<'a> RunWidget<'a> {
                 return self.draw_menu_or_bottom_panel(area, buf, state);
             }
             let panel;
-            ([area, panel], mode) = split_off_bottom_panel(self.model, area, request);
+            ([area, panel], mode) = split_off_bottom_panel(self.model, area);
             self.draw_menu_or_bottom_panel(panel, buf, state);
         } else if self.text.is_none() && layout.side_column.is_none() {
             mode = ClusterDisplayMode::BoxesWithGrids;

@@ -71,6 +71,9 @@ impl Overlay {
     /// Handles a key press. Returning a command closes the overlay.
     pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
         match (self, key) {
+            (Self::Picker(picker), Key::PageUp | Key::PageDown) if picker.is_paged => {
+                picker.handle_key(key)
+            }
             // A presenter with only a clicker must be able to get out of anything.
             (_, Key::PageUp | Key::PageDown | Key::Esc)
             | (Self::Search(_), Key::SPACE | Key::Enter) => Ok(Some(Command::Cancel)),

@@ -8,12 +8,17 @@ use crate::app::key::Key;
 use super::ranking::{Document, rank};
 use super::text_input::TextInput;
 
+/// The number of entries by which Page Up and Page Down move. That many fit on any screen.
+const PAGE_LENGTH: usize = 15;
+
 /// A list with one selected entry.
 pub struct Picker {
     /// The heading.
     pub title: String,
     /// The index of the selected entry among [`Self::visible_entries`].
     pub selected: usize,
+    /// Whether the list is read like a document: on the whole screen, and page by page.
+    pub is_paged: bool,
     entries: Vec<PickerEntry>,
     /// The indices of the entries that match the filter, best first. Empty if it selects nothing.
     matches: Vec<usize>,
@@ -114,6 +119,7 @@ impl Picker {
         Self {
             title: title.into(),
             selected: 0,
+            is_paged: false,
             entries,
             matches: Vec::new(),
             filter: None,
@@ -208,12 +214,20 @@ impl Picker {
             Some(Command::Move(Move::Down)) => {
                 CycleDirection::Next.neighbor_index(self.selected, len)
             }
+            Some(Command::Move(Move::Retreat)) if self.selected > 0 => {
+                self.selected.saturating_sub(PAGE_LENGTH)
+            }
+            Some(Command::Move(Move::Advance)) if self.selected + 1 < len => {
+                (self.selected + PAGE_LENGTH).min(len - 1)
+            }
             Some(Command::Move(Move::First)) => 0,
             Some(Command::Move(Move::Last)) => len.saturating_sub(1),
             Some(Command::Move(Move::Confirm | Move::Step)) => {
                 return Ok(self.activate_row(self.selected));
             }
-            Some(Command::Quit) => return Ok(Some(Command::Cancel)),
+            Some(Command::Quit | Command::Move(Move::Retreat | Move::Advance)) => {
+                return Ok(Some(Command::Cancel));
+            }
             _ => return Err(InputError::OverlayIsOpen),
         };
         Ok(None)

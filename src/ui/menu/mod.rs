@@ -9,15 +9,13 @@ use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
 use crate::app::{OptionsMenu, Overlay, Picker, PickerEntry};
 
-use super::text::{display_width, markdown_lines, wrapped_paragraph};
+use super::text::{markdown_lines, wrapped_paragraph};
 use super::theme::DIM;
 use super::{ClickAreas, help};
 use list::{GroupedList, ListRow};
 
 pub(super) use faults::draw_compact_fault_menu;
 
-/// Maximum label width that fits in the side column.
-const MAX_SIDE_COLUMN_LABEL_WIDTH: u16 = 36;
 /// Minimum width for showing the selected entry's details beside the list instead of below it.
 const MIN_WIDTH_FOR_DETAILS_BESIDE: u16 = 76;
 const DETAIL_ROWS: u16 = 4;
@@ -49,18 +47,10 @@ pub(super) fn draw_overlay(
 pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
     match overlay {
         Overlay::Help(_) => true,
+        Overlay::Picker(picker) if picker.is_paged => true,
         Overlay::Picker(picker) => picker.all_entries().iter().any(PickerEntry::is_folder),
         _ => false,
     }
-}
-
-/// Returns `true` if the entries of `picker` are too long for the side column.
-pub(super) fn picker_needs_full_width(picker: &Picker) -> bool {
-    let mut entries = picker
-        .all_entries()
-        .iter()
-        .filter(|entry| !entry.detail.is_empty());
-    entries.any(|entry| display_width(&entry.label) > MAX_SIDE_COLUMN_LABEL_WIDTH)
 }
 
 fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
