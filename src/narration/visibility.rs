@@ -20,11 +20,13 @@ pub enum HideableConcept {
     /// Whatever else the sandbox adds to the slides: further state, the tags on stable fields,
     /// remarks on the cluster, and violations of invariants other than agreement.
     Details,
+    /// Marks in the vote grid for the votes that a promise rules out. The sandbox has none.
+    Promises,
 }
 
 impl HideableConcept {
-    /// All concepts.
-    pub const ALL: [Self; 5] = [
+    /// The concepts that the sandbox shows.
+    const DEFAULT: [Self; 5] = [
         Self::Chosen,
         Self::Status,
         Self::Rules,
@@ -40,6 +42,7 @@ impl HideableConcept {
             Self::Rules => "rules",
             Self::Clients => "clients",
             Self::Details => "details",
+            Self::Promises => "promises",
         }
     }
 }
@@ -108,10 +111,18 @@ pub enum ViewItem {
 }
 
 impl ViewItem {
+    /// The items that are displayed only if a page lists them.
+    const OPTIONAL: [Self; 3] = [
+        Self::Concept(HideableConcept::Promises),
+        Self::GroupField(ProcessGroup::Replicas, ProcessField::SlotIn),
+        Self::GroupField(ProcessGroup::Replicas, ProcessField::SlotOut),
+    ];
+
     /// Returns every item that exists in `cluster`.
     pub(crate) fn all_in_cluster(cluster: Cluster) -> impl Iterator<Item = Self> {
         let per_process = cluster.processes().flat_map(Self::fields_of_process);
-        Self::default_view_items().chain(per_process)
+        let general = Self::default_view_items().chain(Self::OPTIONAL);
+        general.chain(per_process)
     }
 
     /// Returns one item for each field of `process`.
@@ -122,7 +133,7 @@ impl ViewItem {
 
     /// Returns the items that make up the sandbox's view, in a cluster of any size.
     pub(super) fn default_view_items() -> impl Iterator<Item = Self> {
-        let concepts = HideableConcept::ALL.into_iter().map(Self::Concept);
+        let concepts = HideableConcept::DEFAULT.into_iter().map(Self::Concept);
         concepts.chain(
             ProcessGroup::ALL
                 .into_iter()
@@ -154,6 +165,7 @@ impl FromStr for ViewItem {
             .split_once('.')
             .and_then(|(owner, _)| owner.parse::<ProcessId>().ok());
         Self::default_view_items()
+            .chain(Self::OPTIONAL)
             .chain(process.into_iter().flat_map(Self::fields_of_process))
             .find(|item| item.to_string() == text)
             .ok_or_else(|| UnknownViewItem(text.to_owned()))

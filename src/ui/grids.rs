@@ -12,7 +12,7 @@ use crate::protocol::CommandId;
 
 use super::highlight::highlight_notation;
 use super::text::{display_width, draw_lines, heading_line, pad_to_width, truncate};
-use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
+use super::theme::{self, BOLD, DIM, FAULT, PLAIN, VIOLATION};
 
 const LOG_LABEL_WIDTH: u16 = 7;
 const MIN_LOG_CELL_WIDTH: u16 = 4;
@@ -248,9 +248,13 @@ impl<'a> VoteGrid<'a> {
         let label = truncate(&self.row_label(row), label_width - 1);
         let mut line = highlight_notation(self.model, &label, PLAIN);
         pad_to_width(&mut line, label_width);
-        for has_accepted in &row.accepted_by {
+        let world = self.model.world();
+        let shows_promises = self.model.view.shows_concept(HideableConcept::Promises);
+        for (id, has_accepted) in world.cluster().acceptors().zip(&row.accepted_by) {
             line.extend(if *has_accepted {
                 centered_cell("✓", cell_width, theme::command_style(row.pvalue.command))
+            } else if shows_promises && world.promised_ballot(id) > Some(row.pvalue.ballot) {
+                centered_cell("✗", cell_width, FAULT)
             } else {
                 centered_cell("·", cell_width, DIM)
             });

@@ -179,6 +179,8 @@ impl Guide {
 
     fn step_key_hint(&self) -> KeyHint {
         let step = |label: &str| KeyHint::labeled(Move::Step, label);
+        let step_number = |index| self.work.frame(index).run.step_number();
+        let is_one_step = || step_number(self.frame_index + 1) == step_number(self.frame_index) + 1;
         match (&self.frame().next_label, self.action_toward_next_frame()) {
             _ if self.is_at_last_frame() => match self.ending {
                 Ending::Stop => step("next").available_if(false),
@@ -187,7 +189,7 @@ impl Guide {
             },
             _ if self.result_index() == Some(self.frame_index + 1) => step("your result"),
             (Some(label), _) => step(label),
-            (None, Some(Action::Deliver(_))) => step("deliver"),
+            (None, Some(Action::Deliver(_))) if is_one_step() => step("deliver"),
             (None, _) => step("next"),
         }
     }
