@@ -15,6 +15,9 @@ const FULL_RUN_ADVICE: &str =
 const RETRY_AT_ONCE_REMARK: &str =
     "Figure 7 retries at once, so the leaders keep taking over from each other.";
 
+const MISSED_P1A_REMARK: &str =
+    "Lamport's acceptor would vote without the p1a. Try :rule p2a at_least";
+
 /// A line of status text below the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StatusLine {
@@ -125,6 +128,9 @@ fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
     }
     if model.run.last_step().is_some_and(Step::retries_at_once) {
         return Some(StatusLine::new(StatusLineTopic::Note, RETRY_AT_ONCE_REMARK));
+    }
+    if model.run.last_step().is_some_and(Step::rejects_higher_p2a) {
+        return Some(StatusLine::new(StatusLineTopic::Note, MISSED_P1A_REMARK));
     }
     let remark = stale_leader_remark(model.world())?;
     let earlier = model

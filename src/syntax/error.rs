@@ -42,7 +42,14 @@ impl ActionError {
         typed: &str,
         names: impl IntoIterator<Item = &'a str>,
     ) -> Self {
-        Self::new(unknown_name_message(kind, typed, names))
+        let message = match typed.to_ascii_lowercase().as_str() {
+            "prepare" => "we call prepare `p1a`: try `elect L0; deliver L0>A0 p1a`",
+            "promise" => "we call a promise `p1b`, as in `deliver A0>L0 p1b`",
+            "accept" => "we call an accept request `p2a`, as in `deliver L0>A0 p2a`",
+            "accepted" => "we call the accepted reply `p2b`, as in `deliver A0>L0 p2b`",
+            _ => &unknown_name_message(kind, typed, names),
+        };
+        Self::new(message)
     }
 }
 

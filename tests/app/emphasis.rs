@@ -266,7 +266,7 @@ fn slides_tell_a_message_in_flight_from_one_that_has_arrived() {
 fn refusal_with_a_lower_ballot_is_a_rejection() {
     sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; deliver L0>A2 p2a")
         .shows("rejects 0.0")
-        .shows("p2b(none, 1)");
+        .shows("p2b(none,1)");
 }
 
 #[test]

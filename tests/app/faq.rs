@@ -59,6 +59,18 @@ fn at_least_16_of_20_whole_questions_rank_their_answer_near_the_top() {
 }
 
 #[test]
+fn terms_of_other_courses_find_the_entries_that_use_ours() {
+    for (term, title) in [
+        ("proposers", "Why have more than one leader?"),
+        ("learner", "What if a replica crashes or falls behind?"),
+        ("value", "Must commands be deterministic?"),
+        ("prepare", "Can an acceptor vote without a p1a?"),
+    ] {
+        assert!(listed(&search(term)).contains(&title.to_owned()), "{term}");
+    }
+}
+
+#[test]
 fn query_without_matches_shows_all_topics() {
     let mut session = search("What about my toaster?");
     session

@@ -518,3 +518,24 @@ fn jump_list_has_the_captions_of_other_branches() {
     session.press("j").pick("Keep me.");
     assert_eq!(session.run_tree().caption(), Some("Keep me."));
 }
+
+#[test]
+fn lamports_name_for_a_message_leads_to_ours() {
+    for (line, name) in [
+        ("prepare L0 A0", "`p1a`"),
+        ("deliver L0>A0 accept", "`p2a`"),
+    ] {
+        let mut session = sandbox();
+        session.enter(":", line).shows(name);
+    }
+}
+
+#[test]
+fn rejection_for_a_missed_p1a_names_the_option_that_accepts_instead() {
+    let election = "propose L0 1 put k v; elect L0; phase1 L0 A0 A1";
+    let mut session = sandbox();
+    session.apply(election).apply("deliver L0>A2 p2a");
+    session.shows("A2 rejects").shows(":rule p2a at_least");
+    session.apply("elect L1; deliver L1>A1 p1a; deliver L0>A1 p2a");
+    session.shows("A1 rejects").does_not_show("at_least");
+}

@@ -17,6 +17,15 @@ const STOP_WORDS: &str = "a about an and are as at be been by can could did do d
     happen happens has have how i if in is it its me my of on or s should so t that the their them \
     then there they this to was we were what when which who why will with would you";
 
+/// Terms from Lamport's papers and from other courses, each with the term that we use for it.
+const SYNONYMS: [(&str, &str); 5] = [
+    ("prepare", "p1a"),
+    ("proposer", "leader"),
+    ("learner", "replica"),
+    ("value", "command"),
+    ("instance", "slot"),
+];
+
 /// The searchable text of one entry.
 pub(super) struct Document {
     words: Vec<Word>,
@@ -45,8 +54,11 @@ impl Document {
     }
 
     fn frequency(&self, term: &Word) -> f32 {
+        let singular = term.text.trim_end_matches('s');
+        let synonym = SYNONYMS.iter().find(|(other, _)| *other == singular);
+        let synonym = synonym.map(|(_, ours)| *ours);
         let frequencies = self.words.iter().map(|word| {
-            if word.stem == term.stem {
+            if word.stem == term.stem || synonym == Some(&word.stem) {
                 word.weight
             } else if word.text.starts_with(&term.text) {
                 word.weight * PREFIX_WEIGHT
@@ -98,7 +110,7 @@ fn query_terms(query: &str) -> Vec<Word> {
 
 fn split_words(text: &str, weight: f32) -> impl Iterator<Item = Word> {
     let stemmer = Stemmer::create(Algorithm::English);
-    let words = text.split(|char: char| !char.is_alphanumeric());
+    let words = text.split(|char: char| !char.is_alphanumeric() && char != '_');
     words.filter(|word| !word.is_empty()).map(move |word| {
         let text = word.to_lowercase();
         let stem = stemmer.stem(&text).into_owned();
