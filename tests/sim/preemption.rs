@@ -13,7 +13,7 @@ use crate::common::random_run::Schedule;
 
 const L0: LeaderId = LeaderId(0);
 
-/// Returns the ballot of `leader` if it is active or scouting.
+/// Returns the ballot of `leader` if it is active or in phase 1.
 fn leading_ballot(world: &World, leader: LeaderId) -> Option<Ballot> {
     let state = &world.leader(leader)?.state;
     (state.active || state.scouts.contains_key(&state.ballot_num)).then_some(state.ballot_num)
