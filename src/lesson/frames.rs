@@ -26,6 +26,8 @@ pub struct LessonFrame {
     pub is_statement: bool,
     /// The run up to the state that is shown, or the initial state of a timed experiment.
     pub run: RunTree,
+    /// The number of the page's first step after its `setup`.
+    pub first_step: u32,
     /// The part of a timed experiment that is shown. It has the run that is on screen.
     pub timed_part: Option<Arc<TimedPart>>,
     /// The labels and the visible parts of the cluster.
@@ -333,6 +335,7 @@ impl PageFrameBuilder<'_> {
             shows_vote_table,
             narrates_last_step: self.narrates_last_step(run, &view),
             run: run.clone(),
+            first_step: self.compiled.start.step_number() + 1,
             timed_part: None,
             view,
             next_label: None,

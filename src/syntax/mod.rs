@@ -42,7 +42,7 @@ pub use markdown::{
 pub use message_description::format_message;
 pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, NewRunSpec, Page, PageKind,
-    PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
+    PagePanel, PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
 };
 pub use position::Position;
 pub use predicate::{format_predicate, format_reach, parse_reach, reach_example};

@@ -52,9 +52,9 @@ pub struct Page {
     pub shows: Option<Vec<ViewItem>>,
     /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
     pub hides: Option<BTreeSet<MessageKind>>,
-    /// Whether the Costs panel is open on this page.
+    /// The panels that take the place of the cluster, from top to bottom.
     #[serde(default)]
-    pub shows_costs: bool,
+    pub panels: Vec<PagePanel>,
 
     /// Lists the page in the FAQ, with its title as the question.
     pub faq: Option<FaqListing>,
@@ -118,6 +118,16 @@ pub enum PageKind {
     Question(QuestionSpec),
     /// The learner steers the run to a goal.
     Task(TaskSpec),
+}
+
+/// A panel that a [`Page`] can show in place of the cluster.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PagePanel {
+    /// The sequence diagram of the steps after the page's `setup`.
+    Sequence,
+    /// The messages and message delays of each command and election.
+    Costs,
 }
 
 /// The state that a [`Page`] starts from.

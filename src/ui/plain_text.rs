@@ -4,9 +4,9 @@ use ratatui::layout::Size;
 use ratatui::text::Line;
 
 use crate::app::{App, ChoiceRow, Overlay, PanelSize};
-use crate::syntax::strip_markdown;
+use crate::syntax::{PagePanel, strip_markdown};
 
-use super::panel::TabbedPanel;
+use super::panel::{TabbedPanel, cost_table_lines};
 use super::{help, home, menu};
 
 /// The room that a panel gets. A list of steps ends near the current one.
@@ -26,6 +26,10 @@ pub fn body_lines(app: &App) -> Vec<String> {
         (None, None) => to_strings(home::menu_lines(app)),
         (None, Some(model)) => {
             let mut lines = lesson_text_lines(app);
+            // Line mode narrates every step, so it needs no sequence diagram.
+            if model.page_panels().contains(&PagePanel::Costs) {
+                lines.extend(to_strings(cost_table_lines(&model, PANEL_SIZE.height)));
+            }
             if app.panel_state().size != PanelSize::Automatic {
                 let panel = TabbedPanel::new(&model, *app.panel_state());
                 lines.extend(to_strings(panel.tab_lines(PANEL_SIZE, &mut 0)));

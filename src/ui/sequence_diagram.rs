@@ -13,6 +13,7 @@
 
 use std::ops::RangeInclusive;
 
+use ratatui::layout::Size;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Borders;
@@ -24,13 +25,13 @@ use crate::protocol::ProcessId;
 use crate::sim::{ActionClass, Envelope, State, Step, World};
 use crate::timeline::RunTree;
 
-use super::highlight::{highlight_notation, message_style};
+use super::highlight::{highlight_ballots_and_leaders, highlight_notation, message_style};
 use super::text::{junction_symbol, truncate};
 use super::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 
 /// The least and the greatest distance between two lifelines, in columns.
 const MIN_PITCH: usize = 3;
-pub(super) const MAX_PITCH: usize = 10;
+const MAX_PITCH: usize = 10;
 /// The captions get this many columns before the lifelines move further apart.
 const PREFERRED_CAPTION_WIDTH: usize = 24;
 const MIN_CAPTION_WIDTH: usize = 9;
@@ -54,8 +55,7 @@ pub(super) fn sequence_diagram_lines(
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
     }
-    let pitch = width.saturating_sub(PREFERRED_CAPTION_WIDTH) / processes.len().max(1);
-    let lifelines = Lifelines::new(model, processes, pitch.clamp(MIN_PITCH, MAX_PITCH));
+    let lifelines = Lifelines::new(model, processes, width);
     let caption_width = width.saturating_sub(lifelines.width()) as u16;
 
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
@@ -73,6 +73,27 @@ pub(super) fn sequence_diagram_lines(
         }
         lines.push(line);
     }
+    lines
+}
+
+/// Returns the diagram of a lesson's page, which fills `size`. Every displayed process has a
+/// lifeline from the start, so that nothing moves while the diagram builds up.
+pub(super) fn page_diagram_lines(model: &RunViewModel<'_>, size: Size) -> Vec<Line<'static>> {
+    let processes = model.world().cluster().processes();
+    let processes = processes.filter(|process| model.view.shows_process(*process));
+    let lifelines = Lifelines::new(model, processes.collect(), size.width.into());
+    let caption_width = size.width.saturating_sub(lifelines.width() as u16);
+    let end = model.run.step_number() + 1;
+    let first = model.frame.map_or(1, |frame| frame.first_step);
+    let first = first.max((end + 1).saturating_sub(size.height.into()));
+
+    let mut lines = vec![highlight_ballots_and_leaders(&lifelines.header(), BOLD)];
+    for step in (first..end).filter_map(|number| model.run.step_at(number)) {
+        let mut line = lifelines.row_with_arrows(step);
+        line.extend(step_caption(model, step, caption_width));
+        lines.push(line);
+    }
+    lines.resize(size.height.into(), lifelines.empty_row(model.world()));
     lines
 }
 
@@ -153,15 +174,17 @@ pub(super) struct Lifelines<'a> {
 type Cells = Vec<(&'static str, Style)>;
 
 impl<'a> Lifelines<'a> {
+    /// Spreads `processes` over the part of `width` columns that the captions don't need.
     pub(super) fn new(
         model: &'a RunViewModel<'a>,
         processes: Vec<ProcessId>,
-        pitch: usize,
+        width: usize,
     ) -> Self {
+        let pitch = width.saturating_sub(PREFERRED_CAPTION_WIDTH) / processes.len().max(1);
         Self {
             model,
             processes,
-            pitch,
+            pitch: pitch.clamp(MIN_PITCH, MAX_PITCH),
         }
     }
 

@@ -18,8 +18,8 @@ use crate::sim::{ActionClass, Envelope, Step};
 use super::display_options::DisplayOptions;
 use super::highlight::{highlight_notation, message_style};
 use super::sequence_diagram::{
-    Lifelines, MAX_PITCH, StepMargin, ending_message, shown_processes, step_caption,
-    step_number_span, takes_part,
+    Lifelines, StepMargin, ending_message, shown_processes, step_caption, step_number_span,
+    takes_part,
 };
 use super::text::{draw_lines, truncate};
 use super::theme::{BOLD, DIM, PLAIN};
@@ -84,7 +84,7 @@ impl<'a> SequenceFigure<'a> {
         Ok(Self {
             model,
             margin: StepMargin::new(model.run, numbers.clone()),
-            lifelines: Lifelines::new(model, processes, MAX_PITCH),
+            lifelines: Lifelines::new(model, processes, usize::MAX),
             numbers,
             transits,
         })

@@ -10,8 +10,8 @@ use super::cluster::{self, ClusterDiagram};
 use super::display_options::DisplayOptions;
 use super::grids::VoteGrid;
 
-/// The size of a timed experiment's plot, with its figures and leaders.
-const TIMED_PART_SIZE: (u16, u16) = (80, 18);
+/// The size of a plot or of a page's panels, which fill any area.
+const PICTURE_SIZE: (u16, u16) = (80, 18);
 
 /// Renders the whole screen at the given size, in columns and rows.
 pub fn render_screen(app: &App, display: DisplayOptions, (width, height): (u16, u16)) -> Buffer {
@@ -38,8 +38,8 @@ pub fn render_cluster_to_fit(
     display: DisplayOptions,
     max_width: u16,
 ) -> Buffer {
-    if model.timed_part().is_some() {
-        let (width, height) = TIMED_PART_SIZE;
+    if model.timed_part().is_some() || !model.page_panels().is_empty() {
+        let (width, height) = PICTURE_SIZE;
         return render_cluster(model, display, (width.min(max_width), height));
     }
     match cluster::render_to_fit(model, max_width) {

@@ -189,8 +189,11 @@ fn screen_problems(session: &mut Session, expected: &Expected) -> Vec<String> {
     for (width, height) in SIZES {
         let frame = Frame::of(session.resize(width, height));
         let model = session.app.view_model().unwrap();
-        let mut found = expected.problems(&frame.to_string(), |change| change.is_on_screen(&frame));
-        let nodes = model.visible_non_client_processes();
+        let has_boxes = model.page_panels().is_empty();
+        let shows = |change: &Change| !has_boxes || change.is_on_screen(&frame);
+        let mut found = expected.problems(&frame.to_string(), shows);
+        let mut nodes = model.visible_non_client_processes();
+        nodes.retain(|_| has_boxes);
         for process in &nodes {
             frame.node_area(*process);
         }

@@ -45,9 +45,10 @@ fn timed_mode_starts_playing_and_plots_throughput() {
 }
 
 #[test]
-fn t_plots_throughput_on_a_page_that_shows_the_costs() {
+fn t_plots_throughput_in_the_costs_panel_of_a_page() {
     let mut session = Session::lesson(&lesson("costs"));
-    session.enter("j", "3").shows("[t] plots throughput");
+    session.enter("j", "3").repeat("tab", 5);
+    session.shows("[t] plots throughput");
     play(session.press("t"), 3).shows("Commands per second");
     session.press("esc").does_not_show("Commands per second");
 }

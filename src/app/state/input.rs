@@ -83,9 +83,7 @@ impl App {
         let frame_index = |app: &Self| Some(app.session()?.guide()?.frame_index());
         let frame_before = frame_index(self);
 
-        let showed_costs = self.is_on_costs_page();
         let result = handler(self);
-        self.follow_page_with_panel(showed_costs);
         self.was_input_rejected = result.is_err();
         self.show_error(result);
 

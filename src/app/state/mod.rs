@@ -18,7 +18,7 @@ use super::keymap::KeyHint;
 use super::library::ContentLibrary;
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::overlay::{Overlay, SearchAnswer};
-use super::panel::{PanelState, PanelTab};
+use super::panel::PanelState;
 use super::save_data::SaveData;
 use super::session::{Heading, Session};
 use super::view_model::RunViewModel;
@@ -158,25 +158,8 @@ impl App {
 
     /// Moves the session on screen to a frame or step, as [`Session::seek`] does.
     pub fn seek(&mut self, position: usize) {
-        let showed_costs = self.is_on_costs_page();
         if let Some(session) = self.sessions.last_mut() {
             session.seek(position);
-        }
-        self.follow_page_with_panel(showed_costs);
-    }
-
-    /// Returns `true` if the lesson on screen, or below its experiment, is on a page about the costs.
-    fn is_on_costs_page(&self) -> bool {
-        let frame = self.sessions.iter().rev().find_map(Session::frame);
-        frame.is_some_and(|frame| frame.page_spec().shows_costs && !frame.is_result())
-    }
-
-    /// Opens the Costs panel on entering a page that shows it, and closes it on leaving that page.
-    fn follow_page_with_panel(&mut self, showed_costs: bool) {
-        match (showed_costs, self.is_on_costs_page()) {
-            (false, true) => self.panel.open_tab(PanelTab::Costs),
-            (true, false) => self.panel.reset_size_and_scroll(),
-            (true, true) | (false, false) => {}
         }
     }
 

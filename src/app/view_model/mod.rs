@@ -15,6 +15,7 @@ use crate::lesson::{LessonFrame, TimedPart};
 use crate::narration::HideableConcept;
 use crate::narration::{SpoilerLevel, ViewOptions};
 use crate::sim::{Action, Clock, Envelope, Machine, State, Step, World};
+use crate::syntax::PagePanel;
 use crate::timeline::RunTree;
 
 use super::digit_keys::DigitKeys;
@@ -29,6 +30,8 @@ pub struct RunViewModel<'a> {
     /// The fields and concepts that are visible.
     pub view: &'a ViewOptions,
     presentation: PresentationMode<'a>,
+    /// The lesson frame whose picture is drawn. An experiment on a frame may keep its picture.
+    pub frame: Option<&'a LessonFrame>,
     messages: Vec<MessageView<'a>>,
     /// The action that Space applies.
     pub(super) next_action: Option<&'a Action>,
@@ -87,6 +90,10 @@ impl<'a> RunViewModel<'a> {
             run,
             view,
             presentation,
+            frame: match presentation {
+                PresentationMode::Lesson(frame) => Some(frame),
+                _ => None,
+            },
             messages: Vec::new(),
             next_action: None,
             selection: None,
@@ -100,16 +107,15 @@ impl<'a> RunViewModel<'a> {
     /// Returns the model of the same state for a figure, which has no digits and no highlights.
     #[must_use]
     pub fn into_figure(self) -> Self {
-        // A plot is a figure already, and only its lesson frame can draw it.
-        if self.timed_part().is_some() {
-            return self;
-        }
         let presentation = PresentationMode::Figure {
             wired_message: self.wired_message(),
             spoiler_level: self.spoiler_level(),
             shows_votes: self.shows_votes(),
         };
-        Self::new(self.run, self.view, presentation)
+        Self {
+            frame: self.frame,
+            ..Self::new(self.run, self.view, presentation)
+        }
     }
 
     /// Returns the current state of the run.
@@ -195,11 +201,17 @@ impl<'a> RunViewModel<'a> {
 
     /// Returns the part of a timed experiment that the lesson shows, if any.
     pub fn timed_part(&self) -> Option<&'a TimedPart> {
-        match self.presentation {
-            PresentationMode::Lesson(frame) => frame.timed_part.as_deref(),
-            PresentationMode::Interactive { .. }
-            | PresentationMode::Preview
-            | PresentationMode::Figure { .. } => None,
+        self.frame?.timed_part.as_deref()
+    }
+
+    /// Returns the panels that take the place of the cluster, unless the user is picking from it.
+    pub fn page_panels(&self) -> &'a [PagePanel] {
+        let frame = self
+            .frame
+            .filter(|frame| !frame.is_result() && frame.timed_part.is_none());
+        match (frame, &self.selection) {
+            (Some(frame), None) => &frame.page_spec().panels,
+            _ => &[],
         }
     }
 

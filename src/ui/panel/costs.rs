@@ -28,7 +28,7 @@ const MIN_STACKED_PLOT_ROWS: u16 = 6;
 const MAX_STACKED_PLOT_ROWS: u16 = 10;
 
 /// Returns the costs of the newest commands and elections, for a panel of `height` rows.
-pub(super) fn cost_table_lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
+pub(in crate::ui) fn cost_table_lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
     let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
     let costs = model.run.costs();
     let row = |name: String, style: Style, cost: &MessageCost| {
@@ -59,7 +59,6 @@ pub(super) fn cost_table_lines(model: &RunViewModel<'_>, height: u16) -> Vec<Lin
             row(ballot.to_string(), theme::leader_style(ballot.leader), cost)
         }),
     );
-    lines.push(Line::styled("Newest first. [t] plots throughput.", DIM));
     lines
 }
 

@@ -8,7 +8,7 @@ mod state;
 use std::ops::RangeInclusive;
 
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Constraint, Layout, Rect, Size};
+use ratatui::layout::{Constraint, Flex, Layout, Rect, Size};
 use ratatui::text::Line;
 use ratatui::widgets::{StatefulWidget, Widget};
 
@@ -16,18 +16,20 @@ use crate::app::PanelState;
 use crate::app::{ClickTarget, PanelSize, PanelTab, RunViewModel};
 use crate::narration::VoteTable;
 use crate::protocol::Slot;
+use crate::syntax::PagePanel;
 
 use super::grids::{self, LogGridLines, VoteGrid};
-use super::sequence_diagram::sequence_diagram_lines;
+use super::sequence_diagram::{page_diagram_lines, sequence_diagram_lines};
 use super::text::{clipped_column_areas, display_width, draw_lines, heading_line, tab_bar_widget};
 use super::theme::DIM;
 use super::{ClickAreas, RenderState};
 
-pub(super) use costs::LiveMetrics;
+pub(super) use costs::{LiveMetrics, cost_table_lines};
 
 /// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
 const MIN_WIDTH_FOR_SPACED_TABS: u16 = 42;
+const MAX_PAGE_PANEL_WIDTH: u16 = 72;
 /// Height of the vote grid, which fits three ballots.
 const VOTE_GRID_ROWS: u16 = 5;
 /// The number of slots whose votes the Log tab lists.
@@ -66,7 +68,10 @@ impl<'a> TabbedPanel<'a> {
             }
             PanelTab::Costs => match LiveMetrics::new(model) {
                 Some(metrics) => metrics.lines(),
-                None => costs::cost_table_lines(model, height),
+                None => {
+                    let hint = Line::styled("Newest first. [t] plots throughput.", DIM);
+                    [cost_table_lines(model, height), vec![hint]].concat()
+                }
             },
             PanelTab::Code if self.panel.size == PanelSize::Maximized => {
                 code::executed_then_full_code_lines(model, width)
@@ -89,6 +94,24 @@ impl StatefulWidget for TabbedPanel<'_> {
         draw_tab_bar(self.panel, tabs, buf, &mut state.clicks);
         state.panel = self.panel;
         self.draw_selected_tab(body, buf, &mut state.panel.scroll);
+    }
+}
+
+/// Draws the panels that a page shows in place of the cluster. The sequence diagram takes the rows
+/// that the costs leave.
+pub(super) fn draw_page_panels(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+    let area = area.centered_horizontally(Constraint::Max(MAX_PAGE_PANEL_WIDTH));
+    let (panels, costs) = (model.page_panels(), cost_table_lines(model, area.height));
+    let heights = panels.iter().map(|panel| match panel {
+        PagePanel::Sequence => Constraint::Fill(1),
+        PagePanel::Costs => Constraint::Length(costs.len() as u16),
+    });
+    let layout = Layout::vertical(heights).flex(Flex::Center).spacing(1);
+    for (panel, &area) in panels.iter().zip(layout.split(area).iter()) {
+        match panel {
+            PagePanel::Sequence => draw_lines(page_diagram_lines(model, area.as_size()), area, buf),
+            PagePanel::Costs => draw_lines(costs.clone(), area, buf),
+        }
     }
 }
 
