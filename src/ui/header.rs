@@ -13,8 +13,6 @@ use super::text::{display_width, truncate};
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
 use super::timeline_bar::TimelineBar;
 
-/// Minimum width reserved for the page number next to a lesson's title.
-pub(super) const MIN_POSITION_WIDTH: u16 = 13;
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
 
 pub(super) struct Header<'a> {

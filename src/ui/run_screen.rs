@@ -12,7 +12,7 @@ use crate::narration::HideableConcept;
 
 use super::cluster::{ClusterDiagram, ClusterDisplayMode, fits_as_boxes};
 use super::grids::VoteGrid;
-use super::header::{self, Header};
+use super::header::Header;
 use super::key_bar::{HintRow, KeyBar, single_hint_line};
 use super::layout::{PanelSpaceRequest, ScreenLayout, side_column_width, split_off_bottom_panel};
 use super::panel::{self, TabbedPanel};
@@ -280,6 +280,6 @@ pub fn lesson_frame_fits(app: &App, (width, height): (u16, u16)) -> bool {
     let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
     let text_fits =
         super::draw(app, DisplayOptions::default(), buf.area, &mut buf).shows_whole_text;
-    let title_room = width.saturating_sub(header::MIN_POSITION_WIDTH);
-    text_fits && display_width(&app.heading().title) <= title_room
+    let heading = app.heading();
+    text_fits && display_width(&format!(" {}  {} ", heading.title, heading.position)) <= width
 }

@@ -120,7 +120,8 @@ impl Guide {
         }
     }
 
-    /// Returns the page number, or the deliveries that a task has left.
+    /// Returns the page number and the build, as in `23 of 39 (2/4)`, or the deliveries that a task
+    /// has left.
     pub(super) fn position_label(&self) -> String {
         let frame = self.frame();
         let allowance = frame
@@ -131,9 +132,21 @@ impl Guide {
             (None, Ending::Close) => String::new(),
             _ if frame.is_result() => String::new(),
             (None, Ending::Stop | Ending::NextLesson(_)) => {
-                format!("{} of {}", frame.page, frame.lesson.pages.len())
+                let page = format!("{} of {}", frame.page, frame.lesson.pages.len());
+                page + &self.build_label().unwrap_or_default()
             }
         }
+    }
+
+    /// Returns ` (2/4)` on the second of a page's four builds. Questions and tasks have no builds.
+    fn build_label(&self) -> Option<String> {
+        let range = self.work.page_frame_range(self.frame_index);
+        let build = self.frame_index - range.start + 1;
+        let frames = self.frames()[range].iter();
+        let count = frames
+            .take_while(|frame| matches!(frame.kind, FrameKind::Read))
+            .count();
+        (count > 1).then(|| format!(" ({build}/{count})"))
     }
 
     /// Returns the action that leads to the next frame, unless the learner is to find it.
