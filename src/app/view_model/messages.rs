@@ -141,7 +141,12 @@ impl<'a> RunViewModel<'a> {
             state: MessageState::JustDelivered,
             is_new: false,
         };
-        reply.or(self.view.shows_message(envelope).then_some(delivered))
+        // The reply of a hidden acceptor would seem to come from above.
+        let is_shown = match envelope.from {
+            ProcessId::Acceptor(_) if !self.view.shows_process(envelope.from) => false,
+            _ => self.view.shows_message(envelope),
+        };
+        reply.or(is_shown.then_some(delivered))
     }
 
     /// Returns the messages that the last step sent, if they are to be drawn as a fan.
