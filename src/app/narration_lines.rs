@@ -1,8 +1,8 @@
 //! The lines of narration below the cluster.
 
 use crate::narration::{
-    HideableConcept, SpoilerLevel, describe_action, pending_configuration_remark,
-    preview_action_narration, stale_leader_remark, stuck_cluster_hint, timed_stall_hint,
+    SpoilerLevel, describe_action, pending_configuration_remark, preview_action_narration,
+    stale_leader_remark, stuck_cluster_hint, timed_stall_hint,
 };
 use crate::protocol::CommandId;
 use crate::sim::Step;
@@ -77,10 +77,9 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
     let mut lines =
         Vec::from_iter(caption.map(|text| StatusLine::new(StatusLineTopic::Caption, text)));
     lines.extend(last_step_line(model));
-    if model.timed_part().is_some() {
-        lines.extend(stall_hint(model).map(|hint| StatusLine::new(StatusLineTopic::Note, hint)));
-    }
     if !model.is_interactive() {
+        let hint = model.timed_part().and_then(|_| stall_hint(model));
+        lines.extend(hint.map(|hint| StatusLine::new(StatusLineTopic::Note, hint)));
         return lines;
     }
     if model.run.is_full() && model.run.steps_ahead() == 0 {
@@ -106,7 +105,7 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
         };
         lines.push(StatusLine::new(StatusLineTopic::Next, text));
     }
-    if model.spoiler_level() == SpoilerLevel::All && view.shows_concept(HideableConcept::Details) {
+    if model.spoiler_level() == SpoilerLevel::All && model.narrates_details() {
         lines.extend(note_on_the_cluster(model));
     }
     lines
@@ -152,8 +151,7 @@ fn last_step_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(violation) = model.describe_new_violation() {
         return Some(StatusLine::new(StatusLineTopic::Violation, violation));
     }
-    let shows_remarks = model.view.shows_concept(HideableConcept::Details);
-    if shows_remarks && model.is_interactive() && model.run.step_number() == 0 {
+    if model.narrates_details() && model.is_interactive() && model.run.step_number() == 0 {
         return Some(StatusLine::new(
             StatusLineTopic::Last,
             "The cluster has just started. Press Space to take a step.",

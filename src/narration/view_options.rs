@@ -146,6 +146,18 @@ impl ViewOptions {
         }
     }
 
+    /// If `process` is hidden, gives its whole role the fields that any of its peers shows.
+    pub(crate) fn reveal_like_peers(&mut self, process: ProcessId) {
+        let role = ProcessGroup::of_process(process).filter(|_| !self.shows_process(process));
+        for item in self.visible.clone() {
+            if let (ViewItem::Field(peer, field), Some(role)) = (item, role)
+                && ProcessGroup::of_process(peer) == Some(role)
+            {
+                self.visible.insert(ViewItem::GroupField(role, field));
+            }
+        }
+    }
+
     /// Makes the processes and the kind of message of `action` visible.
     pub fn reveal_participants(&mut self, action: &Action) {
         for process in action.involved_processes() {

@@ -74,7 +74,9 @@ impl StatefulWidget for RunWidget<'_> {
 
 impl<'a> RunWidget<'a> {
     pub(super) fn new(app: &'a App, model: &'a RunViewModel<'a>) -> Self {
-        let text = app.text_panel();
+        // An experiment leaves the rows of its page's text blank, so that no box moves.
+        let blank = || model.is_experiment_in_place().then(TextPanel::default);
+        let text = app.text_panel().or_else(blank);
         Self { app, model, text }
     }
 
@@ -108,7 +110,7 @@ impl<'a> RunWidget<'a> {
                 let yielded_rows = if layout.has_bottom_panel {
                     fit.height
                 } else {
-                    narration.height() - narration_rows
+                    narration.height() - narration_rows + u16::from(model.is_experiment_in_place())
                 };
                 let rows = fit
                     .needed

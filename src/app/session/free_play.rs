@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::app::InputError;
 use crate::app::command::Move;
 use crate::narration::{Milestone, no_next_step_reason, stale_leader_remark, summarize_step};
-use crate::protocol::LeaderId;
+use crate::protocol::{LeaderId, ProcessId};
 use crate::sim::Action;
 use crate::sim::plan_preemption;
 use crate::timeline::NodeId;
@@ -201,7 +201,7 @@ impl Session {
         if !is_recorded {
             self.run.clear_redo();
         }
-        self.view.reveal_participants(action);
+        self.reveal_participants(action);
         if starts_branch
             && !is_recorded
             && let Some(step) = self.run.last_step()
@@ -215,8 +215,33 @@ impl Session {
     pub(super) fn plan_next_step(&mut self) {
         self.scheduler.replan(&self.run);
         self.autoplay.waited = Duration::ZERO;
-        if let Some(action) = self.scheduler.next_action() {
-            self.view.reveal_participants(action);
+        if let Some(action) = self.scheduler.next_action().cloned() {
+            self.reveal_participants(&action);
+        }
+    }
+
+    /// Shows who takes part in `action`. A page's picture has no row for a role that it omits, and
+    /// a plot needs no more boxes.
+    fn reveal_participants(&mut self, action: &Action) {
+        match &self.origin {
+            None => self.view.reveal_participants(action),
+            Some(frame) if frame.timed_part.is_some() => {}
+            Some(_) => {
+                for process in action.involved_processes() {
+                    self.view.reveal_like_peers(process);
+                    if !matches!(process, ProcessId::Client(_)) && !self.view.shows_process(process)
+                    {
+                        self.leave_page_picture();
+                    }
+                }
+            }
+        }
+    }
+
+    /// Switches from the picture of a lesson's page, if it has one, to that of the sandbox.
+    pub(super) fn leave_page_picture(&mut self) {
+        if self.origin.take().is_some() {
+            self.view.reveal_everything();
         }
     }
 }

@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use crate::lesson::FrameKind;
 use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
-use crate::narration::{SpoilerLevel, ViewOptions};
+use crate::narration::{HideableConcept, SpoilerLevel, ViewItem, ViewOptions};
 use crate::protocol::{Cluster, LeaderStart, OnDuplicateRequest, ProtocolOptions};
 use crate::sim::{Action, CommandSubmissionMode, Envelope, Setup, SetupError, TimingSettings};
 use crate::syntax::{FieldError, FileError, Lesson, Scenario};
@@ -45,6 +45,8 @@ pub struct Session {
     guide: Option<Box<Guide>>,
     /// The step at which an experiment first appeared. Stepping back from there closes it.
     experiment_start: Option<u32>,
+    /// The lesson frame that an experiment started on, for as long as it keeps that frame's picture.
+    origin: Option<Box<LessonFrame>>,
     /// The delivery that the user has selected with the arrow keys.
     selected: Option<Action>,
     scheduler: Scheduler,
@@ -215,18 +217,26 @@ impl Session {
 
     /// Returns an experiment on the lesson's current frame, or `None` in free play.
     ///
-    /// It shows the fields that the page hides, unless they would give away a task. A lone leader
-    /// gets a rival, to take over after a crash or preemption.
+    /// It keeps the page's picture, unless that is the sandbox's already. A lone leader gets a
+    /// rival, to take over after a crash or preemption.
     pub(super) fn experiment_on_page(&self) -> Option<Self> {
+        use HideableConcept::{Chosen, Details, Rules, Status};
         let frame = self.frame()?;
-        let mut view = self.view.clone();
-        if frame.task().is_none() {
-            view.reveal_everything();
-        }
         let run = replay_with_second_leader(&self.run).unwrap_or_else(|| self.run.clone());
         let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
-        let mut experiment = Self::experiment(&title, run, view);
+        let mut view = self.view.clone();
+        // Showing more would give a task away.
+        let origin = frame.task().is_none().then(|| Box::new(frame.clone()));
+        if origin.is_some() && frame.timed_part.is_none() {
+            view.visible
+                .extend([Chosen, Rules, Status].map(ViewItem::Concept));
+            view.hidden_messages.clear();
+        }
+        let mut experiment = Self::new(&title, run, view, CommandSubmissionMode::Manual);
+        experiment.origin = origin.filter(|frame| !frame.view.shows_concept(Details));
         experiment.autoplay.speed = self.autoplay.speed;
+        experiment.start_experiment_here();
+        experiment.plan_next_step();
         Some(experiment)
     }
 
@@ -252,6 +262,7 @@ impl Session {
             view,
             guide: None,
             experiment_start: None,
+            origin: None,
             selected: None,
             autoplay: Autoplay::default(),
             playback_time: None,
@@ -357,6 +368,7 @@ impl Session {
             },
         };
         let mut model = RunViewModel::new(&self.run, &self.view, presentation);
+        model.frame = model.frame.or(self.origin.as_deref());
         model.next_action = self.next_action();
         model.selection = self
             .selected

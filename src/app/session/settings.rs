@@ -103,6 +103,9 @@ impl Session {
     }
 
     fn set_timing(&mut self, timing: Option<TimingSettings>) -> Result<(), InputError> {
+        if timing.is_some() != self.is_timed() {
+            self.leave_page_picture();
+        }
         self.run.set_timing(timing)?;
         self.refresh();
         Ok(())

@@ -12,8 +12,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use crate::lesson::{LessonFrame, TimedPart};
-use crate::narration::HideableConcept;
-use crate::narration::{SpoilerLevel, ViewOptions};
+use crate::narration::{HideableConcept, SpoilerLevel, ViewOptions};
 use crate::sim::{Action, Clock, Envelope, Machine, State, Step, World};
 use crate::syntax::PagePanel;
 use crate::timeline::RunTree;
@@ -157,9 +156,19 @@ impl<'a> RunViewModel<'a> {
         matches!(self.presentation, PresentationMode::Interactive { .. })
     }
 
-    /// Returns `true` if the user controls the run in a lesson's simplified view.
+    /// Returns `true` if the user controls the run in a task's simplified view.
     pub fn is_task(&self) -> bool {
-        self.is_interactive() && !self.view.shows_concept(HideableConcept::Details)
+        self.is_interactive() && !self.narrates_details()
+    }
+
+    /// Returns `true` in an experiment that keeps the picture of the page that it started on.
+    pub const fn is_experiment_in_place(&self) -> bool {
+        self.is_interactive() && self.frame.is_some()
+    }
+
+    /// Returns `true` if the narration remarks on the cluster and on every violated invariant.
+    pub(super) fn narrates_details(&self) -> bool {
+        self.view.shows_concept(HideableConcept::Details) || self.is_experiment_in_place()
     }
 
     /// Returns how much may be revealed about what happens next.

@@ -32,7 +32,7 @@ impl RunViewModel<'_> {
 
     /// Describes each invariant that `step` violated and that the view may mention.
     pub fn describe_violations_of(&self, step: &Step) -> Vec<String> {
-        let shows_all = self.view.shows_concept(HideableConcept::Details);
+        let shows_all = self.narrates_details();
         let violations = step.after.monitor.new_violations();
         violations
             .iter()

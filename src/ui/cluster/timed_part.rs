@@ -1,7 +1,5 @@
 //! The picture of a lesson's timed experiment: the plot, the figures and the leaders.
 
-use std::time::Duration;
-
 use ratatui::buffer::Buffer;
 use ratatui::layout::Constraint::{Fill, Length, Max};
 use ratatui::layout::{Layout, Margin, Rect};
@@ -42,11 +40,13 @@ pub(super) fn draw(
     let [plot, summary, leaders, _] =
         Layout::vertical([Max(MAX_PLOT_ROWS), Length(1), Length(leader_rows), Fill(1)]).areas(area);
     let [plot, summary] = [plot, summary].map(|area| area.inner(Margin::new(1, 0)));
+    // An experiment on the page may run past the end of the plot, which then scrolls.
+    let end = part.experiment_end.max(clock.now());
     ThroughputPlot {
         clock,
         quantity: part.plot,
         now: clock.now(),
-        span: Duration::ZERO..part.experiment_end,
+        span: end.saturating_sub(part.experiment_end)..end,
     }
     .render(plot, buf);
     let wordings = (1..=figures.len())
