@@ -113,7 +113,76 @@ fn crash_on_any_slide_leaves_the_slide_as_it_was() {
 fn crashing_the_leader_on_slide_32_leads_to_a_takeover() {
     let mut session = slides();
     session.enter("j", "32").press("c L 0");
+    session.does_not_show("Leader L1");
     session.press_until("space", 40, |session| session.is_active(1));
+    session.shows("Leader L1").does_not_show("Replica R0");
+    session.press_until("space", 40, |it| it.text().contains("Replica R0"));
+}
+
+#[test]
+fn what_if_keeps_the_boxes_and_their_fields() {
+    let mut session = slides();
+    for (width, height) in [(80, 24), (120, 36)] {
+        for slide in ["24", "27", "31", "32", "33", "36"] {
+            let boxes = |session: &Session| {
+                let frame = Frame::of(session);
+                let processes = ["L0", "A0", "A1"].map(|name| name.parse().unwrap());
+                processes.map(|process| (frame.node_area(process), frame.current_values(process)))
+            };
+            let before = boxes(session.resize(width, height).enter("j", slide));
+            assert_eq!(boxes(session.press("c A 2")), before, "slide {slide}");
+            session.shows("CRASHED").press("q");
+        }
+    }
+}
+
+#[test]
+fn what_if_continues_a_sequence_diagram_and_a_plot() {
+    let mut session = slides();
+    session.enter("j", "6").press("c A 0").repeat("space", 4);
+    session.shows("request(A)").shows("A0 crashes");
+    session.does_not_show("Acceptor A1").press("q");
+
+    session.enter("j", "29");
+    session.press_until("page-down", 20, |it| it.frame().timed_part.is_some());
+    session.press("c L 1 g").wait(15_000);
+    session.shows("5 s: L1 crashes");
+    assert_eq!(plot_outline(&session), "#_#");
+    session.press("t").shows("Acceptor A0");
+}
+
+#[test]
+fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
+    let mut session = slides();
+    let rows = |session: &Session| -> Vec<String> {
+        let text = session.text();
+        let rows = text.lines().filter(|row| row.contains(['▸', '◂']));
+        rows.map(str::to_owned).collect()
+    };
+    let mut earlier = rows(session.enter("j", "6").shows("6 of 39 (1/3)"));
+    for _ in 0..5 {
+        let later = rows(session.press("page-down"));
+        assert!(later.len() > earlier.len() && later.starts_with(&earlier));
+        earlier = later;
+    }
+    session.shows("7 of 39 (3/3)");
+    assert_eq!(earlier.len(), 10);
+}
+
+#[test]
+fn slide_37_wires_every_replica_and_then_fills_their_logs() {
+    let mut session = slides();
+    session.enter("j", "37").shows("● ● ○");
+    assert_eq!(session.text().matches("╭ ▴ L0→R").count(), 3);
+    let text = session.press("page-down").text();
+    assert_eq!(text.matches("decisions: [⟨1, A⟩]").count(), 3);
+}
+
+#[test]
+fn slide_38_breaks_agreement() {
+    assert_on_slide(&mut slides(), 38, |frame| {
+        frame.to_string().contains("both A and B are chosen")
+    });
 }
 
 #[test]

@@ -38,7 +38,7 @@ fn costs_slide_quotes_the_message_counts_of_its_run() {
     for phrase in [
         format!("A command takes {} messages", command.messages),
         format!("{} message delays", command.message_delays.unwrap()),
-        format!("An election takes {} more", election.messages),
+        format!("An election takes {} more messages", election.messages),
     ] {
         assert_costs_slide_says(&frames, &phrase);
     }
