@@ -374,3 +374,17 @@ fn short_table_does_not_count_a_partition_wall_as_a_node() {
     let text = cluster_text(&sandbox_after("partition L0 A0"), (50, 6));
     assert!(text.contains("Acceptors (+2 not shown)"), "{text}");
 }
+
+#[test]
+fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
+    let mut session = Session::sandbox(Cluster {
+        standby: 2,
+        ..Cluster::default()
+    });
+    session.apply("rule window 1; elect L0; deliver all; reconfigure A2 A3 A4; deliver all");
+    session
+        .apply("put k a; deliver all")
+        .shows(" A0 ")
+        .shows(" A1 ")
+        .shows("replaced");
+}

@@ -363,7 +363,7 @@ fn reconfiguration_retires_an_acceptor() {
     session.resize(120, 36).press("o");
     session.click_on("Reconfigure").press("right enter");
     session.shows("standby").press("g + + + +").wait(12_000);
-    session.shows("old config").does_not_show("standby");
+    session.shows("replaced").does_not_show("standby");
 }
 
 #[test]

@@ -18,7 +18,8 @@ pub enum AcceptorStatus {
     Member,
     /// It has never been a member, or belongs to a configuration that has yet to take over.
     Standby,
-    /// All slots of its configurations are decided, so it can be shut down.
+    /// All slots of its configurations are decided. It can be shut down once enough replicas know
+    /// those decisions.
     Retired,
 }
 

@@ -423,7 +423,7 @@ fn badge_look(badge: NodeBadge, process: ProcessId) -> (&'static str, &'static s
         NodeBadge::Scouting => ("PHASE 1", "?", own),
         NodeBadge::Preempted => ("PREEMPTED", "↓", own),
         NodeBadge::Standby => ("standby", "-", DIM),
-        NodeBadge::Retired => ("old config", "-", DIM),
+        NodeBadge::Retired => ("replaced", "-", DIM),
     }
 }
 
