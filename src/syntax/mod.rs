@@ -45,7 +45,7 @@ pub use page::{
     PagePanel, PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
 };
 pub use position::Position;
-pub use predicate::{format_predicate, format_reach, parse_reach, reach_example};
+pub use predicate::{format_predicate, parse_reach, reach_example};
 pub use ron_file::{FormatVersion, parse_ron};
 pub use scenario::{Branch, Caption, RunPosition, Scenario};
 pub use setup_fields::{ClusterSpec, ClusterSpecError, format_cluster_and_rules};

@@ -22,12 +22,18 @@ pub fn format_predicate(predicate: &Predicate) -> String {
 
 /// Parses what follows `reach`: acceptors, each with a ballot and a command, or with `none`.
 ///
+/// A command is named by one of `labels` or, failing that, by its letter. Case does not matter.
+///
 /// # Errors
 ///
 /// Returns an [`ActionError`] that ends with an example if `text` is malformed, lists an acceptor
 /// twice, or names an acceptor or a leader that `world` does not have.
-pub fn parse_reach(text: &str, world: &World) -> Result<HighestPValues, ActionError> {
-    let by_acceptor = parse_acceptors(text, world).map_err(|error| {
+pub fn parse_reach(
+    text: &str,
+    world: &World,
+    labels: &[String],
+) -> Result<HighestPValues, ActionError> {
+    let by_acceptor = parse_acceptors(text, world, labels).map_err(|error| {
         let example = reach_example(world.cluster());
         ActionError::new(format!("{error}. Example: {example}"))
     })?;
@@ -35,14 +41,6 @@ pub fn parse_reach(text: &str, world: &World) -> Result<HighestPValues, ActionEr
         by_acceptor,
         first_new_command: CommandId(world.context().commands.len() as u16),
     })
-}
-
-/// Formats `wanted` as [`parse_reach`] accepts it.
-pub fn format_reach(wanted: &HighestPValues) -> String {
-    comma_separated(wanted.by_acceptor.iter().map(|(id, pvalue)| match pvalue {
-        Some((ballot, command)) => format!("{id} {ballot} {command}"),
-        None => format!("{id} none"),
-    }))
 }
 
 /// Returns a whole question that is valid in `cluster`.
@@ -60,12 +58,13 @@ pub fn reach_example(cluster: Cluster) -> String {
 fn parse_acceptors(
     text: &str,
     world: &World,
+    labels: &[String],
 ) -> Result<BTreeMap<AcceptorId, Option<(Ballot, CommandId)>>, ActionError> {
     let mut by_acceptor = BTreeMap::new();
     for part in text.split(',') {
         let mut lexer = Lexer::new(part)?;
         let acceptor = parse_process(lexer.next_token(), world, "an acceptor")?;
-        let pvalue = parse_pvalue(&mut lexer, world)?;
+        let pvalue = parse_pvalue(&mut lexer, world, labels)?;
         if !lexer.is_at_end() {
             return Err(ActionError::unexpected(lexer.peek(), "a comma"));
         }
@@ -79,8 +78,10 @@ fn parse_acceptors(
 fn parse_pvalue(
     lexer: &mut Lexer<'_>,
     world: &World,
+    labels: &[String],
 ) -> Result<Option<(Ballot, CommandId)>, ActionError> {
-    if lexer.eat("none") {
+    if lexer.peek().eq_ignore_ascii_case("none") {
+        lexer.next_token();
         return Ok(None);
     }
     let ballot: Ballot = lexer.expect_id("a ballot or `none`")?;
@@ -92,5 +93,24 @@ fn parse_pvalue(
         let message = format!("the round of ballot {ballot} is above {MAX_ROUND}");
         return Err(ActionError::new(message));
     }
-    Ok(Some((ballot, lexer.expect_id("the letter of a command")?)))
+    Ok(Some((ballot, parse_command(lexer, labels)?)))
+}
+
+fn parse_command(lexer: &mut Lexer<'_>, labels: &[String]) -> Result<CommandId, ActionError> {
+    // A label may contain spaces.
+    let name = lexer.rest();
+    let mut matches = (0..=u16::MAX)
+        .zip(labels)
+        .filter(|(_, label)| label.trim().to_lowercase() == name.to_lowercase());
+    let Some((id, _)) = matches.next() else {
+        return lexer.expect_id("the letter of a command");
+    };
+    if matches.next().is_some() {
+        return Err(ActionError::unexpected(
+            name,
+            "the name of only one command",
+        ));
+    }
+    lexer.eat(name);
+    Ok(CommandId(id))
 }

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use paxoscope::app::Key;
+use paxoscope::app::{Key, Session as AppSession};
+use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::{Cluster, CommandId, Slot};
 use paxoscope::sim::{Action, Setup};
 use paxoscope::syntax::Scenario;
@@ -182,6 +183,40 @@ fn typed_question_gets_a_no_or_a_run() {
 fn answer_says_what_new_commands_are_called() {
     let answer = answer(sandbox().enter(":", "reach a0 0.1 x, a1 0.0 y"));
     assert!(answer.ends_with("Your X is called B. Your Y is called A."));
+}
+
+/// Types `question` in a run whose commands have `labels`, and returns the whole reply.
+fn reach_with_labels(labels: &[&str], question: &str) -> String {
+    let run = run_of("propose L0 1 put k a; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1");
+    let view = ViewOptions::from_command_labels(labels.iter().map(|&it| it.into()).collect());
+    let mut session = Session::of(AppSession::from_run("Sandbox", run, view));
+    session.enter(":", &format!("reach {question}"));
+    session.app.notice.unwrap()
+}
+
+#[test]
+fn question_may_name_a_command_by_its_label() {
+    for (label, typed) in [
+        ("Ann", "Ann"),
+        ("Ann", "ANN"),
+        ("Ann", "a"),
+        ("B", "B"),
+        ("V1", "v1"),
+        ("Émile pays", "émile pays"),
+    ] {
+        let reply = reach_with_labels(&[label, "Bob"], &format!("A0 0.0 {typed}, a2 NONE"));
+        let expected = format!("A0 0.0 {label}, A2 none? Yes: that is already the case.");
+        assert!(reply.ends_with(&expected), "{reply}");
+    }
+    let ambiguous = reach_with_labels(&["x", "X"], "A0 0.0 x");
+    assert!(ambiguous.starts_with("expected the name of only one command"));
+}
+
+#[test]
+fn question_marks_the_commands_that_it_takes_to_be_new() {
+    let reply = reach_with_labels(&["Ann", "Bob"], "A0 0.0 An, A1 0.0 Bob, A2 0.0 Bob");
+    let question = "A0 0.0 AN (a new command), A1 0.0 Bob (a new command), A2 0.0 Bob? No";
+    assert!(reply.contains(question), "{reply}");
 }
 
 #[test]

@@ -35,7 +35,7 @@ fn state_after(fields: &str, actions: &str) -> State {
 }
 
 fn reach(start: &State, question: &str) -> Goal {
-    Goal::HighestPValues(parse_reach(question, &start.world).unwrap())
+    Goal::HighestPValues(parse_reach(question, &start.world, &[]).unwrap())
 }
 
 /// Searches, and checks that a run reaches the goal, but not without any one of its steps.

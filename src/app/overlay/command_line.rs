@@ -1,14 +1,15 @@
 //! The command line, which accepts actions, and the other prompts for one line of text.
 
 use crate::app::InputError;
-use crate::app::command::{Command, DescribedGoal, Move};
+use crate::app::command::{Command, Move};
 use crate::app::faults::{Injection, leader_on};
 use crate::app::key::Key;
 use crate::app::keymap::KeyHint;
-use crate::checker::Goal;
+use crate::narration::ViewOptions;
 use crate::sim::World;
-use crate::syntax::{format_reach, parse_actions, parse_reach};
+use crate::syntax::{parse_actions, parse_reach};
 
+use super::reachability_search::described_pvalues_goal;
 use super::text_input::TextInput;
 
 /// What a line is typed for.
@@ -30,6 +31,7 @@ pub struct CommandLine {
     purpose: LinePurpose,
     input: TextInput,
     world: World,
+    view: ViewOptions,
     /// Previously entered lines, oldest first.
     history: Vec<String>,
     /// Index of the recalled line in `history`, or `history.len()` when editing a new line.
@@ -37,7 +39,12 @@ pub struct CommandLine {
 }
 
 impl CommandLine {
-    pub(in crate::app) fn new(purpose: LinePurpose, world: &World, history: &[String]) -> Self {
+    pub(in crate::app) fn new(
+        purpose: LinePurpose,
+        world: &World,
+        view: &ViewOptions,
+        history: &[String],
+    ) -> Self {
         let mut input = TextInput::default();
         if let LinePurpose::Caption(text) = &purpose {
             input.set_text(text);
@@ -46,6 +53,7 @@ impl CommandLine {
             purpose,
             input,
             world: world.clone(),
+            view: view.clone(),
             history: history.to_vec(),
             history_index: history.len(),
         }
@@ -160,11 +168,8 @@ impl CommandLine {
             "save" if argument.is_empty() => Err(InputError::ExpectedName),
             "save" => Ok(save_as(argument)),
             "reach" => {
-                let wanted = parse_reach(argument, &self.world)?;
-                Ok(Command::Search(DescribedGoal {
-                    text: format!("the highest pvalues are {}", format_reach(&wanted)),
-                    goal: Goal::HighestPValues(wanted),
-                }))
+                let wanted = parse_reach(argument, &self.world, &self.view.command_labels)?;
+                Ok(Command::Search(described_pvalues_goal(&self.view, wanted)))
             }
             "preempt" => {
                 let leader = argument.to_uppercase().parse();

@@ -1,12 +1,16 @@
 //! "Can it happen that…?": goals that fit the current state, and the search that answers them.
 
+use std::collections::BTreeSet;
+
 use crate::app::command::DescribedGoal;
 use crate::checker::{BallotSearch, BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use crate::narration::{ViewOptions, join_with_and};
 use crate::protocol::{CommandId, LeaderId, ProcessId, Slot};
-use crate::sim::{Action, ActionKind, Pattern, Predicate, State, World, next_client_request};
+use crate::sim::{
+    Action, ActionKind, HighestPValues, Pattern, Predicate, State, World, next_client_request,
+};
 use crate::timeline::RunTree;
-use crate::wording::format_count;
+use crate::wording::{comma_separated, format_count};
 
 /// Work budget for one time slice of a search. A slice takes about as long as a frame or two.
 pub(in crate::app) const STEPS_PER_SLICE: usize = 4_000;
@@ -150,10 +154,8 @@ impl ReachabilitySearch {
             }
             let commands = wanted.match_in(&end).into_iter().flatten();
             for (typed, actual) in commands.filter(|(typed, actual)| typed != actual) {
-                remarks += &format!(
-                    " Your {typed} is called {}.",
-                    self.view.command_name(actual)
-                );
+                let [typed, actual] = [typed, actual].map(|it| self.view.command_name(it));
+                remarks += &format!(" Your {typed} is called {actual}.");
             }
         }
         remarks
@@ -226,6 +228,23 @@ fn described_command_chosen_goal(
         text,
         Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command)),
     )
+}
+
+/// Words a typed question. It marks the placeholders, so that a mistyped name stands out.
+pub(super) fn described_pvalues_goal(view: &ViewOptions, wanted: HighestPValues) -> DescribedGoal {
+    let mut marked = BTreeSet::new();
+    let parts = wanted.by_acceptor.iter().map(|(acceptor, &pvalue)| {
+        let Some((ballot, command)) = pvalue else {
+            return format!("{acceptor} none");
+        };
+        let needs_mark = command >= wanted.first_new_command && marked.insert(command);
+        let mark = if needs_mark { " (a new command)" } else { "" };
+        format!("{acceptor} {ballot} {}{mark}", view.command_name(command))
+    });
+    DescribedGoal {
+        text: format!("the highest pvalues are {}", comma_separated(parts)),
+        goal: Goal::HighestPValues(wanted),
+    }
 }
 
 fn bounded_search(start: &State, goal: &Goal) -> BreadthFirstSearch {

@@ -48,8 +48,10 @@ impl App {
     pub(super) fn overlay_for(&self, menu: Menu) -> Result<Overlay, InputError> {
         let model = || self.view_model().ok_or(InputError::NoRun);
         let session = || self.session().ok_or(InputError::NoRun);
-        let line =
-            |purpose| Ok(CommandLine::new(purpose, model()?.world(), &self.command_history).into());
+        let line = |purpose| {
+            let model = model()?;
+            Ok(CommandLine::new(purpose, model.world(), model.view, &self.command_history).into())
+        };
         Ok(match menu {
             Menu::Help => Overlay::Help(HelpPage::Keys),
             Menu::Faq => self.faq_overlay(),
