@@ -69,7 +69,9 @@ pub(super) enum InputError {
     NoClient,
     #[error("No client is up.")]
     NoClientIsUp,
-    #[error("No bug has affected this run, so there is no step to replay.")]
+    #[error(
+        "No bug has affected this run, or one did from the start, so there is no step to replay."
+    )]
     NoFaultyStep,
     #[error("Back-off applies only in timed mode. Press t to turn it on.")]
     NotTimed,

@@ -20,12 +20,12 @@ pub struct BugFreeReplayPlan {
 
 impl BugFreeReplayPlan {
     /// Rewinds a copy of `faulty_run`. Returns `None` if all its steps follow correct Paxos, or
-    /// if the cause can't be undone during a run, as with quorums that don't intersect.
+    /// if the cause can't be undone: a faulty initial state, or quorums that don't intersect.
     pub fn new(faulty_run: &RunTree) -> Option<Self> {
         let (faulty_node, faulty_step) = faulty_run
             .past_steps_newest_first()
             .take_while(|(_, step)| step.after.monitor.has_deviated())
-            .last()?;
+            .find(|(_, step)| !step.before.monitor.has_deviated())?;
         let mut run = faulty_run.clone();
         run.jump(faulty_node);
         run.back();

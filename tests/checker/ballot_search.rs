@@ -140,6 +140,16 @@ fn agreement_is_ruled_out_only_where_sorting_is_proved() {
 }
 
 #[test]
+fn bug_that_affected_only_the_initial_state_prevents_a_no() {
+    let start = state_after(
+        "rules: (start: run, bugs: [no_tiebreak])",
+        "rule bugs -no_tiebreak; drop L0>A2; drop L1>A2; restart L0; phase1 L1 A0 A1",
+    );
+    let outcome = search(&start, &reach(&start, "A2 0.0 A"), MAX_STEPS / 10);
+    assert_ne!(outcome, SearchOutcome::Exhausted);
+}
+
+#[test]
 fn agreement_is_checked_in_old_slots_and_in_an_unused_one() {
     let decide = "put k a; put k b; elect L0; deliver all";
     let is_found = |start: &State| {

@@ -1,7 +1,8 @@
 //! Replaying the first faulty step of a run in correct Paxos.
 
 use paxoscope::protocol::Bug;
-use paxoscope::timeline::BugFreeReplayPlan;
+use paxoscope::syntax::Scenario;
+use paxoscope::timeline::{BugFreeReplayPlan, RunTree};
 
 use super::run_after;
 
@@ -40,4 +41,12 @@ fn replay_blames_the_bug_that_took_effect() {
     );
     let replay = BugFreeReplayPlan::new(&faulty).unwrap();
     assert_eq!(replay.restored_rule, Bug::ScoutQuorum1.violated_rule());
+}
+
+#[test]
+fn replay_does_not_blame_a_step_for_a_faulty_initial_state() {
+    let text = "(format: 1, rules: (start: run, bugs: [no_tiebreak]))";
+    let mut run = RunTree::new(Scenario::parse("test", text).unwrap().setup).unwrap();
+    run.apply_line("deliver L0>A0").unwrap();
+    assert!(BugFreeReplayPlan::new(&run).is_none());
 }

@@ -233,7 +233,7 @@ impl Monitor {
             step_violations: Vec::new(),
             ever_violated_invariants: BTreeSet::new(),
             newly_chosen_pvalue: None,
-            has_deviated: false,
+            has_deviated: world.start_deviates(),
         };
         monitor.recheck_all_invariants(world);
         monitor
@@ -249,7 +249,7 @@ impl Monitor {
         self.newly_chosen_pvalue
     }
 
-    /// Returns `true` if any step so far differs from the one that correct Paxos would have taken.
+    /// Returns `true` if the initial state or any step so far differs from that of correct Paxos.
     /// Enabling a bug is not enough: it must have had an effect.
     pub fn has_deviated(&self) -> bool {
         self.has_deviated

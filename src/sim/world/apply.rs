@@ -10,7 +10,8 @@ use crate::protocol::{
 use crate::sim::process::effects_to_events;
 use crate::sim::setup::check_options;
 use crate::sim::{
-    Action, DirectProposal, Envelope, Event, Machine, NewOrExistingCommand, OptionChange, Partition,
+    Action, DirectProposal, Envelope, Event, Machine, NewOrExistingCommand, OptionChange,
+    Partition, Setup,
 };
 
 /// The limit on commands per run, set by the range of [`CommandId`].
@@ -410,6 +411,14 @@ impl World {
 
 // Compares a step with the one that correct Paxos would take.
 impl World {
+    /// Returns `true` if correct Paxos would not have started in this world. With `start: run`, a
+    /// bug can affect the first elections, which are not steps.
+    pub(crate) fn start_deviates(&self) -> bool {
+        let options = self.with_correct_paxos_options().context.options.clone();
+        let correct = Self::new(&Setup::new(self.cluster(), options));
+        !correct.is_ok_and(|correct| correct.processes().eq(self.processes()))
+    }
+
     /// Returns `true` if correct Paxos would not have produced `events` and `after` from this
     /// world and `action`. A bug that is enabled but has no effect is not a deviation.
     pub(crate) fn step_deviates(&self, action: &Action, events: &[Event], after: &Self) -> bool {
