@@ -121,6 +121,16 @@ fn ballot_too_high_to_pick_makes_the_search_inconclusive() {
 }
 
 #[test]
+fn goal_that_depends_on_the_id_of_a_future_command_is_not_supported() {
+    let (fresh, later) = (state_after("", ""), state_after("", "put k a; put k b"));
+    let chosen = Goal::Predicate(parse_ron("goal", "Chosen(1, B)").unwrap());
+    for goal in [chosen, reach(&later, "A0 0.0 B")] {
+        assert!(BallotSearch::new(&fresh, &goal, MAX_STEPS).is_none());
+        assert!(BallotSearch::new(&later, &goal, MAX_STEPS).is_some());
+    }
+}
+
+#[test]
 fn agreement_is_ruled_out_only_where_sorting_is_proved() {
     let outcome = |fields, actions| {
         let start = state_after(&format!("cluster: (acceptors: 1), {fields}"), actions);
