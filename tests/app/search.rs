@@ -13,7 +13,8 @@ use crate::common::screen::Session;
 
 use super::fixtures::{sandbox, sandbox_after};
 
-const NO: &str = "No, in any order of messages and with any number of elections.";
+const NO: &str =
+    "No, in any order of messages and with any number of elections, but without reconfiguration.";
 const HANDED: &str = "hands a leader a command directly";
 
 /// Chooses A for slot 1 at A0 and A1, while B is still on its way to the replicas.
@@ -142,14 +143,46 @@ fn answer_names_the_faults_that_prevent_a_quorum() {
     }
 }
 
+fn sandbox_with_standby(acceptors: u8, leaders: u8, actions: &str) -> Session {
+    let mut session = Session::sandbox(Cluster {
+        acceptors,
+        leaders,
+        standby: 1,
+        clients: 2,
+        replicas: 1,
+        ..Cluster::default()
+    });
+    session.enter(":", actions);
+    session
+}
+
 #[test]
-fn answer_after_a_reconfiguration_states_its_bound() {
-    let run = run_of("reconfigure A0 A1; crash L1; crash R0; crash R1; crash A2; crash A1");
-    assert_answer(
-        &run,
-        "L0 becomes active",
-        "Not while L1, A1 and A2 are down, with at most two elections",
-    );
+fn no_says_that_it_does_not_cover_a_reconfiguration() {
+    let mut session = sandbox_with_standby(3, 2, "partition L0 | A0 A1 A2");
+    let answer = ask(&mut session, "L0 becomes active");
+    assert!(answer.starts_with("Not while") && answer.ends_with("without reconfiguration."));
+    session.enter(":", "reconfigure A3; elect L1; deliver all");
+    session.enter(":", "noop; noop; noop; noop; noop; deliver all");
+    assert!(session.enter(":", "elect L0 5.0; deliver all").is_active(0));
+}
+
+#[test]
+fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
+    for (actions, question, expected) in [
+        ("reconfigure A1", "A0 0.0 A", "Yes"),
+        // `elect L0 5.0` gets there, but the search picks no ballots.
+        ("reconfigure A1", "A0 5.0 A", "Inconclusive"),
+        // A request of C0 gets there, but the search tries only one of C1.
+        (
+            "reconfigure A1; drop C0>R0; partition C1",
+            "A0 0.0 B",
+            "Inconclusive",
+        ),
+    ] {
+        let mut session = sandbox_with_standby(1, 1, actions);
+        let answer = answer(session.enter(":", &format!("reach {question}")));
+        assert!(answer.starts_with(expected), "{question}: {answer}");
+    }
 }
 
 #[test]

@@ -22,10 +22,8 @@ const MAX_STATES: usize = 40_000;
 const MAX_SUGGESTED_COMMANDS: usize = 3;
 
 /// What a search by ballot has covered when it finds no run.
-const EVERY_RUN: &str = "in any order of messages and with any number of elections";
-/// What [`bounded_search`] covers.
-const BOUND: &str = "with at most two elections and one new request, and without restarts, \
-                     retransmissions or duplicates";
+const EVERY_RUN: &str =
+    "in any order of messages and with any number of elections, but without reconfiguration";
 
 /// A search from the current state for a run that reaches a goal.
 pub struct ReachabilitySearch {
@@ -37,9 +35,12 @@ pub struct ReachabilitySearch {
 
 enum Stage {
     ByBallot(BallotSearch),
-    /// The goal can't be reached as things are. This search finds out if the faults are to blame.
-    WithoutFaults(BallotSearch),
-    /// The search by ballot does not support the goal or the run.
+    /// The goal can't be reached as things are. This search finds out if `faults` are to blame.
+    WithoutFaults {
+        search: BallotSearch,
+        faults: String,
+    },
+    /// The search by ballot does not support the run. This one tries too little to rule a goal out.
     BreadthFirst(BreadthFirstSearch),
 }
 
@@ -84,26 +85,26 @@ impl ReachabilitySearch {
         let verdict = match &mut self.stage {
             Stage::ByBallot(search) => match search.advance(STEPS_PER_SLICE)? {
                 SearchOutcome::Found { actions } => return Some(self.answer_with_run(actions)),
-                SearchOutcome::Exhausted if describe_faults(&state.world).is_some() => {
+                SearchOutcome::Exhausted => {
+                    let Some(faults) = describe_faults(&state.world) else {
+                        return Some(self.answer_with_text(&format!("No, {EVERY_RUN}.")));
+                    };
                     let search = BallotSearch::new(&without_faults(state), goal, MAX_STEPS)?;
-                    self.stage = Stage::WithoutFaults(search);
+                    self.stage = Stage::WithoutFaults { search, faults };
                     return None;
                 }
-                SearchOutcome::Exhausted => format!("No, {EVERY_RUN}."),
-                SearchOutcome::LimitReached => describe_inconclusive_search(search, state),
+                SearchOutcome::LimitReached => inconclusive_verdict(search.state_count(), state),
             },
-            Stage::WithoutFaults(search) => match search.advance(STEPS_PER_SLICE)? {
+            Stage::WithoutFaults { search, faults } => match search.advance(STEPS_PER_SLICE)? {
                 SearchOutcome::Exhausted => format!("No, {EVERY_RUN}."),
                 SearchOutcome::Found { .. } | SearchOutcome::LimitReached => {
-                    format!("{}, {EVERY_RUN}.", no_or_not_while(&state.world))
+                    format!("Not while {faults}, {EVERY_RUN}.")
                 }
             },
             Stage::BreadthFirst(search) => match search.advance(STEPS_PER_SLICE)?.clone() {
                 SearchOutcome::Found { actions } => return Some(self.answer_with_run(actions)),
-                SearchOutcome::Exhausted => format!("{}, {BOUND}.", no_or_not_while(&state.world)),
-                SearchOutcome::LimitReached => {
-                    let steps = format_count(search.completed_depth(), "step", "steps");
-                    format!("Inconclusive: not in up to {steps}, {BOUND}.")
+                SearchOutcome::Exhausted | SearchOutcome::LimitReached => {
+                    inconclusive_verdict(search.state_count(), state)
                 }
             },
         };
@@ -286,17 +287,13 @@ fn describe_faults(world: &World) -> Option<String> {
     (!faults.is_empty()).then(|| join_with_and(faults))
 }
 
-/// Returns "No", or for example "Not while A1 is down".
-fn no_or_not_while(world: &World) -> String {
-    describe_faults(world).map_or("No".to_owned(), |faults| format!("Not while {faults}"))
-}
-
-fn describe_inconclusive_search(search: &BallotSearch, start: &State) -> String {
-    let states = format_count(search.state_count(), "state", "states");
+fn inconclusive_verdict(state_count: usize, start: &State) -> String {
+    let states = format_count(state_count, "state", "states");
     let reason = if BallotSearch::can_rule_out(start) {
         "There are too many states to try them all."
     } else {
-        "It can cover every run only in correct Paxos without garbage collection."
+        "It can cover every run only in correct Paxos without garbage collection or \
+         reconfiguration."
     };
     format!("Inconclusive: a search of {states} found no such run. {reason}")
 }

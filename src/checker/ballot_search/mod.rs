@@ -127,6 +127,7 @@ impl BallotSearch {
         options.bugs.is_empty()
             && options.missing_stable_fields().next().is_none()
             && !start.monitor.has_deviated()
+            && !start.world.context().has_reconfiguration()
             && !options.garbage_collection
             && start.history().sent_count(MessageKind::Progress) == 0
     }
