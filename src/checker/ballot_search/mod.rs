@@ -13,9 +13,11 @@
 //! 1. **Delete the other slots.** No handler lets one slot affect another.
 //! 2. **Delete the replicas, and hand each leader its proposal once it is active.** A passive
 //!    leader only stores a proposal, and uses it later if phase 1 reports no pvalue.
-//! 3. **Restart a leader before each of its elections, and let it pick the ballot that it used.**
-//!    It forgets its proposal, but change 2 hands it back. A ballot now depends on the earlier ones
-//!    only through the acceptors.
+//! 3. **Restart a leader before each new election, and let it pick the ballot that it used.** It
+//!    forgets its proposal, but change 2 hands it back. A ballot now depends on the earlier ones
+//!    only through the acceptors. The restart also ends the leader's scouts and commanders, and
+//!    drops the local messages of a co-located server. All of these belong to its lower ballots,
+//!    so change 3 goes together with change 5, which lets those ballots finish first.
 //! 4. **Delete the rejections and the crashes.** They change no acceptor. They stop a leader, which
 //!    may as well take no more steps, and they affect its next ballot, which it now picks.
 //! 5. **Sort the steps by ballot.** An acceptor's `ballot_num` never decreases (invariant A1), so
@@ -23,8 +25,20 @@
 //!    commander of its own ballot. Every acceptor therefore casts the same votes as before.
 //! 6. **Deliver each reply right after its request.** To keep a scout's quorum the same, move its
 //!    other `p1a` messages to after that quorum is complete, or delete them if it never is.
-//! 7. **Once a leader is active, let all acceptors adopt its ballot.** An extra promise shuts out
-//!    only lower ballots, whose rounds are over.
+//! 7. **Once a leader is active, let every acceptor that it can reach adopt its ballot.** An extra
+//!    promise shuts out only lower ballots, whose rounds are over, and the other acceptors could
+//!    not have voted. If the `p1a` is lost, [`Action::ResendP1a`] repeats it. The sender is taken
+//!    to be the ballot's owner, since no other leader uses that ballot.
+//! 8. **Delete the duplicates, and resend only once, at the start.** Of the copies of a request,
+//!    keep the first that is not rejected, and its reply. A later copy changes no acceptor, and
+//!    tells the leader nothing new. No message is lost any more, so only those lost before the
+//!    start need resending. Scouts and commanders wait for ever fewer acceptors, so resending at
+//!    once brings back all that resending later could.
+//!
+//! Changes 2 and 3 leave alone the elections that began before the start. Such a ballot gets its
+//! round with the leader, scouts, commanders and messages that the start has. A proposal that the
+//! leader has already stored is binding there unless phase 1 reports a pvalue, as in any run: the
+//! leader ignores a second proposal, and after a restart it needs a new ballot.
 //!
 //! `sorted_run.rs` generates the runs that are left. They have infinitely many states, but only
 //! finitely many that differ in a way that matters, as `fingerprint.rs` explains.
@@ -35,7 +49,7 @@
 //! # Where the argument does not apply
 //!
 //! - With any bug, or with a required field missing from stable storage. Many break change 5.
-//! - After a step that correct Paxos would not have taken, such as one with a bug that has since
+//! - After an initial state or a step that differs from correct Paxos, even if the bug has since
 //!   been turned off. Two leaders may then share a ballot.
 //! - With garbage collection, now or earlier, which breaks change 1.
 //!

@@ -110,7 +110,7 @@ impl SortedRun {
             is_open: false,
             path: None,
         };
-        // The search loses no message, so one retransmission brings back all that can come back.
+        // One retransmission brings back all that can come back (8).
         for process in start.world.cluster().processes() {
             let mut resent = run.clone();
             let events = resent.apply(Action::Resend(process)).unwrap_or_default();
