@@ -1,12 +1,11 @@
-//! Injects a bug, and has the model checker find a shortest run that violates agreement.
+//! Injects a bug, and has the model checker find a run that violates agreement.
 //!
 //! Run it with `cargo run --release --example counterexample --no-default-features`.
 
 use std::error::Error;
 
-use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
+use paxoscope::checker::{BallotSearch, Goal, SearchOutcome};
 use paxoscope::narration::{ViewOptions, describe_violation};
-use paxoscope::sim::ActionKind;
 use paxoscope::syntax::{Scenario, format_action};
 use paxoscope::timeline::run_from_scenario;
 
@@ -18,21 +17,19 @@ const SCENARIO: &str = r#"Scenario(
     actions: ["propose L0 1 Put k1 red", "propose L1 1 Put k1 blue"],
 )"#;
 
+/// The search gives up after this much work.
+const MAX_STEPS: usize = 100_000;
+
 fn main() -> Result<(), Box<dyn Error>> {
     let scenario = Scenario::parse("example", SCENARIO)?;
     let mut run = run_from_scenario(&scenario)?;
     run.jump_to_end();
     let mut state = run.state().clone();
 
-    // Allow two elections and any order of delivery, but no faults.
-    let query = Query {
-        goal: Goal::AgreementViolated,
-        budget: Budget::default().with_limit(ActionKind::Elect, Some(2)),
-        max_states: None,
-    };
-    let mut search = BreadthFirstSearch::new(&state, query);
+    let mut search = BallotSearch::new(&state, &Goal::AgreementViolated, MAX_STEPS)
+        .ok_or("the search does not support this run")?;
     let SearchOutcome::Found { actions } = search.run_to_completion() else {
-        return Err("no run within the budget violates agreement".into());
+        return Err("the search found no run that violates agreement".into());
     };
 
     println!(

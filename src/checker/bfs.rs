@@ -18,7 +18,6 @@ use crate::protocol::MessageKind;
 use crate::sim::{Action, ActionKind, Envelope, Event, Predicate, State, World};
 
 use super::query::{Budget, Query, SearchOutcome, SearchState};
-use super::reorder::reorder_for_reading;
 
 /// A state in the search, with the budget that is left on the path to it.
 #[derive(Clone, Debug)]
@@ -43,7 +42,6 @@ impl SearchNode {
 /// without threads.
 #[derive(Debug)]
 pub struct BreadthFirstSearch {
-    start: State,
     query: Query,
     /// Kinds of message that are never delivered.
     blocked_kinds: BTreeSet<MessageKind>,
@@ -80,7 +78,6 @@ impl BreadthFirstSearch {
         };
         let is_already_reached = query.goal.is_reached_in(start);
         let mut search = Self {
-            start: start.clone(),
             query,
             blocked_kinds: BTreeSet::new(),
             goal_observes_network,
@@ -210,9 +207,8 @@ impl BreadthFirstSearch {
             return None;
         }
         if self.query.goal.holds_in(&next.state) {
-            let mut schedule = self.schedule_to_current();
-            schedule.push(action);
-            let actions = reorder_for_reading(&self.start, &self.query.goal, &schedule);
+            let mut actions = self.schedule_to_current();
+            actions.push(action);
             return Some(SearchOutcome::Found { actions });
         }
         if self.query.max_states == Some(self.visited.len()) {

@@ -13,7 +13,6 @@
 mod ballot_search;
 mod bfs;
 mod query;
-mod reorder;
 
 pub use ballot_search::{BallotSearch, SortedRun};
 pub use bfs::BreadthFirstSearch;

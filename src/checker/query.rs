@@ -75,12 +75,6 @@ impl Goal {
             Self::AgreementViolated | Self::HighestPValues(_) => Vec::new(),
         }
     }
-
-    /// Returns `true` if all of `schedule` can be applied to `start` and ends in a goal state.
-    pub(super) fn is_reached_by_schedule(&self, schedule: &[&Action], start: &State) -> bool {
-        let mut state = SearchState::from(start);
-        schedule.iter().all(|action| state.apply(action).is_ok()) && self.holds_in(&state)
-    }
 }
 
 fn leaf_predicates(predicate: &Predicate) -> Vec<&Predicate> {

@@ -1,8 +1,7 @@
 //! Breadth-first search: state counts, shortest schedules and limits.
 
 use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
-use paxoscope::protocol::ProcessId;
-use paxoscope::sim::{Action, State};
+use paxoscope::sim::State;
 use paxoscope::syntax::{Scenario, parse_ron};
 
 use super::stateright_model::{count_quiescent_states, parse_budget, stateright_state_count};
@@ -185,27 +184,6 @@ fn state_count_matches_stateright_on_a_million_states() {
         ),
         (1_345_494, 1_345_494)
     );
-}
-
-#[test]
-fn counterexample_is_reordered_to_show_one_leader_at_a_time() {
-    let text = std::fs::read_to_string("tests/scenarios/bugs/ignore_pvalues.ron").unwrap();
-    let mut scenario = Scenario::parse("test", &text).unwrap();
-    scenario.actions.retain(|line| line.starts_with("propose"));
-    let (start, goal) = (final_state(&scenario.to_ron()), Goal::AgreementViolated);
-    let mut search = BreadthFirstSearch::new(&start, unbounded_query(goal, ""));
-    let SearchOutcome::Found { actions, .. } = search.run_to_completion() else {
-        panic!("the bug should violate agreement")
-    };
-    let leader = |action: &Action| {
-        let envelope = action.envelope().unwrap();
-        [envelope.from, envelope.to]
-            .into_iter()
-            .find(|process| matches!(process, ProcessId::Leader(_)))
-    };
-    let mut leaders: Vec<_> = actions.iter().map(leader).collect();
-    leaders.dedup();
-    assert_eq!((actions.len(), leaders.len()), (14, 2), "{actions:?}");
 }
 
 #[test]
