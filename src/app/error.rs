@@ -1,14 +1,12 @@
 //! The reasons why an input is rejected.
 
-use crate::lesson::ActionNotAllowed;
-use crate::sim::CannotPreempt;
-use crate::sim::{InvalidTiming, NotEnabled, SetupError};
-use crate::syntax::{ActionError, FileError};
-
 use super::command::Command;
 use super::faults::FaultError;
 use super::key::Key;
 use super::keymap::KeyBinding;
+use crate::lesson::ActionNotAllowed;
+use crate::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError};
+use crate::syntax::{ActionError, FileError};
 
 /// A rejected input. Its message is shown as a notice, and any open overlay stays open.
 #[derive(Debug, thiserror::Error)]

@@ -2,15 +2,14 @@
 
 use std::sync::Arc;
 
-use super::faults::Injection;
-use crate::narration::{SpoilerLevel, join_with_and};
-use crate::sim::{Action, Machine};
-use crate::syntax::{Lesson, LessonText, PageKind, reach_example};
-
 use super::command::{Command, Menu};
+use super::faults::Injection;
 use super::library::ContentLibrary;
 use super::overlay::{Picker, PickerEntry, suggested_goals};
 use super::view_model::RunViewModel;
+use crate::narration::{SpoilerLevel, join_with_and};
+use crate::sim::{Action, Machine};
+use crate::syntax::{Lesson, LessonText, PageKind, reach_example};
 
 const CURRENT_RUN_GROUP: &str = "About this run";
 const CURRENT_PAGE_GROUP: &str = "About this page";

@@ -5,11 +5,9 @@
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
-use crate::protocol::{Leader, LeaderId, ProcessId};
-use crate::sim::ProcessRef;
-use crate::sim::{Action, Envelope, Machine, Partition, World};
-
 use super::key::KeyGroup;
+use crate::protocol::{Leader, LeaderId, ProcessId};
+use crate::sim::{Action, Envelope, Machine, Partition, ProcessRef, World};
 
 /// A fault, or something else that the user does to a target in the cluster.
 #[derive(Debug)]

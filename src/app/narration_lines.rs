@@ -1,13 +1,12 @@
 //! The lines of narration below the cluster.
 
+use super::view_model::RunViewModel;
 use crate::narration::{
     SpoilerLevel, describe_action, pending_configuration_remark, preview_action_narration,
     stale_leader_remark, stuck_cluster_hint, timed_stall_hint,
 };
 use crate::protocol::CommandId;
 use crate::sim::Step;
-
-use super::view_model::RunViewModel;
 
 const FULL_RUN_ADVICE: &str =
     "This run is full. Press z to go on in a fresh run with the same settings.";

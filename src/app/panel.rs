@@ -2,9 +2,8 @@
 
 use strum::VariantArray;
 
+use super::key::CycleDirection;
 use crate::protocol::ProcessId;
-
-use super::direction::CycleDirection;
 
 /// A tab of the panel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, strum::Display, VariantArray)]

@@ -2,15 +2,14 @@
 
 use std::sync::Arc;
 
+use super::command::{Command, Menu};
+use super::library::{ContentLibrary, SavedRun};
+use super::overlay::{Picker, PickerEntry};
 use crate::lesson::pseudocode_with_lesson_links;
 use crate::protocol::{Bug, ProtocolOptions};
 use crate::sim::{Action, OptionChange, SetChange};
 use crate::syntax::{Lesson, LessonTrack, escape_markdown};
 use crate::timeline::RunTree;
-
-use super::command::{Command, Menu};
-use super::library::{ContentLibrary, SavedRun};
-use super::overlay::{Picker, PickerEntry};
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
 pub(super) fn lesson_picker(library: &ContentLibrary) -> Picker {

@@ -3,10 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use super::file_io;
+use super::file_io::{CliError, EXIT_INVALID_INPUT, print_error, print_to_stderr};
 use crate::log_check::{LogError, check_log};
-
-use super::input;
-use super::output::{self, CliError, EXIT_INVALID_INPUT, print_error, print_to_stderr};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -29,7 +28,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let [passed, violations, unusable] = [Verdict::Passed, Verdict::Violation, Verdict::Unusable]
         .map(|kind| verdicts.iter().filter(|verdict| **verdict == kind).count());
     if verdicts.len() > 1 {
-        output::print(&format!(
+        file_io::print(&format!(
             "{} logs: {passed} passed, {violations} broke a rule, {unusable} could not be checked\n",
             verdicts.len()
         ))?;
@@ -42,15 +41,15 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 }
 
 fn check_and_print(path: &Path) -> Result<Verdict, CliError> {
-    let name = input::display_path(path);
-    let log = input::open(path).map_err(LogError::Io);
+    let name = file_io::display_path(path);
+    let log = file_io::open(path).map_err(LogError::Io);
     match log.and_then(check_log) {
         Ok(summary) => {
-            output::print(&format!("{name}: {summary}\n"))?;
+            file_io::print(&format!("{name}: {summary}\n"))?;
             Ok(Verdict::Passed)
         }
         Err(LogError::Violation(_, diagnostic)) => {
-            output::print(&format!("{}\n", diagnostic.render(&name)))?;
+            file_io::print(&format!("{}\n", diagnostic.render(&name)))?;
             Ok(Verdict::Violation)
         }
         Err(LogError::Unusable(diagnostic)) => {
@@ -58,7 +57,7 @@ fn check_and_print(path: &Path) -> Result<Verdict, CliError> {
             Ok(Verdict::Unusable)
         }
         Err(LogError::Io(error)) => {
-            print_error(&input::file_error(path, &error).to_string());
+            print_error(&file_io::file_error(path, &error).to_string());
             Ok(Verdict::Unusable)
         }
     }

@@ -3,13 +3,12 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use super::file_io::{CliError, print_error};
+use super::storage::Storage;
+use super::{file_io, storage};
 use crate::app::{ContentLibrary, Session};
 use crate::lesson::split_page_suffix;
 use crate::syntax::{FileError, Lesson, Scenario, did_you_mean, is_lesson_source};
-
-use super::input;
-use super::output::{CliError, print_error};
-use super::storage::{self, Storage};
 
 /// Returns the library of the user's progress and lessons. Saved runs are read when the app starts.
 ///
@@ -30,7 +29,7 @@ pub(crate) fn load_library() -> ContentLibrary {
 
 /// Reads and parses a lesson file.
 pub(crate) fn read_lesson(path: &Path) -> Result<Lesson, FileError> {
-    Lesson::parse(&input::display_path(path), &input::read_text(path)?)
+    Lesson::parse(&file_io::display_path(path), &file_io::read_text(path)?)
 }
 
 /// Returns the lesson with the id or file name `name`. A file is also added to `library`.
@@ -66,9 +65,9 @@ pub(crate) fn no_such_page_error(lesson: &Lesson, page: usize) -> CliError {
 pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Session, Option<FileError>), CliError> {
     if is_file_name(name) {
         let path = Path::new(name);
-        let text = input::read_text(path)?;
+        let text = file_io::read_text(path)?;
         if !is_lesson_source(&text) {
-            let file = input::display_path(path);
+            let file = file_io::display_path(path);
             let (mut session, error) = Session::from_scenario_text(&file, &text)?;
             if Scenario::parse(&file, &text)?.at.is_none() {
                 session.seek(session.run().branch_length() as usize);
@@ -91,5 +90,5 @@ pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Session, Option<FileErro
 /// named after a lesson.
 fn is_file_name(name: &str) -> bool {
     let path = Path::new(name);
-    input::is_stdio(path) || path.extension().is_some() || (path.exists() && !path.is_dir())
+    file_io::is_stdio(path) || path.extension().is_some() || (path.exists() && !path.is_dir())
 }

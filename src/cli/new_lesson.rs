@@ -3,14 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use super::check::{TEMPLATE, check_fits_screen};
+use super::file_io;
+use super::file_io::{CliError, print_to_stderr, write_new_file};
 use crate::app::DEFAULT_RUN_TITLE;
 use crate::lesson::{Recording, built_in_sources, parse_and_validate};
 use crate::syntax::{Scenario, is_lesson_source, is_valid_lesson_id};
 use crate::timeline::run_from_scenario;
-
-use super::check::{TEMPLATE, check_fits_screen};
-use super::input;
-use super::output::{CliError, print_to_stderr, write_new_file};
 
 /// The id in the template, and of a lesson whose file name can't serve as one.
 const DEFAULT_ID: &str = "my-lesson";
@@ -38,9 +37,9 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         },
     };
     write_new_file(&args.file, &text)?;
-    if !input::is_stdio(&args.file) {
-        let name = input::display_path(&args.file);
-        let argument = input::quote_path_for_shell(&args.file);
+    if !file_io::is_stdio(&args.file) {
+        let name = file_io::display_path(&args.file);
+        let argument = file_io::quote_path_for_shell(&args.file);
         print_to_stderr(&format!(
             "Created {name}. Present it with `paxoscope slides {argument}`."
         ));
@@ -73,15 +72,15 @@ fn with_id(source: &str, old: &str, new: &str) -> String {
 
 /// Returns a lesson made from the saved run at `path`. Warns if a caption is too long for its page.
 fn lesson_from_run(path: &Path, id: &str) -> Result<String, CliError> {
-    let name = input::display_path(path);
+    let name = file_io::display_path(path);
     let refuse =
         |reason: &str| CliError::Usage(format!("can't make a lesson from {name}: {reason}"));
-    if !path.exists() && !input::is_stdio(path) {
+    if !path.exists() && !file_io::is_stdio(path) {
         return Err(refuse(
             "expected a saved run, such as run.ron, or a built-in lesson, such as `slides`",
         ));
     }
-    let text = input::read_text(path)?;
+    let text = file_io::read_text(path)?;
     if is_lesson_source(&text) {
         return Err(refuse(
             "it is a lesson already, so you can simply copy the file",

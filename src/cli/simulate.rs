@@ -11,18 +11,16 @@ use serde::{Serialize, Serializer};
 use serde_json::json;
 use strum::VariantNames;
 
+use super::check::warn_of_unsafe_quorums;
+use super::file_io;
+use super::file_io::{CliError, ProgressLine};
+use super::flags::ClusterArgs;
 use crate::protocol::OnDuplicateRequest;
 use crate::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
 use crate::syntax::{FieldError, FieldPath, Scenario, TimedLine};
 use crate::timeline::{
     ExperimentError, MAX_EXPERIMENT_TIME, TimedRun, run_from_scenario, scenario_from_run,
 };
-
-use super::check::warn_of_unsafe_quorums;
-use super::cluster_args::ClusterArgs;
-use super::input;
-use super::output::{self, CliError};
-use super::progress_line::ProgressLine;
 
 const DEFAULT_LENGTH: Duration = Duration::from_secs(30);
 
@@ -117,8 +115,8 @@ impl Args {
     fn scenario(&self) -> Result<(Scenario, Source), CliError> {
         let (mut scenario, mut source) = (Scenario::default(), Source::default());
         if let Some(path) = &self.file {
-            source.name = input::display_path(path);
-            source.text = input::read_text(path)?;
+            source.name = file_io::display_path(path);
+            source.text = file_io::read_text(path)?;
             scenario = Scenario::parse(&source.name, &source.text)?;
         } else {
             scenario.setup.cluster = self.cluster.cluster();
@@ -179,7 +177,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
             .map_err(|error| CliError::Usage(error.to_string()))?,
     };
     if let Some(path) = &args.save {
-        output::reject_existing_file(path)?;
+        file_io::reject_existing_file(path)?;
         run.set_timing(Some(clock.settings().clone()))
             .map_err(|error| CliError::Usage(error.to_string()))?;
     }
@@ -192,12 +190,12 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let report = Report::new(&simulation, &lines);
     if args.json {
         let json = serde_json::to_string_pretty(&report).expect("all keys are strings");
-        output::print(&format!("{json}\n"))?;
+        file_io::print(&format!("{json}\n"))?;
     } else {
-        output::print(&report.format_table())?;
+        file_io::print(&report.format_table())?;
     }
     if let Some(path) = &args.save {
-        output::write_new_file(path, &scenario_from_run(&run, "Simulation", &[]).to_ron())?;
+        file_io::write_new_file(path, &scenario_from_run(&run, "Simulation", &[]).to_ron())?;
     }
     if !report.invariants_hold {
         return Ok(ExitCode::FAILURE);

@@ -10,13 +10,12 @@ use std::{fs, io};
 use ratatui::DefaultTerminal;
 use ratatui::widgets::{Paragraph, Wrap};
 
+use super::file_io::CliError;
+use super::storage;
 use crate::app::{App, Key, Session};
 use crate::lesson::LessonFrame;
 use crate::syntax::{escape_unprintable, strip_markdown};
 use crate::terminal;
-
-use super::output::CliError;
-use super::storage;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const NO_LESSON: &str = "Open the slides or a lesson in another window.";

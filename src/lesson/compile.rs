@@ -3,14 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use super::task_rules::replay_solution;
+use super::timed_part::TimedPart;
 use crate::sim::Setup;
 use crate::syntax::{
     DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind, PageStart, parse_actions,
 };
 use crate::timeline::{ApplyLineError, RunTree};
-
-use super::task_rules::replay_solution;
-use super::timed_part::TimedPart;
 
 /// Maximum number of steps that all pages together apply, which is two of the longest runs.
 const MAX_APPLIED_STEPS: usize = 50_000;

@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use crate::narration::{HideableConcept, ProcessGroup, SpoilerLevel, ViewItem, ViewOptions};
-use crate::protocol::MessageKind;
-use crate::sim::{Action, ProcessField};
-use crate::syntax::{DemoStage, FileError, Lesson, Page, PageKind, QuestionSpec, TaskSpec};
-use crate::timeline::{BugFreeReplayPlan, RunTree};
-
 use super::compile::{CompiledPage, compile_lesson, compile_single_page};
-use super::quiz::QuizChoice;
 use super::task::Task;
 use super::timed_part::TimedPart;
+use crate::narration::{HideableConcept, ProcessGroup, SpoilerLevel, ViewItem, ViewOptions};
+use crate::protocol::MessageKind;
+use crate::sim::rng::Rng;
+use crate::sim::{Action, ProcessField};
+use crate::syntax::{
+    ChoiceSpec, DemoStage, FileError, Lesson, Page, PageKind, QuestionSpec, TaskSpec,
+};
+use crate::timeline::{BugFreeReplayPlan, RunTree};
 
 /// Everything that a lesson shows between two key presses.
 #[derive(Clone, Debug)]
@@ -390,4 +391,40 @@ fn bug_free_replay_frames(faulty: &LessonFrame) -> Vec<LessonFrame> {
         let _ = after.run.apply(action);
     }
     vec![before, after]
+}
+
+/// One possible answer to a question.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct QuizChoice {
+    /// The answer, in Markdown.
+    pub text: String,
+    /// The reason why this answer is right or wrong, in Markdown.
+    pub feedback: String,
+    /// Whether this is the correct answer.
+    pub is_correct: bool,
+}
+
+impl QuizChoice {
+    /// Returns the choices of `question`, which is on the page at `index`, in display order.
+    ///
+    /// Among a lesson's questions with n choices, each group of n has one right answer in each
+    /// position. Their order looks random, but the whole class sees the same one.
+    fn in_display_order(lesson: &Lesson, index: usize, question: &QuestionSpec) -> Vec<Self> {
+        let count = question.wrong.len() + 1;
+        let earlier = lesson.pages[..index].iter().filter_map(Page::question);
+        let turn = earlier.filter(|it| it.wrong.len() + 1 == count).count();
+        let seed: usize = lesson.id.bytes().map(usize::from).sum();
+        let mut rng = Rng::new((seed + turn / count) as u64);
+        let mut positions: Vec<usize> = (0..count).collect();
+        positions.sort_by_cached_key(|_| rng.next_u64());
+
+        let new = |choice: &ChoiceSpec, is_correct| Self {
+            text: choice.text.to_string(),
+            feedback: choice.why.to_string(),
+            is_correct,
+        };
+        let mut choices: Vec<Self> = question.wrong.iter().map(|it| new(it, false)).collect();
+        choices.insert(positions[turn % count], new(&question.right, true));
+        choices
+    }
 }

@@ -11,20 +11,20 @@ mod built_in;
 mod compile;
 mod frames;
 mod progress;
-mod pseudocode_page;
-mod quiz;
 mod recording;
-mod solver;
 mod task;
 mod task_rules;
 mod timed_part;
 mod validate;
 
-pub use built_in::{BuiltInLessonSource, built_in_lessons, built_in_sources, split_page_suffix};
-pub use frames::{FrameKind, LessonFrame, frames_after_task, frames_for_page, lesson_frames};
+pub use built_in::{
+    BuiltInLessonSource, LinkedCodeLine, built_in_lessons, built_in_sources,
+    pseudocode_with_lesson_links, split_page_suffix,
+};
+pub use frames::{
+    FrameKind, LessonFrame, QuizChoice, frames_after_task, frames_for_page, lesson_frames,
+};
 pub use progress::{Help, LessonProgress, OutdatedAttempt};
-pub use pseudocode_page::{LinkedCodeLine, pseudocode_with_lesson_links};
-pub use quiz::QuizChoice;
 pub use recording::Recording;
 pub use task::Task;
 pub use task_rules::ActionNotAllowed;

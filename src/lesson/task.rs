@@ -2,15 +2,14 @@
 
 use std::collections::BTreeSet;
 
+use super::compile::CompiledPage;
+use super::task_rules;
+use super::task_rules::{ActionNotAllowed, AttemptSummary, TaskRules};
 use crate::checker::{BreadthFirstSearch, Budget, SearchOutcome};
 use crate::protocol::MessageKind;
 use crate::sim::{Action, ActionKind, ClientRequest, Step, World};
 use crate::syntax::{LessonText, TaskSpec};
 use crate::timeline::{NodeId, RunTree};
-
-use super::compile::CompiledPage;
-use super::solver;
-use super::task_rules::{ActionNotAllowed, AttemptSummary, TaskRules};
 
 /// Units of search work spent on a hint while the learner waits.
 const MAX_HINT_SEARCH_STEPS: usize = 180_000;
@@ -96,7 +95,7 @@ impl Task {
             .state()
             .clone()
             .with_workload(self.unissued_solution_requests(run));
-        solver::new_goal_search(&start, &self.rules.goal, budget)
+        task_rules::new_goal_search(&start, &self.rules.goal, budget)
             .with_blocked_message_kinds(self.hidden_messages.clone())
     }
 

@@ -7,11 +7,10 @@ use std::ops::Range;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use super::assertions::asserted_figure;
 use crate::sim::{Clock, Figure, PlotQuantity, Setup};
 use crate::syntax::{FieldError, FieldPath, LessonText, TimedLine, TimedSpec};
 use crate::timeline::{RunTree, TimedRun};
-
-use super::assertions::asserted_figure;
 
 /// Each part keeps a copy of the run, so this bounds memory.
 const MAX_PARTS: usize = 12;

@@ -4,19 +4,17 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::sync::Arc;
 
+use super::assertions::{check_assertion, check_timed_assertion};
+use super::built_in::{built_in_lessons, is_line_of_pseudocode};
+use super::compile::{CompiledPage, compile_lesson};
+use super::task_rules;
+use super::timed_part::TimedPart;
 use crate::sim::{ActionKind, State};
 use crate::syntax::{
     FieldError, FieldPath, FileError, Lesson, LessonText, Page, PageKind, TaskSpec, TimedSpec,
     format_predicate,
 };
 use crate::timeline::RunTree;
-
-use super::assertions::{check_assertion, check_timed_assertion};
-use super::built_in::built_in_lessons;
-use super::compile::{CompiledPage, compile_lesson};
-use super::pseudocode_page::is_line_of_pseudocode;
-use super::solver;
-use super::timed_part::TimedPart;
 
 /// Further errors are not reported, because locating one parses the file again.
 const MAX_ERRORS: usize = 20;
@@ -210,7 +208,7 @@ impl LessonValidator {
             return self.report_error(&path.join_field("allow"), message);
         }
         let can_drop = task.allow.contains(&ActionKind::Drop);
-        if let Err(failure) = solver::prove_unreachable(start, &task.goal, can_drop) {
+        if let Err(failure) = task_rules::prove_unreachable(start, &task.goal, can_drop) {
             let goal = format_predicate(&task.goal);
             let message = format!("the goal {goal} must be unreachable, but {failure}");
             self.report_error(&path.join_field("goal"), message);

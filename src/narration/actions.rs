@@ -1,11 +1,11 @@
 //! Names for actions that have not happened yet. They do not reveal the outcome.
 
-use crate::protocol::StableField;
-use crate::sim::Detail;
-use crate::sim::{Action, ElectionReason, Envelope, OptionChange, Partition, SetChange, World};
-
 use super::phrases::{join_with_and, machines_with_is_or_are, monitored_leader_names};
 use super::view_options::ViewOptions;
+use crate::protocol::StableField;
+use crate::sim::{
+    Action, Detail, ElectionReason, Envelope, OptionChange, Partition, SetChange, World,
+};
 
 /// Returns a sentence that names `action` without its outcome, for the "Next" line:
 /// `A0 receives p2a(⟨0.1, 1, A⟩) from L1.`

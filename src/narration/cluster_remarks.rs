@@ -3,12 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::phrases::{MAX_LISTED, format_n_more, join_with_and};
+use super::view_options::ViewOptions;
 use crate::protocol::{Ballot, CommandId, Configuration, Leader, Phase, ProcessId, Quorum, Slot};
 use crate::sim::{AwaitedReply, Clock, Wait, WaitCause, World};
 use crate::wording::format_count;
-
-use super::phrases::{MAX_LISTED, format_n_more, join_with_and};
-use super::view_options::ViewOptions;
 
 /// Returns who is stuck until the user intervenes, and why:
 /// `L0 needs 1 more vote for slot 2, but A0 and A1 are down.`

@@ -1,9 +1,8 @@
 //! Milestones: the steps of a run that a class must not miss.
 
+use super::ViewOptions;
 use crate::protocol::{AcceptorId, Ballot, CommandId, Configuration, Message, ProcessId, Slot};
 use crate::sim::{Envelope, Step};
-
-use super::ViewOptions;
 
 /// An election result, a rejection, a decision, a new configuration or a violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -5,33 +5,40 @@
 //! [`Step`](crate::sim::Step) and the [`ViewOptions`]; nothing is drawn. All text uses the
 //! slides' notation.
 
+mod acceptor;
 mod actions;
+mod box_contents;
+mod client;
 mod cluster_remarks;
-mod log_grid;
+mod commander;
+mod description;
+mod environment;
+mod garbage_collection;
+mod grids;
+mod leader;
+mod listing;
 mod milestone;
 mod phrases;
 mod protocol_help;
 pub mod pseudocode;
-mod status;
+mod replica;
+mod scout;
 mod step;
 mod view_options;
 mod violation;
-mod visibility;
-mod visible_fields;
-mod vote_table;
 
 pub use actions::describe_action;
+pub use box_contents::{Reply, Tally, VisibleField, process_status_line, visible_fields};
 pub use cluster_remarks::{
     no_next_step_reason, pending_configuration_remark, stale_leader_remark, stuck_cluster_hint,
     timed_stall_hint,
 };
-pub use log_grid::{LogCell, LogGrid, LogRow};
+pub use description::SUMMARY_WIDTH;
+pub use grids::{LogCell, LogGrid, LogRow, PValueVoteRow, VoteTable};
 pub use milestone::Milestone;
 pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and};
-pub use status::{Reply, Tally, process_status_line};
-pub use step::{SUMMARY_WIDTH, narrate_step, preview_action_narration, summarize_step};
-pub use view_options::{SpoilerLevel, ViewOptions};
+pub use step::{narrate_step, preview_action_narration, summarize_step};
+pub use view_options::{
+    HideableConcept, ProcessGroup, SpoilerLevel, UnknownViewItem, ViewItem, ViewOptions,
+};
 pub use violation::{SafetyStatus, describe_violation};
-pub use visibility::{HideableConcept, ProcessGroup, UnknownViewItem, ViewItem};
-pub use visible_fields::{VisibleField, visible_fields};
-pub use vote_table::{PValueVoteRow, VoteTable};

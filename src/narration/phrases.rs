@@ -4,13 +4,10 @@ use std::collections::BTreeSet;
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::protocol::Ballot;
-use crate::protocol::{CommandId, LeaderId, Message, PValue, ProcessId, Slot};
-use crate::sim::BallotNum;
-use crate::sim::{Detail, Machine, World};
-use crate::wording::format_count;
-
 use super::view_options::ViewOptions;
+use crate::protocol::{Ballot, CommandId, LeaderId, Message, PValue, ProcessId, Slot};
+use crate::sim::{BallotNum, Detail, Machine, World};
+use crate::wording::format_count;
 
 /// Width that the narration of a step aims to fit, in columns.
 pub const NARRATION_WIDTH: usize = 72;

@@ -4,29 +4,18 @@
 //! event summary. Node names, ballots and commands are always separate words, so that the screen
 //! can color them, and no sentence begins with the article "A".
 
-mod acceptor;
-mod client;
-mod environment;
-mod garbage_collection;
-mod leader;
-mod replica;
-
 use unicode_width::UnicodeWidthStr;
 
-use crate::protocol::{CommandId, ProcessId, Slot};
-use crate::sim::{Action, NotEnabled, State, Step};
-
 use super::actions::action_label;
-use super::phrases::{NARRATION_WIDTH, first_that_fits};
-use super::view_options::ViewOptions;
-use super::visibility::HideableConcept;
-
-/// Maximum width of an event summary, in columns.
-pub const SUMMARY_WIDTH: usize = 32;
+use super::description::{SUMMARY_WIDTH, StepDescription};
+use super::view_options::{HideableConcept, ViewOptions};
+use super::{acceptor, client, environment, garbage_collection, leader, replica};
+use crate::protocol::ProcessId;
+use crate::sim::{Action, NotEnabled, State, Step};
 
 /// Returns what happens in `step`, most important fact first, for the "Last" line.
 ///
-/// The text is never empty and nearly always fits [`NARRATION_WIDTH`]. The exception is the first
+/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The exception is the first
 /// step that an injected bug changes: there it goes on to say what correct Paxos would have done,
 /// unless the view hides [`HideableConcept::Rules`].
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
@@ -131,67 +120,4 @@ fn describe_action(view: &ViewOptions, step: &Step) -> StepDescription {
         }
         Action::SetOption(change) => environment::describe_option_change(view, step, *change),
     }
-}
-
-/// Describes how a replica or a leader answers `learn`, given the decision that it has.
-fn describe_reply_to_learn(
-    view: &ViewOptions,
-    id: ProcessId,
-    slot: Slot,
-    known: Option<CommandId>,
-) -> StepDescription {
-    let Some(command) = known else {
-        return StepDescription {
-            text: format!("{id} has no decision for slot {slot} and does not reply."),
-            summary: format!("{id} has no decision to send"),
-        };
-    };
-    let name = view.command_name(command);
-    StepDescription {
-        text: format!("{id} replies with decision({slot}, {name})."),
-        summary: format!("{id} sends decision({slot}, {name})"),
-    }
-}
-
-/// The texts for one step.
-struct StepDescription {
-    /// Full sentences.
-    text: String,
-    /// A line for the event list, without a period.
-    summary: String,
-}
-
-impl StepDescription {
-    /// Describes a step in which `process` runs no branch that has a sentence of its own.
-    fn for_ignored_message(process: impl Into<ProcessId>) -> Self {
-        let process = process.into();
-        Self {
-            text: format!("{process} ignores the message."),
-            summary: format!("{process} ignores a message"),
-        }
-    }
-
-    /// Appends `sentence` to the text.
-    fn with_sentence(mut self, sentence: &str) -> Self {
-        self.text = format!("{} {sentence}", self.text);
-        self
-    }
-}
-
-/// Returns the first of `candidates` that fits the narration line, or else the last.
-fn first_fitting_narration<const N: usize>(candidates: [String; N]) -> String {
-    first_that_fits(NARRATION_WIDTH, candidates)
-}
-
-/// Returns the first of `candidates` that fits the event list, or else the last.
-fn first_fitting_summary<const N: usize>(candidates: [String; N]) -> String {
-    first_that_fits(SUMMARY_WIDTH, candidates)
-}
-
-/// Joins two clauses into a sentence, with "because" if the line has room and a colon otherwise.
-fn join_effect_and_cause(effect: &str, cause: &str) -> String {
-    first_fitting_narration([
-        format!("{effect} because {cause}."),
-        format!("{effect}: {cause}."),
-    ])
 }

@@ -1,13 +1,10 @@
 //! Reports of invariant violations, for the header and for the narration.
 
-use crate::narration::phrases::format_ballot_num;
-use crate::protocol::Phase;
-use crate::sim::Detail;
-use crate::sim::{CommandConflict, ConflictKind, Invariant, State, Violation, World};
-use crate::wording::comma_separated;
-
-use super::phrases::join_with_and;
+use super::phrases::{format_ballot_num, join_with_and};
 use super::view_options::ViewOptions;
+use crate::protocol::Phase;
+use crate::sim::{CommandConflict, ConflictKind, Detail, Invariant, State, Violation, World};
+use crate::wording::comma_separated;
 
 /// The verdict on a run's invariants.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

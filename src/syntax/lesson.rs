@@ -7,17 +7,15 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
+use super::error::{FileError, did_you_mean, truncate_with_ellipsis};
+use super::page::{LessonText, Page, PageStart};
+use super::ron_file::{
+    FieldError, FieldPath, FormatVersion, PathSegment, parse_ron, root_struct_name,
+};
+use super::scenario::check_setup;
 use crate::narration::{ViewItem, ViewOptions};
 use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::sim::Setup;
-
-use super::did_you_mean::did_you_mean;
-use super::error::{FileError, truncate_with_ellipsis};
-use super::field_path::{FieldError, FieldPath, PathSegment};
-use super::lesson_text::LessonText;
-use super::page::{Page, PageStart};
-use super::ron_file::{FormatVersion, parse_ron, root_struct_name};
-use super::scenario::check_setup;
 
 /// Leaves room for every step of the longest run that can be saved.
 const MAX_FILE_BYTES: usize = 4 << 20;

@@ -2,10 +2,9 @@
 
 use std::str::FromStr;
 
+use super::error::{ActionError, quote_user_input};
 use crate::protocol::ProcessId;
 use crate::sim::World;
-
-use super::error::{ActionError, quote_user_input};
 
 /// Parses the name of a node, such as `L0` or `l0`.
 pub(super) fn parse_id<T: FromStr>(token: &str) -> Option<T> {

@@ -1,10 +1,9 @@
 //! Formats in-flight messages, and finds the message that a typed description refers to.
 
-use crate::protocol::{Message, MessageKind, ProcessId, Slot};
-use crate::sim::{Envelope, World, message_tokens};
-
 use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, parse_process};
+use crate::protocol::{Message, MessageKind, ProcessId, Slot};
+use crate::sim::{Envelope, World, message_tokens};
 
 /// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;

@@ -10,44 +10,35 @@
 
 mod action;
 mod action_script;
-mod did_you_mean;
 mod error;
-mod field_path;
 mod lesson;
-mod lesson_text;
 mod lexer;
 mod markdown;
 mod message_description;
-mod option_change;
 mod page;
-mod position;
 mod predicate;
 mod ron_file;
 mod scenario;
-mod setup_fields;
-mod short_actions;
-mod timed_line;
 
 pub use action::{format_action, parse_action};
-pub use action_script::parse_actions;
-pub use did_you_mean::did_you_mean;
+pub use action_script::{format_steps, parse_actions};
 pub(crate) use error::quote_user_input;
-pub use error::{ActionError, FileError, escape_unprintable, is_unprintable, suggestion_suffix};
-pub use field_path::{FieldError, FieldPath};
+pub use error::{
+    ActionError, FileError, Position, did_you_mean, escape_unprintable, is_unprintable,
+    suggestion_suffix,
+};
 pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
-pub use lesson_text::LessonText;
 pub use markdown::{
     Emphasis, Paragraph, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
 };
 pub use message_description::format_message;
 pub use page::{
-    ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, NewRunSpec, Page, PageKind,
-    PagePanel, PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
+    ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, NewRunSpec, Page,
+    PageKind, PagePanel, PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
 };
-pub use position::Position;
 pub use predicate::{format_predicate, parse_reach, reach_example};
-pub use ron_file::{FormatVersion, parse_ron};
-pub use scenario::{Branch, Caption, RunPosition, Scenario};
-pub use setup_fields::{ClusterSpec, ClusterSpecError, format_cluster_and_rules};
-pub use short_actions::format_steps;
-pub use timed_line::{TimedLine, TimedLineError};
+pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
+pub use scenario::{
+    Branch, Caption, ClusterSpec, ClusterSpecError, RunPosition, Scenario, TimedLine,
+    TimedLineError, format_cluster_and_rules,
+};

@@ -5,12 +5,11 @@ use std::collections::BTreeMap;
 
 use ron::ser::PrettyConfig;
 
+use super::error::ActionError;
+use super::lexer::{Lexer, parse_process};
 use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId};
 use crate::sim::{HighestPValues, MAX_ROUND, Predicate, World};
 use crate::wording::comma_separated;
-
-use super::error::ActionError;
-use super::lexer::{Lexer, parse_process};
 
 /// Formats `predicate` on one line, in a form that [`parse_ron`](super::parse_ron) accepts.
 ///

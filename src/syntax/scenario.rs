@@ -1,20 +1,22 @@
 //! The scenario file format: a setup and a list of actions. Saved runs use it too, with branches.
 
+use std::str::FromStr;
 use std::sync::Arc;
+use std::time::Duration;
+use std::{fmt, iter};
 
 use ron::ser::PrettyConfig;
-use serde::{Deserialize, Serialize};
-
-use crate::narration::ViewOptions;
-use crate::protocol::{Cluster, ProtocolOptions};
-use crate::sim::{ClientRequest, Setup, World};
+use ron::value::RawValue;
+use serde::de::Error as _;
+use serde::ser::SerializeStruct;
+use serde::{Deserialize, Deserializer, Serialize, Serializer, ser};
 
 use super::action::parse_workload_request;
 use super::error::{FileError, is_unprintable, quote_user_input};
-use super::field_path::{FieldError, FieldPath};
-use super::ron_file::{FormatVersion, parse_ron, ron_options};
-use super::setup_fields::serialize_changed_options;
-use super::timed_line::TimedLine;
+use super::ron_file::{FieldError, FieldPath, FormatVersion, parse_ron, ron_options};
+use crate::narration::ViewOptions;
+use crate::protocol::{Cluster, ProtocolOptions};
+use crate::sim::{ClientRequest, ParseTimingError, Setup, TimingSetting, World};
 
 /// A parsed scenario file.
 ///
@@ -245,4 +247,229 @@ pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
         Err(_) => "cluster",
     };
     Err(FieldPath::ROOT.join_field(field).error(error))
+}
+
+// The `cluster` and `rules` fields of scenario and lesson files.
+//
+// Missing fields take their default values, and fields with default values are not written.
+
+/// A cluster size as the user gives it. Counts that are `None` take their default values.
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[serde(rename = "Cluster", deny_unknown_fields, default)]
+pub struct ClusterSpec {
+    /// The number of acceptors in the initial configuration.
+    pub acceptors: Option<u8>,
+    /// The number of standby acceptors.
+    pub standby: Option<u8>,
+    /// The number of leaders.
+    pub leaders: Option<u8>,
+    /// The number of replicas.
+    pub replicas: Option<u8>,
+    /// The number of clients.
+    pub clients: Option<u8>,
+    /// The number of servers in a colocated cluster. Only `clients` can be given with it.
+    pub servers: Option<u8>,
+}
+
+/// The error returned when a [`ClusterSpec`] gives both `servers` and the count of a single role.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error(
+    "each server runs an acceptor, a leader and a replica, so only clients can be added: try \
+     `servers: 3, clients: 1`"
+)]
+pub struct ClusterSpecError;
+
+impl TryFrom<ClusterSpec> for Cluster {
+    type Error = ClusterSpecError;
+
+    fn try_from(spec: ClusterSpec) -> Result<Self, Self::Error> {
+        let default = Self::default();
+        let clients = spec.clients.unwrap_or(default.clients);
+        if let Some(servers) = spec.servers {
+            let role_counts = [spec.acceptors, spec.standby, spec.leaders, spec.replicas];
+            if role_counts.iter().any(Option::is_some) {
+                return Err(ClusterSpecError);
+            }
+            return Ok(Self::new_colocated(servers, clients));
+        }
+        Ok(Self {
+            acceptors: spec.acceptors.unwrap_or(default.acceptors),
+            standby: spec.standby.unwrap_or(default.standby),
+            leaders: spec.leaders.unwrap_or(default.leaders),
+            replicas: spec.replicas.unwrap_or(default.replicas),
+            clients,
+            is_colocated: false,
+        })
+    }
+}
+
+impl<'de> Deserialize<'de> for Cluster {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let spec = ClusterSpec::deserialize(deserializer)?;
+        spec.try_into().map_err(D::Error::custom)
+    }
+}
+
+impl Serialize for Cluster {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let default = Self::default();
+        let mut fields = if self.is_colocated {
+            vec![("servers", self.acceptors, 0)]
+        } else {
+            vec![
+                ("acceptors", self.acceptors, default.acceptors),
+                ("standby", self.standby, default.standby),
+                ("leaders", self.leaders, default.leaders),
+                ("replicas", self.replicas, default.replicas),
+            ]
+        };
+        fields.push(("clients", self.clients, default.clients));
+        fields.retain(|(_, count, default)| count != default);
+        let mut output = serializer.serialize_struct("Cluster", fields.len())?;
+        for (name, count, _) in fields {
+            output.serialize_field(name, &count)?;
+        }
+        output.end()
+    }
+}
+
+/// Returns the `cluster` and `rules` fields of a file that describes `setup`, on one line.
+#[expect(
+    clippy::expect_used,
+    clippy::missing_panics_doc,
+    reason = "serialization cannot fail"
+)]
+pub fn format_cluster_and_rules(setup: &Setup) -> String {
+    let one_line = PrettyConfig::new().depth_limit(0);
+    let cluster = ron_options().to_string_pretty(&setup.cluster, one_line);
+    let cluster = cluster.expect("a cluster has only numbers");
+    let rules =
+        format_changed_options(&setup.options).expect("options have only names and numbers");
+    format!("cluster: {cluster}, rules: {rules}")
+}
+
+/// Serializes the options that differ from their defaults, on one line.
+fn serialize_changed_options<S: Serializer>(
+    options: &ProtocolOptions,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let changed = format_changed_options(options).map_err(ser::Error::custom)?;
+    changed.serialize(serializer)
+}
+
+fn format_changed_options(options: &ProtocolOptions) -> ron::Result<Box<RawValue>> {
+    let one_field_per_line = |options: &ProtocolOptions| {
+        ron_options().to_string_pretty(options, PrettyConfig::new().depth_limit(1))
+    };
+    let fields = one_field_per_line(options)?;
+    let defaults = one_field_per_line(&ProtocolOptions::default())?;
+    let changed: Vec<&str> = iter::zip(fields.lines(), defaults.lines())
+        .filter(|(field, default)| field != default)
+        .map(|(field, _)| field.trim_matches([' ', ',']))
+        .collect();
+    Ok(RawValue::from_boxed_ron(
+        format!("({})", changed.join(", ")).into(),
+    )?)
+}
+
+// A line with a virtual time: a step of a saved timed run, or an event of an experiment.
+//
+// ```text
+// at 93ms: deliver L0>A1 p1a(0.0)
+// at 5s with back-off=at-once timeout=500
+// at 20s: crash leader
+// ```
+
+/// A time, the settings that change at that time, and the actions that follow.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct TimedLine {
+    /// The virtual time.
+    pub time: Duration,
+    /// The settings that change. The others keep their values.
+    pub settings: Vec<TimingSetting>,
+    /// The text of the actions, which may be empty.
+    pub actions: String,
+}
+
+/// The reason why a line is not a [`TimedLine`].
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum TimedLineError {
+    /// The word `at`, the time or the colon is missing or malformed.
+    #[error(
+        "expected a time in s or ms, then settings or actions, as in \
+         `at 5s with back-off=at-once` or `at 1250ms: crash L0`"
+    )]
+    Malformed,
+    /// A word after `with` is not a known setting with a valid value.
+    #[error("{0} is not a timing setting; {1}")]
+    InvalidSetting(String, ParseTimingError),
+}
+
+impl TimedLine {
+    /// The word that a timed line begins with.
+    pub const PREFIX: &str = "at ";
+}
+
+impl FromStr for TimedLine {
+    type Err = TimedLineError;
+
+    fn from_str(line: &str) -> Result<Self, Self::Err> {
+        let rest = line
+            .strip_prefix(Self::PREFIX)
+            .ok_or(TimedLineError::Malformed)?;
+        let (timing, actions) = rest.split_once(':').unwrap_or((rest, ""));
+        let (time, settings) = timing.split_once(" with ").unwrap_or((timing, ""));
+        let parse_setting = |word: &str| {
+            word.parse()
+                .map_err(|error| TimedLineError::InvalidSetting(quote_user_input(word), error))
+        };
+        Ok(Self {
+            time: parse_time(time.trim()).ok_or(TimedLineError::Malformed)?,
+            settings: settings
+                .split_whitespace()
+                .map(parse_setting)
+                .collect::<Result<_, _>>()?,
+            actions: actions.trim().to_owned(),
+        })
+    }
+}
+
+/// Parses `1250ms`, `5 s` or `2.5s`.
+fn parse_time(text: &str) -> Option<Duration> {
+    if let Some(millis) = text.strip_suffix("ms") {
+        return millis.trim_end().parse().ok().map(Duration::from_millis);
+    }
+    let seconds: f64 = text.strip_suffix('s')?.trim_end().parse().ok()?;
+    (seconds >= 0.0).then(|| Duration::from_millis((seconds * 1_000.0).round() as u64))
+}
+
+impl fmt::Display for TimedLine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}ms", Self::PREFIX, self.time.as_millis())?;
+        if !self.settings.is_empty() {
+            f.write_str(" with")?;
+        }
+        for setting in &self.settings {
+            write!(f, " {setting}")?;
+        }
+        if !self.actions.is_empty() {
+            write!(f, ": {}", self.actions)?;
+        }
+        Ok(())
+    }
+}
+
+impl TryFrom<String> for TimedLine {
+    type Error = TimedLineError;
+
+    fn try_from(line: String) -> Result<Self, Self::Error> {
+        line.parse()
+    }
+}
+
+impl From<TimedLine> for String {
+    fn from(line: TimedLine) -> Self {
+        line.to_string()
+    }
 }

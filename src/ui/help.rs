@@ -4,13 +4,13 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Row, Table, Widget};
-
-use crate::app::{BINDINGS, HelpPage, KeyGroup};
 use strum::VariantArray;
 
-use super::highlight::highlight_ballots_and_leaders;
-use super::text::{display_width, draw_lines, heading_line, tab_bar_widget};
+use super::text::{
+    display_width, draw_lines, heading_line, highlight_ballots_and_leaders, tab_bar_widget,
+};
 use super::theme::{BOLD, PLAIN};
+use crate::app::{BINDINGS, HelpPage, KeyGroup};
 
 const TITLE: &str = "Help";
 

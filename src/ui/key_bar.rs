@@ -5,14 +5,13 @@ use ratatui::layout::{Constraint, Layout, Margin, Position, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Paragraph, StatefulWidget, Widget};
 
-use crate::app::RunViewModel;
-use crate::app::{
-    App, ClickTarget, Command, KeyAvailability, KeyHint, Menu, Move, Overlay, TextInput,
-};
-
 use super::ClickAreas;
 use super::text::{clipped_column_areas, display_width};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
+use crate::app::{
+    App, ClickTarget, Command, KeyAvailability, KeyHint, Menu, Move, Overlay, RunViewModel,
+    TextInput,
+};
 
 /// The usual number of columns between two hints.
 const GAP: u16 = 2;

@@ -8,21 +8,16 @@ use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
 use ratatui::widgets::{StatefulWidget, Widget};
 
-use super::text::message_line;
-use crate::app::PanelState;
-use crate::app::{App, ClickTarget, Overlay, PanelSize, RunViewModel, StatusLineTopic};
-
 use super::cluster::{ClusterDiagram, TableBorder};
-use super::display_options::DisplayOptions;
 use super::grids::VoteGrid;
-use super::highlight::highlight_notation;
 use super::panel::TabbedPanel;
-use super::text::{buffer_to_string, draw_lines};
-use super::theme::{BOLD, DIM, PLAIN};
+use super::text::{buffer_to_string, draw_lines, highlight_notation, message_line};
+use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 use super::{
     ClickAreas, RenderState, STANDARD_SCREEN_SIZE, cluster, help, home, menu, status_narration,
     text_panel,
 };
+use crate::app::{App, ClickTarget, Overlay, PanelSize, PanelState, RunViewModel, StatusLineTopic};
 
 /// Maximum height of a section.
 const MAX_ROWS: u16 = 200;

@@ -3,11 +3,10 @@
 use ratatui::layout::Size;
 use ratatui::text::Line;
 
-use crate::app::{App, ChoiceRow, Overlay, PanelSize};
-use crate::syntax::{PagePanel, strip_markdown};
-
 use super::panel::{TabbedPanel, cost_table_lines};
 use super::{help, home, menu};
+use crate::app::{App, ChoiceRow, Overlay, PanelSize};
+use crate::syntax::{PagePanel, strip_markdown};
 
 /// The room that a panel gets. A list of steps ends near the current one.
 const PANEL_SIZE: Size = Size::new(100, 24);

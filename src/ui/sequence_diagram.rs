@@ -18,16 +18,16 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Borders;
 
-use super::text::message_line;
+use super::text::{
+    highlight_ballots_and_leaders, highlight_notation, junction_symbol, message_line,
+    message_style, truncate,
+};
+use super::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 use crate::app::RunViewModel;
 use crate::narration::{HideableConcept, summarize_step};
 use crate::protocol::ProcessId;
 use crate::sim::{ActionClass, Envelope, State, Step, World};
 use crate::timeline::RunTree;
-
-use super::highlight::{highlight_ballots_and_leaders, highlight_notation, message_style};
-use super::text::{junction_symbol, truncate};
-use super::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 
 /// The least and the greatest distance between two lifelines, in columns.
 const MIN_PITCH: usize = 3;

@@ -9,20 +9,16 @@ use ratatui::layout::{Position, Rect};
 use ratatui::style::Color;
 use ratatui::text::{Line, Span};
 
-use super::text::message_line;
-use crate::app::RunViewModel;
-use crate::narration::join_with_and;
-use crate::protocol::ProcessId;
-use crate::sim::{ActionClass, Envelope, Step};
-
-use super::display_options::DisplayOptions;
-use super::highlight::{highlight_notation, message_style};
 use super::sequence_diagram::{
     Lifelines, StepMargin, ending_message, shown_processes, step_caption, step_number_span,
     takes_part,
 };
-use super::text::{draw_lines, truncate};
-use super::theme::{BOLD, DIM, PLAIN};
+use super::text::{draw_lines, highlight_notation, message_line, message_style, truncate};
+use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
+use crate::app::RunViewModel;
+use crate::narration::join_with_and;
+use crate::protocol::ProcessId;
+use crate::sim::{ActionClass, Envelope, Step};
 
 /// The limit on the rows of a figure, which keeps its buffer small.
 const MAX_ROWS: usize = 5_000;

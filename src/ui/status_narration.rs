@@ -5,11 +5,13 @@ use ratatui::layout::{Margin, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Clear, Widget};
 
+use super::text::{
+    display_width, draw_lines, highlight_ballots_and_leaders, highlight_notation, nth_row,
+    truncate, wrap_with_hanging_indent,
+};
+use super::theme;
+use super::theme::{BOLD, DIM, PLAIN, VIOLATION};
 use crate::app::{App, RunViewModel, StatusLine, StatusLineTopic};
-
-use super::highlight::{highlight_ballots_and_leaders, highlight_notation};
-use super::text::{display_width, draw_lines, nth_row, truncate, wrap_with_hanging_indent};
-use super::theme::{self, BOLD, DIM, PLAIN, VIOLATION};
 
 const LABEL_WIDTH: u16 = "Last: ".len() as u16;
 /// Maximum number of rows that urgent lines add to the usual height.

@@ -5,9 +5,6 @@ use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Paragraph, Widget};
 
-use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel, Verdict};
-use crate::syntax::{parse_markdown, strip_markdown};
-
 use super::ClickAreas;
 use super::grids::VoteGrid;
 use super::text::{
@@ -15,6 +12,8 @@ use super::text::{
     wrapped_paragraph,
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED};
+use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel, Verdict};
+use crate::syntax::{parse_markdown, strip_markdown};
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
 const MIN_HEIGHT: u16 = 5;

@@ -1,13 +1,15 @@
-//! Semantic colors and text styles.
+//! The colors and text styles, and the display options that restrict them.
 //!
 //! The colors are fixed entries of the 256-color palette, because most of the 16 themeable colors
 //! are unreadable on either a light or a dark background. Every color here is readable on both,
 //! and no state is conveyed by color alone.
 
+use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier, Style};
 use ratatui::widgets::{Block, BorderType};
 
 use crate::protocol::{CommandId, LeaderId};
+use crate::syntax::is_unprintable;
 
 pub(super) const PLAIN: Style = Style::new();
 pub(super) const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
@@ -15,12 +17,12 @@ pub(super) const DIM: Style = Style::new().add_modifier(Modifier::DIM);
 /// The item that the user is picking, or else the value that the last step changed.
 pub(super) const SELECTED: Style = Style::new().add_modifier(Modifier::REVERSED);
 
-pub(super) const RED: Color = Color::Indexed(167);
-pub(super) const GREEN: Color = Color::Indexed(28);
+const RED: Color = Color::Indexed(167);
+const GREEN: Color = Color::Indexed(28);
 const BLACK: Color = Color::Indexed(16);
 const WHITE: Color = Color::Indexed(231);
 /// Background color reserved for safety violations.
-pub(super) const ALARM: Color = Color::Indexed(160);
+const ALARM: Color = Color::Indexed(160);
 
 pub(super) const FAULT: Style = Style::new().fg(RED);
 pub(super) const HEALTHY: Style = Style::new().fg(GREEN);
@@ -97,7 +99,7 @@ pub(super) fn choosing_vote_style(command: CommandId) -> Style {
 }
 
 /// Returns `color` one level brighter, with the same hue.
-pub(super) fn brighten(color: Color) -> Color {
+fn brighten(color: Color) -> Color {
     let Color::Indexed(index @ 16..=231) = color else {
         return color;
     };
@@ -119,5 +121,97 @@ pub fn color_to_rgb(color: Color) -> Option<[u8; 3]> {
         }
         Color::Indexed(index @ 232..) => Some([8 + 10 * (index - 232); 3]),
         _ => None,
+    }
+}
+
+/// Restrictions on the colors and characters of the screen.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct DisplayOptions {
+    /// Uses no colors.
+    pub is_monochrome: bool,
+    /// Draws nothing dim, and brightens the colors of text, for projectors.
+    pub is_high_contrast: bool,
+    /// Uses only ASCII characters.
+    pub is_ascii: bool,
+}
+
+/// Non-ASCII characters, each group with its replacement.
+const ASCII_FALLBACKS: &[(&str, char)] = &[
+    ("─━–—", '-'),
+    ("═", '='),
+    ("│┃║", '|'),
+    ("╌┈╍┉·▁▂", '.'),
+    ("╎┊╏┋░▃▄", ':'),
+    ("╭╮╰╯├┤┬┴┼┌┐└┘┏┓┗┛┯┷±", '+'),
+    ("█▅▆▇≠", '#'),
+    ("⟨", '('),
+    ("⟩", ')'),
+    ("…", '~'),
+    ("←◂◃◀◁≤", '<'),
+    ("→▸▹▶▷≥", '>'),
+    ("○•", 'o'),
+    ("✕✗×", 'x'),
+    ("⊘", '/'),
+    ("↑▴▵▲△", '^'),
+    ("↓▾▿▼▽", 'v'),
+    ("✓●", '*'),
+    ("“”", '"'),
+    ("\u{a0}", ' '),
+];
+
+impl DisplayOptions {
+    pub(super) fn apply_to_buffer(self, buf: &mut Buffer) {
+        for cell in &mut buf.content {
+            // File names and titles may contain bidirectional overrides.
+            if cell.symbol().contains(is_unprintable) {
+                cell.set_symbol("?");
+            }
+            if self.is_monochrome {
+                remove_colors(cell);
+            }
+            if self.is_high_contrast {
+                raise_contrast(cell);
+            }
+            if self.is_ascii && !cell.symbol().is_ascii() {
+                cell.set_symbol(&to_ascii(cell.symbol()));
+            }
+        }
+    }
+
+    /// Returns `text` with its non-ASCII characters replaced, if the options require that.
+    pub fn apply_to_text(self, text: &str) -> String {
+        if self.is_ascii {
+            to_ascii(text)
+        } else {
+            text.to_owned()
+        }
+    }
+}
+
+fn to_ascii(text: &str) -> String {
+    text.chars().map(ascii_fallback).collect()
+}
+
+fn ascii_fallback(symbol: char) -> char {
+    if symbol.is_ascii() {
+        return symbol;
+    }
+    let mut groups = ASCII_FALLBACKS.iter();
+    let group = groups.find(|(symbols, _)| symbols.contains(symbol));
+    group.map_or('?', |(_, fallback)| *fallback)
+}
+
+fn remove_colors(cell: &mut Cell) {
+    if cell.bg == ALARM {
+        cell.modifier.insert(Modifier::REVERSED);
+    }
+    cell.set_fg(Color::Reset).set_bg(Color::Reset);
+}
+
+fn raise_contrast(cell: &mut Cell) {
+    cell.modifier.remove(Modifier::DIM);
+    if cell.bg == Color::Reset && cell.fg != Color::Reset {
+        cell.fg = brighten(cell.fg);
+        cell.modifier.insert(Modifier::BOLD);
     }
 }

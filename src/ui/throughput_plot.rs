@@ -9,10 +9,10 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Sparkline, Widget};
 
-use crate::sim::{BackOff, Clock, PlotQuantity, TimeAxisMark, TimingSetting};
-
 use super::text::{display_width, first_fitting_text, heading_line, nth_row};
-use super::theme::{self, BOLD, DIM, FAULT, HEALTHY, PLAIN};
+use super::theme;
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
+use crate::sim::{BackOff, Clock, PlotQuantity, TimeAxisMark, TimingSetting};
 
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;

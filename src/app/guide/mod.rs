@@ -6,22 +6,21 @@ mod task;
 
 use std::sync::Arc;
 
+use learner_work::LearnerWork;
+use question::QuizSelection;
+pub use question::{ChoiceRow, Verdict};
+use task::TaskStatus;
+
+use super::InputError;
+use super::command::{Command, Menu, Move};
 use super::faults::{CRASH, PREEMPT};
+use super::keymap::KeyHint;
+use super::overlay::{Picker, PickerEntry};
+use super::view_model::{PresentationMode, RunViewModel};
 use crate::lesson::{FrameKind, Help, LessonFrame, LessonProgress};
 use crate::sim::Action;
 use crate::syntax::Lesson;
 use crate::timeline::RunTree;
-
-use super::InputError;
-use super::command::{Command, Menu, Move};
-use super::keymap::KeyHint;
-use super::overlay::{Picker, PickerEntry};
-use super::view_model::{PresentationMode, RunViewModel};
-use learner_work::LearnerWork;
-use question::QuizSelection;
-use task::TaskStatus;
-
-pub use question::{ChoiceRow, Verdict};
 
 /// The lesson and frame that supply a session's text and decide its next step.
 pub struct Guide {

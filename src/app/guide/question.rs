@@ -1,13 +1,12 @@
 //! A frame with choices: a multiple-choice question, its answer, or the lesson's result, whose
 //! choices lead back to its questions and tasks.
 
+use super::Guide;
 use crate::app::InputError;
 use crate::app::command::Move;
-use crate::app::direction::CycleDirection;
+use crate::app::key::CycleDirection;
 use crate::app::keymap::KeyHint;
 use crate::lesson::{FrameKind, QuizChoice};
-
-use super::Guide;
 
 /// An answer to pick from.
 pub struct ChoiceRow {

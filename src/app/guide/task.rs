@@ -1,7 +1,7 @@
 //! A frame that poses a task. The learner picks every step, while the guide searches for dead ends.
 
+use super::Guide;
 use crate::app::InputError;
-
 use crate::app::command::{Menu, Move};
 use crate::app::faults::{FAULTS, Fault, Injection, Targets};
 use crate::app::keymap::KeyHint;
@@ -12,8 +12,6 @@ use crate::lesson::{Help, Task};
 use crate::narration::SpoilerLevel;
 use crate::sim::Action;
 use crate::timeline::RunTree;
-
-use super::Guide;
 
 /// Bounds the search after each undone step to a fraction of a second.
 const MAX_SLICES_PER_UNDO: usize = 50;

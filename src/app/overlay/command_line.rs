@@ -1,5 +1,7 @@
 //! The command line, which accepts actions, and the other prompts for one line of text.
 
+use super::reachability_search::described_pvalues_goal;
+use super::text_input::TextInput;
 use crate::app::InputError;
 use crate::app::command::{Command, Move};
 use crate::app::faults::{Injection, leader_on};
@@ -8,9 +10,6 @@ use crate::app::keymap::KeyHint;
 use crate::narration::ViewOptions;
 use crate::sim::World;
 use crate::syntax::{parse_actions, parse_reach};
-
-use super::reachability_search::described_pvalues_goal;
-use super::text_input::TextInput;
 
 /// What a line is typed for.
 pub(in crate::app) enum LinePurpose {

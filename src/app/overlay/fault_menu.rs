@@ -2,9 +2,8 @@
 
 use crate::app::InputError;
 use crate::app::command::{Command, Menu, Move};
-use crate::app::direction::CycleDirection;
 use crate::app::faults::Targets;
-use crate::app::key::{Key, KeyGroup};
+use crate::app::key::{CycleDirection, Key, KeyGroup};
 use crate::app::keymap::{BINDINGS, KeyBinding};
 use crate::app::view_model::RunViewModel;
 use crate::sim::next_client_request;

@@ -2,31 +2,28 @@
 
 mod command_line;
 mod fault_menu;
-mod help;
 mod options;
 mod picker;
-mod ranking;
 mod reachability_search;
 mod target_prompt;
 mod text_input;
-
-use super::InputError;
-use super::click::ClickTarget;
-use super::command::{Command, Move};
-use super::key::Key;
-use super::keymap::KeyHint;
 
 pub use command_line::CommandLine;
 pub(super) use command_line::LinePurpose;
 pub use fault_menu::FaultMenu;
 pub(super) use fault_menu::check_command_available;
-pub use help::HelpPage;
 pub use options::OptionsMenu;
 pub use picker::{Picker, PickerEntry};
 pub use reachability_search::ReachabilitySearch;
 pub(super) use reachability_search::{STEPS_PER_SLICE, SearchAnswer, suggested_goals};
+use strum::VariantArray;
 pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
+
+use super::command::{ClickTarget, Move};
+use super::key::{CycleDirection, Key};
+use super::keymap::KeyHint;
+use super::{Command, InputError};
 
 /// A menu or prompt on top of a screen.
 pub enum Overlay {
@@ -150,5 +147,30 @@ impl Overlay {
             Self::Options(menu) => menu.selected_setting_explanation(),
             Self::Search(search) => vec![search.progress_line()],
         }
+    }
+}
+
+/// A help page.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
+pub enum HelpPage {
+    /// The binding table.
+    Keys,
+    /// The marks and colors of the cluster view.
+    Legend,
+    /// The terms of the protocol.
+    Glossary,
+    /// The action language.
+    Actions,
+}
+
+impl HelpPage {
+    fn handle_key(&mut self, key: Key) -> Result<Option<Command>, InputError> {
+        let direction = match key {
+            Key::Tab | Key::Right | Key::SPACE => CycleDirection::Next,
+            Key::BackTab | Key::Left => CycleDirection::Previous,
+            _ => return Err(InputError::OverlayIsOpen),
+        };
+        *self = Self::VARIANTS[direction.neighbor_index(*self as usize, Self::VARIANTS.len())];
+        Ok(None)
     }
 }

@@ -8,8 +8,7 @@ use strum::VariantArray;
 
 use crate::app::InputError;
 use crate::app::command::{Command, Move};
-use crate::app::direction::CycleDirection;
-use crate::app::key::Key;
+use crate::app::key::{CycleDirection, Key};
 use crate::app::option_values::OptionsMenuValues;
 use crate::protocol::{
     Cluster, Configuration, Phase, ProtocolContext, ProtocolOption, ProtocolOptions, StableField,

@@ -4,12 +4,10 @@ use std::collections::BTreeSet;
 
 use crate::app::InputError;
 use crate::app::command::{Command, Move};
-use crate::app::direction::CycleDirection;
 use crate::app::faults::{Fault, Injection, Targets, is_client};
-use crate::app::key::Key;
+use crate::app::key::{CycleDirection, Key};
 use crate::app::keymap::KeyHint;
-use crate::app::view_model::MessageView;
-use crate::app::view_model::{RunViewModel, Selection};
+use crate::app::view_model::{MessageView, RunViewModel, Selection};
 use crate::narration::{ViewOptions, describe_action, join_with_and, preview_action_narration};
 use crate::sim::{Action, Envelope, Machine, State};
 

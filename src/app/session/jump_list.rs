@@ -1,12 +1,10 @@
 //! The jump list: the pages of a lesson, or the events and branches of a run.
 
-use crate::app::command::Command;
-use crate::app::library::ContentLibrary;
-use crate::app::overlay::{Picker, PickerEntry};
-use crate::app::save_data::SaveFileKey;
-use crate::timeline::{MarkKind, TimelineMark};
-
 use super::Session;
+use crate::app::command::Command;
+use crate::app::library::{ContentLibrary, SaveFileKey};
+use crate::app::overlay::{Picker, PickerEntry};
+use crate::timeline::{MarkKind, TimelineMark};
 
 /// Maximum number of events, and of other runs, in the list.
 const MAX_ENTRIES: usize = 200;

@@ -1,12 +1,11 @@
 //! The key bar of a session, with the most important keys first.
 
+use super::Session;
 use crate::app::command::{Command, Menu, Move};
 use crate::app::faults::{CRASH, ELECT, PREEMPT, RESTART};
 use crate::app::keymap::{KeyAvailability, KeyHint};
 use crate::app::overlay::check_command_available;
 use crate::app::view_model::RunViewModel;
-
-use super::Session;
 
 impl Session {
     /// Returns the keys of the key bar.

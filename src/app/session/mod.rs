@@ -4,16 +4,23 @@ mod autoplay;
 mod free_play;
 mod jump_list;
 mod key_hints;
-mod playback;
 mod scheduler;
-mod settings;
 
 use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::lesson::FrameKind;
-use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
+use autoplay::Autoplay;
+use scheduler::Scheduler;
+
+use super::InputError;
+use super::command::Move;
+use super::digit_keys::DigitKeys;
+use super::guide::{Ending, Guide};
+use super::key::CycleDirection;
+use super::library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveData, SaveFileKey};
+use super::view_model::{PresentationMode, RunViewModel, Selection};
+use crate::lesson::{FrameKind, LessonFrame, LessonProgress, frames_for_page, lesson_frames};
 use crate::narration::{HideableConcept, SpoilerLevel, ViewItem, ViewOptions};
 use crate::protocol::{Cluster, LeaderStart, OnDuplicateRequest, ProtocolOptions};
 use crate::sim::{Action, CommandSubmissionMode, Envelope, Setup, SetupError, TimingSettings};
@@ -21,17 +28,6 @@ use crate::syntax::{FieldError, FileError, Lesson, Scenario};
 use crate::timeline::{
     BugFreeReplayPlan, RunTree, run_from_scenario, run_from_scenario_until_error, scenario_from_run,
 };
-
-use super::InputError;
-use super::command::Move;
-use super::digit_keys::DigitKeys;
-use super::direction::CycleDirection;
-use super::guide::{Ending, Guide};
-use super::library::ContentLibrary;
-use super::save_data::{DEFAULT_RUN_TITLE, SaveData, SaveFileKey};
-use super::view_model::{PresentationMode, RunViewModel, Selection};
-use autoplay::Autoplay;
-use scheduler::Scheduler;
 
 /// A run on screen.
 ///

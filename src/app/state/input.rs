@@ -1,14 +1,12 @@
 //! Turns keys and clicks into commands, by way of the overlay if one is open.
 
+use super::{App, Effect};
 use crate::app::InputError;
-use crate::app::click::ClickTarget;
-use crate::app::command::Command;
+use crate::app::command::{ClickTarget, Command};
 use crate::app::key::Key;
 use crate::app::overlay::Overlay;
 use crate::app::panel::PanelTab;
 use crate::app::session::Session;
-
-use super::{App, Effect};
 
 /// A key that probably belongs to the previous input, and is ignored if it comes next.
 #[derive(Clone, Copy)]

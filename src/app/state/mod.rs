@@ -1,27 +1,24 @@
 //! The application state, and the accessors that the widgets use.
 
 mod input;
-mod menus;
 mod sessions;
 mod update;
 
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::command::Command;
-use crate::syntax::{FileError, LessonTrack};
-
 use super::InputError;
+use super::command::Command;
 use super::guide::{Guide, TextPanel};
 use super::home::{Home, HomeItem};
 use super::keymap::KeyHint;
-use super::library::ContentLibrary;
+use super::library::{ContentLibrary, SaveData};
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::overlay::{Overlay, SearchAnswer};
 use super::panel::PanelState;
-use super::save_data::SaveData;
 use super::session::{Heading, Session};
 use super::view_model::RunViewModel;
+use crate::syntax::{FileError, LessonTrack};
 
 /// Duration of the animation that grows a message's wire from its sender.
 const STEP_ANIMATION: Duration = Duration::from_millis(250);

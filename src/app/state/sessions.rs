@@ -6,17 +6,16 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use super::{App, Effect};
 use crate::app::InputError;
 use crate::app::home::{Home, HomeItem};
+use crate::app::library::{EXPERIMENT_PREFIX, SaveData, SaveFileKey};
 use crate::app::overlay::Overlay;
 use crate::app::panel::PanelTab;
 use crate::app::pickers::replace_file_picker;
-use crate::app::save_data::{EXPERIMENT_PREFIX, SaveData, SaveFileKey};
 use crate::app::session::Session;
 use crate::narration::join_with_and;
 use crate::syntax::{FileError, Lesson, Scenario, is_lesson_source};
-
-use super::{App, Effect};
 
 impl App {
     /// Opens `session` in place of any that are open.

@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
+use super::{PresentationMode, RunViewModel, Selection};
 use crate::narration::SpoilerLevel;
 use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope};
 use crate::timeline::InFlightMessage;
-
-use super::{PresentationMode, RunViewModel, Selection};
 
 /// A message to draw.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -2,12 +2,10 @@
 
 use std::time::Duration;
 
-use crate::narration::{HideableConcept, Tally, VisibleField, process_status_line, visible_fields};
-use crate::protocol::{Ballot, PValue};
-use crate::protocol::{ClientId, CommandId, LeaderId, ProcessId};
-use crate::sim::{AcceptorStatus, ActionClass, FailureDetector, Machine, ProcessField};
-
 use super::RunViewModel;
+use crate::narration::{HideableConcept, Tally, VisibleField, process_status_line, visible_fields};
+use crate::protocol::{Ballot, ClientId, CommandId, LeaderId, PValue, ProcessId};
+use crate::sim::{AcceptorStatus, ActionClass, FailureDetector, Machine, ProcessField};
 
 /// A one-word status badge for a node's title.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

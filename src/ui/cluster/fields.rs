@@ -9,8 +9,7 @@ use crate::app::RunViewModel;
 use crate::narration::VisibleField;
 use crate::protocol::ProcessId;
 use crate::sim::Detail;
-use crate::ui::highlight::highlight_notation;
-use crate::ui::text::{display_width, first_fitting_text};
+use crate::ui::text::{display_width, first_fitting_text, highlight_notation};
 use crate::ui::theme::{BOLD, PLAIN, SELECTED, choosing_vote_style};
 
 /// A field, broken into lines.

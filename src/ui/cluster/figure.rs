@@ -3,15 +3,13 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
-use crate::app::MessageView;
-use crate::app::RunViewModel;
-use crate::sim::{Detail, Envelope};
-use crate::ui::text::display_width;
-
 use super::draw_boxes;
 use super::lanes::Spot;
 use super::layout::{ClusterLayout, MAX_BOX_WIDTH, NodeBoxAndLane, NodeRows};
 use super::node::{MIN_PADDED_WIDTH, NodeBox};
+use crate::app::{MessageView, RunViewModel};
+use crate::sim::{Detail, Envelope};
+use crate::ui::text::display_width;
 
 /// The width of a small cluster, in columns.
 const MIN_WIDTH: u16 = 80;

@@ -6,14 +6,12 @@ use ratatui::style::Style;
 use ratatui::text::Line;
 use ratatui::widgets::Widget;
 
-use crate::app::Selection;
-use crate::app::{ClickTarget, MessageState, MessageView, RunViewModel};
+use crate::app::{ClickTarget, MessageState, MessageView, RunViewModel, Selection};
 use crate::protocol::ProcessId;
 use crate::sim::{Detail, Envelope};
-use crate::ui::ClickAreas;
-use crate::ui::highlight::highlight_notation;
-use crate::ui::text::{display_width, first_fitting_text};
-use crate::ui::theme::{self, BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
+use crate::ui::text::{display_width, first_fitting_text, highlight_notation};
+use crate::ui::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
+use crate::ui::{ClickAreas, theme};
 
 /// No label has room for more pvalues of a p1b.
 const MAX_LISTED_PVALUES: usize = 4;

@@ -10,14 +10,13 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use rustc_hash::FxBuildHasher;
 
+use super::labels::{Direction, Label, PlacedLabel, draw_labels};
+use super::layout::ClusterLayout;
+use super::wires::{Wire, wire_column};
 use crate::app::{MessageView, RunViewModel};
 use crate::protocol::ProcessId;
 use crate::sim::Envelope;
 use crate::ui::ClickAreas;
-
-use super::labels::{Direction, Label, PlacedLabel, draw_labels};
-use super::layout::ClusterLayout;
-use super::wires::{Wire, wire_column};
 
 /// The part of a lane that lies above or below one box.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

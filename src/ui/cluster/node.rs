@@ -7,16 +7,17 @@ use ratatui::symbols::border;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
+use super::fields::{FieldText, StyledField};
 use crate::app::{ElectionCountdown, NodeBadge, RunViewModel, Selection};
 use crate::narration::{Reply, Tally, VisibleField};
 use crate::protocol::ProcessId;
 use crate::sim::{Machine, ProcessField};
-use crate::ui::highlight::highlight_notation;
-use crate::ui::text::{draw_lines, first_fitting_text, format_seconds, nth_row};
-use crate::ui::theme::{self, BOLD, DIM, FAULT, PLAIN, SELECTED};
+use crate::ui::text::{
+    draw_lines, first_fitting_text, format_seconds, highlight_notation, nth_row,
+};
+use crate::ui::theme;
+use crate::ui::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};
 use crate::wording::comma_separated;
-
-use super::fields::{FieldText, StyledField};
 
 /// Minimum box width for padding inside the border.
 pub(super) const MIN_PADDED_WIDTH: u16 = 22;

@@ -6,6 +6,10 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
+use super::Role;
+use super::fields::StyledField;
+use super::labels::{Direction, Label, PlacedLabel, draw_labels};
+use super::node::{badge_span, badge_symbol_span, process_name_span, tally_line};
 use crate::app::{ClickTarget, MessageView, RunViewModel};
 use crate::narration::VisibleField;
 use crate::protocol::ProcessId;
@@ -13,11 +17,6 @@ use crate::sim::ProcessField;
 use crate::ui::ClickAreas;
 use crate::ui::text::{heading_line, nth_row};
 use crate::ui::theme::{BOLD, FAULT, leader_fill, rounded_block};
-
-use super::Role;
-use super::fields::StyledField;
-use super::labels::{Direction, Label, PlacedLabel, draw_labels};
-use super::node::{badge_span, badge_symbol_span, process_name_span, tally_line};
 
 /// Minimum cell width that fits a name, a ballot and a short message.
 const MIN_CELL_WIDTH: u16 = 26;

@@ -16,13 +16,11 @@ use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 use ratatui::widgets::Borders;
 
-use crate::app::{MessageView, RunViewModel};
-use crate::sim::Envelope;
-use crate::ui::highlight::message_style;
-use crate::ui::text::junction_symbol;
-
 use super::labels::Direction;
 use super::node::MIN_PADDED_WIDTH;
+use crate::app::{MessageView, RunViewModel};
+use crate::sim::Envelope;
+use crate::ui::text::{junction_symbol, message_style};
 
 pub(super) struct Wire {
     /// The cells from the sender to the receiver. The first and the last are not drawn, and only

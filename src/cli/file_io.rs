@@ -1,0 +1,294 @@
+//! The input and output of subcommands: files, the standard streams and exit codes.
+
+use std::fmt::Display;
+use std::fs::File;
+use std::io::{BufRead, BufReader, ErrorKind, IsTerminal, Read, Write};
+use std::path::Path;
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+use std::{fs, io};
+
+use tempfile::{Builder, NamedTempFile};
+
+use crate::sim::SetupError;
+use crate::syntax::{FileError, Position, escape_unprintable};
+
+const MAX_FILE_MEGABYTES: u64 = 64;
+const MAX_FILE_BYTES: u64 = MAX_FILE_MEGABYTES << 20;
+
+/// Returns `true` if `path` is `-`, which stands for standard input or standard output.
+pub(crate) fn is_stdio(path: &Path) -> bool {
+    path.as_os_str() == "-"
+}
+
+/// Opens a file for reading, or standard input if `path` is `-`.
+pub(crate) fn open(path: &Path) -> io::Result<Box<dyn BufRead>> {
+    if is_stdio(path) {
+        return Ok(Box::new(io::stdin().lock()));
+    }
+    Ok(Box::new(BufReader::new(File::open(path)?)))
+}
+
+/// Returns `path` as it appears in messages, with control characters escaped.
+pub(crate) fn display_path(path: &Path) -> String {
+    if is_stdio(path) {
+        return "standard input".to_owned();
+    }
+    escape_unprintable(&path.display().to_string())
+}
+
+/// Returns `path` as it appears in a suggested command line: quoted if it contains a space.
+pub(crate) fn quote_path_for_shell(path: &Path) -> String {
+    let name = display_path(path);
+    if name.contains(' ') {
+        format!("\"{name}\"")
+    } else {
+        name
+    }
+}
+
+/// Reads a text file, or standard input if `path` is `-`.
+///
+/// # Errors
+///
+/// Fails if the file can't be read, is larger than 64 MB, or isn't UTF-8.
+pub(crate) fn read_text(path: &Path) -> Result<String, FileError> {
+    let name = display_path(path);
+    let bytes = read_bytes_capped(path).map_err(|error| file_error(path, &error))?;
+    if bytes.len() as u64 > MAX_FILE_BYTES {
+        let message = format!("the file is too large: the limit is {MAX_FILE_MEGABYTES} MB");
+        return Err(FileError::new(&name, None, message));
+    }
+    String::from_utf8(bytes).map_err(|error| {
+        let valid_len = error.utf8_error().valid_up_to();
+        let valid = String::from_utf8_lossy(&error.as_bytes()[..valid_len]);
+        let position = Position::from_byte_offset(&valid, valid_len);
+        FileError::new(
+            &name,
+            Some(position),
+            "the file is not text: expected UTF-8",
+        )
+    })
+}
+
+/// Reads at most one byte more than the limit, so that an endless input can't exhaust memory.
+fn read_bytes_capped(path: &Path) -> io::Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    open(path)?
+        .take(MAX_FILE_BYTES + 1)
+        .read_to_end(&mut bytes)?;
+    Ok(bytes)
+}
+
+/// Converts an I/O error into one that names the file.
+pub(crate) fn file_error(path: &Path, error: &io::Error) -> FileError {
+    let message = describe_io_error(path, error);
+    FileError::new(&display_path(path), None, message)
+}
+
+/// Explains why `path` can't be read or written, without naming it.
+pub(crate) fn describe_io_error(path: &Path, error: &io::Error) -> String {
+    match error.kind() {
+        _ if path.is_dir() => "this is a directory: expected a file".to_owned(),
+        ErrorKind::NotFound => "no such file or directory".to_owned(),
+        ErrorKind::AlreadyExists => "the file already exists; use another name".to_owned(),
+        _ => error.to_string(),
+    }
+}
+
+const TEMP_PREFIX: &str = ".paxoscope-";
+const TEMP_SUFFIX: &str = ".part";
+/// No write takes this long, so an older temporary file belongs to no running process.
+const MAX_TEMP_FILE_AGE: Duration = Duration::from_secs(3600);
+
+/// The policy for a target file that already exists.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum IfExists {
+    /// Leave the file alone and fail with [`io::ErrorKind::AlreadyExists`].
+    Keep,
+    /// Overwrite the file. Only for Paxoscope's own files, or after the user has agreed.
+    Replace,
+}
+
+/// Writes `content` to `path`. Even after a crash, the file is never partly written.
+pub(crate) fn write(path: &Path, content: impl AsRef<[u8]>, if_exists: IfExists) -> io::Result<()> {
+    // Write through a symbolic link instead of replacing it.
+    let target = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
+    let temp_file = write_temp_file(&target, content.as_ref())?;
+    match if_exists {
+        IfExists::Keep => temp_file.persist_noclobber(&target)?,
+        IfExists::Replace => temp_file.persist(&target)?,
+    };
+    Ok(())
+}
+
+/// Deletes the temporary files that killed processes have left in `dir`, ignoring errors.
+pub(crate) fn remove_old_temp_files(dir: &Path) {
+    for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
+        let name = entry.file_name();
+        let name = name.to_string_lossy();
+        let modified = entry.metadata().and_then(|metadata| metadata.modified());
+        let age = modified.ok().and_then(|time| time.elapsed().ok());
+        if name.starts_with(TEMP_PREFIX)
+            && name.ends_with(TEMP_SUFFIX)
+            && age > Some(MAX_TEMP_FILE_AGE)
+        {
+            let _ = fs::remove_file(entry.path());
+        }
+    }
+}
+
+/// Writes a temporary file next to `target`, since a rename can't cross file systems.
+fn write_temp_file(target: &Path, content: &[u8]) -> io::Result<NamedTempFile> {
+    let dir = match target.parent() {
+        Some(dir) if dir != Path::new("") => dir,
+        _ => Path::new("."),
+    };
+    let mut builder = Builder::new();
+    builder.prefix(TEMP_PREFIX).suffix(TEMP_SUFFIX);
+    // Unlike `tempfile_in`, this obeys the umask, and leaves the temporary name out of errors.
+    let file = builder.make_in(dir, |path| File::create_new(path))?;
+    file.as_file().write_all(content)?;
+    file.as_file().sync_data()?;
+    Ok(file)
+}
+
+/// Exit code for invalid usage, and for a file that can't be read or written.
+pub(crate) const EXIT_INVALID_INPUT: u8 = 2;
+
+/// The reason a subcommand failed.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum CliError {
+    /// The arguments parsed, but ask for something impossible.
+    #[error("{0}")]
+    Usage(String),
+    /// A file can't be read or written, or is invalid.
+    #[error(transparent)]
+    File(#[from] FileError),
+    /// The requested cluster is invalid.
+    #[error(transparent)]
+    Setup(#[from] SetupError),
+    /// The terminal is missing, or an operation on it failed.
+    #[error("can't use the terminal: {0}")]
+    Terminal(io::Error),
+    /// Reading from standard input failed.
+    #[error("can't read the input: {0}")]
+    Input(io::Error),
+    /// Writing to standard output failed.
+    #[error("can't write the output: {0}")]
+    Output(#[from] io::Error),
+}
+
+/// Prints the error in `outcome`, if any, and returns the process's exit code.
+pub(crate) fn report_outcome(outcome: Result<ExitCode, CliError>) -> ExitCode {
+    match outcome {
+        Ok(code) => code,
+        // Normal in a pipeline such as `paxoscope --help | head`.
+        Err(CliError::Output(error)) if error.kind() == ErrorKind::BrokenPipe => ExitCode::SUCCESS,
+        Err(error) => {
+            print_error(&error.to_string());
+            ExitCode::from(EXIT_INVALID_INPUT)
+        }
+    }
+}
+
+/// Writes `text` to standard output, with control characters escaped.
+///
+/// A closed pipe is not an error, so that `paxoscope check | head -1` keeps its exit code.
+pub(crate) fn print(text: &str) -> Result<(), CliError> {
+    match io::stdout().write_all(escape_control_characters(text).as_bytes()) {
+        Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(error.into()),
+        _ => Ok(()),
+    }
+}
+
+/// Writes `text` and a newline to standard error, with control characters escaped.
+pub(crate) fn print_to_stderr(text: &str) {
+    // There is nowhere left to report a failure.
+    let _ = writeln!(io::stderr(), "{}", escape_control_characters(text));
+}
+
+/// Writes `message` to standard error, after the program's name.
+pub(crate) fn print_error(message: &str) {
+    print_to_stderr(&format!("paxoscope: {}", message.trim_end()));
+}
+
+/// Escapes every control character but the newline, so that a file can't control the terminal.
+fn escape_control_characters(text: &str) -> String {
+    let lines: Vec<String> = text.split('\n').map(escape_unprintable).collect();
+    lines.join("\n")
+}
+
+/// Fails if `path` exists, so that a command needn't do its work before [`write_new_file`] fails.
+pub(crate) fn reject_existing_file(path: &Path) -> Result<(), CliError> {
+    if !is_stdio(path) && path.exists() {
+        return Err(file_error(path, &ErrorKind::AlreadyExists.into()).into());
+    }
+    Ok(())
+}
+
+/// Writes `text` to a new file, or to standard output if `path` is `-`.
+///
+/// # Errors
+///
+/// Fails if the file already exists or can't be written.
+pub(crate) fn write_new_file(path: &Path, text: &str) -> Result<(), CliError> {
+    if is_stdio(path) {
+        return print(text);
+    }
+    write(path, text, IfExists::Keep).map_err(|error| file_error(path, &error).into())
+}
+
+const TERMINAL_INTERVAL: Duration = Duration::from_millis(500);
+const LOG_INTERVAL: Duration = Duration::from_secs(3);
+
+/// Reports progress on standard error, ignoring write errors.
+///
+/// On a terminal, each message replaces the previous one, and the last is erased on drop.
+pub(super) struct ProgressLine {
+    is_terminal: bool,
+    updated_at: Instant,
+    /// Width of the message on the terminal, in columns.
+    width: usize,
+}
+
+impl ProgressLine {
+    pub(super) fn new() -> Self {
+        Self {
+            is_terminal: io::stderr().is_terminal(),
+            updated_at: Instant::now(),
+            width: 0,
+        }
+    }
+
+    /// Shows `message`, unless the previous one is too recent. A quick command prints nothing.
+    pub(super) fn update(&mut self, message: impl Display) {
+        let interval = if self.is_terminal {
+            TERMINAL_INTERVAL
+        } else {
+            LOG_INTERVAL
+        };
+        if self.updated_at.elapsed() < interval {
+            return;
+        }
+        self.updated_at = Instant::now();
+        if self.is_terminal {
+            self.overwrite(&message.to_string());
+        } else {
+            let _ = writeln!(io::stderr(), "{message}");
+        }
+    }
+
+    fn overwrite(&mut self, message: &str) {
+        let _ = write!(io::stderr(), "{message:0$}\r", self.width);
+        self.width = message.len();
+    }
+}
+
+impl Drop for ProgressLine {
+    fn drop(&mut self) {
+        if self.width > 0 {
+            self.overwrite("");
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! The flags that several subcommands share: the size of the cluster, and the display.
+
+use std::io::IsTerminal;
+use std::{env, io};
+
+use clap::value_parser;
+
+use crate::app::LaunchSettings;
+use crate::protocol::Cluster;
+use crate::ui::DisplayOptions;
+
+#[derive(clap::Args, Debug)]
+pub(crate) struct ClusterArgs {
+    /// Number of acceptors
+    #[arg(long, value_name = "N", default_value_t = 3)]
+    #[arg(value_parser = value_parser!(u8).range(1..=99))]
+    acceptors: u8,
+    /// Number of extra acceptors that a reconfiguration can bring in
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    #[arg(value_parser = value_parser!(u8).range(0..=98))]
+    standby: u8,
+    /// Number of leaders
+    #[arg(long, value_name = "N", default_value_t = 2)]
+    #[arg(value_parser = value_parser!(u8).range(1..=99))]
+    leaders: u8,
+    /// Number of replicas
+    #[arg(long, value_name = "N", default_value_t = 2)]
+    #[arg(value_parser = value_parser!(u8).range(1..=99))]
+    replicas: u8,
+    /// Number of clients
+    #[arg(long, value_name = "N", default_value_t = 2)]
+    #[arg(value_parser = value_parser!(u8).range(0..=99))]
+    clients: u8,
+    /// Use N servers that each run a replica, leader and acceptor
+    #[arg(long, value_name = "N", value_parser = value_parser!(u8).range(1..=99))]
+    #[arg(conflicts_with_all = ["acceptors", "standby", "leaders", "replicas"])]
+    servers: Option<u8>,
+}
+
+impl ClusterArgs {
+    pub(crate) fn cluster(&self) -> Cluster {
+        if let Some(servers) = self.servers {
+            return Cluster::new_colocated(servers, self.clients);
+        }
+        Cluster {
+            acceptors: self.acceptors,
+            standby: self.standby,
+            leaders: self.leaders,
+            replicas: self.replicas,
+            clients: self.clients,
+            ..Cluster::default()
+        }
+    }
+}
+
+// A doc comment would replace the program's summary in `--help`.
+#[derive(clap::Args, Clone, Debug, Default)]
+#[command(next_help_heading = "Display options")]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
+pub(crate) struct DisplayFlags {
+    /// Use line mode (for screen readers and scripts)
+    #[arg(long, global = true)]
+    plain: bool,
+    /// Brighten the colors and never dim text (for projectors)
+    #[arg(long, global = true)]
+    high_contrast: bool,
+    /// Draw with ASCII characters only
+    #[arg(long, global = true)]
+    ascii: bool,
+    /// Don't animate messages
+    #[arg(long, global = true)]
+    no_animation: bool,
+    /// Click to select and deliver (disables text selection)
+    #[arg(long, global = true)]
+    mouse: bool,
+}
+
+impl DisplayFlags {
+    /// Returns `true` if line mode was requested, or the terminal can't show a full screen.
+    pub(crate) fn is_plain(&self) -> bool {
+        self.plain || term_is("dumb")
+    }
+
+    /// Combines the flags with what the environment says about the terminal.
+    pub(crate) fn display_options(&self) -> DisplayOptions {
+        let no_color = env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
+        let lacks_unicode = term_is("linux") || io::stdout().is_terminal() && !locale_is_utf8();
+        DisplayOptions {
+            is_monochrome: no_color,
+            is_high_contrast: self.high_contrast,
+            is_ascii: self.ascii || lacks_unicode,
+        }
+    }
+
+    /// Returns the app's settings. `window_id` prefixes the names of the runs this process saves.
+    pub(crate) fn launch_settings(&self, window_id: String) -> LaunchSettings {
+        LaunchSettings {
+            no_animation: self.no_animation,
+            mouse_enabled: self.mouse,
+            window_id,
+            working_dir: env::current_dir().unwrap_or_default(),
+        }
+    }
+}
+
+fn term_is(name: &str) -> bool {
+    env::var_os("TERM").is_some_and(|term| term == name)
+}
+
+/// Returns `true` if the locale's encoding is UTF-8, or if no locale is set.
+fn locale_is_utf8() -> bool {
+    for variable in ["LC_ALL", "LC_CTYPE", "LANG"] {
+        let locale = env::var(variable).unwrap_or_default().to_uppercase();
+        if !locale.is_empty() {
+            return locale.contains("UTF-8") || locale.contains("UTF8");
+        }
+    }
+    true
+}

@@ -1,0 +1,353 @@
+//! The contents of a box: a leader's tally, what a process is waiting for, and its variables.
+
+use std::fmt;
+
+use super::phrases::{first_that_fits, join_with_and};
+use super::{HideableConcept, ViewOptions};
+use crate::protocol::{
+    AcceptorId, Ballot, HandlerBranch, Leader, LeaderBranch, Message, MessageKind, PValue,
+    ProcessId, Quorum,
+};
+use crate::sim::{
+    Action, Detail, Envelope, FieldValue, Notation, ProcessField, ProcessRef, State, Step, World,
+    recent_process_fields,
+};
+use crate::wording::comma_separated;
+
+/// The replies that a leader has received to one p1a or p2a.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Tally {
+    /// What is being counted, such as `slot 2 votes`, in ever shorter wordings.
+    pub subjects: Vec<String>,
+    /// The reply of each acceptor that was asked.
+    pub replies: Vec<(AcceptorId, Reply)>,
+    /// Whether the last step brought one of the replies.
+    pub has_changed: bool,
+}
+
+/// An acceptor's place in a [`Tally`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reply {
+    /// It has promised or voted.
+    Counted,
+    /// Its reply has not arrived.
+    Missing,
+    /// Its rejection has just arrived.
+    Rejected,
+}
+
+/// The request whose replies a scout or a commander counts.
+#[derive(Clone, Copy)]
+enum Request {
+    P1a(Ballot),
+    P2a(PValue),
+}
+
+impl Tally {
+    /// Returns the tally that `leader` shows in `state`, or `None` if it is counting nothing.
+    ///
+    /// That is the one to which `last_step` brought a reply, even if the reply finished it.
+    /// Otherwise it is that of the election, or of the first slot that is waiting for votes.
+    pub fn new(
+        view: &ViewOptions,
+        state: &State,
+        last_step: Option<&Step>,
+        leader: &Leader,
+    ) -> Option<Self> {
+        let updated = last_step.and_then(|step| Self::updated_by(view, step, leader));
+        if updated.is_some() {
+            return updated;
+        }
+        // The threads of an older ballot matter only if there are no others.
+        let is_current = |pvalue: &&PValue| pvalue.ballot == leader.ballot_num;
+        let mut pvalues = leader.commanders.keys();
+        let pvalue = leader
+            .commanders
+            .keys()
+            .find(is_current)
+            .or_else(|| pvalues.next());
+        let requests = [
+            Some(Request::P1a(leader.ballot_num)),
+            pvalue.copied().map(Request::P2a),
+        ];
+        requests
+            .into_iter()
+            .flatten()
+            .find_map(|request| Self::of_request(view, state, leader, request))
+    }
+
+    /// Returns the tally to which `step` delivered a reply, including that reply.
+    fn updated_by(view: &ViewOptions, step: &Step, leader: &Leader) -> Option<Self> {
+        let Action::Deliver(Envelope { from, to, message }) = &step.action else {
+            return None;
+        };
+        let request = match *message {
+            _ if *to != leader.id.into() => return None,
+            Message::P1b { to, .. } => Request::P1a(to),
+            Message::P2b { to, .. } => Request::P2a(to),
+            _ => return None,
+        };
+        let before = step.before.world.leader_state(leader.id);
+        let mut tally = Self::of_request(view, &step.before, before, request)?;
+        // While the thread runs, its own count is the truth, whatever a bug has made of the reply.
+        if let Some(after) = Self::of_request(view, &step.after, leader, request) {
+            tally.replies = after.replies;
+        }
+        let mut replies = tally.replies.iter_mut();
+        let (_, reply) = replies.find(|(acceptor, _)| *from == (*acceptor).into())?;
+        *reply = if message.is_rejection() {
+            Reply::Rejected
+        } else {
+            Reply::Counted
+        };
+        tally.has_changed = true;
+        Some(tally)
+    }
+
+    /// Returns `None` if no thread is counting the replies to `request`, or if the view hides them.
+    fn of_request(
+        view: &ViewOptions,
+        state: &State,
+        leader: &Leader,
+        request: Request,
+    ) -> Option<Self> {
+        let context = state.world.context();
+        let shows = |field| {
+            view.shows_concept(HideableConcept::Status) || view.shows_field(leader.id.into(), field)
+        };
+        let (quorum, mut subjects) = match request {
+            Request::P1a(ballot) if shows(ProcessField::Scouts) => {
+                let scout = leader.scouts.get(&ballot)?;
+                let subject = if ballot == leader.ballot_num {
+                    "promises".to_owned()
+                } else {
+                    format!("promises for {ballot}")
+                };
+                (scout.quorum(context), vec![subject])
+            }
+            Request::P2a(pvalue)
+                if shows(ProcessField::Commanders)
+                    && !view.hidden_messages.contains(&MessageKind::P2b) =>
+            {
+                let commander = leader.commanders.get(&pvalue)?;
+                (
+                    commander.quorum(context),
+                    vote_subjects(state, leader, pvalue),
+                )
+            }
+            Request::P1a(_) | Request::P2a(_) => return None,
+        };
+        // A wrong quorum size would give away the bug that the learner is looking for.
+        if !view.conceals_bug(context) {
+            subjects.insert(0, format!("{} ({} needed)", subjects[0], quorum.size()));
+        }
+        Some(Self {
+            subjects,
+            replies: replies_in(quorum),
+            has_changed: false,
+        })
+    }
+}
+
+/// Words the votes for `pvalue` so that a chosen slot that is proposed again doesn't seem to have reopened.
+fn vote_subjects(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> {
+    let PValue { slot, ballot, .. } = pvalue;
+    let mut votes = state.history().votes_in_slot(slot);
+    // Phase 1 has then reported the command, so the leader knows that it is not new.
+    let is_repeated =
+        votes.any(|(vote, _)| vote.ballot < ballot && state.history().is_pvalue_chosen(vote));
+    let wordings = if ballot != leader.ballot_num {
+        [
+            format!("slot {slot} votes in {ballot}"),
+            format!("slot {slot} in {ballot}"),
+        ]
+    } else if is_repeated {
+        [
+            format!("slot {slot} again, votes"),
+            format!("slot {slot} again"),
+        ]
+    } else {
+        [format!("slot {slot} votes"), "votes".to_owned()]
+    };
+    wordings.into()
+}
+
+fn replies_in(quorum: Quorum) -> Vec<(AcceptorId, Reply)> {
+    let reply = |acceptor| {
+        if quorum.replies().contains(acceptor) {
+            Reply::Counted
+        } else {
+            Reply::Missing
+        }
+    };
+    quorum
+        .members()
+        .iter()
+        .map(|acceptor| (acceptor, reply(acceptor)))
+        .collect()
+}
+
+/// Writes the tally in words: `slot 2 votes: from A0; rejected by A1; none yet from A2`.
+impl fmt::Display for Tally {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let groups = [
+            (Reply::Counted, "from"),
+            (Reply::Rejected, "rejected by"),
+            (Reply::Missing, "none yet from"),
+        ];
+        let mut clauses = Vec::new();
+        for (kind, words) in groups {
+            let replies = self.replies.iter().filter(|(_, reply)| *reply == kind);
+            let acceptors = join_with_and(replies.map(|(acceptor, _)| acceptor));
+            if !acceptors.is_empty() {
+                clauses.push(format!("{words} {acceptors}"));
+            }
+        }
+        write!(f, "{}: {}", self.subjects[0], clauses.join("; "))
+    }
+}
+
+/// Returns what else `process` is waiting for or has heard, if it is up.
+///
+/// `last_step` is the step that led to `world`, if it is on screen. The line has a shorter wording
+/// if the full one is wider than `width` columns.
+pub fn process_status_line(
+    view: &ViewOptions,
+    world: &World,
+    last_step: Option<&Step>,
+    process: ProcessId,
+    width: usize,
+) -> Option<String> {
+    let shows_status = view.shows_concept(HideableConcept::Status);
+    let shows_reports = shows_status || view.shows_field(process, ProcessField::Scouts);
+    match world.process(process).filter(|_| world.is_up(process))? {
+        ProcessRef::Leader(leader) if leader.state.is_scouting() => {
+            let scout = leader.state.scouts.get(&leader.state.ballot_num)?;
+            reported_vote_line(
+                view,
+                &scout.pvalues.iter().copied().collect::<Vec<_>>(),
+                width,
+            )
+            .filter(|_| shows_reports)
+        }
+        // In the step that applies pmax, its reason stays on screen.
+        ProcessRef::Leader(leader) if leader.state.active && shows_reports => {
+            let step = last_step
+                .filter(|step| step.action.envelope().is_some_and(|it| it.to == process))?;
+            let highest = step.handler_branches().filter_map(|branch| match branch {
+                HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) => Some(*accepted),
+                _ => None,
+            });
+            reported_vote_line(view, &highest.collect::<Vec<_>>(), width)
+        }
+        ProcessRef::Leader(leader) if shows_status && !leader.state.active => {
+            Some(format!("preempted by {}", leader.state.preempted_by?))
+        }
+        ProcessRef::Replica(replica) if shows_status && replica.state.awaits_decision() => {
+            Some(format!("waiting for slot {}", replica.state.slot_out))
+        }
+        ProcessRef::Client(_)
+        | ProcessRef::Replica(_)
+        | ProcessRef::Leader(_)
+        | ProcessRef::Acceptor(_) => None,
+    }
+}
+
+/// The pvalues that the promises have reported are worth a line as long as there is only one slot.
+fn reported_vote_line(view: &ViewOptions, pvalues: &[PValue], width: usize) -> Option<String> {
+    let (lowest, highest) = (pvalues.first()?, pvalues.last()?);
+    if lowest.slot != highest.slot {
+        return None;
+    }
+    let label = |&pvalue| view.notation(Detail::Full).pvalue(pvalue);
+    let listed = comma_separated(pvalues.iter().map(label));
+    let command = view.command_name(highest.command);
+    let wordings = [
+        format!("reported: {listed}"),
+        format!("knows of a vote for {command}"),
+    ];
+    Some(first_that_fits(width, wordings))
+}
+
+/// A formatted variable.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct VisibleField {
+    /// The variable.
+    pub field: ProcessField,
+    /// Whether it is displayed as a list rather than as a single value.
+    pub is_list: bool,
+    /// Its value, or the last entries of a list in order of slot and then ballot. The flag is
+    /// `true` if the last step added or changed the entry.
+    pub values: Vec<(String, bool)>,
+    /// The value that the last step replaced, unless the variable is a list.
+    pub replaced: Option<String>,
+    /// What to add to the value if there is room. The slides' ballot `0` looks equal to `0.0`.
+    pub remark: &'static str,
+    /// Number of earlier entries that were left out of `values`.
+    pub omitted: usize,
+}
+
+impl VisibleField {
+    /// Returns the index of the last of the values that the last step added or changed.
+    pub fn last_changed_value(&self) -> Option<usize> {
+        self.values.iter().rposition(|(_, is_new)| *is_new)
+    }
+}
+
+/// Returns the fields of `process` that `view` shows, with at most `max_entries` entries per list.
+///
+/// Changes are marked relative to `before`, the world before the last step. The cost depends on
+/// `max_entries`, not on the length of the lists.
+pub fn visible_fields(
+    view: &ViewOptions,
+    before: Option<&World>,
+    after: &World,
+    process: ProcessId,
+    max_entries: usize,
+) -> Vec<VisibleField> {
+    let notation = view.notation(Detail::Full);
+    let [old_fields, new_fields] = [before.unwrap_or(after), after]
+        .map(|world| recent_process_fields(world, process, max_entries));
+    let mut fields = Vec::new();
+    for (index, (field, new)) in new_fields.iter().enumerate() {
+        let old = old_fields.get(index).map_or(new, |(_, old)| old);
+        if !view.shows_in_box(process, *field) {
+            continue;
+        }
+        let (is_list, omitted) = match new {
+            FieldValue::List { omitted, .. } => (true, *omitted),
+            _ => (false, 0),
+        };
+        let entries = new.entries().iter();
+        let values = entries.map(|entry| format_entry(notation, entry, old.entries()));
+        fields.push(VisibleField {
+            field: *field,
+            is_list,
+            values: values.collect(),
+            remark: if *new == FieldValue::Ballot(None) {
+                " (none)"
+            } else {
+                ""
+            },
+            replaced: (!is_list && old != new).then(|| notation.value(old)),
+            omitted,
+        });
+    }
+    fields
+}
+
+/// Returns the text of `entry`, and whether it is missing from `old`. A command that has replaced
+/// another in its slot is written `⟨1, B → A⟩`.
+fn format_entry(notation: Notation<'_>, entry: &FieldValue, old: &[FieldValue]) -> (String, bool) {
+    if old.contains(entry) {
+        return (notation.value(entry), false);
+    }
+    let replacement = old.iter().find_map(|earlier| match (earlier, entry) {
+        (FieldValue::InSlot(old_slot, old), FieldValue::InSlot(slot, new)) if old_slot == slot => {
+            let change = format!("{} → {}", notation.command(*old), notation.command(*new));
+            Some(notation.tuple(&[slot.to_string(), change]))
+        }
+        _ => None,
+    });
+    (replacement.unwrap_or_else(|| notation.value(entry)), true)
+}

@@ -1,0 +1,133 @@
+//! The contents of the vote grid (ballots by acceptor) and of the log grid (slots by replica).
+
+use std::collections::BTreeSet;
+
+use crate::protocol::{CommandId, PValue, Replica, ReplicaId, Slot};
+use crate::sim::State;
+
+/// The pvalues of one slot, each with the acceptors that have ever accepted it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct VoteTable {
+    /// The slot.
+    pub slot: Slot,
+    /// One row per pvalue that a leader has proposed, highest ballot first.
+    pub rows: Vec<PValueVoteRow>,
+}
+
+/// The votes for one pvalue.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PValueVoteRow {
+    /// The pvalue.
+    pub pvalue: PValue,
+    /// Whether each acceptor has accepted it, indexed by acceptor.
+    pub accepted_by: Vec<bool>,
+    /// Whether a quorum has accepted it.
+    pub is_chosen: bool,
+}
+
+impl VoteTable {
+    /// Returns the table for `slot`. The cost depends only on the number of ballots in that slot.
+    pub fn new(state: &State, slot: Slot) -> Self {
+        let history = state.history();
+        let voted = history.votes_in_slot(slot).map(|(pvalue, _)| *pvalue);
+        let proposed = history
+            .commander_counts_in_slot(slot)
+            .map(|(pvalue, _)| *pvalue);
+        let pvalues: BTreeSet<PValue> = voted.chain(proposed).collect();
+        let row_of = |pvalue| {
+            let voters = history.voters(&pvalue);
+            let acceptors = state.world.cluster().acceptors();
+            PValueVoteRow {
+                pvalue,
+                accepted_by: acceptors.map(|id| voters.contains(id)).collect(),
+                is_chosen: history.is_pvalue_chosen(&pvalue),
+            }
+        };
+        let rows = pvalues.into_iter().rev().map(row_of).collect();
+        Self { slot, rows }
+    }
+}
+
+/// A range of slots, with each replica's state and the chosen command for each slot.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LogGrid {
+    /// The slot of each column.
+    pub slots: Vec<Slot>,
+    /// The chosen commands of each column. There is more than one only if agreement is violated.
+    pub chosen: Vec<Vec<CommandId>>,
+    /// One row per replica.
+    pub rows: Vec<LogRow>,
+}
+
+/// One replica's row of a [`LogGrid`].
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LogRow {
+    /// The replica.
+    pub replica: ReplicaId,
+    /// One cell per column.
+    pub cells: Vec<LogCell>,
+}
+
+/// The state of one slot at one replica.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LogCell {
+    /// It has neither a proposal nor a decision.
+    Empty,
+    /// It has proposed this command and knows no decision.
+    Proposed(CommandId),
+    /// It knows the decision, but is waiting for an earlier slot.
+    Decided(CommandId),
+    /// It has performed this command, here or, if it was decided twice, in an earlier slot.
+    Performed(CommandId),
+}
+
+impl LogGrid {
+    /// Returns the grid of `columns` slots starting at `first_slot`.
+    pub fn new(state: &State, first_slot: Slot, columns: usize) -> Self {
+        let slots: Vec<Slot> = (first_slot.0..=u32::MAX).take(columns).map(Slot).collect();
+        let chosen_in = |slot: &Slot| {
+            let chosen = state.history().chosen_commands_in_slot(*slot);
+            chosen.map(|(command, _)| command).collect()
+        };
+        let row_of = |replica: &Replica| LogRow {
+            replica: replica.id,
+            cells: slots
+                .iter()
+                .map(|slot| replica_log_cell(replica, *slot))
+                .collect(),
+        };
+        let replicas = state.world.replicas().iter();
+        Self {
+            chosen: slots.iter().map(chosen_in).collect(),
+            rows: replicas.map(|replica| row_of(&replica.state)).collect(),
+            slots,
+        }
+    }
+
+    /// Returns a grid of `columns` slots that follows the end of the log, but never scrolls past
+    /// the lowest slot that a running replica has yet to perform.
+    pub fn following_log_end(state: &State, columns: usize) -> Self {
+        let first_slot = state.world.context().options.first_slot;
+        let replicas = state.world.replicas();
+        let next_proposals = replicas.iter().map(|replica| replica.state.slot_in);
+        let after_last_vote = state.history().last_slot().map(Slot::next);
+        let end = next_proposals.chain(after_last_vote).max();
+
+        let earlier_columns = u32::try_from(columns.saturating_sub(1)).unwrap_or(u32::MAX);
+        let following = Slot(end.unwrap_or(first_slot).0.saturating_sub(earlier_columns));
+        let running = replicas.iter().filter(|replica| replica.up);
+        let start = running
+            .map(|replica| replica.state.slot_out)
+            .fold(following, Slot::min);
+        Self::new(state, start.max(first_slot), columns)
+    }
+}
+
+fn replica_log_cell(replica: &Replica, slot: Slot) -> LogCell {
+    match (replica.decisions.get(&slot), replica.proposals.get(&slot)) {
+        (Some(command), _) if slot < replica.slot_out => LogCell::Performed(*command),
+        (Some(command), _) => LogCell::Decided(*command),
+        (None, Some(command)) => LogCell::Proposed(*command),
+        (None, None) => LogCell::Empty,
+    }
+}

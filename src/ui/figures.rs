@@ -1,0 +1,146 @@
+//! Parts of the screen as stand-alone figures, for export and handouts.
+
+use ratatui::buffer::{Buffer, Cell};
+use ratatui::layout::{Position, Rect};
+use ratatui::widgets::{StatefulWidget, Widget};
+use unicode_width::UnicodeWidthStr;
+
+use super::cluster;
+use super::cluster::ClusterDiagram;
+use super::grids::VoteGrid;
+use super::theme::DisplayOptions;
+use crate::app::{App, RunViewModel};
+
+/// The size of a plot or of a page's panels, which fill any area.
+const PICTURE_SIZE: (u16, u16) = (80, 18);
+
+/// Renders the whole screen at the given size, in columns and rows.
+pub fn render_screen(app: &App, display: DisplayOptions, (width, height): (u16, u16)) -> Buffer {
+    let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
+    super::draw(app, display, buf.area, &mut buf);
+    buf
+}
+
+/// Renders the cluster at `size`, and crops the result.
+pub fn render_cluster(
+    model: &RunViewModel<'_>,
+    display: DisplayOptions,
+    size: (u16, u16),
+) -> Buffer {
+    render_cropped(display, size, |area, buf| {
+        ClusterDiagram::new(model).render(area, buf, &mut Vec::new());
+    })
+}
+
+/// Renders the cluster as large as its contents, but at most `max_width` columns wide. A cluster
+/// whose boxes don't fit in that width is drawn as tables.
+pub fn render_cluster_to_fit(
+    model: &RunViewModel<'_>,
+    display: DisplayOptions,
+    max_width: u16,
+) -> Buffer {
+    if model.timed_part().is_some() || !model.page_panels().is_empty() {
+        let (width, height) = PICTURE_SIZE;
+        return render_cluster(model, display, (width.min(max_width), height));
+    }
+    match cluster::render_to_fit(model, max_width) {
+        Some(buf) => crop(display, buf),
+        // No process takes more than one row of a table, and each table has a border and a title.
+        None => {
+            let rows = model.world().cluster().processes().count() as u16 + 12;
+            render_cluster(model, display, (max_width, rows))
+        }
+    }
+}
+
+/// Returns the vote grid, or `None` if [`RunViewModel::focused_slot_vote_table`] has none.
+pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> Option<Buffer> {
+    let grid = VoteGrid::for_focused_slot(model)?;
+    let size = grid.min_size().into();
+    Some(render_cropped(display, size, |area, buf| {
+        grid.render(area, buf);
+    }))
+}
+
+/// Calls `draw` on a buffer of `size`, and removes the blank rows and columns around the result.
+fn render_cropped(
+    display: DisplayOptions,
+    (width, height): (u16, u16),
+    draw: impl FnOnce(Rect, &mut Buffer),
+) -> Buffer {
+    let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
+    draw(buf.area, &mut buf);
+    crop(display, buf)
+}
+
+fn crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
+    display.apply_to_buffer(&mut buf);
+    let drawn = buf
+        .area
+        .positions()
+        .filter(|position| buf[*position].symbol() != " ");
+    let bounds = drawn
+        .map(|Position { x, y }| Rect::new(x, y, 1, 1))
+        .reduce(Rect::union)
+        .unwrap_or_default();
+    let mut figure = Buffer::empty(Rect::new(0, 0, bounds.width, bounds.height));
+    for position in figure.area.positions() {
+        figure[position] = buf[(position.x + bounds.x, position.y + bounds.y)].clone();
+    }
+    figure
+}
+
+/// Splits `row` into runs of cells that can be painted as one piece of text.
+///
+/// Each non-ASCII symbol is a run of its own, because it may come from a fallback font of another
+/// width. The run of a wide symbol includes the blank cell that it covers.
+pub fn chunk_cells_by_style(mut row: &[Cell]) -> impl Iterator<Item = &[Cell]> {
+    std::iter::from_fn(move || {
+        let run = row.chunk_by(can_merge_cells).next()?;
+        let length = run.len().max(run[0].symbol().width());
+        row.split_off(..length.min(row.len()))
+    })
+}
+
+fn can_merge_cells(left: &Cell, right: &Cell) -> bool {
+    let has_same_style = (left.fg, left.bg, left.modifier) == (right.fg, right.bg, right.modifier);
+    let is_rule = left.symbol() == right.symbol() && matches!(left.symbol(), "─" | "━");
+    has_same_style && (is_rule || left.symbol().is_ascii() && right.symbol().is_ascii())
+}
+
+/// An edge of a cell.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CellSide {
+    /// The top edge.
+    Up,
+    /// The bottom edge.
+    Down,
+    /// The left edge.
+    Left,
+    /// The right edge.
+    Right,
+}
+
+/// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether
+/// its lines are heavy. Returns `None` for any other symbol.
+pub fn box_drawing_sides_and_weight(symbol: &str) -> Option<(&'static [CellSide], bool)> {
+    use CellSide::{Down, Left, Right, Up};
+    let sides: &[CellSide] = match symbol {
+        "─" | "━" => &[Left, Right],
+        "│" | "┃" => &[Up, Down],
+        // Half a line per cell makes a dashed line.
+        "╌" => &[Left],
+        "╎" => &[Up],
+        "╭" | "┌" | "┏" => &[Right, Down],
+        "╮" | "┐" | "┓" => &[Left, Down],
+        "╰" | "└" | "┗" => &[Right, Up],
+        "╯" | "┘" | "┛" => &[Left, Up],
+        "├" => &[Up, Down, Right],
+        "┤" => &[Up, Down, Left],
+        "┬" | "┯" => &[Left, Right, Down],
+        "┴" => &[Left, Right, Up],
+        "┼" => &[Up, Down, Left, Right],
+        _ => return None,
+    };
+    Some((sides, "━┃┏┓┗┛┯".contains(symbol)))
+}

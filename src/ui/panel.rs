@@ -1,0 +1,515 @@
+//! The tabbed panel, and the grids above it in the side column.
+
+use std::ops::{Range, RangeInclusive};
+use std::time::Duration;
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Flex, Layout, Rect, Size};
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{StatefulWidget, Widget};
+
+use super::grids::{LogGridLines, VoteGrid};
+use super::sequence_diagram::{page_diagram_lines, sequence_diagram_lines, step_number_span};
+use super::text::{
+    clipped_column_areas, display_width, draw_lines, first_fitting_text, format_seconds,
+    heading_line, highlight_notation, pad_to_width, tab_bar_widget, truncate,
+    wrap_with_hanging_indent,
+};
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
+use super::throughput_plot::ThroughputPlot;
+use super::{ClickAreas, RenderState, grids, theme};
+use crate::app::{ClickTarget, PanelSize, PanelState, PanelTab, RunViewModel};
+use crate::lesson::pseudocode_with_lesson_links;
+use crate::narration::pseudocode::ExecutedLine;
+use crate::narration::pseudocode::executed_lines;
+use crate::narration::{VoteTable, summarize_step};
+use crate::protocol::{LeaderId, ProcessId, Slot};
+use crate::sim::{
+    Clock, Detail, Figure, Invariant, Measurements, MessageCost, PlotQuantity,
+    recent_process_fields,
+};
+use crate::syntax::PagePanel;
+
+/// Minimum width for showing the log grid and the vote grid side by side.
+const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
+const MIN_WIDTH_FOR_SPACED_TABS: u16 = 42;
+const MAX_PAGE_PANEL_WIDTH: u16 = 72;
+/// Height of the vote grid, which fits three ballots.
+const VOTE_GRID_ROWS: u16 = 5;
+/// The number of slots whose votes the Log tab lists.
+const LISTED_SLOTS: u32 = 8;
+
+/// The tab bar and the selected tab.
+pub(super) struct TabbedPanel<'a> {
+    model: &'a RunViewModel<'a>,
+    panel: PanelState,
+}
+
+impl<'a> TabbedPanel<'a> {
+    pub(super) const fn new(model: &'a RunViewModel<'a>, panel: PanelState) -> Self {
+        Self { model, panel }
+    }
+
+    /// Draws the selected tab, and clamps `scroll` to its contents.
+    fn draw_selected_tab(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
+        match LiveMetrics::new(self.model).filter(|_| self.panel.tab == PanelTab::Costs) {
+            Some(metrics) => metrics.render(area, buf),
+            None => draw_with_overflow_count(&self.tab_lines(area.as_size(), scroll), area, buf),
+        }
+    }
+
+    /// Returns the lines of the selected tab from `scroll` on, and clamps `scroll` to them.
+    pub(super) fn tab_lines(&self, size: Size, scroll: &mut isize) -> Vec<Line<'static>> {
+        let (model, Size { width, height }) = (self.model, size);
+        let mut lines = match self.panel.tab {
+            PanelTab::Events => {
+                let steps = clamp_scroll_and_select_steps(model, height, scroll);
+                return step_summary_lines(model, steps, width);
+            }
+            PanelTab::Sequence => {
+                let steps = clamp_scroll_and_select_steps(model, height.saturating_sub(1), scroll);
+                return sequence_diagram_lines(model, steps, width);
+            }
+            PanelTab::Costs => match LiveMetrics::new(model) {
+                Some(metrics) => metrics.lines(),
+                None => {
+                    let hint = Line::styled("Newest first. [t] plots throughput.", DIM);
+                    [cost_table_lines(model, height), vec![hint]].concat()
+                }
+            },
+            PanelTab::Code if self.panel.size == PanelSize::Maximized => {
+                executed_then_full_code_lines(model, width)
+            }
+            PanelTab::Code => executed_code_lines(model, width),
+            PanelTab::State => state_tab_lines(model, self.panel.inspected, width),
+            PanelTab::Log => log_tab_lines(model, width),
+        };
+        *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
+        lines.split_off(*scroll as usize)
+    }
+}
+
+impl StatefulWidget for TabbedPanel<'_> {
+    type State = RenderState;
+
+    fn render(self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let [tabs, body] =
+            Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
+        draw_tab_bar(self.panel, tabs, buf, &mut state.clicks);
+        state.panel = self.panel;
+        self.draw_selected_tab(body, buf, &mut state.panel.scroll);
+    }
+}
+
+/// Draws the panels that a page shows in place of the cluster. The sequence diagram takes the rows
+/// that the costs leave.
+pub(super) fn draw_page_panels(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+    let area = area.centered_horizontally(Constraint::Max(MAX_PAGE_PANEL_WIDTH));
+    let (panels, costs) = (model.page_panels(), cost_table_lines(model, area.height));
+    let heights = panels.iter().map(|panel| match panel {
+        PagePanel::Sequence => Constraint::Fill(1),
+        PagePanel::Costs => Constraint::Length(costs.len() as u16),
+    });
+    let layout = Layout::vertical(heights).flex(Flex::Center).spacing(1);
+    for (panel, &area) in panels.iter().zip(layout.split(area).iter()) {
+        match panel {
+            PagePanel::Sequence => draw_lines(page_diagram_lines(model, area.as_size()), area, buf),
+            PagePanel::Costs => draw_lines(costs.clone(), area, buf),
+        }
+    }
+}
+
+/// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column
+/// `area`.
+pub(super) fn grids_height(model: &RunViewModel<'_>, area: Rect) -> u16 {
+    let log_rows = grids::log_grid_height(model);
+    if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
+        log_rows.max(VOTE_GRID_ROWS + 1) + 1
+    } else {
+        log_rows + VOTE_GRID_ROWS + 1
+    }
+}
+
+pub(super) fn draw_log_and_vote_grids(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+    let area = Rect {
+        height: area.height.saturating_sub(1),
+        ..area
+    };
+    let [log, votes] = if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
+        Layout::horizontal([Constraint::Fill(1); 2])
+            .spacing(2)
+            .areas(area)
+    } else {
+        Layout::vertical([
+            Constraint::Length(grids::log_grid_height(model)),
+            Constraint::Fill(1),
+        ])
+        .areas(area)
+    };
+    LogGridLines::new(model, log.width).render(log, buf);
+    match VoteGrid::for_focused_slot(model) {
+        Some(grid) => grid.render(votes, buf),
+        None => {
+            let heading = heading_line("Accepted by", votes.width);
+            draw_lines(
+                [heading, Line::styled("No votes to show.", DIM)],
+                votes,
+                buf,
+            );
+        }
+    }
+}
+
+fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let gap = if area.width >= MIN_WIDTH_FOR_SPACED_TABS {
+        2
+    } else {
+        1
+    };
+    let tabs = panel.tabs();
+    tab_bar_widget(&tabs, &panel.tab, gap).render(area, buf);
+    let widths = tabs.iter().map(|tab| display_width(&tab.to_string()));
+    let targets = tabs.iter().copied().map(ClickTarget::Tab);
+    clicks.extend(clipped_column_areas(widths, gap, area).zip(targets));
+}
+
+/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.
+/// Clamps `scroll` to the run.
+fn clamp_scroll_and_select_steps(
+    model: &RunViewModel<'_>,
+    rows: u16,
+    scroll: &mut isize,
+) -> RangeInclusive<u32> {
+    let (rows, length) = (i64::from(rows), i64::from(model.run.branch_length()));
+    let clamp = |last: i64| last.clamp(rows.min(length), length);
+    let default_last = clamp(i64::from(model.run.step_number()) + rows / 4);
+    let last = clamp(default_last + *scroll as i64);
+    *scroll = (last - default_last) as isize;
+    (last - rows + 1).max(1) as u32..=last as u32
+}
+
+/// Draws `lines`. If they don't all fit, the last row shows how many are left.
+fn draw_with_overflow_count(lines: &[Line<'_>], area: Rect, buf: &mut Buffer) {
+    let rows = usize::from(area.height);
+    if lines.len() <= rows || rows <= 1 {
+        return draw_lines(lines.iter().cloned(), area, buf);
+    }
+    let (shown, hidden) = lines.split_at(rows - 1);
+    let count = format!("+{} lines: [m] maximize, then ↑↓", hidden.len());
+    let lines = shown.iter().cloned().chain([Line::styled(count, DIM)]);
+    draw_lines(lines, area, buf);
+}
+
+/// Returns the log grid, then the vote grids of the newest slots.
+fn log_tab_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
+    let size = Size::new(width, u16::MAX);
+    let mut lines: Vec<_> = LogGridLines::new(model, width).into_lines().collect();
+    let last = model.run.history().last_slot().map_or(0, |slot| slot.0);
+    for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
+        let table = VoteTable::new(model.state(), Slot(slot));
+        if !table.rows.is_empty() && model.shows_votes() {
+            lines.extend(VoteGrid { model, table }.lines(size));
+        }
+    }
+    lines
+}
+
+fn step_summary_lines(
+    model: &RunViewModel<'_>,
+    numbers: RangeInclusive<u32>,
+    width: u16,
+) -> Vec<Line<'static>> {
+    if numbers.is_empty() {
+        return vec![Line::styled("No steps yet. Press Space.", DIM)];
+    }
+    let current = model.run.step_number();
+    let steps = numbers.filter_map(|number| Some((number, model.run.step_at(number)?)));
+    let lines = steps.map(|(number, step)| {
+        let mut line = Line::from_iter([step_number_span(model.run, number), Span::raw(" ")]);
+        let mut messages = step.sent_messages().chain(step.action.envelope());
+        if messages.any(|envelope| model.is_marked_as_rejection(envelope)) {
+            line.push_span(Span::styled("✗ ", FAULT));
+        }
+        let summary = truncate(
+            &summarize_step(model.view, step),
+            width.saturating_sub(line.width() as u16),
+        );
+        match number.cmp(&current) {
+            std::cmp::Ordering::Less => line.extend(highlight_notation(model, &summary, PLAIN)),
+            std::cmp::Ordering::Equal => line.extend(highlight_notation(model, &summary, BOLD)),
+            std::cmp::Ordering::Greater => line.push_span(Span::styled(summary, DIM)),
+        }
+        line
+    });
+    lines.collect()
+}
+
+/// Column at which values start, if they fit beside the code.
+const VALUE_COLUMN: u16 = 44;
+const MIN_VALUE_WIDTH: u16 = 14;
+const MAX_VALUES: usize = 8;
+const CONTINUATION_INDENT: &str = "      ";
+
+fn executed_code_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
+    let step = model.run.last_step();
+    let code = step.map_or_else(Vec::new, |step| executed_lines(model.view, step));
+    if code.is_empty() {
+        return vec![Line::styled("This step ran no protocol code.", DIM)];
+    }
+    code.iter()
+        .flat_map(|line| annotated_code_rows(model, line, width))
+        .collect()
+}
+
+/// Returns the lines that just ran, followed by the pseudocode of every role.
+fn executed_then_full_code_lines(model: &RunViewModel<'_>, width: u16) -> Vec<Line<'static>> {
+    let mut lines = executed_code_lines(model, width);
+    for line in pseudocode_with_lesson_links(&model.world().context().options) {
+        match line.page {
+            Some(_) => lines.push(Line::from(line.text)),
+            None => lines.extend([Line::default(), heading_line(line.text, width)]),
+        }
+    }
+    lines
+}
+
+/// Returns the line with its values beside it, or below it if there is no room.
+fn annotated_code_rows(
+    model: &RunViewModel<'_>,
+    line: &ExecutedLine,
+    width: u16,
+) -> Vec<Line<'static>> {
+    let style = if line.is_header { BOLD } else { PLAIN };
+    let rows = wrap_with_hanging_indent(line.text, width, CONTINUATION_INDENT).into_iter();
+    let mut rows: Vec<Line<'static>> = rows.map(|row| Span::styled(row, style).into()).collect();
+    let values: Vec<String> = line
+        .annotations
+        .iter()
+        .take(MAX_VALUES)
+        .map(ToString::to_string)
+        .collect();
+    if values.is_empty() {
+        return rows;
+    }
+    let mut column = VALUE_COLUMN.max(display_width(line.text) + 1);
+    if column + MIN_VALUE_WIDTH > width {
+        column = display_width(CONTINUATION_INDENT);
+        rows.push(Line::default());
+    }
+    let values = truncate(&values.join("; "), width.saturating_sub(column));
+    if let Some(row) = rows.last_mut() {
+        pad_to_width(row, column);
+        row.extend(highlight_notation(model, &values, DIM));
+    }
+    rows
+}
+
+/// Maximum number of list entries shown. The newest are kept.
+const MAX_LIST_ENTRIES: usize = 24;
+
+fn state_tab_lines(
+    model: &RunViewModel<'_>,
+    inspected: Option<ProcessId>,
+    width: u16,
+) -> Vec<Line<'static>> {
+    let world = model.world();
+    let actor = model
+        .run
+        .last_action()
+        .and_then(|action| action.involved_processes().next());
+    let inspected = inspected.filter(|process| world.cluster().contains(*process));
+    let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
+    let wrap = |text: &str| wrap_with_hanging_indent(text, width, "  ");
+
+    let mut lines = vec![heading_line(&format!("{process} ([i] select node)"), width)];
+    for (field, value) in recent_process_fields(world, process, MAX_LIST_ENTRIES) {
+        let value = model.view.notation(Detail::Full).value(&value);
+        let tag = if model.is_field_on_disk(process, field) {
+            " (disk)"
+        } else {
+            ""
+        };
+        lines.extend(
+            wrap(&format!("{field}{tag}: {value}"))
+                .iter()
+                .map(|row| highlight_notation(model, row, PLAIN)),
+        );
+    }
+    lines.push(heading_line("Invariants", width));
+    let violated = model.state().monitor.ever_violated_invariants();
+    for invariant in Invariant::ALL {
+        let (mark, style) = if violated.contains(&invariant) {
+            ("violated", FAULT.patch(BOLD))
+        } else {
+            ("✓", HEALTHY)
+        };
+        lines.push(Line::from_iter([
+            Span::styled(mark, style),
+            Span::styled(format!(" {invariant}"), BOLD),
+            Span::styled(
+                invariant
+                    .label_in_paper()
+                    .map_or(String::new(), |label| format!(" (the paper's {label})")),
+                DIM,
+            ),
+        ]));
+        lines.extend(
+            wrap(&format!("  {}", invariant.meaning()))
+                .into_iter()
+                .map(|row| Line::styled(row, DIM)),
+        );
+    }
+    lines
+}
+
+/// The virtual time that the plot and the figures cover.
+const PLOT_SPAN: Duration = Duration::from_secs(20);
+/// Minimum width for showing the statistics beside the plot.
+const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
+/// The minimum number of commands and of elections to list, even in a short panel.
+const MIN_LISTED_COSTS: usize = 8;
+const FIGURES_WIDTH: u16 = 34;
+const MAX_PLOT_ROWS: u16 = 12;
+/// The limits on the plot's height when the statistics are below it.
+const MIN_STACKED_PLOT_ROWS: u16 = 6;
+const MAX_STACKED_PLOT_ROWS: u16 = 10;
+
+/// Returns the costs of the newest commands and elections, for a panel of `height` rows.
+pub(super) fn cost_table_lines(model: &RunViewModel<'_>, height: u16) -> Vec<Line<'static>> {
+    let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
+    let costs = model.run.costs();
+    let row = |name: String, style: Style, cost: &MessageCost| {
+        let delays = match (cost.message_delays, cost.election_delays) {
+            (None, _) => "-".to_owned(),
+            (Some(all), 0) => all.to_string(),
+            (Some(all), waited) => format!("{} + {waited} election", all.saturating_sub(waited)),
+        };
+        let mut line = Line::from(Span::styled(name, style));
+        pad_to_width(&mut line, 12);
+        line.push_span(format!("{:>9}{delays:>15}", cost.messages));
+        line
+    };
+    let header = |name: &str| Line::styled(format!("{name:<12} messages message delays"), BOLD);
+    let mut lines = vec![header("Command")];
+    let commands = costs.commands.iter().rev().take(max_entries);
+    lines.extend(commands.map(|(command, cost)| {
+        row(
+            model.view.command_name(*command),
+            theme::command_style(*command),
+            cost,
+        )
+    }));
+    lines.push(header("Election"));
+    let elections = costs.elections.iter().rev().take(max_entries);
+    lines.extend(
+        elections.map(|(ballot, cost)| {
+            row(ballot.to_string(), theme::leader_style(ballot.leader), cost)
+        }),
+    );
+    lines
+}
+
+/// The throughput plot and the statistics of a timed run.
+pub(super) struct LiveMetrics<'a> {
+    clock: &'a Clock,
+    now: Duration,
+}
+
+impl Widget for LiveMetrics<'_> {
+    fn render(self, area: Rect, buf: &mut Buffer) {
+        let figures = self.statistics();
+        let layout = if area.width >= MIN_WIDTH_FOR_TWO_COLUMNS {
+            Layout::horizontal([Constraint::Fill(1), Constraint::Length(FIGURES_WIDTH)]).spacing(2)
+        } else {
+            let spare_rows = area.height.saturating_sub(figures.len() as u16);
+            let plot_rows = spare_rows.clamp(MIN_STACKED_PLOT_ROWS, MAX_STACKED_PLOT_ROWS);
+            Layout::vertical([Constraint::Length(plot_rows), Constraint::Fill(1)])
+        };
+        let [plot, table] = layout.areas(area);
+        let [plot] = Layout::vertical([Constraint::Max(MAX_PLOT_ROWS)]).areas(plot);
+        self.plot().render(plot, buf);
+        for ((name, value), row) in figures.into_iter().zip(table.rows()) {
+            name.render(row, buf);
+            value.into_right_aligned_line().render(row, buf);
+        }
+    }
+}
+
+impl<'a> LiveMetrics<'a> {
+    /// Returns `None` unless the run is in timed mode.
+    pub(super) fn new(model: &RunViewModel<'a>) -> Option<Self> {
+        Some(Self {
+            clock: model.run.clock()?,
+            now: model.virtual_time()?,
+        })
+    }
+
+    /// Draws the plot and one line of statistics in the space next to the leaders.
+    pub(super) fn draw_compact(&self, area: Rect, buf: &mut Buffer) {
+        let [plot, summary] =
+            Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
+        self.plot().render(plot, buf);
+        self.summary_line(summary.width).render(summary, buf);
+    }
+
+    /// Returns the statistics without the plot, for line mode.
+    fn lines(&self) -> Vec<Line<'static>> {
+        let policy = (
+            "Back-off",
+            self.clock.settings().back_off.to_string().into(),
+        );
+        let rows = self.statistics().into_iter().chain([policy]);
+        rows.map(|(name, value)| Line::from(format!("{name}: {value}")))
+            .collect()
+    }
+
+    fn span(&self) -> Range<Duration> {
+        let start = self.now.saturating_sub(PLOT_SPAN);
+        start..start + PLOT_SPAN
+    }
+
+    fn plot(&self) -> ThroughputPlot<'a> {
+        ThroughputPlot {
+            clock: self.clock,
+            quantity: PlotQuantity::Throughput,
+            now: self.now,
+            span: self.span(),
+        }
+    }
+
+    fn measurements(&self) -> Measurements {
+        self.clock.measure(self.span().start..self.now)
+    }
+
+    fn summary_line(&self, width: u16) -> Line<'static> {
+        if self.clock.is_stalled(self.now) {
+            let silence = self.clock.metrics().time_since_last_response(self.now);
+            return Line::styled(
+                format!("no response for {}", format_seconds(silence)),
+                FAULT,
+            );
+        }
+        let measured = self.measurements();
+        let Some(latency) = measured.median_latency else {
+            return Line::styled("no response yet", DIM);
+        };
+        let latency = format!("latency {} ms", latency.as_millis());
+        let load = measured.leader_utilization * 100.0;
+        let with_load = format!("{latency}, leader {load:.0}% busy");
+        Line::from(first_fitting_text([with_load, latency], width))
+    }
+
+    /// Returns the figures for the time that the plot covers, most important first.
+    fn statistics(&self) -> Vec<(&'static str, Span<'static>)> {
+        let row = |figure: Figure| {
+            let mut value = Span::raw(figure.to_string());
+            if figure.name == Figure::LONGEST_GAP && self.clock.is_stalled(self.now) {
+                value.style = FAULT.patch(BOLD);
+            }
+            (figure.name, value)
+        };
+        let without_count = self.measurements().figures().into_iter().skip(1);
+        without_count.map(row).collect()
+    }
+}
