@@ -5,6 +5,7 @@ mod question;
 mod task;
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use learner_work::LearnerWork;
 use question::QuizSelection;
@@ -12,7 +13,7 @@ pub use question::{ChoiceRow, Verdict};
 use task::TaskStatus;
 
 use super::InputError;
-use super::command::{Command, Menu, Move};
+use super::command::{Command, Menu, Move, MoveOutcome};
 use super::faults::{CRASH, PREEMPT};
 use super::keymap::KeyHint;
 use super::overlay::{Picker, PickerEntry};
@@ -21,6 +22,9 @@ use crate::lesson::{FrameKind, Help, LessonFrame, LessonProgress};
 use crate::sim::Action;
 use crate::syntax::Lesson;
 use crate::timeline::RunTree;
+
+/// A timed part plays in real time, or faster if it would otherwise take longer than this.
+const MAX_PLAYBACK_TIME: Duration = Duration::from_secs(5);
 
 /// The lesson and frame that supply a session's text and decide its next step.
 pub struct Guide {
@@ -32,6 +36,16 @@ pub struct Guide {
     choice: Option<QuizSelection>,
     /// Present on a frame that poses a task.
     task_status: Option<TaskStatus>,
+    /// Present while the frame's timed part plays.
+    playback: Option<Playback>,
+}
+
+/// The progress of a timed part that is playing.
+struct Playback {
+    /// The part's run, at the last step that is due.
+    run: RunTree,
+    /// The virtual time on screen.
+    now: Duration,
 }
 
 /// What follows the last frame.
@@ -66,6 +80,7 @@ impl Guide {
             ending,
             choice: None,
             task_status: None,
+            playback: None,
         };
         guide.go_to_frame(0);
         guide
@@ -105,18 +120,24 @@ impl Guide {
 
     /// Returns the run to show. That of a task includes the learner's steps.
     pub(super) fn run(&self) -> &RunTree {
-        self.work.run_for_frame(self.frame_index)
+        match &self.playback {
+            Some(playback) => &playback.run,
+            None => self.work.run_for_frame(self.frame_index),
+        }
     }
 
-    pub(super) fn presentation(&self) -> PresentationMode<'_> {
-        match &self.task_status {
+    pub(super) fn view_model(&self) -> RunViewModel<'_> {
+        let presentation = match &self.task_status {
             Some(status) => PresentationMode::Interactive {
                 is_playing: false,
                 spoiler_level: status.spoiler_level(),
                 now: None,
             },
             None => PresentationMode::Lesson(self.frame()),
-        }
+        };
+        let mut model = RunViewModel::new(self.run(), &self.frame().view, presentation);
+        model.next_action = self.action_toward_next_frame();
+        model
     }
 
     /// Returns the page number and the build, as in `23 of 39 (2/4)`, or the deliveries that a task
@@ -149,7 +170,7 @@ impl Guide {
     }
 
     /// Returns the action that leads to the next frame, unless the learner is to find it.
-    pub(super) fn action_toward_next_frame(&self) -> Option<&Action> {
+    fn action_toward_next_frame(&self) -> Option<&Action> {
         if self.task_status.is_some() || self.is_at_last_frame() {
             return None;
         }
@@ -251,7 +272,7 @@ impl Guide {
 /// Moving from frame to frame.
 impl Guide {
     /// Returns `true` if `movement` leads past either end of an answer.
-    pub(super) fn is_left_by(&self, movement: Move) -> bool {
+    fn is_left_by(&self, movement: Move) -> bool {
         let is_forward = matches!(
             movement,
             Move::Step | Move::Confirm | Move::Advance | Move::Forward
@@ -263,7 +284,7 @@ impl Guide {
     }
 
     /// Returns the lesson that Space opens, if this one is over.
-    pub(super) fn next_lesson(&self) -> Option<&Arc<Lesson>> {
+    fn next_lesson(&self) -> Option<&Arc<Lesson>> {
         let leads_back = self.frame().is_result() && self.choice.is_some();
         match &self.ending {
             Ending::NextLesson(lesson) if self.is_at_last_frame() && !leads_back => Some(lesson),
@@ -271,7 +292,28 @@ impl Guide {
         }
     }
 
-    pub(super) fn handle_move(&mut self, movement: Move) -> Result<(), InputError> {
+    pub(super) fn handle_move(&mut self, movement: Move) -> Result<MoveOutcome, InputError> {
+        let frame = self.frame();
+        if movement == Move::Confirm && frame.page_spec().lists_pseudocode && !frame.is_result() {
+            return Ok(MoveOutcome::OpenPseudocode);
+        }
+        if let (Move::Step | Move::Confirm, Some(lesson)) = (movement, self.next_lesson()) {
+            return Ok(MoveOutcome::NextLesson(Arc::clone(lesson)));
+        }
+        if self.is_left_by(movement) {
+            return Ok(MoveOutcome::Leave);
+        }
+        self.playback = None;
+        let next_frame = self.frame_index + 1;
+        self.move_within_lesson(movement)?;
+        Ok(if self.frame_index == next_frame {
+            MoveOutcome::NextFrame
+        } else {
+            MoveOutcome::Moved
+        })
+    }
+
+    fn move_within_lesson(&mut self, movement: Move) -> Result<(), InputError> {
         let is_task = self.task_status.is_some();
         let is_result = self.frame().is_result();
         let takes_choice = self.frame().is_awaiting_answer() || is_result && self.choice.is_some();
@@ -308,6 +350,7 @@ impl Guide {
             self.work.record_help(self.frame_index, Help::Solution);
         }
         self.choice = None;
+        self.playback = None;
         self.task_status = self
             .frame()
             .task()
@@ -346,6 +389,43 @@ impl Guide {
         }
         self.go_to_frame(previous);
         Ok(())
+    }
+}
+
+/// What happens without input.
+impl Guide {
+    pub(super) fn is_busy(&self) -> bool {
+        self.playback.is_some() || self.is_searching()
+    }
+
+    /// Rewinds to the start of the frame's timed part, if it has one that adds to the plot.
+    pub(super) fn start_playback(&mut self) {
+        if let Some(part) = &self.frame().timed_part
+            && let Some(step) = part.first_step()
+        {
+            let (mut run, now) = (self.run().clone(), part.interval.start);
+            run.jump_to_step(step);
+            self.playback = Some(Playback { run, now });
+        }
+    }
+
+    /// Lets `elapsed` pass: searches for dead ends, and plays the recorded steps that are due.
+    pub(super) fn tick(&mut self, elapsed: Duration) {
+        self.advance_search();
+        let part = &self.work.frame(self.frame_index).timed_part;
+        let (Some(Playback { run, now }), Some(part)) = (&mut self.playback, part) else {
+            return;
+        };
+        let length = part.interval.end.saturating_sub(part.interval.start);
+        let speed = length.div_duration_f64(MAX_PLAYBACK_TIME).max(1.0);
+        *now += elapsed.mul_f64(speed);
+        while let Some(next) = run.redo_node()
+            && run.time_at_node(next) <= Some(*now)
+        {
+            run.forward();
+        }
+        self.playback
+            .take_if(|playback| playback.run.steps_ahead() == 0);
     }
 }
 

@@ -232,7 +232,7 @@ impl Guide {
 
 /// The search for dead ends.
 impl Guide {
-    pub(in crate::app) fn is_searching(&self) -> bool {
+    pub(super) fn is_searching(&self) -> bool {
         matches!(self.solvability(), Some(Solvability::Searching(_)))
     }
 
@@ -241,7 +241,7 @@ impl Guide {
     }
 
     /// Runs the search for a solution for one time slice.
-    pub(in crate::app) fn advance_search(&mut self) {
+    pub(super) fn advance_search(&mut self) {
         if let Some(status) = &mut self.task_status
             && let Some(task) = self.work.frame(self.frame_index).task()
             && let Solvability::Searching(search) = &mut status.solvability

@@ -1,75 +1,90 @@
-//! Playing by itself: autoplay in a sandbox, and the playback of a lesson's timed part.
+//! Autoplay: free play that takes its steps by itself.
 
 use std::fmt;
 use std::time::Duration;
 
-use super::Session;
+use super::FreePlay;
+use crate::app::InputError;
 
 /// The time between two steps at normal speed, outside timed mode.
-pub(super) const STEP_INTERVAL: Duration = Duration::from_secs(1);
+const STEP_INTERVAL: Duration = Duration::from_secs(1);
+/// Bounds the work of one tick, so that keys are answered even if autoplay falls behind.
+const MAX_STEPS_PER_TICK: usize = 200;
 
-/// The timer that paces a run while it plays.
-#[derive(Default)]
-pub(in crate::app) struct Autoplay {
-    pub(super) is_playing: bool,
-    /// The time spent playing in the current state, multiplied by the speed.
-    pub(super) waited: Duration,
-    pub(super) speed: AutoplaySpeed,
-}
-
-impl Autoplay {
-    pub(super) fn add_elapsed_time(&mut self, elapsed: Duration) {
-        self.waited += elapsed.mul_f64(self.speed.factor());
-    }
-
-    pub(in crate::app) const fn toggle(&mut self) {
-        self.is_playing = !self.is_playing;
-    }
-
-    /// Doubles the speed. Returns a notice unless the header shows the speed.
-    pub(in crate::app) fn speed_up(&mut self) -> Option<String> {
-        self.set_speed(self.speed.doubled())
-    }
-
-    pub(in crate::app) fn slow_down(&mut self) -> Option<String> {
-        self.set_speed(self.speed.halved())
-    }
-
-    fn set_speed(&mut self, speed: AutoplaySpeed) -> Option<String> {
-        self.speed = speed;
-        let notice = format!("Autoplay speed: {speed}. Press g to play.");
-        (!self.is_playing).then_some(notice)
-    }
-
-    /// Returns `title`, preceded by the speed while the run plays.
-    pub(super) fn title_with_speed(&self, title: &str) -> String {
+impl FreePlay {
+    /// Returns the title, with `speed` while the run plays and a note while the clock is on.
+    pub(super) fn title_with_status(&self, speed: AutoplaySpeed) -> String {
+        let mode = if self.is_timed() { " (timed mode)" } else { "" };
         if self.is_playing {
-            format!("▸ {} {title}", self.speed)
+            format!("▸ {speed} {}{mode}", self.title)
         } else {
-            title.to_owned()
+            format!("{}{mode}", self.title)
+        }
+    }
+
+    /// Lets `elapsed` pass, and takes the autoplay steps that are due. Autoplay pauses at a caption
+    /// and at a violation.
+    pub(super) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
+        if !self.is_playing {
+            return Ok(());
+        }
+        self.waited += elapsed;
+        for _ in 0..MAX_STEPS_PER_TICK {
+            let Some(overdue) = self.waited.checked_sub(self.time_between_steps()) else {
+                return Ok(());
+            };
+            let result = self.take_next_step();
+            if result.is_err() || self.run.caption().is_some() || self.shows_new_violation() {
+                self.is_playing = false;
+                return result;
+            }
+            self.waited = overdue;
+        }
+        self.waited = Duration::ZERO;
+        Ok(())
+    }
+
+    /// Returns `true` if the last step violated an invariant that the view mentions.
+    fn shows_new_violation(&self) -> bool {
+        let violations = self.run.state().monitor.new_violations();
+        !violations.is_empty() && self.view_model().describe_new_violation().is_some()
+    }
+
+    /// Returns the virtual time, including what has passed since the last step.
+    pub(super) fn virtual_time(&self) -> Option<Duration> {
+        let last_step = self.run.clock()?.now();
+        Some(last_step + self.waited.min(self.time_between_steps()))
+    }
+
+    /// Returns the time from the last step to the next one, at normal speed.
+    fn time_between_steps(&self) -> Duration {
+        match self.run.clock() {
+            Some(clock) => self.scheduler.due_time().saturating_sub(clock.now()),
+            None => STEP_INTERVAL,
         }
     }
 }
 
 /// An autoplay speed: a power of two from 1/8 to 16.
 #[derive(Clone, Copy, Default)]
-pub(super) struct AutoplaySpeed {
+pub(in crate::app) struct AutoplaySpeed {
     exponent: i32,
 }
 
 impl AutoplaySpeed {
-    fn doubled(self) -> Self {
+    pub(in crate::app) fn doubled(self) -> Self {
         let exponent = (self.exponent + 1).min(4);
         Self { exponent }
     }
 
-    fn halved(self) -> Self {
+    pub(in crate::app) fn halved(self) -> Self {
         let exponent = (self.exponent - 1).max(-3);
         Self { exponent }
     }
 
-    fn factor(self) -> f64 {
-        2_f64.powi(self.exponent)
+    /// Returns the time at normal speed that passes during `elapsed`.
+    pub(super) fn scale(self, elapsed: Duration) -> Duration {
+        elapsed.mul_f64(2_f64.powi(self.exponent))
     }
 }
 
@@ -82,38 +97,5 @@ impl fmt::Display for AutoplaySpeed {
         } else {
             write!(f, "{factor}×")
         }
-    }
-}
-
-/// A part plays in real time, or faster if it would otherwise take longer than this.
-const MAX_PLAYBACK_TIME: Duration = Duration::from_secs(5);
-
-impl Session {
-    /// Rewinds to the start of the frame's timed part, if it has one that adds to the plot.
-    pub(in crate::app) fn start_playback(&mut self) {
-        let Some(part) = self.frame().and_then(|frame| frame.timed_part.clone()) else {
-            return;
-        };
-        if let Some(step) = part.first_step() {
-            self.run.jump_to_step(step);
-            self.playback_time = Some(part.interval.start);
-        }
-    }
-
-    /// Lets `elapsed` pass, and moves to the last recorded step that is due.
-    pub(in crate::app) fn tick_playback(&mut self, elapsed: Duration) {
-        let part = self.frame().and_then(|frame| frame.timed_part.as_ref());
-        let (Some(earlier), Some(part)) = (self.playback_time, part) else {
-            return;
-        };
-        let length = part.interval.end.saturating_sub(part.interval.start);
-        let speed = length.div_duration_f64(MAX_PLAYBACK_TIME).max(1.0);
-        let now = earlier + elapsed.mul_f64(speed);
-        while let Some(next) = self.run.redo_node()
-            && self.run.time_at_node(next) <= Some(now)
-        {
-            self.run.forward();
-        }
-        self.playback_time = (self.run.steps_ahead() > 0).then_some(now);
     }
 }

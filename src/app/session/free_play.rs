@@ -1,48 +1,201 @@
-//! Free play: stepping through a run that has no guide, and changing it.
+//! Free play: a run that has no guide, which the user steps through and changes.
 
 use std::time::Duration;
 
-use super::Session;
-use super::autoplay::{Autoplay, STEP_INTERVAL};
+use super::scheduler::Scheduler;
 use crate::app::InputError;
-use crate::app::command::Move;
+use crate::app::command::{Move, MoveOutcome};
+use crate::app::library::DEFAULT_RUN_TITLE;
 use crate::app::option_values::OptionsMenuValues;
-use crate::narration::{Milestone, no_next_step_reason, stale_leader_remark, summarize_step};
-use crate::protocol::{Cluster, LeaderId, ProcessId, ProtocolOptions};
-use crate::sim::{
-    Action, BackOff, Clock, OptionChange, Setup, TimingSettings, next_client_request,
-    plan_preemption,
+use crate::app::view_model::{PresentationMode, RunViewModel};
+use crate::lesson::LessonFrame;
+use crate::narration::{
+    HideableConcept, Milestone, SpoilerLevel, ViewItem, ViewOptions, no_next_step_reason,
+    stale_leader_remark, summarize_step,
 };
-use crate::timeline::NodeId;
+use crate::protocol::{Cluster, LeaderId, LeaderStart, ProcessId, ProtocolOptions};
+use crate::sim::{
+    Action, BackOff, Clock, CommandSubmissionMode, OptionChange, Setup, SetupError, TimingSettings,
+    next_client_request, plan_preemption,
+};
+use crate::syntax::Scenario;
+use crate::timeline::{BugFreeReplayPlan, NodeId, RunTree, run_from_scenario, scenario_from_run};
 
-/// Bounds the work of one autoplay tick, so that keys are answered even if it falls behind.
-const MAX_STEPS_PER_TICK: usize = 200;
 /// Bounds the search for the next milestone. A cluster without a quorum can ping forever.
 const MAX_STEPS_TO_MILESTONE: usize = 1000;
 
+/// A sandbox, or an *experiment*: a sandbox with a copy of the run of the session below it.
+pub(in crate::app) struct FreePlay {
+    pub(in crate::app) title: String,
+    pub(in crate::app) run: RunTree,
+    pub(super) view: ViewOptions,
+    pub(super) scheduler: Scheduler,
+    /// Whether autoplay is on.
+    pub(in crate::app) is_playing: bool,
+    /// The time that autoplay has spent in the current state, at normal speed.
+    pub(super) waited: Duration,
+    /// The settings to use when timed mode is turned on.
+    timing: TimingSettings,
+    /// The step at which an experiment first appeared. Stepping back from there closes it.
+    experiment_start: Option<u32>,
+    /// The lesson frame that an experiment started on, for as long as it keeps that frame's picture.
+    origin: Option<LessonFrame>,
+}
+
+/// Starting free play.
+impl FreePlay {
+    pub(super) fn from_setup(setup: Setup) -> Result<Self, SetupError> {
+        let run = RunTree::new(setup)?;
+        Ok(Self::sandbox(
+            DEFAULT_RUN_TITLE,
+            run,
+            ViewOptions::default(),
+        ))
+    }
+
+    /// Creates a sandbox that continues `run` from its current step.
+    pub(super) fn sandbox(title: &str, run: RunTree, view: ViewOptions) -> Self {
+        Self::new(title, run, view, CommandSubmissionMode::Continuous, None)
+    }
+
+    /// Creates an experiment that starts at the current step of `run`. It keeps the picture of
+    /// `origin`, if there is one.
+    pub(in crate::app) fn experiment(
+        title: &str,
+        run: RunTree,
+        view: ViewOptions,
+        origin: Option<LessonFrame>,
+    ) -> Self {
+        let mut experiment = Self::new(title, run, view, CommandSubmissionMode::Manual, origin);
+        experiment.start_experiment_here();
+        experiment
+    }
+
+    /// Creates an experiment on `frame`, which shows `run`.
+    ///
+    /// It keeps the page's picture, unless that is the sandbox's already. A lone leader gets a
+    /// rival, to take over after a crash or preemption.
+    pub(in crate::app) fn experiment_on_page(frame: &LessonFrame, run: &RunTree) -> Self {
+        use HideableConcept::{Chosen, Details, Rules, Status};
+        let run = replay_with_second_leader(run).unwrap_or_else(|| run.clone());
+        let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
+        let mut view = frame.view.clone();
+        // Showing more would give a task away.
+        let is_task = frame.task().is_some();
+        if !is_task && frame.timed_part.is_none() {
+            view.visible
+                .extend([Chosen, Rules, Status].map(ViewItem::Concept));
+            view.hidden_messages.clear();
+        }
+        let keeps_picture = !is_task && !frame.view.shows_concept(Details);
+        Self::experiment(&title, run, view, keeps_picture.then(|| frame.clone()))
+    }
+
+    /// Creates an experiment that has the first faulty step of `run` ahead, in correct Paxos.
+    pub(in crate::app) fn replay_without_bug(
+        run: &RunTree,
+        view: &ViewOptions,
+    ) -> Result<Self, InputError> {
+        let mut plan = BugFreeReplayPlan::new(run).ok_or(InputError::NoFaultyStep)?;
+        let caption = format!(
+            "The rule that prevents this failure: {}.",
+            plan.restored_rule
+        );
+        plan.run.queue_actions(plan.actions, &caption)?;
+        let mut view = view.clone();
+        view.reveal_everything();
+        Ok(Self::experiment(
+            "Replay without the bug",
+            plan.run,
+            view,
+            None,
+        ))
+    }
+
+    fn new(
+        title: &str,
+        run: RunTree,
+        view: ViewOptions,
+        workload: CommandSubmissionMode,
+        origin: Option<LessonFrame>,
+    ) -> Self {
+        let timing = run.clock().map(|clock| clock.settings().clone());
+        let mut play = Self {
+            title: title.to_owned(),
+            scheduler: Scheduler::new(workload, &run),
+            run,
+            view,
+            is_playing: false,
+            waited: Duration::ZERO,
+            timing: timing.unwrap_or_default(),
+            experiment_start: None,
+            origin,
+        };
+        play.plan_next_step();
+        play
+    }
+
+    pub(in crate::app) fn start_experiment_here(&mut self) {
+        self.experiment_start = Some(self.run.step_number());
+    }
+
+    pub(super) const fn is_experiment(&self) -> bool {
+        self.experiment_start.is_some()
+    }
+
+    pub(in crate::app) fn to_scenario(&self) -> Scenario {
+        scenario_from_run(&self.run, &self.title, &self.view.command_labels)
+    }
+
+    pub(super) fn view_model(&self) -> RunViewModel<'_> {
+        let presentation = PresentationMode::Interactive {
+            is_playing: self.is_playing,
+            spoiler_level: SpoilerLevel::All,
+            now: self.virtual_time(),
+        };
+        let mut model = RunViewModel::new(&self.run, &self.view, presentation);
+        model.frame = self.origin.as_ref();
+        model.next_action = self.scheduler.next_action();
+        model
+    }
+}
+
 /// Moving through the run.
-impl Session {
-    pub(super) fn move_in_free_play(&mut self, movement: Move) -> Result<(), InputError> {
+impl FreePlay {
+    pub(super) fn handle_move(&mut self, movement: Move) -> Result<MoveOutcome, InputError> {
+        self.is_playing = false;
         let is_at_start = self.run.step_number() <= self.first_step();
         match movement {
-            Move::Step | Move::Confirm | Move::Advance => return self.take_next_step(),
-            Move::NextMilestone => return self.step_to_milestone(),
-            Move::Reset => return self.reset(),
+            Move::Step | Move::Confirm | Move::Advance => {
+                self.take_next_step()?;
+                return Ok(MoveOutcome::Moved);
+            }
+            Move::Back | Move::Retreat if is_at_start && self.is_experiment() => {
+                return Ok(MoveOutcome::Leave);
+            }
             Move::Back | Move::Retreat | Move::PreviousMilestone if is_at_start => {
                 return Err(InputError::AtFirstStep);
             }
+            Move::NextMilestone => return self.step_to_milestone(),
+            Move::PreviousMilestone => return Ok(self.go_back_to_milestone()),
+            Move::Reset => return self.reset(),
             Move::Forward if self.run.steps_ahead() == 0 => return Err(InputError::AtLastStep),
             Move::Back | Move::Retreat => self.scheduler.undo(&mut self.run),
             Move::Forward => _ = self.run.redo(),
-            Move::PreviousMilestone => self.go_back_to_milestone(),
             Move::First => self.run.jump_to_step(self.first_step()),
             Move::Last => self.run.jump_to_end(),
             Move::Digit(_) | Move::Up | Move::Down | Move::Hint => {
                 return Err(InputError::Unsupported(movement.into()));
             }
         }
-        self.refresh();
-        Ok(())
+        self.plan_next_step();
+        Ok(MoveOutcome::Moved)
+    }
+
+    pub(super) fn seek(&mut self, step: u32) {
+        self.is_playing = false;
+        self.run.jump_to_step(step);
+        self.plan_next_step();
     }
 
     pub(in crate::app) fn go_to_step(&mut self, step: u32) -> Result<(), InputError> {
@@ -50,15 +203,14 @@ impl Session {
         if step > last {
             return Err(InputError::NoSuchStep { step, last });
         }
-        self.autoplay.is_playing = false;
-        self.seek(step.max(self.first_step()) as usize);
+        self.seek(step.max(self.first_step()));
         Ok(())
     }
 
     pub(in crate::app) fn go_to_node(&mut self, node: NodeId) {
-        self.autoplay.is_playing = false;
+        self.is_playing = false;
         self.run.jump(node);
-        self.refresh();
+        self.plan_next_step();
     }
 
     /// Returns the earliest step that the user can rewind to.
@@ -66,9 +218,12 @@ impl Session {
         self.experiment_start.unwrap_or(0)
     }
 
-    /// Names the milestone that the last step reached, if any.
-    pub(in crate::app) fn describe_milestone(&self) -> Option<String> {
-        Some(Milestone::of(self.run.last_step()?)?.describe(&self.view))
+    /// Returns the outcome that names the milestone that the last step reached, if any.
+    fn milestone_outcome(&self) -> MoveOutcome {
+        match self.run.last_step().and_then(Milestone::of) {
+            Some(milestone) => MoveOutcome::Milestone(milestone.describe(&self.view)),
+            None => MoveOutcome::Moved,
+        }
     }
 
     /// Returns `true` at a milestone, at a caption, and when nothing is left to deliver.
@@ -78,79 +233,35 @@ impl Session {
         is_idle || is_milestone || self.run.caption().is_some()
     }
 
-    fn step_to_milestone(&mut self) -> Result<(), InputError> {
+    fn step_to_milestone(&mut self) -> Result<MoveOutcome, InputError> {
         for _ in 0..MAX_STEPS_TO_MILESTONE {
             self.take_next_step()?;
             if self.is_worth_a_stop() {
-                return Ok(());
+                return Ok(self.milestone_outcome());
             }
         }
         Err(InputError::NoMilestone(MAX_STEPS_TO_MILESTONE))
     }
 
-    fn go_back_to_milestone(&mut self) {
+    fn go_back_to_milestone(&mut self) -> MoveOutcome {
         self.run.back();
         while self.run.step_number() > self.first_step() && !self.is_worth_a_stop() {
             self.run.back();
         }
-    }
-
-    /// Lets `elapsed` pass, and takes the autoplay steps that are due. Autoplay pauses at a caption
-    /// and at a violation.
-    pub(in crate::app) fn tick_autoplay(&mut self, elapsed: Duration) -> Result<(), InputError> {
-        if !self.autoplay.is_playing {
-            return Ok(());
-        }
-        self.autoplay.add_elapsed_time(elapsed);
-        for _ in 0..MAX_STEPS_PER_TICK {
-            let Some(overdue) = self.autoplay.waited.checked_sub(self.time_between_steps()) else {
-                return Ok(());
-            };
-            let result = self.take_next_step();
-            if result.is_err() || self.run.caption().is_some() || self.shows_new_violation() {
-                self.autoplay.is_playing = false;
-                return result;
-            }
-            self.autoplay.waited = overdue;
-        }
-        self.autoplay.waited = Duration::ZERO;
-        Ok(())
-    }
-
-    /// Returns `true` if the last step violated an invariant that the view mentions.
-    fn shows_new_violation(&self) -> bool {
-        let violations = self.run.state().monitor.new_violations();
-        !violations.is_empty() && self.view_model().describe_new_violation().is_some()
-    }
-
-    /// Returns the virtual time, including what has passed since the last step.
-    pub(super) fn virtual_time(&self) -> Option<Duration> {
-        let last_step = self.run.clock()?.now();
-        Some(last_step + self.autoplay.waited.min(self.time_between_steps()))
-    }
-
-    /// Returns the time from the last step to the next one, at normal speed.
-    fn time_between_steps(&self) -> Duration {
-        match self.run.clock() {
-            Some(clock) => self.scheduler.due_time().saturating_sub(clock.now()),
-            None => STEP_INTERVAL,
-        }
+        self.plan_next_step();
+        self.milestone_outcome()
     }
 }
 
 /// Changing the run.
-impl Session {
+impl FreePlay {
     pub(in crate::app) fn set_caption(&mut self, text: &str) {
-        self.autoplay.is_playing = false;
+        self.is_playing = false;
         self.run.set_caption(self.run.current_node_id(), text);
     }
 
-    pub(in crate::app) fn rename(&mut self, title: &str) {
-        title.clone_into(&mut self.title);
-    }
-
-    fn take_next_step(&mut self) -> Result<(), InputError> {
-        let Some(action) = self.next_action().cloned() else {
+    pub(super) fn take_next_step(&mut self) -> Result<(), InputError> {
+        let Some(action) = self.scheduler.next_action().cloned() else {
             let reason = no_next_step_reason(self.run.world());
             return Err(InputError::NoNextAction(reason));
         };
@@ -165,7 +276,7 @@ impl Session {
             self.virtual_time()
         };
         let result = self.apply_action(action, time);
-        self.refresh();
+        self.plan_next_step();
         result
     }
 
@@ -176,7 +287,7 @@ impl Session {
             let remark = stale_leader_remark(self.run.world());
             return Err(InputError::AlreadyPreempted { remark });
         }
-        self.selected = None;
+
         self.scheduler
             .set_plan(&self.run, self.virtual_time(), steps);
         self.take_next_step()
@@ -189,7 +300,7 @@ impl Session {
             .iter()
             .try_for_each(|action| self.apply_action(action, now));
         self.run.group_steps_since(before);
-        self.refresh();
+        self.plan_next_step();
         result
     }
 
@@ -214,9 +325,9 @@ impl Session {
         Ok(())
     }
 
-    pub(super) fn plan_next_step(&mut self) {
+    fn plan_next_step(&mut self) {
         self.scheduler.replan(&self.run);
-        self.autoplay.waited = Duration::ZERO;
+        self.waited = Duration::ZERO;
         if let Some(action) = self.scheduler.next_action().cloned() {
             self.reveal_participants(&action);
         }
@@ -248,25 +359,18 @@ impl Session {
     }
 }
 
-// The settings of free play: autoplay, timed mode, the options, and starting over with them.
-impl Session {
-    pub(super) fn is_timed(&self) -> bool {
+/// The settings: timed mode, the options, and starting over with them.
+impl FreePlay {
+    pub(in crate::app) fn is_timed(&self) -> bool {
         self.run.clock().is_some()
     }
 
-    pub(in crate::app) fn is_timed_free_play(&self) -> bool {
-        self.guide.is_none() && self.is_timed()
-    }
-
-    pub(in crate::app) const fn autoplay_mut(&mut self) -> &mut Autoplay {
-        &mut self.autoplay
-    }
-
-    /// Turns timed mode on and starts autoplay, or turns both off.
-    pub(in crate::app) fn toggle_timed_mode(&mut self) -> Result<(), InputError> {
+    /// Turns timed mode on and starts autoplay, or turns both off. Returns `true` if they are on.
+    pub(in crate::app) fn toggle_timed_mode(&mut self) -> Result<bool, InputError> {
         let timing = (!self.is_timed()).then(|| self.timing.clone());
-        self.autoplay.is_playing = timing.is_some();
-        self.set_timing(timing)
+        self.is_playing = timing.is_some();
+        self.set_timing(timing)?;
+        Ok(self.is_playing)
     }
 
     /// Switches to the next back-off policy, and returns it.
@@ -311,12 +415,16 @@ impl Session {
 
     /// Returns to the start, and keeps the current options and timing. Space then starts a new
     /// branch instead of repeating the recorded steps.
-    pub(super) fn reset(&mut self) -> Result<(), InputError> {
+    fn reset(&mut self) -> Result<MoveOutcome, InputError> {
+        if self.run.is_half_full() {
+            return Ok(MoveOutcome::NeedsFreshRun);
+        }
         let (options, timing) = (self.protocol_options().clone(), self.active_timing());
         self.run.jump_to_step(self.first_step());
         self.run.clear_redo();
         self.set_timing(timing)?;
-        self.apply_group(&self.actions_to_set(&options))
+        self.apply_group(&self.actions_to_set(&options))?;
+        Ok(MoveOutcome::StartedOver)
     }
 
     /// Returns a new sandbox for `cluster`, with the current options and timing.
@@ -346,7 +454,23 @@ impl Session {
             self.leave_page_picture();
         }
         self.run.set_timing(timing)?;
-        self.refresh();
+        self.plan_next_step();
         Ok(())
     }
+}
+
+/// Replays `run` with a passive second leader. Returns `None` if it already has one, or if adding
+/// one would change the scenario.
+fn replay_with_second_leader(run: &RunTree) -> Option<RunTree> {
+    let setup = run.setup();
+    let has_lone_leader = setup.cluster.leaders == 1 && !setup.cluster.is_colocated;
+    let would_be_passive = setup.options.start == LeaderStart::Idle;
+    // The new leader would be in no group of a partition, and so could reach both sides.
+    if !has_lone_leader || !would_be_passive || run.world().partition().is_some() {
+        return None;
+    }
+    let mut scenario = scenario_from_run(run, "", &[]);
+    scenario.setup.cluster.leaders += 1;
+    let replayed = run_from_scenario(&scenario).ok()?;
+    (replayed.step_number() == run.step_number()).then_some(replayed)
 }

@@ -1,6 +1,6 @@
 //! The jump list: the pages of a lesson, or the events and branches of a run.
 
-use super::Session;
+use super::{FreePlay, Mode, Session};
 use crate::app::command::Command;
 use crate::app::library::{ContentLibrary, SaveFileKey};
 use crate::app::overlay::{Picker, PickerEntry};
@@ -11,12 +11,13 @@ const MAX_ENTRIES: usize = 200;
 
 impl Session {
     pub(in crate::app) fn jump_picker(&self, library: &ContentLibrary) -> Picker {
-        if let Some(guide) = self.guide() {
-            return guide.page_picker();
-        }
-        let mut entries = self.event_entries();
-        entries.extend(self.caption_entries());
-        entries.extend(self.branch_entries());
+        let play = match &self.mode {
+            Mode::FreePlay(play) => play,
+            Mode::Guided(guide) => return guide.page_picker(),
+        };
+        let mut entries = play.event_entries();
+        entries.extend(play.caption_entries());
+        entries.extend(play.branch_entries());
         if !self.is_experiment() {
             entries.extend(self.other_run_entries(library));
         }
@@ -25,6 +26,15 @@ impl Session {
             .with_entry_for_typed_number(step_entry)
     }
 
+    fn other_run_entries(&self, library: &ContentLibrary) -> impl Iterator<Item = PickerEntry> {
+        let runs = library.saved_runs.iter();
+        runs.filter(|run| self.file != Some(SaveFileKey::Run(run.file_stem.clone())))
+            .take(MAX_ENTRIES)
+            .map(|run| run.picker_entry().with_group("Other runs"))
+    }
+}
+
+impl FreePlay {
     /// Returns the start, and then the marks of the current branch.
     fn event_entries(&self) -> Vec<PickerEntry> {
         let marks = self.run.marks();
@@ -61,13 +71,6 @@ impl Session {
                 .with_group("Ends of branches")
                 .with_status(format!("step {}", branch.length))
         })
-    }
-
-    fn other_run_entries(&self, library: &ContentLibrary) -> impl Iterator<Item = PickerEntry> {
-        let runs = library.saved_runs.iter();
-        runs.filter(|run| self.file != Some(SaveFileKey::Run(run.file_stem.clone())))
-            .take(MAX_ENTRIES)
-            .map(|run| run.picker_entry().with_group("Other runs"))
     }
 
     fn describe_mark(&self, mark: &TimelineMark) -> String {

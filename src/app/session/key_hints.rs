@@ -1,6 +1,6 @@
 //! The key bar of a session, with the most important keys first.
 
-use super::Session;
+use super::{FreePlay, Mode, Session};
 use crate::app::command::{Command, Menu, Move};
 use crate::app::faults::{CRASH, ELECT, PREEMPT, RESTART};
 use crate::app::keymap::{KeyAvailability, KeyHint};
@@ -14,9 +14,9 @@ impl Session {
         model: &RunViewModel<'_>,
         quit: KeyHint,
     ) -> Vec<KeyHint> {
-        let mut hints = match self.guide() {
-            Some(guide) => guide.key_hints(model),
-            None => [self.playback_hints(), self.other_free_play_hints()].concat(),
+        let mut hints = match &self.mode {
+            Mode::FreePlay(play) => [play.playback_hints(model), play.other_hints(model)].concat(),
+            Mode::Guided(guide) => guide.key_hints(model),
         };
         hints.extend([KeyHint::new(Menu::Help), quit]);
         let is_selection_held = model
@@ -30,16 +30,18 @@ impl Session {
         }
         hints
     }
+}
 
-    fn playback_hints(&self) -> Vec<KeyHint> {
-        if self.autoplay.is_playing {
+impl FreePlay {
+    fn playback_hints(&self, model: &RunViewModel<'_>) -> Vec<KeyHint> {
+        if self.is_playing {
             let speed = KeyHint::labeled(Command::Faster, "speed").with_keys("+/-");
             return vec![KeyHint::labeled(Command::Autoplay, "pause"), speed];
         }
         let step = if self.run.is_full() && self.run.steps_ahead() == 0 {
             KeyHint::labeled(Move::Reset, "fresh run")
         } else {
-            KeyHint::new(Move::Step).available_if(self.next_action().is_some())
+            KeyHint::new(Move::Step).available_if(model.next_action.is_some())
         };
         vec![
             step,
@@ -47,12 +49,12 @@ impl Session {
         ]
     }
 
-    fn other_free_play_hints(&self) -> Vec<KeyHint> {
+    fn other_hints(&self, model: &RunViewModel<'_>) -> Vec<KeyHint> {
         let faults = [&ELECT, &PREEMPT, &CRASH].map(Menu::Target);
         let mut hints = Vec::from(faults.map(KeyHint::new));
         hints.push(KeyHint::new(Menu::Faults));
         // When the cluster is stuck, the repairs are the way forward.
-        let position = if self.next_action().is_some() {
+        let position = if model.next_action.is_some() {
             hints.len()
         } else {
             0
@@ -67,7 +69,7 @@ impl Session {
         hints.push(KeyHint::new(Move::Digit(1)));
         hints.extend([Menu::Faq, Menu::Bugs].map(KeyHint::new));
         hints.push(KeyHint::new(Move::NextMilestone));
-        hints.extend((!self.autoplay.is_playing).then(|| KeyHint::new(Command::Autoplay)));
+        hints.extend((!self.is_playing).then(|| KeyHint::new(Command::Autoplay)));
         hints.extend((!self.is_timed()).then(|| KeyHint::new(Command::Timed)));
         hints.push(KeyHint::new(Move::Reset));
         let menus = [

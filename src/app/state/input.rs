@@ -5,8 +5,6 @@ use crate::app::InputError;
 use crate::app::command::{ClickTarget, Command};
 use crate::app::key::Key;
 use crate::app::overlay::Overlay;
-use crate::app::panel::PanelTab;
-use crate::app::session::Session;
 
 /// A key that probably belongs to the previous input, and is ignored if it comes next.
 #[derive(Clone, Copy)]
@@ -76,27 +74,15 @@ impl App {
         self.notice = None;
         self.trailing_key = None;
         let step_number = |app: &Self| Some(app.session()?.run().step_number());
-        let is_timed = |app: &Self| app.session().is_some_and(Session::is_timed_free_play);
-        let (step_before, was_timed) = (step_number(self), is_timed(self));
-        let frame_index = |app: &Self| Some(app.session()?.guide()?.frame_index());
-        let frame_before = frame_index(self);
+        let next_step = step_number(self).map(|step| step + 1);
 
         let result = handler(self);
         self.was_input_rejected = result.is_err();
         self.show_error(result);
 
-        if is_timed(self) && !was_timed {
-            self.panel.tab = PanelTab::Costs;
-        }
-        let has_stepped = step_before.is_some_and(|step| step_number(self) == Some(step + 1));
+        // A single step is animated, whichever command took it.
+        let has_stepped = next_step.is_some() && step_number(self) == next_step;
         self.animation_start = (has_stepped && !self.settings.no_animation).then_some(self.uptime);
-        let has_advanced = frame_before.is_some_and(|index| frame_index(self) == Some(index + 1));
-        if has_advanced
-            && !self.settings.no_animation
-            && let Some(session) = self.sessions.last_mut()
-        {
-            session.start_playback();
-        }
         self.save_unless_long();
         self.take_effects()
     }

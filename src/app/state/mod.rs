@@ -16,7 +16,7 @@ use super::library::{ContentLibrary, SaveData};
 use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::overlay::{Overlay, SearchAnswer};
 use super::panel::PanelState;
-use super::session::{Heading, Session};
+use super::session::{FreePlay, Heading, Session};
 use super::view_model::RunViewModel;
 use crate::syntax::{FileError, LessonTrack};
 
@@ -298,16 +298,12 @@ impl App {
         match (&mut self.overlay, self.sessions.last_mut()) {
             (Some(Overlay::Search(search)), _) => match search.run_time_slice() {
                 Some(SearchAnswer::Run { title, run, view }) => {
-                    self.push(Session::experiment(&title, *run, view));
+                    self.push(FreePlay::experiment(&title, *run, view, None).into());
                 }
                 Some(SearchAnswer::Text(text)) => (self.overlay, self.notice) = (None, Some(text)),
                 None => {}
             },
-            (None, Some(session)) => {
-                session.advance_task_search();
-                session.tick_playback(elapsed);
-                session.tick_autoplay(elapsed)?;
-            }
+            (None, Some(session)) => session.tick(elapsed)?,
             (Some(_), _) | (None, None) => {}
         }
         Ok(())

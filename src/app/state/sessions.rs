@@ -13,7 +13,7 @@ use crate::app::library::{EXPERIMENT_PREFIX, SaveData, SaveFileKey};
 use crate::app::overlay::Overlay;
 use crate::app::panel::PanelTab;
 use crate::app::pickers::replace_file_picker;
-use crate::app::session::Session;
+use crate::app::session::{FreePlay, Session};
 use crate::narration::join_with_and;
 use crate::syntax::{FileError, Lesson, Scenario, is_lesson_source};
 
@@ -139,16 +139,19 @@ impl App {
     /// instead, which opens only if that succeeds.
     pub(super) fn in_free_play<T>(
         &mut self,
-        change: impl FnOnce(&mut Session) -> Result<T, InputError>,
+        change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
     ) -> Result<T, InputError> {
         let session = self.session_mut()?;
-        let Some(mut experiment) = session.experiment_on_page() else {
-            return change(session);
+        let Some(frame) = session.frame() else {
+            return change(session.free_play_mut().ok_or(InputError::NoRun)?);
         };
+        let mut experiment = FreePlay::experiment_on_page(frame, session.run());
         let page = experiment.to_scenario();
         let result = change(&mut experiment)?;
         let differs_from_page = experiment.to_scenario() != page;
         experiment.start_experiment_here();
+        let mut experiment = Session::from(experiment);
+        experiment.speed = session.speed;
         self.push(experiment);
         // An unchanged copy of the page is not worth saving.
         self.session_mut()?
@@ -166,6 +169,8 @@ impl App {
         }
         if session.opens_with_plot {
             self.panel.open_tab(PanelTab::Costs);
+        } else if session.free_play().is_some_and(FreePlay::is_timed) {
+            self.panel.tab = PanelTab::Costs;
         }
         if session.guide().is_none() {
             session.last_saved = session.save_data();
@@ -225,8 +230,8 @@ impl App {
     #[must_use]
     pub fn name_run_after(&mut self, path: &str) -> Vec<Effect> {
         self.handle_input(|app| {
-            app.in_free_play(|session| {
-                session.rename(&title_for_file(path));
+            app.in_free_play(|play| {
+                play.title = title_for_file(path);
                 Ok(())
             })
         })

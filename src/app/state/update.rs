@@ -2,7 +2,7 @@
 
 use super::{App, Effect};
 use crate::app::InputError;
-use crate::app::command::{Command, DescribedGoal, Menu, Move};
+use crate::app::command::{Command, DescribedGoal, Menu, Move, MoveOutcome};
 use crate::app::faq::faq_picker;
 use crate::app::faults::{Injection, isolate};
 use crate::app::home::{Home, HomeItem};
@@ -14,7 +14,7 @@ use crate::app::overlay::{
 };
 use crate::app::panel::{PanelSize, PanelTab};
 use crate::app::pickers::{bug_picker, lesson_picker, pseudocode_line_picker, saved_run_picker};
-use crate::app::session::Session;
+use crate::app::session::{AutoplaySpeed, FreePlay, Session};
 use crate::app::view_model::RunViewModel;
 use crate::narration::{HideableConcept, SpoilerLevel};
 use crate::sim::{Action, next_client_request};
@@ -32,8 +32,11 @@ impl App {
         self.check_available(&command)?;
         match command {
             Command::Move(movement) => self.handle_move(movement)?,
-            Command::GoToStep(step) => self.session_mut()?.go_to_step(step)?,
-            Command::GoToNode(node) => self.session_mut()?.go_to_node(node),
+            Command::GoToStep(step) => self.in_free_play(|play| play.go_to_step(step))?,
+            Command::GoToNode(node) => self.in_free_play(|play| {
+                play.go_to_node(node);
+                Ok(())
+            })?,
             Command::GoToPage(page) => _ = self.session_mut()?.go_to_page(page),
 
             Command::Deliver(envelope) if self.session_mut()?.is_interactive() => {
@@ -43,21 +46,25 @@ impl App {
             Command::Inject(injection) => self.inject(injection)?,
             Command::Heal => self.inject(Action::Heal.into())?,
             Command::ApplyOptions(values) => self.apply_options(&values)?,
-            Command::Caption(text) => self.in_free_play(|session| {
-                session.set_caption(&text);
+            Command::Caption(text) => self.in_free_play(|play| {
+                play.set_caption(&text);
                 Ok(())
             })?,
             Command::SaveAs { name, may_replace } => self.save_as(&name, may_replace)?,
 
-            Command::Autoplay => self.in_free_play(|session| {
-                session.autoplay_mut().toggle();
+            Command::Autoplay => self.in_free_play(|play| {
+                play.is_playing = !play.is_playing;
                 Ok(())
             })?,
-            Command::Faster => self.notice = self.session_mut()?.autoplay_mut().speed_up(),
-            Command::Slower => self.notice = self.session_mut()?.autoplay_mut().slow_down(),
-            Command::Timed => self.in_free_play(Session::toggle_timed_mode)?,
+            Command::Faster => self.change_speed(AutoplaySpeed::doubled)?,
+            Command::Slower => self.change_speed(AutoplaySpeed::halved)?,
+            Command::Timed => {
+                if self.in_free_play(FreePlay::toggle_timed_mode)? {
+                    self.panel.tab = PanelTab::Costs;
+                }
+            }
             Command::BackOff => {
-                let policy = self.in_free_play(Session::cycle_back_off_policy)?;
+                let policy = self.in_free_play(FreePlay::cycle_back_off_policy)?;
                 self.notice = Some(format!("Back-off policy: {policy}."));
             }
 
@@ -69,8 +76,9 @@ impl App {
             Command::OpenSavedRun(stem) => self.effects.push(Effect::OpenSavedRun(stem)),
             Command::Search(goal) => self.overlay = Some(self.search_overlay(goal)?),
             Command::ReplayWithoutBug => {
-                let replay = self.session_mut()?.replay_without_bug()?;
-                self.push(replay);
+                let session = self.session_mut()?;
+                let replay = FreePlay::replay_without_bug(session.run(), session.view())?;
+                self.push(replay.into());
             }
 
             Command::NextPanel => self.show_or_cycle_panel(CycleDirection::Next),
@@ -95,50 +103,57 @@ impl App {
             return self.move_in_home_menu(movement);
         };
         let is_panel_maximized = self.panel.size == PanelSize::Maximized;
-        let lists_pseudocode = session
-            .frame()
-            .is_some_and(|frame| frame.page_spec().lists_pseudocode && !frame.is_result());
-        let next_lesson = session
-            .guide()
-            .and_then(|guide| guide.next_lesson())
-            .cloned();
-        match (movement, next_lesson) {
-            (Move::Up, _) if is_panel_maximized => self.panel.scroll -= 1,
-            (Move::Down, _) if is_panel_maximized => self.panel.scroll += 1,
-            (Move::Confirm, _) if lists_pseudocode => {
-                self.overlay = Some(self.overlay_for(Menu::Pseudocode)?);
+        match movement {
+            Move::Up if is_panel_maximized => self.panel.scroll -= 1,
+            Move::Down if is_panel_maximized => self.panel.scroll += 1,
+            _ => {
+                let outcome = session.handle_move(movement)?;
+                self.follow_move(outcome)?;
             }
-            (Move::Step | Move::Confirm, Some(lesson)) => {
-                self.replace(Session::resume_lesson(&lesson, &self.library)?);
-            }
-            _ if session.is_left_by(movement) => self.pop(),
-            _ if session.guide().is_some() => session.handle_move(movement)?,
-            (Move::Reset, _) => self.reset_run()?,
-            (Move::NextMilestone | Move::PreviousMilestone, _) => {
-                session.handle_move(movement)?;
-                self.notice = session
-                    .describe_milestone()
-                    .map(|text| format!("Milestone: {text}."));
-            }
-            _ => session.handle_move(movement)?,
         }
         Ok(())
     }
 
-    /// Starts the run over with the same settings. A run with little room left makes way for a new one.
-    fn reset_run(&mut self) -> Result<(), InputError> {
-        let session = self.session_mut()?;
-        let place = if session.run().is_half_full() {
-            let fresh = session.fresh_sandbox(session.run().world().cluster())?;
-            self.replace(fresh);
-            "among the saved runs"
-        } else {
-            session.handle_move(Move::Reset)?;
-            "in the jump list (j)"
+    fn follow_move(&mut self, outcome: MoveOutcome) -> Result<(), InputError> {
+        let started_over = |place| {
+            Some(format!(
+                "Started over with the same settings. The earlier run is {place}."
+            ))
         };
-        self.notice = Some(format!(
-            "Started over with the same settings. The earlier run is {place}."
-        ));
+        match outcome {
+            MoveOutcome::Moved => {}
+            MoveOutcome::NextFrame if self.settings.no_animation => {}
+            MoveOutcome::NextFrame => self.session_mut()?.start_playback(),
+            MoveOutcome::Milestone(text) => self.notice = Some(format!("Milestone: {text}.")),
+            MoveOutcome::StartedOver => self.notice = started_over("in the jump list (j)"),
+            MoveOutcome::NeedsFreshRun => {
+                let fresh =
+                    self.in_free_play(|play| play.fresh_sandbox(play.run.world().cluster()))?;
+                self.replace(fresh.into());
+                self.notice = started_over("among the saved runs");
+            }
+            MoveOutcome::OpenPseudocode => self.overlay = Some(self.overlay_for(Menu::Pseudocode)?),
+            MoveOutcome::NextLesson(lesson) => {
+                self.replace(Session::resume_lesson(&lesson, &self.library)?);
+            }
+            MoveOutcome::Leave => self.pop(),
+        }
+        Ok(())
+    }
+
+    /// Changes the speed of autoplay. While the run plays, the header shows it.
+    fn change_speed(
+        &mut self,
+        change: fn(AutoplaySpeed) -> AutoplaySpeed,
+    ) -> Result<(), InputError> {
+        let session = self.session_mut()?;
+        session.speed = change(session.speed);
+        if !session.free_play().is_some_and(|play| play.is_playing) {
+            self.notice = Some(format!(
+                "Autoplay speed: {}. Press g to play.",
+                session.speed
+            ));
+        }
         Ok(())
     }
 
@@ -151,28 +166,30 @@ impl App {
                     .guide()
                     .is_some_and(|guide| guide.is_task_move(&actions)) =>
             {
-                session.play_in_task(actions)
+                session.apply_group(actions)
             }
-            Injection::Actions(actions) => {
-                self.in_free_play(|session| session.apply_group(&actions))
+            Injection::Actions(actions) => self.in_free_play(|play| play.apply_group(&actions)),
+            Injection::Preemption(leader) => self.in_free_play(|play| play.preempt(leader)),
+            Injection::Isolation(side) => {
+                self.in_free_play(|play| play.apply_group(&[isolate(play.run.world(), &side)?]))
             }
-            Injection::Preemption(leader) => self.in_free_play(|session| session.preempt(leader)),
-            Injection::Isolation(side) => self.in_free_play(|session| {
-                session.apply_group(&[isolate(session.run().world(), &side)?])
-            }),
         }
     }
 
     /// Applies the options to the run. A different cluster replaces the session.
     fn apply_options(&mut self, values: &OptionsMenuValues) -> Result<(), InputError> {
         self.shows_outcome = values.shows_outcome;
-        let session = self.session_mut()?;
-        if session.run().world().cluster() == values.cluster {
-            return session.apply_options(values);
+        let run = self.session_mut()?.run();
+        let is_same_cluster = run.world().cluster() == values.cluster;
+        if values.is_timed && run.clock().is_none() {
+            self.panel.tab = PanelTab::Costs;
         }
-        let mut sandbox = session.fresh_sandbox(values.cluster)?;
+        if is_same_cluster {
+            return self.in_free_play(|play| play.apply_options(values));
+        }
+        let mut sandbox = self.in_free_play(|play| play.fresh_sandbox(values.cluster))?;
         sandbox.apply_options(values)?;
-        self.replace(sandbox);
+        self.replace(sandbox.into());
         Ok(())
     }
 
@@ -284,11 +301,10 @@ impl App {
             Menu::Jump => Overlay::Picker(session()?.jump_picker(&self.library)),
             Menu::Faults => Overlay::FaultMenu(FaultMenu::new(&model()?)),
             Menu::Bugs => bug_overlay(session()?, &model()?)?,
-            Menu::Options if session()?.guide().is_some() => {
-                return Err(InputError::Unsupported(menu.into()));
-            }
             Menu::Options => {
-                let values = session()?.options_menu_values(self.shows_outcome);
+                let play = session()?.free_play();
+                let play = play.ok_or_else(|| InputError::Unsupported(menu.into()))?;
+                let values = play.options_menu_values(self.shows_outcome);
                 Overlay::Options(Box::new(OptionsMenu::new(values)))
             }
             Menu::Pseudocode => Overlay::Picker(pseudocode_line_picker(session()?.run())),
