@@ -19,14 +19,14 @@ use crate::protocol::OnDuplicateRequest;
 use crate::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
 use crate::syntax::{FieldError, FieldPath, Scenario, TimedLine};
 use crate::timeline::{
-    ExperimentError, MAX_EXPERIMENT_TIME, TimedRun, run_from_scenario, scenario_from_run,
+    MAX_TIMETABLE_TIME, TimedRun, TimetableError, run_from_scenario, scenario_from_run,
 };
 
 const DEFAULT_LENGTH: Duration = Duration::from_secs(30);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
-    /// A scenario with an experiment; see `paxoscope formats`. The flags give its initial settings
+    /// A scenario with a timetable; see `paxoscope formats`. The flags give its initial settings
     #[arg(value_name = "FILE", conflicts_with = "ClusterArgs")]
     file: Option<PathBuf>,
     #[command(flatten)]
@@ -37,7 +37,7 @@ pub(crate) struct Args {
     /// Seed for jitter and loss; the same seed gives the same run
     #[arg(long, value_name = "N", default_value_t = TimingSettings::default().seed)]
     seed: u64,
-    /// Length of the run in virtual seconds [default: that of the experiment, or 30]
+    /// Length of the run in virtual seconds [default: that of the timetable, or 30]
     #[arg(long, value_name = "SECONDS", value_parser = parse_seconds)]
     seconds: Option<Duration>,
     /// Mean one-way message delay
@@ -74,7 +74,7 @@ pub(crate) struct Args {
 }
 
 fn parse_seconds(text: &str) -> Result<Duration, String> {
-    let max = MAX_EXPERIMENT_TIME.as_secs_f64();
+    let max = MAX_TIMETABLE_TIME.as_secs_f64();
     match text.parse::<f64>() {
         Ok(seconds) if (0.0..=max).contains(&seconds) => {
             Ok(Duration::from_millis((seconds * 1_000.0).round() as u64))
@@ -129,22 +129,22 @@ impl Args {
         Ok((scenario, source))
     }
 
-    /// Returns the lines of `experiment` that come before the end of the run, and one for the end.
-    fn lines_to_play(&self, mut experiment: Vec<TimedLine>) -> Vec<TimedLine> {
-        let last = experiment.iter().map(|line| line.time).max();
+    /// Returns the lines of `timetable` that come before the end of the run, and one for the end.
+    fn lines_to_play(&self, mut timetable: Vec<TimedLine>) -> Vec<TimedLine> {
+        let last = timetable.iter().map(|line| line.time).max();
         let end = self.seconds.or(last.filter(|time| !time.is_zero()));
         let time = end.unwrap_or(DEFAULT_LENGTH);
-        let played = experiment
+        let played = timetable
             .iter()
             .take_while(|line| line.time <= time)
             .count();
-        experiment.truncate(played);
-        experiment.push(TimedLine {
+        timetable.truncate(played);
+        timetable.push(TimedLine {
             time,
             settings: Vec::new(),
             actions: String::new(),
         });
-        experiment
+        timetable
     }
 }
 
@@ -167,7 +167,7 @@ impl Source {
 /// Runs the simulation and prints its metrics. The exit code is 1 if an invariant was violated.
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let (mut scenario, source) = args.scenario()?;
-    let lines = args.lines_to_play(std::mem::take(&mut scenario.experiment));
+    let lines = args.lines_to_play(std::mem::take(&mut scenario.timetable));
     let mut run = run_from_scenario(&scenario).map_err(|error| source.locate(&error))?;
     run.jump_to_end();
     warn_of_unsafe_quorums(run.world().context());
@@ -208,14 +208,14 @@ fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> 
     let mut progress = ProgressLine::new();
     let mut second = 0;
     for (index, line) in lines.iter().enumerate() {
-        let path = FieldPath::ROOT.join_field("experiment").join_index(index);
+        let path = FieldPath::ROOT.join_field("timetable").join_index(index);
         let locate = |error| match error {
-            ExperimentError::TooLong { time, .. } => {
+            TimetableError::TooLong { time, .. } => {
                 path.error(format!("{error}; try --seconds {}", time.as_secs()))
             }
             _ => path.error(error),
         };
-        while line.time <= MAX_EXPERIMENT_TIME && second < line.time.as_secs() {
+        while line.time <= MAX_TIMETABLE_TIME && second < line.time.as_secs() {
             second += 1;
             run.run_before(Duration::from_secs(second))
                 .map_err(locate)?;
@@ -230,7 +230,7 @@ fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> 
 struct Report {
     #[serde(flatten)]
     whole_run: Figures,
-    /// The intervals between the lines of the experiment, if there are several.
+    /// The intervals between the lines of the timetable, if there are several.
     parts: Vec<Figures>,
     steps: u64,
     invariants_hold: bool,

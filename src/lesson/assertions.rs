@@ -1,7 +1,7 @@
 //! The assertions in a page's `expect` list.
 //!
 //! There are three forms: `A0.ballot_num: 0.1`, `slot 1.chosen: A` and `in flight: A0>L0 p1b`.
-//! A part of a timed experiment can also bound its figures: `elections: 0 to 2`.
+//! A part of a timetable can also bound its figures: `elections: 0 to 2`.
 
 use std::collections::BTreeSet;
 

@@ -25,11 +25,11 @@ pub struct LessonFrame {
     pub text: String,
     /// Whether the text is set above the cluster.
     pub is_statement: bool,
-    /// The run up to the state that is shown, or the initial state of a timed experiment.
+    /// The run up to the state that is shown, or the initial state of a timetable.
     pub run: RunTree,
     /// The number of the page's first step after its `setup`.
     pub first_step: u32,
-    /// The part of a timed experiment that is shown. It has the run that is on screen.
+    /// The part of a timetable that is shown. It has the run that is on screen.
     pub timed_part: Option<Arc<TimedPart>>,
     /// The labels and the visible parts of the cluster.
     pub view: ViewOptions,

@@ -1,4 +1,4 @@
-//! The parts of a page's timed experiment.
+//! The parts of a page's timetable.
 //!
 //! A part has thousands of steps, so it is played only when it is first needed. That keeps opening
 //! a lesson instant.
@@ -15,16 +15,16 @@ use crate::timeline::{RunTree, TimedRun};
 /// Each part keeps a copy of the run, so this bounds memory.
 const MAX_PARTS: usize = 12;
 
-/// The part of a timed experiment that one frame shows.
+/// The part of a timetable that one frame shows.
 #[derive(Debug)]
 pub struct TimedPart {
     /// The virtual time that the part covers. One without lines repeats that of the last.
     pub interval: Range<Duration>,
-    /// The time at which the whole experiment ends.
-    pub experiment_end: Duration,
+    /// The time at which the whole timetable ends.
+    pub timetable_end: Duration,
     /// The quantity on the plot.
     pub plot: PlotQuantity,
-    /// The experiment's run before any step.
+    /// The timetable's run before any step.
     pub(super) initial: RunTree,
     previous: Option<Arc<Self>>,
     path: FieldPath,
@@ -45,30 +45,30 @@ impl TimedPart {
         if spec
             .parts
             .first()
-            .is_none_or(|part| part.experiment.is_empty())
+            .is_none_or(|part| part.timetable.is_empty())
         {
-            let example = r#"[(say: "All is well.", experiment: ["at 5s"])]"#;
+            let example = r#"[(say: "All is well.", timetable: ["at 5s"])]"#;
             return Err(path.error(format!("the first part needs a line, as in {example}")));
         }
         if spec.parts.len() > MAX_PARTS {
-            return Err(path.error(format!("an experiment can have at most {MAX_PARTS} parts")));
+            return Err(path.error(format!("a timetable can have at most {MAX_PARTS} parts")));
         }
-        let lines = spec.parts.iter().flat_map(|part| &part.experiment);
-        let experiment_end = lines.map(|line| line.time).max().unwrap_or_default();
+        let lines = spec.parts.iter().flat_map(|part| &part.timetable);
+        let timetable_end = lines.map(|line| line.time).max().unwrap_or_default();
         let mut parts: Vec<Arc<Self>> = Vec::new();
         let mut interval = Duration::ZERO..Duration::ZERO;
         for (index, part) in spec.parts.iter().enumerate() {
-            if let Some(last) = part.experiment.last() {
+            if let Some(last) = part.timetable.last() {
                 interval = interval.end..last.time;
             }
             parts.push(Arc::new(Self {
                 interval: interval.clone(),
-                experiment_end,
+                timetable_end,
                 plot: spec.plot,
                 initial: initial.clone(),
                 previous: parts.last().cloned(),
                 path: path.join_index(index),
-                lines: part.experiment.clone(),
+                lines: part.timetable.clone(),
                 assertions: part.expect.clone(),
                 played: OnceLock::new(),
             }));
@@ -118,7 +118,7 @@ impl TimedPart {
                 .as_ref()
                 .map_or(&self.initial, |part| part.run());
             let mut run = start.clone();
-            let result = run.play_experiment(&self.path, &self.lines);
+            let result = run.play_timetable(&self.path, &self.lines);
             (run, result)
         })
     }

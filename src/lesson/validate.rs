@@ -19,7 +19,7 @@ use crate::timeline::RunTree;
 /// Further errors are not reported, because locating one parses the file again.
 const MAX_ERRORS: usize = 20;
 
-/// Maximum total length of a lesson's timed experiments, whose runs all stay in memory.
+/// Maximum total length of a lesson's timetables, whose runs all stay in memory.
 const MAX_TIMED_STEPS: u32 = 50_000;
 
 /// Counts of the contents of a valid lesson.
@@ -92,7 +92,7 @@ pub fn validate_lesson(lesson: &Lesson) -> Result<LessonSummary, Vec<FileError>>
 struct LessonValidator {
     errors: Vec<FieldError>,
     summary: LessonSummary,
-    /// The number of steps in the timed experiments so far.
+    /// The number of steps in the timetables so far.
     timed_steps: u32,
 }
 
@@ -106,7 +106,7 @@ impl LessonValidator {
         self.check_assertions(path, &page.expect, &compiled.end);
         self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.stages);
         if let Some(spec) = &page.timed {
-            self.check_timed_experiment(&path.join_field("timed"), spec, &compiled.timed_parts);
+            self.check_timetable(&path.join_field("timed"), spec, &compiled.timed_parts);
         }
         for (index, name) in page.explains.iter().enumerate() {
             if !is_line_of_pseudocode(name) {
@@ -156,15 +156,10 @@ impl LessonValidator {
         }
     }
 
-    fn check_timed_experiment(
-        &mut self,
-        path: &FieldPath,
-        spec: &TimedSpec,
-        parts: &[Arc<TimedPart>],
-    ) {
+    fn check_timetable(&mut self, path: &FieldPath, spec: &TimedSpec, parts: &[Arc<TimedPart>]) {
         if self.timed_steps > MAX_TIMED_STEPS {
             let message = format!(
-                "the timed experiments before this one exceed {MAX_TIMED_STEPS} steps in total; \
+                "the timetables before this one exceed {MAX_TIMED_STEPS} steps in total; \
                  shorten them or split the lesson"
             );
             return self.report_error(path, message);

@@ -43,7 +43,7 @@ pub struct Page {
     /// Assertions about the state after the page's actions, such as `A0.ballot_num: 0.1`.
     #[serde(default)]
     pub expect: Vec<LessonText>,
-    /// An experiment in timed mode, which follows the rest of the page.
+    /// A timetable in timed mode, which follows the rest of the page.
     pub timed: Option<TimedSpec>,
     /// Whether Enter lists the pseudocode of all roles on this page.
     #[serde(default)]
@@ -201,7 +201,7 @@ pub struct DemoStage {
     pub expect: Vec<LessonText>,
 }
 
-/// A timed experiment in a cluster of its own, shown as a plot that grows with each key press.
+/// A timetable in a cluster of its own, shown as a plot that grows with each key press.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TimedSpec {
@@ -218,15 +218,15 @@ pub struct TimedSpec {
     pub parts: Vec<TimedPartSpec>,
 }
 
-/// The part of a timed experiment that one key press plays.
+/// The part of a timetable that one key press plays.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TimedPartSpec {
     /// The text, which replaces the previous text.
     pub say: LessonText,
-    /// The lines of the experiment. The part ends at the time of the last one.
+    /// The lines of the timetable. The part ends at the time of the last one.
     #[serde(default)]
-    pub experiment: Vec<TimedLine>,
+    pub timetable: Vec<TimedLine>,
     /// Assertions about the final state, or about the part's figures: `elections: 0 to 2`. The
     /// plot's caption shows the first two figures that they name.
     #[serde(default)]

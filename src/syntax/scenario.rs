@@ -32,8 +32,8 @@ pub struct Scenario {
     pub labels: Vec<String>,
     /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
     pub actions: Vec<Arc<str>>,
-    /// The events of a timed experiment that follows `actions`. The clock runs between them.
-    pub experiment: Vec<TimedLine>,
+    /// The events of a timetable that follows `actions`. The clock runs between them.
+    pub timetable: Vec<TimedLine>,
     /// The other runs of a saved tree, numbered from 1.
     pub branches: Vec<Branch>,
     /// The texts that are attached to steps, in the order in which they were written.
@@ -102,7 +102,7 @@ struct ScenarioFile {
     #[serde(default, skip_serializing_if = "is_default")]
     actions: Vec<Arc<str>>,
     #[serde(default, skip_serializing_if = "is_default")]
-    experiment: Vec<TimedLine>,
+    timetable: Vec<TimedLine>,
     #[serde(default, skip_serializing_if = "is_default")]
     branches: Vec<Branch>,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -149,7 +149,7 @@ impl Scenario {
         let mut scenario = Self {
             title: parsed.title,
             actions: parsed.actions,
-            experiment: parsed.experiment,
+            timetable: parsed.timetable,
             setup,
             labels: parsed.labels,
             branches: parsed.branches,
@@ -199,7 +199,7 @@ impl Scenario {
             rules: scenario.setup.options,
             labels: scenario.labels,
             actions: scenario.actions,
-            experiment: scenario.experiment,
+            timetable: scenario.timetable,
             branches: scenario.branches,
             captions: scenario.captions,
             at: scenario.at,
@@ -372,7 +372,7 @@ fn format_changed_options(options: &ProtocolOptions) -> ron::Result<Box<RawValue
     )?)
 }
 
-// A line with a virtual time: a step of a saved timed run, or an event of an experiment.
+// A line with a virtual time: a step of a saved timed run, or an event of a timetable.
 //
 // ```text
 // at 93ms: deliver L0>A1 p1a(0.0)

@@ -9,17 +9,16 @@
 
 mod branches;
 mod bug_free_replay;
-mod experiment;
 mod mark;
 mod message_queue;
 mod run_tree;
 mod scenario;
 mod schedule;
+mod timetable;
 mod tree;
 
 pub use branches::BranchInfo;
 pub use bug_free_replay::BugFreeReplayPlan;
-pub use experiment::{ExperimentError, MAX_EXPERIMENT_TIME, TimedRun};
 pub use mark::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use run_tree::RunTree;
@@ -27,4 +26,5 @@ pub use scenario::{
     ApplyLineError, run_from_scenario, run_from_scenario_until_error, scenario_from_run,
 };
 pub use schedule::{next_timed_action, suggested_action};
+pub use timetable::{MAX_TIMETABLE_TIME, TimedRun, TimetableError};
 pub use tree::NodeId;

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use super::branches::BranchInfo;
-use super::experiment::TimedRun;
 use super::run_tree::RunTree;
+use super::timetable::TimedRun;
 use super::tree::NodeId;
 use crate::sim::{InvalidTiming, NotEnabled, TimingSetting, TimingSettings};
 use crate::syntax::{
@@ -13,7 +13,7 @@ use crate::syntax::{
 };
 
 /// Replays every branch of `scenario` and moves to its saved position. Without one, the tree is
-/// at the initial state, with the scenario's actions and the steps of its experiment ahead.
+/// at the initial state, with the scenario's actions and the steps of its timetable ahead.
 ///
 /// # Errors
 ///
@@ -37,7 +37,7 @@ pub fn run_from_scenario_until_error(
     let mut run = RunTree::new(scenario.setup.clone()).map_err(|error| root.error(error))?;
     run.set_branch_name(run.current_node_id(), &scenario.title);
     let replayed = replay_saved_lines(&mut run, &root, &scenario.actions);
-    match replayed.and_then(|()| run.play_experiment(&root, &scenario.experiment)) {
+    match replayed.and_then(|()| run.play_timetable(&root, &scenario.timetable)) {
         Ok(()) => {}
         Err(error) if run.step_number() == 0 => return Err(error),
         Err(error) => return Ok((run, Some(error))),
@@ -113,7 +113,7 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
         setup: run.setup().clone(),
         labels: command_labels.to_vec(),
         actions: branch_action_lines(run, &branches[0]),
-        experiment: Vec::new(),
+        timetable: Vec::new(),
         branches: side_branches.collect(),
         captions: saved_captions(run, &branches),
         at: Some(RunPosition {

@@ -206,7 +206,7 @@ fn default_simulation_makes_a_short_lesson() {
 
 #[test]
 fn caption_late_in_a_timed_run_gets_its_page() {
-    let run = r#"Scenario(format: 1, cluster: (clients: 2), experiment: ["at 13s"],
+    let run = r#"Scenario(format: 1, cluster: (clients: 2), timetable: ["at 13s"],
         captions: [(step: 560, text: "Much later.")])"#;
     let mut lesson = Session::lesson(&parse(&make_lesson(tempdir().unwrap().path(), run)));
     assert_eq!(lesson.shows("Much later.").step_number(), 560);

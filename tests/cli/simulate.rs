@@ -13,12 +13,12 @@ fn arguments(flags: &str) -> Vec<&str> {
         .collect()
 }
 
-/// Runs `simulate` with `flags` on a file whose experiment has `lines`, one per line from line 2 on.
+/// Runs `simulate` with `flags` on a file whose timetable has `lines`, one per line from line 2 on.
 fn simulate_file(directory: &Path, lines: &[&str], flags: &str) -> ProcessOutput {
     let lines: Vec<String> = lines.iter().map(|line| format!("{line:?}")).collect();
-    let text = format!("Scenario(format: 1, experiment: [\n{}])", lines.join(",\n"));
-    std::fs::write(directory.join("experiment.ron"), text).unwrap();
-    paxoscope(directory, &arguments(&format!("experiment.ron {flags}")))
+    let text = format!("Scenario(format: 1, timetable: [\n{}])", lines.join(",\n"));
+    std::fs::write(directory.join("timetable.ron"), text).unwrap();
+    paxoscope(directory, &arguments(&format!("timetable.ron {flags}")))
 }
 
 #[test]
@@ -36,7 +36,7 @@ fn json_output_matches_the_reference_metrics() {
 }
 
 #[test]
-fn experiment_is_reported_part_by_part() {
+fn timetable_is_reported_part_by_part() {
     let directory = tempfile::tempdir().unwrap();
     let lines = [
         "at 3s: crash A0; crash A1",
@@ -60,7 +60,7 @@ fn experiment_is_reported_part_by_part() {
 }
 
 #[test]
-fn bad_experiment_gets_its_line_and_an_example() {
+fn bad_timetable_gets_its_line_and_an_example() {
     let directory = tempfile::tempdir().unwrap();
     for (line, message) in [
         ("crash L0", "as in `at 5s with back-off=at-once`"),
@@ -82,7 +82,7 @@ fn bad_experiment_gets_its_line_and_an_example() {
     ] {
         let output = simulate_file(directory.path(), &["at 2s", line], "");
         assert_eq!(output.code, Some(2), "{line}");
-        assert!(output.err.contains("experiment.ron:3:"), "{output:?}");
+        assert!(output.err.contains("timetable.ron:3:"), "{output:?}");
         assert!(output.err.contains(message), "{output:?}");
     }
 }
@@ -158,7 +158,7 @@ fn unsafe_quorums_are_run_with_a_warning() {
     let directory = tempfile::tempdir().unwrap();
     for (phase1, is_safe) in [(2, false), (3, true)] {
         let rules = format!("phase1_quorum: {phase1}, phase2_quorum: 1");
-        let text = format!(r#"(format: 1, rules: ({rules}), experiment: ["at 2s"])"#);
+        let text = format!(r#"(format: 1, rules: ({rules}), timetable: ["at 2s"])"#);
         std::fs::write(directory.path().join("run.ron"), text).unwrap();
         for (command, result) in [("simulate", "Invariants"), ("check", "ok")] {
             let output = paxoscope(directory.path(), &[command, "run.ron"]);

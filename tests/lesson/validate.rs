@@ -279,26 +279,26 @@ fn scenario_in_the_authoring_guide_is_the_tested_five_acceptor_example() {
 }
 
 #[test]
-fn mistake_in_a_timed_experiment_is_reported_at_its_position() {
+fn mistake_in_a_timetable_is_reported_at_its_position() {
     for (part, expected) in [
         (
-            r#"experiment: ["at 2s"], expect: [^"commands: 50 to 60"]"#,
+            r#"timetable: ["at 2s"], expect: [^"commands: 50 to 60"]"#,
             "but it is 2.0",
         ),
         (
-            r#"experiment: ["at 2s"], expect: [^"election: 2"]"#,
+            r#"timetable: ["at 2s"], expect: [^"election: 2"]"#,
             "did you mean `elections`?",
         ),
         (
-            r#"experiment: ["at 2s"], expect: [^"elections: few"]"#,
+            r#"timetable: ["at 2s"], expect: [^"elections: few"]"#,
             "such as `0` or `2.5 to 3`",
         ),
         (
-            r#"experiment: ["at 2s"], expect: [^"L1.active: false"]"#,
+            r#"timetable: ["at 2s"], expect: [^"L1.active: false"]"#,
             "but it is true",
         ),
         (
-            r#"experiment: ["at 1s", ^"at 2s: crash L5"]"#,
+            r#"timetable: ["at 1s", ^"at 2s: crash L5"]"#,
             "a line that works is",
         ),
     ] {

@@ -3,7 +3,6 @@
 mod costs;
 mod default_schedule;
 mod diagnosis;
-mod experiments;
 mod incremental_check;
 mod invariants;
 mod preemption;
@@ -11,3 +10,4 @@ mod progress;
 mod properties;
 mod random_simulation;
 mod timed;
+mod timetables;

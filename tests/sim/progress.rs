@@ -17,13 +17,11 @@ const fn seconds(count: u64) -> Duration {
 
 fn play(fields: &str) -> Simulation {
     let mut scenario = Scenario::parse("run.ron", &format!("(format: 1, {fields})")).unwrap();
-    let lines = std::mem::take(&mut scenario.experiment);
+    let lines = std::mem::take(&mut scenario.timetable);
     let mut run = run_from_scenario(&scenario).unwrap();
     run.jump_to_end();
     let mut simulation = Simulation::new(run.state().clone(), TimingSettings::default()).unwrap();
-    simulation
-        .play_experiment(&FieldPath::ROOT, &lines)
-        .unwrap();
+    simulation.play_timetable(&FieldPath::ROOT, &lines).unwrap();
     simulation
 }
 
@@ -35,7 +33,7 @@ fn longest_gap(simulation: &Simulation, start: u64, end: u64) -> Duration {
 #[test]
 fn scout_of_a_retired_configuration_does_not_hold_up_a_commander() {
     let run = play(
-        r#"cluster: (standby: 3), rules: (duplicate_request: answer), experiment: [
+        r#"cluster: (standby: 3), rules: (duplicate_request: answer), timetable: [
             "at 2s: reconfigure A3 A4 A5",
             "at 10s: crash A0; crash A1; crash A2; crash A5",
             "at 14s: crash leader",
@@ -52,7 +50,7 @@ fn lost_request_is_resent_although_a_later_one_was_answered() {
     let run = play(
         r#"cluster: (acceptors: 1, leaders: 1, replicas: 1),
         actions: ["elect L0; deliver all", "put a 1; drop C0>R0; put b 2; deliver all"],
-        experiment: ["at 4s"]"#,
+        timetable: ["at 4s"]"#,
     );
     let answered = &run.state().world.clients()[0].state.responses;
     assert_eq!(answered.keys().next().unwrap().to_string(), "A");
@@ -60,7 +58,7 @@ fn lost_request_is_resent_although_a_later_one_was_answered() {
 
 #[test]
 fn shorter_delay_needs_no_other_setting() {
-    let run = play(r#"experiment: ["at 1s with delay=10", "at 3s"]"#);
+    let run = play(r#"timetable: ["at 1s with delay=10", "at 3s"]"#);
     assert!(longest_gap(&run, 2, 3) < Duration::from_millis(300));
 }
 
@@ -69,7 +67,7 @@ fn one_lost_ping_starts_no_election() {
     for start in (2_000..2_600).step_by(50) {
         let end = start + TimingSettings::default().ping_interval.as_millis();
         let run = play(&format!(
-            r#"experiment: ["at {start}ms: partition L0 > L1", "at {end}ms: heal", "at 4s"]"#
+            r#"timetable: ["at {start}ms: partition L0 > L1", "at {end}ms: heal", "at 4s"]"#
         ));
         assert_eq!(run.clock().measure(seconds(1)..seconds(4)).elections, 0);
     }

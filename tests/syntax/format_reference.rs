@@ -50,9 +50,9 @@ fn example_scenario_runs() {
 }
 
 #[test]
-fn example_experiment_runs() {
+fn example_timetable_runs() {
     let reference = reference();
-    let section = &reference[reference.find("# Experiments").unwrap()..];
+    let section = &reference[reference.find("# Timetables").unwrap()..];
     let example = section.find("Scenario(").unwrap()..section.find("\nA line has").unwrap();
     let scenario = Scenario::parse("reference", &section[example]).unwrap();
     run_from_scenario(&scenario).unwrap();

@@ -111,7 +111,7 @@ impl Session {
             title => title,
         };
         let mut session = Self::from_run(title, run, scenario.view_options());
-        session.opens_with_plot = !scenario.experiment.is_empty();
+        session.opens_with_plot = !scenario.timetable.is_empty();
         if session.opens_with_plot && scenario.at.is_none() {
             session.seek(session.run().branch_length() as usize);
         }

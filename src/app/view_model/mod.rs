@@ -210,7 +210,7 @@ impl<'a> RunViewModel<'a> {
         matches!(self.presentation, PresentationMode::Lesson(frame) if frame.is_statement)
     }
 
-    /// Returns the part of a timed experiment that the lesson shows, if any.
+    /// Returns the part of a timetable that the lesson shows, if any.
     pub fn timed_part(&self) -> Option<&'a TimedPart> {
         self.frame?.timed_part.as_deref()
     }

@@ -11,9 +11,9 @@ const DUELING_CLUSTER: &str = "leaders: 3, clients: 2";
 fn scenario(cluster: &str, window: u32, lines: &[&str]) -> Scenario {
     let text = format!(
         "(format: 1, cluster: ({cluster}), rules: (duplicate_request: answer, window: {window}), \
-         experiment: {lines:?})"
+         timetable: {lines:?})"
     );
-    Scenario::parse("experiment.ron", &text).unwrap()
+    Scenario::parse("timetable.ron", &text).unwrap()
 }
 
 fn play(scenario: &Scenario, seed: u64) -> Simulation {
@@ -23,7 +23,7 @@ fn play(scenario: &Scenario, seed: u64) -> Simulation {
     };
     let mut simulation = Simulation::new(State::new(&scenario.setup).unwrap(), settings).unwrap();
     simulation
-        .play_experiment(&FieldPath::ROOT, &scenario.experiment)
+        .play_timetable(&FieldPath::ROOT, &scenario.timetable)
         .unwrap();
     let violated = simulation.state().monitor.ever_violated_invariants();
     assert!(violated.is_empty(), "seed {seed}: {violated:?}");
@@ -180,7 +180,7 @@ fn backlog_drains_after_the_leader_of_99_clients_crashes() {
 }
 
 #[test]
-fn sandbox_and_simulation_play_the_same_experiment() {
+fn sandbox_and_simulation_play_the_same_timetable() {
     let lines = [
         "at 0s with delay=50 jitter=5",
         "at 1s: slow A0; partition A1 > leader",

@@ -1,7 +1,7 @@
-//! Experiments: a few timed events, with the clock running in between.
+//! Timetables: a few timed events, with the clock running in between.
 //!
 //! A saved run lists every step, and fails to load if one of them is no longer possible. An
-//! experiment lists only the interventions, so it is short, but its steps depend on the scheduler.
+//! timetable lists only the interventions, so it is short, but its steps depend on the scheduler.
 
 use std::time::Duration;
 
@@ -9,18 +9,18 @@ use super::run_tree::RunTree;
 use crate::sim::{Action, Clock, InvalidTiming, NotEnabled, Simulation, TimingSettings, World};
 use crate::syntax::{ActionError, FieldError, FieldPath, TimedLine, parse_actions};
 
-/// The time by which an experiment must end.
-pub const MAX_EXPERIMENT_TIME: Duration = Duration::from_secs(3_600);
+/// The time by which a timetable must end.
+pub const MAX_TIMETABLE_TIME: Duration = Duration::from_secs(3_600);
 
-/// The reason why a line of an experiment could not be played.
+/// The reason why a line of a timetable could not be played.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum ExperimentError {
-    /// The line's time has passed, or is beyond [`MAX_EXPERIMENT_TIME`].
+pub enum TimetableError {
+    /// The line's time has passed, or is beyond [`MAX_TIMETABLE_TIME`].
     #[error(
         "expected a time from {} to {} s; list the lines in order, as in \
          [\"at 5s: crash leader\", \"at 10s\"]",
         .0.as_secs_f64(),
-        MAX_EXPERIMENT_TIME.as_secs()
+        MAX_TIMETABLE_TIME.as_secs()
     )]
     TimeOutOfRange(Duration),
     /// A setting is out of range.
@@ -39,7 +39,7 @@ pub enum ExperimentError {
     },
 }
 
-/// A run that can play an experiment: a [`RunTree`], which keeps its steps, or a [`Simulation`],
+/// A run that can play a timetable: a [`RunTree`], which keeps its steps, or a [`Simulation`],
 /// which doesn't. Both take the same steps.
 pub trait TimedRun {
     /// Returns the cluster in the current state, and its clock unless timed mode is off.
@@ -63,14 +63,14 @@ pub trait TimedRun {
     ///
     /// # Errors
     ///
-    /// Returns [`ExperimentError::TooLong`] if the run is full.
-    fn run_before(&mut self, end: Duration) -> Result<(), ExperimentError> {
+    /// Returns [`TimetableError::TooLong`] if the run is full.
+    fn run_before(&mut self, end: Duration) -> Result<(), TimetableError> {
         while let (world, Some(clock)) = self.world_and_clock()
             && let Some((time, action)) = clock.next_action(world)
             && time < end
         {
             self.take_step(time, action)
-                .map_err(|reason| ExperimentError::TooLong { time, reason })?;
+                .map_err(|reason| TimetableError::TooLong { time, reason })?;
         }
         Ok(())
     }
@@ -79,20 +79,20 @@ pub trait TimedRun {
     ///
     /// # Errors
     ///
-    /// Returns an [`ExperimentError`] if that is not possible. The steps so far remain.
-    fn play_line(&mut self, line: &TimedLine) -> Result<(), ExperimentError> {
+    /// Returns an [`TimetableError`] if that is not possible. The steps so far remain.
+    fn play_line(&mut self, line: &TimedLine) -> Result<(), TimetableError> {
         let clock = self.world_and_clock().1;
         let now = clock.map(Clock::now).unwrap_or_default();
         let settings = clock.map(Clock::settings).cloned().unwrap_or_default();
         let time = line.time;
-        if !(now..=MAX_EXPERIMENT_TIME).contains(&time) {
-            return Err(ExperimentError::TimeOutOfRange(now));
+        if !(now..=MAX_TIMETABLE_TIME).contains(&time) {
+            return Err(TimetableError::TimeOutOfRange(now));
         }
         if clock.is_none() {
             self.change_timing(settings.clone())?;
         }
         self.run_before(time)?;
-        let too_long = |reason| ExperimentError::TooLong { time, reason };
+        let too_long = |reason| TimetableError::TooLong { time, reason };
         if time > now {
             self.take_step(time, Action::Wait).map_err(too_long)?;
         }
@@ -106,23 +106,15 @@ pub trait TimedRun {
         Ok(())
     }
 
-    /// Plays `lines`, the `experiment` field of the struct at `owner`.
+    /// Plays `lines`, the `timetable` field of the struct at `owner`.
     ///
     /// # Errors
     ///
     /// Returns a [`FieldError`] for the first line that can't be played.
-    fn play_experiment(
-        &mut self,
-        owner: &FieldPath,
-        lines: &[TimedLine],
-    ) -> Result<(), FieldError> {
+    fn play_timetable(&mut self, owner: &FieldPath, lines: &[TimedLine]) -> Result<(), FieldError> {
         for (index, line) in lines.iter().enumerate() {
-            self.play_line(line).map_err(|error| {
-                owner
-                    .join_field("experiment")
-                    .join_index(index)
-                    .error(error)
-            })?;
+            self.play_line(line)
+                .map_err(|error| owner.join_field("timetable").join_index(index).error(error))?;
         }
         Ok(())
     }
