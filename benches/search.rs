@@ -23,12 +23,12 @@ use stateright::{Checker, Model, Property};
 const CASES: [(&str, &str); 2] = [
     (
         "small",
-        r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0, acceptors: 2),
+        r#"(format: 1, options: (start: run, local: stepped), cluster: (clients: 0, acceptors: 2),
             actions: ["propose L0 1 put k A", "propose L1 1 put k B", "propose L0 2 put k C", "propose L1 2 put k D"])"#,
     ),
     (
         "large",
-        r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0),
+        r#"(format: 1, options: (start: run, local: stepped), cluster: (clients: 0),
             actions: ["propose L0 1 put k A", "propose L1 1 put k B"])"#,
     ),
 ];

@@ -13,7 +13,7 @@ use paxoscope::timeline::run_from_scenario;
 const SCENARIO: &str = r#"Scenario(
     format: 1,
     cluster: (acceptors: 3, leaders: 2, replicas: 1),
-    rules: (bugs: [ignore_pvalues]),
+    options: (bugs: [ignore_pvalues]),
     actions: ["propose L0 1 Put k1 red", "propose L1 1 Put k1 blue"],
 )"#;
 

@@ -15,7 +15,7 @@ const RETRY_AT_ONCE_REMARK: &str =
     "Figure 7 retries at once, so the leaders keep taking over from each other.";
 
 const MISSED_P1A_REMARK: &str =
-    "Lamport's acceptor would vote without the p1a. Try :rule p2a at_least";
+    "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";
 
 /// A line of status text below the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -84,7 +84,7 @@ fn compile_pages(
                 pages[&parent].start.clone()
             }
             PageStart::NewRun(run) => {
-                let setup = Setup::new(run.cluster, run.rules.clone());
+                let setup = Setup::new(run.cluster, run.options.clone());
                 let run = start_run(&path.join_field("start"), setup, &run.setup)?;
                 applied_steps += run.step_count();
                 run

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
 use crate::sim::{Action, Step};
-use crate::syntax::{escape_markdown, format_cluster_and_rules, format_steps, strip_markdown};
+use crate::syntax::{escape_markdown, format_cluster_and_options, format_steps, strip_markdown};
 use crate::timeline::{NodeId, RunTree};
 
 const HEADER: &str = "\
@@ -45,7 +45,7 @@ impl Recording<'_> {
         let (id, title) = (self.id, strip_markdown(self.title));
         let mut text =
             format!("{HEADER}Lesson(\n    format: 1,\n    id: {id:?},\n    title: {title:?},\n");
-        text += &format!("    {},\n", format_cluster_and_rules(self.run.setup()));
+        text += &format!("    {},\n", format_cluster_and_options(self.run.setup()));
         if !self.view.command_labels.is_empty() {
             text += &format!("    labels: {:?},\n", self.view.command_labels);
         }
@@ -125,7 +125,7 @@ impl Recording<'_> {
             .count();
         if shared < previous.len() {
             // The page is on another branch, so it starts over from where the two part.
-            let cluster = format_cluster_and_rules(self.run.setup());
+            let cluster = format_cluster_and_options(self.run.setup());
             fields.push(format!(
                 "start: NewRun({cluster}, setup: {})",
                 action_list(&steps[..shared])

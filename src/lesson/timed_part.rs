@@ -39,7 +39,7 @@ impl TimedPart {
         path: &FieldPath,
         spec: &TimedSpec,
     ) -> Result<Vec<Arc<Self>>, FieldError> {
-        let setup = Setup::new(spec.cluster, spec.rules.clone());
+        let setup = Setup::new(spec.cluster, spec.options.clone());
         let initial = RunTree::new(setup).map_err(|error| path.error(error))?;
         let path = path.join_field("parts");
         if spec

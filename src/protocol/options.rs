@@ -2,7 +2,7 @@
 //! and deliberate bugs.
 //!
 //! The doc comments in the two macros below are also the help that users see. The options menu, the
-//! `rule` action and `paxoscope formats` are all generated from these declarations.
+//! `option` action and `paxoscope formats` are all generated from these declarations.
 
 use std::collections::BTreeSet;
 use std::fmt;

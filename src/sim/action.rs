@@ -107,7 +107,7 @@ impl Action {
             Self::Resend(_) | Self::ResendP1a(..) => ActionKind::Resend,
             Self::Ping(_) => ActionKind::Ping,
             Self::Timeout(_) => ActionKind::Timeout,
-            Self::SetOption(_) => ActionKind::Rule,
+            Self::SetOption(_) => ActionKind::Option,
             Self::Wait => ActionKind::Wait,
         }
     }
@@ -239,9 +239,9 @@ pub enum ActionKind {
     Ping,
     /// A leader suspects the leaders that it monitors, and starts phase 1: `timeout L1`.
     Timeout,
-    /// An option changes: `rule window 3`. `rule bugs +amnesia` enables a bug, and
-    /// `rule bugs -amnesia` disables it.
-    Rule,
+    /// An option changes: `option window 3`. `option bugs +amnesia` enables a bug, and
+    /// `option bugs -amnesia` disables it.
+    Option,
     /// Nothing happens, except that time may pass: `wait`.
     Wait,
 }

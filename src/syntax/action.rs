@@ -110,7 +110,7 @@ fn parse_arguments(
         ActionKind::Slow => Action::Slow(parse_server_or_process(lexer.next_token(), world)?),
         ActionKind::Heal => Action::Heal,
         ActionKind::Wait => Action::Wait,
-        ActionKind::Rule => Action::SetOption(parse_option_change(lexer)?),
+        ActionKind::Option => Action::SetOption(parse_option_change(lexer)?),
     })
 }
 
@@ -321,7 +321,7 @@ fn parse_partition_group(
     }
 }
 
-/// Parses the arguments of `rule`: the name of an option and its new value.
+/// Parses the arguments of `option`: the name of an option and its new value.
 fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionError> {
     let changeable = ProtocolOption::ALL.iter().filter(|option| !option.is_fixed);
     let names = changeable.map(|option| option.name);
@@ -333,7 +333,7 @@ fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionErro
     let expected = format!("the new value of `{}`", option.name);
     match option.name {
         fixed if option.is_fixed => Err(ActionError::new(format!(
-            "`{fixed}` cannot change during a run; set it in the scenario's `rules`"
+            "`{fixed}` cannot change during a run; set it in the scenario's `options`"
         ))),
         "window" => parse_window(lexer, &expected).map(OptionChange::Window),
         "stable" => parse_set_change(lexer, &expected, StableField::ALL).map(OptionChange::Stable),

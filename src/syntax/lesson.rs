@@ -66,7 +66,7 @@ pub struct Lesson {
     pub cluster: Cluster,
     /// The initial protocol options.
     #[serde(default)]
-    pub rules: ProtocolOptions,
+    pub options: ProtocolOptions,
     /// Actions applied silently before the first page.
     #[serde(default)]
     pub setup: Vec<LessonText>,
@@ -180,7 +180,7 @@ impl Lesson {
 
     /// Returns the cluster and options from which the lesson's initial state is built.
     pub fn initial_setup(&self) -> Setup {
-        Setup::new(self.cluster, self.rules.clone())
+        Setup::new(self.cluster, self.options.clone())
     }
 
     /// Returns the pages that count toward the lesson's result, each with its number (from 1): the

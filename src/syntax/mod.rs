@@ -40,5 +40,5 @@ pub use predicate::{format_predicate, parse_reach, reach_example};
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
 pub use scenario::{
     Branch, Caption, ClusterSpec, ClusterSpecError, RunPosition, Scenario, TimedLine,
-    TimedLineError, format_cluster_and_rules,
+    TimedLineError, format_cluster_and_options,
 };

@@ -150,7 +150,7 @@ pub struct NewRunSpec {
     /// The number of processes of each role.
     pub cluster: Cluster,
     /// The initial protocol options.
-    pub rules: ProtocolOptions,
+    pub options: ProtocolOptions,
     /// Actions applied silently before the run's first page.
     pub setup: Vec<LessonText>,
 }
@@ -210,7 +210,7 @@ pub struct TimedSpec {
     pub cluster: Cluster,
     /// The initial protocol options.
     #[serde(default)]
-    pub rules: ProtocolOptions,
+    pub options: ProtocolOptions,
     /// The quantity on the plot.
     #[serde(default)]
     pub plot: PlotQuantity,

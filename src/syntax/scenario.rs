@@ -94,7 +94,7 @@ struct ScenarioFile {
     cluster: Cluster,
     #[serde(default, skip_serializing_if = "is_default")]
     #[serde(serialize_with = "serialize_changed_options")]
-    rules: ProtocolOptions,
+    options: ProtocolOptions,
     #[serde(default, skip_serializing_if = "is_default")]
     workload: Vec<String>,
     #[serde(default, skip_serializing_if = "is_default")]
@@ -121,7 +121,7 @@ impl ScenarioFile {
     fn setup(&self) -> Result<Setup, FieldError> {
         let setup = Setup {
             cluster: self.cluster,
-            options: self.rules.clone(),
+            options: self.options.clone(),
             workload: parse_workload(&self.workload)?,
         };
         check_setup(&setup)?;
@@ -196,7 +196,7 @@ impl Scenario {
             title: scenario.title,
             cluster: scenario.setup.cluster,
             workload: workload.collect(),
-            rules: scenario.setup.options,
+            options: scenario.setup.options,
             labels: scenario.labels,
             actions: scenario.actions,
             timetable: scenario.timetable,
@@ -231,9 +231,9 @@ fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
     lines.iter().enumerate().map(parse_line).collect()
 }
 
-/// Checks that a run can start from `setup`, which a file's `cluster` and `rules` fields describe.
+/// Checks that a run can start from `setup`, which a file's `cluster` and `options` fields describe.
 ///
-/// The rules are blamed for an error only if the setup is valid with the default rules.
+/// The options are blamed for an error only if the setup is valid with the default options.
 pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
     let Err(error) = World::new(setup) else {
         return Ok(());
@@ -243,13 +243,13 @@ pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
         ..setup.clone()
     };
     let field = match World::new(&with_default_rules) {
-        Ok(_) => "rules",
+        Ok(_) => "options",
         Err(_) => "cluster",
     };
     Err(FieldPath::ROOT.join_field(field).error(error))
 }
 
-// The `cluster` and `rules` fields of scenario and lesson files.
+// The `cluster` and `options` fields of scenario and lesson files.
 //
 // Missing fields take their default values, and fields with default values are not written.
 
@@ -333,19 +333,19 @@ impl Serialize for Cluster {
     }
 }
 
-/// Returns the `cluster` and `rules` fields of a file that describes `setup`, on one line.
+/// Returns the `cluster` and `options` fields of a file that describes `setup`, on one line.
 #[expect(
     clippy::expect_used,
     clippy::missing_panics_doc,
     reason = "serialization cannot fail"
 )]
-pub fn format_cluster_and_rules(setup: &Setup) -> String {
+pub fn format_cluster_and_options(setup: &Setup) -> String {
     let one_line = PrettyConfig::new().depth_limit(0);
     let cluster = ron_options().to_string_pretty(&setup.cluster, one_line);
     let cluster = cluster.expect("a cluster has only numbers");
-    let rules =
+    let options =
         format_changed_options(&setup.options).expect("options have only names and numbers");
-    format!("cluster: {cluster}, rules: {rules}")
+    format!("cluster: {cluster}, options: {options}")
 }
 
 /// Serializes the options that differ from their defaults, on one line.

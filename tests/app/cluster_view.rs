@@ -381,7 +381,7 @@ fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
         standby: 2,
         ..Cluster::default()
     });
-    session.apply("rule window 1; elect L0; deliver all; reconfigure A2 A3 A4; deliver all");
+    session.apply("option window 1; elect L0; deliver all; reconfigure A2 A3 A4; deliver all");
     session
         .apply("put k a; deliver all")
         .shows(" A0 ")

@@ -22,7 +22,7 @@ fn gallery() -> Vec<Session> {
     let mut sessions: Vec<Session> = EVERY_SCREEN.iter().map(|(_, open)| open()).collect();
     let mut timed = steady_state();
     play(timed.press("c enter"), 2);
-    let violation = "rule bugs +ignore_pvalues; elect L0; phase1 L0 A0 A1; propose L0 1 put k a; \
+    let violation = "option bugs +ignore_pvalues; elect L0; phase1 L0 A0 A1; propose L0 1 put k a; \
         phase2 L0 A0 A1; propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2";
     sessions.push(timed);
     for keys in [

@@ -213,7 +213,7 @@ fn bug_violates_agreement_and_its_replay_does_not() {
 #[test]
 fn autoplay_stops_at_a_violation() {
     let mut session = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a");
-    session.apply("phase2 L0 A0 A1; propose L1 1 put k b; rule bugs +ignore_pvalues; elect L1");
+    session.apply("phase2 L0 A0 A1; propose L1 1 put k b; option bugs +ignore_pvalues; elect L1");
     session.press("g").wait(60_000);
     assert!(
         !session
@@ -234,7 +234,7 @@ fn state_tab_tags_replica_proposals_only_if_they_survive_a_crash() {
         .shows("log (disk)")
         .does_not_show("proposals (disk)");
     session
-        .apply("rule stable +replica.proposals")
+        .apply("option stable +replica.proposals")
         .shows("proposals (disk)");
 }
 

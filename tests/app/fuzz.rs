@@ -15,7 +15,7 @@ use super::fixtures::EVERY_SCREEN;
 const PASTES: &[&str] = &[
     "crash A0",
     "elect L1 250.1; deliver all",
-    "rule bugs +amnesia",
+    "option bugs +amnesia",
     "put 键 a-value-that-is-much-too-long-for-any-column-of-any-panel",
     "save \u{202e}a very long title with 宽 characters, long enough to fill the header",
     "partition L0 | L1 A0 | A1 A2 R0",

@@ -122,7 +122,7 @@ fn reset_keeps_the_options_and_bugs() {
 
 #[test]
 fn full_run_says_so_and_z_continues_in_a_fresh_one() {
-    let mut run = sandbox_after("rule window 2").run_tree().clone();
+    let mut run = sandbox_after("option window 2").run_tree().clone();
     run.set_timing(Some(TimingSettings::default())).unwrap();
     while !run.is_full() {
         run.apply_line("restart A0").unwrap();
@@ -176,7 +176,7 @@ fn milestone_keys_stop_at_elections_rejections_decisions_and_an_empty_network() 
 #[test]
 fn milestone_key_stops_where_a_reconfiguration_takes_effect() {
     let mut session = sandbox();
-    session.enter(":", "rule window 2; reconfigure A1 A2");
+    session.enter(":", "option window 2; reconfigure A1 A2");
     let expected = "Reconfiguration A takes effect at slot 3.";
     session.press_until(">", 12, |session| session.text().contains(expected));
 }
@@ -184,7 +184,7 @@ fn milestone_key_stops_where_a_reconfiguration_takes_effect() {
 #[test]
 fn milestone_key_stops_at_a_violation() {
     let mut session =
-        sandbox_after("rule bugs +amnesia; elect L0; deliver L0>A0; restart A0; crash R1");
+        sandbox_after("option bugs +amnesia; elect L0; deliver L0>A0; restart A0; crash R1");
     session
         .press("<")
         .shows("Milestone: An invariant is violated.");
@@ -331,8 +331,8 @@ fn options_change_the_protocol() {
         session.click_on(row).press("right");
     }
     let expected = sandbox_after(
-        "rule window 6; rule lower_p2b exit; rule stable -replica.app; \
-         rule stable +replica.proposals",
+        "option window 6; option lower_p2b exit; option stable -replica.app; \
+         option stable +replica.proposals",
     );
     assert_eq!(session.press("enter").world(), expected.world());
 }
@@ -349,7 +349,7 @@ fn colocating_roles_withdraws_the_request_to_replace_an_acceptor() {
 #[test]
 fn options_state_flexible_quorum_sizes() {
     let scenario =
-        "(format: 1, cluster: (acceptors: 5), rules: (phase1_quorum: 4, phase2_quorum: 2))";
+        "(format: 1, cluster: (acceptors: 5), options: (phase1_quorum: 4, phase2_quorum: 2))";
     let mut session = Session::home(Vec::new());
     _ = session.app.open_file_contents("run", scenario);
     session
@@ -535,7 +535,7 @@ fn rejection_for_a_missed_p1a_names_the_option_that_accepts_instead() {
     let election = "propose L0 1 put k v; elect L0; phase1 L0 A0 A1";
     let mut session = sandbox();
     session.apply(election).apply("deliver L0>A2 p2a");
-    session.shows("A2 rejects").shows(":rule p2a at_least");
+    session.shows("A2 rejects").shows(":option p2a at_least");
     session.apply("elect L1; deliver L1>A1 p1a; deliver L0>A1 p2a");
     session.shows("A1 rejects").does_not_show("at_least");
 }

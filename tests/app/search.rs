@@ -187,7 +187,7 @@ fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
 
 #[test]
 fn search_with_a_bug_never_says_no() {
-    let run = run_of("rule bugs +no_dedup; crash A1; crash A2; crash L1");
+    let run = run_of("option bugs +no_dedup; crash A1; crash A2; crash L1");
     assert_answer(&run, "L0 becomes active", "Inconclusive");
 }
 

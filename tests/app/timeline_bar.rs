@@ -9,7 +9,7 @@ use crate::common::screen::Session;
 /// `before` and `after` the violation has a mark of its own.
 fn header_with_violation_between(before: usize, after: usize) -> String {
     let lines = [
-        vec!["rule bugs +amnesia", "elect L0", "deliver L0>A0"],
+        vec!["option bugs +amnesia", "elect L0", "deliver L0>A0"],
         vec!["restart A1"; before],
         vec!["crash A0"],
         vec!["restart A1"; after],

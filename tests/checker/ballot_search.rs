@@ -138,11 +138,11 @@ fn agreement_is_ruled_out_only_where_sorting_is_proved() {
     };
     let decide = "put k a; elect L0; deliver all";
     assert_eq!(outcome("", decide), SearchOutcome::Exhausted);
-    let collected = format!("{decide}; rule garbage_collection false");
+    let collected = format!("{decide}; option garbage_collection false");
     for (fields, actions) in [
-        ("rules: (bugs: [no_dedup])", ""),
-        ("rules: (garbage_collection: true)", ""),
-        ("rules: (garbage_collection: true)", &collected),
+        ("options: (bugs: [no_dedup])", ""),
+        ("options: (garbage_collection: true)", ""),
+        ("options: (garbage_collection: true)", &collected),
         ("", "elect L0; deliver all; wipe A0"),
     ] {
         assert_ne!(outcome(fields, actions), SearchOutcome::Exhausted);
@@ -152,8 +152,8 @@ fn agreement_is_ruled_out_only_where_sorting_is_proved() {
 #[test]
 fn bug_that_affected_only_the_initial_state_prevents_a_no() {
     let start = state_after(
-        "rules: (start: run, bugs: [no_tiebreak])",
-        "rule bugs -no_tiebreak; drop L0>A2; drop L1>A2; restart L0; phase1 L1 A0 A1",
+        "options: (start: run, bugs: [no_tiebreak])",
+        "option bugs -no_tiebreak; drop L0>A2; drop L1>A2; restart L0; phase1 L1 A0 A1",
     );
     let outcome = search(&start, &reach(&start, "A2 0.0 A"), MAX_STEPS / 10);
     assert_ne!(outcome, SearchOutcome::Exhausted);
@@ -167,7 +167,7 @@ fn agreement_is_checked_in_old_slots_and_in_an_unused_one() {
         matches!(outcome, SearchOutcome::Found { .. })
     };
     // The quorums don't intersect, but every acceptor has voted in slots 1 and 2.
-    let quorums = "rules: (phase1_quorum: 1, phase2_quorum: 2)";
+    let quorums = "options: (phase1_quorum: 1, phase2_quorum: 2)";
     assert!(is_found(&state_after(quorums, decide)));
     assert!(is_found(&state_after(
         "",
@@ -185,7 +185,7 @@ struct Case {
 fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
     let bugs = rng.pick(Bug::ALL).filter(|_| seed % 4 == 3);
     let bug = bugs.filter(|&&bug| bug != Bug::HalfQuorum || acceptors == 2);
-    let mut rules = format!("bugs: [{}]", bug.map_or("", |bug| bug.name()));
+    let mut options = format!("bugs: [{}]", bug.map_or("", |bug| bug.name()));
     for (variant, one_in) in [
         ("on_preempted: rescout", 4),
         ("p2a: at_least", 4),
@@ -198,14 +198,14 @@ fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
         ("garbage_collection: true", 20),
     ] {
         if rng.next_below(one_in) == 0 {
-            rules += &format!(", {variant}");
+            options += &format!(", {variant}");
         }
     }
     let cluster = match rng.next_below(4) {
         0 => format!("servers: {acceptors}"),
         leaders => format!("acceptors: {acceptors}, leaders: {leaders}, replicas: 1"),
     };
-    let fields = format!("cluster: ({cluster}), rules: ({rules})");
+    let fields = format!("cluster: ({cluster}), options: ({options})");
     let mut start = state_after(&fields, "");
     let mut lines = wander(&mut start, rng.next_below(40), rng);
     let machines: Vec<_> = Machine::all(start.world.cluster()).collect();
@@ -517,7 +517,7 @@ fn runs_with_the_same_fingerprint_have_the_same_future() {
     for (fields, actions) in [
         ("", ""),
         ("", "partition L0 | A0, L1 | A1"),
-        ("rules: (phase1_quorum: 1)", ""),
+        ("options: (phase1_quorum: 1)", ""),
     ] {
         let start = state_after(fields, actions);
         let description = format!("{fields}{actions}");

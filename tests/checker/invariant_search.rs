@@ -21,7 +21,7 @@ const SMALL: [Case; 2] = [
     // A is about to be decided and collected, while L1 wants its slot for B.
     Case {
         scenario: r#"cluster: (acceptors: 1, replicas: 1, clients: 0),
-            rules: (garbage_collection: true),
+            options: (garbage_collection: true),
             actions: ["propose L0 1 put k A", "propose L1 1 put k B",
                 "elect L0; phase1 L0 A0; elect L1"]"#,
         allowance: "",
@@ -30,7 +30,7 @@ const SMALL: [Case; 2] = [
     // One acceptor becomes two, and a command follows.
     Case {
         scenario: r#"cluster: (acceptors: 1, standby: 1, leaders: 1, replicas: 1),
-            rules: (window: 1, garbage_collection: true),
+            options: (window: 1, garbage_collection: true),
             actions: ["elect L0; phase1 L0 A0; reconfigure A0 A1; put k B"]"#,
         allowance: "",
         bug: Bug::OldQuorumSize,
@@ -40,7 +40,7 @@ const SMALL: [Case; 2] = [
 const LARGE: [Case; 4] = [
     // Two of three acceptors have chosen A, and a rival starts its election.
     Case {
-        scenario: r#"cluster: (replicas: 1, clients: 0), rules: (garbage_collection: true),
+        scenario: r#"cluster: (replicas: 1, clients: 0), options: (garbage_collection: true),
             actions: ["propose L0 1 put k A", "propose L1 1 put k B",
                 "elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0 A1; drop L0>A2; elect L1"]"#,
         allowance: "",
@@ -48,7 +48,7 @@ const LARGE: [Case; 4] = [
     },
     // Two replicas must both report, and any process may restart.
     Case {
-        scenario: r#"cluster: (acceptors: 1, clients: 0), rules: (garbage_collection: true),
+        scenario: r#"cluster: (acceptors: 1, clients: 0), options: (garbage_collection: true),
             actions: ["propose L0 1 put k A", "propose L1 1 put k B",
                 "elect L0; phase1 L0 A0"]"#,
         allowance: "elect,restart",
@@ -56,7 +56,7 @@ const LARGE: [Case; 4] = [
     },
     // Three acceptors become five, and a command follows.
     Case {
-        scenario: r#"cluster: (standby: 2, leaders: 1, replicas: 1), rules: (window: 1),
+        scenario: r#"cluster: (standby: 2, leaders: 1, replicas: 1), options: (window: 1),
             actions: ["elect L0; phase1 L0 A0 A1 A2; reconfigure A0 A1 A2 A3 A4; deliver C0>R0",
                 "put k B"]"#,
         allowance: "",
@@ -64,7 +64,7 @@ const LARGE: [Case; 4] = [
     },
     // Two acceptors become one, without a standby, while the replicas disagree about slot 2.
     Case {
-        scenario: r#"cluster: (acceptors: 2, leaders: 1), rules: (window: 2),
+        scenario: r#"cluster: (acceptors: 2, leaders: 1), options: (window: 2),
             actions: ["elect L0; phase1 L0 A0 A1; reconfigure A1; drop C0>R1; deliver C0>R0",
                 "deliver R0>L0; put k B; drop C0>R1; put k C; drop C0>R0 request(C)"]"#,
         allowance: "",

@@ -126,13 +126,13 @@ fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
 fn random_option_change(rng: &mut Rng) -> String {
     let sign = pick(rng, &["+", "-"]);
     match rng.next_below(7) {
-        0 => format!("rule on_preempted {}", pick(rng, OnPreempted::VARIANTS)),
-        1 => format!("rule p2a {}", pick(rng, P2aRule::VARIANTS)),
-        2 => format!("rule local {}", pick(rng, LocalDelivery::VARIANTS)),
-        3 => format!("rule window {}", 1 + rng.next_below(5)),
-        4 => format!("rule stable {sign}{}", pick(rng, StableField::ALL).name()),
-        5 => format!("rule bugs -{}", pick(rng, Bug::ALL).name()),
-        _ => format!("rule bugs +{}", pick(rng, Bug::ALL).name()),
+        0 => format!("option on_preempted {}", pick(rng, OnPreempted::VARIANTS)),
+        1 => format!("option p2a {}", pick(rng, P2aRule::VARIANTS)),
+        2 => format!("option local {}", pick(rng, LocalDelivery::VARIANTS)),
+        3 => format!("option window {}", 1 + rng.next_below(5)),
+        4 => format!("option stable {sign}{}", pick(rng, StableField::ALL).name()),
+        5 => format!("option bugs -{}", pick(rng, Bug::ALL).name()),
+        _ => format!("option bugs +{}", pick(rng, Bug::ALL).name()),
     }
 }
 

@@ -8,7 +8,7 @@ use super::stateright_model::{count_quiescent_states, parse_budget, stateright_s
 use crate::common::playback::Playback;
 
 /// Two leaders compete for one slot, with three acceptors and two replicas: 1,345,494 states.
-const LARGE: &str = r#"(format: 1, rules: (start: run, local: stepped), cluster: (clients: 0),
+const LARGE: &str = r#"(format: 1, options: (start: run, local: stepped), cluster: (clients: 0),
     actions: ["propose L0 1 put k A", "propose L1 1 put k B"])"#;
 
 fn predicate_goal(predicate: &str) -> Goal {
@@ -70,13 +70,13 @@ const SMALL: &[(&str, &str)] = &[
     ),
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
-            rules: (start: run),
+            options: (start: run),
             actions: ["propose L0 1 put k v"])"#,
         "restart",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2),
-            rules: (window: 1),
+            options: (window: 1),
             workload: ["C0 put k v"])"#,
         "request,elect",
     ),
@@ -87,7 +87,7 @@ const SMALL: &[(&str, &str)] = &[
     ),
     (
         r"(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1),
-            rules: (stable: []))",
+            options: (stable: []))",
         "crash=*,restart=*,elect=1",
     ),
     (
@@ -97,7 +97,7 @@ const SMALL: &[(&str, &str)] = &[
     ),
     (
         r#"(format: 1, cluster: (servers: 1),
-            rules: (start: run),
+            options: (start: run),
             workload: ["C0 put k v"])"#,
         "request,elect",
     ),
@@ -108,7 +108,7 @@ const SMALL: &[(&str, &str)] = &[
     ),
     (
         r#"(format: 1, cluster: (servers: 2, clients: 0),
-            rules: (local: stepped),
+            options: (local: stepped),
             actions: ["propose L0 1 noop"])"#,
         "elect,duplicate",
     ),
@@ -118,25 +118,25 @@ const SMALL: &[(&str, &str)] = &[
 const MEDIUM: &[(&str, &str)] = &[
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 0),
-            rules: (start: run, local: stepped),
+            options: (start: run, local: stepped),
             actions: ["propose L0 1 put k v"])"#,
         "duplicate,crash",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
-            rules: (start: run, local: stepped),
+            options: (start: run, local: stepped),
             actions: ["propose L0 1 put k v", "propose L1 1 put k w"])"#,
         "duplicate,crash",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 2, leaders: 2, replicas: 1, clients: 0),
-            rules: (start: run),
+            options: (start: run),
             actions: ["propose L0 1 put k v"])"#,
         "restart",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2),
-            rules: (window: 1),
+            options: (window: 1),
             workload: ["C0 put k v", "C0 get k"])"#,
         "request,elect",
     ),
@@ -191,7 +191,7 @@ fn flexible_quorums_are_safe_only_if_they_intersect() {
     let check = |phase1_quorum: u32| {
         let text = format!(
             "(format: 1, cluster: (acceptors: 2, replicas: 1),
-              rules: (phase1_quorum: {phase1_quorum}, phase2_quorum: 1),
+              options: (phase1_quorum: {phase1_quorum}, phase2_quorum: 1),
               actions: [\"propose L0 1 put k A\", \"propose L1 1 put k B\"])"
         );
         (
@@ -205,7 +205,7 @@ fn flexible_quorums_are_safe_only_if_they_intersect() {
 #[test]
 fn old_votes_count_when_a_ballot_is_reused() {
     let text = "(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1, clients: 0),
-        rules: (bugs: [reuse_ballot]),
+        options: (bugs: [reuse_ballot]),
         actions: [\"propose L0 1 put k A\",
             \"elect L0\", \"deliver L0>A0 p1a(0.0)\", \"deliver A0>L0 p1b(0.0, [])\",
             \"deliver L0>A0 p2a(0.0, 1, A)\", \"restart L0\"])";
@@ -218,7 +218,7 @@ fn old_votes_count_when_a_ballot_is_reused() {
 
 #[test]
 fn blocked_kinds_are_never_delivered() {
-    let text = "(format: 1, cluster: (acceptors: 1, leaders: 1), rules: (start: run))";
+    let text = "(format: 1, cluster: (acceptors: 1, leaders: 1), options: (start: run))";
     let start = final_state(text);
     let length_without = |kind: &str| {
         let search =
@@ -235,7 +235,7 @@ fn blocked_kinds_are_never_delivered() {
 #[test]
 fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided() {
     let counts =
-        |rules: &str| count_quiescent_states(&final_state(&stepped_scenario(rules, 1)).world);
+        |options: &str| count_quiescent_states(&final_state(&stepped_scenario(options, 1)).world);
     assert_eq!(counts("lower_p2b: exit"), (7, 3));
     assert_eq!(counts("lower_p2b: ignore"), (4, 0));
     assert_eq!(counts("p2a: at_least"), (1, 0));
@@ -245,17 +245,17 @@ fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided() {
 #[ignore = "a minute with --release"]
 fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided_with_two_leaders() {
     let counts =
-        |rules: &str| count_quiescent_states(&final_state(&stepped_scenario(rules, 2)).world);
+        |options: &str| count_quiescent_states(&final_state(&stepped_scenario(options, 2)).world);
     assert_eq!(
         ["lower_p2b: exit", "lower_p2b: ignore"].map(counts),
         [(132, 42), (47, 0)]
     );
 }
 
-fn stepped_scenario(rules: &str, leaders: usize) -> String {
+fn stepped_scenario(options: &str, leaders: usize) -> String {
     let proposals = ["\"propose L0 1 put k A\"", "\"propose L1 1 put k B\""][..leaders].join(", ");
     format!(
-        "(format: 1, rules: (start: run, local: stepped, {rules}), actions: [{proposals}],
+        "(format: 1, options: (start: run, local: stepped, {options}), actions: [{proposals}],
           cluster: (acceptors: 3, leaders: {leaders}, replicas: 1, clients: 0))"
     )
 }
@@ -263,7 +263,7 @@ fn stepped_scenario(rules: &str, leaders: usize) -> String {
 #[test]
 fn advance_returns_partway_through_expanding_a_state() {
     let start =
-        final_state("(format: 1, cluster: (acceptors: 40, leaders: 40), rules: (start: run))");
+        final_state("(format: 1, cluster: (acceptors: 40, leaders: 40), options: (start: run))");
     let mut search = BreadthFirstSearch::new(
         &start,
         unbounded_query(Goal::AgreementViolated, "drop,duplicate,crash,elect"),
@@ -297,7 +297,7 @@ fn search_visits_the_states_level_by_level() {
 #[test]
 fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
     let start = final_state(
-        r#"(format: 1, cluster: (replicas: 1), rules: (bugs: [pmax_lowest]),
+        r#"(format: 1, cluster: (replicas: 1), options: (bugs: [pmax_lowest]),
         actions: [
             "propose L0 1 put k A", "propose L1 1 put k B",
             "elect L0", "deliver L0>A0 p1a", "deliver L0>A1 p1a",

@@ -292,7 +292,7 @@ fn malicious_scenario_produces_one_short_error() {
             "huge",
             scenario("elect L0").replace(
                 "format: 1",
-                "format: 1, rules: (window: 99999999999999999999)",
+                "format: 1, options: (window: 99999999999999999999)",
             ),
         ),
         ("a megabyte of text", scenario(&"elect ".repeat(200_000))),

@@ -100,7 +100,7 @@ fn question_in_a_caption_is_answered_only_by_the_next_key() {
 
 #[test]
 fn lesson_about_garbage_collection_shows_the_gc_slot() {
-    let run = r#"Scenario(format: 1, rules: (garbage_collection: true),
+    let run = r#"Scenario(format: 1, options: (garbage_collection: true),
         actions: ["elect L0; Put a 1; deliver all"])"#;
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), run));
     Session::lesson(&lesson).press("end").shows("gc_slot");

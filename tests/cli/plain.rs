@@ -65,7 +65,7 @@ fn action_may_start_with_a_colon() {
 
 #[test]
 fn invariant_violation_is_reported() {
-    let lines = "rule bugs +accept_lower\nelect L1\ndeliver L1>A0\ndeliver L0>A0 p1a\nrule bugs +amnesia\ncrash A0\n";
+    let lines = "option bugs +accept_lower\nelect L1\ndeliver L1>A0\ndeliver L0>A0 p1a\noption bugs +amnesia\ncrash A0\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
         &["The ballot_num of A0 has dropped from 0.1 to 0."],
@@ -74,7 +74,7 @@ fn invariant_violation_is_reported() {
 
 #[test]
 fn violation_in_the_middle_of_a_line_is_announced() {
-    let lines = "rule bugs +ignore_pvalues\npropose L0 1 put a 1\nelect L0\ndeliver all\n\
+    let lines = "option bugs +ignore_pvalues\npropose L0 1 put a 1\nelect L0\ndeliver all\n\
         propose L1 1 put b 2\nelect L1\ndeliver all\n";
     let output = run_plain(&["sandbox"], lines);
     assert_in_order(&output, &["Violation at step"]);

@@ -157,8 +157,8 @@ fn report_is_printed_even_if_saving_fails() {
 fn unsafe_quorums_are_run_with_a_warning() {
     let directory = tempfile::tempdir().unwrap();
     for (phase1, is_safe) in [(2, false), (3, true)] {
-        let rules = format!("phase1_quorum: {phase1}, phase2_quorum: 1");
-        let text = format!(r#"(format: 1, rules: ({rules}), timetable: ["at 2s"])"#);
+        let options = format!("phase1_quorum: {phase1}, phase2_quorum: 1");
+        let text = format!(r#"(format: 1, options: ({options}), timetable: ["at 2s"])"#);
         std::fs::write(directory.path().join("run.ron"), text).unwrap();
         for (command, result) in [("simulate", "Invariants"), ("check", "ok")] {
             let output = paxoscope(directory.path(), &[command, "run.ron"]);

@@ -21,7 +21,7 @@ const fn weight(kind: ActionKind) -> usize {
         ActionKind::Elect => 20,
         ActionKind::Restart | ActionKind::Resend => 15,
         ActionKind::Crash | ActionKind::Heal | ActionKind::Ping | ActionKind::Timeout => 10,
-        ActionKind::Partition | ActionKind::Propose | ActionKind::Rule => 5,
+        ActionKind::Partition | ActionKind::Propose | ActionKind::Option => 5,
         ActionKind::Wipe | ActionKind::Slow | ActionKind::Wait => 2,
     }
 }
@@ -172,7 +172,7 @@ impl Schedule {
                 self.pick_enabled(world, Machine::all(world.cluster()).map(Action::Slow))
             }
             ActionKind::Propose => self.random_proposal(world),
-            ActionKind::Rule => self.random_option_change(world),
+            ActionKind::Option => self.random_option_change(world),
             ActionKind::Wipe => {
                 self.pick_enabled(world, Machine::all(world.cluster()).map(Action::Wipe))
             }

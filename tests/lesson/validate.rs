@@ -100,11 +100,11 @@ fn invalid_field_is_reported_at_its_position() {
     for (marked, expected) in [
         (lesson("pages: ^[]"), "has 0 pages"),
         (
-            lesson("cluster: ^(acceptors: 0), rules: (), pages: []"),
+            lesson("cluster: ^(acceptors: 0), options: (), pages: []"),
             "one acceptor",
         ),
         (
-            lesson("cluster: (), rules: ^(first_slot: 4000000000), pages: []"),
+            lesson("cluster: (), options: ^(first_slot: 4000000000), pages: []"),
             "first_slot",
         ),
         (page(r#"shows: [^"L5.active"]"#), "no such process"),

@@ -34,7 +34,7 @@ fn narration_is_accurate_in_thousands_of_runs() {
     }
 }
 
-/// Returns the `rules` field for the default protocol, each variant, each lost field and each bug.
+/// Returns the `options` field for the default protocol, each variant, each lost field and each bug.
 fn configurations() -> Vec<String> {
     let variants = [
         "",
@@ -61,9 +61,9 @@ fn configurations() -> Vec<String> {
 /// Plays one run per configuration, which checks the claims of every step, and returns the steps.
 fn random_steps(first_seed: u64) -> Vec<Step> {
     let mut steps = Vec::new();
-    for (seed, rules) in (first_seed..).zip(configurations()) {
+    for (seed, options) in (first_seed..).zip(configurations()) {
         // This bug has an effect only with an even number of acceptors.
-        let (acceptors, leaders) = if rules.contains("half_quorum") {
+        let (acceptors, leaders) = if options.contains("half_quorum") {
             (4, 3)
         } else {
             (2 + seed % 4, 2 + seed % 2)
@@ -76,7 +76,7 @@ fn random_steps(first_seed: u64) -> Vec<Step> {
             }
         };
         let mut run = Run::new(
-            &format!("cluster: ({cluster}, clients: 2), rules: ({rules})"),
+            &format!("cluster: ({cluster}, clients: 2), options: ({options})"),
             "",
         );
         let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());

@@ -113,7 +113,7 @@ fn leader_is_reported_as_stale_once_a_quorum_has_a_higher_ballot() {
 fn safety_status_escalates_to_a_safety_violation() {
     let header = |run: &Run| SafetyStatus::from_state(&run.state);
     let mut run = Run::new(
-        &format!("{RIVALS}, rules: (bugs: [ignore_pvalues])"),
+        &format!("{RIVALS}, options: (bugs: [ignore_pvalues])"),
         &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}"),
     );
     assert_eq!(header(&run).label(&notation()), "invariants hold");
@@ -148,7 +148,7 @@ fn safety_status_escalates_to_a_safety_violation() {
 #[test]
 fn safety_status_remembers_an_earlier_violation() {
     let script = "elect L0; deliver L0>A0; drop A0>L0; restart A0; deliver L0>A1";
-    let run = Run::new("rules: (bugs: [amnesia])", script);
+    let run = Run::new("options: (bugs: [amnesia])", script);
     assert_eq!(
         SafetyStatus::from_state(&run.state),
         SafetyStatus::ViolatedEarlier(Invariant::BallotNeverDecreases)

@@ -97,10 +97,10 @@ fn faults_and_timers_are_narrated() {
         restart L0
         partition A0 L0 | A1 A2 L1 R0 R1
         heal
-        rule bugs +amnesia
+        option bugs +amnesia
         restart A0
         wipe A1
-        rule window 3",
+        option window 3",
     );
     assert_snapshot!(transcript);
 }
@@ -143,7 +143,7 @@ fn full_window_is_attributed_to_the_missing_decision() {
         "request C0 put k a; deliver C0>R0; deliver R0>L0; {L0_IS_ELECTED};
         deliver L0>A0 p2a; deliver L0>A1 p2a; deliver A0>L0; deliver A1>L0; deliver L0>R1"
     );
-    let mut run = Run::new("rules: (window: 1)", &script);
+    let mut run = Run::new("options: (window: 1)", &script);
     assert_eq!(
         run.narrate(&notation(), "request C0 put k b; deliver C0>R0"),
         "R0 queues B: its window is full until it learns the decision for slot 1."
@@ -223,7 +223,7 @@ fn servers_crash_and_restart_as_a_whole() {
         run.narrate(&notation(), "restart S0"),
         "S0 restarts and recovers its state from disk."
     );
-    let mut run = Run::new("cluster: (servers: 3), rules: (start: run)", "crash S0");
+    let mut run = Run::new("cluster: (servers: 3), options: (start: run)", "crash S0");
     assert_eq!(
         run.narrate(&notation(), "restart S0"),
         "S0 restarts. L0 starts an election with ballot 1.0."
@@ -265,7 +265,7 @@ fn hidden_concepts_and_processes_are_not_mentioned() {
 
 #[test]
 fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
-    let fields = format!("{RIVALS}, rules: (bugs: [ignore_pvalues])");
+    let fields = format!("{RIVALS}, options: (bugs: [ignore_pvalues])");
     let script =
         format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}");
     let step = Run::new(&fields, &script).play("deliver A1>L1").unwrap();
@@ -328,7 +328,7 @@ fn new_leader_names_every_slot_that_it_must_propose_again() {
 #[test]
 fn new_leader_names_only_the_slots_of_the_configuration_that_adopted_it() {
     let run = Run::after_unchecked(
-        "cluster: (standby: 1, replicas: 1), rules: (window: 1)",
+        "cluster: (standby: 1, replicas: 1), options: (window: 1)",
         "elect L0; deliver all; reconfigure A0 A1 A3; deliver all; \
          put k a; deliver all; put k b; deliver all; restart L0; put k c; deliver all; \
          elect L0; phase1 L0 A0 A1; phase1 L0 A0; deliver L0>A1 p1a",
@@ -345,7 +345,7 @@ fn decision_that_opens_the_window_pairs_each_proposal_with_its_slot() {
     let decide = |slot| format!("deliver R0>L0 propose({slot}); deliver L0>A0; deliver A0>L0");
     let [first, second] = ["1, A", "2, B"].map(decide);
     let mut run = Run::new(
-        "cluster: (acceptors: 1, leaders: 1, replicas: 1), rules: (window: 2)",
+        "cluster: (acceptors: 1, leaders: 1, replicas: 1), options: (window: 2)",
         &format!("elect L0; deliver L0>A0; deliver A0>L0; {requests} {first}; {second}"),
     );
     run.play("deliver L0>R0 decision(2, B)");
@@ -358,7 +358,7 @@ fn decision_that_opens_the_window_pairs_each_proposal_with_its_slot() {
 #[test]
 fn promise_counts_although_a_p2a_made_the_acceptor_adopt_the_ballot() {
     let mut run = Run::after_unchecked(
-        "cluster: (standby: 1, replicas: 1, leaders: 1), rules: (p2a: at_least, window: 1)",
+        "cluster: (standby: 1, replicas: 1, leaders: 1), options: (p2a: at_least, window: 1)",
         "elect L0; phase1 L0 A0 A1; drop L0>A2; reconfigure A1 A2 A3; deliver all; \
          put k a; deliver C0>R0; deliver R0>L0; phase1 L0 A1",
     );

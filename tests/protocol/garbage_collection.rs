@@ -8,7 +8,7 @@ use super::run::Run;
 /// Returns a run in which L0 leads and collects garbage.
 fn collecting_run(cluster: &str) -> Run {
     let mut run = Run::new(&format!(
-        "cluster: ({cluster}), rules: (garbage_collection: true)"
+        "cluster: ({cluster}), options: (garbage_collection: true)"
     ));
     run.complete("elect L0");
     run
@@ -70,7 +70,7 @@ fn one_of_three_replicas_catches_up_from_its_peers() {
 fn collecting_is_unsafe_if_replicas_have_no_disk() {
     let mut run = Run::new(
         r#"cluster: (acceptors: 1, leaders: 1, replicas: 1), actions: ["propose L0 1 noop"],
-        rules: (garbage_collection: true,
+        options: (garbage_collection: true,
             stable: ["acceptor.ballot_num", "acceptor.accepted", "leader.ballot_num"])"#,
     );
     run.apply("elect L0; deliver L0>A0; deliver A0>L0; deliver L0>A0; deliver A0>L0");

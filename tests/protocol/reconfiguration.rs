@@ -29,7 +29,7 @@ use crate::rounds;
 /// Returns a run with a window of 2 in which `command` has been performed in slot 1.
 fn after_reconfiguration(standby: u8, command: &str) -> Run {
     let mut run = Run::new(&format!(
-        "cluster: (standby: {standby}), rules: (window: 2)"
+        "cluster: (standby: {standby}), options: (window: 2)"
     ));
     run.complete(&format!("elect L0; {command}"));
     run
@@ -105,7 +105,7 @@ fn five_acceptors_need_three_votes_and_tolerate_two_crashes() {
 
 #[test]
 fn running_cluster_shrinks_without_a_standby() {
-    let mut run = Run::new("cluster: (acceptors: 5), rules: (window: 2)");
+    let mut run = Run::new("cluster: (acceptors: 5), options: (window: 2)");
     run.complete("elect L0; noop; noop; noop; reconfigure A0 A1 A2; noop");
     assert_eq!(statuses(&run), [Member, Member, Member, Retired, Retired]);
     run.complete("crash A2; crash A3; crash A4; put k F; crash L0; elect L1; put k G");
@@ -116,7 +116,7 @@ fn running_cluster_shrinks_without_a_standby() {
 
 #[test]
 fn remark_names_the_slot_until_the_configuration_takes_effect() {
-    let mut run = Run::new("cluster: (standby: 2, replicas: 1), rules: (window: 2)");
+    let mut run = Run::new("cluster: (standby: 2, replicas: 1), options: (window: 2)");
     let remark =
         |run: &Run| pending_configuration_remark(&ViewOptions::default(), &run.state.world);
     run.complete("reconfigure A0 A1 A2 A3 A4");
@@ -190,7 +190,7 @@ fn suggested_reconfigurations_drop_crashed_acceptors_first() {
 
 #[test]
 fn default_schedule_makes_progress_without_the_old_configuration() {
-    let mut tree = tree_of("cluster: (standby: 3), rules: (window: 2)");
+    let mut tree = tree_of("cluster: (standby: 3), options: (window: 2)");
     for text in [
         "reconfigure A3 A4 A5",
         "noop",
@@ -204,7 +204,7 @@ fn default_schedule_makes_progress_without_the_old_configuration() {
 
 #[test]
 fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
-    let run = Run::new("cluster: (standby: 3), rules: (duplicate_request: answer)");
+    let run = Run::new("cluster: (standby: 3), options: (duplicate_request: answer)");
     let mut simulation = Simulation::new(run.state, TimingSettings::default()).unwrap();
     let mut now = Duration::ZERO;
     for text in [
@@ -254,7 +254,7 @@ fn invalid_reconfigurations_are_rejected_with_a_reason() {
         ("", "noop", "reconfigure A0 A1 A3", "there is no A3"),
         ("cluster: (servers: 3)", "noop", "reconfigure A0", "servers"),
         (
-            "rules: (phase1_quorum: 3)",
+            "options: (phase1_quorum: 3)",
             "noop",
             "reconfigure A0",
             "set for 3",
@@ -262,7 +262,7 @@ fn invalid_reconfigurations_are_rejected_with_a_reason() {
         (
             "",
             "reconfigure A0",
-            "rule window 4",
+            "option window 4",
             "the window can't change",
         ),
         (
@@ -285,7 +285,7 @@ fn invalid_reconfigurations_are_rejected_with_a_reason() {
         ),
         (
             "",
-            "noop; rule window 1",
+            "noop; option window 1",
             "reconfigure A0",
             "slot 5 may already be in use",
         ),
@@ -325,7 +325,7 @@ fn log_export_rejects_a_run_with_a_reconfiguration() {
 
 #[test]
 fn narration_follows_the_handover() {
-    let mut tree = tree_of("cluster: (standby: 1), rules: (window: 1)");
+    let mut tree = tree_of("cluster: (standby: 1), options: (window: 1)");
     apply_and_settle(&mut tree, "reconfigure A0 A1 A3");
     apply_and_settle(&mut tree, "put k B");
     let view = ViewOptions::default();
@@ -422,7 +422,7 @@ fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
         }
     }
     // The other values of these options give up liveness.
-    let options = "rule on_preempted wait; rule duplicate_request answer";
+    let options = "option on_preempted wait; option duplicate_request answer";
     tree.apply_line(&format!("{options}; put k last")).unwrap();
     settle(&mut tree);
     tree

@@ -12,10 +12,10 @@ use super::run::Run;
 fn after_first_command(volatile: &[StableField], replicas: u8) -> Run {
     let mut run = Run::new(&format!(
         "cluster: (acceptors: 1, leaders: 1, replicas: {replicas}),
-         rules: (duplicate_request: answer)"
+         options: (duplicate_request: answer)"
     ));
     for field in volatile {
-        run.apply(&format!("rule stable -{field}"));
+        run.apply(&format!("option stable -{field}"));
     }
     run.apply("elect L0");
     request(&mut run, "append k A");

@@ -17,7 +17,7 @@ fn elect(run: &mut Run, leader: &str) {
 #[test]
 fn acceptor_keeps_one_pvalue_per_slot() {
     let mut run = Run::new(
-        r#"rules: (state_reduction: true), actions: ["propose L0 1 put k A", "propose L0 2 put k B"]"#,
+        r#"options: (state_reduction: true), actions: ["propose L0 1 put k A", "propose L0 2 put k B"]"#,
     );
     elect(&mut run, "L0");
     elect(&mut run, "L1");
@@ -33,10 +33,10 @@ fn option_can_change_during_a_run_without_violating_a3() {
     let mut run = Run::new(r#"actions: ["propose L0 1 put k A"]"#);
     elect(&mut run, "L0");
     elect(&mut run, "L1");
-    run.apply("rule state_reduction true");
+    run.apply("option state_reduction true");
     elect(&mut run, "L1");
     assert_eq!(pvalues_at_first_acceptor(&run), ["(1.1, 1, A)"]);
-    run.apply("rule state_reduction false");
+    run.apply("option state_reduction false");
     elect(&mut run, "L1");
     assert_eq!(
         pvalues_at_first_acceptor(&run),

@@ -149,7 +149,7 @@ fn leader_that_answers_pings_is_not_replaced() {
 fn after_missed_p1a(lower_p2b: &str) -> RunTree {
     let mut run = sandbox(2);
     for line in [
-        &format!("rule lower_p2b {lower_p2b}"),
+        &format!("option lower_p2b {lower_p2b}"),
         "elect L0; phase1 L0 A0 A1; drop L0>A2; crash A1",
         "put k v; deliver all",
     ] {

@@ -87,7 +87,7 @@ fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
                   crash R1; put k a; deliver all; drop L0>R1; \
                   crash R0; crash A0; crash A1; restart L0; restart R1; deliver C0>R1";
     assert_eq!(
-        reason("cluster: (standby: 3), rules: (window: 2)", script),
+        reason("cluster: (standby: 3), options: (window: 2)", script),
         "L0 needs 1 more promise for ballot 1.0, but A0 and A1 are down."
     );
 }
@@ -98,7 +98,7 @@ fn replica_that_missed_a_collected_slot_needs_its_peers() {
                   crash R0; crash R1; restart R2; put k b";
     assert_eq!(
         reason(
-            "cluster: (replicas: 3), rules: (garbage_collection: true)",
+            "cluster: (replicas: 3), options: (garbage_collection: true)",
             script
         ),
         "R2 needs slot 1's decision, but R0 and R1 are down. \

@@ -33,7 +33,7 @@ fn longest_gap(simulation: &Simulation, start: u64, end: u64) -> Duration {
 #[test]
 fn scout_of_a_retired_configuration_does_not_hold_up_a_commander() {
     let run = play(
-        r#"cluster: (standby: 3), rules: (duplicate_request: answer), timetable: [
+        r#"cluster: (standby: 3), options: (duplicate_request: answer), timetable: [
             "at 2s: reconfigure A3 A4 A5",
             "at 10s: crash A0; crash A1; crash A2; crash A5",
             "at 14s: crash leader",

@@ -10,7 +10,7 @@ const DUELING_CLUSTER: &str = "leaders: 3, clients: 2";
 
 fn scenario(cluster: &str, window: u32, lines: &[&str]) -> Scenario {
     let text = format!(
-        "(format: 1, cluster: ({cluster}), rules: (duplicate_request: answer, window: {window}), \
+        "(format: 1, cluster: ({cluster}), options: (duplicate_request: answer, window: {window}), \
          timetable: {lines:?})"
     );
     Scenario::parse("timetable.ron", &text).unwrap()
@@ -53,7 +53,7 @@ fn duel_stalls_and_back_off_ends_it(seed: u64) {
 #[test]
 fn duel_needs_neither_a_third_leader_nor_a_log() {
     let lines = [
-        "at 0s with back-off=at-once: rule garbage_collection true",
+        "at 0s with back-off=at-once: option garbage_collection true",
         "at 5s",
     ];
     let duel = scenario("leaders: 2, clients: 2", 5, &lines);
@@ -111,7 +111,7 @@ fn failover_grows_with_the_log(seed: u64) {
 fn garbage_collection_keeps_failover_short(seed: u64) {
     let gap = |crash: u64| {
         let lines = [
-            "at 0s: rule garbage_collection true",
+            "at 0s: option garbage_collection true",
             &format!("at {crash}s: crash leader"),
             &format!("at {}s", crash + 5),
         ];

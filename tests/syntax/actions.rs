@@ -59,20 +59,20 @@ fn actions_round_trip_through_their_canonical_text() {
         ("partition R0 | R1 | C0", "partition C0 | R0 | R1"),
         ("partition L0", "partition C0 R0 R1 L1 A0 A1 A2 | L0"),
         ("heal", "heal"),
-        ("rule on_preempted rescout", "rule on_preempted rescout"),
-        ("rule p2a at_least", "rule p2a at_least"),
-        ("rule lower_p2b exit", "rule lower_p2b exit"),
-        ("rule window 3", "rule window 3"),
-        ("rule local stepped", "rule local stepped"),
+        ("option on_preempted rescout", "option on_preempted rescout"),
+        ("option p2a at_least", "option p2a at_least"),
+        ("option lower_p2b exit", "option lower_p2b exit"),
+        ("option window 3", "option window 3"),
+        ("option local stepped", "option local stepped"),
         (
-            "rule duplicate_request answer",
-            "rule duplicate_request answer",
+            "option duplicate_request answer",
+            "option duplicate_request answer",
         ),
         (
-            "rule stable -acceptor.accepted",
-            "rule stable -acceptor.accepted",
+            "option stable -acceptor.accepted",
+            "option stable -acceptor.accepted",
         ),
-        ("rule stable +replica.app", "rule stable +replica.app"),
+        ("option stable +replica.app", "option stable +replica.app"),
     ];
     for (text, printed) in table {
         let action = parse_action(text, &world).unwrap_or_else(|error| panic!("{text}: {error}"));
@@ -124,15 +124,15 @@ fn invalid_actions_report_their_cause() {
         "partition A0 | | A1",
         "partition A0 | A0",
         "partition A0 | B1",
-        "rule",
-        "rule on_preemptd wait",
-        "rule on_preempted waits",
-        "rule on_preempted",
-        "rule window 0",
-        "rule first_slot 0",
-        "rule stable acceptor.accepted",
-        "rule stable -acceptor.acepted",
-        "rule local xyzzy",
+        "option",
+        "option on_preemptd wait",
+        "option on_preempted waits",
+        "option on_preempted",
+        "option window 0",
+        "option first_slot 0",
+        "option stable acceptor.accepted",
+        "option stable -acceptor.acepted",
+        "option local xyzzy",
         "elect L0\nelect L1",
         "put k a;b",
         "elect \u{1b}[2J",
@@ -147,7 +147,7 @@ fn invalid_actions_report_their_cause() {
 #[test]
 fn ambiguous_p2bs_are_distinguished_by_command() {
     let world = world_after(
-        r#"(format: 1, rules: (stable: ["acceptor.ballot_num", "acceptor.accepted"]), actions: [
+        r#"(format: 1, options: (stable: ["acceptor.ballot_num", "acceptor.accepted"]), actions: [
             "request C0 put k1 v1", "request C0 put k2 v2",
             "deliver C0>R0 request(A)", "deliver C0>R1 request(B)",
             "elect L0", "deliver L0>A0", "deliver L0>A1", "duplicate A0>L0", "duplicate A1>L0",

@@ -44,7 +44,7 @@ fn invalid_scenarios_report_a_source_excerpt() {
         "(format: 1, actions: [\"elect L0])",
         "(format: 1, cluster: 3)",
         "(format: 1, cluster: (acceptors: 300))",
-        "(format: 1, rules: (p2a: at_lest))",
+        "(format: 1, options: (p2a: at_lest))",
         "(format: 1, workload: [\"C0 pt k v\"])",
         "(format: 1, title: \"\u{202e}\")",
         "(format: 1) /* unclosed",
@@ -85,7 +85,7 @@ fn invalid_lesson_pages_report_a_source_excerpt() {
 #[test]
 fn truncated_files_are_rejected_without_panicking() {
     let text = r#"Scenario(format: 1, title: "é", /* é */ cluster: (acceptors: Some(3)),
-        rules: (bugs: [amnesia]), actions: ["elect L0"], at: (run: 0, step: 1))"#;
+        options: (bugs: [amnesia]), actions: ["elect L0"], at: (run: 0, step: 1))"#;
     assert!(Scenario::parse("test.ron", text).is_ok());
     for (length, _) in text.char_indices() {
         let truncated = &text[..length];

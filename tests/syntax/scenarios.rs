@@ -8,7 +8,7 @@ fn scenarios_round_trip() {
         "(format: 1)",
         include_str!("../scenarios/worked_trace.ron"),
         r##"Scenario(format: 1, title: "say \"x\" \\ ü", cluster: (clients: 2, acceptors: 5),
-            rules: (stable: [], first_slot: 0, window: 9, p2a: at_least,
+            options: (stable: [], first_slot: 0, window: 9, p2a: at_least,
                 lower_p2b: exit, duplicate_request: answer),
             workload: ["C0 put k v", "C0 noop"],
             actions: [r#"elect L0"#, /* a */ "elect\u{20}L1" // b

@@ -11,11 +11,11 @@ fn replay_names_the_broken_rule_and_does_not_deviate() {
     for (fault, rule) in [
         ("deliver L0>A0, wipe A0", "survives a crash"),
         (
-            "rule bugs +forget_ballot, deliver L0>A0, crash A0",
+            "option bugs +forget_ballot, deliver L0>A0, crash A0",
             "ballot",
         ),
         (
-            "rule stable -leader.ballot_num, restart L0",
+            "option stable -leader.ballot_num, restart L0",
             "stable storage",
         ),
     ] {
@@ -36,7 +36,7 @@ fn replay_names_the_broken_rule_and_does_not_deviate() {
 #[test]
 fn replay_blames_the_bug_that_took_effect() {
     let faulty = run_after(
-        "rule bugs +amnesia, rule bugs +scout_quorum1, rule bugs +ignore_pvalues, \
+        "option bugs +amnesia, option bugs +scout_quorum1, option bugs +ignore_pvalues, \
          elect L0, deliver L0>A0, deliver A0>L0",
     );
     let replay = BugFreeReplayPlan::new(&faulty).unwrap();
@@ -45,7 +45,7 @@ fn replay_blames_the_bug_that_took_effect() {
 
 #[test]
 fn replay_does_not_blame_a_step_for_a_faulty_initial_state() {
-    let text = "(format: 1, rules: (start: run, bugs: [no_tiebreak]))";
+    let text = "(format: 1, options: (start: run, bugs: [no_tiebreak]))";
     let mut run = RunTree::new(Scenario::parse("test", text).unwrap().setup).unwrap();
     run.apply_line("deliver L0>A0").unwrap();
     assert!(BugFreeReplayPlan::new(&run).is_none());

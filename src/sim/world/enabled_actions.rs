@@ -54,7 +54,7 @@ impl World {
             ActionKind::Heal => Vec::from_iter(self.has_network_fault().then_some(Action::Heal)),
             ActionKind::Partition
             | ActionKind::Slow
-            | ActionKind::Rule
+            | ActionKind::Option
             | ActionKind::Propose
             | ActionKind::Wipe
             | ActionKind::Wait => Vec::new(),
