@@ -20,7 +20,7 @@ fn put() -> Action {
         key: "k1".into(),
         value: "v1".into(),
     };
-    Action::Request(ClientId(0), op)
+    Action::Submit(ClientId(0), op)
 }
 
 /// Deliveries per second in a short run, with more and more bookkeeping.

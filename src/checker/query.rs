@@ -116,7 +116,7 @@ impl Budget {
         ActionKind::Resend,
         ActionKind::Ping,
         ActionKind::Timeout,
-        ActionKind::Request,
+        ActionKind::Submit,
     ];
 
     /// Sets the limit for `kind`. Both `None` and 255 mean unlimited.

@@ -163,7 +163,7 @@ fn unique_title(name: &str, taken: &mut BTreeSet<String>) -> String {
 
 /// Returns `true` if `step` submits a command or changes a replica.
 fn involves_replica(step: &Step) -> bool {
-    let is_request = matches!(step.action, Action::Request(..) | Action::RetryRequest(..));
+    let is_request = matches!(step.action, Action::Submit(..) | Action::Resubmit(..));
     is_request || step.before.world.replicas() != step.after.world.replicas()
 }
 

@@ -163,7 +163,7 @@ impl Task {
             }
         }
         let as_request = |action: &Action| match action.clone() {
-            Action::Request(client, op) => Some(ClientRequest { client, op }),
+            Action::Submit(client, op) => Some(ClientRequest { client, op }),
             _ => None,
         };
         left.into_iter().filter_map(as_request).collect()
@@ -186,10 +186,9 @@ impl Task {
             (None, _) => Some(0),
             (Some(Some(limit)), _) => Some(limit.saturating_sub(summary.times_used(kind))),
             // These run out by themselves. The others need a bound.
-            (
-                _,
-                ActionKind::Deliver | ActionKind::Drop | ActionKind::Request | ActionKind::Heal,
-            ) => None,
+            (_, ActionKind::Deliver | ActionKind::Drop | ActionKind::Submit | ActionKind::Heal) => {
+                None
+            }
             (_, ActionKind::Restart) => Some(estimate + world.crashed_machines().count()),
             _ => Some(estimate),
         }
@@ -205,7 +204,7 @@ impl Task {
     fn is_search_exhaustive(&self) -> bool {
         self.rules.allowed.iter().all(|(kind, limit)| match kind {
             ActionKind::Deliver | ActionKind::Drop | ActionKind::Heal => true,
-            ActionKind::Request => false,
+            ActionKind::Submit => false,
             _ => limit.is_some() && Budget::SEARCHED_KINDS.contains(kind),
         })
     }

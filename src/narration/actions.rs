@@ -40,11 +40,11 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
         }
         Action::Drop(envelope) => network_fault_label(view, "drops", envelope),
         Action::Duplicate(envelope) => network_fault_label(view, "duplicates", envelope),
-        Action::Request(client, op) => format!(
+        Action::Submit(client, op) => format!(
             "{client} submits a command: {}",
             view.notation(Detail::Full).op(op)
         ),
-        Action::RetryRequest(client, command) => {
+        Action::Resubmit(client, command) => {
             format!("{client} resubmits {}", view.command_name(*command))
         }
         Action::StartElection(leader) => format!("{leader} starts an election"),

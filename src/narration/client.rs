@@ -39,7 +39,7 @@ fn describe_submission(
 ) -> StepDescription {
     let name = view.command_name(command);
     match &step.action {
-        Action::Request(_, op) => StepDescription {
+        Action::Submit(_, op) => StepDescription {
             text: format!(
                 "{id} submits command {name}: {}.",
                 view.notation(Detail::Full).op(op)

@@ -86,7 +86,7 @@ fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
 
 fn describe_action(view: &ViewOptions, step: &Step) -> StepDescription {
     match &step.action {
-        Action::Request(id, _) | Action::RetryRequest(id, _) => {
+        Action::Submit(id, _) | Action::Resubmit(id, _) => {
             client::describe_client_step(view, step, *id)
         }
         Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => {

@@ -16,9 +16,9 @@ use crate::protocol::{
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Action {
     /// A client sends a new command to every replica.
-    Request(ClientId, Op),
+    Submit(ClientId, Op),
     /// A client sends one of its earlier commands again.
-    RetryRequest(ClientId, CommandId),
+    Resubmit(ClientId, CommandId),
     /// A leader starts phase 1 with a new ballot.
     StartElection(LeaderId),
     /// The leader that owns this ballot starts phase 1 with it.
@@ -92,7 +92,7 @@ impl Action {
     /// Returns the kind of this action.
     pub const fn kind(&self) -> ActionKind {
         match self {
-            Self::Request(..) | Self::RetryRequest(..) => ActionKind::Request,
+            Self::Submit(..) | Self::Resubmit(..) => ActionKind::Submit,
             Self::StartElection(_) | Self::StartElectionWith(_) => ActionKind::Elect,
             Self::Propose(_) => ActionKind::Propose,
             Self::Deliver(_) => ActionKind::Deliver,
@@ -115,7 +115,7 @@ impl Action {
     /// Returns what this action amounts to for an observer.
     pub fn class(&self) -> ActionClass<'_> {
         match *self {
-            Self::Request(client, _) => ActionClass::Initiative(client.into()),
+            Self::Submit(client, _) => ActionClass::Initiative(client.into()),
             Self::StartElection(leader)
             | Self::StartElectionWith(Ballot { leader, .. })
             | Self::Timeout(leader)
@@ -123,7 +123,7 @@ impl Action {
             | Self::Propose(DirectProposal { leader, .. }) => {
                 ActionClass::Initiative(leader.into())
             }
-            Self::RetryRequest(client, _) => ActionClass::Retransmission(client.into()),
+            Self::Resubmit(client, _) => ActionClass::Retransmission(client.into()),
             Self::Resend(process) => ActionClass::Retransmission(process),
             Self::Ping(leader) => ActionClass::Ping(leader),
             Self::Deliver(ref envelope) => ActionClass::Delivery(envelope),
@@ -206,9 +206,9 @@ impl Action {
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 pub enum ActionKind {
-    /// A client submits a command: `request C0 put k1 v1`, or `get k1`, `append k1 v1` or `noop`.
-    /// `request C0 A` retries command A.
-    Request,
+    /// A client submits a command: `submit C0 put k1 v1`, or `get k1`, `append k1 v1` or `noop`.
+    /// `submit C0 A` retries command A.
+    Submit,
     /// A leader starts phase 1: `elect L0`, or `elect L1 5.1` to pick the ballot.
     Elect,
     /// A leader is handed a proposal for a slot: `propose L0 1 put k1 v1`.

@@ -173,7 +173,7 @@ pub(super) fn follow_client(
         if is_performed && answers_once {
             wait(WaitCause::AlreadyAnswered(replica.id.into()))
         } else if is_performed || !replica.proposals.contains_key(&replica.slot_out) {
-            wait(WaitCause::Delayed(Action::RetryRequest(client, command)))
+            wait(WaitCause::Delayed(Action::Resubmit(client, command)))
         } else {
             follow_replica(world, replica)
         }

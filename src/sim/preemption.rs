@@ -180,7 +180,7 @@ impl TakeoverGoal {
         let mut feeding: Vec<&Envelope> = messages.filter(|it| self.may_feed_target(it)).collect();
         feeding.sort_by_key(|envelope| envelope.to != self.target.into());
         let deliveries = feeding.into_iter().cloned().map(Action::Deliver);
-        let request = next_client_request(world).map(|it| Action::Request(it.client, it.op));
+        let request = next_client_request(world).map(|it| Action::Submit(it.client, it.op));
         let mut candidates = deliveries.chain(request);
         candidates.find(|action| self.leads_to_rejected_p2a(world, action))
     }

@@ -29,7 +29,7 @@ pub(crate) fn recovery_action(
         return Some(next_action_toward_election(world, leader, pinger));
     }
     let client = clients_in_turn_order(world).find(|&client| can_submit(world, client))?;
-    (workload == CommandSubmissionMode::Continuous).then(|| Action::Request(client, next_op(world)))
+    (workload == CommandSubmissionMode::Continuous).then(|| Action::Submit(client, next_op(world)))
 }
 
 /// Repeats the p1a of an active leader for an acceptor that would keep rejecting its p2a messages.

@@ -28,8 +28,8 @@ const MULTI_STEP_VERBS: [&str; 2] = ["phase1", "phase2"];
 pub fn format_action(action: &Action, world: &World) -> String {
     let verb = action.kind();
     match action {
-        Action::Request(client, op) => format!("{verb} {client} {op}"),
-        Action::RetryRequest(client, command) => format!("{verb} {client} {command}"),
+        Action::Submit(client, op) => format!("{verb} {client} {op}"),
+        Action::Resubmit(client, command) => format!("{verb} {client} {command}"),
         Action::StartElection(leader) | Action::Ping(leader) | Action::Timeout(leader) => {
             format!("{verb} {leader}")
         }
@@ -77,9 +77,9 @@ pub fn parse_action(text: &str, world: &World) -> Result<Action, ActionError> {
 }
 
 fn parse_action_kind(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
-    // `Put k1 v1` is short for `request Put k1 v1`.
+    // `Put k1 v1` is short for `submit Put k1 v1`.
     if is_operation_name(lexer.peek()) {
-        return Ok(ActionKind::Request);
+        return Ok(ActionKind::Submit);
     }
     let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
     ActionKind::from_name(&verb.to_ascii_lowercase()).ok_or_else(|| {
@@ -94,7 +94,7 @@ fn parse_arguments(
     world: &World,
 ) -> Result<Action, ActionError> {
     Ok(match kind {
-        ActionKind::Request => parse_request_arguments(lexer, world)?,
+        ActionKind::Submit => parse_request_arguments(lexer, world)?,
         ActionKind::Elect => parse_election(lexer)?,
         ActionKind::Propose => Action::Propose(parse_proposal_arguments(lexer)?),
         ActionKind::Ping => Action::Ping(lexer.expect_id(EXPECTED_LEADER)?),
@@ -153,8 +153,8 @@ fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Actio
         None => default_client(world),
     };
     Ok(match parse_op_or_command_id(lexer)? {
-        NewOrExistingCommand::New(op) => Action::Request(client, op),
-        NewOrExistingCommand::Existing(command) => Action::RetryRequest(client, command),
+        NewOrExistingCommand::New(op) => Action::Submit(client, op),
+        NewOrExistingCommand::Existing(command) => Action::Resubmit(client, command),
     })
 }
 

@@ -78,7 +78,7 @@ const GLOSSARY: &[(&str, &str)] = &[
 #[rustfmt::skip]
 const ACTIONS: &[(&str, &str)] = &[
     ("put k1 v1", "Submit a command. Also: get k1, append k1 v2."),
-    ("request C1 get k1", "Submit a command from a given client."),
+    ("submit C1 get k1", "Submit a command from a given client."),
     ("elect L1", "Start an election. `elect L1 5.1` sets the ballot."),
     ("preempt L0", "Let a rival take over; Space steps through it."),
     ("deliver L0>A1", "Deliver a message, or every one with `deliver all`."),

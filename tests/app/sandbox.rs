@@ -489,7 +489,7 @@ fn saving_under_a_name_writes_a_file_and_names_the_saved_run() {
         });
         let (path, contents) = written.expect("a file is written");
         assert_eq!(path, "next-year.ron");
-        assert!(contents.contains("request C0"), "{contents}");
+        assert!(contents.contains("submit C0"), "{contents}");
         let runs = session.app.library.saved_runs.iter();
         assert_eq!(
             runs.map(|run| &run.title).collect::<Vec<_>>(),

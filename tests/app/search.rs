@@ -109,7 +109,7 @@ fn run_that_hands_a_leader_a_command_says_so() {
     let mut run = run_of("put k v; elect L0; deliver all");
     let before = ask(&mut Session::run(&run), "A is chosen for slot 2");
     assert!(before.starts_with("Yes") && before.contains(HANDED));
-    run.apply_line("request C0 A").unwrap();
+    run.apply_line("submit C0 A").unwrap();
     let after = ask(&mut Session::run(&run), "A is chosen for slot 2");
     assert_eq!(after, "Yes, in 4 steps: A is chosen for slot 2.");
 }
@@ -287,7 +287,7 @@ fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
         let text = std::fs::read_to_string(format!("tests/scenarios/bugs/{name}.ron")).unwrap();
         let mut run = run_from_scenario(&Scenario::parse(name, &text).unwrap()).unwrap();
         run.jump_to_step(0);
-        while let Some(Action::Propose(_) | Action::Request(..)) = run.next_action() {
+        while let Some(Action::Propose(_) | Action::Submit(..)) = run.next_action() {
             run.forward();
         }
         run.clear_redo();

@@ -254,9 +254,9 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
             }
         }
     }
-    if kind == ActionKind::Request {
+    if kind == ActionKind::Submit {
         let clients = world.cluster().clients();
-        actions.extend(clients.map(|client| Action::Request(client, Op::Noop)));
+        actions.extend(clients.map(|client| Action::Submit(client, Op::Noop)));
     }
     actions
 }
@@ -266,9 +266,9 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
 /// A uniform choice seldom gets a vote through, so most steps deliver a message of the highest
 /// ballot, and a `p2a` is often followed by an election, which leaves its vote in the minority.
 fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
-    use ActionKind::{Deliver, Drop, Duplicate, Elect, Propose, Request, Resend, Restart};
+    use ActionKind::{Deliver, Drop, Duplicate, Elect, Propose, Resend, Restart, Submit};
     const ANY: &[ActionKind] = &[
-        Deliver, Deliver, Drop, Drop, Duplicate, Propose, Request, Resend, Restart,
+        Deliver, Deliver, Drop, Drop, Duplicate, Propose, Submit, Resend, Restart,
     ];
     let mut lines = Vec::new();
     let other_one_in = 3 + rng.next_below(6);

@@ -99,7 +99,7 @@ fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
         let enabled = world.enabled_actions();
         let fault_free: Vec<&Action> = enabled
             .iter()
-            .filter(|action| matches!(action, Action::Deliver(_) | Action::Request(..)))
+            .filter(|action| matches!(action, Action::Deliver(_) | Action::Submit(..)))
             .collect();
         let action = if rng.next_below(3) > 0 {
             rng.pick(&fault_free).copied()
@@ -148,8 +148,8 @@ fn random_budget(rng: &mut Rng) -> String {
         "elect",
         "resend",
         "timeout",
-        "request",
-        "request",
+        "submit",
+        "submit",
     ] {
         if rng.next_below(6) == 0 && !list.iter().any(|item: &String| item.starts_with(name)) {
             list.push(match rng.next_below(6) {

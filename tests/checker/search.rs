@@ -61,7 +61,7 @@ const SMALL: &[(&str, &str)] = &[
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 1),
             workload: ["C0 put k v"])"#,
-        "request,elect=2",
+        "submit,elect=2",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 2, leaders: 1, replicas: 1),
@@ -78,7 +78,7 @@ const SMALL: &[(&str, &str)] = &[
         r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2),
             options: (window: 1),
             workload: ["C0 put k v"])"#,
-        "request,elect",
+        "submit,elect",
     ),
     (
         r#"(format: 1, cluster: (acceptors: 1, leaders: 2, replicas: 1),
@@ -99,7 +99,7 @@ const SMALL: &[(&str, &str)] = &[
         r#"(format: 1, cluster: (servers: 1),
             options: (start: run),
             workload: ["C0 put k v"])"#,
-        "request,elect",
+        "submit,elect",
     ),
     (
         r#"(format: 1, cluster: (servers: 2, clients: 0),
@@ -138,7 +138,7 @@ const MEDIUM: &[(&str, &str)] = &[
         r#"(format: 1, cluster: (acceptors: 1, leaders: 1, replicas: 2),
             options: (window: 1),
             workload: ["C0 put k v", "C0 get k"])"#,
-        "request,elect",
+        "submit,elect",
     ),
 ];
 

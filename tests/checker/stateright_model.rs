@@ -13,12 +13,12 @@ pub(crate) type Allowance = Vec<(ActionKind, Option<u8>)>;
 
 /// Parses a list such as `drop,elect=2,crash=*`.
 ///
-/// A bare name means once, except that `request` means the whole workload.
+/// A bare name means once, except that `submit` means the whole workload.
 pub(crate) fn parse_allowance(text: &str) -> Allowance {
     let parse_entry = |entry: &str| {
         let (name, limit) = match entry.split_once('=') {
             Some((name, limit)) => (name, limit.parse().ok()),
-            None if entry == "request" => (entry, None),
+            None if entry == "submit" => (entry, None),
             None => (entry, Some(1)),
         };
         (ActionKind::from_name(name).unwrap(), limit)

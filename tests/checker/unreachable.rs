@@ -56,7 +56,7 @@ fn performed_command_is_never_chosen_for_another_slot() {
     for seed in 0..rounds(30) {
         let rng = &mut Rng::new(seed);
         let mut state = State::new(&setup).unwrap();
-        let mut allowance = parse_allowance("request,elect=2,duplicate,resend");
+        let mut allowance = parse_allowance("submit,elect=2,duplicate,resend");
         let mut goals: Vec<Goal> = Vec::new();
         for step in 0..200 {
             if step == 100 {

@@ -282,7 +282,7 @@ fn malicious_scenario_produces_one_short_error() {
         ("an escaped escape", scenario("\\u{1b}]0;evil\\u{7}")),
         (
             "an escape in a request",
-            scenario("request C0 put \\u{1b}[2J v"),
+            scenario("submit C0 put \\u{1b}[2J v"),
         ),
         (
             "deep",

@@ -16,7 +16,7 @@ const fn weight(kind: ActionKind) -> usize {
     match kind {
         ActionKind::Deliver => 800,
         ActionKind::Drop => 60,
-        ActionKind::Request => 30,
+        ActionKind::Submit => 30,
         ActionKind::Duplicate => 25,
         ActionKind::Elect => 20,
         ActionKind::Restart | ActionKind::Resend => 15,
@@ -29,7 +29,7 @@ const fn weight(kind: ActionKind) -> usize {
 /// The kinds of action that every schedule includes.
 const BASIC_KINDS: [ActionKind; 6] = [
     ActionKind::Deliver,
-    ActionKind::Request,
+    ActionKind::Submit,
     ActionKind::Elect,
     ActionKind::Timeout,
     ActionKind::Restart,
@@ -43,7 +43,7 @@ const CONGESTION_LIMIT: usize = 120;
 const MAX_DRAWS: usize = 16;
 
 const KINDS_THAT_ADD_MESSAGES: [ActionKind; 7] = [
-    ActionKind::Request,
+    ActionKind::Submit,
     ActionKind::Propose,
     ActionKind::Ping,
     ActionKind::Elect,
@@ -130,7 +130,7 @@ impl Schedule {
     fn next_fair(&mut self, world: &World) -> Option<Action> {
         let request = world
             .next_workload_request()
-            .map(|request| Action::Request(request.client, request.op.clone()));
+            .map(|request| Action::Submit(request.client, request.op.clone()));
         if request.is_none() && pending_command(world).is_none() {
             return None;
         }
@@ -164,7 +164,7 @@ impl Schedule {
             ActionKind::Deliver => self.random_message(world, can_deliver).map(Action::Deliver),
             ActionKind::Drop => self.random_message(world, can_drop).map(Action::Drop),
             ActionKind::Duplicate => self.random_message(world, can_drop).map(Action::Duplicate),
-            ActionKind::Request => self.random_request(world),
+            ActionKind::Submit => self.random_request(world),
             ActionKind::Partition => self.random_partition(world).map(Action::Partition),
             ActionKind::Heal => world.has_network_fault().then_some(Action::Heal),
             ActionKind::Wait => Some(Action::Wait),
@@ -241,7 +241,7 @@ impl Schedule {
         if let Some(next) = world.next_workload_request() {
             return world
                 .is_up(next.client.into())
-                .then(|| Action::Request(next.client, next.op.clone()));
+                .then(|| Action::Submit(next.client, next.op.clone()));
         }
         if self.generated_requests >= self.max_generated_requests {
             return None;
@@ -259,7 +259,7 @@ impl Schedule {
             0 => Op::Get { key },
             _ => Op::Put { key, value },
         };
-        Some(Action::Request(client, op))
+        Some(Action::Submit(client, op))
     }
 
     /// Assigns each machine to one of two groups, or leaves it connected to both.

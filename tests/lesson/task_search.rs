@@ -48,21 +48,21 @@ impl Attempt {
 
 #[test]
 fn request_is_searched_even_if_the_setup_issued_an_identical_one() {
-    let task = r#"goal: InFlight("request(B)"), allow: [request, drop],
-        solution: ["request C0 put k v"]"#;
-    let attempt = Attempt::new("request C0 put k v", task, &["drop C0>R0 request(A)"]);
+    let task = r#"goal: InFlight("request(B)"), allow: [submit, drop],
+        solution: ["submit C0 put k v"]"#;
+    let attempt = Attempt::new("submit C0 put k v", task, &["drop C0>R0 request(A)"]);
     assert_eq!(attempt.dead_end_reason(), None);
-    assert_eq!(attempt.hint().as_deref(), Some("request C0 put k v"));
+    assert_eq!(attempt.hint().as_deref(), Some("submit C0 put k v"));
 }
 
 #[test]
 fn request_is_searched_as_often_as_the_solution_repeats_it() {
-    let task = r#"goal: InFlight("request(B)"), allow: [request, drop],
-        solution: ["request C0 put k v", "request C0 put k v"]"#;
-    let steps = ["request C0 put k v", "drop C0>R0 request(A)"];
+    let task = r#"goal: InFlight("request(B)"), allow: [submit, drop],
+        solution: ["submit C0 put k v", "submit C0 put k v"]"#;
+    let steps = ["submit C0 put k v", "drop C0>R0 request(A)"];
     let attempt = Attempt::new("elect L0", task, &steps);
     assert_eq!(attempt.dead_end_reason(), None);
-    assert_eq!(attempt.hint().as_deref(), Some("request C0 put k v"));
+    assert_eq!(attempt.hint().as_deref(), Some("submit C0 put k v"));
 }
 
 #[test]
@@ -95,7 +95,7 @@ fn crash_is_no_dead_end_if_the_task_allows_restarts() {
 fn delivery_limit_is_exact_when_other_actions_are_allowed() {
     let task = r#"goal: Active("L0"), allow: [deliver, drop], limits: {deliver: 2},
         solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
-    let setup = "elect L0; request C0 put k v";
+    let setup = "elect L0; submit C0 put k v";
     let attempt = Attempt::new(setup, task, &["deliver C0>R0 request"]);
     assert_eq!(
         attempt.dead_end_reason().as_deref(),

@@ -223,7 +223,7 @@ fn receiving_leader_before_and_after(step: &Step) -> Option<[&Leader; 2]> {
 fn actor(action: &Action) -> Option<Machine> {
     match action {
         Action::Deliver(envelope) => Some(envelope.to.into()),
-        Action::Request(id, _) | Action::RetryRequest(id, _) => Some((*id).into()),
+        Action::Submit(id, _) | Action::Resubmit(id, _) => Some((*id).into()),
         Action::Crash(machine) | Action::Restart(machine) | Action::Wipe(machine) => Some(*machine),
         Action::Resend(id) => Some((*id).into()),
         Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => Some((*id).into()),

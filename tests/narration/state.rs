@@ -55,7 +55,7 @@ fn status_counts_only_replies_that_have_arrived() {
 fn status_does_not_count_standby_acceptors_as_replies() {
     let mut run = Run::new(
         "cluster: (standby: 2)",
-        "request C0 put k a; deliver C0>R0; deliver R0>L0; elect L0",
+        "submit C0 put k a; deliver C0>R0; deliver R0>L0; elect L0",
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
@@ -79,7 +79,7 @@ fn status_shows_preemption_and_pending_slots() {
         RIVALS,
         &format!(
             "{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A0 p2a; deliver A0>L0;
-            request C0 put k c; deliver C0>R0"
+            submit C0 put k c; deliver C0>R0"
         ),
     );
     let line = |process: &str| {
@@ -160,7 +160,7 @@ fn two_slots_in_phase_2() -> Run {
     Run::new(
         "cluster: (clients: 2)",
         &format!(
-            "request C0 put k a; request C1 put k b; deliver C0>R0; deliver C1>R0;
+            "submit C0 put k a; submit C1 put k b; deliver C0>R0; deliver C1>R0;
             deliver R0>L0 propose(1, A); deliver R0>L0; {L0_IS_ELECTED}"
         ),
     )

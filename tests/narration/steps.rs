@@ -38,7 +38,7 @@ fn transcript(mut run: Run, script: &str) -> String {
 fn request_is_narrated_from_submission_to_response() {
     let transcript = transcript(
         Run::new("cluster: (clients: 2)", ""),
-        "request C0 put k1 v1
+        "submit C0 put k1 v1
         deliver C0>R0
         deliver R0>L0
         elect L0
@@ -54,8 +54,8 @@ fn request_is_narrated_from_submission_to_response() {
         deliver A1>L0
         deliver L0>R0
         deliver R0>C0
-        request C1 get k1; deliver C1>R0; deliver R0>L0
-        request C1 B",
+        submit C1 get k1; deliver C1>R0; deliver R0>L0
+        submit C1 B",
     );
     assert_snapshot!(transcript);
 }
@@ -108,7 +108,7 @@ fn faults_and_timers_are_narrated() {
 #[test]
 fn gaps_and_displaced_commands_are_narrated() {
     let setup = format!(
-        "request C0 put k a; request C1 put k b; deliver C0>R0; deliver C1>R1; deliver C1>R0;
+        "submit C0 put k a; submit C1 put k b; deliver C0>R0; deliver C1>R1; deliver C1>R0;
         deliver R1>L0; deliver R0>L0 propose(2, B); {L0_IS_ELECTED};
         deliver L0>A0 p2a(0.0, 1, B); deliver L0>A1 p2a(0.0, 1, B); deliver A0>L0; deliver A1>L0;
         deliver L0>A0; deliver L0>A1; deliver A0>L0; deliver A1>L0"
@@ -140,12 +140,12 @@ fn narration_names_the_commands_that_a_new_leader_must_repropose() {
 #[test]
 fn full_window_is_attributed_to_the_missing_decision() {
     let script = format!(
-        "request C0 put k a; deliver C0>R0; deliver R0>L0; {L0_IS_ELECTED};
+        "submit C0 put k a; deliver C0>R0; deliver R0>L0; {L0_IS_ELECTED};
         deliver L0>A0 p2a; deliver L0>A1 p2a; deliver A0>L0; deliver A1>L0; deliver L0>R1"
     );
     let mut run = Run::new("options: (window: 1)", &script);
     assert_eq!(
-        run.narrate(&notation(), "request C0 put k b; deliver C0>R0"),
+        run.narrate(&notation(), "submit C0 put k b; deliver C0>R0"),
         "R0 queues B: its window is full until it learns the decision for slot 1."
     );
 }
@@ -341,7 +341,7 @@ fn new_leader_names_only_the_slots_of_the_configuration_that_adopted_it() {
 
 #[test]
 fn decision_that_opens_the_window_pairs_each_proposal_with_its_slot() {
-    let requests = "request C0 put k v; deliver C0>R0; ".repeat(4);
+    let requests = "submit C0 put k v; deliver C0>R0; ".repeat(4);
     let decide = |slot| format!("deliver R0>L0 propose({slot}); deliver L0>A0; deliver A0>L0");
     let [first, second] = ["1, A", "2, B"].map(decide);
     let mut run = Run::new(

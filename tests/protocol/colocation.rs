@@ -39,7 +39,7 @@ fn is_reachable(start: &State, predicate: &str) -> bool {
 #[test]
 fn restarted_server_keeps_only_its_stable_fields() {
     let mut run = three_servers(
-        "request C0 put k v; deliver C0>R0; deliver R0>L0; elect L0;
+        "submit C0 put k v; deliver C0>R0; deliver R0>L0; elect L0;
          deliver L0>A0 p1a; deliver L0>A1 p1a; deliver A0>L0 p1b; deliver A1>L0 p1b;
          deliver L0>A0 p2a; deliver L0>A1 p2a; deliver A0>L0 p2b; deliver A1>L0 p2b;
          deliver L0>R0 decision",

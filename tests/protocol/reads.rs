@@ -18,7 +18,7 @@ fn run_with_lagging_replica(bugs: &str) -> Run {
 #[test]
 fn old_value_is_stale_after_any_client_has_seen_the_write_complete() {
     let mut run = run_with_lagging_replica("local_reads");
-    run.apply("deliver R0>C0; request C1 get k; deliver C1>R1");
+    run.apply("deliver R0>C0; submit C1 get k; deliver C1>R1");
     assert_eq!(run.violated(), []);
     run.apply("deliver R1>C1 response(C, old)");
     assert_eq!(run.violated(), [Invariant::ReadsAreFresh]);
@@ -27,7 +27,7 @@ fn old_value_is_stale_after_any_client_has_seen_the_write_complete() {
 #[test]
 fn read_that_overlaps_a_write_may_return_the_old_value() {
     let mut run = run_with_lagging_replica("local_reads");
-    run.apply("request C1 get k; deliver R0>C0; request C1 C; deliver C1>R1");
+    run.apply("submit C1 get k; deliver R0>C0; submit C1 C; deliver C1>R1");
     run.apply("deliver R1>C1 response(C, old)");
     assert_eq!(run.violated(), []);
 }
@@ -35,7 +35,7 @@ fn read_that_overlaps_a_write_may_return_the_old_value() {
 #[test]
 fn stale_response_is_harmless_if_the_client_ignores_it() {
     let mut run = run_with_lagging_replica("local_reads");
-    run.apply("deliver R0>C0; request C1 get k; deliver C1>R1; deliver C1>R0");
+    run.apply("deliver R0>C0; submit C1 get k; deliver C1>R1; deliver C1>R0");
     run.apply("deliver R0>C1 response(C, new); deliver R1>C1 response(C, old)");
     assert_eq!(run.violated(), []);
 }
@@ -43,7 +43,7 @@ fn stale_response_is_harmless_if_the_client_ignores_it() {
 #[test]
 fn read_through_the_log_is_fresh_even_at_a_lagging_replica() {
     let mut run = run_with_lagging_replica("");
-    run.apply("deliver R0>C0; request C1 get k; drop C1>R0; deliver C1>R1");
+    run.apply("deliver R0>C0; submit C1 get k; drop C1>R0; deliver C1>R1");
     run.deliver_all();
     let responses = &run.state.world.clients()[1].state.responses;
     assert_eq!(responses.values().next().unwrap().to_string(), "new");

@@ -162,7 +162,7 @@ fn new_leader_finishes_the_slots_of_both_configurations() {
 #[test]
 fn duplicate_of_an_earlier_reconfiguration_is_skipped() {
     let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
-    run.complete("reconfigure A1 A2 A3; request C0 A; noop; noop");
+    run.complete("reconfigure A1 A2 A3; submit C0 A; noop; noop");
     assert_eq!(
         run.state.world.new_configuration_start_slots(),
         [Slot(3), Slot(4)]
@@ -297,7 +297,7 @@ fn invalid_reconfigurations_are_rejected_with_a_reason() {
         assert!(error.contains(reason), "{action}: {error}");
         assert_eq!(run.state, before);
     }
-    let empty = Action::Request(ClientId(0), Op::Reconfigure(BTreeSet::new()));
+    let empty = Action::Submit(ClientId(0), Op::Reconfigure(BTreeSet::new()));
     let error = Run::new("").state.apply(&empty).unwrap_err();
     assert!(error.to_string().contains("at least one acceptor"));
 
@@ -382,8 +382,8 @@ fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
     let mut actions = Vec::new();
     while actions.len() < 1_000 && state.monitor.violations().is_empty() {
         let action = match schedule.next(&state.world).unwrap() {
-            Action::Request(..) if rng.next_below(2) == 0 => {
-                Action::Request(ClientId(0), random_reconfiguration(&mut rng, setup.cluster))
+            Action::Submit(..) if rng.next_below(2) == 0 => {
+                Action::Submit(ClientId(0), random_reconfiguration(&mut rng, setup.cluster))
             }
             // A commander that exits on a lower ballot abandons its slot until the next election.
             Action::SetOption(OptionChange::Select(value))

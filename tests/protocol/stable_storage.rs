@@ -25,7 +25,7 @@ fn after_first_command(volatile: &[StableField], replicas: u8) -> Run {
 }
 
 fn request(run: &mut Run, command: &str) {
-    run.apply(&format!("request C0 {command}"));
+    run.apply(&format!("submit C0 {command}"));
     run.deliver_all();
 }
 

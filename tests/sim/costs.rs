@@ -26,7 +26,7 @@ fn request(run: &mut RunTree, value: u64) {
         key: "k1".into(),
         value: value.to_string(),
     };
-    run.apply(Action::Request(ClientId(0), op)).unwrap();
+    run.apply(Action::Submit(ClientId(0), op)).unwrap();
     deliver_all(run);
 }
 
@@ -125,7 +125,7 @@ const ELECTED: [&str; 5] = [
     "deliver A1>L0 p1b",
 ];
 const PROPOSED: [&str; 3] = [
-    "request C0 put k1 v1",
+    "submit C0 put k1 v1",
     "deliver C0>R0",
     "deliver R0>L0 propose",
 ];
@@ -188,8 +188,8 @@ fn waiting_counts_toward_message_delays() {
     );
     // B wins slot 1, so A is proposed again for slot 2.
     let both = [
-        "request C0 put k1 v1",
-        "request C0 put k1 v2",
+        "submit C0 put k1 v1",
+        "submit C0 put k1 v2",
         "deliver C0>R0 request(A)",
         "deliver C0>R1 request(B)",
     ];

@@ -72,10 +72,10 @@ fn complete(run: &mut RunTree, count: usize) -> Vec<String> {
 #[test]
 fn healthy_cluster_needs_one_election_and_no_retransmission() {
     let expected = [
-        "request C0 put k1 v1",
+        "submit C0 put k1 v1",
         "elect L0",
-        "request C1 put k1 v2",
-        "request C0 put k1 v3",
+        "submit C1 put k1 v2",
+        "submit C0 put k1 v3",
     ];
     assert_eq!(complete(&mut sandbox(2), 3), expected);
 }
@@ -99,7 +99,7 @@ fn failed_leader_is_replaced_after_a_ping_and_a_timeout() {
         let mut run = sandbox(leaders);
         complete(&mut run, 1);
         run.apply_line(fault).unwrap();
-        let expected = ["ping L1", "timeout L1", "request C1 put k1 v2"];
+        let expected = ["ping L1", "timeout L1", "submit C1 put k1 v2"];
         assert_eq!(complete(&mut run, 1), expected, "{fault}");
     }
 }
@@ -179,7 +179,7 @@ fn schedule_stops_without_a_quorum() {
     run.apply_line("crash A0; crash A1").unwrap();
     let mut steps = follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
     steps.retain(|line| !line.starts_with("deliver"));
-    assert_eq!(steps, ["request C1 put k1 v2", "request C0 put k1 v3"]);
+    assert_eq!(steps, ["submit C1 put k1 v2", "submit C0 put k1 v3"]);
 }
 
 /// Returns `true` if some client reaches a majority through a replica and a leader.

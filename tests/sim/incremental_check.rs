@@ -33,7 +33,7 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
             let op = state
                 .world
                 .suggested_reconfiguration(MembershipChange::Grow);
-            return Action::Request(ClientId(0), op.unwrap_or(Op::Noop));
+            return Action::Submit(ClientId(0), op.unwrap_or(Op::Noop));
         }
         10 => return Action::Wipe(*rng.pick(&machines).unwrap()),
         _ => return Action::Restart(*rng.pick(&machines).unwrap()),

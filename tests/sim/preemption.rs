@@ -114,7 +114,7 @@ pub(super) fn reconfigurable_setup(seed: u64) -> Setup {
 pub(super) fn reconfiguration(world: &World) -> Option<Action> {
     let client = next_client_request(world)?.client;
     let op = world.suggested_reconfiguration(MembershipChange::Replace)?;
-    Some(Action::Request(client, op))
+    Some(Action::Submit(client, op))
 }
 
 pub(super) fn random_setup(seed: u64) -> Setup {

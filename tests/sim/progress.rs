@@ -143,7 +143,7 @@ pub(super) fn random_reconfiguration(rng: &mut Rng, world: &World) -> Option<Act
     use MembershipChange::{Grow, Replace, Shrink};
     let op = world.suggested_reconfiguration(*rng.pick(&[Replace, Replace, Grow, Shrink])?)?;
     let client = next_client_request(world)?.client;
-    (world.cluster().standby > 0).then_some(Action::Request(client, op))
+    (world.cluster().standby > 0).then_some(Action::Submit(client, op))
 }
 
 /// Returns `true` if a leader, an up-to-date replica and a majority of the acceptors are up. That

@@ -66,7 +66,7 @@ fn input_without_a_statement_is_an_error() {
 fn request_without_a_client_uses_one_that_is_up() {
     let world = world_after(r#"(format: 1, cluster: (clients: 2), actions: ["crash C0"])"#);
     let actions = parse_actions("Get k1", &world).unwrap();
-    assert!(matches!(actions[..], [Action::Request(ClientId(1), _)]));
+    assert!(matches!(actions[..], [Action::Submit(ClientId(1), _)]));
 }
 
 #[test]

@@ -104,7 +104,7 @@ fn marks_follow_the_current_branch() {
             .collect()
     };
     let mut run = run_after(
-        "elect L0, deliver L0>A0, deliver L0>A1, deliver A0>L0, deliver A1>L0, request C0 noop, \
+        "elect L0, deliver L0>A0, deliver L0>A1, deliver A0>L0, deliver A1>L0, submit C0 noop, \
          deliver C0>R0, deliver R0>L0, deliver L0>A0, deliver L0>A1, crash A0, restart A0",
     );
     let end = run.current_node_id();

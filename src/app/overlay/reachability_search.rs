@@ -254,7 +254,7 @@ fn bounded_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
         goal: goal.clone(),
         budget: Budget::default()
             .with_limit(ActionKind::Elect, Some(2))
-            .with_limit(ActionKind::Request, None),
+            .with_limit(ActionKind::Submit, None),
         max_states: Some(MAX_STATES),
     };
     BreadthFirstSearch::new(&start.clone().with_workload(workload), query)

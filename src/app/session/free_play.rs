@@ -403,7 +403,7 @@ impl FreePlay {
             let reconfiguration =
                 next_client_request(world).zip(world.suggested_reconfiguration(change));
             let (request, op) = reconfiguration.ok_or(InputError::CannotReconfigure)?;
-            actions.push(Action::Request(request.client, op));
+            actions.push(Action::Submit(request.client, op));
         }
         self.timing = values.timing.clone();
         let timing = values.is_timed.then(|| values.timing.clone());

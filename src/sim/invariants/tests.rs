@@ -21,8 +21,8 @@ const B: CommandId = CommandId(1);
 fn correct_state() -> State {
     let mut state = State::new(&Setup::default()).unwrap();
     let (key, value) = ("k".to_owned(), "v".to_owned());
-    let get = Action::Request(ClientId(0), Op::Get { key: key.clone() });
-    let put = Action::Request(ClientId(0), Op::Put { key, value });
+    let get = Action::Submit(ClientId(0), Op::Get { key: key.clone() });
+    let put = Action::Submit(ClientId(0), Op::Put { key, value });
     state.apply(&put).unwrap();
     state.apply(&Action::StartElection(LeaderId(0))).unwrap();
     while let Some(envelope) = { state.world.deliverable_messages().next().cloned() } {

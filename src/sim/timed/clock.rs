@@ -200,7 +200,7 @@ impl Clock {
         }
         let is_ready = |process| world.is_up(process) && !self.retransmissions.is_waiting(process);
         let client = clients_in_turn_order(world).find(|&client| is_ready(client.into()))?;
-        Some(Action::Request(client, next_op(world)))
+        Some(Action::Submit(client, next_op(world)))
     }
 
     /// Returns the time at which a step requested for `time` takes place: rounded down to whole

@@ -352,7 +352,7 @@ impl Metrics {
     fn observe_branch(&mut self, action: &Action, branch: &HandlerBranch) {
         match *branch {
             HandlerBranch::Client(ClientBranch::Request { command })
-                if matches!(action, Action::Request(..)) =>
+                if matches!(action, Action::Submit(..)) =>
             {
                 self.submitted.insert(command, self.now);
             }

@@ -37,7 +37,7 @@ impl Timer {
     fn action(self, process: ProcessId) -> Action {
         match (process, self.awaited) {
             (ProcessId::Client(client), AwaitedReply::Response(command)) => {
-                Action::RetryRequest(client, command)
+                Action::Resubmit(client, command)
             }
             _ => Action::Resend(process),
         }

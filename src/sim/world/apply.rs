@@ -27,8 +27,8 @@ impl World {
     /// Returns [`NotEnabled`] if `action` can't be applied. The world is then unchanged.
     pub fn apply(&mut self, action: &Action) -> ApplyResult {
         match action {
-            Action::Request(client, op) => self.submit_new_command(*client, op),
-            Action::RetryRequest(client, command) => self.send_request(*client, *command),
+            Action::Submit(client, op) => self.submit_new_command(*client, op),
+            Action::Resubmit(client, command) => self.send_request(*client, *command),
             Action::StartElection(leader) => self.start_election(*leader),
             Action::StartElectionWith(ballot) => self.start_election_with_ballot(*ballot),
             Action::Propose(proposal) => self.propose_directly(proposal),

@@ -45,11 +45,11 @@ impl World {
                 .filter(|&id| self.is_up(id) && !matches!(id, ProcessId::Acceptor(_)))
                 .map(Action::Resend)
                 .collect(),
-            ActionKind::Request => self
+            ActionKind::Submit => self
                 .next_workload_request()
                 .into_iter()
                 .filter(|next| self.is_up(next.client.into()))
-                .map(|next| Action::Request(next.client, next.op.clone()))
+                .map(|next| Action::Submit(next.client, next.op.clone()))
                 .collect(),
             ActionKind::Heal => Vec::from_iter(self.has_network_fault().then_some(Action::Heal)),
             ActionKind::Partition
@@ -181,7 +181,7 @@ pub enum NotEnabled {
     },
     /// Only a replica knows which configuration decides a slot.
     #[error(
-        "in a run with a reconfiguration, proposals must come from a replica; use `request` instead"
+        "in a run with a reconfiguration, proposals must come from a replica; use `submit` instead"
     )]
     ProposalNeedsReplica,
 }
