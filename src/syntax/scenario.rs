@@ -238,11 +238,11 @@ pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
     let Err(error) = World::new(setup) else {
         return Ok(());
     };
-    let with_default_rules = Setup {
+    let with_default_options = Setup {
         options: ProtocolOptions::default(),
         ..setup.clone()
     };
-    let field = match World::new(&with_default_rules) {
+    let field = match World::new(&with_default_options) {
         Ok(_) => "options",
         Err(_) => "cluster",
     };

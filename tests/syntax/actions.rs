@@ -9,7 +9,7 @@ fn actions_round_trip_through_their_canonical_text() {
     let world = busy_world();
     let table = [
         ("submit C0 put k1 v1", "submit C0 put k1 v1"),
-        ("  request\tC0  append k1 v)⟨ ", "submit C0 append k1 v)⟨"),
+        ("  submit\tC0  append k1 v)⟨ ", "submit C0 append k1 v)⟨"),
         ("submit C0 get k", "submit C0 get k"),
         ("submit C0 noop", "submit C0 noop"),
         ("submit C0 B", "submit C0 B"),
