@@ -288,11 +288,7 @@ fn css_color(color: Color) -> Option<String> {
 /// Escapes markup, and replaces control characters and those that XML forbids with `?`.
 fn escape_xml(text: &str) -> String {
     let is_invalid = |c: char| c.is_control() || matches!(c, '\u{fffe}' | '\u{ffff}');
-    text.replace(is_invalid, "?")
-        .replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
+    html_escape::encode_double_quoted_attribute(&text.replace(is_invalid, "?")).into_owned()
 }
 
 #[cfg(test)]

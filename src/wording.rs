@@ -1,6 +1,9 @@
-//! Counts and lists in English, for the messages of every layer.
+//! Counts, lists and shortened text, for the messages of every layer.
 
 use std::fmt;
+
+use unicode_truncate::UnicodeTruncateStr;
+use unicode_width::UnicodeWidthStr;
 
 /// Formats a count with its noun and thousands separators: `1 step`, `12,345 steps`.
 pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> String {
@@ -20,4 +23,14 @@ pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> 
 pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     let items = items.into_iter().map(|item| item.to_string());
     items.collect::<Vec<_>>().join(", ")
+}
+
+/// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out.
+pub fn truncate(text: &str, width: impl Into<usize>) -> String {
+    let width = width.into();
+    if text.width() <= width {
+        return text.to_owned();
+    }
+    let (kept, _) = text.unicode_truncate(width.saturating_sub(1));
+    format!("{kept}…")
 }

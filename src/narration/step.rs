@@ -4,14 +4,13 @@
 //! event summary. Node names, ballots and commands are always separate words, so that the screen
 //! can color them, and no sentence begins with the article "A".
 
-use unicode_width::UnicodeWidthStr;
-
 use super::actions::action_label;
 use super::description::{SUMMARY_WIDTH, StepDescription};
 use super::view_options::{HideableConcept, ViewOptions};
 use super::{acceptor, client, environment, garbage_collection, leader, replica};
 use crate::protocol::ProcessId;
 use crate::sim::{Action, NotEnabled, State, Step};
+use crate::wording::truncate;
 
 /// Returns what happens in `step`, most important fact first, for the "Last" line.
 ///
@@ -47,14 +46,7 @@ fn without_common_leading_sentences<'a>(text: &'a str, other: &str) -> &'a str {
 
 /// Summarizes `step` in at most [`SUMMARY_WIDTH`] columns, such as `A2 adopts 0.0`.
 pub fn summarize_step(view: &ViewOptions, step: &Step) -> String {
-    let mut summary = describe_step(view, step).summary;
-    if summary.width() <= SUMMARY_WIDTH {
-        return summary;
-    }
-    while summary.width() >= SUMMARY_WIDTH {
-        summary.pop();
-    }
-    summary + "…"
+    truncate(&describe_step(view, step).summary, SUMMARY_WIDTH)
 }
 
 /// Returns the narration that `action` would have in `state`, or why it is not enabled.

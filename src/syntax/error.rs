@@ -4,11 +4,13 @@ use std::fmt;
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
+use crate::wording::truncate;
+
 /// Longer messages are truncated, because they may quote arbitrary input.
-const MAX_MESSAGE_CHARS: usize = 500;
+const MAX_MESSAGE_WIDTH: usize = 500;
 
 /// Longer quotations are truncated, so that the rest of the message stays visible.
-const MAX_QUOTE_CHARS: usize = 40;
+const MAX_QUOTE_WIDTH: usize = 40;
 
 /// An error in a line of the action language.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -67,7 +69,7 @@ impl FileError {
         Self {
             file: file.to_owned(),
             position,
-            message: truncate_with_ellipsis(message.as_ref(), MAX_MESSAGE_CHARS),
+            message: truncate(message.as_ref(), MAX_MESSAGE_WIDTH),
         }
     }
 
@@ -107,19 +109,9 @@ impl fmt::Display for FileError {
 
 impl std::error::Error for FileError {}
 
-pub(super) fn truncate_with_ellipsis(text: &str, max_chars: usize) -> String {
-    match text.char_indices().nth(max_chars) {
-        Some((offset, _)) => format!("{}...", &text[..offset]),
-        None => text.to_owned(),
-    }
-}
-
 /// Puts user input in backticks, truncated and safe to print to a terminal.
 pub(crate) fn quote_user_input(text: &str) -> String {
-    format!(
-        "`{}`",
-        escape_unprintable(&truncate_with_ellipsis(text, MAX_QUOTE_CHARS))
-    )
+    format!("`{}`", truncate(&escape_unprintable(text), MAX_QUOTE_WIDTH))
 }
 
 /// Returns `true` for control characters, invisible characters and bidirectional overrides.

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 
-use super::error::{FileError, did_you_mean, truncate_with_ellipsis};
+use super::error::{FileError, did_you_mean};
 use super::page::{LessonText, Page, PageStart};
 use super::ron_file::{
     FieldError, FieldPath, FormatVersion, PathSegment, parse_ron, root_struct_name,
@@ -16,12 +16,13 @@ use super::scenario::check_setup;
 use crate::narration::{ViewItem, ViewOptions};
 use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
 use crate::sim::Setup;
+use crate::wording::truncate;
 
 /// Leaves room for every step of the longest run that can be saved.
 const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
 const MAX_ID_LEN: usize = 64;
-const MAX_QUOTED_TITLE_CHARS: usize = 60;
+const MAX_QUOTED_TITLE_WIDTH: usize = 60;
 
 /// A parsed lesson file.
 ///
@@ -136,7 +137,7 @@ impl Lesson {
         if let [PathSegment::Field("pages"), PathSegment::Index(index), ..] = error.path.0[..]
             && let Some(page) = self.pages.get(index)
         {
-            let title = truncate_with_ellipsis(&page.title, MAX_QUOTED_TITLE_CHARS);
+            let title = truncate(&page.title, MAX_QUOTED_TITLE_WIDTH);
             error.message = format!("page {} ({title}): {error}", index + 1);
         }
         error.to_file_error(&self.file, &self.source)

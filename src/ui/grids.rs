@@ -6,14 +6,13 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use super::text::{
-    display_width, draw_lines, heading_line, highlight_notation, pad_to_width, truncate,
-};
+use super::text::{display_width, draw_lines, heading_line, highlight_notation, pad_to_width};
 use super::theme;
 use super::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
 use crate::app::RunViewModel;
 use crate::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteTable};
 use crate::protocol::CommandId;
+use crate::wording::truncate;
 
 const LOG_LABEL_WIDTH: u16 = 7;
 const MIN_LOG_CELL_WIDTH: u16 = 4;

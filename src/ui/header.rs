@@ -9,12 +9,13 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use super::text::{display_width, highlight_ballots_and_leaders, highlight_notation, truncate};
+use super::text::{display_width, highlight_ballots_and_leaders, highlight_notation};
 use super::theme;
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
 use crate::app::{App, RunViewModel};
 use crate::narration::SafetyStatus;
 use crate::timeline::MarkKind;
+use crate::wording::truncate;
 
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
 

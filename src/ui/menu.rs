@@ -7,15 +7,14 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
 
 use super::key_bar::single_hint_line;
-use super::text::{
-    display_width, heading_line, markdown_lines, nth_row, truncate, wrapped_paragraph,
-};
+use super::text::{display_width, heading_line, markdown_lines, nth_row, wrapped_paragraph};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{ClickAreas, help};
 use crate::app::{
     ClickTarget, Command, FaultMenu, KeyAvailability, KeyHint, OptionsMenu, Overlay, Picker,
     PickerEntry,
 };
+use crate::wording::truncate;
 
 /// Minimum width for showing the selected entry's details beside the list instead of below it.
 const MIN_WIDTH_FOR_DETAILS_BESIDE: u16 = 76;

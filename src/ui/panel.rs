@@ -13,8 +13,7 @@ use super::grids::{LogGridLines, VoteGrid};
 use super::sequence_diagram::{page_diagram_lines, sequence_diagram_lines, step_number_span};
 use super::text::{
     clipped_column_areas, display_width, draw_lines, first_fitting_text, format_seconds,
-    heading_line, highlight_notation, pad_to_width, tab_bar_widget, truncate,
-    wrap_with_hanging_indent,
+    heading_line, highlight_notation, pad_to_width, tab_bar_widget, wrap_with_hanging_indent,
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 use super::throughput_plot::ThroughputPlot;
@@ -30,6 +29,7 @@ use crate::sim::{
     recent_process_fields,
 };
 use crate::syntax::PagePanel;
+use crate::wording::truncate;
 
 /// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;

@@ -19,8 +19,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Borders;
 
 use super::text::{
-    highlight_ballots_and_leaders, highlight_notation, junction_symbol, message_line,
-    message_style, truncate,
+    highlight_ballots_and_leaders, highlight_notation, junction_symbol, message_line, message_style,
 };
 use super::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 use crate::app::RunViewModel;
@@ -28,6 +27,7 @@ use crate::narration::{HideableConcept, summarize_step};
 use crate::protocol::ProcessId;
 use crate::sim::{ActionClass, Envelope, State, Step, World};
 use crate::timeline::RunTree;
+use crate::wording::truncate;
 
 /// The least and the greatest distance between two lifelines, in columns.
 const MIN_PITCH: usize = 3;

@@ -13,12 +13,13 @@ use super::sequence_diagram::{
     Lifelines, StepMargin, ending_message, shown_processes, step_caption, step_number_span,
     takes_part,
 };
-use super::text::{draw_lines, highlight_notation, message_line, message_style, truncate};
+use super::text::{draw_lines, highlight_notation, message_line, message_style};
 use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 use crate::app::RunViewModel;
 use crate::narration::join_with_and;
 use crate::protocol::ProcessId;
 use crate::sim::{ActionClass, Envelope, Step};
+use crate::wording::truncate;
 
 /// The limit on the rows of a figure, which keeps its buffer small.
 const MAX_ROWS: usize = 5_000;

@@ -7,11 +7,12 @@ use ratatui::widgets::{Clear, Widget};
 
 use super::text::{
     display_width, draw_lines, highlight_ballots_and_leaders, highlight_notation, nth_row,
-    truncate, wrap_with_hanging_indent,
+    wrap_with_hanging_indent,
 };
 use super::theme;
 use super::theme::{BOLD, DIM, PLAIN, VIOLATION};
 use crate::app::{App, RunViewModel, StatusLine, StatusLineTopic};
+use crate::wording::truncate;
 
 const LABEL_WIDTH: u16 = "Last: ".len() as u16;
 /// Maximum number of rows that urgent lines add to the usual height.

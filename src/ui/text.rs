@@ -8,7 +8,7 @@ use ratatui::layout::Rect;
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{Borders, Paragraph, Tabs, Widget, Wrap};
-use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
+use unicode_width::UnicodeWidthStr;
 
 use super::theme;
 use super::theme::{BOLD, DIM, FAULT, PLAIN};
@@ -17,6 +17,7 @@ use crate::narration::first_that_fits;
 use crate::protocol::{Ballot, CommandId, LeaderId};
 use crate::sim::{Detail, Envelope};
 use crate::syntax::{Emphasis, StyledSpan, parse_markdown};
+use crate::wording::truncate;
 
 /// The marker of a list item.
 pub(super) const BULLET: &str = "• ";
@@ -29,23 +30,6 @@ pub(super) fn format_seconds(duration: Duration) -> String {
 /// Returns the width of `text` in terminal columns.
 pub(super) fn display_width(text: &str) -> u16 {
     u16::try_from(text.width()).unwrap_or(u16::MAX)
-}
-
-/// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out.
-pub(super) fn truncate(text: &str, width: u16) -> String {
-    if display_width(text) <= width {
-        return text.to_owned();
-    }
-    let mut room = usize::from(width.saturating_sub(1));
-    let mut kept = String::new();
-    for symbol in text.chars() {
-        let Some(left) = room.checked_sub(symbol.width().unwrap_or(0)) else {
-            break;
-        };
-        room = left;
-        kept.push(symbol);
-    }
-    kept + "…"
 }
 
 /// Returns the first of `candidates` that fits in `width` columns, or else the last, truncated.

@@ -21,13 +21,6 @@ const MODIFIER_CLASSES: [(Modifier, &str); 4] = [
 /// The character that fills the row of a heading.
 const RULE: &str = "─";
 
-/// Escapes `text` for use as content or as an attribute in double quotes.
-pub(crate) fn escape(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('"', "&quot;")
-}
-
 /// Adds `target` to `targets`, and returns the number by which the page refers to it.
 pub(crate) fn register(target: ClickTarget, targets: &mut Vec<ClickTarget>) -> usize {
     targets.push(target);
@@ -53,7 +46,8 @@ fn span(run: &[Cell]) -> String {
         }
     }
     let classes = classes(cell).join(" ");
-    let text = escape(&cells_to_string(run));
+    let cells = cells_to_string(run);
+    let text = html_escape::encode_text(&cells);
     format!(r#"<span class="{classes}" style="{style}">{text}</span>"#)
 }
 

@@ -4,8 +4,6 @@ use paxoscope::app::{
     App, Command, KeyAvailability, KeyGroup, KeyHint, Menu, Move, PanelSize, Session,
 };
 
-use crate::html::escape;
-
 /// Returns the buttons of the toolbar and those of its overflow menu.
 ///
 /// The toolbar always begins with "back" and ends with the primary action.
@@ -82,8 +80,9 @@ fn back_button(app: &App) -> String {
 }
 
 fn button(hint: &KeyHint, class: &str) -> String {
-    let key = escape(&hint.key.to_string());
-    let label = escape(&hint.label);
+    let name = hint.key.to_string();
+    let key = html_escape::encode_double_quoted_attribute(&name);
+    let label = html_escape::encode_text(&hint.label);
     // An unavailable button still works: like its key, it tells the user why it is unavailable.
     let dim = match hint.availability {
         KeyAvailability::Available => "",
