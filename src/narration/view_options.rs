@@ -149,7 +149,7 @@ impl ViewOptions {
     }
 
     /// If `process` is hidden, gives its whole role the fields that any of its peers shows.
-    pub(crate) fn reveal_like_peers(&mut self, process: ProcessId) {
+    pub fn reveal_like_peers(&mut self, process: ProcessId) {
         let role = ProcessGroup::of_process(process).filter(|_| !self.shows_process(process));
         for item in self.visible.clone() {
             if let (ViewItem::Field(peer, field), Some(role)) = (item, role)
