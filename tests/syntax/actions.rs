@@ -15,7 +15,7 @@ fn actions_round_trip_through_their_canonical_text() {
         ("submit C0 B", "submit C0 B"),
         ("Put k1 v1", "submit C0 put k1 v1"),
         ("submit Put k1 v1", "submit C0 put k1 v1"),
-        ("Request c0 PUT Key Value", "submit C0 put Key Value"),
+        ("Submit c0 PUT Key Value", "submit C0 put Key Value"),
         ("GET k1", "submit C0 get k1"),
         ("submit NOOP", "submit C0 noop"),
         ("elect L1", "elect L1"),
