@@ -156,7 +156,7 @@ mod tests {
     #[test]
     fn markup_in_cells_is_escaped() {
         let html = spans(&Buffer::with_lines(["<b a=\"&\">"]).content);
-        assert!(html.contains("&lt;b a=&quot;&amp;&quot;>"), "{html}");
+        assert!(html.contains(r#"&lt;b a="&amp;"&gt;"#), "{html}");
     }
 
     #[test]
