@@ -24,10 +24,10 @@ mod predicate;
 mod preemption;
 mod process;
 pub mod rng;
-mod schedule;
 mod setup;
 mod step;
 mod timed;
+mod when_idle;
 mod world;
 
 pub use action::{Action, ActionClass, ActionKind, OptionChange, SetChange};
@@ -47,8 +47,6 @@ pub use predicate::{
 };
 pub use preemption::{CannotPreempt, plan_preemption};
 pub use process::{Event, Process, ProcessRef};
-pub use schedule::{CommandSubmissionMode, ElectionReason, next_client_request};
-pub(crate) use schedule::{next_op, recovery_action};
 pub use setup::{
     ClientRequest, DirectProposal, InvalidReconfiguration, NewOrExistingCommand, Setup, SetupError,
 };
@@ -57,5 +55,7 @@ pub use timed::{
     BackOff, Clock, FailureDetector, Figure, InvalidTiming, Measurements, Metrics,
     ParseTimingError, PlotQuantity, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
+pub use when_idle::{CommandSubmissionMode, ElectionReason, next_client_request};
+pub(crate) use when_idle::{next_op, recovery_action};
 pub(crate) use world::MAX_ROUND;
 pub use world::{AcceptorStatus, MembershipChange, NotEnabled, World};

@@ -3,7 +3,7 @@
 //! The plan is built by running the real protocol on a copy of the world, so every step is an
 //! ordinary action and is enabled when its turn comes.
 
-use super::schedule::next_client_request;
+use super::when_idle::next_client_request;
 use super::world::MAX_ROUND;
 use super::{Action, Envelope, Event, World};
 use crate::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};

@@ -7,24 +7,24 @@
 //! The tree only records and navigates. [`suggested_action`] and [`next_timed_action`] choose its
 //! next step, and [`scenario_from_run`] and [`run_from_scenario`] save and load it.
 
-mod branches;
+mod annotations;
 mod bug_free_replay;
-mod mark;
+mod cursor_tree;
+mod header_marks;
 mod message_queue;
 mod run_tree;
 mod scenario;
-mod schedule;
+mod suggested_action;
 mod timetable;
-mod tree;
 
-pub use branches::BranchInfo;
+pub use annotations::BranchInfo;
 pub use bug_free_replay::BugFreeReplayPlan;
-pub use mark::{MarkKind, TimelineMark};
+pub use cursor_tree::NodeId;
+pub use header_marks::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use run_tree::RunTree;
 pub use scenario::{
     ApplyLineError, run_from_scenario, run_from_scenario_until_error, scenario_from_run,
 };
-pub use schedule::{next_timed_action, suggested_action};
+pub use suggested_action::{next_timed_action, suggested_action};
 pub use timetable::{MAX_TIMETABLE_TIME, TimedRun, TimetableError};
-pub use tree::NodeId;

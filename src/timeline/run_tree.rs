@@ -8,9 +8,9 @@ use std::time::Duration;
 use indexmap::IndexMap;
 use rustc_hash::FxBuildHasher;
 
-use super::mark::{MarkKind, Marks, TimelineMark};
+use super::cursor_tree::{NodeId, ROOT, Tree};
+use super::header_marks::{MarkKind, Marks, TimelineMark};
 use super::message_queue::{InFlightMessage, MessageQueue};
-use super::tree::{NodeId, ROOT, Tree};
 use crate::protocol::PValue;
 use crate::sim::{
     Action, Clock, History, InvalidTiming, NotEnabled, RunCosts, Setup, SetupError, State, Step,

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use super::branches::BranchInfo;
+use super::annotations::BranchInfo;
+use super::cursor_tree::NodeId;
 use super::run_tree::RunTree;
 use super::timetable::TimedRun;
-use super::tree::NodeId;
 use crate::sim::{InvalidTiming, NotEnabled, TimingSetting, TimingSettings};
 use crate::syntax::{
     ActionError, Branch, Caption, FieldError, FieldPath, RunPosition, Scenario, TimedLine,

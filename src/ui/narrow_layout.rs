@@ -14,7 +14,7 @@ use super::panel::TabbedPanel;
 use super::text::{buffer_to_string, draw_lines, highlight_notation, message_line};
 use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 use super::{
-    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, cluster, help, home, menu, status_narration,
+    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, cluster, help, home, menu, status_lines,
     text_panel,
 };
 use crate::app::{App, ClickTarget, Overlay, PanelSize, PanelState, RunViewModel, StatusLineTopic};
@@ -146,7 +146,7 @@ fn heading_section(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection
             _ => line.text,
         };
         lines.push(match model {
-            Some(model) => status_narration::style_status_text(model, line.kind, &text),
+            Some(model) => status_lines::style_status_text(model, line.kind, &text),
             None => Line::styled(text, BOLD),
         });
     }

@@ -12,7 +12,7 @@ use super::grids::VoteGrid;
 use super::header::Header;
 use super::key_bar::{HintRow, KeyBar, single_hint_line};
 use super::panel::TabbedPanel;
-use super::status_narration::Narration;
+use super::status_lines::Narration;
 use super::text::display_width;
 use super::text_panel::TextPanelFit;
 use super::theme::DIM;

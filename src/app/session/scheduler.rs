@@ -1,4 +1,4 @@
-//! The choice of the next step in free play.
+//! The scheduler of free play, which keeps the steps that are planned next.
 
 use std::collections::VecDeque;
 use std::time::Duration;

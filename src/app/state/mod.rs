@@ -13,10 +13,10 @@ use super::guide::{Guide, TextPanel};
 use super::home::{Home, HomeItem};
 use super::keymap::KeyHint;
 use super::library::{ContentLibrary, SaveData};
-use super::narration_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::overlay::{Overlay, SearchAnswer};
 use super::panel::PanelState;
 use super::session::{FreePlay, Heading, Session};
+use super::status_lines::{StatusLine, StatusLineTopic, narration_lines};
 use super::view_model::RunViewModel;
 use crate::syntax::{FileError, LessonTrack};
 

@@ -12,7 +12,7 @@ use super::queues::ArrivalQueue;
 use super::retransmission::RetransmissionTimers;
 use super::settings::{InvalidTiming, TimingSettings, truncate_to_millis};
 use crate::protocol::{AcceptorBranch, HandlerBranch, LeaderId, Message, ProcessId};
-use crate::sim::schedule::{clients_in_turn_order, is_before_first_election, next_op};
+use crate::sim::when_idle::{clients_in_turn_order, is_before_first_election, next_op};
 use crate::sim::{Action, ActionClass, Envelope, Event, Machine, NotEnabled, State, Wait, World};
 
 /// The virtual time, timers and metrics that belong to one state of a run.

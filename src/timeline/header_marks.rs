@@ -1,4 +1,4 @@
-//! Notable steps of a run, for drawing a timeline.
+//! The steps that are marked on the timeline in the header, and listed in the jump list.
 
 use std::ops::RangeInclusive;
 

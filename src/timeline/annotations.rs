@@ -2,8 +2,8 @@
 
 use indexmap::IndexSet;
 
+use super::cursor_tree::{NodeId, ROOT};
 use super::run_tree::{RunTree, UndoGroupPosition};
-use super::tree::{NodeId, ROOT};
 
 /// A branch: the part of a run after it forks from its parent branch.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
