@@ -137,6 +137,17 @@ fn what_if_keeps_the_boxes_and_their_fields() {
 }
 
 #[test]
+fn preempting_the_leader_of_a_slide_still_gets_its_command_decided() {
+    let mut session = slides();
+    for slide in ["31", "32", "35", "36"] {
+        session.enter("j", slide).press("p enter");
+        session.press_until("space", 60, |it| it.text().contains("log: [A]"));
+        assert!(session.is_active(1), "slide {slide}");
+        session.press("q");
+    }
+}
+
+#[test]
 fn what_if_continues_a_sequence_diagram_and_a_plot() {
     let mut session = slides();
     session.enter("j", "6").press("c A 0").repeat("space", 4);
