@@ -4,7 +4,7 @@
 //! state starts a branch and keeps the old one. The tree stores every [`Step`](crate::sim::Step),
 //! so moving around in it never replays anything. Consecutive states share most of their memory.
 //!
-//! The tree only records and navigates. [`suggested_action`] and [`next_timed_action`] choose its
+//! The tree only records and navigates. [`suggested_action()`] and [`next_timed_action`] choose its
 //! next step, and [`scenario_from_run`] and [`run_from_scenario`] save and load it.
 
 mod annotations;
