@@ -2,11 +2,11 @@
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::{Position, Rect};
-use ratatui::widgets::{StatefulWidget, Widget};
+use ratatui::widgets::Widget;
 use unicode_width::UnicodeWidthStr;
 
 use super::cluster;
-use super::cluster::ClusterDiagram;
+use super::cluster::ClusterDisplayMode;
 use super::grids::VoteGrid;
 use super::theme::DisplayOptions;
 use crate::app::{App, RunViewModel};
@@ -28,7 +28,7 @@ pub fn render_cluster(
     size: (u16, u16),
 ) -> Buffer {
     render_cropped(display, size, |area, buf| {
-        ClusterDiagram::new(model).render(area, buf, &mut Vec::new());
+        cluster::draw(model, ClusterDisplayMode::Boxes, area, buf, &mut Vec::new());
     })
 }
 

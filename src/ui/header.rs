@@ -19,24 +19,16 @@ use crate::wording::truncate;
 
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
 
-pub(super) struct Header<'a> {
-    pub(super) app: &'a App,
-    pub(super) model: &'a RunViewModel<'a>,
-}
-
-impl Widget for Header<'_> {
-    fn render(self, area: Rect, buf: &mut Buffer) {
-        let Self { app, model } = self;
-        if app.text_panel().is_some() {
-            draw_lesson_header(app, model, area.inner(Margin::new(1, 0)), buf);
-            return;
+pub(super) fn draw(app: &App, model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+    if app.text_panel().is_some() {
+        draw_lesson_header(app, model, area.inner(Margin::new(1, 0)), buf);
+        return;
+    }
+    match SafetyStatus::from_state(model.state()) {
+        status @ SafetyStatus::AgreementViolated(_) => {
+            draw_violation_header(model, status, area, buf);
         }
-        match SafetyStatus::from_state(model.state()) {
-            status @ SafetyStatus::AgreementViolated(_) => {
-                draw_violation_header(model, status, area, buf);
-            }
-            status => draw_run_header(app, model, status, area, buf),
-        }
+        status => draw_run_header(app, model, status, area, buf),
     }
 }
 
@@ -90,7 +82,7 @@ fn draw_run_header(
     ];
     let [left_area, timeline_area, right_area] = Layout::horizontal(widths).spacing(1).areas(inner);
     title.render(left_area, buf);
-    TimelineBar(model).render(timeline_area, buf);
+    draw_timeline(model, timeline_area, buf);
     right.render(right_area, buf);
 }
 
@@ -154,70 +146,64 @@ fn warning_spans(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
     spans
 }
 
-pub(super) struct TimelineBar<'a>(pub(super) &'a RunViewModel<'a>);
-
 /// Maps the steps `0..=last_step` to the columns `0..=last_column`.
 struct StepToColumnScale {
     last_step: u64,
     last_column: u64,
 }
 
-impl Widget for TimelineBar<'_> {
-    fn render(self, area: Rect, buf: &mut Buffer) {
-        if area.width < 2 {
-            return;
-        }
-        let run = self.0.run;
-        let scale = StepToColumnScale {
-            last_step: run.branch_length().max(1).into(),
-            last_column: (area.width - 1).into(),
-        };
-        let mut marks: Vec<_> = (0..area.width)
-            .filter_map(|column| run.most_important_mark_in(scale.steps_in_column(column)?))
-            .collect();
-        marks.sort_by_key(|mark| Reverse(mark.kind.priority()));
+fn draw_timeline(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
+    if area.width < 2 {
+        return;
+    }
+    let run = model.run;
+    let scale = StepToColumnScale {
+        last_step: run.branch_length().max(1).into(),
+        last_column: (area.width - 1).into(),
+    };
+    let mut marks: Vec<_> = (0..area.width)
+        .filter_map(|column| run.most_important_mark_in(scale.steps_in_column(column)?))
+        .collect();
+    marks.sort_by_key(|mark| Reverse(mark.kind.priority()));
 
-        buf.set_string(area.x, area.y, "─".repeat(area.width.into()), DIM);
-        let current = scale.column_of_step(run.step_number());
-        buf.set_string(area.x + current, area.y, "●", Style::reset());
-        let dot = current..current + 1;
-        let mut taken = vec![dot];
-        for mark in marks {
-            let Some(label) = self.mark_label(mark.kind) else {
-                continue;
-            };
-            let width = display_width(&label.content);
-            let Some(last_start) = area.width.checked_sub(width) else {
-                continue;
-            };
-            let start = scale.column_of_step(mark.step).min(last_start);
-            let columns = start..start + width;
-            if !taken.iter().any(|other| ranges_touch(&columns, other)) {
-                let style = Style::reset().patch(label.style);
-                buf.set_string(area.x + start, area.y, label.content, style);
-                taken.push(columns);
-            }
+    buf.set_string(area.x, area.y, "─".repeat(area.width.into()), DIM);
+    let current = scale.column_of_step(run.step_number());
+    buf.set_string(area.x + current, area.y, "●", Style::reset());
+    let dot = current..current + 1;
+    let mut taken = vec![dot];
+    for mark in marks {
+        let Some(label) = mark_label(model, mark.kind) else {
+            continue;
+        };
+        let width = display_width(&label.content);
+        let Some(last_start) = area.width.checked_sub(width) else {
+            continue;
+        };
+        let start = scale.column_of_step(mark.step).min(last_start);
+        let columns = start..start + width;
+        if !taken.iter().any(|other| ranges_touch(&columns, other)) {
+            let style = Style::reset().patch(label.style);
+            buf.set_string(area.x + start, area.y, label.content, style);
+            taken.push(columns);
         }
     }
 }
 
-impl TimelineBar<'_> {
-    fn mark_label(&self, mark: MarkKind) -> Option<Span<'static>> {
-        Some(match mark {
-            MarkKind::Violation => Span::styled("!", FAULT.patch(BOLD)),
-            MarkKind::Crash(_) => Span::styled("✗", FAULT),
-            MarkKind::NetworkFault => Span::styled("║", FAULT),
-            MarkKind::Election(ballot) => {
-                Span::styled(ballot.to_string(), theme::leader_style(ballot.leader))
-            }
-            // A timed run chooses too many commands to mark.
-            MarkKind::Chosen(_) if self.0.virtual_time().is_some() => return None,
-            MarkKind::Chosen(vote) => Span::styled(
-                self.0.view.command_name(vote.command),
-                theme::command_style(vote.command),
-            ),
-        })
-    }
+fn mark_label(model: &RunViewModel<'_>, mark: MarkKind) -> Option<Span<'static>> {
+    Some(match mark {
+        MarkKind::Violation => Span::styled("!", FAULT.patch(BOLD)),
+        MarkKind::Crash(_) => Span::styled("✗", FAULT),
+        MarkKind::NetworkFault => Span::styled("║", FAULT),
+        MarkKind::Election(ballot) => {
+            Span::styled(ballot.to_string(), theme::leader_style(ballot.leader))
+        }
+        // A timed run chooses too many commands to mark.
+        MarkKind::Chosen(_) if model.virtual_time().is_some() => return None,
+        MarkKind::Chosen(vote) => Span::styled(
+            model.view.command_name(vote.command),
+            theme::command_style(vote.command),
+        ),
+    })
 }
 
 impl StepToColumnScale {

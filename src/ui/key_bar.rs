@@ -3,14 +3,13 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Position, Rect};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Paragraph, StatefulWidget, Widget};
+use ratatui::widgets::{Paragraph, Widget};
 
 use super::ClickAreas;
 use super::text::{clipped_column_areas, display_width};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use crate::app::{
-    App, ClickTarget, Command, KeyAvailability, KeyHint, Menu, Move, Overlay, RunViewModel,
-    TextInput,
+    App, ClickTarget, Command, KeyAvailability, KeyHint, Move, Overlay, RunViewModel, TextInput,
 };
 
 /// The usual number of columns between two hints.
@@ -19,66 +18,48 @@ const MAX_GAP: u16 = 3;
 /// In a narrower row, hints may be a single column apart.
 const MIN_WIDTH_FOR_USUAL_GAP: u16 = 98;
 
-pub(super) struct KeyBar<'a> {
-    pub(super) app: &'a App,
-    pub(super) model: Option<&'a RunViewModel<'a>>,
+pub(super) fn draw(
+    app: &App,
+    model: Option<&RunViewModel<'_>>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let mut area = area.inner(Margin::new(1, 0));
+    let mut hints = app.key_hints(model);
+    if let Some(overlay) = app.overlay()
+        && let Some(input) = overlay.text_input()
+    {
+        hints.retain(|hint| matches!(hint.command, Command::Move(Move::Confirm) | Command::Cancel));
+        let input_area;
+        [input_area, area] = split_off_hint_area(area, &hints);
+        draw_input(overlay, input, input_area, buf);
+    }
+    draw_hint_row(hints, area, buf, clicks);
 }
 
-impl StatefulWidget for KeyBar<'_> {
-    type State = ClickAreas;
-
-    fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let mut area = area.inner(Margin::new(1, 0));
-        let mut hints = self.app.key_hints(self.model);
-        if let Some(overlay) = self.app.overlay()
-            && let Some(input) = overlay.text_input()
-        {
-            hints.retain(|hint| {
-                matches!(hint.command, Command::Move(Move::Confirm) | Command::Cancel)
-            });
-            let input_area;
-            [input_area, area] = split_off_hint_area(area, &hints);
-            draw_input(overlay, input, input_area, buf);
-        }
-        HintRow(hints).render(area, buf, clicks);
+/// Draws as many `hints` as fit in one row. The pinned ones are always shown, right-aligned.
+pub(super) fn draw_hint_row(
+    hints: Vec<KeyHint>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let is_narrow = area.width < MIN_WIDTH_FOR_USUAL_GAP;
+    let is_pinned = |hint: &KeyHint| hint.is_pinned || hint.command == Command::Quit && !is_narrow;
+    let (right, mut left): (Vec<_>, Vec<_>) = hints.into_iter().partition(is_pinned);
+    let [left_area, right_area] = split_off_hint_area(area, &right);
+    let min_gap = if is_narrow { 1 } else { GAP };
+    while left.len() > 1 && total_hints_width(&left, min_gap) > left_area.width {
+        let irrelevant = left
+            .iter()
+            .rposition(|hint| hint.availability == KeyAvailability::Irrelevant);
+        left.remove(irrelevant.unwrap_or(left.len() - 1));
     }
-}
-
-/// As many hints as fit in one row. The pinned ones are always shown, right-aligned.
-pub(super) struct HintRow(Vec<KeyHint>);
-
-impl HintRow {
-    /// Returns the hints below the panel in the side column.
-    pub(super) fn for_panel() -> Self {
-        Self(
-            [Command::NextPanel, Command::Maximize, Menu::Jump.into()]
-                .map(KeyHint::new)
-                .into(),
-        )
-    }
-}
-
-impl StatefulWidget for HintRow {
-    type State = ClickAreas;
-
-    fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        let is_narrow = area.width < MIN_WIDTH_FOR_USUAL_GAP;
-        let is_pinned =
-            |hint: &KeyHint| hint.is_pinned || hint.command == Command::Quit && !is_narrow;
-        let (right, mut left): (Vec<_>, Vec<_>) = self.0.into_iter().partition(is_pinned);
-        let [left_area, right_area] = split_off_hint_area(area, &right);
-        let min_gap = if is_narrow { 1 } else { GAP };
-        while left.len() > 1 && total_hints_width(&left, min_gap) > left_area.width {
-            let irrelevant = left
-                .iter()
-                .rposition(|hint| hint.availability == KeyAvailability::Irrelevant);
-            left.remove(irrelevant.unwrap_or(left.len() - 1));
-        }
-        let gap = (min_gap..=MAX_GAP)
-            .rfind(|gap| total_hints_width(&left, *gap) + gap - 1 <= left_area.width);
-        draw_hints(&left, gap.unwrap_or(min_gap), left_area, buf, clicks);
-        draw_hints(&right, GAP, right_area, buf, clicks);
-    }
+    let gap = (min_gap..=MAX_GAP)
+        .rfind(|gap| total_hints_width(&left, *gap) + gap - 1 <= left_area.width);
+    draw_hints(&left, gap.unwrap_or(min_gap), left_area, buf, clicks);
+    draw_hints(&right, GAP, right_area, buf, clicks);
 }
 
 /// Splits `row` into a free area and, at its right end, the area for `hints`.
@@ -110,15 +91,26 @@ pub(super) fn single_hint_line(hint: &KeyHint) -> Line<'static> {
 fn draw_hints(hints: &[KeyHint], gap: u16, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let areas = clipped_column_areas(hints.iter().map(hint_width), gap, area);
     for (hint, area) in hints.iter().zip(areas) {
-        single_hint_line(hint).render(area, buf);
-        clicks.extend(
-            hint.key_sent_on_click()
-                .map(|key| (area, ClickTarget::Key(key))),
-        );
+        draw_hint(hint, area, buf, clicks);
     }
 }
 
-fn hint_width(hint: &KeyHint) -> u16 {
+/// Draws `hint` at the left of `area`, and returns the part that it covers.
+pub(super) fn draw_hint(
+    hint: &KeyHint,
+    mut area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> Rect {
+    area.width = area.width.min(hint_width(hint));
+    single_hint_line(hint).render(area, buf);
+    if let Some(key) = hint.key_sent_on_click() {
+        clicks.push((area, ClickTarget::Key(key)));
+    }
+    area
+}
+
+pub(super) fn hint_width(hint: &KeyHint) -> u16 {
     single_hint_line(hint).width() as u16
 }
 

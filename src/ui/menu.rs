@@ -4,9 +4,9 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Flex, Layout, Margin, Rect};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
+use ratatui::widgets::{Block, Borders, Padding, Widget};
 
-use super::key_bar::single_hint_line;
+use super::key_bar::{draw_hint, hint_width};
 use super::text::{display_width, heading_line, markdown_lines, nth_row, wrapped_paragraph};
 use super::theme::{BOLD, DIM, PLAIN, SELECTED};
 use super::{ClickAreas, help};
@@ -29,14 +29,14 @@ pub(super) fn draw_overlay(
 ) {
     match overlay {
         Overlay::Help(page) => help::draw(*page, area, buf),
-        Overlay::FaultMenu(menu) => fault_menu_list(menu).render(area, buf, clicks),
+        Overlay::FaultMenu(menu) => fault_menu_list(menu).draw(area, buf, clicks),
         Overlay::Picker(picker) => draw_picker(picker, area, buf, clicks),
         Overlay::Options(menu) => {
             let area = Rect {
                 width: area.width.min(MAX_OPTIONS_WIDTH),
                 ..area
             };
-            options_list(menu).render(area, buf, clicks);
+            options_list(menu).draw(area, buf, clicks);
         }
         Overlay::Prompt(_) | Overlay::CommandLine(_) | Overlay::Search(_) => {}
     }
@@ -61,7 +61,7 @@ fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut Click
         .iter()
         .all(|entry| entry.detail.is_empty())
     {
-        list.render(area, buf, clicks);
+        list.draw(area, buf, clicks);
         return;
     }
     let (layout, block) = if area.width >= MIN_WIDTH_FOR_DETAILS_BESIDE {
@@ -80,7 +80,7 @@ fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut Click
         )
     };
     let [list_area, detail_area] = layout.areas(area);
-    list.render(list_area, buf, clicks);
+    list.draw(list_area, buf, clicks);
     wrapped_paragraph(markdown_lines(detail))
         .block(block.border_style(DIM))
         .render(detail_area, buf);
@@ -94,7 +94,7 @@ pub(super) fn draw_without_details(
     clicks: &mut ClickAreas,
 ) {
     match overlay {
-        Overlay::Picker(picker) => picker_list(picker).render(area, buf, clicks),
+        Overlay::Picker(picker) => picker_list(picker).draw(area, buf, clicks),
         other => draw_overlay(other, area, buf, clicks),
     }
 }
@@ -121,7 +121,10 @@ fn picker_list(picker: &Picker) -> GroupedList {
             } else {
                 entry.group.clone()
             },
-            ..ListRow::new(index, picker_row_label(picker, entry), entry.status.clone())
+            label: picker_row_label(picker, entry),
+            value: entry.status.clone(),
+            style: PLAIN,
+            click: ClickTarget::Row(index),
         });
     let title = if picker.has_unmatched_filter() {
         "No match. Try other words, or browse"
@@ -158,7 +161,10 @@ fn options_list(menu: &OptionsMenu) -> GroupedList {
         };
         ListRow {
             group: group.to_owned(),
-            ..ListRow::new(index, row.label.to_owned(), value)
+            label: row.label.to_owned(),
+            value,
+            style: PLAIN,
+            click: ClickTarget::Row(index),
         }
     });
     GroupedList {
@@ -190,22 +196,8 @@ enum HeadingOrRow<'a> {
     Row(usize, &'a ListRow),
 }
 
-impl ListRow {
-    const fn new(index: usize, label: String, value: String) -> Self {
-        Self {
-            group: String::new(),
-            label,
-            value,
-            style: PLAIN,
-            click: ClickTarget::Row(index),
-        }
-    }
-}
-
-impl StatefulWidget for GroupedList {
-    type State = ClickAreas;
-
-    fn render(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+impl GroupedList {
+    fn draw(&self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
         let items = self.headings_and_rows();
         let height = usize::from(area.height.saturating_sub(1));
         let selected = items.iter().position(
@@ -242,9 +234,7 @@ impl StatefulWidget for GroupedList {
             }
         }
     }
-}
 
-impl GroupedList {
     /// Returns the whole list, neither scrolled nor truncated. `>` marks the selected row.
     fn to_plain_text(&self) -> String {
         let mut lines = vec![self.title.clone()];
@@ -323,8 +313,7 @@ pub(super) fn draw_compact_fault_menu(
     let hints: Vec<_> = hints.chain([KeyHint::new(Command::Cancel)]).collect();
     let widths = (0..GRID_COLUMNS).map(|column| {
         let cells = hints.iter().skip(column).step_by(GRID_COLUMNS);
-        let widest = cells.map(|hint| single_hint_line(hint).width()).max();
-        Constraint::Length(widest.unwrap_or(0) as u16)
+        Constraint::Length(cells.map(hint_width).max().unwrap_or(0))
     });
     let columns = Layout::horizontal(widths)
         .flex(Flex::SpaceBetween)
@@ -334,18 +323,9 @@ pub(super) fn draw_compact_fault_menu(
             columns[index % GRID_COLUMNS],
             1 + (index / GRID_COLUMNS) as u16,
         );
-        let line = single_hint_line(&hint);
-        let cell = Rect {
-            width: cell.width.min(line.width() as u16),
-            ..cell
-        };
-        line.render(cell, buf);
+        let cell = draw_hint(&hint, cell, buf, clicks);
         if index == menu.selected {
             buf.set_style(cell, SELECTED);
         }
-        clicks.extend(
-            hint.key_sent_on_click()
-                .map(|key| (cell, ClickTarget::Key(key))),
-        );
     }
 }

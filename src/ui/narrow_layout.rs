@@ -3,19 +3,20 @@
 //! The cluster is still drawn as a diagram. Everything else is text that the host lays out and
 //! scrolls.
 
+use std::collections::BTreeMap;
+
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
 use ratatui::text::Line;
-use ratatui::widgets::{StatefulWidget, Widget};
+use ratatui::widgets::Widget;
 
-use super::cluster::{ClusterDiagram, TableBorder};
+use super::cluster::{ClusterDisplayMode, TableBorder};
 use super::grids::VoteGrid;
-use super::panel::TabbedPanel;
+
 use super::text::{buffer_to_string, draw_lines, highlight_notation, message_line};
 use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 use super::{
-    ClickAreas, RenderState, STANDARD_SCREEN_SIZE, cluster, help, home, menu, status_lines,
-    text_panel,
+    ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, home, menu, panel, status_lines, text_panel,
 };
 use crate::app::{App, ClickTarget, Overlay, PanelSize, PanelState, RunViewModel, StatusLineTopic};
 
@@ -54,7 +55,7 @@ pub fn render_cluster_if_visible(
     let NarrowSection {
         mut rows, targets, ..
     } = NarrowSection::render_fixed_width(size, |area, buf, clicks| {
-        ClusterDiagram::new(&model).render(area, buf, clicks);
+        cluster::draw(&model, ClusterDisplayMode::Boxes, area, buf, clicks);
     });
     let height = buffer_to_string(&rows).lines().count() as u16;
     rows.resize(Rect::new(0, 0, columns, height));
@@ -68,7 +69,7 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
     }
     let model = app.view_model();
     let mut sections = vec![heading_section(app, model.as_ref())];
-    sections.extend(body_sections(app, model.as_ref(), width));
+    sections.extend(body_section(app, model.as_ref(), width));
     if let Some(model) = model.filter(|_| app.overlay().is_none())
         && let Some(grid) = VoteGrid::for_focused_slot(&model)
     {
@@ -83,41 +84,34 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
 /// Returns the numbered messages, one per row. A delivered message leaves a gap, so that a second
 /// tap doesn't hit another one.
 pub fn message_list_section(model: &RunViewModel<'_>) -> NarrowSection {
-    let last_digit = model
-        .messages()
-        .iter()
-        .filter_map(|message| model.digit_of(message))
-        .max()
-        .unwrap_or(0);
-    NarrowSection::render_wrappable(
-        Size::new(UNWRAPPED_WIDTH, last_digit.into()),
-        |area, buf, clicks| {
-            for (digit, row) in (1..).zip(area.rows()) {
-                let Some(message) = model
-                    .messages()
-                    .iter()
-                    .find(|message| model.digit_of(message) == Some(digit))
-                else {
-                    draw_lines([Line::styled("·", DIM)], row, buf);
-                    continue;
-                };
-                let envelope = message.envelope;
-                let style = if model.is_selected(message) {
-                    BOLD.underlined()
-                } else {
-                    PLAIN
-                };
-                let mut line = highlight_notation(
-                    model,
-                    &format!("{digit} {} → {}: ", envelope.from, envelope.to),
-                    style,
-                );
-                line.extend(message_line(model, envelope, row.width));
-                draw_lines([line], row, buf);
-                clicks.push((row, ClickTarget::Message(envelope.clone())));
-            }
-        },
-    )
+    let messages = model.messages().iter();
+    let by_digit: BTreeMap<_, _> = messages
+        .filter_map(|message| Some((model.digit_of(message)?, message)))
+        .collect();
+    let last_digit = by_digit.keys().last().copied().unwrap_or(0);
+    let size = Size::new(UNWRAPPED_WIDTH, last_digit.into());
+    NarrowSection::render_wrappable(size, |area, buf, clicks| {
+        for (digit, row) in (1..).zip(area.rows()) {
+            let Some(message) = by_digit.get(&digit) else {
+                draw_lines([Line::styled("·", DIM)], row, buf);
+                continue;
+            };
+            let envelope = message.envelope;
+            let style = if model.is_selected(message) {
+                BOLD.underlined()
+            } else {
+                PLAIN
+            };
+            let mut line = highlight_notation(
+                model,
+                &format!("{digit} {} → {}: ", envelope.from, envelope.to),
+                style,
+            );
+            line.extend(message_line(model, envelope, row.width));
+            draw_lines([line], row, buf);
+            clicks.push((row, ClickTarget::Message(envelope.clone())));
+        }
+    })
 }
 
 /// Returns the title, the position and the narration.
@@ -157,65 +151,47 @@ fn heading_section(app: &App, model: Option<&RunViewModel<'_>>) -> NarrowSection
     )
 }
 
-fn body_sections(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Vec<NarrowSection> {
-    let unwrapped = Size::new(UNWRAPPED_WIDTH, MAX_ROWS);
-    let mut sections = Vec::new();
-    match (app.overlay(), model) {
-        (Some(overlay @ Overlay::Help(_)), ..) => {
-            let size = Size::new(help::MIN_WIDTH_FOR_COLUMNS - 1, MAX_ROWS);
-            sections.push(NarrowSection::render_wrappable(
-                size,
-                |area, buf, clicks| {
-                    menu::draw_overlay(overlay, area, buf, clicks);
-                },
-            ));
-        }
-        (Some(overlay), ..) => {
-            let size = Size::new(width.max(STANDARD_SCREEN_SIZE.0), MAX_ROWS);
-            sections.push(NarrowSection::render_wrappable(
-                size,
-                |area, buf, clicks| {
-                    menu::draw_without_details(overlay, area, buf, clicks);
-                },
-            ));
+/// Returns the open menu, or else the panel or the lesson's text.
+fn body_section(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Option<NarrowSection> {
+    Some(match (app.overlay(), model) {
+        (Some(overlay), _) => {
+            let width = match overlay {
+                Overlay::Help(_) => help::MIN_WIDTH_FOR_COLUMNS - 1,
+                _ => width.max(STANDARD_SCREEN_SIZE.0),
+            };
+            NarrowSection::render_wrappable(Size::new(width, MAX_ROWS), |area, buf, clicks| {
+                menu::draw_without_details(overlay, area, buf, clicks);
+            })
         }
         (None, None) => {
-            sections.push(NarrowSection::render_wrappable(
-                unwrapped,
-                |area, buf, clicks| {
-                    home::draw_menu_as_list(app, area, buf, clicks);
-                },
-            ));
+            let size = Size::new(UNWRAPPED_WIDTH, MAX_ROWS);
+            NarrowSection::render_wrappable(size, |area, buf, clicks| {
+                home::draw_menu_as_list(app, area, buf, clicks);
+            })
         }
         (None, Some(model)) if app.panel_state().size != PanelSize::Automatic => {
-            sections.push(panel_section(app, model, width));
+            panel_section(app, model, width)
         }
         (None, Some(_)) => {
-            sections.extend(app.text_panel().map(|text| {
-                let size = Size::new(
-                    UNWRAPPED_WIDTH,
-                    text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH),
-                );
-                NarrowSection::render_wrappable(size, |area, buf, clicks| {
+            let text = app.text_panel()?;
+            let rows = text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH);
+            NarrowSection::render_wrappable(
+                Size::new(UNWRAPPED_WIDTH, rows),
+                |area, buf, clicks| {
                     text_panel::draw_text_and_choices(&text, area, buf, clicks);
-                })
-            }));
+                },
+            )
         }
-    }
-    sections
+    })
 }
 
 fn panel_section(app: &App, model: &RunViewModel<'_>, width: u16) -> NarrowSection {
-    let mut state = RenderState::new(app);
-    let section =
-        NarrowSection::render_fixed_width(Size::new(width, PANEL_ROWS), |area, buf, _| {
-            TabbedPanel::new(model, *app.panel_state()).render(area, buf, &mut state);
-        });
-    NarrowSection {
-        targets: state.clicks,
-        panel: Some(state.panel),
-        ..section
-    }
+    let (size, mut state) = (Size::new(width, PANEL_ROWS), *app.panel_state());
+    let mut section = NarrowSection::render_fixed_width(size, |area, buf, clicks| {
+        panel::draw(model, &mut state, area, buf, clicks);
+    });
+    section.panel = Some(state);
+    section
 }
 
 impl NarrowSection {

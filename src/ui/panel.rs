@@ -7,7 +7,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Flex, Layout, Rect, Size};
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{StatefulWidget, Widget};
+use ratatui::widgets::Widget;
 
 use super::grids::{LogGridLines, VoteGrid};
 use super::sequence_diagram::{page_diagram_lines, sequence_diagram_lines, step_number_span};
@@ -17,11 +17,10 @@ use super::text::{
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 use super::throughput_plot::ThroughputPlot;
-use super::{ClickAreas, RenderState, grids, theme};
+use super::{ClickAreas, grids, theme};
 use crate::app::{ClickTarget, PanelSize, PanelState, PanelTab, RunViewModel};
 use crate::lesson::pseudocode_with_lesson_links;
-use crate::narration::pseudocode::ExecutedLine;
-use crate::narration::pseudocode::executed_lines;
+use crate::narration::pseudocode::{ExecutedLine, executed_lines};
 use crate::narration::{VoteTable, summarize_step};
 use crate::protocol::{LeaderId, ProcessId, Slot};
 use crate::sim::{
@@ -40,66 +39,54 @@ const VOTE_GRID_ROWS: u16 = 5;
 /// The number of slots whose votes the Log tab lists.
 const LISTED_SLOTS: u32 = 8;
 
-/// The tab bar and the selected tab.
-pub(super) struct TabbedPanel<'a> {
-    model: &'a RunViewModel<'a>,
-    panel: PanelState,
+/// Draws the tab bar and the selected tab of `panel`, and clamps its scroll position to the contents.
+pub(super) fn draw(
+    model: &RunViewModel<'_>,
+    panel: &mut PanelState,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let [tabs, body] = Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
+    draw_tab_bar(*panel, tabs, buf, clicks);
+    match LiveMetrics::new(model).filter(|_| panel.tab == PanelTab::Costs) {
+        Some(metrics) => metrics.render(body, buf),
+        None => draw_with_overflow_count(&tab_lines(model, panel, body.as_size()), body, buf),
+    }
 }
 
-impl<'a> TabbedPanel<'a> {
-    pub(super) const fn new(model: &'a RunViewModel<'a>, panel: PanelState) -> Self {
-        Self { model, panel }
-    }
-
-    /// Draws the selected tab, and clamps `scroll` to its contents.
-    fn draw_selected_tab(&self, area: Rect, buf: &mut Buffer, scroll: &mut isize) {
-        match LiveMetrics::new(self.model).filter(|_| self.panel.tab == PanelTab::Costs) {
-            Some(metrics) => metrics.render(area, buf),
-            None => draw_with_overflow_count(&self.tab_lines(area.as_size(), scroll), area, buf),
+/// Returns the lines of the selected tab from the scroll position on, and clamps that to them.
+pub(super) fn tab_lines(
+    model: &RunViewModel<'_>,
+    panel: &mut PanelState,
+    size: Size,
+) -> Vec<Line<'static>> {
+    let (Size { width, height }, scroll) = (size, &mut panel.scroll);
+    let mut lines = match panel.tab {
+        PanelTab::Events => {
+            let steps = clamp_scroll_and_select_steps(model, height, scroll);
+            return step_summary_lines(model, steps, width);
         }
-    }
-
-    /// Returns the lines of the selected tab from `scroll` on, and clamps `scroll` to them.
-    pub(super) fn tab_lines(&self, size: Size, scroll: &mut isize) -> Vec<Line<'static>> {
-        let (model, Size { width, height }) = (self.model, size);
-        let mut lines = match self.panel.tab {
-            PanelTab::Events => {
-                let steps = clamp_scroll_and_select_steps(model, height, scroll);
-                return step_summary_lines(model, steps, width);
+        PanelTab::Sequence => {
+            let steps = clamp_scroll_and_select_steps(model, height.saturating_sub(1), scroll);
+            return sequence_diagram_lines(model, steps, width);
+        }
+        PanelTab::Costs => match LiveMetrics::new(model) {
+            Some(metrics) => metrics.lines(),
+            None => {
+                let hint = Line::styled("Newest first. [t] plots throughput.", DIM);
+                [cost_table_lines(model, height), vec![hint]].concat()
             }
-            PanelTab::Sequence => {
-                let steps = clamp_scroll_and_select_steps(model, height.saturating_sub(1), scroll);
-                return sequence_diagram_lines(model, steps, width);
-            }
-            PanelTab::Costs => match LiveMetrics::new(model) {
-                Some(metrics) => metrics.lines(),
-                None => {
-                    let hint = Line::styled("Newest first. [t] plots throughput.", DIM);
-                    [cost_table_lines(model, height), vec![hint]].concat()
-                }
-            },
-            PanelTab::Code if self.panel.size == PanelSize::Maximized => {
-                executed_then_full_code_lines(model, width)
-            }
-            PanelTab::Code => executed_code_lines(model, width),
-            PanelTab::State => state_tab_lines(model, self.panel.inspected, width),
-            PanelTab::Log => log_tab_lines(model, width),
-        };
-        *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
-        lines.split_off(*scroll as usize)
-    }
-}
-
-impl StatefulWidget for TabbedPanel<'_> {
-    type State = RenderState;
-
-    fn render(self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
-        let [tabs, body] =
-            Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
-        draw_tab_bar(self.panel, tabs, buf, &mut state.clicks);
-        state.panel = self.panel;
-        self.draw_selected_tab(body, buf, &mut state.panel.scroll);
-    }
+        },
+        PanelTab::Code if panel.size == PanelSize::Maximized => {
+            executed_then_full_code_lines(model, width)
+        }
+        PanelTab::Code => executed_code_lines(model, width),
+        PanelTab::State => state_tab_lines(model, panel.inspected, width),
+        PanelTab::Log => log_tab_lines(model, width),
+    };
+    *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
+    lines.split_off(*scroll as usize)
 }
 
 /// Draws the panels that a page shows in place of the cluster. The sequence diagram takes the rows

@@ -3,9 +3,9 @@
 use ratatui::layout::Size;
 use ratatui::text::Line;
 
-use super::panel::{TabbedPanel, cost_table_lines};
+use super::panel::{cost_table_lines, tab_lines};
 use super::{help, home, menu};
-use crate::app::{App, ChoiceRow, Overlay, PanelSize};
+use crate::app::{App, ChoiceRow, Overlay, PanelSize, PanelState};
 use crate::syntax::{PagePanel, strip_markdown};
 
 /// The room that a panel gets. A list of steps ends near the current one.
@@ -30,8 +30,11 @@ pub fn body_lines(app: &App) -> Vec<String> {
                 lines.extend(to_strings(cost_table_lines(&model, PANEL_SIZE.height)));
             }
             if app.panel_state().size != PanelSize::Automatic {
-                let panel = TabbedPanel::new(&model, *app.panel_state());
-                lines.extend(to_strings(panel.tab_lines(PANEL_SIZE, &mut 0)));
+                let mut panel = PanelState {
+                    scroll: 0,
+                    ..*app.panel_state()
+                };
+                lines.extend(to_strings(tab_lines(&model, &mut panel, PANEL_SIZE)));
             }
             lines
         }

@@ -3,22 +3,22 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::Constraint::{Fill, Length, Max};
 use ratatui::layout::{Layout, Margin, Rect, Size};
-use ratatui::widgets::{Block, Borders, Padding, StatefulWidget, Widget};
+use ratatui::widgets::{Block, Borders, Padding, Widget};
 
-use super::cluster::{
-    COMFORTABLE_BOX_WIDTH, ClusterDiagram, ClusterDisplayMode, TableBorder, fits_as_boxes,
-};
+use super::cluster::{COMFORTABLE_BOX_WIDTH, ClusterDisplayMode, TableBorder, fits_as_boxes};
 use super::grids::VoteGrid;
-use super::header::Header;
-use super::key_bar::{HintRow, KeyBar, single_hint_line};
-use super::panel::TabbedPanel;
+
+use super::key_bar::single_hint_line;
+
 use super::status_lines::Narration;
 use super::text::display_width;
 use super::text_panel::TextPanelFit;
 use super::theme::DIM;
-use super::{ClickAreas, DisplayOptions, RenderState, cluster, menu, panel, text_panel};
+use super::{
+    ClickAreas, DisplayOptions, RenderState, cluster, header, key_bar, menu, panel, text_panel,
+};
 use crate::app::{
-    App, Command, KeyHint, Overlay, PanelSize, PanelState, PanelTab, RunViewModel, TextPanel,
+    App, Command, KeyHint, Menu, Overlay, PanelSize, PanelState, PanelTab, RunViewModel, TextPanel,
 };
 use crate::narration::HideableConcept;
 
@@ -27,59 +27,53 @@ const MIN_HEIGHT_FOR_LONG_NARRATION: u16 = 30;
 const MIN_WIDTH_FOR_DEFAULT_SEQUENCE: u16 = 56;
 const COMPACT_FAULT_MENU_ROWS: u16 = 4;
 
-pub(super) struct RunWidget<'a> {
+pub(super) fn draw(
+    app: &App,
+    model: &RunViewModel<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    state: &mut RenderState,
+) {
+    // An experiment leaves the rows of its page's text blank, so that no box moves.
+    let blank = || model.is_experiment_in_place().then(TextPanel::default);
+    let text = app.text_panel().or_else(blank);
+    let screen = RunScreen { app, model, text };
+    let request = screen.panel_space_request(area.width);
+    let fault_menu = match app.overlay() {
+        Some(Overlay::FaultMenu(menu)) if side_column_width(model, area.width).is_none() => {
+            Some(menu)
+        }
+        _ => None,
+    };
+    let area = used_area(model, area, request);
+    let narration_rows = match &screen.text {
+        Some(_) => 1 + u16::from(model.is_interactive()),
+        None => 2 + u16::from(area.height >= MIN_HEIGHT_FOR_LONG_NARRATION),
+    };
+    // The fault menu takes the place of the narration and the keys.
+    let (narration_rows, key_rows) = match fault_menu {
+        Some(_) => (0, COMPACT_FAULT_MENU_ROWS),
+        None => (narration_rows, 1),
+    };
+    let layout = ScreenLayout::new(model, area, key_rows, request);
+    header::draw(app, model, layout.header, buf);
+    screen.draw_main_area(&layout, narration_rows, area.height, buf, state);
+    if let Some(column) = layout.side_column {
+        screen.draw_side_column(column, buf, state);
+    }
+    match fault_menu {
+        Some(menu) => menu::draw_compact_fault_menu(menu, layout.keys, buf, &mut state.clicks),
+        None => key_bar::draw(app, Some(model), layout.keys, buf, &mut state.clicks),
+    }
+}
+
+struct RunScreen<'a> {
     app: &'a App,
     model: &'a RunViewModel<'a>,
     text: Option<TextPanel>,
 }
 
-impl StatefulWidget for RunWidget<'_> {
-    type State = RenderState;
-
-    fn render(self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
-        let (app, model) = (self.app, self.model);
-        let request = self.panel_space_request(area.width);
-        let fault_menu = match app.overlay() {
-            Some(Overlay::FaultMenu(menu)) if side_column_width(model, area.width).is_none() => {
-                Some(menu)
-            }
-            _ => None,
-        };
-        let area = used_area(model, area, request);
-        let narration_rows = match &self.text {
-            Some(_) => 1 + u16::from(model.is_interactive()),
-            None => 2 + u16::from(area.height >= MIN_HEIGHT_FOR_LONG_NARRATION),
-        };
-        // The fault menu takes the place of the narration and the keys.
-        let (narration_rows, key_rows) = match fault_menu {
-            Some(_) => (0, COMPACT_FAULT_MENU_ROWS),
-            None => (narration_rows, 1),
-        };
-        let layout = ScreenLayout::new(model, area, key_rows, request);
-        Header { app, model }.render(layout.header, buf);
-        self.draw_main_area(&layout, narration_rows, area.height, buf, state);
-        if let Some(column) = layout.side_column {
-            self.draw_side_column(column, buf, state);
-        }
-        match fault_menu {
-            Some(menu) => menu::draw_compact_fault_menu(menu, layout.keys, buf, &mut state.clicks),
-            None => KeyBar {
-                app,
-                model: Some(model),
-            }
-            .render(layout.keys, buf, &mut state.clicks),
-        }
-    }
-}
-
-impl<'a> RunWidget<'a> {
-    pub(super) fn new(app: &'a App, model: &'a RunViewModel<'a>) -> Self {
-        // An experiment leaves the rows of its page's text blank, so that no box moves.
-        let blank = || model.is_experiment_in_place().then(TextPanel::default);
-        let text = app.text_panel().or_else(blank);
-        Self { app, model, text }
-    }
-
+impl RunScreen<'_> {
     /// Draws the cluster, the narration and the text. Neither covers another: a long notice takes
     /// the rows that the text doesn't need, and then rows of the cluster.
     fn draw_main_area(
@@ -188,7 +182,7 @@ impl<'a> RunWidget<'a> {
             }
         }
         if fits_as_boxes(model, picture) {
-            ClusterDiagram::new(model).render(picture, buf, clicks);
+            cluster::draw(model, ClusterDisplayMode::Boxes, picture, buf, clicks);
         }
         is_whole
     }
@@ -212,9 +206,7 @@ impl<'a> RunWidget<'a> {
         } else if self.text.is_none() && layout.side_column.is_none() {
             mode = ClusterDisplayMode::BoxesWithGrids;
         }
-        ClusterDiagram::new(self.model)
-            .with_display_mode(mode)
-            .render(area, buf, &mut state.clicks);
+        cluster::draw(self.model, mode, area, buf, &mut state.clicks);
     }
 
     /// Draws the open menu, or else the grids and the panel.
@@ -238,8 +230,10 @@ impl<'a> RunWidget<'a> {
         ])
         .areas(area);
         panel::draw_log_and_vote_grids(self.model, grids, buf);
-        TabbedPanel::new(self.model, self.side_panel_state(tabs.width)).render(tabs, buf, state);
-        HintRow::for_panel().render(keys, buf, &mut state.clicks);
+        state.panel = self.side_panel_state(tabs.width);
+        panel::draw(self.model, &mut state.panel, tabs, buf, &mut state.clicks);
+        let hints = [Command::NextPanel, Command::Maximize, Menu::Jump.into()].map(KeyHint::new);
+        key_bar::draw_hint_row(hints.into(), keys, buf, &mut state.clicks);
     }
 
     /// Returns the state of the panel below the grids, which shows the sequence diagram by default
@@ -267,11 +261,8 @@ impl<'a> RunWidget<'a> {
                 menu::draw_overlay(overlay, area, buf, &mut state.clicks);
             }
             _ => {
-                let panel = PanelState {
-                    is_below_grids: false,
-                    ..*self.app.panel_state()
-                };
-                TabbedPanel::new(self.model, panel).render(area, buf, state);
+                state.panel.is_below_grids = false;
+                panel::draw(self.model, &mut state.panel, area, buf, &mut state.clicks);
             }
         }
     }
