@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Position;
 use ratatui::style::{Color, Modifier};
+use ratatui::widgets::Borders;
 use unicode_width::UnicodeWidthStr;
 
-use crate::ui::{
-    Arrow, CellSide, box_drawing_sides_and_weight, chunk_cells_by_style, color_to_rgb,
-};
+use crate::ui::{Arrow, box_drawing_sides_and_weight, chunk_cells_by_style, color_to_rgb};
 
 /// Size of a terminal cell, in pixels.
 const CELL_WIDTH: u32 = 9;
@@ -113,11 +112,7 @@ fn screen_elements(screen: &Buffer, theme: SvgTheme) -> String {
         if let Some((sides, is_thick)) = box_drawing_sides_and_weight(cells[0].symbol()) {
             let thickness = if is_thick { 3 } else { 1 };
             let segments = borders.entry((foreground, thickness)).or_default();
-            segments.extend(
-                sides
-                    .iter()
-                    .map(|side| BorderSegment::from_center_to_side(*side, area)),
-            );
+            segments.extend(border_segments(sides, area));
         } else {
             svg += &text_element(cells, area, &foreground);
         }
@@ -174,24 +169,25 @@ struct BorderSegment {
     end: u32,
 }
 
-impl BorderSegment {
-    /// Returns the segment from the center of `area` to one of its sides.
-    fn from_center_to_side(side: CellSide, area: CellRunBounds) -> Self {
-        let x = area.left + area.width / 2;
-        let y = area.top + CELL_HEIGHT / 2;
-        let (axis, position, start, end) = match side {
-            CellSide::Up => (Axis::Vertical, x, area.top, y),
-            CellSide::Down => (Axis::Vertical, x, y, area.top + CELL_HEIGHT),
-            CellSide::Left => (Axis::Horizontal, y, area.left, x),
-            CellSide::Right => (Axis::Horizontal, y, x, area.left + area.width),
-        };
-        Self {
-            axis,
-            position,
-            start,
-            end,
-        }
-    }
+/// Returns the segments from the center of `area` to each of `sides`.
+fn border_segments(sides: Borders, area: CellRunBounds) -> impl Iterator<Item = BorderSegment> {
+    let CellRunBounds { left, top, width } = area;
+    let (x, y) = (left + width / 2, top + CELL_HEIGHT / 2);
+    let all = [
+        (Borders::TOP, Axis::Vertical, x, top, y),
+        (Borders::BOTTOM, Axis::Vertical, x, y, top + CELL_HEIGHT),
+        (Borders::LEFT, Axis::Horizontal, y, left, x),
+        (Borders::RIGHT, Axis::Horizontal, y, x, left + width),
+    ];
+    let connected = all
+        .into_iter()
+        .filter(move |(side, ..)| sides.contains(*side));
+    connected.map(|(_, axis, position, start, end)| BorderSegment {
+        axis,
+        position,
+        start,
+        end,
+    })
 }
 
 /// Returns SVG path data for `segments`, joining those that continue each other.

@@ -2,7 +2,7 @@
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::{Position, Rect};
-use ratatui::widgets::Widget;
+use ratatui::widgets::{Borders, Widget};
 use unicode_width::UnicodeWidthStr;
 
 use super::cluster;
@@ -108,39 +108,20 @@ fn can_merge_cells(left: &Cell, right: &Cell) -> bool {
     has_same_style && (is_rule || left.symbol().is_ascii() && right.symbol().is_ascii())
 }
 
-/// An edge of a cell.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum CellSide {
-    /// The top edge.
-    Up,
-    /// The bottom edge.
-    Down,
-    /// The left edge.
-    Left,
-    /// The right edge.
-    Right,
-}
-
 /// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether
 /// its lines are heavy. Returns `None` for any other symbol.
-pub fn box_drawing_sides_and_weight(symbol: &str) -> Option<(&'static [CellSide], bool)> {
-    use CellSide::{Down, Left, Right, Up};
-    let sides: &[CellSide] = match symbol {
-        "─" | "━" => &[Left, Right],
-        "│" | "┃" => &[Up, Down],
-        // Half a line per cell makes a dashed line.
-        "╌" => &[Left],
-        "╎" => &[Up],
-        "╭" | "┌" | "┏" => &[Right, Down],
-        "╮" | "┐" | "┓" => &[Left, Down],
-        "╰" | "└" | "┗" => &[Right, Up],
-        "╯" | "┘" | "┛" => &[Left, Up],
-        "├" => &[Up, Down, Right],
-        "┤" => &[Up, Down, Left],
-        "┬" | "┯" => &[Left, Right, Down],
-        "┴" => &[Left, Right, Up],
-        "┼" => &[Up, Down, Left, Right],
-        _ => return None,
-    };
-    Some((sides, "━┃┏┓┗┛┯".contains(symbol)))
+pub fn box_drawing_sides_and_weight(symbol: &str) -> Option<(Borders, bool)> {
+    // Half a line per cell makes a dashed line.
+    const SYMBOLS_BY_SIDE: [(Borders, &str); 4] = [
+        (Borders::TOP, "│┃╰└┗╯┘┛├┤┴┼╎"),
+        (Borders::BOTTOM, "│┃╭┌┏╮┐┓├┤┬┯┼"),
+        (Borders::LEFT, "─━╮┐┓╯┘┛┤┬┯┴┼╌"),
+        (Borders::RIGHT, "─━╭┌┏╰└┗├┬┯┴┼"),
+    ];
+    let symbol: char = symbol.parse().ok()?;
+    let sides: Borders = SYMBOLS_BY_SIDE
+        .into_iter()
+        .filter_map(|(side, symbols)| symbols.contains(symbol).then_some(side))
+        .collect();
+    (!sides.is_empty()).then(|| (sides, "━┃┏┓┗┛┯".contains(symbol)))
 }

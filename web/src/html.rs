@@ -6,17 +6,24 @@
 use paxoscope::app::ClickTarget;
 use paxoscope::ui::narrow_layout::NarrowSection;
 use paxoscope::ui::{
-    CellSide, box_drawing_sides_and_weight, cells_to_string, chunk_cells_by_style, color_to_rgb,
+    box_drawing_sides_and_weight, cells_to_string, chunk_cells_by_style, color_to_rgb,
 };
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::layout::Rect;
 use ratatui::style::Modifier;
+use ratatui::widgets::Borders;
 
 const MODIFIER_CLASSES: [(Modifier, &str); 4] = [
     (Modifier::BOLD, "bold"),
     (Modifier::DIM, "dim"),
     (Modifier::UNDERLINED, "underlined"),
     (Modifier::REVERSED, "reversed"),
+];
+const SIDE_CLASSES: [(Borders, &str); 4] = [
+    (Borders::LEFT, "left"),
+    (Borders::RIGHT, "right"),
+    (Borders::TOP, "up"),
+    (Borders::BOTTOM, "down"),
 ];
 /// The character that fills the row of a heading.
 const RULE: &str = "─";
@@ -59,12 +66,10 @@ fn classes(cell: &Cell) -> Vec<&'static str> {
         .collect();
     if let Some((sides, is_thick)) = box_drawing_sides_and_weight(cell.symbol()) {
         classes.push(if is_thick { "line thick" } else { "line" });
-        classes.extend(sides.iter().map(|side| match side {
-            CellSide::Up => "up",
-            CellSide::Down => "down",
-            CellSide::Left => "left",
-            CellSide::Right => "right",
-        }));
+        let connected = SIDE_CLASSES
+            .into_iter()
+            .filter(|(side, _)| sides.contains(*side));
+        classes.extend(connected.map(|(_, class)| class));
     }
     classes
 }
