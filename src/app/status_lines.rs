@@ -89,7 +89,7 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
         return lines;
     }
     let (view, world) = (model.view, model.world());
-    if let Some(action) = model.next_action() {
+    if let Some(action) = model.next_action {
         let text = match action
             .envelope()
             .map(|envelope| world.check_deliverable(envelope))
@@ -135,7 +135,7 @@ fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
         .run
         .last_step()
         .and_then(|step| stale_leader_remark(&step.before.world));
-    let is_news = earlier.is_none() || model.next_action().is_none();
+    let is_news = earlier.is_none() || model.next_action.is_none();
     Some(StatusLine::new(
         if is_news {
             StatusLineTopic::Note

@@ -360,7 +360,7 @@ fn h_gives_a_hint_in_a_task() {
 fn stuck_cluster_offers_the_repairs_first() {
     let mut session = sandbox_after("crash A2; partition L0 A0 R0 | L1 A1 R1");
     session.press_until("space", 100, |session| {
-        session.app.view_model().unwrap().next_action().is_none()
+        session.app.view_model().unwrap().next_action.is_none()
     });
     session.shows("[r] restart").shows("[h] heal");
 }

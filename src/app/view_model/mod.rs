@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 pub use messages::{MessageState, MessageView};
-pub use processes::{ClientCommandProgress, ClientCommandStatus, ElectionCountdown, NodeBadge};
+pub use processes::NodeBadge;
 
 use super::digit_keys::DigitKeys;
 use crate::lesson::{LessonFrame, TimedPart};
@@ -35,14 +35,14 @@ pub struct RunViewModel<'a> {
     pub frame: Option<&'a LessonFrame>,
     messages: Vec<MessageView<'a>>,
     /// The action that Space applies.
-    pub(super) next_action: Option<&'a Action>,
+    pub next_action: Option<&'a Action>,
     /// What the user is picking, with the arrow keys or in a prompt.
-    pub(super) selection: Option<Selection<'a>>,
+    pub selection: Option<Selection<'a>>,
     /// Absent where the user can't pick a message. Drawing fills it in, since only the layout
     /// knows which messages have room.
     pub(super) digit_keys: Option<&'a RefCell<DigitKeys>>,
-    /// The progress of the step animation, from 0.0 to 1.0.
-    pub(super) animation_progress: Option<f32>,
+    /// The progress of the step animation, from 0.0 to 1.0, or `None` if it isn't running.
+    pub animation_progress: Option<f32>,
 }
 
 /// The purpose for which a run is shown, which decides how much of it is revealed.
@@ -127,21 +127,6 @@ impl<'a> RunViewModel<'a> {
     /// Returns the cluster in the current state.
     pub fn world(&self) -> &'a World {
         self.run.world()
-    }
-
-    /// Returns the action that Space applies.
-    pub const fn next_action(&self) -> Option<&'a Action> {
-        self.next_action
-    }
-
-    /// Returns what the user is picking.
-    pub const fn selection(&self) -> Option<&Selection<'a>> {
-        self.selection.as_ref()
-    }
-
-    /// Returns the progress of the step animation, from 0.0 to 1.0, or `None` if it isn't running.
-    pub const fn animation_progress(&self) -> Option<f32> {
-        self.animation_progress
     }
 
     /// Returns the virtual time in timed mode. During autoplay it runs ahead of the last step's

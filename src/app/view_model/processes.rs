@@ -26,32 +26,6 @@ pub enum NodeBadge {
     Retired,
 }
 
-/// A client's latest command.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct ClientCommandStatus {
-    /// The command.
-    pub command: CommandId,
-    /// Whether it has been answered.
-    pub progress: ClientCommandProgress,
-}
-
-/// The progress of a command, as its client sees it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ClientCommandProgress {
-    /// The client is waiting for a response. In timed mode, it has waited this long.
-    Waiting(Option<Duration>),
-    /// The client has a response.
-    Done,
-}
-
-/// A leader's countdown to its next election, in timed mode.
-pub struct ElectionCountdown {
-    /// The failure detector that is counting.
-    pub detector: FailureDetector,
-    /// The virtual time until it expires.
-    pub time_left: Duration,
-}
-
 impl RunViewModel<'_> {
     /// Returns the replicas, leaders and acceptors that have a box.
     pub fn visible_non_client_processes(&self) -> Vec<ProcessId> {
@@ -154,14 +128,11 @@ impl RunViewModel<'_> {
             .then_some(chosen)
     }
 
-    /// Returns the countdown of `leader`, if its failure detector is running.
-    pub fn election_countdown(&self, leader: LeaderId) -> Option<ElectionCountdown> {
+    /// Returns the failure detector of `leader`, if it is running, and the virtual time until it expires.
+    pub fn election_countdown(&self, leader: LeaderId) -> Option<(FailureDetector, Duration)> {
         let detector = self.run.clock()?.failure_detector_of_leader(leader)?;
         let time_left = detector.time_left(self.virtual_time()?);
-        Some(ElectionCountdown {
-            detector,
-            time_left,
-        })
+        Some((detector, time_left))
     }
 
     /// Returns the status badge for `process`.
@@ -240,23 +211,17 @@ impl RunViewModel<'_> {
         field.filter(|_| self.just_acted(process))
     }
 
-    /// Returns the latest command of `client`, or `None` if it has submitted none.
-    pub fn latest_client_command_status(&self, client: ClientId) -> Option<ClientCommandStatus> {
+    /// Returns the latest command of `client`, if it has submitted any, and whether it has a response.
+    pub fn latest_client_command(&self, client: ClientId) -> Option<(CommandId, bool)> {
         let client = &self.world().client(client)?.state;
-        let (command, progress) = match client.pending.last() {
-            Some(&command) => (
-                command,
-                ClientCommandProgress::Waiting(self.pending_command_age(command)),
-            ),
-            None => (
-                *client.responses.last_key_value()?.0,
-                ClientCommandProgress::Done,
-            ),
-        };
-        Some(ClientCommandStatus { command, progress })
+        Some(match client.pending.last() {
+            Some(command) => (*command, false),
+            None => (*client.responses.last_key_value()?.0, true),
+        })
     }
 
-    fn pending_command_age(&self, command: CommandId) -> Option<Duration> {
+    /// Returns how long the client of `command` has waited for a response, in timed mode.
+    pub fn pending_command_age(&self, command: CommandId) -> Option<Duration> {
         self.run
             .clock()?
             .metrics()

@@ -12,7 +12,8 @@ use crate::sim::Detail;
 use crate::ui::text::{display_width, first_fitting_text, highlight_notation};
 use crate::ui::theme::{BOLD, PLAIN, SELECTED, choosing_vote_style};
 
-/// A field, broken into lines.
+/// One or more fields, broken into lines.
+#[derive(Default)]
 pub(super) struct FieldText {
     pub(super) lines: Vec<Line<'static>>,
     /// The number of entries before those in `lines`.
@@ -25,8 +26,7 @@ impl From<Line<'static>> for FieldText {
     fn from(line: Line<'static>) -> Self {
         Self {
             lines: vec![line],
-            earlier: 0,
-            later: 0,
+            ..Self::default()
         }
     }
 }

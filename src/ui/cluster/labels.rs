@@ -197,7 +197,7 @@ impl<'a> Label<'a> {
             (_, MessageState::Deliverable | MessageState::JustDelivered) => PLAIN,
             (_, MessageState::Blocked | MessageState::Held | MessageState::JustDropped) => DIM,
         };
-        match model.selection() {
+        match &model.selection {
             _ if !model.is_selected(&message) => style,
             Some(Selection::Message(_)) => SELECTED.patch(BOLD),
             Some(Selection::Machines { .. }) | None => style.bold().underlined(),

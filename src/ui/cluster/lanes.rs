@@ -142,7 +142,7 @@ impl<'a> Lanes<'a> {
     }
 
     pub(super) fn draw(self, buf: &mut Buffer, clicks: &mut ClickAreas) {
-        Wire::draw_all(&self.wires, self.model.animation_progress(), buf);
+        Wire::draw_all(&self.wires, self.model.animation_progress, buf);
         draw_labels(self.model, self.labels, buf, clicks);
     }
 

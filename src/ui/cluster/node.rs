@@ -1,5 +1,7 @@
 //! The box of one process: its name, its fields as on the slides, and what it is waiting for.
 
+use std::time::Duration;
+
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
@@ -8,10 +10,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
 use super::fields::{FieldText, StyledField};
-use crate::app::{ElectionCountdown, NodeBadge, RunViewModel, Selection};
+use crate::app::{NodeBadge, RunViewModel, Selection};
 use crate::narration::{Reply, Tally, VisibleField};
 use crate::protocol::ProcessId;
-use crate::sim::{Machine, ProcessField};
+use crate::sim::{FailureDetector, Machine, ProcessField};
 use crate::ui::text::{
     draw_lines, first_fitting_text, format_seconds, highlight_notation, nth_row,
 };
@@ -41,18 +43,6 @@ pub(super) struct NodeBox<'a> {
     pub(super) overflow: usize,
 }
 
-/// The text of a box.
-#[derive(Default)]
-struct NodeBoxText {
-    lines: Vec<Line<'static>>,
-    /// The number of list entries that are hidden before those in `lines`.
-    earlier: usize,
-    /// The number of list entries that are hidden after those in `lines`.
-    later: usize,
-    /// Text for the bottom border.
-    footer: Option<Line<'static>>,
-}
-
 impl Widget for NodeBox<'_> {
     fn render(self, area: Rect, buf: &mut Buffer) {
         let badge = self.model.status_badge(self.process);
@@ -62,11 +52,11 @@ impl Widget for NodeBox<'_> {
             .border_style(border_style)
             .padding(padding_for_width(area.width));
         let inner = block.inner(area);
-        let contents = self.contents(inner, area.width - 4);
+        let (contents, footer) = self.contents(inner, area.width - 4);
         let [name, state] = self.border_titles(badge, &contents, area.width - 2);
         // Where the titles overlap, the last one is on top.
         block = block.title(state.right_aligned()).title(name);
-        if let Some(footer) = contents.footer {
+        if let Some(footer) = footer {
             let mut padded = Line::from(" ").style(Style::reset());
             padded.extend(footer);
             padded.push_span(" ");
@@ -119,11 +109,12 @@ impl NodeBox<'_> {
         };
         let block = Block::bordered().padding(padding_for_width(width));
         let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
-        node.contents(inner, inner.width).lines.len() as u16
+        let (contents, _) = node.contents(inner, inner.width);
+        contents.lines.len() as u16
     }
 
     /// Lays out the text for `area`, and for `footer_width` columns of the bottom border.
-    fn contents(&self, area: Rect, footer_width: u16) -> NodeBoxText {
+    fn contents(&self, area: Rect, footer_width: u16) -> (FieldText, Option<Line<'static>>) {
         if self.model.world().is_up(self.process) {
             self.running_contents(area, footer_width)
         } else {
@@ -147,10 +138,10 @@ impl NodeBox<'_> {
     fn border_titles(
         &self,
         badge: Option<NodeBadge>,
-        contents: &NodeBoxText,
+        contents: &FieldText,
         width: u16,
     ) -> [Line<'static>; 2] {
-        let NodeBoxText { earlier, later, .. } = *contents;
+        let FieldText { earlier, later, .. } = *contents;
         let if_any = |count: usize, text: String| if count > 0 { text } else { String::new() };
         let hidden = if_any(earlier, format!(" {earlier} earlier"))
             + &if_any(later, format!(" {later} later"));
@@ -159,8 +150,7 @@ impl NodeBox<'_> {
         let waiting = if_any(self.overflow, format!(" +{} waiting", self.overflow));
         let short_waiting = if_any(self.overflow, format!(" +{}", self.overflow));
         let role = format!(" {} ", role_name(self.process));
-        let label = badge.map(|badge| badge_span(badge, self.process));
-        let symbol = badge.map(|badge| badge_symbol_span(badge, self.process));
+        let (label, symbol) = badge.map(|badge| badge_spans(badge, self.process)).unzip();
         let candidates = [
             (role.as_str(), waiting.clone() + &hidden, &label),
             (" ", waiting.clone() + &hidden, &label),
@@ -197,7 +187,11 @@ impl NodeBox<'_> {
 
     /// Shows the fields, then as many status lines as fit. The tally goes on the border, or else the
     /// first status line if it has no room inside.
-    fn running_contents(&self, area: Rect, footer_width: u16) -> NodeBoxText {
+    fn running_contents(
+        &self,
+        area: Rect,
+        footer_width: u16,
+    ) -> (FieldText, Option<Line<'static>>) {
         let (model, process) = (self.model, self.process);
         let fields = self.fields_that_fit(area.height);
         let status = self.status_lines(area.width);
@@ -215,32 +209,32 @@ impl NodeBox<'_> {
                 .take(free_rows)
                 .map(|text| styled(text, area.width)),
         );
-        let has_changed_field = model.emphasized_field(process, &fields).is_some();
-        contents.footer = match model.tally(process) {
-            Some(tally) => {
-                let is_emphasized =
-                    tally.has_changed && model.just_acted(process) && !has_changed_field;
-                Some(tally_line(model, &tally, is_emphasized, footer_width))
-            }
+
+        let footer = match model.tally(process) {
+            Some(tally) => Some(tally_line(model, process, &tally, &fields, footer_width)),
             None => status.get(free_rows).map(|text| styled(text, footer_width)),
         };
-        contents
+        (contents, footer)
     }
 
     /// Returns what the process is waiting for, the most important line first.
     fn status_lines(&self, width: u16) -> Vec<String> {
         let mut lines = Vec::new();
         if let ProcessId::Leader(leader) = self.process
-            && let Some(countdown) = self.model.election_countdown(leader)
+            && let Some((detector, time_left)) = self.model.election_countdown(leader)
         {
-            lines.extend(election_countdown_lines(&countdown));
+            lines.extend(election_countdown_lines(&detector, time_left));
         }
         lines.extend(self.model.process_status_line(self.process, width.into()));
         lines
     }
 
     /// Shows what is in stable storage, and only the names of the fields that were lost.
-    fn crashed_contents(&self, area: Rect, footer_width: u16) -> NodeBoxText {
+    fn crashed_contents(
+        &self,
+        area: Rect,
+        footer_width: u16,
+    ) -> (FieldText, Option<Line<'static>>) {
         let fields = self.fields_that_fit(area.height);
         let stored = fields.iter().filter(|field| !self.is_lost(field));
         let names: Vec<_> = stored.map(|field| field.field).collect();
@@ -257,10 +251,8 @@ impl NodeBox<'_> {
             format!("{} on disk", names.len()),
         ];
         let spare_rows = area.height - fields.len() as u16;
-        NodeBoxText {
-            footer: (!names.is_empty()).then(|| first_fitting_text(wordings, footer_width).into()),
-            ..self.format_fields(&fields, area.width, spare_rows)
-        }
+        let footer = (!names.is_empty()).then(|| first_fitting_text(wordings, footer_width).into());
+        (self.format_fields(&fields, area.width, spare_rows), footer)
     }
 
     fn is_lost(&self, field: &VisibleField) -> bool {
@@ -282,13 +274,8 @@ impl NodeBox<'_> {
 
     /// Gives each field one line, and `spare_rows` more to the lists that need them.  The last list
     /// is served first.
-    fn format_fields(
-        &self,
-        fields: &[VisibleField],
-        width: u16,
-        mut spare_rows: u16,
-    ) -> NodeBoxText {
-        let mut contents = NodeBoxText::default();
+    fn format_fields(&self, fields: &[VisibleField], width: u16, mut spare_rows: u16) -> FieldText {
+        let mut contents = FieldText::default();
         for field in fields.iter().rev() {
             let text: FieldText = if self.is_lost(field) {
                 let texts = [format!("{}: lost", field.field), "lost".to_owned()];
@@ -306,13 +293,17 @@ impl NodeBox<'_> {
     }
 }
 
-/// Returns `slot 2 votes ● ○ ✗`, in the longest form that fits in `width` columns.
+/// Returns `slot 2 votes ● ○ ✗`, in the longest form that fits in `width` columns. A change of the
+/// tally is emphasized, unless that of a `drawn` field is.
 pub(super) fn tally_line(
     model: &RunViewModel<'_>,
+    process: ProcessId,
     tally: &Tally,
-    is_emphasized: bool,
+    drawn: &[VisibleField],
     width: u16,
 ) -> Line<'static> {
+    let has_changed_field = model.emphasized_field(process, drawn).is_some();
+    let is_emphasized = tally.has_changed && model.just_acted(process) && !has_changed_field;
     let style = if is_emphasized {
         SELECTED.patch(BOLD)
     } else {
@@ -340,12 +331,7 @@ pub(super) fn tally_line(
         .unwrap_or_else(|| line("", ""))
 }
 
-fn election_countdown_lines(
-    ElectionCountdown {
-        detector,
-        time_left,
-    }: &ElectionCountdown,
-) -> [String; 2] {
+fn election_countdown_lines(detector: &FailureDetector, time_left: Duration) -> [String; 2] {
     let fraction_left = time_left.div_duration_f64(detector.timeout).min(1.0);
     let filled = (fraction_left * GAUGE_WIDTH as f64).ceil() as usize;
     let gauge = "█".repeat(filled) + &"░".repeat(GAUGE_WIDTH - filled);
@@ -353,7 +339,7 @@ fn election_countdown_lines(
         .rival
         .map_or("peers".to_owned(), |rival| rival.to_string());
     [
-        format!("timeout {gauge} {}", format_seconds(*time_left)),
+        format!("timeout {gauge} {}", format_seconds(time_left)),
         format!("ping {rival}: {} unanswered", detector.unanswered_pings),
     ]
 }
@@ -381,7 +367,7 @@ fn drop_leading_words_to_fit(text: &str, width: u16) -> String {
 pub(super) fn process_name_span(model: &RunViewModel<'_>, process: ProcessId) -> Span<'static> {
     let machine = Machine::hosting(process, model.world().cluster());
     let is_meant = |target: &Machine| [machine, process.into()].contains(target);
-    let (is_candidate, is_selected) = match model.selection() {
+    let (is_candidate, is_selected) = match &model.selection {
         Some(Selection::Machines {
             candidates,
             selected,
@@ -403,21 +389,10 @@ pub(super) fn process_name_span(model: &RunViewModel<'_>, process: ProcessId) ->
     }
 }
 
-/// Returns `badge` in words.
-pub(super) fn badge_span(badge: NodeBadge, process: ProcessId) -> Span<'static> {
-    let (label, _, style) = badge_look(badge, process);
-    Span::styled(label, style)
-}
-
-/// Returns the symbol that stands for `badge` where its label has no room.
-pub(super) fn badge_symbol_span(badge: NodeBadge, process: ProcessId) -> Span<'static> {
-    let (_, symbol, style) = badge_look(badge, process);
-    Span::styled(symbol, style)
-}
-
-fn badge_look(badge: NodeBadge, process: ProcessId) -> (&'static str, &'static str, Style) {
+/// Returns `badge` in words, and the symbol that stands for it where those have no room.
+pub(super) fn badge_spans(badge: NodeBadge, process: ProcessId) -> (Span<'static>, Span<'static>) {
     let (own, fault) = (process_name_style(process).patch(BOLD), FAULT.patch(BOLD));
-    match badge {
+    let (label, symbol, style) = match badge {
         NodeBadge::Crashed => ("✗ CRASHED", "✗", fault),
         NodeBadge::Slow => ("SLOW", "~", fault),
         NodeBadge::Active => ("ACTIVE", "●", own),
@@ -425,7 +400,8 @@ fn badge_look(badge: NodeBadge, process: ProcessId) -> (&'static str, &'static s
         NodeBadge::Preempted => ("PREEMPTED", "↓", own),
         NodeBadge::Standby => ("standby", "-", DIM),
         NodeBadge::Retired => ("replaced", "-", DIM),
-    }
+    };
+    (Span::styled(label, style), Span::styled(symbol, style))
 }
 
 fn process_name_style(process: ProcessId) -> Style {

@@ -9,7 +9,7 @@ use ratatui::widgets::Widget;
 use super::Role;
 use super::fields::StyledField;
 use super::labels::{Direction, Label, PlacedLabel, draw_labels};
-use super::node::{badge_span, badge_symbol_span, process_name_span, tally_line};
+use super::node::{badge_spans, process_name_span, tally_line};
 use crate::app::{ClickTarget, MessageView, RunViewModel};
 use crate::narration::VisibleField;
 use crate::protocol::ProcessId;
@@ -161,25 +161,15 @@ impl TableArrangement {
 impl<'a> RoleTable<'a> {
     /// Returns the title of the table and the two fields that it shows.
     fn title_and_fields(&self) -> (&'static str, [ProcessField; 2]) {
+        use ProcessField::{Accepted, BallotNum, Decisions, Log, Proposals};
         let shows_log = self.entries.iter().any(|entry| {
-            matches!(entry, NodeOrPartitionWall::Node(node) if self.model.view.shows_field(*node, ProcessField::Log))
+            matches!(entry, NodeOrPartitionWall::Node(node) if self.model.view.shows_field(*node, Log))
         });
         match self.role {
-            Role::Replica if shows_log => {
-                ("Replicas", [ProcessField::Log, ProcessField::Proposals])
-            }
-            Role::Replica => (
-                "Replicas",
-                [ProcessField::Decisions, ProcessField::Proposals],
-            ),
-            Role::Leader => (
-                "Leaders",
-                [ProcessField::BallotNum, ProcessField::Proposals],
-            ),
-            Role::Acceptor => (
-                "Acceptors",
-                [ProcessField::BallotNum, ProcessField::Accepted],
-            ),
+            Role::Replica if shows_log => ("Replicas", [Log, Proposals]),
+            Role::Replica => ("Replicas", [Decisions, Proposals]),
+            Role::Leader => ("Leaders", [BallotNum, Proposals]),
+            Role::Acceptor => ("Acceptors", [BallotNum, Accepted]),
         }
     }
 
@@ -302,10 +292,7 @@ impl<'a> RoleTable<'a> {
             .filter(|_| !fields.iter().any(has_changed))
         {
             fields.retain(|field| field.field != columns[1]);
-            let is_emphasized = tally.has_changed
-                && model.just_acted(process)
-                && model.emphasized_field(process, &fields).is_none();
-            tally_line(model, &tally, is_emphasized, second_area.width).render(second_area, buf);
+            tally_line(model, process, &tally, &fields, second_area.width).render(second_area, buf);
         }
         for field in &fields {
             let area = if field.field == columns[0] {
@@ -330,17 +317,17 @@ fn name_line(model: &RunViewModel<'_>, process: ProcessId, format: TableDensity)
     let mut name = process_name_span(model, process);
     if let Some(ballot) = model
         .adopted_ballot(process)
-        .filter(|_| model.selection().is_none())
+        .filter(|_| model.selection.is_none())
     {
         name = name.style(leader_fill(ballot.leader));
     }
     let mut line = Line::from(name);
-    match (model.status_badge(process), format) {
-        (Some(badge), TableDensity::Wide) => {
-            line.extend([Span::raw(" "), badge_span(badge, process)]);
+    if let Some(badge) = model.status_badge(process) {
+        let (label, symbol) = badge_spans(badge, process);
+        match format {
+            TableDensity::Wide => line.extend([Span::raw(" "), label]),
+            TableDensity::Narrow => line.push_span(symbol),
         }
-        (Some(badge), TableDensity::Narrow) => line.push_span(badge_symbol_span(badge, process)),
-        (None, _) => {}
     }
     line
 }
