@@ -8,6 +8,7 @@ use unicode_width::UnicodeWidthStr;
 use super::cluster;
 use super::cluster::ClusterDisplayMode;
 use super::grids::VoteGrid;
+use super::text::blank_buffer;
 use super::theme::DisplayOptions;
 use crate::app::{App, RunViewModel};
 
@@ -15,8 +16,8 @@ use crate::app::{App, RunViewModel};
 const PICTURE_SIZE: (u16, u16) = (80, 18);
 
 /// Renders the whole screen at the given size, in columns and rows.
-pub fn render_screen(app: &App, display: DisplayOptions, (width, height): (u16, u16)) -> Buffer {
-    let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
+pub fn render_screen(app: &App, display: DisplayOptions, size: (u16, u16)) -> Buffer {
+    let mut buf = blank_buffer(size);
     super::draw(app, display, buf.area, &mut buf);
     buf
 }
@@ -27,9 +28,15 @@ pub fn render_cluster(
     display: DisplayOptions,
     size: (u16, u16),
 ) -> Buffer {
-    render_cropped(display, size, |area, buf| {
-        cluster::draw(model, ClusterDisplayMode::Boxes, area, buf, &mut Vec::new());
-    })
+    let mut buf = blank_buffer(size);
+    cluster::draw(
+        model,
+        ClusterDisplayMode::Boxes,
+        buf.area,
+        &mut buf,
+        &mut Vec::new(),
+    );
+    crop(display, buf)
 }
 
 /// Renders the cluster as large as its contents, but at most `max_width` columns wide. A cluster
@@ -56,23 +63,12 @@ pub fn render_cluster_to_fit(
 /// Returns the vote grid, or `None` if [`RunViewModel::focused_slot_vote_table`] has none.
 pub fn render_vote_table(model: &RunViewModel<'_>, display: DisplayOptions) -> Option<Buffer> {
     let grid = VoteGrid::for_focused_slot(model)?;
-    let size = grid.min_size().into();
-    Some(render_cropped(display, size, |area, buf| {
-        grid.render(area, buf);
-    }))
+    let mut buf = blank_buffer(grid.min_size());
+    grid.render(buf.area, &mut buf);
+    Some(crop(display, buf))
 }
 
-/// Calls `draw` on a buffer of `size`, and removes the blank rows and columns around the result.
-fn render_cropped(
-    display: DisplayOptions,
-    (width, height): (u16, u16),
-    draw: impl FnOnce(Rect, &mut Buffer),
-) -> Buffer {
-    let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
-    draw(buf.area, &mut buf);
-    crop(display, buf)
-}
-
+/// Applies `display` to `buf`, and removes the blank rows and columns around its contents.
 fn crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
     display.apply_to_buffer(&mut buf);
     let drawn = buf
@@ -83,7 +79,7 @@ fn crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
         .map(|Position { x, y }| Rect::new(x, y, 1, 1))
         .reduce(Rect::union)
         .unwrap_or_default();
-    let mut figure = Buffer::empty(Rect::new(0, 0, bounds.width, bounds.height));
+    let mut figure = blank_buffer(bounds);
     for position in figure.area.positions() {
         figure[position] = buf[(position.x + bounds.x, position.y + bounds.y)].clone();
     }

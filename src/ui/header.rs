@@ -1,7 +1,7 @@
 //! The header line: the title, the timeline, and whether the invariants hold.
 
 use std::cmp::Reverse;
-use std::ops::{Range, RangeInclusive};
+use std::ops::Range;
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect};
@@ -146,28 +146,24 @@ fn warning_spans(app: &App, model: &RunViewModel<'_>) -> Vec<Span<'static>> {
     spans
 }
 
-/// Maps the steps `0..=last_step` to the columns `0..=last_column`.
-struct StepToColumnScale {
-    last_step: u64,
-    last_column: u64,
-}
-
 fn draw_timeline(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
     if area.width < 2 {
         return;
     }
     let run = model.run;
-    let scale = StepToColumnScale {
-        last_step: run.branch_length().max(1).into(),
-        last_column: (area.width - 1).into(),
-    };
-    let mut marks: Vec<_> = (0..area.width)
-        .filter_map(|column| run.most_important_mark_in(scale.steps_in_column(column)?))
+    let last_step = u64::from(run.branch_length().max(1));
+    let last_column = u64::from(area.width - 1);
+    let column_of = |step: u32| (u64::from(step) * last_column / last_step) as u16;
+    let first_step_in = |column: u64| (column * last_step).div_ceil(last_column) as u32;
+    let mut marks: Vec<_> = (0..=last_column)
+        .map(|column| first_step_in(column)..first_step_in(column + 1))
+        .filter(|steps| !steps.is_empty())
+        .filter_map(|steps| run.most_important_mark_in(steps.start..=steps.end - 1))
         .collect();
     marks.sort_by_key(|mark| Reverse(mark.kind.priority()));
 
     buf.set_string(area.x, area.y, "─".repeat(area.width.into()), DIM);
-    let current = scale.column_of_step(run.step_number());
+    let current = column_of(run.step_number());
     buf.set_string(area.x + current, area.y, "●", Style::reset());
     let dot = current..current + 1;
     let mut taken = vec![dot];
@@ -179,7 +175,7 @@ fn draw_timeline(model: &RunViewModel<'_>, area: Rect, buf: &mut Buffer) {
         let Some(last_start) = area.width.checked_sub(width) else {
             continue;
         };
-        let start = scale.column_of_step(mark.step).min(last_start);
+        let start = column_of(mark.step).min(last_start);
         let columns = start..start + width;
         if !taken.iter().any(|other| ranges_touch(&columns, other)) {
             let style = Style::reset().patch(label.style);
@@ -204,20 +200,6 @@ fn mark_label(model: &RunViewModel<'_>, mark: MarkKind) -> Option<Span<'static>>
             theme::command_style(vote.command),
         ),
     })
-}
-
-impl StepToColumnScale {
-    fn column_of_step(&self, step: u32) -> u16 {
-        (u64::from(step) * self.last_column / self.last_step) as u16
-    }
-
-    /// Returns the steps that map to `column`, or `None` if there are none.
-    fn steps_in_column(&self, column: u16) -> Option<RangeInclusive<u32>> {
-        let first_in =
-            |column: u16| (u64::from(column) * self.last_step).div_ceil(self.last_column) as u32;
-        let (first, next) = (first_in(column), first_in(column + 1));
-        (first < next).then(|| first..=next - 1)
-    }
 }
 
 /// Returns `true` if two ranges of columns overlap or have no gap between them.

@@ -13,7 +13,7 @@ use ratatui::widgets::Widget;
 use super::cluster::{ClusterDisplayMode, TableBorder};
 use super::grids::VoteGrid;
 
-use super::text::{buffer_to_string, draw_lines, highlight_notation, message_line};
+use super::text::{blank_buffer, buffer_to_string, draw_lines, highlight_notation, message_line};
 use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 use super::{
     ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, home, menu, panel, status_lines, text_panel,
@@ -197,7 +197,7 @@ fn panel_section(app: &App, model: &RunViewModel<'_>, width: u16) -> NarrowSecti
 impl NarrowSection {
     /// Draws a section whose rows the host may wrap.
     fn render_wrappable(size: Size, draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas)) -> Self {
-        let mut rows = Buffer::empty(Rect::new(0, 0, size.width, size.height));
+        let mut rows = blank_buffer(size);
         let mut targets = Vec::new();
         draw(rows.area, &mut rows, &mut targets);
         DisplayOptions::default().apply_to_buffer(&mut rows);

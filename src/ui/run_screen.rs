@@ -11,7 +11,7 @@ use super::grids::VoteGrid;
 use super::key_bar::single_hint_line;
 
 use super::status_lines::Narration;
-use super::text::display_width;
+use super::text::{blank_buffer, display_width};
 use super::text_panel::TextPanelFit;
 use super::theme::DIM;
 use super::{
@@ -270,7 +270,7 @@ impl RunScreen<'_> {
 
 /// Returns `true` if a screen of `size` shows the whole title and text of the open lesson frame.
 pub fn lesson_frame_fits(app: &App, (width, height): (u16, u16)) -> bool {
-    let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
+    let mut buf = blank_buffer((width, height));
     let text_fits =
         super::draw(app, DisplayOptions::default(), buf.area, &mut buf).shows_whole_text;
     let heading = app.heading();

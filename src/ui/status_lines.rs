@@ -102,14 +102,9 @@ fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16) -> Vec<u16> 
     heights
 }
 
+/// Returns `true` for the lines that matter more than the last step.
 const fn is_urgent(kind: StatusLineTopic) -> bool {
-    matches!(
-        kind,
-        StatusLineTopic::Notice
-            | StatusLineTopic::Caption
-            | StatusLineTopic::Explanation
-            | StatusLineTopic::Violation
-    )
+    priority_rank(kind) < priority_rank(StatusLineTopic::Last)
 }
 
 const fn priority_rank(kind: StatusLineTopic) -> u8 {

@@ -4,7 +4,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use ratatui::buffer::{Buffer, Cell};
-use ratatui::layout::Rect;
+use ratatui::layout::{Rect, Size};
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{Borders, Paragraph, Tabs, Widget, Wrap};
@@ -135,6 +135,11 @@ pub(super) fn draw_lines<'a>(
     buf: &mut Buffer,
 ) {
     Text::from_iter(lines).render(area, buf);
+}
+
+/// Returns a buffer of `size`, with its corner at the origin.
+pub(super) fn blank_buffer(size: impl Into<Size>) -> Buffer {
+    Buffer::empty(size.into().into())
 }
 
 /// Returns row `index` of `area`. The result is empty if `area` has no such row.

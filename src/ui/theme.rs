@@ -173,7 +173,7 @@ impl DisplayOptions {
                 raise_contrast(cell);
             }
             if self.is_ascii && !cell.symbol().is_ascii() {
-                cell.set_symbol(&to_ascii(cell.symbol()));
+                cell.set_symbol(&self.apply_to_text(cell.symbol()));
             }
         }
     }
@@ -181,15 +181,11 @@ impl DisplayOptions {
     /// Returns `text` with its non-ASCII characters replaced, if the options require that.
     pub fn apply_to_text(self, text: &str) -> String {
         if self.is_ascii {
-            to_ascii(text)
+            text.chars().map(ascii_fallback).collect()
         } else {
             text.to_owned()
         }
     }
-}
-
-fn to_ascii(text: &str) -> String {
-    text.chars().map(ascii_fallback).collect()
 }
 
 fn ascii_fallback(symbol: char) -> char {
