@@ -48,7 +48,7 @@ pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
     match overlay {
         Overlay::Help(_) => true,
         Overlay::Picker(picker) if picker.is_paged => true,
-        Overlay::Picker(picker) => picker.all_entries().iter().any(PickerEntry::is_folder),
+        Overlay::Picker(picker) => picker.entries.iter().any(PickerEntry::is_folder),
         _ => false,
     }
 }
@@ -56,11 +56,7 @@ pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
 fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let list = picker_list(picker);
     let detail = picker.selected_entry().map_or("", |entry| &entry.detail);
-    if picker
-        .all_entries()
-        .iter()
-        .all(|entry| entry.detail.is_empty())
-    {
+    if picker.entries.iter().all(|entry| entry.detail.is_empty()) {
         list.draw(area, buf, clicks);
         return;
     }

@@ -10,6 +10,7 @@ use crate::lesson::{Help, LessonFrame, LessonProgress, OutdatedAttempt, frames_a
 use crate::timeline::RunTree;
 
 /// The learner's answers, attempts and solutions in one lesson. Frames are identified by index.
+#[derive(Default)]
 pub(super) struct LearnerWork {
     /// The frames as the author wrote them.
     frames: Vec<LessonFrame>,
@@ -27,15 +28,10 @@ pub(super) struct LearnerWork {
 }
 
 impl LearnerWork {
-    pub(super) const fn new(frames: Vec<LessonFrame>) -> Self {
+    pub(super) fn new(frames: Vec<LessonFrame>) -> Self {
         Self {
             frames,
-            attempts: BTreeMap::new(),
-            solutions: BTreeMap::new(),
-            answers: BTreeMap::new(),
-            help: BTreeMap::new(),
-            outdated: BTreeSet::new(),
-            newly_outdated_pages: BTreeSet::new(),
+            ..Self::default()
         }
     }
 

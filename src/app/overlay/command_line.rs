@@ -28,7 +28,7 @@ pub(in crate::app) enum LinePurpose {
 /// A prompt for one line of text. It recalls earlier lines of actions.
 pub struct CommandLine {
     purpose: LinePurpose,
-    input: TextInput,
+    pub(super) input: TextInput,
     world: World,
     view: ViewOptions,
     /// Previously entered lines, oldest first.
@@ -56,11 +56,6 @@ impl CommandLine {
             history: history.to_vec(),
             history_index: history.len(),
         }
-    }
-
-    /// Returns the input field.
-    pub const fn input(&self) -> &TextInput {
-        &self.input
     }
 
     /// Returns the default text, which Enter submits if the input is empty.
@@ -134,10 +129,6 @@ impl CommandLine {
             _ => return Err(InputError::OverlayIsOpen),
         }
         Ok(None)
-    }
-
-    pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
-        edit(&mut self.input);
     }
 
     fn recall_history_entry(&mut self, index: usize) {

@@ -43,24 +43,12 @@ pub enum Overlay {
     Search(Box<ReachabilitySearch>),
 }
 
-impl From<TargetPrompt> for Overlay {
-    fn from(prompt: TargetPrompt) -> Self {
-        Self::Prompt(Box::new(prompt))
-    }
-}
-
-impl From<CommandLine> for Overlay {
-    fn from(line: CommandLine) -> Self {
-        Self::CommandLine(Box::new(line))
-    }
-}
-
 impl Overlay {
     /// Returns the overlay's input field, if it has one.
     pub fn text_input(&self) -> Option<&TextInput> {
         match self {
-            Self::Picker(picker) => picker.filter_input(),
-            Self::CommandLine(line) => Some(line.input()),
+            Self::Picker(picker) => picker.filter.as_ref(),
+            Self::CommandLine(line) => Some(&line.input),
             _ => None,
         }
     }
@@ -102,16 +90,11 @@ impl Overlay {
         }
     }
 
-    /// Returns `true` if the overlay is searching.
-    pub(super) fn is_busy(&self) -> bool {
-        matches!(self, Self::Search(_))
-    }
-
     /// Applies `edit` to the line that is being typed, if there is one.
     pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
         match self {
             Self::Picker(picker) => picker.edit_input(edit),
-            Self::CommandLine(line) => line.edit_input(edit),
+            Self::CommandLine(line) => edit(&mut line.input),
             _ => {}
         }
     }

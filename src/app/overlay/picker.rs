@@ -11,6 +11,7 @@ use crate::app::key::{CycleDirection, Key};
 const PAGE_LENGTH: usize = 15;
 
 /// A list with one selected entry.
+#[derive(Default)]
 pub struct Picker {
     /// The heading.
     pub title: String,
@@ -18,18 +19,20 @@ pub struct Picker {
     pub selected: usize,
     /// Whether the list is read like a document: on the whole screen, and page by page.
     pub is_paged: bool,
-    entries: Vec<PickerEntry>,
+    /// All entries, whether or not they match the filter.
+    pub entries: Vec<PickerEntry>,
     /// The indices of the entries that match the filter, best first. Empty if it selects nothing.
     matches: Vec<usize>,
-    filter: Option<TextInput>,
+    pub(super) filter: Option<TextInput>,
     /// The searchable text of each entry, if the list has a filter.
     documents: Vec<Document>,
     open_folder: Option<String>,
     /// Builds an entry from a number typed into the filter. That entry is listed first.
-    number_entry: Option<fn(u32) -> PickerEntry>,
+    pub(in crate::app) number_entry: Option<fn(u32) -> PickerEntry>,
 }
 
 /// An entry of a [`Picker`].
+#[derive(Default)]
 pub struct PickerEntry {
     /// The text in the list.
     pub label: String,
@@ -59,12 +62,7 @@ impl PickerEntry {
     pub(in crate::app) fn new_folder(label: impl Into<String>) -> Self {
         Self {
             label: label.into(),
-            group: String::new(),
-            status: String::new(),
-            detail: String::new(),
-            keywords: String::new(),
-            folder: None,
-            command: None,
+            ..Self::default()
         }
     }
 
@@ -117,14 +115,8 @@ impl Picker {
     pub(in crate::app) fn new(title: impl Into<String>, entries: Vec<PickerEntry>) -> Self {
         Self {
             title: title.into(),
-            selected: 0,
-            is_paged: false,
             entries,
-            matches: Vec::new(),
-            filter: None,
-            documents: Vec::new(),
-            open_folder: None,
-            number_entry: None,
+            ..Self::default()
         }
     }
 
@@ -134,27 +126,9 @@ impl Picker {
         self
     }
 
-    pub(in crate::app) fn with_entry_for_typed_number(
-        mut self,
-        entry: fn(u32) -> PickerEntry,
-    ) -> Self {
-        self.number_entry = Some(entry);
-        self.with_filtering_enabled()
-    }
-
     pub(in crate::app) const fn with_selected(mut self, index: usize) -> Self {
         self.selected = index;
         self
-    }
-
-    /// Returns the filter, if the list has one.
-    pub const fn filter_input(&self) -> Option<&TextInput> {
-        self.filter.as_ref()
-    }
-
-    /// Returns all entries, whether or not they match the filter.
-    pub fn all_entries(&self) -> &[PickerEntry] {
-        &self.entries
     }
 
     /// Returns the entries that match the filter. If none match, returns all entries that are not
@@ -321,7 +295,7 @@ const SYNONYMS: [(&str, &str); 5] = [
 ];
 
 /// The searchable text of one entry.
-pub(super) struct Document {
+struct Document {
     words: Vec<Word>,
 }
 
@@ -335,7 +309,7 @@ struct Word {
 
 impl Document {
     /// Creates a document from its fields, each with the weight of its words.
-    pub(super) fn new(fields: &[(&str, f32)]) -> Self {
+    fn new(fields: &[(&str, f32)]) -> Self {
         let fields = fields.iter();
         let words = fields.flat_map(|&(text, weight)| split_words(text, weight));
         Self {
@@ -366,7 +340,7 @@ impl Document {
 
 /// Returns the indices of the documents that match any significant word of `query`, best first.
 /// Documents with equal scores keep their order.
-pub(super) fn rank(documents: &[Document], query: &str) -> Vec<usize> {
+fn rank(documents: &[Document], query: &str) -> Vec<usize> {
     let count = documents.len() as f32;
     let average_length = documents.iter().map(Document::length).sum::<f32>() / count;
     let mut scores = vec![0.0; documents.len()];

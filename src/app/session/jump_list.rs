@@ -21,9 +21,10 @@ impl Session {
         if !self.is_experiment() {
             entries.extend(self.other_run_entries(library));
         }
-        let step_entry = |step| PickerEntry::new(format!("Step {step}"), Command::GoToStep(step));
-        Picker::new("Jump to a step number or event", entries)
-            .with_entry_for_typed_number(step_entry)
+        let mut picker = Picker::new("Jump to a step number or event", entries);
+        picker.number_entry =
+            Some(|step| PickerEntry::new(format!("Step {step}"), Command::GoToStep(step)));
+        picker.with_filtering_enabled()
     }
 
     fn other_run_entries(&self, library: &ContentLibrary) -> impl Iterator<Item = PickerEntry> {

@@ -10,7 +10,7 @@ use std::time::Duration;
 use super::InputError;
 use super::command::Command;
 use super::guide::{Guide, TextPanel};
-use super::home::{Home, HomeItem};
+use super::home::Home;
 use super::keymap::KeyHint;
 use super::library::{ContentLibrary, SaveData};
 use super::overlay::{Overlay, SearchAnswer};
@@ -71,7 +71,8 @@ pub struct LaunchSettings {
     pub working_dir: PathBuf,
 }
 
-/// The whole state of the user interface.
+/// The whole state of the user interface. The default shows the home screen.
+#[derive(Default)]
 pub struct App {
     /// The lessons, saved runs and progress.
     pub library: ContentLibrary,
@@ -111,29 +112,13 @@ impl App {
         Self {
             library,
             settings,
-            notice: None,
-            save_error: None,
-            reload_error: None,
-            home: Home::new(HomeItem::Continue),
-            sessions: Vec::new(),
-            overlay: None,
-            panel: PanelState::default(),
-            shows_outcome: false,
-            command_history: Vec::new(),
-            is_screen_blanked: false,
-            was_input_rejected: false,
-            trailing_key: None,
-            uptime: Duration::ZERO,
-            animation_start: None,
-            last_file_poll: Duration::ZERO,
-            run_file_count: 0,
-            effects: Vec::new(),
+            ..Self::default()
         }
     }
 
     /// Creates an app that shows `session`, for drawing the whole screen.
     pub fn showing(session: Session) -> Self {
-        let mut app = Self::new(ContentLibrary::default(), LaunchSettings::default());
+        let mut app = Self::default();
         _ = app.open(session);
         app
     }
@@ -270,7 +255,7 @@ impl App {
     /// called every frame.
     pub fn needs_frequent_ticks(&self) -> bool {
         let is_busy = match &self.overlay {
-            Some(overlay) => overlay.is_busy(),
+            Some(overlay) => matches!(overlay, Overlay::Search(_)),
             None => self.session().is_some_and(Session::is_busy),
         };
         is_busy || self.animation_start.is_some()

@@ -176,7 +176,7 @@ impl App {
             session.last_saved = session.save_data();
         }
         // Space on the home screen then undoes an accidental `q`.
-        if self.sessions.is_empty() && self.home.selected_item() != HomeItem::SavedRuns {
+        if self.sessions.is_empty() && self.home.selected_item != HomeItem::SavedRuns {
             self.home = Home::new(match session.guide() {
                 Some(_) => HomeItem::Continue,
                 None => HomeItem::Sandbox,

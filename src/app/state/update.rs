@@ -208,7 +208,7 @@ impl App {
 impl App {
     fn move_in_home_menu(&mut self, movement: Move) -> Result<(), InputError> {
         let unsupported = InputError::Unsupported(movement.into());
-        match (movement, self.home.selected_item()) {
+        match (movement, self.home.selected_item) {
             (Move::Confirm | Move::Step | Move::Advance, item) => self.open_home_item(item)?,
             (Move::Digit(digit), _) => {
                 self.open_home_item(HomeItem::with_digit(digit).ok_or(unsupported)?)?;
@@ -293,7 +293,8 @@ impl App {
         let session = || self.session().ok_or(InputError::NoRun);
         let line = |purpose| {
             let model = model()?;
-            Ok(CommandLine::new(purpose, model.world(), model.view, &self.command_history).into())
+            let line = CommandLine::new(purpose, model.world(), model.view, &self.command_history);
+            Ok(Overlay::CommandLine(Box::new(line)))
         };
         Ok(match menu {
             Menu::Help => Overlay::Help(HelpPage::Keys),
@@ -308,7 +309,7 @@ impl App {
                 Overlay::Options(Box::new(OptionsMenu::new(values)))
             }
             Menu::Pseudocode => Overlay::Picker(pseudocode_line_picker(session()?.run())),
-            Menu::Target(fault) => TargetPrompt::new(fault, &model()?).into(),
+            Menu::Target(fault) => Overlay::Prompt(Box::new(TargetPrompt::new(fault, &model()?))),
             Menu::CommandLine => return line(LinePurpose::Actions),
             Menu::Submit => {
                 let request =
