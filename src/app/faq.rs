@@ -25,19 +25,12 @@ pub(super) fn faq_picker(
     model: Option<&RunViewModel<'_>>,
     suggested: &[LessonText],
 ) -> Picker {
-    let answers: Vec<FaqPickerEntry<'_>> = library
-        .all_lessons()
-        .flat_map(faq_answers_in_lesson)
-        .collect();
-    let (related, others): (Vec<_>, Vec<_>) = answers.into_iter().partition(|answer| {
-        suggested
-            .iter()
-            .any(|title| title.as_str() == answer.entry.label)
-    });
-
-    let related = related.into_iter();
+    let answers = library.all_lessons().flat_map(faq_answers_in_lesson);
+    let (related, others): (Vec<_>, Vec<_>) =
+        answers.partition(|(_, entry)| suggested.iter().any(|title| title.as_str() == entry.label));
     let mut entries: Vec<PickerEntry> = related
-        .map(|answer| answer.entry.with_group(CURRENT_PAGE_GROUP))
+        .into_iter()
+        .map(|(_, entry)| entry.with_group(CURRENT_PAGE_GROUP))
         .collect();
     entries.extend(model.into_iter().flat_map(current_run_question_entries));
     entries.extend(group_into_topic_folders(others));
@@ -45,13 +38,8 @@ pub(super) fn faq_picker(
     Picker::new("Type a question, or browse", entries).with_filtering_enabled()
 }
 
-/// A lesson page that answers a question.
-struct FaqPickerEntry<'a> {
-    topic: &'a str,
-    entry: PickerEntry,
-}
-
-fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = FaqPickerEntry<'_>> {
+/// Returns the topic and the entry of each page of `lesson` that answers a question.
+fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, PickerEntry)> {
     lesson.pages.iter().zip(1..).filter_map(|(page, number)| {
         let faq = page.faq.as_ref()?;
         let mut detail = page.say.to_string();
@@ -66,20 +54,17 @@ fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = FaqPicker
         let entry = PickerEntry::new(page.title.as_str(), event)
             .with_detail(detail)
             .with_keywords(keywords.join(" "));
-        Some(FaqPickerEntry {
-            topic: &faq.topic,
-            entry,
-        })
+        Some((&*faq.topic, entry))
     })
 }
 
 /// Returns a folder for each topic, in order of first appearance, each followed by its questions.
-fn group_into_topic_folders(mut answers: Vec<FaqPickerEntry<'_>>) -> Vec<PickerEntry> {
+fn group_into_topic_folders(mut answers: Vec<(&str, PickerEntry)>) -> Vec<PickerEntry> {
     let mut entries = Vec::new();
-    while let Some(&FaqPickerEntry { topic, .. }) = answers.first() {
+    while let Some(&(topic, _)) = answers.first() {
         let questions: Vec<PickerEntry> = answers
-            .extract_if(.., |answer| answer.topic == topic)
-            .map(|answer| answer.entry.in_folder(topic).with_group(TOPICS_GROUP))
+            .extract_if(.., |(other, _)| *other == topic)
+            .map(|(_, entry)| entry.in_folder(topic).with_group(TOPICS_GROUP))
             .collect();
         let preview: String = questions
             .iter()

@@ -52,16 +52,12 @@ impl SavedRun {
     }
 
     pub(super) fn picker_entry(&self) -> PickerEntry {
-        PickerEntry::new(&self.title, Command::OpenSavedRun(self.file_stem.clone()))
-            .with_status(self.status())
-    }
-
-    /// Returns the run's status in a list: its step, and its size if it has steps beyond that one.
-    fn status(&self) -> String {
-        if self.action_count <= self.step as usize {
-            return format!("step {}", self.step);
+        let mut status = format!("step {}", self.step);
+        if self.action_count > self.step as usize {
+            status += &format!(" ({} recorded)", self.action_count);
         }
-        format!("step {} ({} recorded)", self.step, self.action_count)
+        PickerEntry::new(&self.title, Command::OpenSavedRun(self.file_stem.clone()))
+            .with_status(status)
     }
 }
 

@@ -1,12 +1,14 @@
 //! The lines of narration below the cluster.
 
+use StatusLineTopic::{Caption, Chosen, Explanation, Last, Next, Note, Reminder, Violation};
+
 use super::view_model::RunViewModel;
 use crate::narration::{
     SpoilerLevel, describe_action, pending_configuration_remark, preview_action_narration,
     stale_leader_remark, stuck_cluster_hint, timed_stall_hint,
 };
 use crate::protocol::CommandId;
-use crate::sim::Step;
+use crate::sim::{Action, Step};
 
 const FULL_RUN_ADVICE: &str =
     "This run is full. Press z to go on in a fresh run with the same settings.";
@@ -73,19 +75,15 @@ impl StatusLine {
 /// Returns the caption, the Last line and, in an interactive run, the Next line and a note.
 pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> Vec<StatusLine> {
     let caption = model.run.caption();
-    let mut lines =
-        Vec::from_iter(caption.map(|text| StatusLine::new(StatusLineTopic::Caption, text)));
+    let mut lines = Vec::from_iter(caption.map(|text| StatusLine::new(Caption, text)));
     lines.extend(last_step_line(model));
     if !model.is_interactive() {
         let hint = model.timed_part().and_then(|_| stall_hint(model));
-        lines.extend(hint.map(|hint| StatusLine::new(StatusLineTopic::Note, hint)));
+        lines.extend(hint.map(|hint| StatusLine::new(Note, hint)));
         return lines;
     }
     if model.run.is_full() && model.run.steps_ahead() == 0 {
-        lines.push(StatusLine::new(
-            StatusLineTopic::Explanation,
-            FULL_RUN_ADVICE,
-        ));
+        lines.push(StatusLine::new(Explanation, FULL_RUN_ADVICE));
         return lines;
     }
     let (view, world) = (model.view, model.world());
@@ -94,15 +92,13 @@ pub(super) fn narration_lines(model: &RunViewModel<'_>, shows_outcome: bool) -> 
             .envelope()
             .map(|envelope| world.check_deliverable(envelope))
         {
-            Some(Err(obstacle)) if matches!(action, crate::sim::Action::Deliver(_)) => {
-                obstacle.to_string()
-            }
+            Some(Err(obstacle)) if matches!(action, Action::Deliver(_)) => obstacle.to_string(),
             _ if shows_outcome && model.spoiler_level() == SpoilerLevel::All => {
                 preview_action_narration(view, model.state(), action)
             }
             _ => describe_action(view, world, action),
         };
-        lines.push(StatusLine::new(StatusLineTopic::Next, text));
+        lines.push(StatusLine::new(Next, text));
     }
     if model.spoiler_level() == SpoilerLevel::All && model.narrates_details() {
         lines.extend(note_on_the_cluster(model));
@@ -119,16 +115,16 @@ fn stall_hint(model: &RunViewModel<'_>) -> Option<String> {
 
 fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(hint) = stall_hint(model) {
-        return Some(StatusLine::new(StatusLineTopic::Explanation, hint));
+        return Some(StatusLine::new(Explanation, hint));
     }
     if let Some(hint) = pending_configuration_remark(model.view, model.world()) {
-        return Some(StatusLine::new(StatusLineTopic::Note, hint));
+        return Some(StatusLine::new(Note, hint));
     }
     if model.run.last_step().is_some_and(Step::retries_at_once) {
-        return Some(StatusLine::new(StatusLineTopic::Note, RETRY_AT_ONCE_REMARK));
+        return Some(StatusLine::new(Note, RETRY_AT_ONCE_REMARK));
     }
     if model.run.last_step().is_some_and(Step::rejects_higher_p2a) {
-        return Some(StatusLine::new(StatusLineTopic::Note, MISSED_P1A_REMARK));
+        return Some(StatusLine::new(Note, MISSED_P1A_REMARK));
     }
     let remark = stale_leader_remark(model.world())?;
     let earlier = model
@@ -136,30 +132,22 @@ fn note_on_the_cluster(model: &RunViewModel<'_>) -> Option<StatusLine> {
         .last_step()
         .and_then(|step| stale_leader_remark(&step.before.world));
     let is_news = earlier.is_none() || model.next_action.is_none();
-    Some(StatusLine::new(
-        if is_news {
-            StatusLineTopic::Note
-        } else {
-            StatusLineTopic::Reminder
-        },
-        remark,
-    ))
+    let kind = if is_news { Note } else { Reminder };
+    Some(StatusLine::new(kind, remark))
 }
 
 fn last_step_line(model: &RunViewModel<'_>) -> Option<StatusLine> {
     if let Some(violation) = model.describe_new_violation() {
-        return Some(StatusLine::new(StatusLineTopic::Violation, violation));
+        return Some(StatusLine::new(Violation, violation));
     }
     if model.narrates_details() && model.is_interactive() && model.run.step_number() == 0 {
         return Some(StatusLine::new(
-            StatusLineTopic::Last,
+            Last,
             "The cluster has just started. Press Space to take a step.",
         ));
     }
     let kind = model
         .newly_chosen_pvalue()
-        .map_or(StatusLineTopic::Last, |vote| {
-            StatusLineTopic::Chosen(vote.command)
-        });
+        .map_or(Last, |vote| Chosen(vote.command));
     Some(StatusLine::new(kind, model.last_step_narration()?))
 }

@@ -27,15 +27,6 @@ const DISK_PRESETS_MS: &[u64] = &[0, 10, 20, 50, 100, 200, 500];
 const TIMEOUT_PRESETS_MS: &[u64] = &[100, 200, 500, 1000, 2000, 5000, 10_000];
 const PING_PRESETS_MS: &[u64] = &[50, 100, 200, 300, 500, 1000, 2000];
 
-impl OptionsMenuValues {
-    /// Brings the options that depend on others back into range.
-    fn clamp_dependent_options(&mut self) {
-        if self.cluster.is_colocated {
-            self.reconfiguration = None;
-        }
-    }
-}
-
 /// A row of the options menu: everything that the menu knows about one option.
 pub struct OptionRow {
     /// The name of the option.
@@ -62,12 +53,6 @@ impl OptionRow {
             help: help.into(),
             step: Box::new(step),
         }
-    }
-
-    /// Makes the option read-only, and shows `reason` in place of its help.
-    fn disable(&mut self, reason: &str) {
-        reason.clone_into(&mut self.help);
-        self.step = Box::new(|_, _| {});
     }
 }
 
@@ -148,7 +133,9 @@ impl OptionsMenu {
     fn step_selected_option(&mut self, direction: CycleDirection) {
         let row = self.selected_row();
         (row.step)(&mut self.draft, direction);
-        self.draft.clamp_dependent_options();
+        if self.draft.cluster.is_colocated {
+            self.draft.reconfiguration = None;
+        }
     }
 }
 
@@ -214,7 +201,8 @@ fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
     ];
     if options.cluster.is_colocated {
         for row in &mut rows {
-            row.disable("Reconfiguration is not available with co-located roles.");
+            "Reconfiguration is not available with co-located roles.".clone_into(&mut row.help);
+            row.step = Box::new(|_, _| {});
         }
     }
     rows

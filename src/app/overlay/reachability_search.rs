@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use crate::app::command::DescribedGoal;
 use crate::checker::{BallotSearch, BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use crate::narration::{ViewOptions, join_with_and};
-use crate::protocol::{CommandId, LeaderId, ProcessId, Slot};
+use crate::protocol::{CommandId, ProcessId, Slot};
 use crate::sim::{
     Action, ActionKind, HighestPValues, Pattern, Predicate, State, World, next_client_request,
 };
@@ -167,34 +167,33 @@ impl ReachabilitySearch {
 pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<DescribedGoal> {
     let world = run.world();
     let command_count = world.context().commands.len();
-    let commands = || {
-        (command_count.saturating_sub(MAX_SUGGESTED_COMMANDS)..command_count)
-            .map(|id| CommandId(id as u16))
+    let chosen_goals = |slot: Slot, suffix: &'static str| {
+        let newest = command_count.saturating_sub(MAX_SUGGESTED_COMMANDS)..command_count;
+        newest.map(move |id| {
+            let command = CommandId(id as u16);
+            let name = view.command_name(command);
+            let predicate = Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command));
+            (
+                format!("{name} is chosen for slot {slot}{suffix}"),
+                predicate,
+            )
+        })
     };
     let mut predicates = Vec::new();
     if let Some(vote) = run.quorum_completing_votes().next() {
-        let rivals =
-            commands().map(|command| described_command_chosen_goal(view, vote.slot, command));
-        predicates.extend(rivals.map(|(text, predicate)| (format!("{text}, too"), predicate)));
+        predicates.extend(chosen_goals(vote.slot, ", too"));
     }
-    let leaders = world
-        .cluster()
-        .leaders()
-        .filter(|leader| view.shows_process((*leader).into()));
-    predicates.extend(leaders.map(described_leader_active_goal));
+    for leader in world.cluster().leaders() {
+        if view.shows_process(leader.into()) {
+            let predicate = Predicate::Active(Pattern::Exact(leader));
+            predicates.push((format!("{leader} becomes active"), predicate));
+        }
+    }
     let next_slot = world.replicas()[0].state.slot_out;
-    if run
-        .history()
-        .chosen_commands_in_slot(next_slot)
-        .next()
-        .is_none()
-    {
-        predicates.extend(
-            commands().map(|command| described_command_chosen_goal(view, next_slot, command)),
-        );
+    if run.history().chosen_commands_in_slot(next_slot).count() == 0 {
+        predicates.extend(chosen_goals(next_slot, ""));
     }
     predicates.retain(|(_, predicate)| !predicate.holds(run.state()));
-
     let mut goals: Vec<_> = predicates
         .into_iter()
         .map(|(text, predicate)| DescribedGoal {
@@ -210,25 +209,6 @@ pub(in crate::app) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<
         });
     }
     goals
-}
-
-fn described_leader_active_goal(leader: LeaderId) -> (String, Predicate) {
-    (
-        format!("{leader} becomes active"),
-        Predicate::Active(Pattern::Exact(leader)),
-    )
-}
-
-fn described_command_chosen_goal(
-    view: &ViewOptions,
-    slot: Slot,
-    command: CommandId,
-) -> (String, Predicate) {
-    let text = format!("{} is chosen for slot {slot}", view.command_name(command));
-    (
-        text,
-        Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command)),
-    )
 }
 
 /// Words a typed question. It marks the placeholders, so that a mistyped name stands out.

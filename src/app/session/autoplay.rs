@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use super::FreePlay;
 use crate::app::InputError;
+use crate::app::key::CycleDirection;
 
 /// The time between two steps at normal speed, outside timed mode.
 const STEP_INTERVAL: Duration = Duration::from_secs(1);
@@ -72,14 +73,9 @@ pub(in crate::app) struct AutoplaySpeed {
 }
 
 impl AutoplaySpeed {
-    pub(in crate::app) fn doubled(self) -> Self {
-        let exponent = (self.exponent + 1).min(4);
-        Self { exponent }
-    }
-
-    pub(in crate::app) fn halved(self) -> Self {
-        let exponent = (self.exponent - 1).max(-3);
-        Self { exponent }
+    /// Doubles or halves the speed, within its limits.
+    pub(in crate::app) fn step(&mut self, direction: CycleDirection) {
+        self.exponent = (self.exponent + i32::from(direction.sign())).clamp(-3, 4);
     }
 
     /// Returns the time at normal speed that passes during `elapsed`.

@@ -10,7 +10,7 @@ use std::cell::RefCell;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub(super) use autoplay::AutoplaySpeed;
+use autoplay::AutoplaySpeed;
 pub(super) use free_play::FreePlay;
 
 use super::InputError;
@@ -125,10 +125,7 @@ impl Session {
     ///
     /// Returns a [`FileError`] if any page cannot be run.
     pub fn lesson(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
-        Ok(Self::guided(Guide::new(
-            lesson_frames(lesson)?,
-            Ending::Stop,
-        )))
+        Ok(Guide::new(lesson_frames(lesson)?, Ending::Stop).into())
     }
 
     /// Resumes `lesson` where the user left off, or at its start if they are done with it.
@@ -162,21 +159,14 @@ impl Session {
         if let Some(progress) = progress {
             guide.restore(progress);
         }
-        let mut session = Self::guided(guide);
+        let mut session = Self::from(guide);
         session.file = Some(SaveFileKey::LessonProgress(lesson.id.clone()));
         Ok(session)
     }
 
     /// Opens `page` (from 1) of `lesson` as the answer to a question. It closes at either end.
     pub(super) fn answer(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
-        Ok(Self::guided(Guide::new(
-            frames_for_page(lesson, page)?,
-            Ending::Close,
-        )))
-    }
-
-    fn guided(guide: Guide) -> Self {
-        Self::new(Mode::Guided(Box::new(guide)))
+        Ok(Guide::new(frames_for_page(lesson, page)?, Ending::Close).into())
     }
 
     fn new(mode: Mode) -> Self {
@@ -189,6 +179,12 @@ impl Session {
             file: None,
             last_saved: None,
         }
+    }
+}
+
+impl From<Guide> for Session {
+    fn from(guide: Guide) -> Self {
+        Self::new(Mode::Guided(Box::new(guide)))
     }
 }
 
@@ -205,13 +201,6 @@ impl Session {
         match &self.mode {
             Mode::FreePlay(play) => &play.run,
             Mode::Guided(guide) => guide.run(),
-        }
-    }
-
-    pub(super) fn view(&self) -> &ViewOptions {
-        match &self.mode {
-            Mode::FreePlay(play) => &play.view,
-            Mode::Guided(guide) => &guide.frame().view,
         }
     }
 
@@ -323,7 +312,7 @@ impl Session {
     pub fn handout_view_model(&self) -> RunViewModel<'_> {
         match self.frame() {
             Some(frame) => {
-                RunViewModel::new(self.run(), self.view(), PresentationMode::Lesson(frame))
+                RunViewModel::new(self.run(), &frame.view, PresentationMode::Lesson(frame))
             }
             None => self.view_model(),
         }

@@ -14,7 +14,7 @@ use crate::app::overlay::{
 };
 use crate::app::panel::{PanelSize, PanelTab};
 use crate::app::pickers::{bug_picker, lesson_picker, pseudocode_line_picker, saved_run_picker};
-use crate::app::session::{AutoplaySpeed, FreePlay, Session};
+use crate::app::session::{FreePlay, Session};
 use crate::app::view_model::RunViewModel;
 use crate::narration::{HideableConcept, SpoilerLevel};
 use crate::sim::{Action, next_client_request};
@@ -56,8 +56,8 @@ impl App {
                 play.is_playing = !play.is_playing;
                 Ok(())
             })?,
-            Command::Faster => self.change_speed(AutoplaySpeed::doubled)?,
-            Command::Slower => self.change_speed(AutoplaySpeed::halved)?,
+            Command::Faster => self.change_speed(CycleDirection::Next)?,
+            Command::Slower => self.change_speed(CycleDirection::Previous)?,
             Command::Timed => {
                 if self.in_free_play(FreePlay::toggle_timed_mode)? {
                     self.panel.tab = PanelTab::Costs;
@@ -76,8 +76,8 @@ impl App {
             Command::OpenSavedRun(stem) => self.effects.push(Effect::OpenSavedRun(stem)),
             Command::Search(goal) => self.overlay = Some(self.search_overlay(goal)?),
             Command::ReplayWithoutBug => {
-                let session = self.session_mut()?;
-                let replay = FreePlay::replay_without_bug(session.run(), session.view())?;
+                let model = self.view_model().ok_or(InputError::NoRun)?;
+                let replay = FreePlay::replay_without_bug(model.run, model.view)?;
                 self.push(replay.into());
             }
 
@@ -142,12 +142,9 @@ impl App {
     }
 
     /// Changes the speed of autoplay. While the run plays, the header shows it.
-    fn change_speed(
-        &mut self,
-        change: fn(AutoplaySpeed) -> AutoplaySpeed,
-    ) -> Result<(), InputError> {
+    fn change_speed(&mut self, direction: CycleDirection) -> Result<(), InputError> {
         let session = self.session_mut()?;
-        session.speed = change(session.speed);
+        session.speed.step(direction);
         if !session.free_play().is_some_and(|play| play.is_playing) {
             self.notice = Some(format!(
                 "Autoplay speed: {}. Press g to play.",
