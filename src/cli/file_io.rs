@@ -54,7 +54,11 @@ pub(crate) fn quote_path_for_shell(path: &Path) -> String {
 /// Fails if the file can't be read, is larger than 64 MB, or isn't UTF-8.
 pub(crate) fn read_text(path: &Path) -> Result<String, FileError> {
     let name = display_path(path);
-    let bytes = read_bytes_capped(path).map_err(|error| file_error(path, &error))?;
+    let mut bytes = Vec::new();
+    // Reading stops just past the limit, so that an endless input can't exhaust memory.
+    open(path)
+        .and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes))
+        .map_err(|error| file_error(path, &error))?;
     if bytes.len() as u64 > MAX_FILE_BYTES {
         let message = format!("the file is too large: the limit is {MAX_FILE_MEGABYTES} MB");
         return Err(FileError::new(&name, None, message));
@@ -69,15 +73,6 @@ pub(crate) fn read_text(path: &Path) -> Result<String, FileError> {
             "the file is not text: expected UTF-8",
         )
     })
-}
-
-/// Reads at most one byte more than the limit, so that an endless input can't exhaust memory.
-fn read_bytes_capped(path: &Path) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    open(path)?
-        .take(MAX_FILE_BYTES + 1)
-        .read_to_end(&mut bytes)?;
-    Ok(bytes)
 }
 
 /// Converts an I/O error into one that names the file.

@@ -52,10 +52,20 @@ pub(crate) fn find_or_load_lesson(
     Err(CliError::Usage(message))
 }
 
-/// Returns the error for a `page` that `lesson` doesn't have.
-pub(crate) fn no_such_page_error(lesson: &Lesson, page: usize) -> CliError {
-    let (id, count) = (&lesson.id, lesson.pages.len());
-    CliError::Usage(format!("`{id}` has no page {page}: expected 1 to {count}"))
+/// Moves `session`, which shows `lesson`, to `page` if one was asked for.
+pub(crate) fn go_to_page(
+    session: &mut Session,
+    lesson: &Lesson,
+    page: Option<usize>,
+) -> Result<(), CliError> {
+    if let Some(page) = page
+        && !session.go_to_page(page)
+    {
+        let (id, count) = (&lesson.id, lesson.pages.len());
+        let message = format!("`{id}` has no page {page}: expected 1 to {count}");
+        return Err(CliError::Usage(message));
+    }
+    Ok(())
 }
 
 /// Loads a run file or a lesson. A lesson named with a page suffix begins at that page.
@@ -78,11 +88,7 @@ pub(crate) fn load_run_or_lesson(name: &str) -> Result<(Session, Option<FileErro
     let (id, page) = split_page_suffix(name);
     let lesson = find_or_load_lesson(&mut load_library(), id)?;
     let mut session = Session::lesson(&lesson)?;
-    if let Some(page) = page
-        && !session.go_to_page(page)
-    {
-        return Err(no_such_page_error(&lesson, page));
-    }
+    go_to_page(&mut session, &lesson, page)?;
     Ok((session, None))
 }
 

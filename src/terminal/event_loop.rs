@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 use std::ops::ControlFlow;
+use std::process::ExitCode;
 use std::time::{Duration, Instant};
 use std::{io, thread};
 
@@ -12,9 +13,7 @@ use crossterm::event::{
 use ratatui::layout::Position;
 
 use super::signals::Signals;
-use super::{
-    CrosstermTerminal, ExitReason, force_repaint, init_terminal, restore_terminal, signals,
-};
+use super::{CrosstermTerminal, force_repaint, init_terminal, restore_terminal, signals};
 use crate::app::{App, Effect, Key};
 use crate::ui;
 use crate::ui::{ClickAreas, DisplayOptions};
@@ -57,10 +56,10 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
         }
     }
 
-    pub(super) fn run(mut self) -> io::Result<ExitReason> {
+    pub(super) fn run(mut self) -> io::Result<ExitCode> {
         loop {
-            if let Some(signal) = self.signals.termination_signal() {
-                return Ok(ExitReason::Signal(signal));
+            if let Some(code) = self.signals.exit_code() {
+                return Ok(code);
             }
             if signals::is_in_background() {
                 thread::sleep(IDLE_POLL_INTERVAL);
@@ -78,7 +77,7 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
                 effects.push(Effect::Suspend);
             }
             if self.run_effects(effects)?.is_break() {
-                return Ok(ExitReason::Quit);
+                return Ok(ExitCode::SUCCESS);
             }
         }
     }

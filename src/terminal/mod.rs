@@ -14,6 +14,7 @@ mod test_hooks;
 
 use std::io::{IsTerminal, Write};
 use std::mem::ManuallyDrop;
+use std::process::ExitCode;
 use std::{io, panic};
 
 use crossterm::style::{ResetColor, force_color_output};
@@ -38,15 +39,6 @@ const PANIC_MESSAGE: &str = concat!(
      you last pressed, to your instructor or to the project you got Paxoscope from."
 );
 
-/// The reason the event loop ended.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ExitReason {
-    /// The user quit.
-    Quit,
-    /// The process received the signal with this number.
-    Signal(i32),
-}
-
 /// Ratatui's terminal, never dropped: its destructor panics if the terminal has been closed.
 type CrosstermTerminal = ManuallyDrop<DefaultTerminal>;
 
@@ -64,7 +56,8 @@ pub fn ensure_terminal() -> io::Result<()> {
     ))
 }
 
-/// Runs `app` full screen until the user quits or a signal terminates the program.
+/// Runs `app` full screen until the user quits or a signal terminates the program, and returns the
+/// exit code.
 ///
 /// `run_effect` performs the effects that need the file system, and returns any follow-up effects.
 ///
@@ -75,7 +68,7 @@ pub fn run(
     app: &mut App,
     display: DisplayOptions,
     run_effect: impl FnMut(&mut App, Effect) -> Vec<Effect>,
-) -> io::Result<ExitReason> {
+) -> io::Result<ExitCode> {
     ensure_terminal()?;
     // Under `NO_COLOR`, crossterm would drop bold and reverse too. The UI removes only the colors.
     force_color_output(true);
@@ -83,9 +76,9 @@ pub fn run(
     let signals = Signals::listen()?;
     let outcome = EventLoop::new(app, display, &signals, run_effect).run();
     restore_terminal();
-    match (outcome, signals.termination_signal()) {
+    match (outcome, signals.exit_code()) {
         // Write errors are expected once the terminal has been closed.
-        (Err(_), Some(signal)) => Ok(ExitReason::Signal(signal)),
+        (Err(_), Some(code)) => Ok(code),
         (outcome, _) => outcome,
     }
 }

@@ -4,6 +4,7 @@
 //! the program.
 
 use std::io;
+use std::process::ExitCode;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicI32, Ordering};
 
@@ -28,15 +29,17 @@ impl Signals {
         Ok(signals)
     }
 
-    /// Returns the termination signal received, if any.
+    /// Returns the exit code for the termination signal received, if any.
     ///
     /// A closed terminal counts as `SIGHUP`, which only processes in its session receive.
-    pub(super) fn termination_signal(&self) -> Option<i32> {
+    pub(super) fn exit_code(&self) -> Option<ExitCode> {
         let is_closed = || cfg!(unix) && crossterm::terminal::window_size().is_err();
-        match self.termination.load(Ordering::SeqCst) {
-            0 => is_closed().then_some(SIGHUP),
-            signal => Some(signal),
-        }
+        let signal = match self.termination.load(Ordering::SeqCst) {
+            0 => is_closed().then_some(SIGHUP)?,
+            signal => signal,
+        };
+        // The shell's convention for a process that a signal has ended.
+        Some(ExitCode::from(128 + signal as u8))
     }
 
     /// Returns `true` if `SIGTSTP` was received since the last call.
