@@ -13,7 +13,7 @@ use crate::timeline::RunTree;
 #[derive(Default)]
 pub(super) struct LearnerWork {
     /// The frames as the author wrote them.
-    frames: Vec<LessonFrame>,
+    pub(super) frames: Vec<LessonFrame>,
     /// The learner's run in each task, keyed by the task's frame.
     attempts: BTreeMap<usize, RunTree>,
     /// The frames that show the learner's solution to each task, keyed by the task's frame.
@@ -107,11 +107,6 @@ impl LearnerWork {
         let frame = &self.frames[index];
         let lines = run.action_lines_after_step(frame.run.step_number());
         (!lines.is_empty()).then(|| (frame.page_spec().title.to_string(), lines))
-    }
-
-    /// Returns all frames as the author wrote them.
-    pub(super) fn authored_frames(&self) -> &[LessonFrame] {
-        &self.frames
     }
 
     /// Returns frame `index`. If it follows a solved task, it shows the learner's solution.

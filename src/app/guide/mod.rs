@@ -88,7 +88,7 @@ impl Guide {
 
     /// Returns all frames as the author wrote them.
     pub fn frames(&self) -> &[LessonFrame] {
-        self.work.authored_frames()
+        &self.work.frames
     }
 
     /// Returns the current frame, which shows the learner's solution if it follows a solved task.

@@ -1,5 +1,7 @@
 //! Runs a [`Command`], once it is clear that it is available, and opens the menus.
 
+use std::sync::Arc;
+
 use super::{App, Effect};
 use crate::app::InputError;
 use crate::app::command::{Command, DescribedGoal, Menu, Move, MoveOutcome};
@@ -15,7 +17,6 @@ use crate::app::overlay::{
 use crate::app::panel::{PanelSize, PanelTab};
 use crate::app::pickers::{bug_picker, lesson_picker, pseudocode_line_picker, saved_run_picker};
 use crate::app::session::{FreePlay, Session};
-use crate::app::view_model::RunViewModel;
 use crate::narration::{HideableConcept, SpoilerLevel};
 use crate::sim::{Action, next_client_request};
 use crate::syntax::reach_example;
@@ -228,21 +229,14 @@ impl App {
 
     fn open_home_item(&mut self, item: HomeItem) -> Result<(), InputError> {
         self.home = Home::new(item);
+        let open = |lesson| Command::OpenLesson(Arc::clone(lesson));
         match item {
-            HomeItem::Continue => {
-                let lesson = self.library.suggested_lesson();
-                self.push(Session::resume_lesson(lesson, &self.library)?);
-            }
+            HomeItem::Continue => self.update(open(self.library.suggested_lesson()))?,
             HomeItem::Sandbox => match self.library.latest_resumable_run() {
-                Some(run) => self
-                    .effects
-                    .push(Effect::OpenSavedRun(run.file_stem.clone())),
+                Some(run) => self.update(Command::OpenSavedRun(run.file_stem.clone()))?,
                 None => self.push(Session::default_sandbox()),
             },
-            HomeItem::Slides => self.push(Session::resume_lesson(
-                self.library.slides(),
-                &self.library,
-            )?),
+            HomeItem::Slides => self.update(open(self.library.slides()))?,
             HomeItem::Lessons => self.overlay = Some(Overlay::Picker(lesson_picker(&self.library))),
             HomeItem::SavedRuns if self.library.saved_runs.is_empty() => {
                 return Err(InputError::NoSavedRuns);
@@ -298,7 +292,15 @@ impl App {
             Menu::Faq => self.faq_overlay(),
             Menu::Jump => Overlay::Picker(session()?.jump_picker(&self.library)),
             Menu::Faults => Overlay::FaultMenu(FaultMenu::new(&model()?)),
-            Menu::Bugs => bug_overlay(session()?, &model()?)?,
+            Menu::Bugs => {
+                let (model, frame) = (model()?, session()?.frame());
+                // The list would give away a task that hides its rules.
+                let is_task = frame.is_some_and(|frame| frame.task().is_some());
+                if is_task && !model.view.shows_concept(HideableConcept::Rules) {
+                    return Err(InputError::RulesAreFixed);
+                }
+                Overlay::Picker(bug_picker(&model.world().context().options))
+            }
             Menu::Options => {
                 let play = session()?.free_play();
                 let play = play.ok_or_else(|| InputError::Unsupported(menu.into()))?;
@@ -345,15 +347,4 @@ impl App {
             related,
         ))
     }
-}
-
-/// Returns the list of bugs, unless it would give away a task that hides its rules.
-fn bug_overlay(session: &Session, model: &RunViewModel<'_>) -> Result<Overlay, InputError> {
-    let is_task = session.frame().is_some_and(|frame| frame.task().is_some());
-    if is_task && !model.view.shows_concept(HideableConcept::Rules) {
-        return Err(InputError::RulesAreFixed);
-    }
-    Ok(Overlay::Picker(bug_picker(
-        &model.world().context().options,
-    )))
 }
