@@ -12,7 +12,6 @@ use ratatui::widgets::Widget;
 
 use super::cluster::{ClusterDisplayMode, TableBorder};
 use super::grids::VoteGrid;
-
 use super::text::{blank_buffer, buffer_to_string, draw_lines, highlight_notation, message_line};
 use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 use super::{
@@ -175,12 +174,10 @@ fn body_section(app: &App, model: Option<&RunViewModel<'_>>, width: u16) -> Opti
         (None, Some(_)) => {
             let text = app.text_panel()?;
             let rows = text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH);
-            NarrowSection::render_wrappable(
-                Size::new(UNWRAPPED_WIDTH, rows),
-                |area, buf, clicks| {
-                    text_panel::draw_text_and_choices(&text, area, buf, clicks);
-                },
-            )
+            let size = Size::new(UNWRAPPED_WIDTH, rows);
+            NarrowSection::render_wrappable(size, |area, buf, clicks| {
+                text_panel::draw_text_and_choices(&text, area, buf, clicks);
+            })
         }
     })
 }

@@ -7,9 +7,7 @@ use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::cluster::{COMFORTABLE_BOX_WIDTH, ClusterDisplayMode, TableBorder, fits_as_boxes};
 use super::grids::VoteGrid;
-
 use super::key_bar::single_hint_line;
-
 use super::status_lines::Narration;
 use super::text::{blank_buffer, display_width};
 use super::text_panel::TextPanelFit;

@@ -209,7 +209,6 @@ impl NodeBox<'_> {
                 .take(free_rows)
                 .map(|text| styled(text, area.width)),
         );
-
         let footer = match model.tally(process) {
             Some(tally) => Some(tally_line(model, process, &tally, &fields, footer_width)),
             None => status.get(free_rows).map(|text| styled(text, footer_width)),
