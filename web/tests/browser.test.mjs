@@ -96,13 +96,30 @@ test("a reload resumes the run, and its link opens it elsewhere", async () => {
   const page = await open("#sandbox")
   await press(page, "Space", "Space", "Space")
   await waitUntilStill(page)
-  const before = await gridText(page)
+  // The digits belong to a window, not to the run, so a new window hands them out afresh.
+  const withoutDigits = async page => (await gridText(page)).replace(/\d(?=[▾▴])/g, " ")
+  const before = await withoutDigits(page)
   await page.reload()
   await waitForText(page, "step 3")
-  assert.equal(await gridText(page), before)
+  assert.equal(await withoutDigits(page), before)
   await page.click("#share")
   await page.waitForURL(/#1,/)
-  assert.equal(await gridText(await open(page.url())), before)
+  assert.equal(await withoutDigits(await open(page.url())), before)
+})
+
+test("a tab continues a lesson from where another tab has taken it", async () => {
+  const context = await browser.newContext(DESKTOP)
+  const [idle, busy] = [await context.newPage(), await context.newPage()]
+  await idle.goto(`${siteUrl}#sandbox`)
+  await waitForText(idle, "Sandbox")
+  await busy.goto(`${siteUrl}#roles`)
+  await waitForText(busy, "1 of")
+  await press(busy, ">", ">")
+  await waitForText(busy, "3 of")
+  await press(idle, "q")
+  await waitForText(idle, "Continue")
+  await press(idle, "1")
+  await waitForText(idle, "3 of")
 })
 
 test("timed mode chooses commands without input, and a leader can be crashed meanwhile", async () => {
