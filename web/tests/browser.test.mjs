@@ -92,6 +92,13 @@ test("a link to a slide opens it, and sharing gives the same link", async () => 
   await page.waitForURL(/#slides\/13$/)
 })
 
+test("an acceptor's title bar is filled across its whole box", async () => {
+  const page = await open("#slides/13")
+  const backgroundOf = span => span.evaluate(element => getComputedStyle(element).backgroundColor)
+  const title = page.locator("#grid span", { hasText: "Acceptor A0" })
+  assert.equal(await backgroundOf(title.locator("+ span")), await backgroundOf(title))
+})
+
 test("a reload resumes the run, and its link opens it elsewhere", async () => {
   const page = await open("#sandbox")
   await press(page, "Space", "Space", "Space")
