@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use itertools::Itertools;
 use unicode_truncate::UnicodeTruncateStr;
 use unicode_width::UnicodeWidthStr;
 
@@ -21,8 +22,7 @@ pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> 
 
 /// Joins `items` with commas: `A0, A1, A2`.
 pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
-    let items = items.into_iter().map(|item| item.to_string());
-    items.collect::<Vec<_>>().join(", ")
+    items.into_iter().map(|item| item.to_string()).join(", ")
 }
 
 /// Shortens `text` to at most `width` columns, ending it with `…` if anything is left out.

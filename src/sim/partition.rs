@@ -4,6 +4,8 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
+use itertools::Itertools;
+
 use super::Machine;
 use crate::protocol::ProcessId;
 use crate::wording::comma_separated;
@@ -180,12 +182,8 @@ impl fmt::Display for Partition {
 }
 
 fn format_groups(groups: &[BTreeSet<Machine>], separator: &str) -> String {
-    let names = |group: &BTreeSet<Machine>| {
-        let names: Vec<String> = group.iter().map(ToString::to_string).collect();
-        names.join(" ")
-    };
-    let groups: Vec<String> = groups.iter().map(names).collect();
-    groups.join(separator)
+    let mut names = groups.iter().map(|group| group.iter().join(" "));
+    names.join(separator)
 }
 
 #[cfg(test)]

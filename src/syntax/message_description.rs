@@ -1,5 +1,7 @@
 //! Formats in-flight messages, and finds the message that a typed description refers to.
 
+use itertools::Itertools;
+
 use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, parse_process};
 use crate::protocol::{Message, MessageKind, ProcessId, Slot};
@@ -155,10 +157,7 @@ fn not_in_flight_error(
 
 fn format_quoted_list(texts: &[String]) -> String {
     let shown = texts.iter().take(MAX_LISTED_MESSAGES);
-    let list = shown
-        .map(|text| quote_user_input(text))
-        .collect::<Vec<_>>()
-        .join(", ");
+    let list = shown.map(|text| quote_user_input(text)).join(", ");
     match texts.len().saturating_sub(MAX_LISTED_MESSAGES) {
         0 => list,
         omitted => format!("{list} or {omitted} more"),
