@@ -114,11 +114,6 @@ impl<T: Ord> SharedSet<T> {
         Self(OrdSet::new())
     }
 
-    /// Returns the lowest element.
-    pub fn first(&self) -> Option<&T> {
-        self.0.get_min()
-    }
-
     /// Returns the highest element.
     pub fn last(&self) -> Option<&T> {
         self.0.get_max()
