@@ -39,14 +39,13 @@ impl Network {
         *copies = copies.saturating_add(1);
     }
 
-    /// Removes one copy of `envelope`. Returns `false` if there is none.
-    pub(crate) fn remove_one(&mut self, envelope: &Envelope) -> bool {
+    /// Removes one copy of `envelope`, if there is one.
+    pub(crate) fn remove_one(&mut self, envelope: &Envelope) {
         match self.copy_count(envelope) {
-            0 => return false,
+            0 => {}
             1 => _ = self.copy_counts.remove(envelope),
             _ => self.copy_counts[envelope] -= 1,
         }
-        true
     }
 
     /// Returns `true` if at least one copy of `envelope` is in flight.

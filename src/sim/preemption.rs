@@ -117,9 +117,10 @@ impl TakeoverGoal {
             .scouts
             .get(&ballot)
             .filter(|_| rival.is_active_or_campaigning())?;
-        let (higher, willing): (Vec<_>, Vec<_>) = world
-            .reachable_acceptors(self.rival)
-            .filter(|&acceptor| scout.waitfor.contains(acceptor))
+        let (higher, willing): (Vec<_>, Vec<_>) = scout
+            .waitfor
+            .iter()
+            .filter(|&acceptor| world.can_reach(self.rival, acceptor))
             .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
         let can_win = willing.len() >= scout.quorum(world.context()).missing();
         let acceptor = if ballot > self.ballot && can_win {
@@ -217,20 +218,18 @@ impl TakeoverGoal {
         if !world.can_reach(self.target, acceptor) {
             return None;
         }
-        request_awaiting_acceptor_reply(world.leader_state(self.target), acceptor)
+        let leader = world.leader_state(self.target);
+        let ballot = leader.ballot_num;
+        if let Some(scout) = leader.scouts.get(&ballot)
+            && scout.waitfor.contains(acceptor)
+        {
+            return Some(Message::P1a { ballot });
+        }
+        let mut commanders = leader.commanders.iter();
+        let (&pvalue, _) =
+            commanders.find(|(_, commander)| commander.waitfor.contains(acceptor))?;
+        Some(Message::P2a { pvalue })
     }
-}
-
-fn request_awaiting_acceptor_reply(leader: &Leader, acceptor: AcceptorId) -> Option<Message> {
-    let ballot = leader.ballot_num;
-    if let Some(scout) = leader.scouts.get(&ballot)
-        && scout.waitfor.contains(acceptor)
-    {
-        return Some(Message::P1a { ballot });
-    }
-    let mut commanders = leader.commanders.iter();
-    let (&pvalue, _) = commanders.find(|(_, commander)| commander.waitfor.contains(acceptor))?;
-    Some(Message::P2a { pvalue })
 }
 
 /// Returns the next step that gets `leader` a current reply from `acceptor` to `request`.

@@ -1,6 +1,5 @@
 //! The description of a run's initial state, and its validation.
 
-use std::fmt;
 use std::mem::discriminant;
 
 use super::machine::Machine;
@@ -83,7 +82,7 @@ pub enum SetupError {
     #[error(transparent)]
     Reconfiguration(#[from] InvalidReconfiguration),
     /// A process or server is not part of the cluster.
-    #[error("there is no {machine}: this cluster has {}", RoleMembersDisplay(*.machine, *.cluster))]
+    #[error("there is no {machine}: this cluster has {}", members_like(*.machine, *.cluster))]
     NoSuchMachine {
         /// The unknown process or server.
         machine: Machine,
@@ -145,26 +144,21 @@ pub enum InvalidReconfiguration {
     },
 }
 
-/// Displays the members of a cluster that are of the same kind as a machine: `A0 to A2`.
-struct RoleMembersDisplay(Machine, Cluster);
-
-impl fmt::Display for RoleMembersDisplay {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self(example, cluster) = *self;
-        let members: Vec<Machine> = match example {
-            Machine::Server(_) => cluster.colocated_servers().map(Machine::Server).collect(),
-            Machine::Process(example) => cluster
-                .processes()
-                .filter(|process| discriminant(process) == discriminant(&example))
-                .map(Machine::Process)
-                .collect(),
-        };
-        match (members.as_slice(), example) {
-            ([], Machine::Server(_)) => f.write_str("no servers"),
-            ([], Machine::Process(_)) => f.write_str("none of its kind"),
-            ([only], _) => write!(f, "only {only}"),
-            ([first, .., last], _) => write!(f, "{first} to {last}"),
-        }
+/// Names the members of `cluster` that are of the same kind as `example`: `A0 to A2`.
+fn members_like(example: Machine, cluster: Cluster) -> String {
+    let members: Vec<Machine> = match example {
+        Machine::Server(_) => cluster.colocated_servers().map(Machine::Server).collect(),
+        Machine::Process(example) => cluster
+            .processes()
+            .filter(|process| discriminant(process) == discriminant(&example))
+            .map(Machine::Process)
+            .collect(),
+    };
+    match (members.as_slice(), example) {
+        ([], Machine::Server(_)) => "no servers".to_owned(),
+        ([], Machine::Process(_)) => "none of its kind".to_owned(),
+        ([only], _) => format!("only {only}"),
+        ([first, .., last], _) => format!("{first} to {last}"),
     }
 }
 

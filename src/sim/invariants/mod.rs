@@ -212,7 +212,7 @@ pub struct Monitor {
     /// The violations of state invariants in the current state.
     state_violations: Violations,
     /// Those of `state_violations` that began with the last step.
-    newly_violated: BTreeSet<(Invariant, InvariantScope)>,
+    newly_violated: Vec<Violation>,
     /// The violations of step invariants by the last step.
     step_violations: Vec<Violation>,
     ever_violated_invariants: BTreeSet<Invariant>,
@@ -223,13 +223,11 @@ pub struct Monitor {
 impl Monitor {
     /// Creates the monitor of a run that starts in `world`, and checks that state.
     pub(crate) fn new(world: &World) -> Self {
-        let mut history = History::new(world.context());
-        history.record_initial_scouts_and_messages(world);
         let mut monitor = Self {
-            history,
+            history: History::new(world),
             preceding_writes: PrecedingWrites::default(),
             state_violations: Violations::default(),
-            newly_violated: BTreeSet::new(),
+            newly_violated: Vec::new(),
             step_violations: Vec::new(),
             ever_violated_invariants: BTreeSet::new(),
             newly_chosen_pvalue: None,
@@ -263,7 +261,7 @@ impl Monitor {
     /// Returns one violation for each invariant that the current state or the last step violates,
     /// in the order of [`Invariant::ALL`].
     pub fn violations(&self) -> Vec<Violation> {
-        self.first_violation_per_invariant(self.state_violations.first_per_invariant())
+        self.first_violation_per_invariant(self.state_violations.values().flatten())
     }
 
     /// Like [`Self::violations`], but only for those that began with the last step.
@@ -271,11 +269,7 @@ impl Monitor {
     /// A violation of [`Invariant::OneCommandChosen`] comes first, since others often follow from
     /// it.
     pub fn new_violations(&self) -> Vec<Violation> {
-        let newly_violated = self.newly_violated.iter();
-        let mut violations = self.first_violation_per_invariant(
-            newly_violated
-                .filter_map(|&(invariant, scope)| self.state_violations.get(invariant, scope)),
-        );
+        let mut violations = self.first_violation_per_invariant(self.newly_violated.iter());
         violations.sort_by_key(|violation| violation.invariant() != Invariant::OneCommandChosen);
         violations
     }
@@ -325,7 +319,7 @@ impl Monitor {
     /// tests use it to verify that.
     pub fn recheck_all_invariants(&mut self, world: &World) {
         let mut scopes = InvariantCheck::new(world, &self.history).all_scopes();
-        scopes.extend(self.state_violations.violated_scopes());
+        scopes.extend(self.state_violations.keys());
         self.check_scopes(world, scopes);
     }
 
@@ -333,13 +327,20 @@ impl Monitor {
         let check = InvariantCheck::new(world, &self.history);
         for scope in scopes {
             let found = check.violations_in_scope(scope);
-            for invariant in found.iter().map(Violation::invariant) {
-                if self.state_violations.get(invariant, scope).is_none() {
-                    self.newly_violated.insert((invariant, scope));
+            let earlier = self.state_violations.get(&scope);
+            for violation in &found {
+                let invariant = violation.invariant();
+                let mut ongoing = earlier.into_iter().flatten().map(Violation::invariant);
+                if !ongoing.any(|it| it == invariant) {
+                    self.newly_violated.push(violation.clone());
                     self.ever_violated_invariants.insert(invariant);
                 }
             }
-            self.state_violations.replace_in_scope(scope, found);
+            if !found.is_empty() {
+                self.state_violations.insert(scope, found);
+            } else if earlier.is_some() {
+                self.state_violations.remove(&scope);
+            }
         }
     }
 

@@ -8,7 +8,9 @@ use std::collections::BTreeSet;
 use std::iter::zip;
 use std::sync::Arc;
 
-use super::{CommandConflict, ConflictKind, Invariant, Violation};
+use itertools::Itertools;
+
+use super::{CommandConflict, ConflictKind, Violation};
 use crate::protocol::{
     Acceptor, AcceptorId, Ballot, CommandId, Leader, LeaderId, Message, PValue, Phase, Replica,
     ReplicaId, SharedMap, SharedSet, Slot,
@@ -24,44 +26,8 @@ pub(super) enum InvariantScope {
     Slot(Slot),
 }
 
-/// The violations in one state.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(super) struct Violations(SharedMap<Invariant, SharedMap<InvariantScope, Violation>>);
-
-impl Violations {
-    pub(super) fn get(&self, invariant: Invariant, scope: InvariantScope) -> Option<&Violation> {
-        self.0.get(&invariant)?.get(&scope)
-    }
-
-    /// Replaces the violations in `scope` with `found`.
-    pub(super) fn replace_in_scope(&mut self, scope: InvariantScope, found: Vec<Violation>) {
-        let violated = self
-            .0
-            .iter()
-            .filter(|(_, scopes)| scopes.contains_key(&scope));
-        let outdated: Vec<Invariant> = violated.map(|(invariant, _)| *invariant).collect();
-        for invariant in outdated {
-            self.0.entry(invariant).or_default().remove(&scope);
-        }
-        for violation in found {
-            let scopes = self.0.entry(violation.invariant()).or_default();
-            scopes.insert(scope, violation);
-        }
-    }
-
-    fn has_any_in_scope(&self, scope: InvariantScope) -> bool {
-        self.0.values().any(|scopes| scopes.contains_key(&scope))
-    }
-
-    pub(super) fn violated_scopes(&self) -> impl Iterator<Item = InvariantScope> {
-        self.0.values().flat_map(|scopes| scopes.keys().copied())
-    }
-
-    /// Returns the violation of each invariant in its first scope.
-    pub(super) fn first_per_invariant(&self) -> impl Iterator<Item = &Violation> {
-        self.0.values().filter_map(|scopes| scopes.values().next())
-    }
-}
+/// The violations in one state, at most one per invariant and scope. No list is empty.
+pub(super) type Violations = SharedMap<InvariantScope, Vec<Violation>>;
 
 /// Returns `true` if R1 or D2 is violated in any slot.
 pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
@@ -139,7 +105,7 @@ impl<'a> InvariantCheck<'a> {
     ) -> Vec<Violation> {
         let ballots = scouts.chain(commanders.map(|pvalue| &pvalue.ballot));
         flatten_violations([
-            self.check_leader_has_majority(leader.id),
+            self.check_leader_has_majority(leader),
             self.check_ballots_used_once(leader),
             check_no_ballot_ahead(leader, ballots.copied()),
         ])
@@ -244,7 +210,7 @@ impl<'a> InvariantCheck<'a> {
     ) -> Option<Violation> {
         let Acceptor {
             accepted, gc_slot, ..
-        } = &*self.world.acceptor(acceptor)?.state;
+        } = self.world.acceptor_state(acceptor);
         let is_kept = |vote: &PValue| {
             accepted.contains(vote)
                 || vote.slot < *gc_slot
@@ -256,10 +222,8 @@ impl<'a> InvariantCheck<'a> {
     }
 
     fn check_one_command_per_ballot(&self, slot: Slot) -> Option<Violation> {
-        let votes = self.history.votes_in_slot(slot).map(|(vote, _)| vote);
-        Some(Violation::TwoVotesInBallot(first_pair_with_same_ballot(
-            votes,
-        )?))
+        let votes = self.history.votes_in_slot(slot).map(|(vote, _)| *vote);
+        first_pair_with_same_ballot(votes).map(Violation::TwoVotesInBallot)
     }
 
     fn check_no_vote_against_chosen(
@@ -267,33 +231,25 @@ impl<'a> InvariantCheck<'a> {
         slot: Slot,
         chosen: &[(CommandId, Ballot)],
     ) -> Option<Violation> {
-        for (chosen, ballot) in chosen {
-            for (vote, voters) in self.history.votes_in_slot(slot) {
-                if vote.ballot > *ballot && vote.command != *chosen {
-                    return Some(Violation::VoteAgainstChosen {
-                        chosen: *chosen,
-                        vote: *vote,
-                        voters,
-                    });
-                }
-            }
-        }
-        None
+        chosen.iter().find_map(|&(chosen, ballot)| {
+            let mut cast = self.history.votes_in_slot(slot);
+            let (&vote, voters) =
+                cast.find(|(it, _)| it.ballot > ballot && it.command != chosen)?;
+            Some(Violation::VoteAgainstChosen {
+                chosen,
+                vote,
+                voters,
+            })
+        })
     }
 
     fn check_one_commander_per_ballot(&self, slot: Slot) -> Option<Violation> {
-        for (pvalue, count) in self.history.commander_counts_in_slot(slot) {
-            if count > 1 {
-                return Some(Violation::RepeatedCommander(*pvalue));
-            }
+        let mut counts = self.history.commander_counts_in_slot(slot);
+        if let Some((pvalue, _)) = counts.find(|(_, count)| *count > 1) {
+            return Some(Violation::RepeatedCommander(*pvalue));
         }
-        let started = self
-            .history
-            .commander_counts_in_slot(slot)
-            .map(|(pvalue, _)| pvalue);
-        Some(Violation::TwoProposalsInBallot(
-            first_pair_with_same_ballot(started)?,
-        ))
+        first_pair_with_same_ballot(self.history.proposals_in_slot(slot))
+            .map(Violation::TwoProposalsInBallot)
     }
 
     fn check_leaders_keep_chosen(
@@ -301,17 +257,11 @@ impl<'a> InvariantCheck<'a> {
         slot: Slot,
         chosen: &[(CommandId, Ballot)],
     ) -> Option<Violation> {
-        for (chosen, ballot) in chosen {
-            for (started, _) in self.history.commander_counts_in_slot(slot) {
-                if started.ballot > *ballot && started.command != *chosen {
-                    return Some(Violation::ProposalAgainstChosen {
-                        chosen: *chosen,
-                        proposal: *started,
-                    });
-                }
-            }
-        }
-        None
+        chosen.iter().find_map(|&(chosen, ballot)| {
+            let mut proposals = self.history.proposals_in_slot(slot);
+            let proposal = proposals.find(|it| it.ballot > ballot && it.command != chosen)?;
+            Some(Violation::ProposalAgainstChosen { chosen, proposal })
+        })
     }
 
     fn check_decided_is_chosen(
@@ -397,8 +347,7 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    fn check_leader_has_majority(&self, id: LeaderId) -> Option<Violation> {
-        let leader = &self.world.leader(id)?.state;
+    fn check_leader_has_majority(&self, leader: &Leader) -> Option<Violation> {
         let ballot = leader.ballot_num;
         let is_at_or_above = |acceptor| self.world.promised_ballot(acceptor) >= Some(ballot);
         let quorum = leader
@@ -407,7 +356,7 @@ impl<'a> InvariantCheck<'a> {
             .map(|quorum| quorum.with_replies_where(is_at_or_above))
             .find(|quorum| !quorum.is_reached())?;
         Some(Violation::ActiveWithoutQuorum {
-            leader: id,
+            leader: leader.id,
             ballot,
             promises: quorum.replies().count(),
             needed: quorum.size(),
@@ -423,11 +372,7 @@ impl<'a> InvariantCheck<'a> {
     }
 
     fn check_proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
-        let proposals = || {
-            self.history
-                .commander_counts_in_slot(slot)
-                .map(|(it, _)| *it)
-        };
+        let proposals = || self.history.proposals_in_slot(slot);
         let overrides = |higher: &PValue, lower: &PValue| {
             higher.ballot > lower.ballot && higher.command != lower.command
         };
@@ -481,19 +426,11 @@ fn check_no_ballot_ahead(
 }
 
 /// Returns the first two of `pvalues` that share a ballot. They must be sorted by ballot.
-fn first_pair_with_same_ballot<'a>(
-    pvalues: impl Iterator<Item = &'a PValue>,
-) -> Option<[PValue; 2]> {
-    let mut previous: Option<&PValue> = None;
-    for pvalue in pvalues {
-        if let Some(previous) = previous
-            && previous.ballot == pvalue.ballot
-        {
-            return Some([*previous, *pvalue]);
-        }
-        previous = Some(pvalue);
-    }
-    None
+fn first_pair_with_same_ballot(pvalues: impl Iterator<Item = PValue>) -> Option<[PValue; 2]> {
+    let mut pairs = pvalues
+        .tuple_windows()
+        .map(|(first, second)| [first, second]);
+    pairs.find(|[first, second]| first.ballot == second.ballot)
 }
 
 /// Returns `true` if `reported` contains `vote`, or a pvalue for its slot with a ballot at least as
@@ -529,7 +466,7 @@ impl Transition<'_> {
         let slots = self.after.history.slots_changed_since(self.before.history);
         let mut scopes: BTreeSet<_> = slots.map(InvariantScope::Slot).collect();
         if self.may_end_violations() {
-            scopes.extend(violations.violated_scopes());
+            scopes.extend(violations.keys());
         }
         for (old, new) in zip(before.replicas(), after.replicas()) {
             let (old, new) = (&old.state, &new.state);
@@ -539,13 +476,13 @@ impl Transition<'_> {
             let slots = new.decisions.keys_changed_since(&old.decisions);
             scopes.extend(slots.copied().map(InvariantScope::Slot));
             let scope = InvariantScope::Replica(new.id);
-            if violations.has_any_in_scope(scope) || !self.is_safe_replica_change(old, new) {
+            if violations.contains_key(&scope) || !self.is_safe_replica_change(old, new) {
                 scopes.insert(scope);
             }
         }
         for (old, new) in zip(before.leaders(), after.leaders()) {
             let scope = InvariantScope::Leader(new.state.id);
-            if violations.has_any_in_scope(scope)
+            if violations.contains_key(&scope)
                 || !self.is_safe_leader_change(&old.state, &new.state)
             {
                 scopes.insert(scope);
@@ -554,7 +491,7 @@ impl Transition<'_> {
         let acceptors = zip(before.acceptors(), after.acceptors());
         for (id, (old, new)) in zip(after.cluster().acceptors(), acceptors) {
             let scope = InvariantScope::Acceptor(id);
-            if violations.has_any_in_scope(scope)
+            if violations.contains_key(&scope)
                 || !self.is_safe_acceptor_change(id, &old.state, &new.state)
             {
                 scopes.insert(scope);

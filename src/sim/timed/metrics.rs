@@ -314,7 +314,7 @@ impl Metrics {
             submitted: OrdMap::new(),
             completions: OrdMap::new(),
             messages: 0,
-            slot_out: highest_slot_out(world),
+            slot_out: world.most_advanced_replica().slot_out.0,
             checkpoints: OrdMap::new(),
             marks: OrdMap::new(),
         };
@@ -338,7 +338,7 @@ impl Metrics {
         if let Some(mark) = mark_for(action) {
             self.record_mark(self.now, mark);
         }
-        self.slot_out = self.slot_out.max(highest_slot_out(world));
+        self.slot_out = self.slot_out.max(world.most_advanced_replica().slot_out.0);
         for event in events {
             match event {
                 Event::Sent(envelope) => {
@@ -395,14 +395,6 @@ fn mark_for(action: &Action) -> Option<TimeAxisMark> {
         | ActionClass::Duplication(_)
         | ActionClass::Bookkeeping => None,
     }
-}
-
-fn highest_slot_out(world: &World) -> u32 {
-    let replicas = world.replicas().iter();
-    replicas
-        .map(|node| node.state.slot_out.0)
-        .max()
-        .unwrap_or(0)
 }
 
 fn median(mut values: Vec<Duration>) -> Option<Duration> {

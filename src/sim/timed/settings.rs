@@ -36,11 +36,8 @@ impl BackOff {
     /// Returns the next policy, wrapping around after the last one.
     #[must_use]
     pub const fn next(self) -> Self {
-        match self {
-            Self::AtOnce => Self::Fixed,
-            Self::Fixed => Self::Aimd,
-            Self::Aimd => Self::AtOnce,
-        }
+        let all = <Self as strum::VariantArray>::VARIANTS;
+        all[(self as usize + 1) % all.len()]
     }
 }
 

@@ -47,30 +47,15 @@ impl World {
     ///
     /// Returns a [`SetupError`] if the cluster size, an option or the workload is invalid.
     pub fn new(setup: &Setup) -> Result<Self, SetupError> {
-        check_cluster(setup.cluster)?;
-        check_options(setup.cluster, &setup.options)?;
-        let context = ProtocolContext::new(setup.cluster, setup.options.clone());
+        let cluster = setup.cluster;
+        check_cluster(cluster)?;
+        check_options(cluster, &setup.options)?;
+        let context = ProtocolContext::new(cluster, setup.options.clone());
         let mut world = Self {
-            clients: setup
-                .cluster
-                .clients()
-                .map(|_| new_running_process(Client::default()))
-                .collect(),
-            replicas: setup
-                .cluster
-                .replicas()
-                .map(|id| new_running_process(Replica::new(id, &context)))
-                .collect(),
-            leaders: setup
-                .cluster
-                .leaders()
-                .map(|id| new_running_process(Leader::new(id, &context)))
-                .collect(),
-            acceptors: setup
-                .cluster
-                .acceptors()
-                .map(|_| new_running_process(Acceptor::default()))
-                .collect(),
+            clients: start_processes(cluster.clients().map(|_| Client::default())),
+            replicas: start_processes(cluster.replicas().map(|id| Replica::new(id, &context))),
+            leaders: start_processes(cluster.leaders().map(|id| Leader::new(id, &context))),
+            acceptors: start_processes(cluster.acceptors().map(|_| Acceptor::default())),
             context: Arc::new(context),
             network: Network::default(),
             partition: None,
@@ -84,7 +69,7 @@ impl World {
             world.check_reconfiguration_op(&request.op)?;
         }
         if setup.options.start == LeaderStart::Run {
-            for id in setup.cluster.leaders() {
+            for id in cluster.leaders() {
                 world.run_for_office(id);
             }
         }
@@ -221,11 +206,9 @@ impl World {
     }
 }
 
-fn new_running_process<T>(state: T) -> Process<T> {
-    Process {
-        up: true,
-        state: Arc::new(state),
-    }
+fn start_processes<T>(states: impl Iterator<Item = T>) -> Vec<Process<T>> {
+    let states = states.map(Arc::new);
+    states.map(|state| Process { up: true, state }).collect()
 }
 
 // Reachability between processes, given the current crashes and partition.
@@ -251,12 +234,6 @@ impl World {
             && self.is_up(to)
             && self.are_connected(from, to)
             && self.are_connected(to, from)
-    }
-
-    /// Returns the acceptors that `leader` can reach, in order of their ids.
-    pub(crate) fn reachable_acceptors(&self, leader: LeaderId) -> impl Iterator<Item = AcceptorId> {
-        let acceptors = self.cluster().acceptors();
-        acceptors.filter(move |&acceptor| self.can_reach(leader, acceptor))
     }
 
     /// Returns a leader that `leader` monitors, and that answers its pings.
@@ -289,7 +266,11 @@ impl World {
         &self.replicas()[usize::from(replica)].state
     }
 
+    pub(crate) fn acceptor_state(&self, acceptor: AcceptorId) -> &Acceptor {
+        &self.acceptors()[usize::from(acceptor)].state
+    }
+
     pub(crate) fn promised_ballot(&self, acceptor: AcceptorId) -> Option<Ballot> {
-        self.acceptors()[usize::from(acceptor)].state.ballot_num
+        self.acceptor_state(acceptor).ballot_num
     }
 }
