@@ -8,21 +8,11 @@ use ron::value::RawValue;
 use serde::de::{Error as _, Unexpected};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::{
-    BallotNum, Envelope, History, Machine, ParseNameError, ProcessRef, SetupError, State, World,
-};
+use super::{BallotNum, History, Machine, ParseNameError, SetupError, State, World};
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, LeaderId, Message, MessageKind, PValue, ProcessId, ReplicaId,
     SharedMap, Slot,
 };
-
-/// A part of a state. An atomic predicate holds in a state if it holds for any part.
-#[derive(Clone, Copy, Debug)]
-enum StatePart<'a> {
-    Process(ProcessId, ProcessRef<'a>),
-    Message(&'a Envelope),
-    History(&'a History),
-}
 
 /// The name and parameters of a kind of predicate, for help texts.
 #[derive(Clone, Copy, Debug)]
@@ -38,7 +28,10 @@ pub struct PredicateSignature {
 /// Generates [`Predicate`] from one list of names, parameters and conditions. The doc comment of
 /// each entry is also its [`PredicateSignature::description`].
 macro_rules! predicates {
-    ($($(#[doc = $description:literal])+ $name:ident($($parameter:ident: $type:ty),+) { $($part:pat => $holds:expr,)* })+) => {
+    (
+        |$world:ident, $history:ident|
+        $($(#[doc = $description:literal])+ $name:ident($($parameter:ident: $type:ty),+) $holds:block)+
+    ) => {
         /// A condition on a [`State`].
         #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
         pub enum Predicate { $($(#[doc = $description])+ $name($($type),+)),+ }
@@ -51,12 +44,9 @@ macro_rules! predicates {
                 parameters: &[$(stringify!($parameter)),+],
             }),+];
 
-            /// Evaluates an atomic predicate on one part of a state.
-            #[allow(unused_variables, clippy::match_single_binding)]
-            fn holds_for(&self, part: StatePart<'_>) -> bool {
-                use StatePart::{History, Message, Process};
-                use ProcessRef::{Acceptor, Client, Leader, Replica};
-                match self { $(Self::$name($($parameter),+) => match part { $($part => $holds,)* _ => false }),+ }
+            /// Like [`Self::holds`], for callers that have no [`Monitor`](super::Monitor).
+            pub(crate) fn holds_in(&self, $world: &World, $history: &History) -> bool {
+                match self { $(Self::$name($($parameter),+) => $holds)+ }
             }
         }
 
@@ -69,116 +59,111 @@ macro_rules! predicates {
 }
 
 predicates! {
+    |world, history|
+
     /// The leader is active: its ballot was adopted, and it has not been preempted or restarted
     /// since.
     Active(leader: Pattern<LeaderId>) {
-        Process(_, Leader(found)) => leader.matches(&found.state.id) && found.state.active,
+        leader.matching(world.cluster().leaders()).any(|id| world.leader_state(id).active)
     }
     /// A quorum has accepted the command for the slot in one ballot, now or earlier.
     Chosen(slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        History(history) => is_matching_command_chosen(history, slot, command),
+        let is_chosen_for = |slot| history.chosen_commands_in_slot(slot).any(|(it, _)| command.matches(&it));
+        match slot {
+            Pattern::Exact(slot) => is_chosen_for(*slot),
+            Pattern::Any => history.used_slots().any(is_chosen_for),
+        }
     }
     /// The replica has learned this decision for the slot.
     Decided(replica: Pattern<ReplicaId>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        Process(_, Replica(found)) => replica.matches(&found.state.id) && has_matching_slot_entry(&found.state.decisions, slot, command),
+        let mut replicas = replica.matching(world.cluster().replicas());
+        replicas.any(|id| has_matching_entry(&world.replica_state(id).decisions, slot, command))
     }
     /// A client has received a response to the command.
     Answered(command: Pattern<CommandId>) {
-        Process(_, Client(found)) => found.state.responses.keys().any(|answered| command.matches(answered)),
+        let mut answered = world.clients().iter().flat_map(|client| client.state.responses.keys());
+        answered.any(|answered| command.matches(answered))
     }
     /// The acceptor has accepted the command for the slot in the ballot.
     Accepted(acceptor: Pattern<AcceptorId>, ballot: Pattern<Ballot>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        Process(ProcessId::Acceptor(id), Acceptor(found)) => {
-            let is_match = |vote: &PValue| {
-                ballot.matches(&vote.ballot) && slot.matches(&vote.slot) && command.matches(&vote.command)
-            };
-            acceptor.matches(&id) && found.state.accepted.iter().any(is_match)
-        },
+        let acceptors = acceptor.matching(world.cluster().acceptors());
+        let mut votes = acceptors.flat_map(|id| &world.acceptor_state(id).accepted);
+        votes.any(|it| ballot.matches(&it.ballot) && slot.matches(&it.slot) && command.matches(&it.command))
     }
     /// The leader or replica has this proposal for the slot.
     Proposal(leader_or_replica: Pattern<ProcessId>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        Process(id, Leader(found)) => leader_or_replica.matches(&id) && has_matching_slot_entry(&found.state.proposals, slot, command),
-        Process(id, Replica(found)) => leader_or_replica.matches(&id) && has_matching_slot_entry(&found.state.proposals, slot, command),
+        leader_or_replica.matching(world.cluster().processes()).any(|process| match process {
+            ProcessId::Leader(id) => has_matching_entry(&world.leader_state(id).proposals, slot, command),
+            ProcessId::Replica(id) => has_matching_entry(&world.replica_state(id).proposals, slot, command),
+            ProcessId::Client(_) | ProcessId::Acceptor(_) => false,
+        })
     }
     /// The leader or acceptor has this `ballot_num`. An acceptor starts with "0".
     BallotNum(leader_or_acceptor: Pattern<ProcessId>, ballot_num: Pattern<BallotNum>) {
-        Process(id, Leader(found)) => {
-            leader_or_acceptor.matches(&id) && ballot_num.matches(&BallotNum(Some(found.state.ballot_num)))
-        },
-        Process(id, Acceptor(found)) => {
-            leader_or_acceptor.matches(&id) && ballot_num.matches(&BallotNum(found.state.ballot_num))
-        },
+        leader_or_acceptor.matching(world.cluster().processes()).any(|process| match process {
+            ProcessId::Leader(id) => ballot_num.matches(&BallotNum(Some(world.leader_state(id).ballot_num))),
+            ProcessId::Acceptor(id) => ballot_num.matches(&BallotNum(world.promised_ballot(id))),
+            ProcessId::Client(_) | ProcessId::Replica(_) => false,
+        })
     }
     /// The leader has a scout that is waiting for p1b replies.
     Scouting(leader: Pattern<LeaderId>) {
-        Process(_, Leader(found)) => leader.matches(&found.state.id) && !found.state.scouts.is_empty(),
+        leader.matching(world.cluster().leaders()).any(|id| !world.leader_state(id).scouts.is_empty())
     }
     /// The replica has this `slot_out`, so it has performed all earlier slots.
     SlotOut(replica: Pattern<ReplicaId>, slot: Pattern<Slot>) {
-        Process(_, Replica(found)) => replica.matches(&found.state.id) && slot.matches(&found.state.slot_out),
+        let mut replicas = replica.matching(world.cluster().replicas());
+        replicas.any(|id| slot.matches(&world.replica_state(id).slot_out))
     }
     /// The replica's key-value store has this value for the key.
     App(replica: Pattern<ReplicaId>, key: Pattern<String>, value: Pattern<String>) {
-        Process(_, Replica(found)) => {
-            let is_match = |(stored_key, stored_value): (&String, &String)| key.matches(stored_key) && value.matches(stored_value);
-            replica.matches(&found.state.id) && found.state.app.iter().any(is_match)
-        },
+        let mut replicas = replica.matching(world.cluster().replicas());
+        replicas.any(|id| has_matching_entry(&world.replica_state(id).app, key, value))
     }
     /// A message of this kind ("p1a"), or this exact message ("p1a(0.0)"), is in flight.
     InFlight(message: Pattern<MessagePattern>) {
-        Message(envelope) => match message {
+        world.network().all_copies().any(|envelope| match message {
             Pattern::Any => true,
             Pattern::Exact(wanted) => wanted.matches(&envelope.message),
-        },
+        })
     }
     /// A message to the process is in flight.
     InFlightTo(process: Pattern<ProcessId>) {
-        Message(envelope) => process.matches(&envelope.to),
+        world.network().all_copies().any(|envelope| process.matches(&envelope.to))
     }
     /// At least this many messages of this kind have been sent so far.
     Sent(message: Pattern<MessageKind>, times: u64) {
-        History(history) => {
-            let kinds = MessageKind::ALL.iter().filter(|kind| message.matches(kind));
-            kinds.map(|kind| history.sent_count(*kind)).sum::<u64>() >= *times
-        },
+        let kinds = message.matching(MessageKind::ALL.iter().copied());
+        kinds.map(|kind| history.sent_count(kind)).sum::<u64>() >= *times
     }
     /// The process or server is up.
     Up(process_or_server: Pattern<Machine>) {
-        Process(process, found) => found.is_up() && match process_or_server {
-            Pattern::Any => true,
-            Pattern::Exact(machine) => machine.hosts(process),
-        },
+        match process_or_server {
+            Pattern::Any => world.processes().any(|(_, process)| process.is_up()),
+            Pattern::Exact(machine) => machine.processes().any(|process| world.is_up(process)),
+        }
     }
     /// All of the predicates hold.
-    All(predicates: Vec<Predicate>) {}
-    /// At least one of the predicates holds.
-    Any(predicates: Vec<Predicate>) {}
-    /// The predicate does not hold.
-    Not(predicate: Box<Predicate>) {}
-}
-
-fn has_matching_slot_entry(
-    slots: &SharedMap<Slot, CommandId>,
-    slot: &Pattern<Slot>,
-    command: &Pattern<CommandId>,
-) -> bool {
-    let mut slots = slots.iter();
-    slots.any(|(known, decided)| slot.matches(known) && command.matches(decided))
-}
-
-fn is_matching_command_chosen(
-    history: &History,
-    slot: &Pattern<Slot>,
-    command: &Pattern<CommandId>,
-) -> bool {
-    let is_chosen_for = |slot| {
-        let mut chosen = history.chosen_commands_in_slot(slot);
-        chosen.any(|(chosen, _)| command.matches(&chosen))
-    };
-    match slot {
-        Pattern::Exact(slot) => is_chosen_for(*slot),
-        Pattern::Any => history.used_slots().any(is_chosen_for),
+    All(predicates: Vec<Predicate>) {
+        predicates.iter().all(|predicate| predicate.holds_in(world, history))
     }
+    /// At least one of the predicates holds.
+    Any(predicates: Vec<Predicate>) {
+        predicates.iter().any(|predicate| predicate.holds_in(world, history))
+    }
+    /// The predicate does not hold.
+    Not(predicate: Box<Predicate>) {
+        !predicate.holds_in(world, history)
+    }
+}
+
+fn has_matching_entry<K: Ord, V: PartialEq>(
+    map: &SharedMap<K, V>,
+    key: &Pattern<K>,
+    value: &Pattern<V>,
+) -> bool {
+    map.iter()
+        .any(|entry| key.matches(entry.0) && value.matches(entry.1))
 }
 
 impl MentionsMachines for Vec<Predicate> {
@@ -211,32 +196,6 @@ impl Predicate {
     pub fn holds(&self, state: &State) -> bool {
         self.holds_in(&state.world, state.history())
     }
-
-    /// Like [`Self::holds`], for callers that have no [`Monitor`](super::Monitor).
-    pub(crate) fn holds_in(&self, world: &World, history: &History) -> bool {
-        match self {
-            Self::Not(inner) => !inner.holds_in(world, history),
-            Self::All(parts) => parts.iter().all(|part| part.holds_in(world, history)),
-            Self::Any(parts) => parts.iter().any(|part| part.holds_in(world, history)),
-            _ => all_state_parts(world, history).any(|part| self.holds_for(part)),
-        }
-    }
-}
-
-fn all_state_parts<'a>(
-    world: &'a World,
-    history: &'a History,
-) -> impl Iterator<Item = StatePart<'a>> {
-    let processes = world
-        .processes()
-        .map(|(id, process)| StatePart::Process(id, process));
-    let messages = world
-        .network()
-        .messages_with_copy_counts()
-        .map(|(envelope, _)| StatePart::Message(envelope));
-    processes
-        .chain(messages)
-        .chain([StatePart::History(history)])
 }
 
 /// A state of the acceptors, as an exam question describes it.
@@ -376,6 +335,10 @@ impl<T: PartialEq> Pattern<T> {
             Self::Any => true,
             Self::Exact(expected) => expected == value,
         }
+    }
+
+    fn matching(&self, values: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
+        values.filter(|value| self.matches(value))
     }
 }
 
