@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use strum::{Display, IntoStaticStr, VariantArray};
+use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 use super::{DirectProposal, Envelope, Machine, Partition};
 use crate::protocol::{
@@ -200,6 +200,7 @@ impl Action {
     Serialize,
     Deserialize,
     Display,
+    EnumString,
     IntoStaticStr,
     VariantArray,
 )]
@@ -253,11 +254,6 @@ impl ActionKind {
     /// Returns the name used in files.
     pub fn name(self) -> &'static str {
         self.into()
-    }
-
-    /// Returns the kind whose [`name`](Self::name) is `name`.
-    pub fn from_name(name: &str) -> Option<Self> {
-        Self::ALL.iter().copied().find(|kind| kind.name() == name)
     }
 
     /// Returns the names of all kinds.

@@ -82,7 +82,7 @@ fn parse_action_kind(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
         return Ok(ActionKind::Submit);
     }
     let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
-    ActionKind::from_name(&verb.to_ascii_lowercase()).ok_or_else(|| {
+    verb.to_ascii_lowercase().parse().map_err(|_| {
         let names = ActionKind::all_names().chain(MULTI_STEP_VERBS);
         ActionError::unknown_name("action", verb, names.chain(OPERATION_NAMES))
     })

@@ -21,7 +21,7 @@ pub(crate) fn parse_allowance(text: &str) -> Allowance {
             None if entry == "submit" => (entry, None),
             None => (entry, Some(1)),
         };
-        (ActionKind::from_name(name).unwrap(), limit)
+        (name.parse::<ActionKind>().unwrap(), limit)
     };
     let entries = text.split(',').filter(|entry| !entry.is_empty());
     entries.map(parse_entry).collect()
