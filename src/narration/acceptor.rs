@@ -10,7 +10,7 @@ use super::view_options::HideableConcept;
 use crate::protocol::{
     Acceptor, AcceptorBranch, AcceptorId, Ballot, HandlerBranch, Message, P2aRule, PValue, Slot,
 };
-use crate::sim::{Step, World};
+use crate::sim::Step;
 use crate::wording::format_count;
 
 pub(super) fn describe_acceptor_step(
@@ -22,7 +22,7 @@ pub(super) fn describe_acceptor_step(
     let Some(&HandlerBranch::Acceptor(branch)) = step.handler_branches().next() else {
         return StepDescription::for_ignored_message(id);
     };
-    let ballot_num = acceptor.acceptor_state_in(&step.before.world).ballot_num;
+    let ballot_num = step.before.world.promised_ballot(id);
     match branch {
         AcceptorBranch::P1aAdopt { ballot } => acceptor.describe_ballot_adoption(ballot),
         AcceptorBranch::P1aReject { ballot } if ballot_num == Some(ballot) => {
@@ -45,13 +45,6 @@ struct AcceptorStepNarrator<'a> {
 }
 
 impl AcceptorStepNarrator<'_> {
-    fn acceptor_state_in(self, world: &World) -> &Acceptor {
-        let process = world.acceptor(self.id);
-        &process
-            .expect("the acceptor that took the step exists")
-            .state
-    }
-
     fn describe_ballot_adoption(self, ballot: Ballot) -> StepDescription {
         let Self { view, id, .. } = self;
         let reply = self.step.sent_messages().next();
@@ -114,8 +107,8 @@ impl AcceptorStepNarrator<'_> {
         {
             return self.describe_quorum_completing_vote(pvalue);
         }
-        let before = self.acceptor_state_in(&step.before.world);
-        let after = self.acceptor_state_in(&step.after.world);
+        let before = step.before.world.acceptor_state(id);
+        let after = step.after.world.acceptor_state(id);
         let triple = view.pvalue_notation(pvalue);
         let text = if before.accepted.contains(&pvalue) {
             format!("{id} has already accepted {triple} and sends another p2b.")

@@ -152,10 +152,9 @@ impl Tally {
 /// Words the votes for `pvalue` so that a chosen slot that is proposed again doesn't seem to have reopened.
 fn vote_subjects(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> {
     let PValue { slot, ballot, .. } = pvalue;
-    let mut votes = state.history().votes_in_slot(slot);
+
     // Phase 1 has then reported the command, so the leader knows that it is not new.
-    let is_repeated =
-        votes.any(|(vote, _)| vote.ballot < ballot && state.history().is_pvalue_chosen(vote));
+    let is_repeated = state.history().is_reproposal(pvalue);
     let wordings = if ballot != leader.ballot_num {
         [
             format!("slot {slot} votes in {ballot}"),
@@ -259,8 +258,7 @@ fn reported_vote_line(view: &ViewOptions, pvalues: &[PValue], width: usize) -> O
     if lowest.slot != highest.slot {
         return None;
     }
-    let label = |&pvalue| view.notation(Detail::Full).pvalue(pvalue);
-    let listed = comma_separated(pvalues.iter().map(label));
+    let listed = comma_separated(pvalues.iter().map(|&pvalue| view.pvalue_notation(pvalue)));
     let command = view.command_name(highest.command);
     let wordings = [
         format!("reported: {listed}"),

@@ -5,7 +5,6 @@ use super::leader::{LeaderStepNarrator, verb_and_reply_count};
 use super::listing::{BallotOperator, Trace, header, line, listing};
 use super::phrases::{format_n_more, spell_number};
 use crate::protocol::{Ballot, CommanderBranch, Leader, OnLowerP2b, PValue, Phase, Quorum};
-use crate::sim::Detail;
 
 impl LeaderStepNarrator<'_> {
     /// Returns `None` for a branch that only follows another.
@@ -114,7 +113,7 @@ listing!(
 
 pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: CommanderBranch) {
     let reply = trace.reply_ballot();
-    let label = |pvalue| trace.view.notation(Detail::Full).pvalue(pvalue);
+    let label = |pvalue| trace.view.pvalue_notation(pvalue);
     match branch {
         CommanderBranch::Spawn { pvalue } => trace.record_with_values(&SEND_P2A, label(pvalue)),
         CommanderBranch::P2bCounted { pvalue, waitfor } => {

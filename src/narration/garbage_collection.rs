@@ -34,9 +34,7 @@ pub(super) fn revise_description(
         return description;
     };
     let gc_slot = step.after.world.leader_state(id).gc_slot;
-    let StepDescription { text, summary } = description;
-    let text = format!("{text} It skips slots below {gc_slot}.");
-    StepDescription { text, summary }
+    description.with_sentence(&format!("It skips slots below {gc_slot}."))
 }
 
 /// Returns `None` for a branch that only follows another.
@@ -104,8 +102,7 @@ fn reported_slot_out(leader: &Leader, replica: ReplicaId) -> Slot {
 }
 
 fn describe_collect(step: &Step, id: AcceptorId, gc_slot: Slot) -> StepDescription {
-    let [before, after] =
-        [&step.before, &step.after].map(|state| &state.world.acceptors()[usize::from(id)].state);
+    let [before, after] = [&step.before, &step.after].map(|state| state.world.acceptor_state(id));
     if before.gc_slot >= gc_slot {
         return StepDescription {
             text: format!("{id} has already collected the slots below {gc_slot}."),

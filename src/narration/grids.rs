@@ -30,10 +30,8 @@ impl VoteTable {
     pub fn new(state: &State, slot: Slot) -> Self {
         let history = state.history();
         let voted = history.votes_in_slot(slot).map(|(pvalue, _)| *pvalue);
-        let proposed = history
-            .commander_counts_in_slot(slot)
-            .map(|(pvalue, _)| *pvalue);
-        let pvalues: BTreeSet<PValue> = voted.chain(proposed).collect();
+
+        let pvalues: BTreeSet<PValue> = voted.chain(history.proposals_in_slot(slot)).collect();
         let row_of = |pvalue| {
             let voters = history.voters(&pvalue);
             let acceptors = state.world.cluster().acceptors();

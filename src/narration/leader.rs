@@ -398,7 +398,7 @@ impl LeaderStepNarrator<'_> {
             view.command_name(accepted.command)
         );
         let pvalue = view.pvalue_notation(accepted);
-        if self.highest_losing_vote(accepted).is_some() {
+        if self.has_losing_vote(accepted) {
             return format!("{must_propose}: the highest vote reported is {pvalue}.");
         }
         let replaced = own.filter(|own| *own != accepted.command);
@@ -428,8 +428,8 @@ impl LeaderStepNarrator<'_> {
         counted.iter().chain([last]).find(|id| voters.contains(*id))
     }
 
-    /// Returns the highest reported vote for another command in the slot of `winner`.
-    fn highest_losing_vote(self, winner: PValue) -> Option<PValue> {
+    /// Returns `true` if a lower vote for another command was reported in the slot of `winner`.
+    fn has_losing_vote(self, winner: PValue) -> bool {
         let collected = self.before.scouts.get(&self.before.ballot_num);
         let collected = collected.map(|scout| &scout.pvalues);
         let received = match self.delivered_message() {
@@ -441,14 +441,11 @@ impl LeaderStepNarrator<'_> {
             ) => Some(pvalues),
             _ => None,
         };
-        let lower_votes = collected.into_iter().chain(received).flat_map(|pvalues| {
+        let mut lower_votes = collected.into_iter().chain(received).flat_map(|pvalues| {
             let descending = pvalues.range(..winner).rev();
             descending.take_while(move |vote| vote.slot == winner.slot)
         });
-        lower_votes
-            .filter(|vote| vote.command != winner.command)
-            .max()
-            .copied()
+        lower_votes.any(|vote| vote.command != winner.command)
     }
 }
 

@@ -59,15 +59,14 @@ impl<'a> ReplicaStepNarrator<'a> {
                 _ => {}
             }
         }
-        let process = step.after.world.replica(id);
-        let replica = process.expect("the replica that took the step exists");
+
         Self {
             view,
             step,
             id,
             proposed,
             performed,
-            after: &replica.state,
+            after: step.after.world.replica_state(id),
         }
     }
 

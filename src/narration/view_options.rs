@@ -7,7 +7,7 @@ use std::str::FromStr;
 use crate::protocol::{
     Bug, Cluster, CommandId, MessageKind, ProcessId, ProtocolContext, StableField,
 };
-use crate::sim::{Action, Detail, Envelope, Machine, Notation, ProcessField};
+use crate::sim::{Action, Detail, Envelope, Machine, Notation, ParseNameError, ProcessField};
 
 /// Display settings for a run. The default shows everything.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -178,7 +178,8 @@ impl ViewOptions {
 }
 
 /// A concept that a lesson can hide until it has introduced it.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
+#[strum(serialize_all = "lowercase")]
 pub enum HideableConcept {
     /// The chosen commands.
     Chosen,
@@ -204,22 +205,11 @@ impl HideableConcept {
         Self::Clients,
         Self::Details,
     ];
-
-    /// Returns the name used in lesson files.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Chosen => "chosen",
-            Self::Status => "status",
-            Self::Rules => "rules",
-            Self::Clients => "clients",
-            Self::Details => "details",
-            Self::Promises => "promises",
-        }
-    }
 }
 
 /// A role whose processes are drawn as boxes.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
+#[strum(serialize_all = "lowercase")]
 pub enum ProcessGroup {
     /// All replicas.
     Replicas,
@@ -239,15 +229,6 @@ impl ProcessGroup {
             ProcessId::Replica(_) => Some(Self::Replicas),
             ProcessId::Leader(_) => Some(Self::Leaders),
             ProcessId::Acceptor(_) => Some(Self::Acceptors),
-        }
-    }
-
-    /// Returns the name used in lesson files.
-    pub const fn name(self) -> &'static str {
-        match self {
-            Self::Replicas => "replicas",
-            Self::Leaders => "leaders",
-            Self::Acceptors => "acceptors",
         }
     }
 
@@ -316,22 +297,17 @@ impl ViewItem {
 impl fmt::Display for ViewItem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Concept(concept) => f.write_str(concept.name()),
-            Self::GroupField(group, field) => write!(f, "{}.{}", group.name(), field.name()),
-            Self::Field(process, field) => write!(f, "{process}.{}", field.name()),
+            Self::Concept(concept) => concept.fmt(f),
+            Self::GroupField(group, field) => write!(f, "{group}.{field}"),
+            Self::Field(process, field) => write!(f, "{process}.{field}"),
         }
     }
 }
 
-/// The error returned when a string is not the name of a [`ViewItem`].
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-#[error("can't show \"{0}\": expected a name such as \"chosen\" or \"acceptors.accepted\"")]
-pub struct UnknownViewItem(String);
-
 impl FromStr for ViewItem {
-    type Err = UnknownViewItem;
+    type Err = ParseNameError;
 
-    fn from_str(text: &str) -> Result<Self, UnknownViewItem> {
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
         let process = text
             .split_once('.')
             .and_then(|(owner, _)| owner.parse::<ProcessId>().ok());
@@ -339,7 +315,7 @@ impl FromStr for ViewItem {
             .chain(Self::OPTIONAL)
             .chain(process.into_iter().flat_map(Self::fields_of_process))
             .find(|item| item.to_string() == text)
-            .ok_or_else(|| UnknownViewItem(text.to_owned()))
+            .ok_or(ParseNameError { example: "chosen" })
     }
 }
 
