@@ -6,7 +6,10 @@
 
 use divan::Bencher;
 use divan::counter::{BytesCount, ItemsCount};
-use paxoscope::log_check::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot, check_log};
+use paxoscope::log_check::{
+    LogBallot, LogCluster, LogEvent, LogPValue, LogPromise, LogSlot, PValueEvent, SlotEvent,
+    check_log,
+};
 
 const EVENTS: [usize; 2] = [100_000, 1_000_000];
 const ACCEPTORS: [&str; 3] = ["A0", "A1", "A2"];
@@ -92,45 +95,45 @@ impl Log {
 
     fn elect(&mut self, round: i64, accepted: &[LogPValue], from_slot: Option<LogSlot>) {
         for node in ACCEPTORS {
-            self.push(&LogEvent::Promise {
+            self.push(&LogEvent::Promise(LogPromise {
                 node: node.into(),
                 ballot: LogBallot(round, 0),
                 accepted: accepted.into(),
                 chosen: Vec::new(),
                 from_slot,
-            });
+            }));
         }
     }
 
     fn choose(&mut self, round: i64, slot: LogSlot, command: &str) {
         let ballot = LogBallot(round, 0);
-        self.push(&LogEvent::Propose {
+        self.push(&LogEvent::Propose(PValueEvent {
             node: "L0".into(),
             ballot,
             slot,
             command: command.into(),
-        });
+        }));
         for node in ACCEPTORS {
-            self.push(&LogEvent::Vote {
+            self.push(&LogEvent::Vote(PValueEvent {
                 node: node.into(),
                 ballot,
                 slot,
                 command: command.into(),
-            });
+            }));
         }
-        self.push(&LogEvent::Decide {
+        self.push(&LogEvent::Decide(SlotEvent {
             node: "L0".into(),
             slot,
             command: command.into(),
-        });
+        }));
     }
 
     fn apply(&mut self, node: &str, slot: LogSlot, command: &str) {
-        self.push(&LogEvent::Apply {
+        self.push(&LogEvent::Apply(SlotEvent {
             node: node.into(),
             slot,
             command: command.into(),
-        });
+        }));
     }
 
     fn measure(&self, bencher: Bencher<'_, '_>) {

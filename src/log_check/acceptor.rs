@@ -6,19 +6,12 @@ use std::sync::Arc;
 use super::diagnostic::{
     CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
 };
-use super::event::{LogBallot, LogLine, LogPValue, LogSlot, NOOP};
+use super::event::{LogBallot, LogLine, LogPValue, LogPromise, LogSlot, NOOP, PValueEvent};
 
 pub(super) struct Vote {
     pub(super) ballot: LogBallot,
     pub(super) command: Arc<str>,
     pub(super) line: LogLine,
-}
-
-/// What a promise says about the slots. The fields are those of the event.
-pub(super) struct Report {
-    pub(super) accepted: Vec<LogPValue>,
-    pub(super) chosen: Vec<(LogSlot, Arc<str>)>,
-    pub(super) from_slot: LogSlot,
 }
 
 pub(super) struct PromiseCoverage {
@@ -80,12 +73,11 @@ impl AcceptorRecord {
     /// Checks and records a promise.
     pub(super) fn check_and_record_promise(
         &mut self,
-        ballot: LogBallot,
-        report: &Report,
+        report: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        let from_slot = report.from_slot;
+        let (ballot, from_slot) = (report.ballot, report.from_slot.unwrap_or(0));
         self.check_and_raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)?;
         self.check_reports_only_own_votes(report, chosen, line)?;
         self.check_reports_only_chosen(report, chosen, line)?;
@@ -109,17 +101,17 @@ impl AcceptorRecord {
     /// Checks and records a vote. Returns `false` if it repeats an earlier one.
     pub(super) fn check_and_record_vote(
         &mut self,
-        pvalue: &LogPValue,
+        event: &PValueEvent,
         line: &LogLine,
     ) -> Result<bool, LogError> {
-        let &LogPValue(ballot, slot, ref command) = pvalue;
+        let PValueEvent { ballot, slot, .. } = *event;
         self.check_and_raise_ballot(ballot, LogRule::VoteNotBelowBallot, "votes in", line)?;
         if self.vote_in_ballot_and_slot(ballot, slot).is_some() {
             return Ok(false);
         }
         let vote = Vote {
             ballot,
-            command: Arc::clone(command),
+            command: Arc::clone(&event.command),
             line: line.clone(),
         };
         // Most slots get one vote, and the default capacity is four.
@@ -158,7 +150,7 @@ impl AcceptorRecord {
 
     fn check_reports_only_own_votes(
         &self,
-        report: &Report,
+        report: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
@@ -192,7 +184,7 @@ impl AcceptorRecord {
 
     fn check_reports_only_chosen(
         &self,
-        report: &Report,
+        report: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
@@ -212,7 +204,7 @@ impl AcceptorRecord {
     /// Every slot that passes has an entry in the report, so the time is linear in the line.
     fn check_reports_highest_votes(
         &self,
-        report: &Report,
+        report: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
@@ -223,7 +215,7 @@ impl AcceptorRecord {
         let learned: BTreeSet<_> = report.chosen.iter().map(|(slot, _)| slot).collect();
         let omitted = self
             .votes
-            .range(report.from_slot..)
+            .range(report.from_slot.unwrap_or(0)..)
             .filter(|(slot, _)| !learned.contains(slot))
             .filter_map(|(slot, votes)| Some((*slot, votes.last()?)))
             .find(|(slot, highest)| !reported.contains(&(*slot, highest.ballot)));

@@ -4,12 +4,14 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::Arc;
 
-use super::acceptor::{AcceptorRecord, ChosenCommands, Report};
+use super::acceptor::{AcceptorRecord, ChosenCommands};
 use super::cluster::ClusterConfig;
 use super::diagnostic::{
     CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
 };
-use super::event::{EventKind, LogBallot, LogCluster, LogEvent, LogLine, LogPValue, LogSlot};
+use super::event::{
+    EventKind, LogBallot, LogCluster, LogEvent, LogLine, LogSlot, PValueEvent, SlotEvent,
+};
 use super::leader::QuorumCheck;
 use super::replica::ReplicaNextSlots;
 
@@ -22,133 +24,90 @@ struct Proposal {
 
 /// The facts that the events so far have established.
 pub(super) struct Checker {
-    cluster: ClusterConfig,
+    pub(super) cluster: ClusterConfig,
     acceptors: BTreeMap<String, AcceptorRecord>,
     /// The leader of each ballot, with its first proposal in that ballot.
     leaders: BTreeMap<LogBallot, (String, LogLine)>,
     proposals: BTreeMap<(LogSlot, LogBallot), Proposal>,
     chosen: ChosenCommands,
     replicas: ReplicaNextSlots,
+    counts: LogSummary,
 }
 
 impl Checker {
     pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
+        let nodes = cluster.acceptors.iter();
         let cluster = ClusterConfig::new(cluster, line)?;
-        let acceptors = cluster
-            .acceptors
-            .iter()
-            .map(|node| (node.clone(), AcceptorRecord::new(node)));
+        let acceptors = nodes.map(|node| (node.clone(), AcceptorRecord::new(node)));
         Ok(Self {
             acceptors: acceptors.collect(),
             leaders: BTreeMap::new(),
             proposals: BTreeMap::new(),
             chosen: ChosenCommands::default(),
             replicas: ReplicaNextSlots::new(cluster.first_slot),
+            counts: LogSummary::default(),
             cluster,
         })
     }
 
-    pub(super) fn cluster_line(&self) -> &LogLine {
-        &self.cluster.line
-    }
-
-    pub(super) fn chosen_slot_count(&self) -> usize {
-        self.chosen.len()
-    }
-
-    /// Returns the lowest slot that has a proposal but no chosen command.
-    pub(super) fn first_proposed_unchosen_slot(&self) -> Option<LogSlot> {
-        let mut slots = self.proposals.keys().map(|(slot, _)| *slot);
-        slots.find(|slot| self.chosen.get(*slot).is_none())
+    /// Returns the summary of the events so far.
+    pub(super) fn summary(&self) -> LogSummary {
+        let mut proposed = self.proposals.keys().map(|(slot, _)| *slot);
+        LogSummary {
+            chosen_slots: self.chosen.len(),
+            first_open_slot: proposed.find(|slot| self.chosen.get(*slot).is_none()),
+            ..self.counts
+        }
     }
 
     /// Checks and records the next event. After an error, the checker must not be used again.
     pub(super) fn check_and_record_event(
         &mut self,
-        event: LogEvent,
+        event: &LogEvent,
         line: &LogLine,
     ) -> CheckResult {
+        self.counts.count_event(event);
         if let Some(slot) = event.slot() {
             self.cluster.validate_slot(slot, line)?;
         }
         match event {
             LogEvent::Cluster(_) => Err(self.cluster.duplicate_cluster_error(line)),
-            LogEvent::Promise {
-                node,
-                ballot,
-                accepted,
-                chosen,
-                from_slot,
-            } => {
-                let report = Report {
-                    accepted,
-                    chosen,
-                    from_slot: from_slot.unwrap_or(0),
+            LogEvent::Promise(promise) => {
+                let node = &promise.node;
+                let Some(acceptor) = self.acceptors.get_mut(node) else {
+                    return Err(self.cluster.unknown_acceptor_error(
+                        node,
+                        EventKind::Promise,
+                        line,
+                    ));
                 };
-                self.check_and_record_promise(&node, ballot, &report, line)
+                acceptor.check_and_record_promise(promise, &self.chosen, line)
             }
-            LogEvent::Propose {
-                node,
-                ballot,
-                slot,
-                command,
-            } => self.check_and_record_proposal(&node, LogPValue(ballot, slot, command), line),
-            LogEvent::Vote {
-                node,
-                ballot,
-                slot,
-                command,
-            } => self.check_and_record_vote(&node, &LogPValue(ballot, slot, command), line),
-            LogEvent::Decide {
-                node,
-                slot,
-                command,
-            } => self.check_decision(&node, slot, &command, line),
-            LogEvent::Apply {
-                node,
-                slot,
-                command,
-            } => self
-                .replicas
-                .check_and_record_apply(node, slot, &command, &self.chosen, line),
+            LogEvent::Propose(proposal) => self.check_and_record_proposal(proposal, line),
+            LogEvent::Vote(vote) => self.check_and_record_vote(vote, line),
+            LogEvent::Decide(decision) => self.check_decision(decision, line),
+            LogEvent::Apply(apply) => {
+                self.replicas
+                    .check_and_record_apply(apply, &self.chosen, line)
+            }
             LogEvent::Resume { node, slot } => {
-                self.replicas.set_next_slot(node, slot, line);
+                self.replicas.set_next_slot(node, *slot, line);
                 Ok(())
             }
         }
     }
 
-    fn check_and_record_promise(
-        &mut self,
-        node: &str,
-        ballot: LogBallot,
-        report: &Report,
-        line: &LogLine,
-    ) -> CheckResult {
-        let Some(acceptor) = self.acceptors.get_mut(node) else {
-            return Err(self
-                .cluster
-                .unknown_acceptor_error(node, EventKind::Promise, line));
-        };
-        acceptor.check_and_record_promise(ballot, report, &self.chosen, line)
-    }
-
-    fn check_and_record_proposal(
-        &mut self,
-        node: &str,
-        pvalue: LogPValue,
-        line: &LogLine,
-    ) -> CheckResult {
-        let LogPValue(ballot, slot, ref command) = pvalue;
-        self.check_and_record_ballot_owner(node, ballot, line)?;
+    fn check_and_record_proposal(&mut self, event: &PValueEvent, line: &LogLine) -> CheckResult {
+        let (ballot, slot) = (event.ballot, event.slot);
+        self.check_and_record_ballot_owner(&event.node, ballot, line)?;
         if let Some(earlier) = self.proposals.get(&(slot, ballot)) {
-            return check_one_command_per_ballot(node, &pvalue, earlier, line);
+            return check_one_command_per_ballot(event, earlier, line);
         }
-        let is_chosen = self.chosen.get(slot) == Some(command);
+        let is_chosen = self.chosen.get(slot) == Some(&event.command);
         self.quorum_checker(self.cluster.phase1_quorum)
-            .check_proposal(node, &pvalue, is_chosen, line)?;
+            .check_proposal(event, is_chosen, line)?;
         let proposal = Proposal {
-            command: pvalue.2,
+            command: Arc::clone(&event.command),
             votes: 0,
             line: line.clone(),
         };
@@ -180,44 +139,33 @@ impl Checker {
             ))
     }
 
-    fn check_and_record_vote(
-        &mut self,
-        node: &str,
-        pvalue: &LogPValue,
-        line: &LogLine,
-    ) -> CheckResult {
-        let &LogPValue(ballot, slot, ref command) = pvalue;
+    fn check_and_record_vote(&mut self, vote: &PValueEvent, line: &LogLine) -> CheckResult {
+        let node = &vote.node;
         let Some(acceptor) = self.acceptors.get_mut(node) else {
             return Err(self
                 .cluster
                 .unknown_acceptor_error(node, EventKind::Vote, line));
         };
-        let is_new = acceptor.check_and_record_vote(pvalue, line)?;
-        let proposal = match self.proposals.get_mut(&(slot, ballot)) {
-            Some(proposal) if proposal.command == *command => proposal,
-            other => return Err(unproposed_vote_error(node, pvalue, other.as_deref(), line)),
+        let is_new = acceptor.check_and_record_vote(vote, line)?;
+        let proposal = match self.proposals.get_mut(&(vote.slot, vote.ballot)) {
+            Some(proposal) if proposal.command == vote.command => proposal,
+            other => return Err(unproposed_vote_error(vote, other.as_deref(), line)),
         };
         proposal.votes += usize::from(is_new);
         if proposal.votes >= self.cluster.phase2_quorum {
-            self.chosen.insert_if_absent(slot, command, line);
+            self.chosen.insert_if_absent(vote.slot, &vote.command, line);
         }
         Ok(())
     }
 
-    fn check_decision(
-        &self,
-        node: &str,
-        slot: LogSlot,
-        command: &str,
-        line: &LogLine,
-    ) -> CheckResult {
-        if self.chosen.get(slot) == Some(command) {
+    fn check_decision(&self, decision: &SlotEvent, line: &LogLine) -> CheckResult {
+        if self.chosen.get(decision.slot) == Some(&decision.command) {
             return Ok(());
         }
         let error = self
             .quorum_checker(self.cluster.phase2_quorum)
-            .too_few_votes_error(node, slot, command, line);
-        Err(self.chosen.add_evidence_to_error(slot, error))
+            .too_few_votes_error(decision, line);
+        Err(self.chosen.add_evidence_to_error(decision.slot, error))
     }
 
     fn quorum_checker(&self, quorum: usize) -> QuorumCheck<'_> {
@@ -229,20 +177,16 @@ impl Checker {
 }
 
 fn check_one_command_per_ballot(
-    node: &str,
-    pvalue: &LogPValue,
+    event: &PValueEvent,
     earlier: &Proposal,
     line: &LogLine,
 ) -> CheckResult {
-    let LogPValue(ballot, slot, command) = pvalue;
-    if earlier.command == *command {
+    if earlier.command == event.command {
         return Ok(());
     }
-    let (node, first, second) = (
-        sanitize_node_name(node),
-        quote_command(&earlier.command),
-        quote_command(command),
-    );
+    let PValueEvent { ballot, slot, .. } = event;
+    let node = sanitize_node_name(&event.node);
+    let [first, second] = [&earlier.command, &event.command].map(|it| quote_command(it));
     let message =
         format!("{node} proposes both {first} and {second} for slot {slot} in ballot {ballot}");
     Err(LogError::violation(LogRule::OneCommandPerBallot, message)
@@ -252,13 +196,12 @@ fn check_one_command_per_ballot(
 
 /// Returns the error for a vote that differs from the `proposal` for its ballot and slot, if any.
 fn unproposed_vote_error(
-    node: &str,
-    pvalue: &LogPValue,
+    vote: &PValueEvent,
     proposal: Option<&Proposal>,
     line: &LogLine,
 ) -> LogError {
-    let LogPValue(ballot, slot, command) = pvalue;
-    let (node, command) = (sanitize_node_name(node), quote_command(command));
+    let PValueEvent { ballot, slot, .. } = vote;
+    let (node, command) = (sanitize_node_name(&vote.node), quote_command(&vote.command));
     let message = format!(
         "{node} votes for {command}, which was not proposed for slot {slot} in ballot {ballot}"
     );
@@ -297,14 +240,14 @@ pub struct LogSummary {
 }
 
 impl LogSummary {
-    pub(super) fn count_event(&mut self, event: &LogEvent) {
+    fn count_event(&mut self, event: &LogEvent) {
         self.events += 1;
         match event {
-            LogEvent::Promise { .. } => self.promises += 1,
-            LogEvent::Propose { .. } => self.proposals += 1,
-            LogEvent::Vote { .. } => self.votes += 1,
-            LogEvent::Decide { .. } => self.decisions += 1,
-            LogEvent::Apply { .. } => self.applies += 1,
+            LogEvent::Promise(_) => self.promises += 1,
+            LogEvent::Propose(_) => self.proposals += 1,
+            LogEvent::Vote(_) => self.votes += 1,
+            LogEvent::Decide(_) => self.decisions += 1,
+            LogEvent::Apply(_) => self.applies += 1,
             LogEvent::Cluster(_) | LogEvent::Resume { .. } => {}
         }
     }

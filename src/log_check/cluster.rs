@@ -1,12 +1,11 @@
 //! The validated `cluster` event.
 
-use std::collections::BTreeSet;
+use itertools::Itertools;
 
 use super::diagnostic::{CheckResult, LogError, NoteKind, quote_command, sanitize_node_name};
 use super::event::{EventKind, LogCluster, LogLine, LogSlot};
 
 pub(super) struct ClusterConfig {
-    pub(super) acceptors: BTreeSet<String>,
     pub(super) first_slot: LogSlot,
     pub(super) phase1_quorum: usize,
     pub(super) phase2_quorum: usize,
@@ -16,14 +15,11 @@ pub(super) struct ClusterConfig {
 impl ClusterConfig {
     /// Fills in the defaults, and rejects a configuration in which the rules don't imply agreement.
     pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
-        let mut acceptors = BTreeSet::new();
-        for acceptor in &cluster.acceptors {
-            if !acceptors.insert(acceptor.clone()) {
-                let message = format!("acceptor {} is listed twice", sanitize_node_name(acceptor));
-                return Err(invalid_field_error(&line, "acceptors", &message));
-            }
+        if let Some(acceptor) = cluster.acceptors.iter().duplicates().next() {
+            let message = format!("acceptor {} is listed twice", sanitize_node_name(acceptor));
+            return Err(invalid_field_error(&line, "acceptors", &message));
         }
-        if acceptors.is_empty() {
+        if cluster.acceptors.is_empty() {
             return Err(invalid_field_error(
                 &line,
                 "acceptors",
@@ -32,7 +28,6 @@ impl ClusterConfig {
         }
         let (phase1_quorum, phase2_quorum) = validated_quorum_sizes(cluster, &line)?;
         Ok(Self {
-            acceptors,
             first_slot: cluster.first_slot.unwrap_or(1),
             phase1_quorum,
             phase2_quorum,

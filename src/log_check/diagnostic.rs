@@ -46,7 +46,7 @@ pub struct LogDiagnostic {
 }
 
 impl LogDiagnostic {
-    pub(super) fn new(message: &str, reference: String) -> Self {
+    fn new(message: &str, reference: String) -> Self {
         Self {
             message: escape_and_shorten(message, MAX_MESSAGE_CHARS),
             offending: None,
@@ -54,26 +54,6 @@ impl LogDiagnostic {
             notes: Vec::new(),
             reference,
         }
-    }
-
-    fn set_offending_span(&mut self, span: Span<'_>) {
-        self.offending = Some(Excerpt::new(span, None));
-    }
-
-    fn add_evidence(&mut self, span: Span<'_>, label: &str) {
-        let is_quoted = self
-            .evidence
-            .iter()
-            .any(|excerpt| excerpt.line_number == span.line.number);
-        if !is_quoted && self.evidence.len() < MAX_EVIDENCE_LINES {
-            self.evidence.push(Excerpt::new(span, Some(label)));
-            self.evidence.sort_by_key(|excerpt| excerpt.line_number);
-        }
-    }
-
-    fn add_note(&mut self, kind: NoteKind, text: &str) {
-        self.notes
-            .push((kind, escape_and_shorten(text, MAX_MESSAGE_CHARS)));
     }
 
     /// Returns the number of the offending line, counted from 1, or `None` if the log is empty.
@@ -352,16 +332,23 @@ impl LogError {
 
     /// Points at the offending part of the offending line.
     pub(super) fn with_span(self, span: Span<'_>) -> Self {
-        self.map_diagnostic(|diagnostic| diagnostic.set_offending_span(span))
+        self.map_diagnostic(|diagnostic| diagnostic.offending = Some(Excerpt::new(span, None)))
     }
 
     /// Quotes an earlier line.
     pub(super) fn with_evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
-        self.map_diagnostic(|diagnostic| diagnostic.add_evidence(span, label.as_ref()))
+        self.map_diagnostic(|LogDiagnostic { evidence, .. }| {
+            let is_quoted = evidence.iter().any(|it| it.line_number == span.line.number);
+            if !is_quoted && evidence.len() < MAX_EVIDENCE_LINES {
+                evidence.push(Excerpt::new(span, Some(label.as_ref())));
+                evidence.sort_by_key(|excerpt| excerpt.line_number);
+            }
+        })
     }
 
     pub(super) fn with_note(self, kind: NoteKind, text: impl AsRef<str>) -> Self {
-        self.map_diagnostic(|diagnostic| diagnostic.add_note(kind, text.as_ref()))
+        let text = escape_and_shorten(text.as_ref(), MAX_MESSAGE_CHARS);
+        self.map_diagnostic(|diagnostic| diagnostic.notes.push((kind, text)))
     }
 
     /// Shows a valid event of the given kind.

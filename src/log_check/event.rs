@@ -43,64 +43,78 @@ pub struct LogCluster {
 }
 
 /// One line of a log. `node` is the name of the process that logged it.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize, strum::EnumDiscriminants)]
 #[serde(tag = "event", rename_all = "lowercase", deny_unknown_fields)]
+#[strum_discriminants(
+    name(EventKind),
+    vis(pub(super)),
+    derive(Deserialize, strum::Display, strum::VariantArray),
+    serde(rename_all = "lowercase"),
+    strum(serialize_all = "lowercase")
+)]
 #[allow(missing_docs)]
 pub enum LogEvent {
     /// The configuration. It is the first event, and appears only once.
     Cluster(LogCluster),
-    /// An acceptor sends a p1b that adopts `ballot`. In a slot that it knows to be decided, it may
-    /// report the `chosen` command instead of its vote. With `from_slot`, the promise neither
-    /// reports nor counts for lower slots.
-    Promise {
-        node: String,
-        ballot: LogBallot,
-        accepted: Vec<LogPValue>,
-        #[serde(default, skip_serializing_if = "Vec::is_empty")]
-        chosen: Vec<(LogSlot, Arc<str>)>,
-        #[serde(skip_serializing_if = "Option::is_none")]
-        from_slot: Option<LogSlot>,
-    },
+    /// An acceptor sends a p1b that adopts `ballot`.
+    Promise(LogPromise),
     /// A leader sends a p2a.
-    Propose {
-        node: String,
-        ballot: LogBallot,
-        slot: LogSlot,
-        command: Arc<str>,
-    },
+    Propose(PValueEvent),
     /// An acceptor sends a p2b that accepts the pvalue.
-    Vote {
-        node: String,
-        ballot: LogBallot,
-        slot: LogSlot,
-        command: Arc<str>,
-    },
+    Vote(PValueEvent),
     /// A leader concludes that `command` is chosen for `slot`.
-    Decide {
-        node: String,
-        slot: LogSlot,
-        command: Arc<str>,
-    },
+    Decide(SlotEvent),
     /// A replica applies `command` to its state machine.
-    Apply {
-        node: String,
-        slot: LogSlot,
-        command: Arc<str>,
-    },
+    Apply(SlotEvent),
     /// A replica restarts or installs a snapshot, and continues applying at `slot`.
     Resume { node: String, slot: LogSlot },
+}
+
+/// The fields of a `promise` event. In a slot that the acceptor knows to be decided, it may report
+/// the `chosen` command instead of its vote. With `from_slot`, the promise neither reports nor
+/// counts for lower slots.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[allow(missing_docs)]
+pub struct LogPromise {
+    pub node: String,
+    pub ballot: LogBallot,
+    pub accepted: Vec<LogPValue>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub chosen: Vec<(LogSlot, Arc<str>)>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub from_slot: Option<LogSlot>,
+}
+
+/// The fields of a `propose` or `vote` event.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[allow(missing_docs)]
+pub struct PValueEvent {
+    pub node: String,
+    pub ballot: LogBallot,
+    pub slot: LogSlot,
+    pub command: Arc<str>,
+}
+
+/// The fields of a `decide` or `apply` event.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[allow(missing_docs)]
+pub struct SlotEvent {
+    pub node: String,
+    pub slot: LogSlot,
+    pub command: Arc<str>,
 }
 
 impl LogEvent {
     /// Returns the slot that the event is about, or `None` for `cluster` and `promise`.
     pub fn slot(&self) -> Option<LogSlot> {
         match self {
-            Self::Cluster(_) | Self::Promise { .. } => None,
-            Self::Propose { slot, .. }
-            | Self::Vote { slot, .. }
-            | Self::Decide { slot, .. }
-            | Self::Apply { slot, .. }
-            | Self::Resume { slot, .. } => Some(*slot),
+            Self::Cluster(_) | Self::Promise(_) => None,
+            Self::Propose(event) | Self::Vote(event) => Some(event.slot),
+            Self::Decide(event) | Self::Apply(event) => Some(event.slot),
+            Self::Resume { slot, .. } => Some(*slot),
         }
     }
 }
@@ -114,20 +128,6 @@ impl fmt::Display for LogEvent {
 
 /// The command that may be skipped, and applied in any number of slots.
 pub(super) const NOOP: &str = "noop";
-
-/// The value of a line's `event` field.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize, strum::Display, strum::VariantArray)]
-#[serde(rename_all = "lowercase")]
-#[strum(serialize_all = "lowercase")]
-pub(super) enum EventKind {
-    Cluster,
-    Promise,
-    Propose,
-    Vote,
-    Decide,
-    Apply,
-    Resume,
-}
 
 impl EventKind {
     /// Returns a valid line of this kind.

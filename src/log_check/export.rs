@@ -2,9 +2,12 @@
 
 use std::sync::Arc;
 
-use super::event::{LogBallot, LogCluster, LogEvent, LogPValue};
+use super::event::{
+    LogBallot, LogCluster, LogEvent, LogPValue, LogPromise, PValueEvent, SlotEvent,
+};
 use crate::protocol::{
-    AcceptorBranch, Ballot, HandlerBranch, Message, Op, PValue, Phase, ProcessId, ReplicaBranch,
+    AcceptorBranch, Ballot, CommandId, HandlerBranch, Message, PValue, Phase, ProcessId,
+    ReplicaBranch, Slot,
 };
 use crate::sim::{ActionClass, Envelope, Event, Step, World};
 use crate::timeline::RunTree;
@@ -25,15 +28,10 @@ pub struct UnsupportedReconfiguration;
 ///
 /// Fails if a reconfiguration has been requested.
 pub fn export_log(run: &RunTree) -> Result<String, UnsupportedReconfiguration> {
-    let mut commands = run.world().context().commands.iter();
-    if commands.any(|command| matches!(command.op, Op::Reconfigure(_))) {
+    if run.world().context().has_reconfiguration() {
         return Err(UnsupportedReconfiguration);
     }
-    let mut steps: Vec<&Step> = run
-        .past_steps_newest_first()
-        .map(|(_, step)| step)
-        .collect();
-    steps.reverse();
+    let steps = run.steps_to_node(run.current_node_id());
     let cluster = LogEvent::Cluster(to_log_cluster(run.world()));
     let events = steps.into_iter().flat_map(step_events);
     let lines = std::iter::once(cluster).chain(events);
@@ -77,11 +75,7 @@ fn replica_restart_events(step: &Step) -> Vec<LogEvent> {
     };
     let replicas = step.after.world.replicas().iter().map(|node| &node.state);
     replicas
-        .filter(|replica| {
-            machine
-                .processes()
-                .any(|process| process == replica.id.into())
-        })
+        .filter(|replica| machine.hosts(replica.id.into()))
         .map(|replica| LogEvent::Resume {
             node: replica.id.to_string(),
             slot: replica.slot_out.0.into(),
@@ -95,19 +89,11 @@ fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Optio
     Some(match branch {
         // The p2b alone won't do: a faulty acceptor may accept but reply with another ballot.
         HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) => {
-            let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
-            LogEvent::Vote {
-                node,
-                ballot,
-                slot,
-                command,
-            }
+            LogEvent::Vote(pvalue_event(node, pvalue))
         }
-        HandlerBranch::Replica(ReplicaBranch::Perform { slot, command }) => LogEvent::Apply {
-            node,
-            slot: slot.0.into(),
-            command: command.to_string().into(),
-        },
+        HandlerBranch::Replica(ReplicaBranch::Perform { slot, command }) => {
+            LogEvent::Apply(slot_event(node, *slot, *command))
+        }
         _ => return None,
     })
 }
@@ -121,32 +107,38 @@ fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
             accepted,
             gc_slot,
             to,
-        } if *ballot_num == Some(*to) => LogEvent::Promise {
+        } if *ballot_num == Some(*to) => LogEvent::Promise(LogPromise {
             node,
             ballot: log_ballot(*to),
             accepted: accepted.iter().map(log_pvalue).collect(),
             chosen: Vec::new(),
             from_slot: Some(gc_slot.0.into()).filter(|slot| *slot > 0),
-        },
-        Message::P2a { pvalue } => {
-            let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
-            LogEvent::Propose {
-                node,
-                ballot,
-                slot,
-                command,
-            }
-        }
+        }),
+        Message::P2a { pvalue } => LogEvent::Propose(pvalue_event(node, pvalue)),
         // A replica that passes a decision on has not decided anything.
         Message::Decision { slot, command } if matches!(envelope.from, ProcessId::Leader(_)) => {
-            LogEvent::Decide {
-                node,
-                slot: slot.0.into(),
-                command: command.to_string().into(),
-            }
+            LogEvent::Decide(slot_event(node, *slot, *command))
         }
         _ => return None,
     })
+}
+
+fn pvalue_event(node: String, pvalue: &PValue) -> PValueEvent {
+    let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
+    PValueEvent {
+        node,
+        ballot,
+        slot,
+        command,
+    }
+}
+
+fn slot_event(node: String, slot: Slot, command: CommandId) -> SlotEvent {
+    SlotEvent {
+        node,
+        slot: slot.0.into(),
+        command: command.to_string().into(),
+    }
 }
 
 fn log_ballot(ballot: Ballot) -> LogBallot {

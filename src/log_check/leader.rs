@@ -6,7 +6,7 @@ use super::acceptor::{AcceptorRecord, PromiseCoverage, Vote};
 use super::diagnostic::{
     CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
 };
-use super::event::{EventKind, LogBallot, LogLine, LogPValue, LogSlot};
+use super::event::{EventKind, LogBallot, LogLine, LogSlot, PValueEvent, SlotEvent};
 
 /// The acceptors' records, and the number of acceptors that make a quorum in one phase.
 pub(super) struct QuorumCheck<'a> {
@@ -45,40 +45,38 @@ impl<'a> PromiseWithSlotVote<'a> {
 }
 
 impl QuorumCheck<'_> {
-    /// Checks that phase 1 allows `leader` to propose `pvalue`.
+    /// Checks that phase 1 allows `proposal`.
     ///
     /// A command that `is_chosen` for the slot is safe to propose whatever the promises report.
     pub(super) fn check_proposal(
         &self,
-        leader: &str,
-        pvalue: &LogPValue,
+        proposal: &PValueEvent,
         is_chosen: bool,
         line: &LogLine,
     ) -> CheckResult {
-        let &LogPValue(ballot, slot, _) = pvalue;
+        let PValueEvent { ballot, slot, .. } = *proposal;
         let (covering, truncated): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
             .filter_map(|acceptor| PromiseWithSlotVote::new(acceptor, ballot, slot))
             .partition(|report| is_chosen || report.promise.from_slot <= slot);
         if covering.len() < self.quorum {
-            return Err(self.too_few_promises_error(leader, pvalue, &covering, &truncated, line));
+            return Err(self.too_few_promises_error(proposal, &covering, &truncated, line));
         }
         if is_chosen {
             return Ok(());
         }
-        self.check_highest_reported_command(leader, pvalue, &covering, line)
+        self.check_highest_reported_command(proposal, &covering, line)
     }
 
     /// The log doesn't say which promises reached the leader, so any quorum of them will do.
     fn check_highest_reported_command(
         &self,
-        leader: &str,
-        pvalue: &LogPValue,
+        proposal: &PValueEvent,
         reports: &[PromiseWithSlotVote<'_>],
         line: &LogLine,
     ) -> CheckResult {
-        let &LogPValue(_, slot, ref command) = pvalue;
+        let (slot, command) = (proposal.slot, &proposal.command);
         let votes = || reports.iter().filter_map(|report| report.vote);
         let supporting = votes()
             .filter(|vote| vote.command == *command)
@@ -90,7 +88,7 @@ impl QuorumCheck<'_> {
             Some(highest) if !has_quorum => quote_command(&highest.command),
             _ => return Ok(()),
         };
-        let (leader, command) = (sanitize_node_name(leader), quote_command(command));
+        let (leader, command) = (sanitize_node_name(&proposal.node), quote_command(command));
         let message = format!(
             "{leader} proposes {command} for slot {slot}, but the highest reported vote \
              is for {highest}"
@@ -105,13 +103,13 @@ impl QuorumCheck<'_> {
 
     fn too_few_promises_error(
         &self,
-        leader: &str,
-        pvalue: &LogPValue,
+        proposal: &PValueEvent,
         covering: &[PromiseWithSlotVote<'_>],
         truncated: &[PromiseWithSlotVote<'_>],
         line: &LogLine,
     ) -> LogError {
-        let &LogPValue(ballot, slot, _) = pvalue;
+        let PValueEvent { ballot, slot, .. } = *proposal;
+        let leader = &proposal.node;
         let (name, count, quorum) = (sanitize_node_name(leader), covering.len(), self.quorum);
         let message = format!(
             "{name} proposes in ballot {ballot} with {count} of the {quorum} promises it needs"
@@ -133,18 +131,13 @@ impl QuorumCheck<'_> {
         error
     }
 
-    /// Returns the error for a decision on a `command` that is not chosen for `slot`.
-    pub(super) fn too_few_votes_error(
-        &self,
-        leader: &str,
-        slot: LogSlot,
-        command: &str,
-        line: &LogLine,
-    ) -> LogError {
+    /// Returns the error for a `decision` on a command that is not chosen for its slot.
+    pub(super) fn too_few_votes_error(&self, decision: &SlotEvent, line: &LogLine) -> LogError {
+        let (leader, slot, command) = (&decision.node, decision.slot, &decision.command);
         let mut by_ballot: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (node, acceptor) in self.acceptors {
             let votes = acceptor.votes_in(slot).iter();
-            for vote in votes.filter(|vote| *vote.command == *command) {
+            for vote in votes.filter(|vote| vote.command == *command) {
                 by_ballot.entry(vote.ballot).or_default().push((node, vote));
             }
         }

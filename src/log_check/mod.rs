@@ -37,7 +37,9 @@ pub use checker::LogSummary;
 use diagnostic::NoteKind;
 pub use diagnostic::{LogDiagnostic, LogError, LogRule};
 use event::EventKind;
-pub use event::{LogBallot, LogCluster, LogEvent, LogPValue, LogSlot};
+pub use event::{
+    LogBallot, LogCluster, LogEvent, LogPValue, LogPromise, LogSlot, PValueEvent, SlotEvent,
+};
 pub use export::{UnsupportedReconfiguration, export_log};
 use parse::LogReader;
 
@@ -87,20 +89,16 @@ fn check_events(reader: &mut LogReader<impl BufRead>) -> Result<LogSummary, LogE
             );
         }
     };
-    let mut summary = LogSummary::default();
     while let Some((event, line)) = reader.next_event()? {
-        summary.count_event(&event);
-        checker.check_and_record_event(event, &line)?;
+        checker.check_and_record_event(&event, &line)?;
     }
+    let summary = checker.summary();
     if summary.events == 0 {
-        let line = checker.cluster_line();
         let error = no_events_error("the log has no events after `cluster`");
         return Err(error
-            .with_span(line.full_span())
+            .with_span(checker.cluster.line.full_span())
             .with_example_event(EventKind::Promise));
     }
-    summary.chosen_slots = checker.chosen_slot_count();
-    summary.first_open_slot = checker.first_proposed_unchosen_slot();
     Ok(summary)
 }
 

@@ -6,7 +6,7 @@ use super::acceptor::ChosenCommands;
 use super::diagnostic::{
     CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
 };
-use super::event::{LogLine, LogSlot};
+use super::event::{LogLine, LogSlot, SlotEvent};
 
 /// The position of every replica in the sequence of slots.
 pub(super) struct ReplicaNextSlots {
@@ -23,33 +23,31 @@ impl ReplicaNextSlots {
         }
     }
 
-    pub(super) fn set_next_slot(&mut self, node: String, slot: LogSlot, line: &LogLine) {
-        self.next_slot.insert(node, (slot, line.clone()));
+    pub(super) fn set_next_slot(&mut self, node: &str, slot: LogSlot, line: &LogLine) {
+        self.next_slot.insert(node.to_owned(), (slot, line.clone()));
     }
 
-    /// Checks and records that `node` applies `command` in `slot`.
+    /// Checks and records that a replica applies a command.
     pub(super) fn check_and_record_apply(
         &mut self,
-        node: String,
-        slot: LogSlot,
-        command: &str,
+        apply: &SlotEvent,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        check_applied_is_chosen(&node, slot, command, chosen, line)?;
-        self.check_in_order(&node, slot, chosen, line)?;
-        check_not_duplicate(&node, slot, command, chosen, line)?;
-        self.set_next_slot(node, slot + 1, line);
+        check_applied_is_chosen(apply, chosen, line)?;
+        self.check_in_order(apply, chosen, line)?;
+        check_not_duplicate(apply, chosen, line)?;
+        self.set_next_slot(&apply.node, apply.slot + 1, line);
         Ok(())
     }
 
     fn check_in_order(
         &self,
-        node: &str,
-        slot: LogSlot,
+        apply: &SlotEvent,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
+        let (node, slot) = (&apply.node, apply.slot);
         let position = self.next_slot.get(node);
         let next = position.map_or(self.first_slot, |(next, _)| *next);
         let unskippable = chosen.next_unskippable_slot(next);
@@ -86,12 +84,11 @@ impl ReplicaNextSlots {
 }
 
 fn check_applied_is_chosen(
-    node: &str,
-    slot: LogSlot,
-    command: &str,
+    apply: &SlotEvent,
     chosen: &ChosenCommands,
     line: &LogLine,
 ) -> CheckResult {
+    let (node, slot, command) = (&apply.node, apply.slot, &apply.command);
     if chosen.get(slot) == Some(command) {
         return Ok(());
     }
@@ -102,13 +99,8 @@ fn check_applied_is_chosen(
     Err(chosen.add_evidence_to_error(slot, error))
 }
 
-fn check_not_duplicate(
-    node: &str,
-    slot: LogSlot,
-    command: &str,
-    chosen: &ChosenCommands,
-    line: &LogLine,
-) -> CheckResult {
+fn check_not_duplicate(apply: &SlotEvent, chosen: &ChosenCommands, line: &LogLine) -> CheckResult {
+    let (node, slot, command) = (&apply.node, apply.slot, &apply.command);
     let Some(lowest) = chosen
         .lowest_slot_of(command)
         .filter(|lowest| *lowest < slot)
