@@ -3,11 +3,10 @@
 use std::collections::BTreeSet;
 
 use super::compile::CompiledPage;
-use super::task_rules;
-use super::task_rules::{ActionNotAllowed, AttemptSummary, TaskRules};
+use super::task_rules::{ActionNotAllowed, new_goal_search};
 use crate::checker::{BreadthFirstSearch, Budget, SearchOutcome};
 use crate::protocol::MessageKind;
-use crate::sim::{Action, ActionKind, ClientRequest, Step, World};
+use crate::sim::{Action, ActionKind, ClientRequest, Step};
 use crate::syntax::{LessonText, TaskSpec};
 use crate::timeline::{NodeId, RunTree};
 
@@ -24,7 +23,7 @@ pub struct Task {
     pub solution: Vec<Action>,
     /// Hints, to be revealed one at a time.
     pub hints: Vec<String>,
-    rules: Box<TaskRules>,
+    spec: Box<TaskSpec>,
     start: NodeId,
     /// Kinds of messages that the page hides, and that the learner therefore can't deliver.
     hidden_messages: BTreeSet<MessageKind>,
@@ -38,7 +37,7 @@ impl Task {
     ) -> Self {
         let first_step = compiled.start.step_number() as usize;
         Self {
-            rules: Box::new(TaskRules::new(spec)),
+            spec: Box::new(spec.clone()),
             solution: compiled.end.actions().split_off(first_step),
             hints: spec.hints.iter().map(LessonText::to_string).collect(),
             start: compiled.start.current_node_id(),
@@ -54,7 +53,12 @@ impl Task {
 
     /// Returns `true` if the goal has held at any point since the start of the task.
     pub fn is_solved(&self, run: &RunTree) -> bool {
-        self.summarize_attempt(run).is_solved
+        let earlier = self
+            .steps_in_attempt(run)
+            .into_iter()
+            .map(|step| &step.before);
+        let mut states = earlier.chain([run.state()]);
+        states.any(|state| self.spec.end_condition().holds(state))
     }
 
     /// Checks that the task permits `actions` as the next steps. Each counts toward the limits.
@@ -67,35 +71,36 @@ impl Task {
         run: &RunTree,
         actions: impl IntoIterator<Item = &'a Action>,
     ) -> Result<(), ActionNotAllowed> {
-        let mut summary = self.summarize_attempt(run);
+        let mut used = self.used_kinds(run);
         for action in actions {
-            self.rules.check_allowed(action, &summary)?;
-            summary.count_action(action);
+            self.spec.check_allowed(action, &used)?;
+            used.push(action.kind());
         }
         Ok(())
     }
 
     /// Returns the number of deliveries left and the limit, or `None` if there is no limit.
     pub fn deliveries_left_and_limit(&self, run: &RunTree) -> Option<(usize, usize)> {
-        let left = self.rules.deliveries_left(&self.summarize_attempt(run))?;
-        Some((left, self.rules.max_deliveries()?))
+        let left = self
+            .spec
+            .uses_left(ActionKind::Deliver, &self.used_kinds(run));
+        left.zip(self.spec.limit(ActionKind::Deliver))
     }
 
     /// Returns a search for a path from the current state to the goal.
     ///
     /// Pass its outcome to [`Self::dead_end_reason`].
     pub fn new_solution_search(&self, run: &RunTree) -> BreadthFirstSearch {
-        let summary = self.summarize_attempt(run);
         let mut budget = Budget::default();
         for kind in Budget::SEARCHED_KINDS {
-            let limit = self.search_limit_for_kind(kind, &summary, run.world());
+            let limit = self.search_limit_for_kind(kind, run);
             budget = budget.with_limit(kind, limit.and_then(|times| times.try_into().ok()));
         }
         let start = run
             .state()
             .clone()
             .with_workload(self.unissued_solution_requests(run));
-        task_rules::new_goal_search(&start, &self.rules.goal, budget)
+        new_goal_search(&start, self.spec.end_condition(), budget)
             .with_blocked_message_kinds(self.hidden_messages.clone())
     }
 
@@ -106,14 +111,15 @@ impl Task {
         if matches!(outcome, SearchOutcome::Found { .. }) {
             return None;
         }
-        if let Some(dead_end) = self.rules.matching_dead_end(run.state()) {
+        let mut dead_ends = self.spec.dead_ends.iter();
+        if let Some(dead_end) = dead_ends.find(|dead_end| dead_end.when.holds(run.state())) {
             return Some(dead_end.say.to_string());
         }
         if *outcome != SearchOutcome::Exhausted || !self.is_solution_searchable() {
             return None;
         }
-        let reason = match self.rules.deliveries_left(&self.summarize_attempt(run)) {
-            Some(0) => "You have no deliveries left.",
+        let reason = match self.deliveries_left_and_limit(run) {
+            Some((0, _)) => "You have no deliveries left.",
             Some(_) => "You don't have enough deliveries left to reach the goal.",
             None if self.is_search_exhaustive() => {
                 "No order of deliveries can reach the goal from here."
@@ -141,17 +147,10 @@ impl Task {
         }
     }
 
-    fn summarize_attempt(&self, run: &RunTree) -> AttemptSummary {
-        let steps = self.steps_in_attempt(run);
-        let start = match steps.first() {
-            Some(first) => &first.before,
-            None => run.state(),
-        };
-        let mut summary = self.rules.empty_summary(start);
-        for step in steps {
-            self.rules.record_step(&mut summary, step);
-        }
-        summary
+    /// Returns the kind of each action since the start of the task.
+    fn used_kinds(&self, run: &RunTree) -> Vec<ActionKind> {
+        let steps = self.steps_in_attempt(run).into_iter();
+        steps.map(|step| step.action.kind()).collect()
     }
 
     /// Returns the requests of the solution, less one for each that the learner has issued.
@@ -169,29 +168,24 @@ impl Task {
         left.into_iter().filter_map(as_request).collect()
     }
 
-    /// Returns how many actions of `kind` a search from `world` may use, or `None` for any number.
-    fn search_limit_for_kind(
-        &self,
-        kind: ActionKind,
-        summary: &AttemptSummary,
-        world: &World,
-    ) -> Option<usize> {
+    /// Returns how many actions of `kind` a search from `run` may use, or `None` for any number.
+    fn search_limit_for_kind(&self, kind: ActionKind, run: &RunTree) -> Option<usize> {
+        if !self.spec.allow.contains(&kind) {
+            return Some(0);
+        }
         let in_solution = self.solution.iter().filter(|action| action.kind() == kind);
         // The learner may have wasted one.
         let estimate = match in_solution.count() {
             0 => 0,
             count => count + 1,
         };
-        match (self.rules.allowed.get(&kind), kind) {
-            (None, _) => Some(0),
-            (Some(Some(limit)), _) => Some(limit.saturating_sub(summary.times_used(kind))),
+        let default = match kind {
             // These run out by themselves. The others need a bound.
-            (_, ActionKind::Deliver | ActionKind::Drop | ActionKind::Submit | ActionKind::Heal) => {
-                None
-            }
-            (_, ActionKind::Restart) => Some(estimate + world.crashed_machines().count()),
+            ActionKind::Deliver | ActionKind::Drop | ActionKind::Submit | ActionKind::Heal => None,
+            ActionKind::Restart => Some(estimate + run.world().crashed_machines().count()),
             _ => Some(estimate),
-        }
+        };
+        self.spec.uses_left(kind, &self.used_kinds(run)).or(default)
     }
 
     /// Returns `false` if the solution needs an action that no search tries, such as a wipe.
@@ -202,10 +196,10 @@ impl Task {
 
     /// Returns `true` if a search covers everything the task permits, so that failure is a proof.
     fn is_search_exhaustive(&self) -> bool {
-        self.rules.allowed.iter().all(|(kind, limit)| match kind {
+        self.spec.allow.iter().all(|kind| match kind {
             ActionKind::Deliver | ActionKind::Drop | ActionKind::Heal => true,
             ActionKind::Submit => false,
-            _ => limit.is_some() && Budget::SEARCHED_KINDS.contains(kind),
+            _ => self.spec.limits.contains_key(kind) && Budget::SEARCHED_KINDS.contains(kind),
         })
     }
 }

@@ -1,13 +1,13 @@
 //! A task as its author specified it: the goal, the permitted actions and the known dead ends.
 
-use std::collections::BTreeMap;
-
-use crate::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
-use crate::sim::{Action, ActionKind, Predicate, State, Step, World};
-use crate::syntax::{DeadEnd, FieldError, FieldPath, TaskSpec, format_predicate, parse_actions};
+use crate::checker::{BreadthFirstSearch, Budget, Goal, Query};
+use crate::sim::{Action, ActionKind, Predicate, State, World};
+use crate::syntax::{FieldError, FieldPath, TaskSpec, format_predicate, parse_actions};
 use crate::timeline::RunTree;
+use crate::wording::comma_separated;
 
 const MAX_TASK_STEPS: usize = 1000;
+pub(super) const MAX_SEARCH_STATES: usize = 200_000;
 
 /// The reason a task forbids an action.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
@@ -32,8 +32,7 @@ pub enum ActionNotAllowed {
 }
 
 fn format_action_kinds(kinds: &[ActionKind]) -> String {
-    let quoted: Vec<String> = kinds.iter().map(|kind| format!("`{kind}`")).collect();
-    quoted.join(", ")
+    comma_separated(kinds.iter().map(|kind| format!("`{kind}`")))
 }
 
 fn format_repeat_count(count: usize) -> String {
@@ -43,99 +42,46 @@ fn format_repeat_count(count: usize) -> String {
     }
 }
 
-/// The goal of a task and the constraints on reaching it.
-#[derive(Clone, Debug)]
-pub(super) struct TaskRules {
-    /// The condition that completes the task: its `ends` if it has one, or else its `goal`.
-    pub(super) goal: Predicate,
-    /// The permitted kinds of action, each with its limit; `None` means unlimited.
-    pub(super) allowed: BTreeMap<ActionKind, Option<usize>>,
-    dead_ends: Vec<DeadEnd>,
-}
-
-/// A summary of the steps of one attempt at a task.
-#[derive(Clone, Debug)]
-pub(super) struct AttemptSummary {
-    /// Whether the goal holds now or held earlier in the attempt.
-    pub(super) is_solved: bool,
-    action_counts: BTreeMap<ActionKind, usize>,
-}
-
-impl AttemptSummary {
-    pub(super) fn count_action(&mut self, action: &Action) {
-        *self.action_counts.entry(action.kind()).or_default() += 1;
+impl TaskSpec {
+    /// Returns the condition that completes the task: its `ends` if it has one, or else its `goal`.
+    pub(super) fn end_condition(&self) -> &Predicate {
+        self.ends.as_ref().unwrap_or(&self.goal)
     }
 
-    /// Returns the number of actions of `kind` taken so far.
-    pub(super) fn times_used(&self, kind: ActionKind) -> usize {
-        self.action_counts.get(&kind).copied().unwrap_or_default()
-    }
-}
-
-impl TaskRules {
-    pub(super) fn new(task: &TaskSpec) -> Self {
-        let with_limit = |kind| (kind, task.limits.get(&kind).copied().map(usize::from));
-        let kinds = task.allow.iter().copied();
-        Self {
-            goal: task.ends.as_ref().unwrap_or(&task.goal).clone(),
-            allowed: kinds.map(with_limit).collect(),
-            dead_ends: task.dead_ends.clone(),
-        }
+    /// Returns how often `kind` may be used, or `None` if it is unlimited or not allowed at all.
+    pub(super) fn limit(&self, kind: ActionKind) -> Option<usize> {
+        let limit = usize::from(*self.limits.get(&kind)?);
+        self.allow.contains(&kind).then_some(limit)
     }
 
-    /// Returns the summary of an attempt that has taken no step from `start`.
-    pub(super) fn empty_summary(&self, start: &State) -> AttemptSummary {
-        AttemptSummary {
-            is_solved: self.goal.holds(start),
-            action_counts: BTreeMap::new(),
-        }
+    /// Returns what is left of the [limit](Self::limit) on `kind` after actions of the kinds `used`.
+    pub(super) fn uses_left(&self, kind: ActionKind, used: &[ActionKind]) -> Option<usize> {
+        let times_used = used.iter().filter(|&&other| other == kind).count();
+        Some(self.limit(kind)?.saturating_sub(times_used))
     }
 
-    /// Updates `summary` with the attempt's next step.
-    pub(super) fn record_step(&self, summary: &mut AttemptSummary, step: &Step) {
-        summary.count_action(&step.action);
-        summary.is_solved |= self.goal.holds(&step.after);
-    }
-
-    /// Checks that `action` may be the next step of an attempt.
+    /// Checks that `action` may follow actions of the kinds `used`.
     pub(super) fn check_allowed(
         &self,
         action: &Action,
-        summary: &AttemptSummary,
+        used: &[ActionKind],
     ) -> Result<(), ActionNotAllowed> {
-        if summary.action_counts.values().sum::<usize>() >= MAX_TASK_STEPS {
+        if used.len() >= MAX_TASK_STEPS {
             return Err(ActionNotAllowed::TooManySteps);
         }
         if matches!(action, Action::StartElectionWith(_)) {
             return Err(ActionNotAllowed::PickedBallot);
         }
         let kind = action.kind();
-        match self.allowed.get(&kind) {
-            None => Err(ActionNotAllowed::NotAmong(
-                self.allowed.keys().copied().collect(),
-            )),
-            Some(&Some(limit)) if summary.times_used(kind) >= limit => {
-                Err(ActionNotAllowed::LimitReached { kind, limit })
-            }
-            Some(_) => Ok(()),
+        if !self.allow.contains(&kind) {
+            return Err(ActionNotAllowed::NotAmong(
+                self.allow.iter().copied().collect(),
+            ));
         }
-    }
-
-    /// Returns the limit on deliveries, if there is one.
-    pub(super) fn max_deliveries(&self) -> Option<usize> {
-        *self.allowed.get(&ActionKind::Deliver)?
-    }
-
-    /// Returns the number of deliveries still permitted, or `None` if there is no limit.
-    pub(super) fn deliveries_left(&self, summary: &AttemptSummary) -> Option<usize> {
-        let limit = self.max_deliveries()?;
-        Some(limit.saturating_sub(summary.times_used(ActionKind::Deliver)))
-    }
-
-    /// Returns the first of the author's dead ends whose condition holds in `state`.
-    pub(super) fn matching_dead_end(&self, state: &State) -> Option<&DeadEnd> {
-        let mut dead_ends = self.dead_ends.iter();
-        dead_ends.find(|dead_end| dead_end.when.holds(state))
+        match (self.limit(kind), self.uses_left(kind, used)) {
+            (Some(limit), Some(0)) => Err(ActionNotAllowed::LimitReached { kind, limit }),
+            _ => Ok(()),
+        }
     }
 }
 
@@ -150,16 +96,16 @@ pub(super) fn replay_solution(
     start: &RunTree,
 ) -> Result<RunTree, FieldError> {
     check_processes_exist(path, task, start.world())?;
-    let rules = TaskRules::new(task);
+    let goal = task.end_condition();
     let goal_error = |problem: &str| {
         let field = if task.ends.is_some() { "ends" } else { "goal" };
-        let goal = format_predicate(&rules.goal);
+        let goal = format_predicate(goal);
         path.join_field(field)
             .error(format!("the goal {goal} {problem}"))
     };
     let mut run = start.clone();
-    let mut summary = rules.empty_summary(run.state());
-    if summary.is_solved {
+    let mut used = Vec::new();
+    if goal.holds(run.state()) {
         return Err(goal_error("already holds at the start of the task"));
     }
     for (index, line) in task.solution.iter().enumerate() {
@@ -169,21 +115,19 @@ pub(super) fn replay_solution(
             path.join_field("solution").join_index(index).error(message)
         };
         for action in parse_actions(line, run.world()).map_err(|error| step_error(&error))? {
-            if summary.is_solved {
+            if goal.holds(run.state()) {
                 return Err(goal_error(&format!(
                     "is reached before solution step {number} ends; \
                      shorten the solution or strengthen the goal"
                 )));
             }
-            let allowed = rules.check_allowed(&action, &summary);
+            let allowed = task.check_allowed(&action, &used);
             allowed.map_err(|error| step_error(&error))?;
+            used.push(action.kind());
             run.apply(action).map_err(|error| step_error(&error))?;
-            if let Some(step) = run.last_step() {
-                rules.record_step(&mut summary, step);
-            }
         }
     }
-    if !summary.is_solved {
+    if !goal.holds(run.state()) {
         return Err(goal_error("is not met when the solution ends"));
     }
     Ok(run)
@@ -215,17 +159,6 @@ fn check_processes_exist(
     Ok(())
 }
 
-const MAX_SEARCH_STATES: usize = 200_000;
-
-/// The reason a goal could not be proved unreachable.
-#[derive(Debug, thiserror::Error)]
-pub(super) enum UnreachabilityProofError {
-    #[error("a run of length {steps} reaches it")]
-    Reachable { steps: usize },
-    #[error("the search was inconclusive after {MAX_SEARCH_STATES} states")]
-    Inconclusive,
-}
-
 /// Returns a search for a path from `start` to `goal` within `budget`.
 pub(super) fn new_goal_search(
     start: &State,
@@ -238,22 +171,4 @@ pub(super) fn new_goal_search(
         max_states: Some(MAX_SEARCH_STATES),
     };
     BreadthFirstSearch::new(start, query)
-}
-
-/// Proves that no sequence of deliveries, and of drops if `can_drop`, leads from `start` to `goal`.
-pub(super) fn prove_unreachable(
-    start: &State,
-    goal: &Predicate,
-    can_drop: bool,
-) -> Result<(), UnreachabilityProofError> {
-    let max_drops = if can_drop { None } else { Some(0) };
-    let budget = Budget::default().with_limit(ActionKind::Drop, max_drops);
-    let start = start.clone().with_workload(Vec::new());
-    match new_goal_search(&start, goal, budget).run_to_completion() {
-        SearchOutcome::Exhausted => Ok(()),
-        SearchOutcome::Found { actions } => Err(UnreachabilityProofError::Reachable {
-            steps: actions.len(),
-        }),
-        SearchOutcome::LimitReached => Err(UnreachabilityProofError::Inconclusive),
-    }
 }

@@ -7,9 +7,10 @@ use std::sync::Arc;
 use super::assertions::{check_assertion, check_timed_assertion};
 use super::built_in::{built_in_lessons, is_line_of_pseudocode};
 use super::compile::{CompiledPage, compile_lesson};
-use super::task_rules;
+use super::task_rules::{MAX_SEARCH_STATES, new_goal_search};
 use super::timed_part::TimedPart;
-use crate::sim::{ActionKind, State};
+use crate::checker::{Budget, SearchOutcome};
+use crate::sim::{ActionKind, Measurements, State};
 use crate::syntax::{
     FieldError, FieldPath, FileError, Lesson, LessonText, Page, PageKind, TaskSpec, TimedSpec,
     format_predicate,
@@ -103,7 +104,7 @@ impl LessonValidator {
 
     fn check_page(&mut self, path: &FieldPath, page: &Page, compiled: &CompiledPage) {
         self.summary.pages += 1;
-        self.check_assertions(path, &page.expect, &compiled.end);
+        self.check_assertions(path, &page.expect, &compiled.end, None);
         self.check_page_kind(&path.join_field("kind"), &page.kind, &compiled.stages);
         if let Some(spec) = &page.timed {
             self.check_timetable(&path.join_field("timed"), spec, &compiled.timed_parts);
@@ -133,7 +134,7 @@ impl LessonValidator {
             PageKind::Demo { stages, .. } => {
                 for (index, stage) in stages.iter().enumerate() {
                     let path = path.join_field("stages").join_index(index);
-                    self.check_assertions(&path, &stage.expect, &runs[index]);
+                    self.check_assertions(&path, &stage.expect, &runs[index], None);
                 }
             }
             PageKind::Question(question) => {
@@ -146,11 +147,22 @@ impl LessonValidator {
         }
     }
 
-    /// Checks `assertions`, the `expect` list of the struct at `owner`, against `run`.
-    fn check_assertions(&mut self, owner: &FieldPath, assertions: &[LessonText], run: &RunTree) {
+    /// Checks `assertions`, the `expect` list of the struct at `owner`, against `run`. Those of a
+    /// timed part may also name its `figures`.
+    fn check_assertions(
+        &mut self,
+        owner: &FieldPath,
+        assertions: &[LessonText],
+        run: &RunTree,
+        figures: Option<&Measurements>,
+    ) {
         self.summary.assertions += assertions.len();
         for (index, assertion) in assertions.iter().enumerate() {
-            if let Err(error) = check_assertion(assertion, run) {
+            let result = match figures {
+                Some(figures) => check_timed_assertion(assertion, figures, run),
+                None => check_assertion(assertion, run),
+            };
+            if let Err(error) = result {
                 self.report_error(&owner.join_field("expect").join_index(index), error);
             }
         }
@@ -171,25 +183,9 @@ impl LessonValidator {
                 return self.errors.push(error.clone());
             }
             let path = path.join_field("parts").join_index(index);
-            self.check_timed_assertions(&path, &spec.expect, part);
-        }
-    }
-
-    fn check_timed_assertions(
-        &mut self,
-        owner: &FieldPath,
-        assertions: &[LessonText],
-        part: &TimedPart,
-    ) {
-        self.summary.assertions += assertions.len();
-        let Some(clock) = part.run().clock() else {
-            return;
-        };
-        let figures = clock.measure(part.interval.clone());
-        for (index, assertion) in assertions.iter().enumerate() {
-            if let Err(error) = check_timed_assertion(assertion, &figures, part.run()) {
-                self.report_error(&owner.join_field("expect").join_index(index), error);
-            }
+            let clock = part.run().clock();
+            let figures = clock.map(|clock| clock.measure(part.interval.clone()));
+            self.check_assertions(&path, &spec.expect, part.run(), figures.as_ref());
         }
     }
 
@@ -202,12 +198,21 @@ impl LessonValidator {
                            so that its goal can be proved unreachable";
             return self.report_error(&path.join_field("allow"), message);
         }
-        let can_drop = task.allow.contains(&ActionKind::Drop);
-        if let Err(failure) = task_rules::prove_unreachable(start, &task.goal, can_drop) {
-            let goal = format_predicate(&task.goal);
-            let message = format!("the goal {goal} must be unreachable, but {failure}");
-            self.report_error(&path.join_field("goal"), message);
-        }
+        let max_drops = (!task.allow.contains(&ActionKind::Drop)).then_some(0);
+        let budget = Budget::default().with_limit(ActionKind::Drop, max_drops);
+        let start = start.clone().with_workload(Vec::new());
+        let failure = match new_goal_search(&start, &task.goal, budget).run_to_completion() {
+            SearchOutcome::Exhausted => return,
+            SearchOutcome::Found { actions } => {
+                format!("a run of length {} reaches it", actions.len())
+            }
+            SearchOutcome::LimitReached => {
+                format!("the search was inconclusive after {MAX_SEARCH_STATES} states")
+            }
+        };
+        let goal = format_predicate(&task.goal);
+        let message = format!("the goal {goal} must be unreachable, but {failure}");
+        self.report_error(&path.join_field("goal"), message);
     }
 }
 
