@@ -141,14 +141,6 @@ impl RunTree {
         }
         nodes.into_iter()
     }
-
-    /// Returns the captions of the current branch in no particular order, with their step numbers.
-    pub fn captions(&self) -> impl Iterator<Item = (u32, &str)> {
-        self.captions
-            .iter()
-            .filter(|(node, _)| self.nodes.is_on_branch(**node))
-            .map(|(node, text)| (self.step_number_of(*node), text.as_str()))
-    }
 }
 
 // Groups of steps that are undone and redone as a unit.

@@ -2,7 +2,7 @@
 
 use super::run_tree::RunTree;
 use crate::protocol::Bug;
-use crate::sim::{Action, OptionChange, SetChange, Step, World};
+use crate::sim::{Action, OptionChange, SetChange, Step};
 
 /// A run rewound to just before its first faulty step, with all bugs disabled.
 ///
@@ -33,8 +33,11 @@ impl BugFreeReplayPlan {
         while matches!(run.last_action(), Some(Action::SetOption(_))) {
             run.back();
         }
-        for action in actions_to_disable_bugs(run.world()) {
-            run.apply(action).ok()?;
+        let correct = run.world().with_correct_paxos_options();
+        for change in
+            OptionChange::between(&run.world().context().options, &correct.context().options)
+        {
+            run.apply(Action::SetOption(change)).ok()?;
         }
         run.clear_redo();
         let mut actions = vec![faulty_step.action.with_disk_intact()];
@@ -76,15 +79,4 @@ fn deviates_with_only(bug: Bug, step: &Step) -> bool {
     let mut after = before.clone();
     let events = after.apply(&step.action);
     events.is_ok_and(|events| before.step_deviates(&step.action, &events, &after))
-}
-
-/// Returns the actions that disable every bug and put the required fields back in stable storage.
-fn actions_to_disable_bugs(world: &World) -> Vec<Action> {
-    let options = &world.context().options;
-    let bugs = options.bugs.iter().copied();
-    let volatile = options.missing_stable_fields();
-    bugs.map(|bug| OptionChange::Bugs(SetChange::Remove(bug)))
-        .chain(volatile.map(|field| OptionChange::Stable(SetChange::Add(field))))
-        .map(Action::SetOption)
-        .collect()
 }
