@@ -29,7 +29,7 @@ pub struct SavedRun {
 impl SavedRun {
     /// Creates an entry for the file `file_stem`, which contains `scenario`.
     fn new(file_stem: String, scenario: &Scenario) -> Self {
-        let cluster = scenario.setup.cluster;
+        let cluster = scenario.cluster;
         let title = match scenario.title.as_str() {
             "" | DEFAULT_RUN_TITLE => format!(
                 "{} acceptors, {} leaders",

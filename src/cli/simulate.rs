@@ -119,12 +119,12 @@ impl Args {
             source.text = file_io::read_text(path)?;
             scenario = Scenario::parse(&source.name, &source.text)?;
         } else {
-            scenario.setup.cluster = self.cluster.cluster();
+            scenario.cluster = self.cluster.cluster();
             // Otherwise a client whose responses are all lost never gets one.
-            scenario.setup.options.duplicate_request = OnDuplicateRequest::Answer;
+            scenario.options.duplicate_request = OnDuplicateRequest::Answer;
         }
         if let Some(window) = self.window {
-            scenario.setup.options.window = window;
+            scenario.options.window = window;
         }
         Ok((scenario, source))
     }

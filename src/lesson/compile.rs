@@ -7,9 +7,10 @@ use super::task_rules::replay_solution;
 use super::timed_part::TimedPart;
 use crate::sim::Setup;
 use crate::syntax::{
-    DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind, PageStart, parse_actions,
+    ActionError, DemoStage, FieldError, FieldPath, Lesson, LessonText, Page, PageKind, PageStart,
+    parse_actions,
 };
-use crate::timeline::{ApplyLineError, RunTree};
+use crate::timeline::RunTree;
 
 /// Maximum number of steps that all pages together apply, which is two of the longest runs.
 const MAX_APPLIED_STEPS: usize = 50_000;
@@ -178,9 +179,9 @@ fn run_after_action_lines(
     Ok(run)
 }
 
-fn apply_action_line(run: &mut RunTree, line: &str) -> Result<(), ApplyLineError> {
+fn apply_action_line(run: &mut RunTree, line: &str) -> Result<(), ActionError> {
     for action in parse_actions(line, run.world())? {
-        run.apply(action)?;
+        run.apply(action).map_err(ActionError::new)?;
     }
     Ok(())
 }

@@ -21,7 +21,7 @@ pub struct ActionError {
 }
 
 impl ActionError {
-    pub(super) fn new(message: impl fmt::Display) -> Self {
+    pub(crate) fn new(message: impl fmt::Display) -> Self {
         let message = message.to_string();
         Self { message }
     }

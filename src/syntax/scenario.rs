@@ -12,36 +12,55 @@ use serde::ser::SerializeStruct;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, ser};
 
 use super::action::parse_workload_request;
-use super::error::{FileError, is_unprintable, quote_user_input};
+use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
 use super::ron_file::{FieldError, FieldPath, FormatVersion, parse_ron, ron_options};
 use crate::narration::ViewOptions;
 use crate::protocol::{Cluster, ProtocolOptions};
-use crate::sim::{ClientRequest, ParseTimingError, Setup, TimingSetting, World};
+use crate::sim::{ClientRequest, Setup, TimingSetting, World};
 
 /// A parsed scenario file.
 ///
 /// Its actions are still text, because they can only be resolved against the state in which they
-/// run. [`RunTree`](crate::timeline::RunTree) does that.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+/// run. [`RunTree`](crate::timeline::RunTree) does that. Fields with default values are not written.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Scenario {
+    /// The version of the file format.
+    pub format: FormatVersion<1>,
     /// A one-line title.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub title: String,
-    /// The cluster, the protocol options and the workload.
-    pub setup: Setup,
+    /// The number of processes of each role.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub cluster: Cluster,
+    /// The initial protocol options.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[serde(serialize_with = "serialize_changed_options")]
+    pub options: ProtocolOptions,
+    /// The requests that searches and random runs may submit, such as `C0 put k1 v1`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub workload: Vec<String>,
     /// Display names for the commands A, B, C and so on. Actions always use the letters.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub labels: Vec<String>,
     /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub actions: Vec<Arc<str>>,
     /// The events of a timetable that follows `actions`. The clock runs between them.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub timetable: Vec<TimedLine>,
     /// The other runs of a saved tree, numbered from 1.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub branches: Vec<Branch>,
     /// The texts that are attached to steps, in the order in which they were written.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub captions: Vec<Caption>,
     /// The step that was on screen when the run was saved.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub at: Option<RunPosition>,
     /// The timing settings for new steps from `at`, such as `delay=100`, or none if timed mode is
     /// off. `None` leaves the mode as the steps imply.
+    #[serde(default, skip_serializing_if = "is_default")]
     pub timing: Option<Vec<String>>,
 }
 
@@ -83,50 +102,8 @@ pub struct RunPosition {
     pub step: u32,
 }
 
-/// The serialized form of a [`Scenario`]. Fields with default values are omitted.
-#[derive(Serialize, Deserialize)]
-#[serde(rename = "Scenario", deny_unknown_fields)]
-struct ScenarioFile {
-    format: FormatVersion<1>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    title: String,
-    #[serde(default, skip_serializing_if = "is_default")]
-    cluster: Cluster,
-    #[serde(default, skip_serializing_if = "is_default")]
-    #[serde(serialize_with = "serialize_changed_options")]
-    options: ProtocolOptions,
-    #[serde(default, skip_serializing_if = "is_default")]
-    workload: Vec<String>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    labels: Vec<String>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    actions: Vec<Arc<str>>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    timetable: Vec<TimedLine>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    branches: Vec<Branch>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    captions: Vec<Caption>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    at: Option<RunPosition>,
-    #[serde(default, skip_serializing_if = "is_default")]
-    timing: Option<Vec<String>>,
-}
-
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
-}
-
-impl ScenarioFile {
-    fn setup(&self) -> Result<Setup, FieldError> {
-        let setup = Setup {
-            cluster: self.cluster,
-            options: self.options.clone(),
-            workload: parse_workload(&self.workload)?,
-        };
-        check_setup(&setup)?;
-        Ok(setup)
-    }
 }
 
 impl Scenario {
@@ -142,23 +119,24 @@ impl Scenario {
     ///
     /// Returns a [`FileError`] if `text` is malformed or describes an invalid setup.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
-        let parsed: ScenarioFile = parse_ron(file, text)?;
-        let setup = parsed
-            .setup()
-            .map_err(|error| error.to_file_error(file, text))?;
-        let mut scenario = Self {
-            title: parsed.title,
-            actions: parsed.actions,
-            timetable: parsed.timetable,
-            setup,
-            labels: parsed.labels,
-            branches: parsed.branches,
-            captions: parsed.captions,
-            at: parsed.at,
-            timing: parsed.timing,
-        };
+        let mut scenario: Self = parse_ron(file, text)?;
+        let checked = scenario.setup().and_then(|setup| check_setup(&setup));
+        checked.map_err(|error| error.to_file_error(file, text))?;
         scenario.sanitize_texts();
         Ok(scenario)
+    }
+
+    /// Returns the cluster, the options and the parsed workload.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FieldError`] for the first malformed request of the workload.
+    pub fn setup(&self) -> Result<Setup, FieldError> {
+        Ok(Setup {
+            cluster: self.cluster,
+            options: self.options.clone(),
+            workload: parse_workload(&self.workload)?,
+        })
     }
 
     /// Removes unprintable characters, which [`parse_ron`] would reject, from what users wrote.
@@ -189,24 +167,9 @@ impl Scenario {
     pub fn to_ron(&self) -> String {
         let mut scenario = self.clone();
         scenario.sanitize_texts();
-        let workload = scenario.setup.workload.iter();
-        let workload = workload.map(|ClientRequest { client, op }| format!("{client} {op}"));
-        let file = ScenarioFile {
-            format: FormatVersion,
-            title: scenario.title,
-            cluster: scenario.setup.cluster,
-            workload: workload.collect(),
-            options: scenario.setup.options,
-            labels: scenario.labels,
-            actions: scenario.actions,
-            timetable: scenario.timetable,
-            branches: scenario.branches,
-            captions: scenario.captions,
-            at: scenario.at,
-            timing: scenario.timing,
-        };
+
         let pretty = PrettyConfig::new().new_line("\n");
-        let text = ron_options().to_string_pretty(&file, pretty);
+        let text = ron_options().to_string_pretty(&scenario, pretty);
         format!(
             "Scenario{}\n",
             text.expect("a scenario has only strings, numbers and lists")
@@ -253,42 +216,31 @@ pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
 //
 // Missing fields take their default values, and fields with default values are not written.
 
-/// A cluster size as the user gives it. Counts that are `None` take their default values.
-#[derive(Clone, Copy, Debug, Default, Deserialize)]
+/// A cluster size as a file gives it. Counts that are `None` take their default values.
+#[derive(Default, Deserialize)]
 #[serde(rename = "Cluster", deny_unknown_fields, default)]
-pub struct ClusterSpec {
-    /// The number of acceptors in the initial configuration.
-    pub acceptors: Option<u8>,
-    /// The number of standby acceptors.
-    pub standby: Option<u8>,
-    /// The number of leaders.
-    pub leaders: Option<u8>,
-    /// The number of replicas.
-    pub replicas: Option<u8>,
-    /// The number of clients.
-    pub clients: Option<u8>,
+struct ClusterSpec {
+    acceptors: Option<u8>,
+    standby: Option<u8>,
+    leaders: Option<u8>,
+    replicas: Option<u8>,
+    clients: Option<u8>,
     /// The number of servers in a colocated cluster. Only `clients` can be given with it.
-    pub servers: Option<u8>,
+    servers: Option<u8>,
 }
 
-/// The error returned when a [`ClusterSpec`] gives both `servers` and the count of a single role.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
-#[error(
-    "each server runs an acceptor, a leader and a replica, so only clients can be added: try \
-     `servers: 3, clients: 1`"
-)]
-pub struct ClusterSpecError;
-
-impl TryFrom<ClusterSpec> for Cluster {
-    type Error = ClusterSpecError;
-
-    fn try_from(spec: ClusterSpec) -> Result<Self, Self::Error> {
+impl<'de> Deserialize<'de> for Cluster {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let spec = ClusterSpec::deserialize(deserializer)?;
         let default = Self::default();
         let clients = spec.clients.unwrap_or(default.clients);
         if let Some(servers) = spec.servers {
             let role_counts = [spec.acceptors, spec.standby, spec.leaders, spec.replicas];
             if role_counts.iter().any(Option::is_some) {
-                return Err(ClusterSpecError);
+                return Err(D::Error::custom(
+                    "each server runs an acceptor, a leader and a replica, so only clients can be \
+                     added: try `servers: 3, clients: 1`",
+                ));
             }
             return Ok(Self::new_colocated(servers, clients));
         }
@@ -300,13 +252,6 @@ impl TryFrom<ClusterSpec> for Cluster {
             clients,
             is_colocated: false,
         })
-    }
-}
-
-impl<'de> Deserialize<'de> for Cluster {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let spec = ClusterSpec::deserialize(deserializer)?;
-        spec.try_into().map_err(D::Error::custom)
     }
 }
 
@@ -392,40 +337,32 @@ pub struct TimedLine {
     pub actions: String,
 }
 
-/// The reason why a line is not a [`TimedLine`].
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum TimedLineError {
-    /// The word `at`, the time or the colon is missing or malformed.
-    #[error(
-        "expected a time in s or ms, then settings or actions, as in \
-         `at 5s with back-off=at-once` or `at 1250ms: crash L0`"
-    )]
-    Malformed,
-    /// A word after `with` is not a known setting with a valid value.
-    #[error("{0} is not a timing setting; {1}")]
-    InvalidSetting(String, ParseTimingError),
-}
-
 impl TimedLine {
     /// The word that a timed line begins with.
     pub const PREFIX: &str = "at ";
 }
 
 impl FromStr for TimedLine {
-    type Err = TimedLineError;
+    type Err = ActionError;
 
     fn from_str(line: &str) -> Result<Self, Self::Err> {
-        let rest = line
-            .strip_prefix(Self::PREFIX)
-            .ok_or(TimedLineError::Malformed)?;
+        let malformed = || {
+            ActionError::new(
+                "expected a time in s or ms, then settings or actions, as in \
+                 `at 5s with back-off=at-once` or `at 1250ms: crash L0`",
+            )
+        };
+        let rest = line.strip_prefix(Self::PREFIX).ok_or_else(malformed)?;
         let (timing, actions) = rest.split_once(':').unwrap_or((rest, ""));
         let (time, settings) = timing.split_once(" with ").unwrap_or((timing, ""));
         let parse_setting = |word: &str| {
-            word.parse()
-                .map_err(|error| TimedLineError::InvalidSetting(quote_user_input(word), error))
+            word.parse().map_err(|error| {
+                let word = quote_user_input(word);
+                ActionError::new(format!("{word} is not a timing setting; {error}"))
+            })
         };
         Ok(Self {
-            time: parse_time(time.trim()).ok_or(TimedLineError::Malformed)?,
+            time: parse_time(time.trim()).ok_or_else(malformed)?,
             settings: settings
                 .split_whitespace()
                 .map(parse_setting)
@@ -461,7 +398,7 @@ impl fmt::Display for TimedLine {
 }
 
 impl TryFrom<String> for TimedLine {
-    type Error = TimedLineError;
+    type Error = ActionError;
 
     fn try_from(line: String) -> Result<Self, Self::Error> {
         line.parse()

@@ -23,8 +23,6 @@ pub use cursor_tree::NodeId;
 pub use header_marks::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use run_tree::RunTree;
-pub use scenario::{
-    ApplyLineError, run_from_scenario, run_from_scenario_until_error, scenario_from_run,
-};
+pub use scenario::{run_from_scenario, run_from_scenario_until_error, scenario_from_run};
 pub use suggested_action::{next_timed_action, suggested_action};
 pub use timetable::{MAX_TIMETABLE_TIME, TimedRun, TimetableError};

@@ -6,10 +6,10 @@ use super::annotations::BranchInfo;
 use super::cursor_tree::NodeId;
 use super::run_tree::RunTree;
 use super::timetable::TimedRun;
-use crate::sim::{InvalidTiming, NotEnabled, TimingSetting, TimingSettings};
+use crate::sim::{ClientRequest, TimingSetting, TimingSettings};
 use crate::syntax::{
-    ActionError, Branch, Caption, FieldError, FieldPath, RunPosition, Scenario, TimedLine,
-    TimedLineError, parse_action, parse_actions, quote_user_input,
+    ActionError, Branch, Caption, FieldError, FieldPath, FormatVersion, RunPosition, Scenario,
+    TimedLine, parse_action, parse_actions, quote_user_input,
 };
 
 /// Replays every branch of `scenario` and moves to its saved position. Without one, the tree is
@@ -34,7 +34,7 @@ pub fn run_from_scenario_until_error(
     scenario: &Scenario,
 ) -> Result<(RunTree, Option<FieldError>), FieldError> {
     let root = FieldPath::ROOT;
-    let mut run = RunTree::new(scenario.setup.clone()).map_err(|error| root.error(error))?;
+    let mut run = RunTree::new(scenario.setup()?).map_err(|error| root.error(error))?;
     run.set_branch_name(run.current_node_id(), &scenario.title);
     let replayed = replay_saved_lines(&mut run, &root, &scenario.actions);
     match replayed.and_then(|()| run.play_timetable(&root, &scenario.timetable)) {
@@ -108,9 +108,14 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
         .clock()
         .into_iter()
         .flat_map(|clock| clock.settings().all());
+    let requests = run.setup().workload.iter();
+    let workload = requests.map(|ClientRequest { client, op }| format!("{client} {op}"));
     Scenario {
+        format: FormatVersion,
         title: title.to_owned(),
-        setup: run.setup().clone(),
+        cluster: run.setup().cluster,
+        options: run.setup().options.clone(),
+        workload: workload.collect(),
         labels: command_labels.to_vec(),
         actions: branch_action_lines(run, &branches[0]),
         timetable: Vec::new(),
@@ -180,23 +185,6 @@ fn branch_action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
 /// Marks every step of an undo group except the first.
 const CONTINUATION_PREFIX: &str = "and ";
 
-/// The reason why a line of the action language could not be applied.
-#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
-pub enum ApplyLineError {
-    /// The line is not a valid action.
-    #[error(transparent)]
-    Parse(#[from] ActionError),
-    /// The line has a malformed timestamp.
-    #[error(transparent)]
-    Timestamp(#[from] TimedLineError),
-    /// The timestamp has a setting that is out of range.
-    #[error(transparent)]
-    Timing(#[from] InvalidTiming),
-    /// The action is not enabled in the current state.
-    #[error(transparent)]
-    NotEnabled(#[from] NotEnabled),
-}
-
 impl RunTree {
     /// Parses `line` as one or more actions and applies them.
     ///
@@ -205,19 +193,19 @@ impl RunTree {
     ///
     /// # Errors
     ///
-    /// Returns an [`ApplyLineError`] if the line doesn't parse or the action is not enabled. The
+    /// Returns an [`ActionError`] if the line doesn't parse or the action is not enabled. The
     /// tree is then unchanged.
-    pub fn apply_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
+    pub fn apply_line(&mut self, line: &str) -> Result<(), ActionError> {
         let continuation = line.strip_prefix(CONTINUATION_PREFIX);
         let text = continuation.unwrap_or(line);
         if text.starts_with(TimedLine::PREFIX) {
             self.apply_timed_line(&text.parse()?)?;
         } else if let Ok(action) = parse_action(text, self.world()) {
             // A saved run has one action per line, which is faster to load without a dry run.
-            self.apply(action)?;
+            self.apply(action).map_err(ActionError::new)?;
         } else {
             for action in parse_actions(text, self.world())? {
-                self.apply(action)?;
+                self.apply(action).map_err(ActionError::new)?;
             }
         }
         if continuation.is_some() {
@@ -226,21 +214,22 @@ impl RunTree {
         Ok(())
     }
 
-    fn apply_timed_line(&mut self, line: &TimedLine) -> Result<(), ApplyLineError> {
+    fn apply_timed_line(&mut self, line: &TimedLine) -> Result<(), ActionError> {
         let action = parse_action(&line.actions, self.world())?;
         let node = self.nodes.current();
         let old_clock = node.next_clock.clone();
         let inherited = node.clock.as_ref().map(|clock| clock.settings().clone());
-        self.set_timing(Some(inherited.unwrap_or_default().with(&line.settings)))?;
+        let settings = inherited.unwrap_or_default().with(&line.settings);
+        self.set_timing(Some(settings)).map_err(ActionError::new)?;
         if let Err(error) = self.apply_at_time(line.time, action) {
             self.nodes.current_mut().next_clock = old_clock;
-            return Err(error.into());
+            return Err(ActionError::new(error));
         }
         Ok(())
     }
 
     /// Applies a line of a file, in which a step is timed only if it has a timestamp.
-    fn replay_saved_line(&mut self, line: &str) -> Result<(), ApplyLineError> {
+    fn replay_saved_line(&mut self, line: &str) -> Result<(), ActionError> {
         let parent = self.current_node_id();
         let is_fork = self.children_of_current_node().next().is_some();
         let old_clock = self.nodes[parent].next_clock.take();

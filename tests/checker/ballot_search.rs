@@ -25,7 +25,7 @@ const MAX_STEPS: usize = if cfg!(debug_assertions) {
 
 fn state_after(fields: &str, actions: &str) -> State {
     let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
-    let mut state = State::new(&scenario.setup).unwrap();
+    let mut state = State::new(&scenario.setup().unwrap()).unwrap();
     for line in actions.split_terminator(';') {
         for action in parse_actions(line, &state.world).unwrap() {
             state.apply(&action).unwrap();

@@ -64,7 +64,7 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
           actions: [{proposals}], workload: [{workload}])"
     );
     let mut scenario = Scenario::parse("random", &text).unwrap();
-    let options = &mut scenario.setup.options;
+    let options = &mut scenario.options;
     options.on_preempted = pick(rng, OnPreempted::VARIANTS);
     options.p2a = pick(rng, P2aRule::VARIANTS);
     options.lower_p2b = pick(rng, OnLowerP2b::VARIANTS);
@@ -80,10 +80,10 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
             .collect();
     }
     for _ in 0..rng.next_below(3) {
-        let without_bug = scenario.setup.clone();
-        scenario.setup.options.bugs.insert(pick(rng, Bug::ALL));
-        if World::new(&scenario.setup).is_err() {
-            scenario.setup = without_bug;
+        let without_bug = scenario.options.clone();
+        scenario.options.bugs.insert(pick(rng, Bug::ALL));
+        if World::new(&scenario.setup().unwrap()).is_err() {
+            scenario.options = without_bug;
         }
     }
     scenario

@@ -15,7 +15,7 @@ impl<'a> Playback<'a> {
     pub(crate) fn new(scenario: &'a Scenario) -> Result<Self, SetupError> {
         Ok(Self {
             scenario,
-            state: State::new(&scenario.setup)?,
+            state: State::new(&scenario.setup().unwrap())?,
             next_index: 0,
         })
     }

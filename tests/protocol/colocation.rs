@@ -136,7 +136,7 @@ fn leaders_duel_unless_they_wait_after_a_preemption() {
     let ballots = [0, 1].map(|index| leaders[index].state.ballot_num.to_string());
     assert_eq!(ballots, ["3.0", "2.1"]);
 
-    let mut setup = scenario.setup;
+    let mut setup = scenario.setup().unwrap();
     setup.options.on_preempted = OnPreempted::Wait;
     let runner = RandomRunner {
         setup,

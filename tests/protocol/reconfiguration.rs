@@ -405,11 +405,7 @@ fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
 
 /// Replays `actions`, ends all faults, and follows the default schedule.
 fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
-    let scenario = Scenario {
-        setup: setup.clone(),
-        ..Scenario::default()
-    };
-    let mut tree = run_from_scenario(&scenario).unwrap();
+    let mut tree = RunTree::new(setup.clone()).unwrap();
     for action in actions {
         tree.apply(action).unwrap();
     }

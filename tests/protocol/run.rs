@@ -27,7 +27,7 @@ impl Run {
     /// Starts a run and applies all of the scenario's actions.
     pub(super) fn from_scenario(scenario: &Scenario) -> Self {
         let mut run = Self {
-            state: State::new(&scenario.setup).unwrap(),
+            state: State::new(&scenario.setup().unwrap()).unwrap(),
             violated: BTreeSet::new(),
         };
         for line in &scenario.actions {

@@ -48,7 +48,7 @@ fn option_can_change_during_a_run_without_violating_a3() {
 #[test]
 fn accept_no_raise_keeps_agreement_without_state_reduction() {
     let mut scenario = load_scenario("bugs/accept_no_raise");
-    scenario.setup.options.state_reduction = false;
+    scenario.options.state_reduction = false;
     // Stop once L2 is elected. A1 has reported both pvalues, so L2 proposes B.
     scenario.actions.truncate(21);
     let mut run = Run::from_scenario(&scenario);

@@ -19,7 +19,7 @@ use super::progress::{random_reconfiguration, varied_setup};
 /// Plays `script`, follows the schedule to its end, and returns the reason why it ended.
 fn reason(fields: &str, script: &str) -> String {
     let scenario = Scenario::parse("run.ron", &format!("(format: 1, {fields})")).unwrap();
-    let mut run = RunTree::new(scenario.setup).unwrap();
+    let mut run = RunTree::new(scenario.setup().unwrap()).unwrap();
     run.apply_line(script).unwrap();
     follow(&mut run, CommandSubmissionMode::Manual, |_| false);
     no_next_step_reason(run.world())

@@ -21,7 +21,8 @@ fn play(scenario: &Scenario, seed: u64) -> Simulation {
         seed,
         ..TimingSettings::default()
     };
-    let mut simulation = Simulation::new(State::new(&scenario.setup).unwrap(), settings).unwrap();
+    let mut simulation =
+        Simulation::new(State::new(&scenario.setup().unwrap()).unwrap(), settings).unwrap();
     simulation
         .play_timetable(&FieldPath::ROOT, &scenario.timetable)
         .unwrap();

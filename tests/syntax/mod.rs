@@ -15,7 +15,7 @@ mod textbook_examples;
 /// Returns the world after all actions of the scenario `text`.
 fn world_after(text: &str) -> World {
     let scenario = Scenario::parse("test.ron", text).unwrap();
-    let mut world = World::new(&scenario.setup).unwrap();
+    let mut world = World::new(&scenario.setup().unwrap()).unwrap();
     for line in &scenario.actions {
         apply(&mut world, line);
     }

@@ -470,7 +470,7 @@ fn replay_with_second_leader(run: &RunTree) -> Option<RunTree> {
         return None;
     }
     let mut scenario = scenario_from_run(run, "", &[]);
-    scenario.setup.cluster.leaders += 1;
+    scenario.cluster.leaders += 1;
     let replayed = run_from_scenario(&scenario).ok()?;
     (replayed.step_number() == run.step_number()).then_some(replayed)
 }
