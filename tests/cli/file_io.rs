@@ -2,6 +2,7 @@
 
 use std::fs;
 use std::path::Path;
+#[cfg(unix)]
 use std::process::Command;
 
 use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};
@@ -56,6 +57,7 @@ fn existing_files_are_never_overwritten() {
 }
 
 /// A file size limit of zero simulates the full disk.
+#[cfg(unix)]
 #[test]
 fn full_disk_leaves_no_partial_files() {
     let dir = populated_dir();
@@ -91,6 +93,7 @@ fn full_disk_leaves_no_partial_files() {
 }
 
 /// Opening a pipe would block until another process opens its other end.
+#[cfg(unix)]
 #[test]
 fn saving_to_a_named_pipe_is_rejected() {
     let dir = populated_dir();
@@ -108,6 +111,7 @@ fn saving_to_a_named_pipe_is_rejected() {
     );
 }
 
+#[cfg(unix)]
 #[test]
 fn exit_code_is_kept_when_stdout_closes_early() {
     let dir = populated_dir();
