@@ -61,7 +61,7 @@ pub(crate) struct DisplayFlags {
     /// Use line mode (for screen readers and scripts)
     #[arg(long, global = true)]
     plain: bool,
-    /// Brighten the colors and never dim text (for projectors)
+    /// Use bold colors and never dim text (for projectors)
     #[arg(long, global = true)]
     high_contrast: bool,
     /// Draw with ASCII characters only
@@ -84,9 +84,11 @@ impl DisplayFlags {
     /// Combines the flags with what the environment says about the terminal.
     pub(crate) fn display_options(&self) -> DisplayOptions {
         let no_color = env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
-        let lacks_unicode = term_is("linux") || io::stdout().is_terminal() && !locale_is_utf8();
+        let is_terminal = io::stdout().is_terminal();
+        let lacks_colors = is_terminal && TERMS_WITH_FEW_COLORS.into_iter().any(term_is);
+        let lacks_unicode = is_terminal && (term_is("linux") || !locale_is_utf8());
         DisplayOptions {
-            is_monochrome: no_color,
+            is_monochrome: no_color || lacks_colors,
             is_high_contrast: self.high_contrast,
             is_ascii: self.ascii || lacks_unicode,
         }
@@ -102,6 +104,19 @@ impl DisplayFlags {
         }
     }
 }
+
+/// The values of `TERM` for terminals with at most 16 colors, where a leader's orange would become
+/// the red of faults. Plain `xterm` and `screen` are not listed, since they have 256 in practice.
+const TERMS_WITH_FEW_COLORS: [&str; 8] = [
+    "linux",
+    "linux-16color",
+    "xterm-color",
+    "xterm-16color",
+    "screen.linux",
+    "ansi",
+    "vt100",
+    "vt220",
+];
 
 fn term_is(name: &str) -> bool {
     env::var_os("TERM").is_some_and(|term| term == name)

@@ -13,9 +13,8 @@ type Rgb = [u8; 3];
 
 /// The default foreground and background of a black, a dark gray and a white terminal.
 const PALETTES: [(Rgb, Rgb); 3] = [([255; 3], [0; 3]), ([212; 3], [30; 3]), ([0; 3], [255; 3])];
-/// Just below the WCAG minimum of 3 for large text and graphics. No orange of the palette reaches
-/// that on white and is still distinct from red.
-const MIN_CONTRAST: f64 = 2.8;
+/// The WCAG minimum for large text and graphics.
+const MIN_CONTRAST: f64 = 3.0;
 
 /// Returns sessions that together use every style.
 fn gallery() -> Vec<Session> {
@@ -94,6 +93,28 @@ fn every_style_is_readable_on_dark_and_light_backgrounds() {
         })
         .collect();
     assert!(unreadable.is_empty(), "{unreadable:?}");
+}
+
+#[test]
+fn high_contrast_lowers_the_contrast_on_no_background() {
+    let high_contrast = DisplayOptions {
+        is_high_contrast: true,
+        ..DisplayOptions::default()
+    };
+    let mut changes = rustc_hash::FxHashMap::default();
+    for session in gallery() {
+        let before = render(&session, DisplayOptions::default()).content;
+        let after = render(&session, high_contrast).content;
+        for (before, after) in before.into_iter().zip(after) {
+            changes.entry(before.style()).or_insert((before, after));
+        }
+    }
+    for palette in PALETTES {
+        let gain =
+            |(before, after): &(Cell, Cell)| contrast(after, palette) - contrast(before, palette);
+        assert!(changes.values().any(|change| gain(change) > 0.0));
+        assert_eq!(changes.values().find(|change| gain(change) < 0.0), None);
+    }
 }
 
 #[test]

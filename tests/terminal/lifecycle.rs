@@ -300,6 +300,19 @@ fn large_paste_is_treated_as_text_not_keys() {
 }
 
 #[test]
+fn terminal_with_16_colors_gets_none() {
+    for (term, expects_color) in [("xterm-256color", true), ("linux", false)] {
+        let data = tempdir().unwrap();
+        let line = format!("NO_COLOR= TERM={term} exec \"$0\" sandbox");
+        let terminal = Terminal::shell(data.path(), &line);
+        terminal.wait_for(SANDBOX_KEY_BAR);
+        let has_color = String::from_utf8_lossy(&terminal.bytes()).contains("38;5;");
+        assert_eq!(has_color, expects_color, "{term}");
+        terminal.kill();
+    }
+}
+
+#[test]
 fn line_mode_works_without_a_full_terminal() {
     let data = tempdir().unwrap();
     let mut terminal = Terminal::shell(data.path(), "TERM=dumb exec \"$0\" sandbox");
