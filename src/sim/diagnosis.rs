@@ -186,14 +186,24 @@ pub(super) fn follow_client(
 
 /// Follows the waits that no client may depend on: those of leaders in their current ballot, and
 /// those of replicas.
+///
+/// A leader's wait for a retired configuration counts only if a replica depends on it. Those slots
+/// are decided, and their acceptors may be gone for good.
 fn follow_servers(world: &World) -> impl Iterator<Item = Wait> {
+    let current = world.current_configuration();
     let leaders = world.leaders().iter().map(|node| &node.state);
     let of_leaders = leaders
         .filter(|leader| leader.is_active_or_campaigning())
-        .flat_map(|leader| {
-            let pvalues = leader.commanders.keys();
-            let commanders = pvalues.filter_map(|&pvalue| follow_commander(world, leader, pvalue));
-            commanders.chain(follow_scout(world, leader))
+        .flat_map(move |leader| {
+            let commanders = leader.commanders.iter();
+            let votes = commanders
+                .filter(move |(_, commander)| commander.configuration >= current)
+                .filter_map(|(&pvalue, _)| follow_commander(world, leader, pvalue));
+            let scout = leader.scouts.get(&leader.ballot_num);
+            let promises = scout
+                .filter(|scout| scout.configuration >= current)
+                .and_then(|_| follow_scout(world, leader));
+            votes.chain(promises)
         });
     let replicas = world.replicas().iter();
     let waiting = replicas.filter(|node| node.up && node.state.awaits_decision());
