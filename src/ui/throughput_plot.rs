@@ -12,7 +12,7 @@ use ratatui::widgets::{Sparkline, Widget};
 use super::text::{display_width, first_fitting_text, heading_line, nth_row};
 use super::theme;
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
-use crate::sim::{BackOff, Clock, PlotQuantity, TimeAxisMark, TimingSetting};
+use crate::sim::{Clock, PlotQuantity, TimeAxisMark, TimingSetting};
 
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;
@@ -205,8 +205,6 @@ fn describe_setting(setting: TimingSetting) -> String {
         TimingSetting::Disk(time) => format!("disk write {} ms", time.as_millis()),
         TimingSetting::Ping(time) => format!("ping every {} ms", time.as_millis()),
         TimingSetting::Timeout(time) => format!("timeout {} ms", time.as_millis()),
-        TimingSetting::BackOff(BackOff::AtOnce) => "retry at once".to_owned(),
-        TimingSetting::BackOff(BackOff::Fixed) => "back off".to_owned(),
-        TimingSetting::BackOff(BackOff::Aimd) => "adaptive timeout".to_owned(),
+        TimingSetting::BackOff(policy) => policy.label().to_owned(),
     }
 }

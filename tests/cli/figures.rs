@@ -138,7 +138,7 @@ fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
         (
             "slides/29",
             "7",
-            &["5 s: retry at once", "11 s: back off", "Elections: 0"][..],
+            &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..],
         ),
         (
             "costs/6",

@@ -66,7 +66,7 @@ fn bad_timetable_gets_its_line_and_an_example() {
         ("crash L0", "as in `at 5s with back-off=at-once`"),
         ("at 3: crash L0", "expected a time in s or ms"),
         (
-            "at 3s with backoff=aimd",
+            "at 3s with backoff=adaptive",
             "is not a timing setting; expected one like seed=1",
         ),
         (
@@ -126,7 +126,7 @@ fn out_of_range_values_are_rejected_with_an_explanation() {
             "the disk delay must be from 0 to 60000 ms",
         ),
         ("run.ron --leaders 3", "cannot be used with"),
-        ("--back-off never", "at-once, fixed, aimd"),
+        ("--back-off never", "at-once, fixed, adaptive"),
     ] {
         let output = paxoscope(directory.path(), &arguments(flags));
         assert_eq!(output.code, Some(2), "{flags}");

@@ -243,7 +243,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
         seed,
         back_off: [
             BackOff::Fixed,
-            BackOff::Aimd,
+            BackOff::Adaptive,
             BackOff::Fixed,
             BackOff::AtOnce,
         ][rng.next_below(4)],

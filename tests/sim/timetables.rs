@@ -75,7 +75,7 @@ fn short_timeout_costs_throughput_and_long_one_costs_a_gap(seed: u64) {
     let short = between(&run("timeout=100", "at 12s"), 0, 12);
     let [usual, usual_failover] = crash_after("timeout=1000");
     let [long, long_failover] = crash_after("timeout=5000");
-    let [adaptive, _] = crash_after("timeout=100 back-off=aimd");
+    let [adaptive, _] = crash_after("timeout=100 back-off=adaptive");
     assert!(short.commands * 3 < usual.commands * 2, "{short:?}");
     assert!(short.elections > 5 * usual.elections, "{short:?}");
     assert_eq!(long.commands, usual.commands);
