@@ -223,7 +223,7 @@ fn selection_takes_the_reverse_video_from_the_changed_value() {
     assert_eq!(Frame::of(&session).reversed_text(), "ballot_num: 0 → 0.0");
     assert_eq!(
         Frame::of(session.press("down")).reversed_text(),
-        "1▾ L0 p1a(0.0)"
+        "2▾ L0 p1a(0.0)"
     );
 }
 

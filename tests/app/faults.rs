@@ -96,7 +96,7 @@ fn duplicated_message_shows_its_count() {
 }
 
 #[test]
-fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
+fn held_message_keeps_its_digit_and_says_why_it_cannot_be_delivered() {
     for (fault, reason) in [
         ("crash A1", "A1 is down"),
         ("partition A1", "a partition separates L0 from A1"),
@@ -108,7 +108,7 @@ fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
             .iter()
             .find(|message| message.state != MessageState::Deliverable)
             .unwrap();
-        assert_eq!(model.digit_of(held), None);
+        assert_eq!(model.digit_of(held), Some(2));
         let target = ClickTarget::Message(held.envelope.clone());
         session.click(&target);
         session.shows(reason);
@@ -245,7 +245,7 @@ fn slow_node_is_marked_and_served_last_until_the_network_heals() {
         .press("l A 0")
         .shows("A0 becomes slow")
         .shows("SLOW");
-    session.repeat("space", 12);
+    session.press_until("space", 12, |session| session.is_active(0));
     let ballots = session.world().acceptors().iter();
     let has_promised: Vec<_> = ballots.map(|it| it.state.ballot_num.is_some()).collect();
     assert_eq!(has_promised, [false, true, true]);

@@ -147,7 +147,9 @@ fn busy_sandbox(keys: &str) -> Session {
 /// Opens a sandbox in which L0 is active and has started phase 2, and presses `keys`.
 fn busy(cluster: Cluster, keys: &str) -> Session {
     let mut session = Session::sandbox(cluster);
-    session.press_until("space", 100, |session| session.is_active(0));
+    session.press_until("space", 100, |session| {
+        !session.world().leaders()[0].state.commanders.is_empty()
+    });
     after(session, keys)
 }
 

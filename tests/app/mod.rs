@@ -3,6 +3,7 @@
 mod built_in_lessons;
 mod cluster_view;
 mod colors;
+mod digits;
 mod emphasis;
 mod every_frame;
 mod faq;
@@ -19,6 +20,7 @@ mod sandbox;
 mod search;
 mod slides;
 mod snapshots;
+mod space;
 mod tasks;
 mod timed_mode;
 mod timeline_bar;

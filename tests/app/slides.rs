@@ -257,7 +257,7 @@ fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     assert!(!session.app.needs_frequent_ticks(), "the page opens paused");
 
     session.press("page-down").wait(2_500);
-    let now = session.app.view_model().unwrap().virtual_time().unwrap();
+    let now = session.app.view_model().unwrap().now.unwrap();
     assert_eq!(now.as_secs(), 7, "the part plays from 5 s on");
     session.wait(5_000);
     assert!(!session.app.needs_frequent_ticks());

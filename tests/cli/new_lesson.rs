@@ -30,7 +30,7 @@ fn parse(output: &ProcessOutput) -> Arc<Lesson> {
 #[test]
 fn each_caption_becomes_a_page_with_short_actions() {
     let mut session = Session::sandbox(Cluster::default());
-    session.press("> >").enter("C", "L0 is in charge.");
+    session.press(">").enter("C", "L0 is in charge.");
     session
         .press("> c L 0")
         .enter("C", "Now it \"crashes\" with a ` in its hand.");
@@ -110,7 +110,7 @@ fn lesson_about_garbage_collection_shows_the_gc_slot() {
 fn page_after_a_failover_shows_all_accepted_pvalues_on_the_standard_screen() {
     let mut session = Session::sandbox(Cluster::default());
     session
-        .press("> > > > c L 0")
+        .press("> > > c L 0")
         .repeat(">", 4)
         .enter("C", "L1 has kept A.");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
@@ -122,7 +122,7 @@ fn page_after_a_failover_shows_all_accepted_pvalues_on_the_standard_screen() {
 #[test]
 fn run_without_captions_gets_a_page_per_milestone() {
     let mut session = Session::sandbox(Cluster::default());
-    session.press("> > > space");
+    session.press("> > space");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
     let titles: Vec<_> = lesson
         .pages

@@ -93,7 +93,7 @@ fn violation_in_the_middle_of_a_line_is_announced() {
 
 #[test]
 fn timed_mode_advances_by_one_second_per_line() {
-    let output = run_plain(&["sandbox"], "t\nc A2\n");
+    let output = run_plain(&["sandbox"], "t\ng\nc A2\n");
     assert_in_order(&output, &["step 0", ", 1.00 s", ", 2.00 s"]);
     assert!(output.lines().count() < 250, "{output}");
 }
@@ -101,7 +101,7 @@ fn timed_mode_advances_by_one_second_per_line() {
 #[test]
 fn mistyped_target_closes_the_prompt() {
     let output = run_plain(&["sandbox"], "c A9\n\n");
-    assert_in_order(&output, &["no A9", "C0 submits"]);
+    assert_in_order(&output, &["no A9", "L0 starts an election by"]);
 }
 
 #[test]

@@ -309,3 +309,16 @@ fn mistake_in_a_timetable_is_reported_at_its_position() {
         assert!(error.contains(expected), "{error}");
     }
 }
+
+#[test]
+fn task_that_needs_a_message_without_a_digit_is_rejected() {
+    let text = r#"Lesson(format: 1, id: "test", title: "Test", about: "A test.", pages: [
+        Page(title: "Task", say: "Go.", setup: ["elect L0; elect L0; elect L0; elect L1"],
+            kind: Task(goal: BallotNum("A2", "0.1"), allow: [deliver], hints: ["Deliver."],
+                solution: ["deliver L1>A2"]))])"#;
+    let error = error_text(text);
+    assert!(
+        error.contains("needs a message that has no digit"),
+        "{error}"
+    );
+}

@@ -1,6 +1,6 @@
 //! The default schedule completes commands whenever a quorum and a leader are available.
 
-use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, ProcessId};
+use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, OnPreempted, ProcessId};
 use paxoscope::sim::{
     AcceptorStatus, Action, ActionKind, CommandSubmissionMode, ElectionReason, Machine, Setup,
     Wait, WaitCause, World,
@@ -35,6 +35,10 @@ pub(super) fn follow(
     workload: CommandSubmissionMode,
     is_done: impl Fn(&World) -> bool,
 ) -> Vec<String> {
+    // Leaders that retry at once can duel forever.
+    if run.world().context().options.on_preempted == OnPreempted::Rescout {
+        run.apply_line("option on_preempted wait").unwrap();
+    }
     let mut lines = Vec::new();
     while !is_done(run.world())
         && let Some(action) = suggested_action(run, workload)
@@ -50,8 +54,7 @@ pub(super) fn follow(
             );
         }
         lines.push(format_action(&action, run.world()));
-        // Leaders that retry at once can duel for thousands of steps.
-        assert!(lines.len() < 15_000, "no end: {:#?}", &lines[14_950..]);
+        assert!(lines.len() < 5_000, "no end: {:#?}", &lines[4_950..]);
         run.apply(action).unwrap();
     }
     lines
@@ -72,8 +75,8 @@ fn complete(run: &mut RunTree, count: usize) -> Vec<String> {
 #[test]
 fn healthy_cluster_needs_one_election_and_no_retransmission() {
     let expected = [
-        "submit C0 put k1 v1",
         "elect L0",
+        "submit C0 put k1 v1",
         "submit C1 put k1 v2",
         "submit C0 put k1 v3",
     ];

@@ -1,0 +1,198 @@
+//! What Space, `>` and a clicker do when the user has left the script.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use paxoscope::app::Session as AppSession;
+use paxoscope::narration::Milestone;
+use paxoscope::protocol::{CommandId, ProcessId};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{Action, ActionKind, Envelope};
+
+use crate::common::screen::{Session, lesson};
+use crate::rounds;
+
+fn default_sandbox() -> Session {
+    Session::of(AppSession::default_sandbox())
+}
+
+fn slide(number: usize) -> Session {
+    let mut session = Session::lesson(&lesson("slides"));
+    session.enter("j", &number.to_string());
+    session
+}
+
+fn longest_log(session: &Session) -> usize {
+    let replicas = session.world().replicas().iter();
+    replicas.map(|node| node.state.log.len()).max().unwrap()
+}
+
+fn milestone(session: &Session) -> Option<Milestone> {
+    Milestone::of(session.run_tree().last_step()?)
+}
+
+#[test]
+fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
+    let mut longest_link = 0;
+    for seed in 0..rounds(8) {
+        let (mut session, mut rng) = (default_sandbox(), Rng::new(seed));
+        let mut keys = vec!["space"; 6 + 2 * (seed as usize % 8)];
+        keys.extend(["s enter", "e L 0", "e L 1"]);
+        let mut links: BTreeMap<(ProcessId, ProcessId), VecDeque<Envelope>> = BTreeMap::new();
+        for _ in 0..150 {
+            session.press(rng.pick(&keys).unwrap());
+            assert_eq!(session.app.notice, None, "seed {seed}");
+            let step = session.run_tree().last_step().unwrap();
+            assert!(!step.rejects_higher_p2a(), "seed {seed}");
+            if let Action::Deliver(envelope) = &step.action {
+                let link = links.get_mut(&(envelope.from, envelope.to)).unwrap();
+                longest_link = longest_link.max(link.len());
+                assert_eq!(link.pop_front().as_ref(), Some(envelope), "seed {seed}");
+            }
+            for sent in step.sent_messages() {
+                let link = links.entry((sent.from, sent.to)).or_default();
+                link.push_back(sent.clone());
+            }
+        }
+    }
+    assert!(longest_link > 2, "{longest_link}");
+}
+
+#[test]
+fn commands_submitted_to_an_idle_cluster_are_performed_in_order() {
+    for (presses, count) in [(0, 5), (7, 5), (7, 12)] {
+        let mut session = default_sandbox();
+        session.repeat("space", presses).repeat("s enter", count);
+        session.press_until("space", 400, |session| longest_log(session) == count);
+        let world = session.world();
+        let mut logs = world.replicas().iter().map(|node| &node.state.log);
+        let log = logs.find(|log| log.len() == count).unwrap();
+        let submitted: Vec<_> = (0..count).map(|index| CommandId(index as _)).collect();
+        assert_eq!(*log, submitted);
+    }
+}
+
+#[test]
+fn clients_take_turns_to_submit() {
+    let mut session = default_sandbox();
+    session.press("s").shows("C0 submits:").press("enter");
+    session.press("s").shows("C1 submits:").press("esc");
+    session.enter("s", "get k1");
+    let mut clients = session.world().clients().iter();
+    assert!(clients.all(|node| node.state.pending.len() == 1));
+}
+
+#[test]
+fn first_press_starts_an_election() {
+    let mut session = default_sandbox();
+    let action = session.press("space").run_tree().last_action().unwrap();
+    assert_eq!(action.kind(), ActionKind::Elect);
+}
+
+#[test]
+fn next_milestone_stops_only_at_milestones_among_them_the_timeout_of_a_takeover() {
+    let mut session = default_sandbox();
+    for _ in 0..7 {
+        assert!(
+            milestone(session.press(">")).is_some(),
+            "{}",
+            session.text()
+        );
+    }
+    session.press("c L 0 >");
+    assert!(matches!(milestone(&session), Some(Milestone::Timeout(_))));
+    session.press(">");
+    assert!(matches!(milestone(&session), Some(Milestone::Elected(_))));
+}
+
+#[test]
+fn next_milestone_says_why_a_timed_run_without_a_quorum_has_none() {
+    let mut session = default_sandbox();
+    session.press("t > > c A 0 c A 1");
+    let before = session.step_number();
+    session.press_until(">", 5, |session| {
+        milestone(session).is_none() && session.step_number() > before
+    });
+    assert!(session.step_number() < before + 200, "{}", session.text());
+    session.shows("A0 and A1 are down");
+}
+
+#[test]
+fn timed_mode_starts_paused() {
+    let mut session = default_sandbox();
+    session.press("t").wait(1000);
+    assert_eq!(session.shows("[g] autoplay").step_number(), 0);
+}
+
+#[test]
+fn duel_lasts_until_the_user_ends_it() {
+    let takeovers = ["", "> > p enter", "> > c L 0 > > r L 0", "e L 1 > e L 0"];
+    for (keys, presses) in itertools::iproduct!(takeovers, [0, 3, 9, 14, 18, 25]) {
+        let mut session = default_sandbox();
+        session.press(keys).repeat("space", presses).press("f D");
+        session.shows("D ends it");
+        let commands = session.world().context().commands.len();
+        session.repeat(">", 24).shows("[D] end duel");
+        assert!(longest_log(&session) < commands, "{keys}, {presses}");
+        session.press("D");
+        session.press_until(">", 20, |session| longest_log(session) >= commands);
+    }
+}
+
+#[test]
+fn duel_needs_two_leaders_with_a_quorum() {
+    let mut session = default_sandbox();
+    session
+        .press("c L 1 D")
+        .shows("two leaders that can reach a quorum");
+}
+
+#[test]
+fn key_bar_offers_the_next_milestone_and_a_restart_at_80_columns() {
+    let mut session = default_sandbox();
+    session
+        .press(">")
+        .shows("[>] milestone")
+        .does_not_show("[r]");
+    session
+        .press("c A 2")
+        .shows("[>] milestone")
+        .shows("[r] restart");
+}
+
+#[test]
+fn rejection_on_slide_36_comes_within_12_presses_of_the_preempt_key() {
+    slide(36)
+        .press("p enter")
+        .press_until("space", 12, |session| {
+            matches!(milestone(session), Some(Milestone::Rejection(..)))
+        });
+}
+
+#[test]
+fn clicker_alone_returns_from_a_finished_experiment_to_its_slide() {
+    for faults in ["c L 0", "c A 0 c A 1"] {
+        let mut session = slide(36);
+        assert!(session.press(faults).is_in_experiment());
+        session.press_until("page-down", 60, |session| {
+            session.text().contains("[PgDn] leave")
+        });
+        assert_eq!(session.press("page-down").frame().page, 36);
+    }
+}
+
+#[test]
+fn wait_for_retired_acceptors_is_not_called_a_stall() {
+    let cluster = paxoscope::protocol::Cluster {
+        standby: 3,
+        ..Default::default()
+    };
+    let mut session = Session::sandbox(cluster);
+    session.apply(
+        "elect L0; deliver all; option window 1; reconfigure A3 A4 A5; deliver all; put k 1; \
+         deliver all; crash A0; crash A1; crash A2; crash L0; put k 2",
+    );
+    for _ in 0..60 {
+        session.press("space").does_not_show("are down");
+    }
+    assert!(longest_log(&session) > 3);
+}
