@@ -111,7 +111,9 @@ fn page_after_a_failover_shows_all_accepted_pvalues_on_the_standard_screen() {
     let mut session = Session::sandbox(Cluster::default());
     session
         .press("> > > c L 0")
-        .repeat(">", 4)
+        .press_until("space", 60, |it| {
+            it.world().acceptors()[0].state.accepted.len() == 4
+        })
         .enter("C", "L1 has kept A.");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
     Session::lesson(&lesson)
