@@ -226,6 +226,47 @@ impl<'a, T: Ord> IntoIterator for &'a SharedSet<T> {
     }
 }
 
+/// A list that only grows, and whose clones share memory.
+///
+/// It is a map by index, because comparing two maps skips the memory that they share, which
+/// comparing two of [`imbl`]'s vectors does not.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct SharedList<T>(SharedMap<usize, T>);
+
+impl<T: Clone> SharedList<T> {
+    /// Returns the number of elements.
+    pub fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Returns `true` if there are no elements.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Appends `value`.
+    pub fn push(&mut self, value: T) {
+        let index = self.len();
+        self.0.insert(index, value);
+    }
+
+    /// Returns the elements in order.
+    pub fn iter(&self) -> impl DoubleEndedIterator<Item = &T> + ExactSizeIterator {
+        self.0.values()
+    }
+
+    /// Returns a copy of the elements.
+    pub fn to_vec(&self) -> Vec<T> {
+        self.iter().cloned().collect()
+    }
+}
+
+impl<T> Default for SharedList<T> {
+    fn default() -> Self {
+        Self(SharedMap::new())
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use std::hash::{BuildHasher, RandomState};

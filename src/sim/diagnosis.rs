@@ -253,7 +253,7 @@ fn follow_replica(world: &World, replica: &Replica) -> Wait {
 
 fn processes_that_know_decision(world: &World, slot: Slot) -> Vec<ProcessId> {
     let replicas = world.replicas().iter().map(|node| &node.state);
-    let replicas = replicas.map(|replica| (ProcessId::from(replica.id), &replica.decisions));
+    let replicas = replicas.map(|replica| (ProcessId::from(replica.id), &*replica.decisions));
     let leaders = world.leaders().iter().map(|node| &node.state);
     let all = replicas.chain(leaders.map(|leader| (leader.id.into(), &leader.decisions)));
     let informed = all.filter(|(_, decisions)| decisions.contains_key(&slot));

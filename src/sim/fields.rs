@@ -106,8 +106,8 @@ impl FieldReader {
     }
 
     fn replica_fields(self, state: &Replica) -> Vec<(ProcessField, FieldValue)> {
-        let commands =
-            |commands: &[CommandId]| self.list(commands.iter().copied().map(FieldValue::Command));
+        let requests = state.requests.iter().copied().map(FieldValue::Command);
+        let log = state.log.iter().copied().map(FieldValue::Command);
         let pairs = state
             .app
             .iter()
@@ -115,10 +115,10 @@ impl FieldReader {
         vec![
             (ProcessField::SlotIn, text(&state.slot_in)),
             (ProcessField::SlotOut, text(&state.slot_out)),
-            (ProcessField::Requests, commands(&state.requests)),
+            (ProcessField::Requests, self.list(requests)),
             (ProcessField::Proposals, self.slots(&state.proposals)),
             (ProcessField::Decisions, self.slots(&state.decisions)),
-            (ProcessField::Log, commands(&state.log)),
+            (ProcessField::Log, self.list(log)),
             (ProcessField::App, self.list(pairs)),
         ]
     }
