@@ -125,7 +125,10 @@ fn states(world: &World) -> BTreeMap<String, String> {
     for node in world.replicas() {
         let replica = &node.state;
         let (requests, proposals) = (list_text(&replica.requests), slots_text(&replica.proposals));
-        let (decisions, log) = (slots_text(&replica.decisions), list_text(&replica.log.to_vec()));
+        let (decisions, log) = (
+            slots_text(&replica.decisions),
+            list_text(&replica.log.to_vec()),
+        );
         let text = format!(
             "{}/{} q{requests} p{proposals} d{decisions} log{log}",
             replica.slot_in, replica.slot_out

@@ -92,6 +92,8 @@ fn quitting_restores_the_terminal_and_saves() {
         terminal.type_keys(keys);
         assert_eq!(terminal.ends(0), "");
         assert_run_saved(&data);
+        let files = fs::read_dir(data.path().join("paxoscope/runs")).unwrap();
+        assert_eq!(files.count(), 1, "no lock file is left");
     }
 }
 

@@ -1,5 +1,5 @@
-//! Saving, tested on the binary: every change is written at once, and windows that share a run
-//! lose no steps.
+//! Saving, tested on the binary: every change is written without a further key, and windows that
+//! share a run lose no steps.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -62,13 +62,20 @@ fn solved_tasks(data: &Path) -> Vec<String> {
     })
 }
 
+/// Waits until a saved file contains `text`. A frame is drawn before its save is on disk.
+#[track_caller]
+fn wait_until_saved(terminal: &Terminal, data: &Path, text: &str) {
+    let is_saved = |_: &Terminal| saved_files(data).values().any(|file| file.contains(text));
+    terminal.wait_until(&format!("{text:?} is saved"), is_saved);
+}
+
 #[test]
-fn killing_the_process_loses_no_displayed_work() {
+fn work_is_saved_without_a_further_key_and_survives_a_kill() {
     for _ in 0..3 {
         let data = tempdir().unwrap();
         let mut terminal = open_lesson(data.path());
         page_down(&mut terminal);
-        terminal.wait_for("Solved.");
+        wait_until_saved(&terminal, data.path(), "deliver L0>A0");
         terminal.kill();
         assert_eq!(solved_tasks(data.path()), ["First"]);
 
@@ -82,6 +89,7 @@ fn killing_the_process_loses_no_displayed_work() {
             terminal.type_keys(&format!(":{action}\r"));
             terminal.wait_for(narration);
         }
+        wait_until_saved(&terminal, data.path(), "crash A1");
         terminal.kill();
         assert!(
             saved_files(data.path())
@@ -89,6 +97,18 @@ fn killing_the_process_loses_no_displayed_work() {
                 .any(|run| run.contains("\"crash A1\""))
         );
     }
+}
+
+#[test]
+fn keys_do_nothing_while_the_window_is_too_small() {
+    let data = tempdir().unwrap();
+    let mut terminal = open_lesson(data.path());
+    terminal.resize(60, 20);
+    terminal.wait_for("Enlarge the window");
+    terminal.type_keys("1:deliver L0>A0\r\x03");
+    assert_eq!(terminal.wait_for_end(), 0);
+    let progress = saved_files(data.path()).remove("lesson-own.ron").unwrap();
+    assert!(!progress.contains("deliver"), "{progress}");
 }
 
 /// Writes a lesson of five pages, which [`open_lesson`] then opens instead of [`TASKS`].
@@ -140,7 +160,7 @@ fn task_attempt_survives_a_kill_and_a_visit_to_another_page() {
     let data = tempdir().unwrap();
     let mut terminal = open_lesson(data.path());
     terminal.type_keys(":deliver L0>A2\r");
-    terminal.wait_for("A2 adopts");
+    wait_until_saved(&terminal, data.path(), "deliver L0>A2");
     terminal.kill();
     let second_page = format!("{}/2", data.path().join("own.ron").display());
     let mut terminal = Terminal::start(data.path(), &["lesson", &second_page]);
@@ -171,7 +191,7 @@ fn idle_window_does_not_overwrite_progress() {
     let mut idle = open_lesson(data.path());
     let mut other = open_lesson(data.path());
     page_down(&mut other);
-    other.wait_for("Solved.");
+    wait_until_saved(&other, data.path(), "deliver L0>A0");
     idle.type_keys("?");
     idle.wait_for("Glossary");
     idle.type_keys("\x03");
@@ -186,7 +206,7 @@ fn second_window_on_a_run_saves_to_a_copy() {
     let mut first = Terminal::start(data.path(), &["sandbox"]);
     first.wait_for("C0 submits");
     first.type_keys(":crash A2\r");
-    first.wait_for("A2 crashes");
+    wait_until_saved(&first, data.path(), "crash A2");
     first.kill();
     let mut windows = [0, 1].map(|_| {
         let mut window = Terminal::start(data.path(), &[]);
@@ -203,7 +223,7 @@ fn second_window_on_a_run_saves_to_a_copy() {
         for step in steps {
             windows[window].type_keys(&format!(":{step}\r"));
         }
-        windows[window].wait_for("step 3");
+        wait_until_saved(&windows[window], data.path(), steps[1]);
     }
     for window in windows {
         window.kill();
@@ -223,7 +243,7 @@ fn two_windows_keep_their_own_experiments_on_one_slide() {
     for (window, node) in windows.iter_mut().zip(["A0", "A1"]) {
         window.wait_for("12 of 39");
         window.type_keys(&format!("c{node}"));
-        window.wait_for(&format!("{node} crashes"));
+        wait_until_saved(window, data.path(), &format!("crash {node}"));
     }
     let runs = saved_files(data.path());
     for step in ["crash A0", "crash A1"] {
@@ -285,6 +305,7 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
         window.wait_for(&format!("round {round} is over"));
         window.type_keys("?");
         window.wait_for("Glossary");
+        wait_until_saved(&window, data.path(), &format!("round {round} is over"));
         window.kill();
         windows.push(open());
     }
