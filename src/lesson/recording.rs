@@ -1,11 +1,13 @@
 //! Writes a recorded run as a lesson file, with a page for each caption or milestone.
 
 use std::collections::BTreeSet;
+use std::iter;
 
 use crate::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
 use crate::sim::{Action, Step};
 use crate::syntax::{escape_markdown, format_cluster_and_options, format_steps, strip_markdown};
 use crate::timeline::{NodeId, RunTree};
+use crate::wording::truncate;
 
 const HEADER: &str = "\
 // Made from a recorded run. Each page applies its actions at once, and then shows its text.
@@ -23,6 +25,9 @@ const REPLICA_ITEMS: &str = r#""replicas.proposals", "replicas.log""#;
 /// Maximum number of milestones that get a page, in a run without captions.
 const MAX_MILESTONES: usize = 15;
 
+/// Leaves room in the header of an 80-column screen for the position in the lesson.
+const MAX_QUESTION_TITLE_WIDTH: usize = 50;
+
 /// A run that is to become a lesson.
 pub struct Recording<'a> {
     /// The id of the lesson.
@@ -38,9 +43,10 @@ pub struct Recording<'a> {
 impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
-    /// It has a page for each caption, on any branch. A run without captions gets pages for the
-    /// milestones of its current branch, and one for its end. The lesson has no clock. Hundreds of
-    /// captions, or dozens late in a very long run, make it too large to be valid.
+    /// It has a page for each caption, on any branch, and a second one that answers a caption with a
+    /// question. A run without captions gets pages for the milestones of its current branch, and
+    /// one for its end. The lesson has no clock. Hundreds of captions, or dozens late in a very long
+    /// run, make it too large to be valid.
     pub fn to_lesson_source(&self) -> String {
         let (id, title) = (self.id, strip_markdown(self.title));
         let mut text =
@@ -54,7 +60,7 @@ impl Recording<'_> {
         let mut previous = Vec::new();
         for node in self.page_ends() {
             let steps = self.run.steps_to_node(node);
-            text += &self.page_source(node, &steps, &previous, &mut titles);
+            text += &self.pages_source(node, &steps, &previous, &mut titles);
             previous = steps;
         }
         text + "    ],\n)\n"
@@ -84,8 +90,9 @@ impl Recording<'_> {
         nodes
     }
 
-    /// Returns the page that ends at `node`, after `steps`. The page before it ended after `previous`.
-    fn page_source(
+    /// Returns the page that ends at `node`, after `steps`, and the page with its answer if it asks
+    /// a question. The page before it ended after `previous`.
+    fn pages_source(
         &self,
         node: NodeId,
         steps: &[&Step],
@@ -97,47 +104,50 @@ impl Recording<'_> {
         let narration = last.map(|step| narrate_step(self.view, step));
         let say = caption.or(narration.as_deref());
         let say = escape_markdown(say.unwrap_or("The cluster has just started."));
-        let is_question = caption.is_some_and(|text| text.contains('?'));
-        let name = if is_question {
-            "A question".to_owned()
-        } else {
-            self.describe(last)
+        let mut page = |name: &str, more_fields: Vec<String>| {
+            let title = unique_title(&strip_markdown(name), titles);
+            let fields = [format!("title: {title:?}"), format!("say: {say:?}")];
+            page_source(fields.into_iter().chain(more_fields))
         };
-        let title = unique_title(&strip_markdown(&name), titles);
-        let mut fields = vec![format!("title: {title:?}"), format!("say: {say:?}")];
 
         let shows_replicas = last.is_some_and(involves_replica);
         let mut items = vec![SHOWN_ITEMS];
         items.extend(shows_replicas.then_some(REPLICA_ITEMS));
         let items = items.join(", ");
-        let mut answer_stage = String::new();
-        if is_question {
-            fields.push(format!("shows: [{items}]"));
-            answer_stage =
-                format!(", stages: [(say: {say:?}, shows: [{items}, {CONCLUSION_ITEMS}])]");
-        } else if shows_replicas {
-            fields.push(format!("shows: [{items}, {CONCLUSION_ITEMS}]"));
-        }
+        let shows_conclusions =
+            shows_replicas.then(|| format!("shows: [{items}, {CONCLUSION_ITEMS}]"));
 
+        let actions = self.action_fields(steps, previous);
+        let Some(question) = caption.and_then(first_question) else {
+            let fields = shows_conclusions.into_iter().chain(actions);
+            return page(&self.describe(last), fields.collect());
+        };
+        // A stage of the same page could answer it too, but a walkthrough has no stages.
+        let question = truncate(question, MAX_QUESTION_TITLE_WIDTH);
+        let fields = iter::once(format!("shows: [{items}]")).chain(actions);
+        let question_page = page(&question, fields.collect());
+        let answer_title = format!("Answer: {question}");
+        question_page + &page(&answer_title, shows_conclusions.into_iter().collect())
+    }
+
+    /// Returns the fields that take a page to the end of `steps`, from the end of `previous`.
+    fn action_fields(&self, steps: &[&Step], previous: &[&Step]) -> Vec<String> {
         let pairs = steps.iter().zip(previous);
         let shared = pairs
             .take_while(|(step, other)| step.action == other.action)
             .count();
+        let mut fields = Vec::new();
         if shared < previous.len() {
             // The page is on another branch, so it starts over from where the two part.
             let cluster = format_cluster_and_options(self.run.setup());
-            fields.push(format!(
-                "start: NewRun({cluster}, setup: {})",
-                action_list(&steps[..shared])
-            ));
+            let setup = action_list(&steps[..shared]);
+            fields.push(format!("start: NewRun({cluster}, setup: {setup})"));
         }
-        let actions = action_list(&steps[shared..]);
-        fields.push(format!("kind: Demo(actions: {actions}{answer_stage})"));
-        let fields: String = fields
-            .iter()
-            .map(|field| format!("            {field},\n"))
-            .collect();
-        format!("        Page(\n{fields}        ),\n")
+        if shared < steps.len() {
+            let actions = action_list(&steps[shared..]);
+            fields.push(format!("kind: Demo(actions: {actions})"));
+        }
+        fields
     }
 
     /// Names a page after its last step.
@@ -148,6 +158,19 @@ impl Recording<'_> {
             None => "The start".to_owned(),
         }
     }
+}
+
+fn page_source(fields: impl Iterator<Item = String>) -> String {
+    let lines: String = fields
+        .map(|field| format!("            {field},\n"))
+        .collect();
+    format!("        Page(\n{lines}        ),\n")
+}
+
+/// Returns the first sentence of `caption` that ends with a question mark, if there is one.
+fn first_question(caption: &str) -> Option<&str> {
+    let up_to_mark = &caption[..=caption.find('?')?];
+    up_to_mark.rsplit(". ").next()
 }
 
 /// Returns `name`, with a number if it is `taken`. Progress is saved by title.

@@ -99,6 +99,25 @@ fn question_in_a_caption_is_answered_only_by_the_next_key() {
 }
 
 #[test]
+fn pages_are_titled_with_their_questions_and_can_all_become_walkthroughs() {
+    let dir = tempdir().unwrap();
+    let run = r#"Scenario(format: 1, actions: ["elect L0", "crash A0", "crash A1"], captions: [
+        (step: 0, text: "Who leads?"),
+        (step: 2, text: "A0 is down. Can L0 win? Think."),
+        (step: 3, text: "Now it can't."),
+    ])"#;
+    let output = make_lesson(dir.path(), run);
+    let lesson = parse(&output);
+    let titles: Vec<_> = lesson.pages.iter().map(|it| it.title.as_str()).collect();
+    assert_eq!(titles[2..4], ["Can L0 win?", "Answer: Can L0 win?"]);
+
+    let changed = output.out.replace("Demo(", "Walkthrough(");
+    assert_ne!(changed, output.out);
+    let checked = with_stdin(dir.path(), &["check", "-"], changed.as_bytes());
+    assert_eq!(checked.code, Some(0), "{}", checked.err);
+}
+
+#[test]
 fn lesson_about_garbage_collection_shows_the_gc_slot() {
     let run = r#"Scenario(format: 1, options: (garbage_collection: true),
         actions: ["elect L0; Put a 1; deliver all"])"#;
