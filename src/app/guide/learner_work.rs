@@ -35,24 +35,47 @@ impl LearnerWork {
         }
     }
 
-    /// Replaces all work with that in `saved`, and sets aside what no longer fits.
+    /// Replaces all work with that in `saved`. Sets aside what no longer fits the lesson, and takes
+    /// back what was set aside if it fits again and no newer work has taken its place.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         *self = Self::new(std::mem::take(&mut self.frames));
         self.answers.clone_from(&saved.answers);
         self.help.clone_from(&saved.help);
-        self.outdated.clone_from(&saved.outdated);
-        for (page, lines) in &saved.solutions {
-            match self.replay(page, lines) {
-                Some((index, run)) if self.is_solved(index, &run) => self.set_solution(index, run),
-                Some(_) | None => self.set_aside(page, lines),
+        // Solutions come first, because a task starts over when it is solved.
+        for (current, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
+            for (page, actions) in current {
+                let work = OutdatedAttempt {
+                    page: page.clone(),
+                    actions: actions.clone(),
+                    is_solution,
+                };
+                if !self.take_back(&work) {
+                    self.newly_outdated_pages.insert(page.clone());
+                    self.outdated.insert(work);
+                }
+            }
+            for work in &saved.outdated {
+                if work.is_solution == is_solution && !self.take_back(work) {
+                    self.outdated.insert(work.clone());
+                }
             }
         }
-        for (page, lines) in &saved.attempts {
-            match self.replay(page, lines) {
-                Some((index, run)) if !self.is_solved(index, &run) => self.set_attempt(index, run),
-                Some(_) | None => self.set_aside(page, lines),
-            }
+    }
+
+    /// Makes `work` the solution or the attempt of its task. Returns `false` if it doesn't fit the
+    /// task, or if the task has one already.
+    fn take_back(&mut self, work: &OutdatedAttempt) -> bool {
+        let Some((index, run)) = self.replay(&work.page, &work.actions) else {
+            return false;
+        };
+        let has_steps = |attempt| self.saved_steps(index, attempt).is_some();
+        let has_attempt = self.attempts.get(&index).is_some_and(has_steps);
+        match (work.is_solution, self.is_solved(index, &run)) {
+            (true, true) if self.solution(index).is_none() => self.set_solution(index, run),
+            (false, false) if !has_attempt => self.set_attempt(index, run),
+            _ => return false,
         }
+        true
     }
 
     /// Returns the frame of the task on the page titled `page`, and its run after the action `lines`.
@@ -72,11 +95,6 @@ impl LearnerWork {
         self.frames[index]
             .task()
             .is_some_and(|task| task.is_solved(run))
-    }
-
-    fn set_aside(&mut self, page: &str, lines: &[String]) {
-        self.outdated.insert(OutdatedAttempt::new(page, lines));
-        self.newly_outdated_pages.insert(page.to_owned());
     }
 
     /// Returns the work in the form in which it is saved, with frame `index` as the position.
