@@ -3,16 +3,20 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use itertools::Itertools;
+
 use super::check::{TEMPLATE, check_fits_screen};
-use super::file_io;
 use super::file_io::{CliError, print_to_stderr, write_new_file};
+use super::{file_io, storage};
 use crate::app::DEFAULT_RUN_TITLE;
 use crate::lesson::{Recording, built_in_sources, parse_and_validate};
-use crate::syntax::{Scenario, is_lesson_source, is_valid_lesson_id};
+use crate::syntax::{Scenario, is_lesson_source};
 use crate::timeline::run_from_scenario;
 
-/// The id in the template, and of a lesson whose file name can't serve as one.
-const DEFAULT_ID: &str = "my-lesson";
+/// The id in the template, and the name of a lesson that is written to standard output.
+const DEFAULT_NAME: &str = "my-lesson";
+/// The number of characters of a file's name that go into its id, which has to be typed.
+const MAX_NAME_IN_ID: usize = 20;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -25,15 +29,19 @@ pub(crate) struct Args {
 }
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let id = id_for_file(&args.file);
+    let name = match args.file.file_stem() {
+        Some(stem) if !file_io::is_stdio(&args.file) => file_io::display_path(Path::new(stem)),
+        Some(_) | None => DEFAULT_NAME.to_owned(),
+    };
+    let id = new_lesson_id(&name);
     let text = match &args.from {
-        None => with_id(TEMPLATE, DEFAULT_ID, &id),
+        None => with_id(TEMPLATE, DEFAULT_NAME, &id),
         Some(from) => match built_in_sources()
             .iter()
             .find(|source| from == Path::new(source.id))
         {
             Some(source) => with_id(source.text, source.id, &id),
-            None => lesson_from_run(from, &id)?,
+            None => lesson_from_run(from, &id, &name)?,
         },
     };
     write_new_file(&args.file, &text)?;
@@ -47,31 +55,22 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Returns an id made from the name of `file`, so that each lesson has its own progress.
-fn id_for_file(file: &Path) -> String {
-    let stem = file
-        .file_stem()
-        .unwrap_or_default()
-        .to_string_lossy()
-        .to_lowercase();
-    let words = stem.split(|char: char| !char.is_ascii_alphanumeric());
-    let id = words
-        .filter(|word| !word.is_empty())
-        .collect::<Vec<_>>()
-        .join("-");
-    if is_valid_lesson_id(&id) {
-        id
-    } else {
-        DEFAULT_ID.to_owned()
-    }
+/// Returns an id that no other lesson has: the words of `name`, and a random number.
+fn new_lesson_id(name: &str) -> String {
+    let name: String = name.to_lowercase().chars().take(MAX_NAME_IN_ID).collect();
+    let words = name.split(|char: char| !char.is_ascii_alphanumeric());
+    let words = words.filter(|word| !word.is_empty()).join("-");
+    let prefix = if words.is_empty() { "lesson" } else { &words };
+    format!("{prefix}-{:06x}", storage::random_number() & 0xff_ffff)
 }
 
 fn with_id(source: &str, old: &str, new: &str) -> String {
     source.replacen(&format!("id: {old:?}"), &format!("id: {new:?}"), 1)
 }
 
-/// Returns a lesson made from the saved run at `path`. Warns if a caption is too long for its page.
-fn lesson_from_run(path: &Path, id: &str) -> Result<String, CliError> {
+/// Returns a lesson made from the saved run at `path`, titled `default_title` unless the run has a
+/// title. Warns if a caption is too long for its page.
+fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String, CliError> {
     let name = file_io::display_path(path);
     let refuse =
         |reason: &str| CliError::Usage(format!("can't make a lesson from {name}: {reason}"));
@@ -89,7 +88,7 @@ fn lesson_from_run(path: &Path, id: &str) -> Result<String, CliError> {
     let scenario = Scenario::parse(&name, &text)?;
     let run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(&name, &text))?;
     let title = match scenario.title.as_str() {
-        "" | DEFAULT_RUN_TITLE => id,
+        "" | DEFAULT_RUN_TITLE => default_title,
         title => title,
     };
     let view = scenario.view_options();

@@ -39,7 +39,8 @@ pub struct Lesson {
     /// The contents of the file, for [locating](Self::to_file_error) errors.
     #[serde(skip)]
     source: Arc<str>,
-    /// The name used on the command line, such as `log-gaps`.
+    /// The lesson's identity, such as `log-gaps`. Progress is saved under it, and it names the lesson
+    /// on the command line.
     pub id: String,
     /// The name shown on screen.
     pub title: LessonText,

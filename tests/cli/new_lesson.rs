@@ -1,5 +1,6 @@
 //! `new-lesson --from`: from a recorded run or a built-in deck to a lesson of one's own.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use std::sync::Arc;
@@ -247,7 +248,7 @@ fn copy_of_the_slides_can_be_changed_and_presented_but_not_overwritten() {
     let changed = fs::read_to_string(&file)
         .unwrap()
         .replace("Arvind Krishnamurthy", "Someone Else");
-    assert!(changed.contains("id: \"my-deck\""));
+    assert!(changed.contains("id: \"my-deck-"));
     fs::write(&file, &changed).unwrap();
 
     assert!(copy().err.contains("already exists"));
@@ -259,6 +260,62 @@ fn copy_of_the_slides_can_be_changed_and_presented_but_not_overwritten() {
         shown.out,
         shown.err
     );
+}
+
+#[test]
+fn every_new_lesson_gets_its_own_id_whatever_its_file_is_called() {
+    let dir = tempdir().unwrap();
+    let long_name = format!("{}.ron", "x".repeat(100));
+    let files = [
+        "a/quiz.ron",
+        "b/quiz.ron",
+        "лекция.ron",
+        "семинар.ron",
+        &long_name,
+    ];
+    let mut ids = BTreeSet::new();
+    for file in files {
+        let path = dir.path().join(file);
+        fs::create_dir_all(path.parent().unwrap()).unwrap();
+        paxoscope(dir.path(), &["new-lesson", file]);
+        let lesson = Lesson::parse(file, &fs::read_to_string(path).unwrap()).unwrap();
+        assert!(ids.insert(lesson.id), "{file}");
+    }
+}
+
+#[test]
+fn copy_that_keeps_the_id_is_listed_and_reported() {
+    const LESSON: &str =
+        r#"Lesson(format: 1, id: "quiz", title: "Quiz", pages: [Page(title: "One", say: "Hi.")])"#;
+    const CLASH: &str = "have the same id, `quiz`";
+    let dir = tempdir().unwrap();
+    let lessons = dir.path().join(".data/paxoscope/lessons");
+    fs::create_dir_all(&lessons).unwrap();
+    let run = |arguments: &[&str]| paxoscope(dir.path(), arguments);
+    let [first, second] = ["a.ron", "b.ron"].map(|it| format!(".data/paxoscope/lessons/{it}"));
+    let picker = || {
+        let arguments = ["--plain", "lesson", &first];
+        with_stdin(dir.path(), &arguments, b"q\n4\n").out
+    };
+    fs::write(lessons.join("a.ron"), LESSON).unwrap();
+    assert_eq!(run(&["check", &first, &first]).err, "");
+    assert!(!picker().contains("same id"));
+
+    fs::write(lessons.join("b.ron"), LESSON).unwrap();
+    for (arguments, code) in [
+        (&["check", &first, &second][..], 2),
+        (&["check", &first], 0),
+        (&["lesson"], 0),
+        (&["--plain", "lesson", "quiz"], 2),
+    ] {
+        let output = run(arguments);
+        assert_eq!(output.code, Some(code), "{arguments:?}");
+        for part in ["a.ron", "b.ron", CLASH] {
+            assert!(output.err.contains(part), "{arguments:?}: {}", output.err);
+        }
+    }
+    assert_eq!(run(&["lesson"]).out.matches("quiz ").count(), 2);
+    assert_eq!(picker().matches("Quiz  same id").count(), 2);
 }
 
 #[test]
