@@ -17,8 +17,19 @@ struct RuledOut {
     budget: &'static str,
 }
 
-const RULED_OUT: [RuledOut; 10] = [
+const RULED_OUT: [RuledOut; 13] = [
     ruled_out("When is a command chosen?", "Chosen(1, B)", "elect=1"),
+    ruled_out(
+        "How do accepted, chosen and decided differ?",
+        "Chosen(1, B)",
+        "elect=1",
+    ),
+    ruled_out(
+        "Why can't two different commands be chosen?",
+        "Chosen(1, A)",
+        "elect=1",
+    ),
+    ruled_out("Why not use the most reported command?", "Chosen(1, A)", ""),
     ruled_out(
         "Can a chosen command ever change?",
         "Chosen(1, B)",
@@ -95,6 +106,19 @@ fn outcomes_described_as_impossible_are_not_reached() {
             "{title}: {outcome:?}"
         );
     }
+}
+
+#[test]
+fn superseded_leaders_command_can_be_chosen_in_a_later_ballot() {
+    let frames = lesson_frames(&lesson("faq")).unwrap();
+    let title = "Can two leaders be active at once?";
+    let mut frames = frames.into_iter();
+    let last_frame = frames.rfind(|frame| frame.page_spec().title.as_str() == title);
+    let mut run = last_frame.unwrap().run;
+    run.apply_line("elect L1; deliver L1>A0 p1a(0.1); phase1 L1 A0 A1; phase2 L1 A0 A1")
+        .unwrap();
+    let goal = Goal::Predicate(parse_ron("", "Chosen(1, A)").unwrap());
+    assert!(goal.is_reached_in(run.state()));
 }
 
 #[test]
