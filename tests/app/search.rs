@@ -354,7 +354,7 @@ fn escape_cancels_a_running_search() {
     session
         .press("/")
         .app
-        .paste("two commands are chosen or decided");
+        .paste("Can it happen that two commands");
     _ = session.app.handle_key(Key::Enter);
     session.shows("Searching").press("esc");
     assert!(!session.app.needs_frequent_ticks());

@@ -50,9 +50,32 @@ fn every_step_of_a_page_is_narrated() {
 #[test]
 fn search_finishes_before_the_next_prompt() {
     assert_in_order(
-        &run_plain(&["sandbox"], "/\nL0 becomes active\nspace\n"),
+        &run_plain(&["sandbox"], "/\nL0 becomes active\n\nspace\n"),
         &["Yes, in ", "L0 starts an election"],
     );
+}
+
+#[test]
+fn typed_question_lists_the_matches_and_opens_one_only_on_enter() {
+    let question = "Can a chosen command ever change?";
+    let output = run_plain(&["sandbox"], "/ Is a committed value final?\n\n");
+    assert_in_order(
+        &output,
+        &[
+            &format!("\n> {question}\n"),
+            &format!("\n{question}\n\nNo. "),
+            &format!("> {question}, step "),
+        ],
+    );
+}
+
+#[test]
+fn weak_match_is_admitted() {
+    let output = run_plain(
+        &["sandbox"],
+        "/ Does my landlord allow a toaster under the lease?\n",
+    );
+    assert_in_order(&output, &["No close match. Nearest questions:\n> "]);
 }
 
 #[test]
@@ -116,7 +139,7 @@ fn help_and_panels_are_printed() {
 #[test]
 fn autoplay_finishes_before_the_next_prompt() {
     assert_in_order(
-        &run_plain(&["sandbox"], "/\nL0 becomes active\ng\n"),
+        &run_plain(&["sandbox"], "/\nL0 becomes active\n\ng\n"),
         &[
             "L0 starts an election",
             "So it can happen that L0 becomes active.",
