@@ -36,6 +36,40 @@ fn display_options_work_before_and_after_the_command() {
 }
 
 #[test]
+fn help_lists_only_the_display_options_that_a_command_uses() {
+    for (command, expected) in [
+        ("sandbox", &["--plain", "--ascii", "--mouse"][..]),
+        ("slides", &["--plain", "--ascii", "--mouse"]),
+        ("lesson", &["--plain", "--ascii", "--mouse"]),
+        ("export", &["--ascii"]),
+        ("simulate", &[]),
+        ("check", &[]),
+    ] {
+        let text = help(&[command, "--help"]);
+        let mut listed = vec!["--plain", "--ascii", "--mouse"];
+        listed.retain(|flag| text.contains(flag));
+        assert_eq!(listed, expected, "{text}");
+    }
+}
+
+#[test]
+fn display_option_that_a_command_would_ignore_is_rejected() {
+    for (line, error) in [
+        ("simulate --mouse", "`--mouse` has no effect on `simulate`"),
+        ("--ascii formats", "`--ascii` has no effect on `formats`"),
+        (
+            "export slides/31 --plain",
+            "`--plain` has no effect on `export`",
+        ),
+    ] {
+        let arguments: Vec<&str> = line.split(' ').collect();
+        let result = paxoscope(Path::new("."), &arguments);
+        assert_eq!(result.code, Some(2), "{line}");
+        assert!(result.err.contains(error), "{}", result.err);
+    }
+}
+
+#[test]
 fn completion_scripts_cover_commands_and_options() {
     for shell in ["bash", "zsh", "fish", "powershell"] {
         let script = help(&["completions", shell]);
