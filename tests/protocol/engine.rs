@@ -6,9 +6,13 @@ use std::fmt::Write;
 
 use paxoscope::narration::pseudocode::executed_lines;
 use paxoscope::narration::{ViewOptions, narrate_step};
-use paxoscope::protocol::{HandlerBranch, ProcessId};
+use paxoscope::protocol::{
+    AcceptorBranch, ClientBranch, CollectionBranch, CommanderBranch, HandlerBranch, LeaderBranch,
+    ProcessId, ReplicaBranch, ScoutBranch,
+};
 use paxoscope::sim::{Event, FieldValue, Step, process_fields};
 use paxoscope::syntax::{Scenario, format_message};
+use strum::VariantNames;
 
 use crate::common::playback::Playback;
 
@@ -169,7 +173,16 @@ fn table_covers_every_branch() {
         .flat_map(|case| event_ids(&last_step(case)))
         .map(str::to_owned)
         .collect();
-    let branches = HandlerBranch::stable_names().into_iter().map(str::to_owned);
+    let branches = [
+        ClientBranch::VARIANTS,
+        ReplicaBranch::VARIANTS,
+        LeaderBranch::VARIANTS,
+        ScoutBranch::VARIANTS,
+        CommanderBranch::VARIANTS,
+        AcceptorBranch::VARIANTS,
+        CollectionBranch::VARIANTS,
+    ];
+    let branches = branches.concat().into_iter().map(str::to_owned);
     assert_eq!(covered, branches.collect());
 }
 

@@ -216,10 +216,10 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
         for action in parse_actions(text, &simulation.state().world).unwrap() {
             simulation.apply_at(now, &action).unwrap();
         }
-        let before = simulation.clock().metrics().completed_command_count();
+        let start = now;
         now += Duration::from_secs(8);
         simulation.run_before(now).unwrap();
-        let completed = simulation.clock().metrics().completed_command_count() - before;
+        let completed = simulation.clock().measure(start..now).commands;
         assert!(completed >= 3, "{completed} commands after {text}");
     }
     assert!(
