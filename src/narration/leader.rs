@@ -15,7 +15,7 @@ use super::phrases::{format_ballot_num, monitored_leader_names, spell_count_with
 use crate::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
     Leader, LeaderBranch, LeaderId, Message, MessageKind, OnPreempted, PValue, Phase, ProcessId,
-    ProtocolContext, Quorum, ScoutBranch, Slot,
+    ProtocolContext, Quorum, ScoutBranch, SharedSet, Slot,
 };
 use crate::sim::{Action, Step};
 use crate::wording::comma_separated;
@@ -314,12 +314,12 @@ pub(super) fn verb_and_reply_count(
     (verb, spell_count_with_noun(counted, noun))
 }
 
-/// A command that phase 1 obliges the new leader to propose (invariant C2).
+/// A command that the new leader proposes only because phase 1 reported it (invariant C2).
 #[derive(Clone, Copy)]
 struct ForcedProposal {
     /// The reported pvalue with the highest ballot in its slot.
     accepted: PValue,
-    /// The leader's own proposal for that slot.
+    /// The leader's own proposal for that slot, which is another command.
     own: Option<CommandId>,
 }
 
@@ -335,7 +335,8 @@ impl LeaderStepNarrator<'_> {
                 }
                 // What a buggy leader picks is not what it must propose.
                 HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
-                    if step.after.world.context().is_correct_paxos() =>
+                    if step.after.world.context().is_correct_paxos()
+                        && own != Some(accepted.command) =>
                 {
                     obligations.push(ForcedProposal { accepted, own });
                 }
@@ -401,8 +402,7 @@ impl LeaderStepNarrator<'_> {
         if self.has_losing_vote(accepted) {
             return format!("{must_propose}: the highest vote reported is {pvalue}.");
         }
-        let replaced = own.filter(|own| *own != accepted.command);
-        let not_own = replaced.map_or(String::new(), |own| {
+        let not_own = own.map_or(String::new(), |own| {
             format!(", not {}", view.command_name(own))
         });
         let reporter = self
@@ -410,37 +410,42 @@ impl LeaderStepNarrator<'_> {
             .map_or("an acceptor".to_owned(), |id| id.to_string());
         first_fitting_narration([
             format!("{must_propose}{not_own}, because {reporter} reported {pvalue}."),
+            format!("{must_propose}{not_own}: {reporter} reported {pvalue}."),
             format!("{must_propose}: {reporter} reported {pvalue}."),
         ])
     }
 
-    /// Returns an acceptor whose promise for `ballot` has told the leader of `pvalue`. Returns `None`
-    /// if the scout has already exited, and its count with it.
+    /// Returns an acceptor whose promise for `ballot` has told the leader of `pvalue`, or `None` if
+    /// the step doesn't show which one did.
+    ///
+    /// A scout doesn't record who reported what, and a voter may have lost its disk or voted after
+    /// it promised. So an earlier promise is named only if no other can have carried `pvalue`.
     fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
-        let counted = self
-            .before
-            .scouts
-            .get(&ballot)?
-            .quorum(self.context())
-            .replies();
-        let (last, _) = self.step.delivered_reply()?;
+        let scout = self.before.scouts.get(&ballot)?;
+        let counted = scout.quorum(self.context()).replies();
         let voters = self.step.after.history().voters(&pvalue);
-        counted.iter().chain([last]).find(|id| voters.contains(*id))
+        let candidates = counted.filter(|id| voters.contains(id));
+        if scout.pvalues.contains(&pvalue) && candidates.count() == 1 {
+            return candidates.iter().next();
+        }
+        let (last, _) = self.step.delivered_reply()?;
+        self.delivered_pvalues()?.contains(&pvalue).then_some(last)
+    }
+
+    /// Returns the pvalues in the `p1b` or `adopted` that this step delivers.
+    fn delivered_pvalues(&self) -> Option<&SharedSet<PValue>> {
+        match self.delivered_message()? {
+            Message::P1b { accepted, .. } => Some(accepted),
+            Message::Adopted { pvalues, .. } => Some(pvalues),
+            _ => None,
+        }
     }
 
     /// Returns `true` if a lower vote for another command was reported in the slot of `winner`.
     fn has_losing_vote(self, winner: PValue) -> bool {
         let collected = self.before.scouts.get(&self.before.ballot_num);
         let collected = collected.map(|scout| &scout.pvalues);
-        let received = match self.delivered_message() {
-            Some(
-                Message::P1b {
-                    accepted: pvalues, ..
-                }
-                | Message::Adopted { pvalues, .. },
-            ) => Some(pvalues),
-            _ => None,
-        };
+        let received = self.delivered_pvalues();
         let mut lower_votes = collected.into_iter().chain(received).flat_map(|pvalues| {
             let descending = pvalues.range(..winner).rev();
             descending.take_while(move |vote| vote.slot == winner.slot)

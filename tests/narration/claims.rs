@@ -348,15 +348,16 @@ fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
     promises.count() >= step.after.world.current_quorum(Phase::One).size()
 }
 
-/// Returns `true` if phase 1 reported something, and the leader now proposes all of it.
+/// Returns `true` if phase 1 reported something new, and the leader now proposes all of it.
 fn proposes_what_was_reported(step: &Step) -> bool {
-    let [_, leader] = receiving_leader_before_and_after(step).unwrap();
+    let [before, leader] = receiving_leader_before_and_after(step).unwrap();
     let mut reported = step
         .handler_branches()
         .filter_map(|branch| match branch {
             HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) => Some(accepted),
             _ => None,
         })
+        .filter(|pvalue| before.proposals.get(&pvalue.slot) != Some(&pvalue.command))
         .peekable();
     reported.peek().is_some()
         && reported.all(|pvalue| leader.proposals.get(&pvalue.slot) == Some(&pvalue.command))

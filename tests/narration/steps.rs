@@ -177,7 +177,7 @@ fn long_lists_are_summarized_as_a_count() {
         run.play(&format!("deliver L0>A0 p2a(0.0, {slot}, {command})"));
     }
     assert_eq!(
-        run.narrate(&notation(), "elect L0; deliver L0>A0"),
+        run.narrate(&notation(), "restart L0; elect L0; deliver L0>A0"),
         "A0 adopts ballot 1.0 and reports 12 pvalues."
     );
     let p1b = run.message("A0>L0 p1b").message;
@@ -313,16 +313,48 @@ fn request_for_a_missing_decision_is_not_called_a_retransmission() {
 }
 
 #[test]
-fn new_leader_names_every_slot_that_it_must_propose_again() {
-    let mut run = Run::after_unchecked(
-        "",
-        "propose L0 1 put k a; propose L1 1 A; propose L0 2 put k b; elect L0; deliver all; \
-         elect L1; phase1 L1 A0; deliver L1>A1",
-    );
-    assert_eq!(
-        run.narrate(&notation(), "deliver A1>L1"),
-        "L1 wins. It must propose A and B, because acceptors reported them."
-    );
+fn new_leader_must_propose_only_what_it_did_not_want_already() {
+    for (own, expected) in [
+        (
+            "",
+            "L1 wins. It must propose A and B, because acceptors reported them.",
+        ),
+        (
+            "propose L1 1 A;",
+            "L1 wins. It must propose B, because A0 reported ⟨0.0, 2, B⟩.",
+        ),
+        (
+            "propose L1 1 A; propose L1 2 B;",
+            "Ballot 0.1 has a majority. L1 proposes A and B for slots 1 and 2.",
+        ),
+    ] {
+        let script = format!(
+            "propose L0 1 put k a; propose L0 2 put k b; {own} elect L0; deliver all; \
+             elect L1; phase1 L1 A0; deliver L1>A1"
+        );
+        let mut run = Run::after_unchecked("", &script);
+        assert_eq!(run.narrate(&notation(), "deliver A1>L1"), expected);
+    }
+}
+
+#[test]
+fn voter_that_has_lost_its_disk_is_not_named_as_the_reporter() {
+    for (acceptors, earlier, last, reporter) in [
+        (3, "A0", "A1", "because A1"),
+        (3, "A1", "A0", "because A1"),
+        (5, "A0 A3", "A1", "because A1"),
+        // The scout no longer knows which of the two voters it was.
+        (5, "A0 A1", "A3", ": an acceptor"),
+    ] {
+        let script = format!(
+            "propose L0 1 put k a; propose L1 1 put k b; elect L0; phase1 L0 A0 A1 A2; \
+             phase2 L0 A0 A1; wipe A0; elect L1; phase1 L1 {earlier}; deliver L1>{last}"
+        );
+        let mut run = Run::after_unchecked(&format!("cluster: (acceptors: {acceptors})"), &script);
+        let narration = run.narrate(&notation(), &format!("deliver {last}>L1"));
+        let expected = format!("{reporter} reported ⟨0.0, 1, A⟩.");
+        assert!(narration.ends_with(&expected), "{narration}");
+    }
 }
 
 #[test]
