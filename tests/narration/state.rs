@@ -190,6 +190,44 @@ fn log_grid_distinguishes_proposed_decided_and_performed() {
     assert_eq!(grid.rows[0].cells, [Performed(A), Performed(B), Empty]);
 }
 
+/// Returns a run in which R0 performs A, and then loses its `field` in a crash.
+fn replica_loses(field: &str) -> Run {
+    let script = format!(
+        "option stable -replica.{field}; elect L0; submit C0 append k x; deliver all; restart R0"
+    );
+    Run::after_unchecked("cluster: (replicas: 1, leaders: 1)", &script)
+}
+
+#[test]
+fn log_grid_shows_no_gap_where_a_replica_has_forgotten_its_position() {
+    let grid = LogGrid::new(&replica_loses("slot_out").state, Slot(1), 1);
+    assert_eq!(grid.rows[0].cells, [LogCell::Repeated(A)]);
+}
+
+#[test]
+fn wrong_log_is_described_by_what_the_replica_has_lost() {
+    for (field, expected) in [
+        (
+            "slot_out",
+            "R0 has forgotten its position in the log, and will perform A again.",
+        ),
+        (
+            "app",
+            "R0 has lost the effect of A, but has moved past its slot.",
+        ),
+        (
+            "decisions",
+            "R0 has forgotten decisions that it has performed.",
+        ),
+    ] {
+        let state = replica_loses(field).state;
+        let mut violations = state.monitor.violations().into_iter();
+        let wrong_log = violations.find(|it| it.invariant() == Invariant::PerformedInOrder);
+        let text = describe_violation(&notation(), &state.world, &wrong_log.unwrap());
+        assert_eq!(text, expected);
+    }
+}
+
 #[test]
 fn log_grid_scrolls_with_the_slowest_running_replica() {
     let mut run = two_slots_in_phase_2();
