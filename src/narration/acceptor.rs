@@ -166,7 +166,7 @@ impl AcceptorStepNarrator<'_> {
 
 listing!(
     LISTING,
-    Some("Acceptor (our replies also name the request)"),
+    Some("Acceptor (we add `to b`, and draw it only in a rejection)"),
     ON_P1A = header("on p1a(b):"),
     P1A_CHECK = line("  if b > ballot_num: ballot_num := b"),
     SEND_P1B = line("  send p1b(ballot_num, accepted, to b)"),
