@@ -137,11 +137,20 @@ fn what_if_keeps_the_boxes_and_their_fields() {
 }
 
 #[test]
-fn preempting_the_leader_of_a_slide_still_gets_its_command_decided() {
+fn preempting_the_leader_of_a_slide_still_gets_a_command_decided() {
     let mut session = slides();
-    for slide in ["31", "32", "35", "36"] {
+    // With only one vote, A can lose its slot to B, which L1 wants.
+    let (only_a, either) = (&["log: [A]"][..], &["log: [A]", "log: [B]"][..]);
+    for (slide, logs) in [
+        ("31", only_a),
+        ("32", either),
+        ("35", either),
+        ("36", only_a),
+    ] {
         session.enter("j", slide).press("p enter");
-        session.press_until("space", 60, |it| it.text().contains("log: [A]"));
+        session.press_until("space", 60, |it| {
+            logs.iter().any(|log| it.text().contains(log))
+        });
         assert!(session.is_active(1), "slide {slide}");
         session.press("q");
     }
@@ -194,6 +203,17 @@ fn slide_38_breaks_agreement() {
     assert_on_slide(&mut slides(), 38, |frame| {
         frame.to_string().contains("both A and B are chosen")
     });
+}
+
+#[test]
+fn deck_ends_with_its_conclusion_alone_on_the_screen() {
+    let mut session = slides();
+    session.enter("j", "39");
+    session.press_until("page-down", 5, |it| it.text().contains("Yes."));
+    session
+        .shows("Availability")
+        .does_not_show("┼")
+        .does_not_show("L0");
 }
 
 #[test]
