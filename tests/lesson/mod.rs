@@ -3,6 +3,7 @@
 mod faq;
 mod lint;
 mod readme;
+mod rules_matter;
 mod slides;
 mod stages;
 mod task_search;

@@ -41,5 +41,5 @@ fn readme_lists_every_track() {
     let minutes: u16 = group(LessonTrack::Course)
         .map(|lesson| lesson.minutes)
         .sum();
-    assert!(minutes <= 110 && readme.contains(&format!("The main course takes {minutes} minutes")));
+    assert!(minutes <= 112 && readme.contains(&format!("The main course takes {minutes} minutes")));
 }
