@@ -119,6 +119,28 @@ fn crashing_the_leader_on_slide_32_leads_to_a_takeover() {
     session.press_until("space", 40, |it| it.text().contains("Replica R0"));
 }
 
+/// Follows the speaker notes of slide 32.
+#[test]
+fn b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
+    for (is_p1a_dropped, log) in [(true, "log: [B]"), (false, "log: [A]")] {
+        let mut session = slides();
+        session.enter("j", "32").press("space");
+        session.press("d enter d enter c L 0");
+        session.press_until("space", 5, |it| it.text().contains("PHASE 1"));
+        if is_p1a_dropped {
+            session.press("d enter").shows("p1a(0.1) from L1 to A0");
+        }
+        session.press_until("space", 30, |it| it.text().contains(log));
+    }
+}
+
+#[test]
+fn preempting_the_leader_on_slide_36_gives_a_rejection_within_12_presses() {
+    let mut session = slides();
+    session.enter("j", "36").press("p enter");
+    session.press_until("space", 11, |it| it.text().contains(" rejects "));
+}
+
 #[test]
 fn what_if_keeps_the_boxes_and_their_fields() {
     let mut session = slides();
