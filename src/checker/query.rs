@@ -27,7 +27,7 @@ impl Goal {
         match self {
             Self::Predicate(predicate) => predicate.holds_in(world, history),
             Self::AgreementViolated => violates_agreement(world, history),
-            Self::HighestPValues(wanted) => wanted.match_in(world).is_some(),
+            Self::HighestPValues(wanted) => wanted.holds_in(world),
         }
     }
 

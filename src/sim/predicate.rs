@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::str::FromStr;
 
+use itertools::Itertools;
 use ron::value::RawValue;
 use serde::de::{Error as _, Unexpected};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -202,51 +203,54 @@ impl Predicate {
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HighestPValues {
     /// The ballot and command of each acceptor's highest pvalue for the first slot, or `None` if it
-    /// is to have none. An acceptor that is left out may have any.
+    /// is to have none. An acceptor that is left out may have any. The commands need not exist yet.
     pub by_acceptor: BTreeMap<AcceptorId, Option<(Ballot, CommandId)>>,
-    /// The first command that didn't exist when the question was asked. It and the later ones are
-    /// placeholders: each stands for a different new command, whichever id that command gets.
-    pub first_new_command: CommandId,
 }
 
 impl HighestPValues {
-    /// If `world` is in this state, returns the command that each one in the question stands for.
-    pub fn match_in(&self, world: &World) -> Option<BTreeMap<CommandId, CommandId>> {
-        self.match_where(world, |_| true)
+    /// Returns `true` if the acceptors of `world` are in this state.
+    pub fn holds_in(&self, world: &World) -> bool {
+        self.holds_where(world, |_| true)
     }
 
-    /// Like [`Self::match_in`], but only for the acceptors whose wanted ballot `is_checked`.
-    pub(crate) fn match_where(
+    /// Like [`Self::holds_in`], but only for the acceptors whose wanted ballot `is_checked`.
+    pub(crate) fn holds_where(
         &self,
         world: &World,
         is_checked: impl Fn(Option<Ballot>) -> bool,
-    ) -> Option<BTreeMap<CommandId, CommandId>> {
-        let first_slot = PValue::range_for_slot(world.context().options.first_slot);
-        let mut commands = BTreeMap::new();
-        for (&id, &wanted) in &self.by_acceptor {
-            let ballot = wanted.map(|(ballot, _)| ballot);
-            if !is_checked(ballot) {
-                continue;
-            }
-            let accepted = &world.acceptor(id)?.state.accepted;
-            let highest = accepted.range(first_slot.clone()).next_back();
-            if highest.map(|pvalue| pvalue.ballot) != ballot {
-                return None;
-            }
-            if let Some(((_, named), &PValue { command, .. })) = wanted.zip(highest) {
-                let may_match = named == command || named.min(command) >= self.first_new_command;
-                if !may_match || *commands.entry(named).or_insert(command) != command {
-                    return None;
-                }
-            }
-        }
-        let distinct: BTreeSet<_> = commands.values().collect();
-        (distinct.len() == commands.len()).then_some(commands)
+    ) -> bool {
+        self.by_acceptor.iter().all(|(&acceptor, &wanted)| {
+            !is_checked(wanted.map(|(ballot, _)| ballot))
+                || Self::of_acceptor(world, acceptor) == wanted
+        })
     }
 
-    pub(crate) fn commands(&self) -> impl Iterator<Item = CommandId> {
+    /// Returns the ballot and command of the highest pvalue that `acceptor` has for the first slot.
+    pub fn of_acceptor(world: &World, acceptor: AcceptorId) -> Option<(Ballot, CommandId)> {
+        let first_slot = PValue::range_for_slot(world.context().options.first_slot);
+        let accepted = &world.acceptor(acceptor)?.state.accepted;
+        let highest = accepted.range(first_slot).next_back()?;
+        Some((highest.ballot, highest.command))
+    }
+
+    /// Returns the votes that this state consists of, by ballot and then by acceptor.
+    pub(crate) fn votes(&self) -> Vec<(Ballot, AcceptorId, CommandId)> {
+        let votes = self.by_acceptor.iter().filter_map(|(&acceptor, &wanted)| {
+            wanted.map(|(ballot, command)| (ballot, acceptor, command))
+        });
+        votes.sorted().collect()
+    }
+
+    /// Returns the commands that the acceptors are to hold.
+    pub(crate) fn commands(&self) -> BTreeSet<CommandId> {
         let pvalues = self.by_acceptor.values().flatten();
-        pvalues.map(|&(_, command)| command)
+        pvalues.map(|&(_, command)| command).collect()
+    }
+
+    /// Returns a command that an acceptor is to hold with `ballot`, if there is one.
+    pub(crate) fn command_in(&self, ballot: Ballot) -> Option<CommandId> {
+        let mut pvalues = self.by_acceptor.values().flatten();
+        pvalues.find_map(|&(named, command)| (named == ballot).then_some(command))
     }
 }
 

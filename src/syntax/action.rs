@@ -13,7 +13,7 @@ use crate::protocol::{
     AcceptorId, Ballot, Bug, ClientId, LeaderId, Op, ProcessId, ProtocolOption, Slot, StableField,
 };
 use crate::sim::{
-    Action, ActionKind, ClientRequest, DirectProposal, Machine, NewOrExistingCommand, OptionChange,
+    Action, ActionKind, ClientRequest, CommandArgument, DirectProposal, Machine, OptionChange,
     Partition, SetChange, World,
 };
 
@@ -39,8 +39,8 @@ pub fn format_action(action: &Action, world: &World) -> String {
             slot,
             command,
         }) => match command {
-            NewOrExistingCommand::New(op) => format!("{verb} {leader} {slot} {op}"),
-            NewOrExistingCommand::Existing(id) => format!("{verb} {leader} {slot} {id}"),
+            CommandArgument::New(op) => format!("{verb} {leader} {slot} {op}"),
+            CommandArgument::Named(id) => format!("{verb} {leader} {slot} {id}"),
         },
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
             format!("{verb} {}", format_envelope(envelope, world))
@@ -153,8 +153,8 @@ fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Actio
         None => default_client(world),
     };
     Ok(match parse_op_or_command_id(lexer)? {
-        NewOrExistingCommand::New(op) => Action::Submit(client, op),
-        NewOrExistingCommand::Existing(command) => Action::Resubmit(client, command),
+        CommandArgument::New(op) => Action::Submit(client, op),
+        CommandArgument::Named(command) => Action::Resubmit(client, command),
     })
 }
 
@@ -190,15 +190,15 @@ fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, Act
 }
 
 /// Parses a new operation, or the uppercase letter of an existing command.
-fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<NewOrExistingCommand, ActionError> {
+fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<CommandArgument, ActionError> {
     let token = lexer.peek();
     let is_letters = !token.is_empty() && token.chars().all(|c| c.is_ascii_uppercase());
     if !is_letters || is_operation_name(token) {
-        return parse_op(lexer).map(NewOrExistingCommand::New);
+        return parse_op(lexer).map(CommandArgument::New);
     }
     lexer
         .expect_id("the letter of an earlier command, such as `A`")
-        .map(NewOrExistingCommand::Existing)
+        .map(CommandArgument::Named)
 }
 
 fn is_operation_name(token: &str) -> bool {

@@ -26,7 +26,8 @@ pub fn format_predicate(predicate: &Predicate) -> String {
 /// # Errors
 ///
 /// Returns an [`ActionError`] that ends with an example if `text` is malformed, lists an acceptor
-/// twice, or names an acceptor or a leader that `world` does not have.
+/// twice, or names an acceptor or a leader that `world` does not have, or a command that it can't
+/// create.
 pub fn parse_reach(
     text: &str,
     world: &World,
@@ -36,10 +37,7 @@ pub fn parse_reach(
         let example = reach_example(world.cluster());
         ActionError::new(format!("{error}. Example: {example}"))
     })?;
-    Ok(HighestPValues {
-        by_acceptor,
-        first_new_command: CommandId(world.context().commands.len() as u16),
-    })
+    Ok(HighestPValues { by_acceptor })
 }
 
 /// Returns a whole question that is valid in `cluster`.
@@ -92,7 +90,13 @@ fn parse_pvalue(
         let message = format!("the round of ballot {ballot} is above {MAX_ROUND}");
         return Err(ActionError::new(message));
     }
-    Ok(Some((ballot, parse_command(lexer, labels)?)))
+    let command = parse_command(lexer, labels)?;
+    if !world.may_propose_by_name(command) {
+        let next = CommandId(world.context().commands.len() as u16);
+        let message = format!("there is no command {command}, and the next new one is {next}");
+        return Err(ActionError::new(message));
+    }
+    Ok(Some((ballot, command)))
 }
 
 fn parse_command(lexer: &mut Lexer<'_>, labels: &[String]) -> Result<CommandId, ActionError> {

@@ -206,16 +206,27 @@ fn typed_question_gets_a_no_or_a_run() {
     session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
     let yes = answer(&session);
     assert!(yes.starts_with("Yes, in 20 steps") && yes.contains(HANDED));
-    let acceptors = session.press("end").world().acceptors().iter();
-    let highest = acceptors.map(|acceptor| *acceptor.state.accepted.last().unwrap());
-    let highest = highest.map(|pvalue| format!("{} {}", pvalue.ballot, pvalue.command));
-    assert_eq!(highest.collect::<Vec<_>>(), ["1.0 A", "2.1 B", "3.2 A"]);
+    let highest = highest_pvalues(session.press("end"));
+    assert_eq!(highest, ["1.0 A", "2.1 B", "3.2 A"]);
 }
 
 #[test]
-fn answer_says_what_new_commands_are_called() {
-    let answer = answer(sandbox().enter(":", "reach a0 0.1 x, a1 0.0 y"));
-    assert!(answer.ends_with("Your X is called B. Your Y is called A."));
+fn run_uses_the_letters_of_the_question() {
+    for (question, expected) in [
+        ("A0 0.0 B, A1 0.1 A", ["0.0 B", "0.1 A"]),
+        ("a0 0.1 x, a1 0.0 y", ["0.1 X", "0.0 Y"]),
+    ] {
+        let mut session = sandbox();
+        session.enter(":", &format!("reach {question}"));
+        assert_eq!(highest_pvalues(session.press("end")), expected);
+    }
+}
+
+fn highest_pvalues(session: &Session) -> Vec<String> {
+    let acceptors = session.world().acceptors().iter();
+    let highest = acceptors.filter_map(|acceptor| acceptor.state.accepted.last());
+    let texts = highest.map(|pvalue| format!("{} {}", pvalue.ballot, pvalue.command));
+    texts.collect()
 }
 
 /// Types `question` in a run whose commands have `labels`, and returns the whole reply.
@@ -246,10 +257,9 @@ fn question_may_name_a_command_by_its_label() {
 }
 
 #[test]
-fn question_marks_the_commands_that_it_takes_to_be_new() {
-    let reply = reach_with_labels(&["Ann", "Bob"], "A0 0.0 An, A1 0.0 Bob, A2 0.0 Bob");
-    let question = "A0 0.0 AN (a new command), A1 0.0 Bob (a new command), A2 0.0 Bob? No";
-    assert!(reply.contains(question), "{reply}");
+fn mistyped_label_is_not_taken_for_a_new_command() {
+    let reply = reach_with_labels(&["Ann", "Bob"], "A0 0.0 An, A1 0.0 Bob");
+    assert!(reply.starts_with("there is no command AN"), "{reply}");
 }
 
 #[test]

@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
 use paxoscope::checker::{BallotSearch, Goal, SearchOutcome, SortedRun};
-use paxoscope::protocol::{Ballot, Bug, CommandId, MessageKind, Op, PValue, Slot};
+use paxoscope::protocol::{Ballot, Bug, CommandId, MessageKind, Op, Slot};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, ActionKind, DirectProposal, HighestPValues, Machine, NewOrExistingCommand, Pattern,
+    Action, ActionKind, CommandArgument, DirectProposal, HighestPValues, Machine, Pattern,
     Predicate, State, World,
 };
 use paxoscope::syntax::{Scenario, format_action, parse_actions, parse_reach, parse_ron};
@@ -121,12 +121,12 @@ fn ballot_too_high_to_pick_makes_the_search_inconclusive() {
 }
 
 #[test]
-fn goal_that_depends_on_the_id_of_a_future_command_is_not_supported() {
-    let (fresh, later) = (state_after("", ""), state_after("", "put k a; put k b"));
+fn goal_may_name_a_command_that_does_not_exist_yet() {
+    let start = state_after("", "");
     let chosen = Goal::Predicate(parse_ron("goal", "Chosen(1, B)").unwrap());
-    for goal in [chosen, reach(&later, "A0 0.0 B")] {
-        assert!(BallotSearch::new(&fresh, &goal, MAX_STEPS).is_none());
-        assert!(BallotSearch::new(&later, &goal, MAX_STEPS).is_some());
+    for goal in [chosen, reach(&start, "A0 0.0 Z")] {
+        let outcome = search(&start, &goal, MAX_STEPS);
+        assert!(matches!(outcome, SearchOutcome::Found { .. }), "{goal:?}");
     }
 }
 
@@ -243,8 +243,8 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
         }
         if kind == ActionKind::Propose {
             let known = (0..world.context().commands.len().min(2) as u16).map(CommandId);
-            let commands = known.map(NewOrExistingCommand::Existing);
-            for command in commands.chain([NewOrExistingCommand::New(Op::Noop)]) {
+            let commands = known.map(CommandArgument::Named);
+            for command in commands.chain([CommandArgument::New(Op::Noop)]) {
                 let slot = Slot(1);
                 actions.push(Action::Propose(DirectProposal {
                     leader,
@@ -311,24 +311,16 @@ fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
 /// Returns the goals that `end` satisfies. The first describes all its acceptors.
 fn goals_reached_in(end: &State, start: &State) -> Vec<Goal> {
     let world = &end.world;
-    let first_new_command = CommandId(start.world.context().commands.len() as u16);
-    let acceptors = world.cluster().acceptors().zip(world.acceptors());
-    let by_acceptor = acceptors.map(|(id, acceptor)| {
-        let mut pvalues = acceptor
-            .state
-            .accepted
-            .range(PValue::range_for_slot(Slot(1)));
-        (id, pvalues.next_back().map(|it| (it.ballot, it.command)))
-    });
-    let mut goals = vec![Goal::HighestPValues(HighestPValues {
-        by_acceptor: by_acceptor.collect(),
-        first_new_command,
-    })];
+    let acceptors = world.cluster().acceptors();
+    let by_acceptor = acceptors.map(|id| (id, HighestPValues::of_acceptor(world, id)));
+    let by_acceptor = by_acceptor.collect();
+    let mut goals = vec![Goal::HighestPValues(HighestPValues { by_acceptor })];
     let mut predicates = Vec::new();
     for leader in world.cluster().leaders() {
         predicates.push(Predicate::Active(Pattern::Exact(leader)));
     }
-    for command in (0..first_new_command.0).map(|id| Pattern::Exact(CommandId(id))) {
+    let commands = start.world.context().commands.len() as u16;
+    for command in (0..commands).map(|id| Pattern::Exact(CommandId(id))) {
         let chosen = |slot| Predicate::Chosen(Pattern::Exact(Slot(slot)), command.clone());
         predicates.extend([1, 2].map(chosen));
     }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use paxoscope::protocol::{CommandId, LeaderId, Op, ProtocolOption};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, ActionKind, ClientRequest, DirectProposal, Envelope, Machine, NewOrExistingCommand,
+    Action, ActionKind, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine,
     OptionChange, Partition, Setup, State, World,
 };
 
@@ -205,7 +205,7 @@ impl Schedule {
             Action::Propose(DirectProposal {
                 leader,
                 slot,
-                command: NewOrExistingCommand::New(Op::Noop),
+                command: CommandArgument::New(Op::Noop),
             })
         });
         self.pick_enabled(world, proposals)
