@@ -1,6 +1,6 @@
 //! The input and the result of a search.
 
-use crate::protocol::{Ballot, CommandId, OnDuplicateRequest, Replica};
+use crate::protocol::{Ballot, CommandId, OnDuplicateRequest, Replica, Slot};
 use crate::sim::{
     Action, ActionKind, Event, HighestPValues, History, NotEnabled, Pattern, Predicate, State,
     World, violates_agreement,
@@ -47,16 +47,34 @@ impl Goal {
                 && !replica.requests.contains(&command)
                 && !replica.proposals.values().any(|&it| it == command)
         };
-        let mut commanders = start.history().commander_counts_in_slot(slot);
-        let mut leaders = world.leaders().iter();
-        let mut messages = world.network().all_copies().map(|it| &it.message);
-        let is_proposed = commanders.any(|(pvalue, _)| pvalue.command == command)
-            || leaders.any(|leader| leader.state.proposals.get(&slot) == Some(&command))
-            || messages.any(|it| it.slot() == Some(slot) && it.command() == Some(command));
         let is_performed = context.is_correct_paxos()
             && context.options.duplicate_request == OnDuplicateRequest::Answer
             && world.replicas().iter().all(|it| is_done(&it.state));
-        (is_performed && !is_proposed).then_some(command)
+        (is_performed && !is_proposed(start, slot, command)).then_some(command)
+    }
+
+    /// Returns `true` if the goal needs a command that has yet to be proposed, and no replica can
+    /// reach a leader. A [`BallotSearch`](super::BallotSearch) can't tell this either.
+    pub(super) fn lacks_replica(&self, start: &State) -> bool {
+        let world = &start.world;
+        if world
+            .cluster()
+            .leaders()
+            .any(|it| world.hears_a_replica(it))
+        {
+            return false;
+        }
+        match self {
+            Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command))) => {
+                !is_proposed(start, *slot, *command)
+            }
+            Self::HighestPValues(wanted) => {
+                let slot = world.context().options.first_slot;
+                let mut commands = wanted.commands().into_iter();
+                commands.any(|command| !is_proposed(start, slot, command))
+            }
+            Self::Predicate(_) | Self::AgreementViolated => false,
+        }
     }
 
     /// Returns the ballots in which [`Self::HighestPValues`] needs votes.
@@ -75,6 +93,16 @@ impl Goal {
             Self::AgreementViolated | Self::HighestPValues(_) => Vec::new(),
         }
     }
+}
+
+/// Returns `true` if a leader may propose `command` for `slot` without hearing from a replica again.
+fn is_proposed(state: &State, slot: Slot, command: CommandId) -> bool {
+    let mut pvalues = state.history().proposals_in_slot(slot);
+    let mut leaders = state.world.leaders().iter();
+    let mut messages = state.world.network().all_copies().map(|it| &it.message);
+    pvalues.any(|pvalue| pvalue.command == command)
+        || leaders.any(|leader| leader.state.proposals.get(&slot) == Some(&command))
+        || messages.any(|it| it.slot() == Some(slot) && it.command() == Some(command))
 }
 
 fn leaf_predicates(predicate: &Predicate) -> Vec<&Predicate> {

@@ -116,6 +116,11 @@ impl Quorum {
         self.size
     }
 
+    /// Returns the number of members that it can do without. For a majority of `2f + 1`, that is `f`.
+    pub const fn spare(self) -> usize {
+        self.members.count().saturating_sub(self.size)
+    }
+
     /// Returns the members that have replied.
     pub const fn replies(self) -> AcceptorSet {
         self.replies

@@ -233,10 +233,16 @@ impl HighestPValues {
         Some((highest.ballot, highest.command))
     }
 
-    /// Returns the votes that this state consists of, by ballot and then by acceptor.
-    pub(crate) fn votes(&self) -> Vec<(Ballot, AcceptorId, CommandId)> {
+    /// Returns the votes that this state consists of, in order. `slot` is the first slot.
+    pub(crate) fn votes(&self, slot: Slot) -> Vec<(PValue, AcceptorId)> {
         let votes = self.by_acceptor.iter().filter_map(|(&acceptor, &wanted)| {
-            wanted.map(|(ballot, command)| (ballot, acceptor, command))
+            let (ballot, command) = wanted?;
+            let pvalue = PValue {
+                slot,
+                ballot,
+                command,
+            };
+            Some((pvalue, acceptor))
         });
         votes.sorted().collect()
     }

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use itertools::Itertools;
 use paxoscope::app::{Key, Session as AppSession};
 use paxoscope::narration::ViewOptions;
 use paxoscope::protocol::{Cluster, CommandId, Slot};
@@ -13,9 +14,8 @@ use crate::common::screen::Session;
 
 use super::fixtures::{sandbox, sandbox_after};
 
-const NO: &str =
-    "No, in any order of messages and with any number of elections, but without reconfiguration.";
-const HANDED: &str = "hands a leader a command directly";
+const NO: &str = "No. No order of messages and elections leads from here to";
+const HANDED: &str = "handed their commands directly";
 
 /// Chooses A for slot 1 at A0 and A1, while B is still on its way to the replicas.
 const A_IS_CHOSEN: &str = "put k1 v1; put k1 v2; deliver C0>R0 request(A); deliver R0>L0; \
@@ -37,11 +37,8 @@ fn ask(session: &mut Session, goal: &str) -> String {
 }
 
 fn answer(session: &Session) -> String {
-    let Some(notice) = &session.app.notice else {
-        return session.run_tree().caption().unwrap().to_owned();
-    };
-    let answer = notice.split_once("? ").map_or(&notice[..], |it| it.1);
-    answer.to_owned()
+    let notice = session.app.notice.as_deref();
+    notice.or(session.run_tree().caption()).unwrap().to_owned()
 }
 
 #[track_caller]
@@ -116,18 +113,46 @@ fn run_that_hands_a_leader_a_command_says_so() {
 
 #[test]
 fn repeated_request_is_not_suggested_if_replicas_cache_results() {
-    let session = sandbox_after("put k v; elect L0; deliver all");
-    assert_answer(
-        session.run_tree(),
-        "A is chosen for slot 2",
-        "No: every replica has performed A",
-    );
+    for faults in ["wait", "crash A0; crash A1"] {
+        let session = sandbox_after(&format!("put k v; elect L0; deliver all; {faults}"));
+        let expected = "No. Every replica has performed A";
+        assert_answer(session.run_tree(), "A is chosen for slot 2", expected);
+    }
+}
+
+#[test]
+fn command_is_not_chosen_while_no_replica_can_propose_it() {
+    for (faults, expected) in [
+        (
+            "crash R0; crash R1; crash A2",
+            "No, not while R0 and R1 are down.",
+        ),
+        (
+            "partition C0 R0 R1 | L0 L1",
+            "No, not while the network is partitioned.",
+        ),
+        (
+            "partition R0 R1 L0 A0 | L1 A1 A2",
+            "Inconclusive. The search found a run, but",
+        ),
+        ("deliver C0>R0; crash R0; crash R1", "Yes"),
+    ] {
+        let session = sandbox_after(&format!("put k v; {faults}"));
+        assert_answer(session.run_tree(), "A is chosen for slot 1", expected);
+    }
 }
 
 #[test]
 fn answer_names_the_faults_that_prevent_a_quorum() {
     for (faults, condition) in [
-        ("crash A1; crash R1; crash A2", "A1 and A2 are down"),
+        (
+            "crash A1; crash R1; crash L0; crash A2",
+            "A1 and A2 are down",
+        ),
+        (
+            "crash A1; crash A2; partition C0 | R1",
+            "A1 and A2 are down",
+        ),
         (
             "partition L0 L1 R0 R1 A0 | A1 A2",
             "the network is partitioned",
@@ -135,7 +160,7 @@ fn answer_names_the_faults_that_prevent_a_quorum() {
     ] {
         let session = sandbox_after(&format!("put k1 v1; put k2 v2; {faults}"));
         for goal in ["L1 becomes active", "A is chosen for slot 1"] {
-            let expected = format!("Not while {condition}, in any order");
+            let expected = format!("No, not while {condition}. No order");
             assert_answer(session.run_tree(), goal, &expected);
         }
         // The faults are not the reason for this one.
@@ -160,7 +185,7 @@ fn sandbox_with_standby(acceptors: u8, leaders: u8, actions: &str) -> Session {
 fn no_says_that_it_does_not_cover_a_reconfiguration() {
     let mut session = sandbox_with_standby(3, 2, "partition L0 | A0 A1 A2");
     let answer = ask(&mut session, "L0 becomes active");
-    assert!(answer.starts_with("Not while") && answer.ends_with("without reconfiguration."));
+    assert!(answer.starts_with("No, not while") && answer.ends_with("no acceptor is replaced."));
     session.enter(":", "reconfigure A3; elect L1; deliver all");
     session.enter(":", "noop; noop; noop; noop; noop; deliver all");
     assert!(session.enter(":", "elect L0 5.0; deliver all").is_active(0));
@@ -202,12 +227,72 @@ fn three_leaders() -> Session {
 fn typed_question_gets_a_no_or_a_run() {
     let mut session = three_leaders();
     session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 C");
-    assert_eq!(answer(&session), NO);
+    assert!(answer(&session).starts_with("No. A leader can bring in a new command only if"));
     session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
     let yes = answer(&session);
-    assert!(yes.starts_with("Yes, in 20 steps") && yes.contains(HANDED));
+    assert!(
+        yes.starts_with("Yes, that state can be reached in 20 steps") && yes.contains(HANDED),
+        "{yes}"
+    );
     let highest = highest_pvalues(session.press("end"));
     assert_eq!(highest, ["1.0 A", "2.1 B", "3.2 A"]);
+}
+
+/// Types `question` after `actions`, and returns the verdict, all of which must fit on the screen.
+fn verdict(acceptors: u8, actions: &str, question: &str) -> String {
+    let mut session = Session::sandbox(Cluster {
+        acceptors,
+        standby: u8::from(actions.contains("A3")),
+        ..Cluster::default()
+    });
+    session.resize(80, 24).enter(":", actions);
+    let verdict = answer(session.enter(":", &format!("reach {question}")));
+    let screen = session.text().split_whitespace().join(" ");
+    assert!(screen.contains(&verdict), "{verdict}\n{}", session.text());
+    verdict
+}
+
+#[test]
+fn verdicts_give_their_reasons() {
+    let voted = "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0";
+    let cases = [
+        (3, "wait", "A0 0.0 A, A1 0.0 A, A2 0.1 B"),
+        (3, "wait", "A0 0.0 A, A1 0.0 B"),
+        (4, "wait", "A0 0.0 A, A1 0.0 A, A2 0.1 B"),
+        (3, "wait", "A0 0.0 A, A1 0.1 A, A2 1.0 B"),
+        (3, "wait", "A0 0.0 A, A1 2.1 B, A2 5.0 C"),
+        (5, "wait", "A0 3.0 A, A1 3.0 A, A2 3.0 A, A3 4.1 B"),
+        (5, "wait", "A0 3.0 A, A1 3.0 B"),
+        (5, "wait", "A0 0.0 A, A1 0.0 A, A2 2.1 B, A3 4.0 C"),
+        (
+            7,
+            "wait",
+            "A0 0.0 A, A1 0.1 A, A2 3.0 B, A3 5.1 C, A4 9.0 D",
+        ),
+        (3, "restart A3", "A3 0.0 A"),
+        (3, voted, "A0 none"),
+        (3, voted, "A1 0.0 B"),
+        (3, "elect L1; phase1 L1 A1", "A1 0.0 A"),
+        (3, "elect L1; phase1 L1 A0 A1", "A2 0.0 A"),
+        (3, "elect L0; elect L0", "A0 0.0 A"),
+        (3, "propose L0 1 A; elect L0", "A0 0.0 B"),
+        (
+            3,
+            &format!("{voted}; elect L0; deliver L0>A2 p1a(1.0)"),
+            "A1 0.1 B",
+        ),
+        (3, "wait", "A0 0.0 A, A1 1.0 A, A2 1.1 B"),
+        (3, "wait", "A0 0.0 A, A1 0.1 A, A2 none"),
+        (3, "wait", "A0 0.0 A, A1 none, A2 none"),
+        (3, "wait", "A0 0.0 A, A1 none"),
+        (3, "crash L1", "A0 0.0 A, A1 1.0 B, A2 1.0 B"),
+        (3, "crash L1; crash A2", "A0 0.1 A"),
+    ];
+    let mut answers = cases.into_iter().map(|(acceptors, actions, question)| {
+        let verdict = verdict(acceptors, actions, question);
+        format!("{acceptors} acceptors: {actions}; reach {question}\n{verdict}\n")
+    });
+    insta::assert_snapshot!(answers.join("\n"));
 }
 
 #[test]
@@ -249,8 +334,12 @@ fn question_may_name_a_command_by_its_label() {
         ("Émile pays", "émile pays"),
     ] {
         let reply = reach_with_labels(&[label, "Bob"], &format!("A0 0.0 {typed}, a2 NONE"));
-        let expected = format!("A0 0.0 {label}, A2 none? Yes: that is already the case.");
-        assert!(reply.ends_with(&expected), "{reply}");
+        assert_eq!(reply, "Yes, that is already the case.");
+        let reply = reach_with_labels(&[label, "Bob"], "A2 0.1 Bob");
+        assert!(
+            reply.contains(&format!("propose {label}, not Bob")),
+            "{reply}"
+        );
     }
     let ambiguous = reach_with_labels(&["x", "X"], "A0 0.0 x");
     assert!(ambiguous.starts_with("expected the name of only one command"));

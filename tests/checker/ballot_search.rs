@@ -23,7 +23,7 @@ const MAX_STEPS: usize = if cfg!(debug_assertions) {
     100_000
 };
 
-fn state_after(fields: &str, actions: &str) -> State {
+pub(super) fn state_after(fields: &str, actions: &str) -> State {
     let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
     let mut state = State::new(&scenario.setup().unwrap()).unwrap();
     for line in actions.split_terminator(';') {
@@ -34,7 +34,7 @@ fn state_after(fields: &str, actions: &str) -> State {
     state
 }
 
-fn reach(start: &State, question: &str) -> Goal {
+pub(super) fn reach(start: &State, question: &str) -> Goal {
     Goal::HighestPValues(parse_reach(question, &start.world, &[]).unwrap())
 }
 
@@ -265,7 +265,7 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
 ///
 /// A uniform choice seldom gets a vote through, so most steps deliver a message of the highest
 /// ballot, and a `p2a` is often followed by an election, which leaves its vote in the minority.
-fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
+pub(super) fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
     use ActionKind::{Deliver, Drop, Duplicate, Elect, Propose, Resend, Restart, Submit};
     const ANY: &[ActionKind] = &[
         Deliver, Deliver, Drop, Drop, Duplicate, Propose, Submit, Resend, Restart,

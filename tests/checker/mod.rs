@@ -4,6 +4,7 @@ mod ballot_search;
 mod differential;
 mod invariant_search;
 mod random_case;
+mod reasons;
 mod search;
 pub(crate) mod stateright_model;
 mod unreachable;

@@ -191,6 +191,10 @@ fn model_checker_answers_one_question_after_another() {
     let lines = "reach A0 0.0 A, A1 0.0 B\nreach A0 0.2 A\nesc\nreach A0 0.0 A\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
-        &["No, in any order", "there is no L2", "Yes, in 7 steps"],
+        &[
+            "No. A ballot has only one command",
+            "there is no L2",
+            "Yes, that state can be reached in 7 steps",
+        ],
     );
 }

@@ -88,7 +88,7 @@ fn invalid_proposals_are_rejected() {
     assert!(error(&world, "propose L1 1 Noop").contains("L1"));
     assert!(error(&world, "propose L0 0 Noop").contains("slot 0"));
     assert!(error(&world, "propose L0 4294967295 Noop").contains("slot 4294967295"));
-    assert!(error(&world, "propose L0 1 A").contains('A'));
+    assert!(error(&world, "propose L0 1 AA").contains("AA was never requested"));
 
     let reconfiguring = world_after(r#"(format: 1, actions: ["reconfigure A0"])"#);
     assert!(error(&reconfiguring, "propose L0 1 Noop").contains("reconfiguration"));

@@ -1,0 +1,555 @@
+//! The answers that need no search: a reason is never false, and a planned run is real.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::{Range, RangeInclusive};
+
+use itertools::Itertools;
+use paxoscope::checker::{
+    Answer, BallotSearch, Goal, Inquiry, NextProposal, Reason, SearchOutcome, Stretch,
+};
+use paxoscope::protocol::{
+    AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, Message, PValue, Phase,
+    Slot,
+};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{Action, ActionKind, HighestPValues, State};
+use paxoscope::syntax::parse_actions;
+
+use super::ballot_search::{reach, state_after, wander};
+use super::env_or;
+use crate::rounds;
+
+const SLOT: Slot = Slot(1);
+
+/// A question, and the text that reproduces it.
+struct Case {
+    start: State,
+    wanted: HighestPValues,
+    is_initial: bool,
+    description: String,
+}
+
+/// Asks about the initial state if `seed` is even, and otherwise about the end of a random run.
+fn random_case(seed: u64, acceptors: RangeInclusive<usize>) -> Case {
+    let rng = &mut Rng::new(seed);
+    let acceptors = *rng.pick(&Vec::from_iter(acceptors)).unwrap();
+    let mut options = Vec::new();
+    for (variant, one_in) in [
+        ("p2a: at_least", 2),
+        ("on_preempted: rescout", 6),
+        ("lower_p2b: exit", 6),
+        ("start: run", 6),
+        ("local: stepped", 4),
+        ("state_reduction: true", 6),
+    ] {
+        if rng.next_below(one_in) == 0 {
+            options.push(variant.to_owned());
+        }
+    }
+    if rng.next_below(3) == 0 {
+        for phase in [1, 2] {
+            let size = 1 + rng.next_below(acceptors);
+            options.push(format!("phase{phase}_quorum: {size}"));
+        }
+    }
+    let cluster = match rng.pick(&[0, 1, 2, 2, 2, 3, 3]).unwrap() {
+        0 => format!("servers: {acceptors}"),
+        leaders => format!("acceptors: {acceptors}, leaders: {leaders}, replicas: 1"),
+    };
+    let fields = format!("cluster: ({cluster}), options: ({})", options.join(", "));
+    let mut start = state_after(&fields, "");
+    let is_initial = seed.is_multiple_of(2);
+    let steps = if is_initial { 0 } else { rng.next_below(50) };
+    let lines = wander(&mut start, steps, rng).join("; ");
+    let wanted = random_question(&start, rng);
+    Case {
+        description: format!("seed {seed}: {fields}, after {lines}\n{wanted:?}"),
+        start,
+        wanted,
+        is_initial,
+    }
+}
+
+/// Names a few ballots near the highest one in use. It seldom gives a ballot two commands or takes
+/// a vote back, because those reasons would crowd out the others.
+fn random_question(start: &State, rng: &mut Rng) -> HighestPValues {
+    let world = &start.world;
+    let leaders = world.leaders().iter();
+    let highest_round = leaders.map(|it| it.state.ballot_num.seqnum).max().unwrap();
+    let mut commands = BTreeMap::new();
+    for _ in 0..2 + rng.next_below(4) {
+        let ballot = Ballot {
+            seqnum: highest_round.saturating_sub(1) + rng.next_below(3) as u32,
+            leader: LeaderId(rng.next_below(world.leaders().len()) as u8),
+        };
+        commands.insert(ballot, CommandId(rng.next_below(3) as u16));
+    }
+    let pvalues = Vec::from_iter(commands);
+    let mut by_acceptor = BTreeMap::new();
+    for acceptor in world.cluster().acceptors() {
+        let current = HighestPValues::of_acceptor(world, acceptor);
+        let (ballot, command) = *rng.pick(&pvalues).unwrap();
+        let wanted = match rng.next_below(30) {
+            0 => Some((ballot, CommandId(3))),
+            1 => None,
+            2..=4 => continue,
+            5..=7 => current,
+            _ => current.max(Some((ballot, command))),
+        };
+        by_acceptor.insert(acceptor, wanted);
+    }
+    HighestPValues { by_acceptor }
+}
+
+/// Checks what a reason says, by listing ballots and quorums one by one.
+impl Case {
+    fn goal(&self) -> Goal {
+        Goal::HighestPValues(self.wanted.clone())
+    }
+
+    fn statements_hold(&self, reason: &Reason) -> bool {
+        let world = &self.start.world;
+        match *reason {
+            Reason::Performed(_) | Reason::Standby(_) => false,
+            Reason::TwoCommands([one, other]) => {
+                let differ = one.ballot == other.ballot && one.command != other.command;
+                differ && self.is_asked(one) && self.is_asked(other)
+            }
+            Reason::AlreadyProposed { proposed, asked } => {
+                let is_proposed = self.proposed_in(asked.ballot) == Some(proposed);
+                is_proposed && proposed != asked.command && self.is_asked(asked)
+            }
+            Reason::AlreadyVoted { acceptor, ballot } => {
+                let mut accepted = self.accepted_by(acceptor);
+                let wanted = self.wanted.by_acceptor[&acceptor];
+                accepted.any(|it| it.ballot == ballot) && wanted.map(|it| it.0) < Some(ballot)
+            }
+            Reason::AlreadyAdopted {
+                acceptor,
+                adopted,
+                asked,
+            } => {
+                let is_adopted = self.ballot_num(acceptor) == Some(adopted);
+                is_adopted && adopted > asked.ballot && self.has_yet_to_vote(acceptor, asked)
+            }
+            Reason::NoMoreP2a { acceptor, asked } => {
+                self.has_yet_to_vote(acceptor, asked) && self.gets_no_p2a(acceptor, asked)
+            }
+            Reason::Chosen {
+                chosen,
+                voters,
+                asked,
+            } => {
+                let phase2 = world.context().quorum(Phase::Two, Configuration::Initial);
+                voters.count() >= phase2.size()
+                    && voters.iter().all(|it| self.votes_of(it).contains(&chosen))
+                    && self.every_quorum_includes(voters)
+                    && (chosen.ballot < asked.ballot && chosen.command != asked.command)
+                    && self.is_asked(asked)
+            }
+            Reason::EveryQuorumReports { ref stretch, asked } => {
+                self.is_stretch(stretch)
+                    && self.every_quorum_includes(stretch.voters)
+                    && self.is_asked(asked)
+                    && *stretch.ballots.end() < asked.ballot
+                    && !stretch.commands.contains(&asked.command)
+            }
+            Reason::TooManyCommands(ref commands) => {
+                commands.iter().all(|&it| self.is_asked_above(None, it))
+                    && self.leaves_no_quorum(commands.len() - 1)
+            }
+            Reason::TooFewAcceptors {
+                ref stretch,
+                ref commands,
+            } => self.too_few_are_left(stretch, commands),
+            Reason::NoQuorumLeft { refusers, asked } => {
+                self.refuse(refusers, asked) && self.every_quorum_includes(refusers)
+            }
+            Reason::OwnProposal { proposal, asked } => self.must_propose_own(proposal, asked),
+        }
+    }
+
+    fn too_few_are_left(&self, stretch: &Stretch, commands: &BTreeSet<CommandId>) -> bool {
+        let votes_last = |voter| {
+            let wanted = self.wanted.by_acceptor[&voter];
+            wanted.is_some_and(|(ballot, _)| stretch.ballots.contains(&ballot))
+        };
+        let end = Some(*stretch.ballots.end());
+        self.is_stretch(stretch)
+            && stretch.voters.iter().all(votes_last)
+            && commands.is_disjoint(&stretch.commands)
+            && commands.iter().all(|&it| self.is_asked_above(end, it))
+            && self.leaves_no_quorum(stretch.voters.count() + commands.len() - 1)
+    }
+
+    fn must_propose_own(&self, proposal: CommandId, asked: PValue) -> bool {
+        let leader = &self.start.world.leader(asked.ballot.leader).unwrap().state;
+        let mut lower = self.ballots_below(asked.ballot);
+        (leader.has_scouted && leader.ballot_num == asked.ballot)
+            && leader.proposals.get(&SLOT) == Some(&proposal)
+            && (proposal != asked.command && self.is_asked(asked))
+            && lower.all(|ballot| !self.can_have(ballot, asked.command))
+    }
+
+    fn is_stretch(&self, stretch: &Stretch) -> bool {
+        let has_voted = |voter| {
+            let votes = self.votes_of(voter);
+            votes.iter().any(|it| stretch.ballots.contains(&it.ballot))
+        };
+        let end = *stretch.ballots.end();
+        let ballots = self.ballots_below(end).chain([end]);
+        let mut ballots = ballots.filter(|ballot| stretch.ballots.contains(ballot));
+        let is_known = |ballot| match self.command_of(ballot) {
+            Some(command) => stretch.commands.contains(&command),
+            None => self.is_closed(ballot),
+        };
+        stretch.voters.count() > 0 && stretch.voters.iter().all(has_voted) && ballots.all(is_known)
+    }
+
+    fn can_have(&self, ballot: Ballot, command: CommandId) -> bool {
+        match self.command_of(ballot) {
+            Some(known) => known == command,
+            None => !self.is_closed(ballot),
+        }
+    }
+
+    /// Whether the leader of `ballot` is not active in it, and does not become so with all help.
+    fn is_closed(&self, ballot: Ballot) -> bool {
+        let mut world = self.start.world.clone();
+        _ = world.apply(&Action::StartElectionWith(ballot));
+        _ = world.apply(&Action::Resend(ballot.leader.into()));
+        loop {
+            let leader = &world.leader(ballot.leader).unwrap().state;
+            if leader.active && leader.ballot_num == ballot {
+                return false;
+            }
+            let mut helpful = world.deliverable_messages().filter(|it| {
+                it.message.request_ballot() == Some(ballot) && !it.message.is_rejection()
+            });
+            let Some(next) = helpful.next().cloned() else {
+                return true;
+            };
+            drop(helpful);
+            world.apply(&Action::Deliver(next)).unwrap();
+        }
+    }
+
+    fn gets_no_p2a(&self, acceptor: AcceptorId, pvalue: PValue) -> bool {
+        let mut world = self.start.world.clone();
+        let resend = Action::Resend(pvalue.ballot.leader.into());
+        world.apply(&resend).unwrap();
+        let mut messages = world.network().all_copies();
+        !messages.any(|it| it.to == acceptor.into() && it.message == Message::P2a { pvalue })
+            && (self.proposed_in(pvalue.ballot).is_some() || self.is_closed(pvalue.ballot))
+    }
+
+    fn refuse(&self, refusers: AcceptorSet, asked: PValue) -> bool {
+        let promised = self.start.history().acceptors_that_promised(asked.ballot);
+        let refuses = |it| self.ballot_num(it) > Some(asked.ballot) && !promised.contains(it);
+        refusers.count() > 0 && refusers.iter().all(refuses) && self.is_asked(asked)
+    }
+
+    fn every_quorum_includes(&self, some: AcceptorSet) -> bool {
+        let quorums = phase1_quorums(&self.start);
+        quorums
+            .iter()
+            .all(|quorum| quorum.iter().any(|&it| some.contains(it)))
+    }
+
+    fn leaves_no_quorum(&self, missed: usize) -> bool {
+        self.start.world.acceptors().len() - missed < phase1_quorums(&self.start)[0].len()
+    }
+
+    fn ballots_below(&self, end: Ballot) -> impl Iterator<Item = Ballot> {
+        let leaders = Vec::from_iter(self.start.world.cluster().leaders());
+        let pairs = (0..=end.seqnum).cartesian_product(leaders);
+        let ballots = pairs.map(|(seqnum, leader)| Ballot { seqnum, leader });
+        ballots.filter(move |&ballot| ballot < end)
+    }
+
+    /// Returns the command of `ballot` in the run so far, or else in the question.
+    fn command_of(&self, ballot: Ballot) -> Option<CommandId> {
+        let mut asked = self.wanted.by_acceptor.values().flatten();
+        let asked = asked.find(|it| it.0 == ballot).map(|it| it.1);
+        self.proposed_in(ballot).or(asked)
+    }
+
+    fn proposed_in(&self, ballot: Ballot) -> Option<CommandId> {
+        let mut pvalues = self.start.history().proposals_in_slot(SLOT);
+        pvalues.find(|it| it.ballot == ballot).map(|it| it.command)
+    }
+
+    fn asked_of(&self, acceptor: AcceptorId) -> Option<PValue> {
+        let (ballot, command) = (*self.wanted.by_acceptor.get(&acceptor)?)?;
+        Some(PValue {
+            slot: SLOT,
+            ballot,
+            command,
+        })
+    }
+
+    fn is_asked(&self, pvalue: PValue) -> bool {
+        let mut acceptors = self.start.world.cluster().acceptors();
+        acceptors.any(|acceptor| self.asked_of(acceptor) == Some(pvalue))
+    }
+
+    fn is_asked_above(&self, ballot: Option<Ballot>, command: CommandId) -> bool {
+        let mut asked = self.wanted.by_acceptor.values().flatten();
+        asked.any(|it| Some(it.0) > ballot && it.1 == command)
+    }
+
+    fn has_yet_to_vote(&self, acceptor: AcceptorId, pvalue: PValue) -> bool {
+        self.asked_of(acceptor) == Some(pvalue) && !self.accepted_by(acceptor).contains(&pvalue)
+    }
+
+    fn accepted_by(&self, acceptor: AcceptorId) -> impl Iterator<Item = PValue> {
+        let votes = self.start.history().votes_in_slot(SLOT);
+        votes.filter_map(move |(&pvalue, voters)| voters.contains(acceptor).then_some(pvalue))
+    }
+
+    /// Returns the votes that `acceptor` has cast, and the one that it is asked for.
+    fn votes_of(&self, acceptor: AcceptorId) -> Vec<PValue> {
+        let accepted = self.accepted_by(acceptor);
+        accepted.chain(self.asked_of(acceptor)).collect()
+    }
+
+    fn ballot_num(&self, acceptor: AcceptorId) -> Option<Ballot> {
+        self.start
+            .world
+            .acceptor(acceptor)
+            .unwrap()
+            .state
+            .ballot_num
+    }
+}
+
+fn phase1_quorums(state: &State) -> Vec<Vec<AcceptorId>> {
+    let context = state.world.context();
+    let quorum = context.quorum(Phase::One, Configuration::Initial);
+    quorum
+        .members()
+        .iter()
+        .combinations(quorum.size())
+        .collect()
+}
+
+/// Returns the name of the variant of `reason`.
+fn kind_of(reason: &Reason) -> String {
+    let text = format!("{reason:?}");
+    text.chars()
+        .take_while(char::is_ascii_alphanumeric)
+        .collect()
+}
+
+/// Returns the run that an inquiry finds before it starts to search.
+fn planned_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
+    let Some(Answer::Yes(actions)) = Inquiry::new(start, goal).advance(0) else {
+        return None;
+    };
+    Some(actions)
+}
+
+fn end_of(start: &State, actions: &[Action]) -> State {
+    let mut state = start.clone();
+    for action in actions {
+        state.apply(action).unwrap();
+    }
+    state
+}
+
+fn restart_count(actions: &[Action]) -> usize {
+    let kinds = actions.iter().map(Action::kind);
+    kinds.filter(|&kind| kind == ActionKind::Restart).count()
+}
+
+#[test]
+fn every_statement_of_a_reason_is_true_of_the_state() {
+    let mut kinds = BTreeMap::new();
+    for seed in 0..rounds(2_000) {
+        let case = random_case(seed, 3..=5);
+        if let Some(reason) = Reason::find(&case.start, &case.goal()) {
+            let description = &case.description;
+            assert!(case.statements_hold(&reason), "{reason:?}\n{description}");
+            *kinds.entry(kind_of(&reason)).or_insert(0) += 1;
+        }
+    }
+    println!("{kinds:?}");
+    assert_eq!(kinds.len(), 11, "some reason was never given: {kinds:?}");
+}
+
+#[test]
+fn states_that_random_runs_reach_have_no_reason_against_them() {
+    for seed in 0..rounds(60) {
+        let rng = &mut Rng::new(seed);
+        let mut states = vec![random_case(seed, 3..=5).start];
+        let mut end = states[0].clone();
+        for _ in 0..20 {
+            wander(&mut end, 4, rng);
+            let acceptors = end.world.cluster().acceptors();
+            let highest = acceptors.map(|it| (it, HighestPValues::of_acceptor(&end.world, it)));
+            let by_acceptor = highest.collect();
+            let goal = Goal::HighestPValues(HighestPValues { by_acceptor });
+            states.push(end.clone());
+            for start in &states {
+                assert_eq!(Reason::find(start, &goal), None, "seed {seed}: {goal:?}");
+            }
+        }
+    }
+}
+
+/// How the search answered the questions from one kind of state.
+#[derive(Default, Debug)]
+struct Tally {
+    yes: u64,
+    planned: u64,
+    no: u64,
+    explained: u64,
+    inconclusive: u64,
+}
+
+/// Fails if a reason or a plan contradicts the search, or too few of its "no"s have a reason.
+fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max_steps: usize) {
+    let (mut initial, mut later) = (Tally::default(), Tally::default());
+    for seed in seeds {
+        let case = random_case(seed, acceptors.clone());
+        let (start, goal, description) = (&case.start, &case.goal(), &case.description);
+        let (reason, plan) = (Reason::find(start, goal), planned_run(start, goal));
+        let tally = if case.is_initial {
+            &mut initial
+        } else {
+            &mut later
+        };
+        let mut search = BallotSearch::new(start, goal, max_steps).unwrap();
+        match search.run_to_completion() {
+            SearchOutcome::Found { actions } => {
+                assert_eq!(reason, None, "{description}");
+                tally.yes += 1;
+                tally.planned += u64::from(plan.is_some());
+                if let Some(plan) = plan.filter(|_| case.is_initial) {
+                    assert!(
+                        restart_count(&plan) <= restart_count(&actions),
+                        "{description}"
+                    );
+                }
+            }
+            SearchOutcome::Exhausted => {
+                assert_eq!(plan, None, "{description}");
+                tally.no += 1;
+                tally.explained += u64::from(reason.is_some());
+            }
+            SearchOutcome::LimitReached => tally.inconclusive += 1,
+        }
+    }
+    println!("initial state: {initial:?}\nrandom runs: {later:?}");
+    assert!(100 * initial.planned >= 95 * initial.yes);
+    for tally in [initial, later] {
+        assert!(tally.yes > 0 && tally.no > tally.inconclusive, "{tally:?}");
+        assert!(100 * tally.explained >= 95 * tally.no, "{tally:?}");
+    }
+}
+
+#[test]
+fn reasons_and_plans_agree_with_the_search() {
+    compare_with_search(0..rounds(80), &(3..=3), 3_000);
+}
+
+/// Set `FIRST_SEED` and `CASES` in the environment to check other questions.
+#[test]
+#[ignore = "minutes with --release"]
+fn reasons_and_plans_agree_with_the_search_on_thousands_of_questions() {
+    let first = env_or("FIRST_SEED", 0);
+    compare_with_search(first..first + env_or("CASES", 3_000), &(3..=5), 100_000);
+}
+
+#[test]
+fn large_clusters_and_high_rounds_need_no_search() {
+    let start = state_after("cluster: (acceptors: 9, leaders: 3)", "");
+    for question in [
+        "A0 1.0 A, A1 2.1 B, A2 3.2 C, A3 4.0 D, A4 5.1 E, A5 6.2 A, A6 7.0 B, A7 8.1 C, A8 9.2 D",
+        "A0 999998.0 A, A1 999998.0 A, A2 999998.0 A, A3 999998.0 A, A4 1000000.2 B",
+    ] {
+        let goal = reach(&start, question);
+        let end = end_of(&start, &planned_run(&start, &goal).expect(question));
+        assert!(goal.is_reached_in(&end) && end.monitor.violations().is_empty());
+    }
+    let chosen = "A0 3.0 A, A1 3.0 A, A2 3.0 A, A3 3.0 A, A4 3.0 A, A5 1000000.1 B";
+    let reason = Reason::find(&start, &reach(&start, chosen));
+    assert!(matches!(reason, Some(Reason::Chosen { .. })));
+}
+
+#[test]
+fn lack_of_a_reason_is_not_taken_for_a_yes() {
+    let start = state_after("cluster: (acceptors: 5)", "");
+    let goal = reach(&start, "A0 0.0 A, A1 0.1 B, A2 1.1 C, A3 1.1 C, A4 2.0 A");
+    assert_eq!(Inquiry::new(&start, &goal).advance(0), None);
+}
+
+#[test]
+fn no_reason_is_given_once_a_disk_has_been_wiped() {
+    let chosen = "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1";
+    for (fault, has_reason) in [("restart A1", true), ("wipe A1", false)] {
+        let start = state_after("", &format!("{chosen}; {fault}"));
+        let answer = Inquiry::new(&start, &reach(&start, "A2 0.1 B")).run_to_completion();
+        assert_eq!(matches!(answer, Answer::No(Some(_))), has_reason);
+        assert_eq!(matches!(answer, Answer::Yes(_)), !has_reason);
+    }
+}
+
+#[test]
+fn leader_restarts_only_if_no_other_leader_can_bring_in_the_command() {
+    for (leaders, restarts) in [(1, 1), (2, 0)] {
+        let start = state_after(&format!("cluster: (leaders: {leaders})"), "");
+        let goal = reach(&start, "A0 0.0 A, A1 1.0 B");
+        let mut search = BallotSearch::new(&start, &goal, usize::MAX).unwrap();
+        let SearchOutcome::Found { actions } = search.run_to_completion() else {
+            panic!("the search found no run");
+        };
+        assert_eq!(restart_count(&actions), restarts);
+        assert_eq!(
+            restart_count(&planned_run(&start, &goal).unwrap()),
+            restarts
+        );
+    }
+}
+
+/// Returns what L0 must propose if it restarts and is elected by `quorum`.
+fn proposal_after_election(state: &State, quorum: &[AcceptorId]) -> Option<CommandId> {
+    let mut world = state.world.clone();
+    let machine = if world.cluster().is_colocated {
+        "S0"
+    } else {
+        "L0"
+    };
+    let quorum = quorum.iter().join(" ");
+    let lines =
+        format!("option local instant; restart {machine}; elect L0 99.0; phase1 L0 {quorum}");
+    for line in lines.split(';') {
+        for action in parse_actions(line, &world).unwrap() {
+            world.apply(&action).unwrap();
+        }
+    }
+    let leader = &world.leaders()[0].state;
+    assert!(leader.active);
+    leader.proposals.get(&SLOT).copied()
+}
+
+#[test]
+fn next_leader_may_propose_exactly_what_some_quorum_makes_it_propose() {
+    let mut checked = 0;
+    for seed in 0..rounds(100) {
+        let case = random_case(2 * seed, 3..=5);
+        let (start, goal) = (&case.start, &case.goal());
+        let Some((run, claim)) = planned_run(start, goal).zip(NextProposal::after(start, goal))
+        else {
+            continue;
+        };
+        let end = end_of(start, &run);
+        let quorums = phase1_quorums(start);
+        let proposals = quorums.iter().map(|it| proposal_after_election(&end, it));
+        let forced: Option<BTreeSet<_>> = proposals.collect();
+        let actual = forced.map_or(NextProposal::Any, NextProposal::OneOf);
+        assert_eq!(claim, actual, "{}", case.description);
+        checked += 1;
+    }
+    assert!(checked > 20);
+}
