@@ -40,7 +40,7 @@ impl BugFreeReplayPlan {
             run.apply(Action::SetOption(change)).ok()?;
         }
         run.clear_redo();
-        let mut actions = vec![faulty_step.action.with_disk_intact()];
+        let mut actions = vec![faulty_step.action.to_tolerated()];
         if let Action::Crash(machine) = faulty_step.action {
             // Only a restart shows what survived the crash.
             actions.push(Action::Restart(machine));
