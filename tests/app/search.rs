@@ -360,6 +360,23 @@ fn faq_screen_shows_the_typed_question_and_asks_its_example() {
 }
 
 #[test]
+fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
+    for verb in ["reach ", ":Reach ", ""] {
+        let mut session = sandbox();
+        session.enter("/", &format!("{verb}A0 0.0 A, A1 0.0 A, A2 0.1 B"));
+        assert!(answer(&session).starts_with("No. A is chosen"), "{verb}");
+    }
+    let mut session = sandbox();
+    session.enter("/", "reach A0 0.0 A, A1 0.7 B");
+    session.shows("no L7").shows(": reach A0 0.0 A, A1 0.7 B");
+    for text in ["reach consensus", "A0 crashes"] {
+        let mut session = sandbox();
+        session.press("/").app.paste(text);
+        session.redraw().does_not_show("asks the model checker");
+    }
+}
+
+#[test]
 fn invalid_question_gets_an_error_with_an_example() {
     for (question, problem) in [
         ("", "expected an acceptor"),
