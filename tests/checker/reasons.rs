@@ -32,7 +32,7 @@ struct Case {
 /// Asks about the initial state if `seed` is even, and otherwise about the end of a random run.
 fn random_case(seed: u64, acceptors: RangeInclusive<usize>) -> Case {
     let rng = &mut Rng::new(seed);
-    let acceptors = *rng.pick(&Vec::from_iter(acceptors)).unwrap();
+    let acceptors = *rng.pick(&acceptors.collect_vec()).unwrap();
     let mut options = Vec::new();
     for (variant, one_in) in [
         ("p2a: at_least", 2),
@@ -245,8 +245,8 @@ impl Case {
 
     fn refuse(&self, refusers: AcceptorSet, asked: PValue) -> bool {
         let promised = self.start.history().acceptors_that_promised(asked.ballot);
-        let refuses = |it| self.ballot_num(it) > Some(asked.ballot) && !promised.contains(it);
-        refusers.count() > 0 && refusers.iter().all(refuses) && self.is_asked(asked)
+        let is_gone = |it| self.ballot_num(it) > Some(asked.ballot) && !promised.contains(it);
+        refusers.count() > 0 && refusers.iter().all(is_gone) && self.is_asked(asked)
     }
 
     fn every_quorum_includes(&self, some: AcceptorSet) -> bool {
@@ -261,7 +261,7 @@ impl Case {
     }
 
     fn ballots_below(&self, end: Ballot) -> impl Iterator<Item = Ballot> {
-        let leaders = Vec::from_iter(self.start.world.cluster().leaders());
+        let leaders = self.start.world.cluster().leaders().collect_vec();
         let pairs = (0..=end.seqnum).cartesian_product(leaders);
         let ballots = pairs.map(|(seqnum, leader)| Ballot { seqnum, leader });
         ballots.filter(move |&ballot| ballot < end)
