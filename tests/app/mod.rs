@@ -18,6 +18,7 @@ mod preemption;
 mod results;
 mod sandbox;
 mod search;
+mod sequence_diagram;
 mod slides;
 mod snapshots;
 mod space;

@@ -183,7 +183,7 @@ fn what_if_continues_a_sequence_diagram_and_a_plot() {
     let mut session = slides();
     session.enter("j", "6").press("c A 0").repeat("space", 4);
     session.shows("request(A)").shows("A0 crashes");
-    session.does_not_show("Acceptor A1").press("q");
+    session.does_not_show("accepted:").press("q");
 
     session.enter("j", "29");
     session.press_until("page-down", 20, |it| it.frame().timed_part.is_some());
@@ -198,8 +198,16 @@ fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
     let mut session = slides();
     let rows = |session: &Session| -> Vec<String> {
         let text = session.text();
-        let rows = text.lines().filter(|row| row.contains(['▸', '◂']));
-        rows.map(str::to_owned).collect()
+        let rows = text.lines().filter(|row| row.contains(['▶', '◀']));
+        // A bracket grows with its phase.
+        rows.map(|row| {
+            row.chars()
+                .take(68)
+                .collect::<String>()
+                .trim_end()
+                .to_owned()
+        })
+        .collect()
     };
     let mut earlier = rows(session.enter("j", "6").shows("6 of 39 (1/3)"));
     for _ in 0..5 {
@@ -208,7 +216,7 @@ fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
         earlier = later;
     }
     session.shows("7 of 39 (3/3)");
-    assert_eq!(earlier.len(), 10);
+    assert_eq!(earlier.concat().matches(['▶', '◀']).count(), 10);
 }
 
 #[test]
