@@ -96,6 +96,23 @@ fn cluster_figure_has_no_digits_or_selection() {
 }
 
 #[test]
+fn acceptors_figure_has_nothing_else() {
+    insta::assert_snapshot!(export(HOMEWORK, &["--view=acceptors", "--format=text"]));
+}
+
+#[test]
+fn votes_figure_does_not_say_whether_a_command_is_chosen() {
+    for (voters, votes) in [("A0", 1), ("A0 A1", 2)] {
+        let actions =
+            format!("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 {voters}");
+        let scenario = format!("(format: 1, actions: [{actions:?}])");
+        let figure = export(&scenario, &["--view=votes", "--format=text"]);
+        assert_eq!(figure.matches('✓').count(), votes, "{figure}");
+        assert!(!figure.contains("chosen"), "{figure}");
+    }
+}
+
+#[test]
 fn cluster_figure_shows_every_message_and_pvalue_in_full() {
     let proposals: String = (1..=12)
         .map(|slot| format!("propose L0 {slot} noop; "))
