@@ -245,6 +245,13 @@ fn tally_marks_a_rejection_and_a_slot_that_is_proposed_again() {
 }
 
 #[test]
+fn note_says_why_a_chosen_slot_is_proposed_again() {
+    sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0 A1"))
+        .shows("Note: L1 proposes slot 1 again, because leaders don't track what is chosen.");
+    sandbox_after("propose L0 1 put k a; elect L0; phase1 L0 A0 A1").does_not_show("again");
+}
+
+#[test]
 fn leader_that_was_told_nothing_does_not_propose_again() {
     let minority = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; propose L1 1 A";
     sandbox_after(&format!(
