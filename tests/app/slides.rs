@@ -86,6 +86,20 @@ fn slides_that_pose_a_question_do_not_mark_the_outcome() {
 }
 
 #[test]
+fn slide_does_not_narrate_the_step_that_its_text_describes() {
+    let mut session = slides();
+    session.enter("j", "10").shows("so A0 adopts it");
+    let sentence = session
+        .app
+        .view_model()
+        .unwrap()
+        .last_step_narration()
+        .unwrap();
+    session.does_not_show(&sentence);
+    session.press("c A 0").shows("A0 crashes");
+}
+
+#[test]
 fn typed_number_jumps_to_that_slide() {
     let mut session = slides();
     for slide in 1..=lesson("slides").pages.len() {
