@@ -204,11 +204,14 @@ fn ctrl_z_suspends_and_fg_resumes() {
 #[test]
 fn suspended_process_can_be_terminated() {
     let data = tempdir().unwrap();
-    // `wait` returns 147 while the job is still stopped.
-    let line = "set -m; \"$0\" sandbox; kill -s TERM %1; kill -s CONT %1; \
-                while wait %1; code=$?; [ $code = 147 ]; do sleep 0.1; done; echo code $code";
+    // `wait` returns this while the job is still stopped. The signal's number depends on the system.
+    let stopped = 128 + signal_hook::consts::SIGSTOP;
+    let line = format!(
+        "set -m; \"$0\" sandbox; kill -s TERM %1; kill -s CONT %1; \
+         while wait %1; code=$?; [ $code = {stopped} ]; do sleep 0.1; done; echo code $code"
+    );
     for _ in 0..10 {
-        let mut terminal = Terminal::shell(data.path(), line);
+        let mut terminal = Terminal::shell(data.path(), &line);
         terminal.wait_for(SANDBOX_KEY_BAR);
         terminal.type_keys("\x1a");
         terminal.wait_for("code 143");
