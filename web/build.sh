@@ -32,16 +32,21 @@ fi
 
 # Panic messages contain source paths. Keep this machine's directories out of them.
 cargo fetch --locked --target $triple
-export RUSTFLAGS="${RUSTFLAGS:-} --remap-path-prefix=$HOME=. --remap-path-prefix=$PWD=paxoscope"
+read -ra flags <<<"${RUSTFLAGS:-}"
+flags+=("--remap-path-prefix=$HOME=." "--remap-path-prefix=$PWD=paxoscope")
 for crates in "${CARGO_HOME:-$HOME/.cargo}"/registry/src/*; do
-    RUSTFLAGS+=" --remap-path-prefix=$crates=crates"
+    flags+=("--remap-path-prefix=$crates=crates")
 done
+# Unlike RUSTFLAGS, this variable is not split at spaces, which a path may contain.
+encoded_flags=$(IFS=$'\x1f' && echo "${flags[*]}")
 # wasm-opt is left out on purpose: it shrinks the module, but the compressed page grows.
-cargo build --package paxoscope-web --profile $profile --locked --target $triple
+CARGO_ENCODED_RUSTFLAGS=$encoded_flags \
+    cargo build --package paxoscope-web --profile $profile --locked --target $triple
 
 target=${CARGO_TARGET_DIR:-target}
 module=$target/$triple/$profile_dir/paxoscope_web.wasm
 page=$target/web/paxoscope.html
+notices=$(scripts/notices/print.sh web/Cargo.toml $triple)
 
 preview_tags() {
     [[ -n $site ]] || return 0
@@ -55,6 +60,7 @@ while IFS= read -r line; do
     '{{preview}}') preview_tags ;;
     '{{style}}') cat web/page.css ;;
     '{{module}}') gzip -9 <"$module" | base64 ;;
+    '{{notices}}') gzip -9 <<<"$notices" | base64 ;;
     '{{script}}') cat web/page.js ;;
     *) printf '%s\n' "$line" ;;
     esac

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Tests the page that web/build.sh has built, in headless Chromium. Needs Node.js 20 or later.
+# Tests the page that web/build.sh has built, in headless Chromium and Firefox. Needs Node.js 20 or
+# later. Screenshots are saved in target/web/screenshots.
 #
-# The browser is $CHROMIUM, or else the first Chromium or Chrome on the PATH.
-# Screenshots are saved in target/web/screenshots.
+# Chromium, Firefox and geckodriver must be on the PATH, unless CHROMIUM or GECKODRIVER is set.
+# Copied results are compared with the terminal program's, which is built unless PAXOSCOPE is set.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
@@ -11,16 +12,26 @@ if [[ ! -f $out/paxoscope.html ]]; then
     echo "$out/paxoscope.html is missing; run web/build.sh first" >&2
     exit 1
 fi
-for name in chromium chromium-browser google-chrome; do
-    CHROMIUM=${CHROMIUM:-$(command -v $name || true)}
-done
-if [[ -z $CHROMIUM ]]; then
-    echo "found no Chromium; install it, or set CHROMIUM to its path" >&2
-    exit 1
+
+# Prints the path of the first of the programs that is installed.
+find_program() {
+    local name
+    for name in "$@"; do
+        command -v "$name" && return
+    done
+    echo "found no $1 on the PATH; please install it" >&2
+    return 1
+}
+CHROMIUM=${CHROMIUM:-$(find_program chromium chromium-browser google-chrome)}
+GECKODRIVER=${GECKODRIVER:-$(find_program geckodriver)}
+
+if [[ -z ${PAXOSCOPE:-} ]]; then
+    cargo build --locked
+    PAXOSCOPE=$(cd "$out/../debug" && pwd)/paxoscope
 fi
 
 PAGE_DIR=$(cd "$out" && pwd)
-export CHROMIUM PAGE_DIR
+export CHROMIUM GECKODRIVER PAXOSCOPE PAGE_DIR
 cd web
 npm ci --silent
 npm test --silent

@@ -5,6 +5,8 @@ use std::collections::BTreeMap;
 use paxoscope::ui::STANDARD_SCREEN_SIZE;
 use serde::Deserialize;
 
+use crate::history::HistoryEntry;
+
 /// Something that happened in the browser.
 #[derive(Deserialize, Debug)]
 #[serde(rename_all = "camelCase")]
@@ -23,9 +25,9 @@ pub enum Event {
     Input(String),
     /// The user pasted this text outside the text field.
     Paste(String),
-    /// The URL's fragment has changed to this, including the `#`.
-    Navigate(String),
-    /// The user dropped a lesson or scenario file on the page.
+    /// The user followed a link within the page, or pressed Back or Forward, and is now here.
+    Navigate(HistoryEntry),
+    /// The user picked a lesson or scenario file, or dropped one on the page.
     OpenFile {
         /// The name of the file.
         name: String,
@@ -61,10 +63,8 @@ pub struct Startup {
     pub prefers_reduced_motion: bool,
     /// All of Paxoscope's entries in local storage.
     pub stored: BTreeMap<String, String>,
-    /// The URL's fragment including the `#`, or an empty string.
-    pub fragment: String,
-    /// After a reload, the tab's last [`Response::open_work`](crate::Response::open_work).
-    pub open_work: Option<String>,
+    /// The current entry of the browser's history.
+    pub entry: HistoryEntry,
 }
 
 /// The arrangement of the page and its size in character cells.

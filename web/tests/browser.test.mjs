@@ -1,14 +1,16 @@
 // Tests the built page in Chromium. Run it through web/test-browser.sh.
 import assert from "node:assert/strict"
 import { readFileSync } from "node:fs"
-import { createServer } from "node:http"
 import { join } from "node:path"
 import { after, afterEach, before, test } from "node:test"
-import { pathToFileURL } from "node:url"
+import { fileURLToPath, pathToFileURL } from "node:url"
 import { chromium } from "playwright-core"
+import { PAGE_FILE, assertResultMatchesTerminal, locateInGrid, servePage } from "./common.mjs"
 
-const PAGE_FILE = join(process.env.PAGE_DIR, "paxoscope.html")
-const LESSON = readFileSync(new URL("lesson.ron", import.meta.url), "utf8")
+const LESSON_FILE = fileURLToPath(new URL("lesson.ron", import.meta.url))
+const LESSON = readFileSync(LESSON_FILE, "utf8")
+// No lesson takes more clicks than this.
+const MAX_CLICKS = 300
 
 const DESKTOP = { viewport: { width: 1440, height: 800 } }
 const touchScreen = (width, height) => ({ viewport: { width, height }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 })
@@ -16,14 +18,11 @@ const PHONE = touchScreen(390, 664)
 const PHONE_LANDSCAPE = touchScreen(844, 390)
 const TABLET = touchScreen(820, 1100)
 
-let browser, server, siteUrl
+let browser, site
 const pageErrors = []
 
 before(async () => {
-  const html = readFileSync(PAGE_FILE)
-  server = createServer((_, response) => response.setHeader("content-type", "text/html").end(html))
-  await new Promise(resolve => server.listen(0, "127.0.0.1", resolve))
-  siteUrl = `http://127.0.0.1:${server.address().port}/`
+  site = await servePage()
   browser = await chromium.launch({ executablePath: process.env.CHROMIUM })
 })
 
@@ -33,15 +32,15 @@ afterEach(async () => {
 })
 
 after(async () => {
-  server.close()
+  site.close()
   await browser?.close()
 })
 
 // Opens `url`, which may be just a fragment, in a new browser profile.
 async function open(url, device = DESKTOP) {
-  const page = await browser.newPage(device)
+  const page = await (await browser.newContext(device)).newPage()
   page.on("pageerror", error => pageErrors.push(error))
-  await page.goto(new URL(url, siteUrl).href)
+  await page.goto(new URL(url, site.url).href)
   await page.locator("#bar").waitFor()
   return page
 }
@@ -57,13 +56,48 @@ async function press(page, ...keys) {
 
 // Returns the center of the first occurrence of `text` in the grid, in pixels.
 async function positionOf(page, text) {
-  const rows = page.locator("#grid > div")
-  const lines = await rows.allTextContents()
-  const row = lines.findIndex(line => line.includes(text))
-  assert(row >= 0, `no "${text}" in\n${lines.join("\n")}`)
-  const { x, y, width, height } = await rows.nth(row).boundingBox()
-  const column = lines[row].indexOf(text) + text.length / 2
-  return [x + column * width / lines[row].length, y + height / 2]
+  const position = await page.evaluate(locateInGrid, text)
+  assert(position, `no "${text}" in\n${await gridText(page)}`)
+  return position
+}
+
+const click = async (page, text) => page.mouse.click(...await positionOf(page, text))
+
+// Returns what the user gets by pasting into another tab.
+async function paste(page) {
+  const other = await page.context().newPage()
+  await other.setContent("<textarea></textarea>")
+  await other.press("textarea", "ControlOrMeta+v")
+  const text = await other.inputValue("textarea")
+  await other.close()
+  return text
+}
+
+async function share(page) {
+  await page.click("#share")
+  await waitForText(page, "Copied a link")
+  return paste(page)
+}
+
+// Opens the result of the fixture lesson.
+async function openResult() {
+  const page = await open("")
+  await dropLesson(page, LESSON)
+  await press(page, "End")
+  return page
+}
+
+// Calls `takeStep` until the result is on screen.
+async function playToResult(page, takeStep) {
+  for (let clicks = 0; !await page.isVisible("#copy"); clicks++) {
+    assert(clicks < MAX_CLICKS, `stuck on\n${await page.locator("main").innerText()}`)
+    await takeStep()
+  }
+}
+
+async function assertResultWasCopied(page) {
+  await waitForText(page, "Copied your result.", "#text")
+  assertResultMatchesTerminal(await paste(page), await page.evaluate(() => ({ ...localStorage })))
 }
 
 async function dropLesson(page, text) {
@@ -78,18 +112,108 @@ async function dropLesson(page, text) {
 
 const screenshot = (page, name) => page.screenshot({ path: join(process.env.PAGE_DIR, "screenshots", `${name}.png`) })
 
-test("the page opens on a moving cluster, even from a file", async () => {
+test("the page says what it is and where to start, even from a file", async () => {
   const page = await open(pathToFileURL(PAGE_FILE))
-  await waitForText(page, /step ([6-9]|\d\d)/)
+  await waitForText(page, "teaches Paxos", "#about")
   await screenshot(page, "desktop-start")
+  await click(page, "Start here")
+  await page.waitForURL(/#introduction$/)
+})
+
+test("a student clicks from the bare link to a copied result", async () => {
+  const page = await open("")
+  await click(page, "Start here")
+  await playToResult(page, async () => {
+    const screen = await gridText(page)
+    // Hints end by playing a task's solution, and a question has neither of the first two.
+    await click(page, ["[H]", "[Space]", "[1]"].find(key => screen.includes(key)))
+  })
+  await page.reload()
+  await page.click("#copy")
+  await screenshot(page, "desktop-result")
+  await assertResultWasCopied(page)
+})
+
+test("a student taps from the bare link to a copied result", async () => {
+  const page = await open("", PHONE)
+  await tap(page, "Start here")
+  await playToResult(page, async () => {
+    const primary = await page.innerText("#toolbar .primary")
+    if (/tap an answer/i.test(primary)) return page.tap("#text button")
+    if (!/tap a message/i.test(primary)) return page.tap("#toolbar .primary")
+    await page.tap("#more")
+    await tap(page, "hint")
+  })
+  await page.tap("#copy")
+  await screenshot(page, "phone-result")
+  await assertResultWasCopied(page)
+})
+
+test("dragging over a result selects it, and copying gives the whole result", async () => {
+  const page = await openResult()
+  await page.mouse.move(...await positionOf(page, "Test lesson: not done"))
+  await page.mouse.down()
+  await page.mouse.move(...await positionOf(page, "Second task"), { steps: 5 })
+  await page.mouse.up()
+  await press(page, "ControlOrMeta+c")
+  await assertResultWasCopied(page)
+})
+
+test("a result is copied without the clipboard API, or else shown for copying", async () => {
+  const page = await openResult()
+  await page.evaluate(() => { delete Navigator.prototype.clipboard })
+  await page.click("#copy")
+  await assertResultWasCopied(page)
+  await page.evaluate(() => { document.execCommand = () => false })
+  await page.click("#copy")
+  await page.locator("#dialog").waitFor()
+  assert.equal(await page.inputValue("#contents"), await paste(page))
+})
+
+for (const [name, device] of Object.entries({ desktop: DESKTOP, phone: PHONE })) {
+  test(`${name}: Back returns to the home screen and then leaves, and Forward resumes`, async () => {
+    const page = await open("", device)
+    await press(page, "Enter", ">", ">")
+    await page.goBack()
+    await waitForText(page, "Continue", "#text")
+    await page.goForward()
+    await waitForText(page, "3 of", "#text")
+    await page.goBack()
+    await page.goBack()
+    assert.equal(page.url(), "about:blank")
+  })
+}
+
+test("phone: a lesson's link stays in the address, and Back leaves it at once", async () => {
+  const page = await open("#roles", PHONE)
+  await page.tap("#toolbar .primary")
+  await page.tap("#toolbar .primary")
+  assert.equal(page.url(), `${site.url}#roles`)
+  await page.goBack()
+  assert.equal(page.url(), "about:blank")
+})
+
+test("a link that is typed into an open tab is followed", async () => {
+  const page = await open("#sandbox")
+  await page.goto(`${site.url}#slides/13`)
+  await waitForText(page, "13 of 39")
+})
+
+test("the licenses of the libraries can be read", async () => {
+  const page = await open("", PHONE)
+  await tap(page, "Licenses")
+  await page.locator("#dialog").waitFor()
+  await screenshot(page, "phone-licenses")
+  assert.match(await page.inputValue("#contents"), /^- ratatui \d[^]*Permission is hereby granted/m)
+  await press(page, "Escape")
+  await page.locator("#dialog").waitFor({ state: "hidden" })
 })
 
 test("a link to a slide opens it, and sharing gives the same link", async () => {
   const page = await open("#slides/13", { ...DESKTOP, colorScheme: "dark" })
   await screenshot(page, "desktop-slide")
   await press(page, "PageDown", "PageUp")
-  await page.click("#share")
-  await page.waitForURL(/#slides\/13$/)
+  assert.equal(await share(page), `${site.url}#slides/13`)
 })
 
 test("an acceptor's title bar is filled across its whole box", async () => {
@@ -109,17 +233,15 @@ test("a reload resumes the run, and its link opens it elsewhere", async () => {
   await page.reload()
   await waitForText(page, "step 3")
   assert.equal(await withoutDigits(page), before)
-  await page.click("#share")
-  await page.waitForURL(/#1,/)
-  assert.equal(await withoutDigits(await open(page.url())), before)
+  assert.equal(await withoutDigits(await open(await share(page))), before)
 })
 
 test("a tab continues a lesson from where another tab has taken it", async () => {
   const context = await browser.newContext(DESKTOP)
   const [idle, busy] = [await context.newPage(), await context.newPage()]
-  await idle.goto(`${siteUrl}#sandbox`)
+  await idle.goto(`${site.url}#sandbox`)
   await waitForText(idle, "Sandbox")
-  await busy.goto(`${siteUrl}#roles`)
+  await busy.goto(`${site.url}#roles`)
   await waitForText(busy, "1 of")
   await press(busy, ">", ">")
   await waitForText(busy, "3 of")
@@ -139,13 +261,12 @@ test("timed mode chooses commands without input, and a leader can be crashed mea
 
 test("the mouse presses keys, delivers messages and picks nodes", async () => {
   const page = await open("#sandbox")
-  const click = async text => page.mouse.click(...await positionOf(page, text))
-  await click("[Space]")
+  await click(page, "[Space]")
   await waitForText(page, "step 1")
-  await click("request(A)")
+  await click(page, "request(A)")
   await waitForText(page, "step 2")
-  await click("[c]")
-  await click("[A1]")
+  await click(page, "[c]")
+  await click(page, "[A1]")
   await waitForText(page, "CRASHED")
 })
 
@@ -177,10 +298,12 @@ test("a failed save is reported until saving works again", async () => {
 })
 
 for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": PHONE_LANDSCAPE })) {
-  test(`${name}: a task is solved by tapping, with the toolbar on screen`, async () => {
+  test(`${name}: a lesson file is opened and solved by tapping, with the toolbar on screen`, async () => {
     const page = await open("", device)
     await screenshot(page, `${name}-start`)
-    await dropLesson(page, LESSON)
+    await page.tap("#more")
+    const [chooser] = await Promise.all([page.waitForEvent("filechooser"), tap(page, "Open a file")])
+    await chooser.setFiles(LESSON_FILE)
     await tap(page, "Neither.")
     await tap(page, "next")
     await screenshot(page, `${name}-task`)

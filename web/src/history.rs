@@ -1,0 +1,25 @@
+//! The browser's history, which has an entry for each visit to the home screen, a lesson or a run.
+//!
+//! Steps and pages don't add entries, so Back never takes long to leave.
+
+use serde::{Deserialize, Serialize};
+
+/// An entry of the browser's history.
+#[derive(Serialize, Deserialize, Clone, PartialEq, Eq, Default, Debug)]
+#[serde(rename_all = "camelCase")]
+pub struct HistoryEntry {
+    /// The URL's fragment including the `#`, or an empty string. A bookmark keeps only this.
+    pub fragment: String,
+    /// The storage key of the open work, which a reload, Back and Forward prefer to the fragment.
+    pub open_work: Option<String>,
+}
+
+/// A change to the browser's history.
+#[derive(Serialize, Debug)]
+#[serde(rename_all = "camelCase")]
+pub enum HistoryUpdate {
+    /// Add this entry after the current one.
+    Push(HistoryEntry),
+    /// Replace the current entry with this one.
+    Replace(HistoryEntry),
+}

@@ -1,0 +1,45 @@
+// What the tests in all browsers share.
+import assert from "node:assert/strict"
+import { execFileSync } from "node:child_process"
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
+import { createServer } from "node:http"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+
+export const PAGE_FILE = join(process.env.PAGE_DIR, "paxoscope.html")
+
+// Serves the page, and returns its `url` and a function to `close` the server.
+export async function servePage() {
+  const html = readFileSync(PAGE_FILE)
+  const server = createServer((_, response) => response.setHeader("content-type", "text/html").end(html))
+  await new Promise(resolve => server.listen(0, "127.0.0.1", resolve))
+  return { url: `http://127.0.0.1:${server.address().port}/`, close: () => server.close() }
+}
+
+// Runs in the browser. Returns the center of the first `text` in the grid, in pixels, or null.
+export function locateInGrid(text) {
+  const row = [...document.querySelectorAll("#grid > div")].find(row => row.textContent.includes(text))
+  if (!row) return null
+  const { x, y, width, height } = row.getBoundingClientRect()
+  const column = row.textContent.indexOf(text) + text.length / 2
+  return [x + column * width / row.textContent.length, y + height / 2].map(Math.round)
+}
+
+// Asserts that `copied` is the result that `paxoscope lesson` prints, if it is given the work in
+// `storage`, a copy of the page's local storage.
+export function assertResultMatchesTerminal(copied, storage) {
+  const dataHome = mkdtempSync(join(tmpdir(), "paxoscope-"))
+  const folders = { progress: "progress", lesson: "lessons" }
+  for (const [key, text] of Object.entries(storage)) {
+    const [, , kind, id] = key.split("/")
+    if (!folders[kind]) continue
+    const folder = join(dataHome, "paxoscope", folders[kind])
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(join(folder, `${id}.ron`), text)
+  }
+  const env = { ...process.env, XDG_DATA_HOME: dataHome }
+  const output = execFileSync(process.env.PAXOSCOPE, ["lesson"], { env, encoding: "utf8" })
+  rmSync(dataHome, { recursive: true })
+  const [, result] = output.split("\n\n")
+  assert.equal(copied, result)
+}
