@@ -22,7 +22,7 @@ const COMPRESSION_LEVEL: u8 = 10;
 pub(crate) enum Link {
     /// `#sandbox`: a new cluster.
     Sandbox,
-    /// `#timed`: a new cluster that runs in timed mode.
+    /// `#timed`: a new cluster in timed mode.
     TimedSandbox,
     /// `#slides` or `#slides/13`: a lesson where it was left, or at the given page.
     Lesson { id: String, page: Option<usize> },

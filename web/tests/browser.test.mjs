@@ -227,13 +227,11 @@ test("a reload resumes the run, and its link opens it elsewhere", async () => {
   const page = await open("#sandbox")
   await press(page, "Space", "Space", "Space")
   await waitUntilStill(page)
-  // The digits belong to a window, not to the run, so a new window hands them out afresh.
-  const withoutDigits = async page => (await gridText(page)).replace(/\d(?=[▾▴])/g, " ")
-  const before = await withoutDigits(page)
+  const before = await gridText(page)
   await page.reload()
   await waitForText(page, "step 3")
-  assert.equal(await withoutDigits(page), before)
-  assert.equal(await withoutDigits(await open(await share(page))), before)
+  assert.equal(await gridText(page), before)
+  assert.equal(await gridText(await open(await share(page))), before)
 })
 
 test("a tab continues a lesson from where another tab has taken it", async () => {
@@ -253,6 +251,7 @@ test("a tab continues a lesson from where another tab has taken it", async () =>
 
 test("timed mode chooses commands without input, and a leader can be crashed meanwhile", async () => {
   const page = await open("#timed")
+  await press(page, "g")
   await waitForText(page, /slot \d\d+: \w+ is chosen/, "#text")
   await press(page, "c", "L", "0")
   await waitForText(page, "CRASHED")
@@ -263,7 +262,7 @@ test("the mouse presses keys, delivers messages and picks nodes", async () => {
   const page = await open("#sandbox")
   await click(page, "[Space]")
   await waitForText(page, "step 1")
-  await click(page, "request(A)")
+  await click(page, "p1a(0.0)")
   await waitForText(page, "step 2")
   await click(page, "[c]")
   await click(page, "[A1]")
