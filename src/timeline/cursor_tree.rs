@@ -3,6 +3,8 @@
 use std::iter;
 use std::ops::{Index, IndexMut};
 
+use imbl::Vector;
+
 /// Identifies a state in a [`RunTree`](super::RunTree). States reached later have higher ids.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NodeId(usize);
@@ -21,10 +23,10 @@ struct Entry<T> {
     depth: u32,
 }
 
-/// A tree that only grows, with a cursor on one of its nodes.
+/// A tree that only grows, with a cursor on one of its nodes. Its copies share their nodes.
 #[derive(Clone, Debug)]
-pub(super) struct Tree<T> {
-    entries: Vec<Entry<T>>,
+pub(super) struct Tree<T: Clone> {
+    entries: Vector<Entry<T>>,
     cursor: NodeId,
     /// The path along the redo links, indexed by depth. It passes through the cursor.
     branch: Vec<NodeId>,
@@ -42,10 +44,10 @@ impl<T> Entry<T> {
     }
 }
 
-impl<T> Tree<T> {
+impl<T: Clone> Tree<T> {
     pub(super) fn new(root: T) -> Self {
         Self {
-            entries: vec![Entry::leaf(root, ROOT, 0)],
+            entries: Vector::unit(Entry::leaf(root, ROOT, 0)),
             cursor: ROOT,
             branch: vec![ROOT],
         }
@@ -121,7 +123,7 @@ impl<T> Tree<T> {
     pub(super) fn push_child_and_descend(&mut self, value: T) {
         let (parent, child) = (self.cursor, self.next_id());
         let depth = self.depth(parent) + 1;
-        self.entries.push(Entry::leaf(value, parent, depth));
+        self.entries.push_back(Entry::leaf(value, parent, depth));
         self.entries[parent.0].children.push(child);
         self.jump(child);
     }
@@ -157,7 +159,7 @@ impl<T> Tree<T> {
     }
 }
 
-impl<T> Index<NodeId> for Tree<T> {
+impl<T: Clone> Index<NodeId> for Tree<T> {
     type Output = T;
 
     fn index(&self, node: NodeId) -> &T {
@@ -165,7 +167,7 @@ impl<T> Index<NodeId> for Tree<T> {
     }
 }
 
-impl<T> IndexMut<NodeId> for Tree<T> {
+impl<T: Clone> IndexMut<NodeId> for Tree<T> {
     fn index_mut(&mut self, node: NodeId) -> &mut T {
         &mut self.entries[node.0].value
     }
