@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use paxoscope::app::Session as AppSession;
 use paxoscope::narration::{ViewOptions, VoteTable};
 use paxoscope::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
 use paxoscope::sim::rng::Rng;
@@ -353,6 +354,39 @@ fn partition_keeps_the_clients_and_the_log_grid() {
         .shows("no quorum")
         .shows("Client C0")
         .shows("Log ");
+}
+
+#[test]
+fn partition_keeps_the_vote_grid_on_the_standard_screen() {
+    for side in ["L0 A0", "A0", "L0 R0 A0", "L1 A1 A2"] {
+        let votes = "elect L0; deliver all; propose L0 1 put k v; deliver L0>A0";
+        sandbox_after(&format!("{votes}; partition {side}")).shows("Slot 1: accepted by");
+    }
+}
+
+#[test]
+fn long_command_name_does_not_cut_off_the_verdict_of_the_vote_grid() {
+    let mut run = RunTree::new(Setup::default()).unwrap();
+    run.apply_line("elect L0; propose L0 1 put k v; deliver all")
+        .unwrap();
+    let view = ViewOptions::from_command_labels(vec!["Put(x)".to_owned()]);
+    Session::of(AppSession::from_run("Sandbox", run, view))
+        .shows("0.0 Put(x) ✓")
+        .shows("chosen in 0.0");
+}
+
+#[test]
+fn narrow_table_shows_the_last_pvalue_beside_a_message() {
+    let mut session = Session::sandbox(Cluster {
+        standby: 3,
+        ..cluster(9, 5, 5)
+    });
+    session.apply("elect L0; propose L0 1 put k v; deliver all");
+    session.apply("propose L0 2 put k w; deliver L0>A8");
+    session
+        .shows("⟨0.0,1,A⟩]")
+        .shows("⟨0.0,2,B⟩]")
+        .does_not_show("[…]");
 }
 
 fn cluster_text(session: &Session, size: (u16, u16)) -> String {

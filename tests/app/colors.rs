@@ -73,7 +73,7 @@ fn every_style_is_readable_on_dark_and_light_backgrounds() {
         let buf = render(&session, DisplayOptions::default());
         // The border in a filled title is meant to be invisible.
         let is_text = |cell: &&Cell| {
-            cell.symbol() != " " && (cell.symbol() != "─" || cell.bg == Color::Reset)
+            cell.symbol() != " " && (!"─━".contains(cell.symbol()) || cell.bg == Color::Reset)
         };
         for cell in buf.content.iter().filter(is_text) {
             examples.entry(cell.style()).or_insert_with(|| cell.clone());

@@ -140,7 +140,6 @@ fn digit_of_a_message_without_room_first_shows_it_and_then_delivers_it() {
 }
 
 #[test]
-#[ignore = "the lanes don't have room yet"]
 fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
     let (mut deliveries, mut problems) = (0, Vec::new());
     let template = include_str!("../../assets/lesson-template.ron");

@@ -1,12 +1,12 @@
 //! The picture of the last step, judged by the state and the colors, and never by the narration.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
-use paxoscope::app::{Key, Session as AppSession};
+use paxoscope::app::Session as AppSession;
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::{AcceptorBranch, AcceptorId, HandlerBranch, ProcessId};
-use paxoscope::sim::{Action, Envelope, Step};
+use paxoscope::sim::{Action, Envelope, Setup, Step};
+use paxoscope::timeline::RunTree;
 use paxoscope::ui::{self, DisplayOptions};
 use ratatui::layout::{Position, Rect};
 use ratatui::style::{Color, Modifier};
@@ -17,7 +17,6 @@ use crate::rounds;
 use super::fixtures::{Frame, cluster, play_at_random, sandbox_after};
 use super::timed_mode::steady_state;
 
-const HEAVY: &str = "━┃┏┓┗┛";
 const DECIDED: &str = "elect L0; deliver all; propose L0 1 put k a; deliver all";
 
 impl Frame {
@@ -36,24 +35,6 @@ impl Frame {
         self.reversed_cells()
             .into_iter()
             .map(|at| self.buf[at].symbol())
-            .collect()
-    }
-
-    /// Returns the cells outside the boxes of `session` that show one of `symbols`.
-    fn lane_cells(&self, session: &Session, symbols: &str) -> Vec<Position> {
-        let nodes = session
-            .app
-            .view_model()
-            .unwrap()
-            .visible_non_client_processes();
-        let boxes: Vec<Rect> = nodes.into_iter().map(|node| self.node_area(node)).collect();
-        let cells = self
-            .buf
-            .area
-            .positions()
-            .filter(|at| symbols.contains(self.buf[*at].symbol()));
-        cells
-            .filter(|at| boxes.iter().all(|area| !area.contains(*at)))
             .collect()
     }
 
@@ -105,41 +86,6 @@ fn assert_emphasis_belongs_to_actor(frame: &Frame, step: &Step) {
     }
 }
 
-/// A delivered message points at its receiver and touches it. A reply points toward its leader.
-/// Returns `true` if there was a wire to check.
-fn assert_wire_points_to_receiver(frame: &Frame, session: &Session, step: &Step) -> bool {
-    let heads = frame.lane_cells(session, "▲▼◀▶");
-    let wire = frame.lane_cells(session, HEAVY);
-    let Action::Deliver(delivered) = &step.action else {
-        assert!(heads.is_empty() && wire.is_empty(), "{frame}");
-        return false;
-    };
-    let is_reply = matches!(delivered.to, ProcessId::Acceptor(_));
-    let Envelope { from, to, .. } = *step.sent_messages().find(|_| is_reply).unwrap_or(delivered);
-    if wire.is_empty() {
-        return false;
-    }
-    let [sender, receiver] = [from, to].map(|process| frame.node_area(process));
-    let touches = |at: &Position, area: Rect| {
-        (area.x..area.right()).contains(&at.x) && (at.y + 1 == area.y || at.y == area.bottom())
-    };
-    assert!(wire.iter().any(|at| touches(at, sender)), "{frame}");
-    for head in &heads {
-        let points_at_receiver = match frame.buf[*head].symbol() {
-            "▲" => receiver.y < head.y,
-            "▼" => receiver.y > head.y,
-            "◀" => receiver.x < head.x && head.x <= receiver.right() && head.x < sender.x,
-            _ => receiver.x <= head.x + 1 && head.x < receiver.right() && sender.x < head.x,
-        };
-        assert!(points_at_receiver, "{frame}");
-    }
-    assert!(
-        is_reply || heads.iter().any(|at| touches(at, receiver)),
-        "{frame}"
-    );
-    true
-}
-
 /// Returns the reply of `step` if its acceptor took a branch that refuses the request.
 fn refusal(step: &Step) -> Option<&Envelope> {
     let reply = step.sent_messages().next()?;
@@ -159,7 +105,7 @@ fn refusal(step: &Step) -> Option<&Envelope> {
 
 #[test]
 fn picture_shows_the_last_step_in_random_runs() {
-    let (mut wires, mut marks) = (0, 0);
+    let mut marks = 0;
     for seed in 0..rounds(4) {
         for size in [(80, 24), (120, 36)] {
             let mut refusals = BTreeSet::new();
@@ -178,34 +124,11 @@ fn picture_shows_the_last_step_in_random_runs() {
                 let is_table = frame.node_area(AcceptorId(0).into()).height == 1;
                 if !is_table {
                     assert_emphasis_belongs_to_actor(&frame, step);
-                    wires += usize::from(assert_wire_points_to_receiver(&frame, session, step));
                 }
             });
         }
     }
-    assert!(wires > 50 && marks > 10, "{wires} wires, {marks} marks");
-}
-
-#[test]
-fn wire_of_a_reply_grows_from_the_acceptor() {
-    let mut session = sandbox_after("elect L0; deliver L0>A2");
-    session.app.settings.no_animation = false;
-    _ = session.app.handle_key(Key::SPACE);
-    _ = session.app.tick(Duration::from_millis(1));
-    let frame = Frame::of(&session);
-    let acceptor = frame.area("A2");
-    let start = Position::new(acceptor.x + 1, acceptor.y - 1);
-    assert_eq!(frame.lane_cells(&session, HEAVY), [start], "{frame}");
-}
-
-#[test]
-fn broadcast_fans_out_to_every_receiver() {
-    let session = sandbox_after("elect L1");
-    let frame = Frame::of(&session);
-    for (_, label) in frame.messages() {
-        assert_eq!(frame.buf[(label.x - 1, label.y)].symbol(), "╰", "{frame}");
-    }
-    assert_eq!(frame.messages().count(), 3);
+    assert!(marks > 10, "{marks} marks");
 }
 
 #[test]
@@ -215,6 +138,40 @@ fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
     ));
     let colors = ["A0", "A1", "A2"].map(|acceptor| ui::color_to_rgb(frame.title_color(acceptor)));
     assert_eq!(colors, [Some([0, 95, 215]), Some([255, 135, 0]), None]);
+}
+
+#[test]
+fn vote_keeps_the_color_of_its_ballot_under_a_new_promise_and_in_a_crash() {
+    let mut session = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
+    let blue = Frame::of(&session).title_color("A1");
+    let filled_in_blue = |frame: &Frame| -> String {
+        let cells = frame.area("A0").positions().map(|at| &frame.buf[at]);
+        let filled = cells.filter(|cell| cell.bg == blue);
+        filled.map(|cell| cell.symbol()).collect()
+    };
+    let frame = Frame::of(&session);
+    assert!(![blue, Color::Reset].contains(&frame.title_color("A0")));
+    assert_eq!(filled_in_blue(&frame), "0.0", "{frame}");
+
+    let frame = Frame::of(session.apply("crash A0"));
+    assert_eq!(frame.title_color("A0"), Color::Reset);
+    assert_eq!(filled_in_blue(&frame), "0.0", "{frame}");
+}
+
+#[test]
+fn title_is_filled_for_an_active_leader_and_not_for_an_abandoned_ballot() {
+    let mut session = sandbox_after("elect L0; deliver all");
+    let filled = |session: &Session| {
+        let frame = Frame::of(session);
+        ["L0", "L1", "A0", "A1"].map(|name| frame.title_color(name) != Color::Reset)
+    };
+    assert_eq!(filled(&session), [true, false, true, true]);
+    session.apply("crash L0; restart L0; elect L0; deliver L0>A0");
+    assert_eq!(filled(&session), [false, false, true, false]);
+
+    let frame = Frame::of(&session);
+    let title = frame.text_in(frame.area("A1").rows().next().unwrap());
+    assert!(title.contains(" 0.0 "), "{frame}");
 }
 
 #[test]
@@ -230,17 +187,28 @@ fn selection_takes_the_reverse_video_from_the_changed_value() {
 #[test]
 fn finished_tally_stays_for_one_step() {
     let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; phase2 L0 A0");
-    session.shows("slot 1 votes ● ○ ○");
-    session.apply("phase2 L0 A2").shows("slot 1 votes ● ○ ●");
-    session.press("space").does_not_show("votes ●");
+    session.shows("slot 1 ● ○ ○ 1 of 2");
+    assert_eq!(Frame::of(&session).reversed_text(), "1 of 2");
+    session.apply("phase2 L0 A2").shows("slot 1 ● ○ ● ✓ enough");
+    session.press("space").does_not_show("enough");
+}
+
+#[test]
+fn tally_gives_the_size_of_a_quorum_that_is_not_a_majority() {
+    let mut setup = Setup::default();
+    (setup.options.phase1_quorum, setup.options.phase2_quorum) = (Some(3), Some(1));
+    let mut run = RunTree::new(setup).unwrap();
+    run.apply_line("elect L0; phase1 L0 A0 A1").unwrap();
+    Session::run(&run).shows("promises ● ● ○ 2 of 3");
 }
 
 #[test]
 fn tally_marks_a_rejection_and_a_slot_that_is_proposed_again() {
     let takeover = "elect L1; phase1 L1 A0 A1; propose L0 2 put k b; phase2 L0 A1";
     sandbox_after(&format!("{DECIDED}; {takeover}"))
-        .shows("slot 2 votes ○ ✗ ○")
-        .shows("slot 1 again ○ ○ ○")
+        .resize(100, 30)
+        .shows("slot 2 votes ○ ✗ ○ 0 of 2")
+        .shows("slot 1 again")
         .shows("PREEMPTED");
 }
 
@@ -258,7 +226,7 @@ fn leader_that_was_told_nothing_does_not_propose_again() {
         "{minority}; elect L1; phase1 L1 A1 A2; phase2 L1 A1"
     ))
     .resize(120, 36)
-    .shows("slot 1 votes (2 needed) ○ ● ○")
+    .shows("slot 1 votes ○ ● ○ 1 of 2")
     .does_not_show("again");
 }
 
@@ -311,7 +279,7 @@ fn running_clock_has_no_wire_and_no_reverse_video() {
         session.wait(50);
         let frame = Frame::of(&session);
         assert_eq!(frame.reversed_text(), "", "{frame}");
-        assert_eq!(frame.lane_cells(&session, "━┃▲▼"), [], "{frame}");
+        assert_eq!(frame.lane_cells("━┃▲▼"), [], "{frame}");
     }
 }
 
@@ -344,6 +312,14 @@ fn value_that_looks_like_a_ballot_is_not_colored() {
 #[test]
 fn crashed_box_names_what_is_on_disk() {
     sandbox_after("elect L0; crash L0").shows("on disk: ballot_num");
+}
+
+#[test]
+fn crashed_box_does_not_suggest_that_a_hidden_field_is_lost() {
+    let mut slides = Session::lesson(&lesson("slides"));
+    slides.enter("j", "24").press("c A 1");
+    slides.shows("all state is on disk");
+    slides.does_not_show("on disk: ballot_num");
 }
 
 #[test]

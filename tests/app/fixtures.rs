@@ -14,7 +14,7 @@ use paxoscope::syntax::Lesson;
 use paxoscope::syntax::format_action;
 use paxoscope::ui::{self, ClickAreas};
 use ratatui::buffer::Buffer;
-use ratatui::layout::{Margin, Rect};
+use ratatui::layout::{Margin, Position, Rect};
 
 use crate::common::random_run::Schedule;
 use crate::common::screen::Session;
@@ -199,6 +199,36 @@ impl Frame {
         area.unwrap_or_else(|| panic!("{process} is not on the screen:\n{self}"))
     }
 
+    /// Returns the boxes, or the names in a table.
+    pub(super) fn nodes(&self) -> impl Iterator<Item = (ProcessId, Rect)> {
+        self.clicks
+            .iter()
+            .filter_map(|(area, target)| match target {
+                ClickTarget::Node(process) => Some((*process, *area)),
+                _ => None,
+            })
+    }
+
+    /// Returns the cells of the cluster, outside its boxes, that show one of `symbols`.
+    pub(super) fn lane_cells(&self, symbols: &str) -> Vec<Position> {
+        let cells = self.cluster_area().positions();
+        let matching = cells.filter(|at| symbols.contains(self.buf[*at].symbol()));
+        matching.filter(|at| self.node_at(*at).is_none()).collect()
+    }
+
+    pub(super) fn node_at(&self, position: Position) -> Option<ProcessId> {
+        let node = self.nodes().find(|(_, area)| area.contains(position));
+        node.map(|(process, _)| process)
+    }
+
+    /// Returns the screen from below the header to the last node, without the side column.
+    pub(super) fn cluster_area(&self) -> Rect {
+        let bottom = self.nodes().map(|(_, area)| area.bottom()).max().unwrap();
+        let width = self.buf.area.width;
+        let side_column = if width >= 120 { 39 } else { 0 };
+        Rect::new(0, 1, width - side_column, bottom - 1)
+    }
+
     /// Returns the text inside the box of `process`, [`squeeze`]d because lists wrap.
     #[track_caller]
     pub(super) fn box_contents(&self, process: ProcessId) -> String {
@@ -218,9 +248,10 @@ impl Frame {
         text
     }
 
-    /// Returns the numbers of earlier and of later entries that the border of `process` counts.
+    /// Returns the numbers of earlier and of later entries that the borders of `process` count.
     pub(super) fn hidden_entries(&self, process: ProcessId) -> (usize, usize) {
-        let border = self.text_in(self.node_area(process).rows().next().unwrap());
+        let rows: Vec<Rect> = self.node_area(process).rows().collect();
+        let border = self.text_in(rows[0]) + &self.text_in(rows[rows.len() - 1]);
         let words: Vec<&str> = border.split(' ').collect();
         let count = |word, arrow| {
             let spelled = words

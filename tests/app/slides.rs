@@ -75,7 +75,10 @@ fn messages_are_written_as_in_the_deck() {
 #[test]
 fn slides_that_pose_a_question_do_not_mark_the_outcome() {
     let mut session = slides();
-    for (slide, request) in [("13", "L0→A0 p1a(0.0)"), ("20", "L0→A0 p2a(⟨0.0, 0, B⟩)")] {
+    for (slide, request) in [
+        ("13", "L0 p1a(0.0) in flight"),
+        ("20", "L0 p2a(⟨0.0, 0, B⟩)"),
+    ] {
         session
             .enter("j", slide)
             .shows(request)
@@ -237,7 +240,12 @@ fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
 fn slide_37_wires_every_replica_and_then_fills_their_logs() {
     let mut session = slides();
     session.enter("j", "37").shows("● ● ○");
-    assert_eq!(session.text().matches("╭ ▴ L0→R").count(), 3);
+    assert_eq!(
+        Frame::of(&session).lane_cells("▲").len(),
+        3,
+        "{}",
+        session.text()
+    );
     let text = session.press("page-down").text();
     assert_eq!(text.matches("decisions: [⟨1, A⟩]").count(), 3);
 }
