@@ -38,4 +38,7 @@ pub use page::{
 };
 pub use predicate::{format_predicate, parse_reach, reach_example};
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
-pub use scenario::{Branch, Caption, RunPosition, Scenario, TimedLine, format_cluster_and_options};
+pub use scenario::{
+    Autosave, Branch, Caption, RunPosition, SavedFrame, SavedPicture, Scenario, TimedLine,
+    format_cluster_and_options,
+};

@@ -55,6 +55,10 @@ pub struct Scenario {
     /// The texts that are attached to steps, in the order in which they were written.
     #[serde(default, skip_serializing_if = "is_default")]
     pub captions: Vec<Caption>,
+    /// The first step of each intervention of the user, such as a fault. After it is undone, the
+    /// run goes on without it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub interventions: Vec<RunPosition>,
     /// The step that was on screen when the run was saved.
     #[serde(default, skip_serializing_if = "is_default")]
     pub at: Option<RunPosition>,
@@ -62,6 +66,50 @@ pub struct Scenario {
     /// off. `None` leaves the mode as the steps imply.
     #[serde(default, skip_serializing_if = "is_default")]
     pub timing: Option<Vec<String>>,
+    /// Present in a run that was saved automatically.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub autosave: Option<Box<Autosave>>,
+}
+
+/// What it takes to list a saved run without playing it, and to resume it as it was left.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Autosave {
+    /// The time of the save, in seconds since the Unix epoch.
+    pub time: u64,
+    /// A summary of the step at [`Scenario::at`], or an empty string in the initial state.
+    pub last_step: String,
+    /// The step of the main run at which the intervention begins that was undone last.
+    #[serde(skip_serializing_if = "is_default")]
+    pub undone_step: Option<u32>,
+    /// The picture of an experiment, or `None` for a sandbox.
+    #[serde(skip_serializing_if = "is_default")]
+    pub picture: Option<SavedPicture>,
+}
+
+/// The parts of the cluster that an experiment shows.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SavedPicture {
+    /// The names of the visible items, as in a lesson's `shows`.
+    pub shows: Vec<String>,
+    /// The names of the hidden kinds of message, as in a lesson's `hides`.
+    pub hides: Vec<String>,
+    /// The frame of a lesson whose layout the experiment keeps, if any.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub origin: Option<SavedFrame>,
+}
+
+/// Identifies a frame of a lesson.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SavedFrame {
+    /// The lesson's id.
+    pub lesson: String,
+    /// The title of the page.
+    pub page: String,
+    /// The number of the step that the frame shows.
+    pub step: u32,
 }
 
 /// A run that forks from an earlier one.
@@ -150,6 +198,9 @@ impl Scenario {
         }
         for caption in &mut self.captions {
             strip_unprintable(&mut caption.text);
+        }
+        if let Some(autosave) = &mut self.autosave {
+            strip_unprintable(&mut autosave.last_step);
         }
     }
 

@@ -188,11 +188,20 @@ impl RunTree {
             return;
         }
         let last = self.current_node_id();
-        let previous = self.nodes.parent(last);
-        if !self.is_in_undo_group(previous) {
-            self.nodes[previous].undo_position = UndoGroupPosition::First;
-        }
+        self.start_undo_group_at(self.nodes.parent(last));
         self.nodes[last].undo_position = UndoGroupPosition::Continuation;
+    }
+
+    /// Makes the step that leads to `node` the first of a group, unless it is part of one already.
+    pub(super) fn start_undo_group_at(&mut self, node: NodeId) {
+        if !self.is_in_undo_group(node) {
+            self.nodes[node].undo_position = UndoGroupPosition::First;
+        }
+    }
+
+    /// Returns the state after `step` steps of the current branch, if the branch is that long.
+    pub fn node_at_step(&self, step: u32) -> Option<NodeId> {
+        self.nodes.current_branch().get(step as usize).copied()
     }
 
     pub(super) fn continues_undo_group(&self, node: NodeId) -> bool {

@@ -68,6 +68,12 @@ pub fn run_from_scenario_until_error(
         let node = find_node_at_saved_position(&run, &path, &ends, position)?;
         run.set_caption(node, &caption.text);
     }
+    // One that was deleted from the file by hand is not worth an error.
+    for &position in &scenario.interventions {
+        if let Ok(node) = find_node_at_saved_position(&run, &root, &ends, position) {
+            run.start_undo_group_at(node);
+        }
+    }
     let position = scenario.at.unwrap_or_default();
     let current = find_node_at_saved_position(&run, &root.join_field("at"), &ends, position)?;
     run.jump(ends[position.run]);
@@ -121,12 +127,28 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
         timetable: Vec::new(),
         branches: side_branches.collect(),
         captions: saved_captions(run, &branches),
+        interventions: saved_interventions(run, &branches),
         at: Some(RunPosition {
             run: 0,
             step: run.step_number(),
         }),
         timing: Some(settings.map(|setting| setting.to_string()).collect()),
+        autosave: None,
     }
+}
+
+/// Returns the position of every step that begins an undo group.
+fn saved_interventions(run: &RunTree, branches: &[BranchInfo]) -> Vec<RunPosition> {
+    let mut positions = Vec::new();
+    for (index, branch) in branches.iter().enumerate() {
+        for node in run.nodes.path_below_depth(branch.fork_step, branch.end) {
+            if run.is_in_undo_group(node) && !run.continues_undo_group(node) {
+                let step = run.step_number_of(node);
+                positions.push(RunPosition { run: index, step });
+            }
+        }
+    }
+    positions
 }
 
 /// Returns every caption, placed in the first of `branches` that passes through its step.

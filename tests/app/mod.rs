@@ -19,6 +19,7 @@ mod mouse;
 mod preemption;
 mod results;
 mod sandbox;
+mod saved_runs;
 mod search;
 mod sequence_diagram;
 mod slides;

@@ -1,0 +1,70 @@
+//! What an automatic save holds besides the run, so that free play resumes as it was left.
+
+use super::FreePlay;
+use crate::app::library::ContentLibrary;
+use crate::lesson::{LessonFrame, frames_for_page};
+use crate::narration::summarize_step;
+use crate::sim::CommandSubmissionMode;
+use crate::syntax::{Autosave, SavedFrame, SavedPicture};
+
+impl FreePlay {
+    /// Returns the state of free play, without the time of the save.
+    pub(super) fn to_autosave(&self) -> Autosave {
+        let last_step = self.run.last_step();
+        let last_step = last_step.map(|step| summarize_step(&self.view, step));
+        let began_as_experiment = self.scheduler.workload == CommandSubmissionMode::Manual;
+        Autosave {
+            last_step: last_step.unwrap_or_default(),
+            undone_step: self.undone_step(),
+            picture: began_as_experiment.then(|| self.saved_picture()),
+            ..Autosave::default()
+        }
+    }
+
+    /// Returns the first step of the intervention that was undone last, if it is on this branch.
+    fn undone_step(&self) -> Option<u32> {
+        let node = self.scheduler.undone_group?;
+        let step = self.run.step_number_of(node);
+        (self.run.node_at_step(step) == Some(node)).then_some(step)
+    }
+
+    fn saved_picture(&self) -> SavedPicture {
+        let hidden = self.view.hidden_messages.iter();
+        SavedPicture {
+            shows: self.view.visible.iter().map(ToString::to_string).collect(),
+            hides: hidden.map(|kind| kind.name().to_owned()).collect(),
+            origin: self.origin.as_ref().map(|frame| SavedFrame {
+                lesson: frame.lesson.id.clone(),
+                page: frame.page_spec().title.to_string(),
+                step: frame.shown_run().step_number(),
+            }),
+        }
+    }
+
+    /// Restores what [`Self::to_autosave`] returned for the same run.
+    ///
+    /// If an experiment's page is no longer in `library`, it shows the same parts of the cluster in
+    /// the layout of the sandbox.
+    pub(in crate::app) fn restore(&mut self, saved: &Autosave, library: &ContentLibrary) {
+        let undone = saved.undone_step;
+        self.scheduler.undone_group = undone.and_then(|step| self.run.node_at_step(step));
+        if let Some(picture) = &saved.picture {
+            self.scheduler.workload = CommandSubmissionMode::Manual;
+            self.view.visible = picture.shows.iter().flat_map(|it| it.parse()).collect();
+            self.view.hidden_messages = picture.hides.iter().flat_map(|it| it.parse()).collect();
+            let origin = picture.origin.as_ref();
+            self.origin = origin.and_then(|frame| find_frame(frame, library));
+        }
+        self.plan_next_step();
+    }
+}
+
+/// Returns the frame that `saved` identifies, or the last one of its page if that has changed.
+fn find_frame(saved: &SavedFrame, library: &ContentLibrary) -> Option<LessonFrame> {
+    let lesson = library.find_lesson(&saved.lesson)?;
+    let mut pages = lesson.pages.iter();
+    let index = pages.position(|page| page.title.as_str() == saved.page)?;
+    let frames = frames_for_page(lesson, index + 1).ok()?;
+    let is_saved = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
+    frames.iter().find(is_saved).or(frames.last()).cloned()
+}
