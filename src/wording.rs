@@ -20,6 +20,19 @@ pub fn format_count(number: impl fmt::Display, singular: &str, plural: &str) -> 
     format!("{text} {unit}")
 }
 
+/// Says how long ago something happened, in the largest unit that fits: `5 min ago`, `2 days ago`.
+pub fn format_age(seconds: u64) -> String {
+    const MINUTE: u64 = 60;
+    const HOUR: u64 = 60 * MINUTE;
+    const DAY: u64 = 24 * HOUR;
+    match seconds {
+        0..MINUTE => format!("{seconds} s ago"),
+        MINUTE..HOUR => format!("{} min ago", seconds / MINUTE),
+        HOUR..DAY => format!("{} h ago", seconds / HOUR),
+        DAY.. => format!("{} ago", format_count(seconds / DAY, "day", "days")),
+    }
+}
+
 /// Joins `items` with commas: `A0, A1, A2`.
 pub fn comma_separated<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
     items.into_iter().map(|item| item.to_string()).join(", ")

@@ -44,7 +44,7 @@ pub enum Event {
     Stored {
         /// The key of the entry.
         key: String,
-        /// Its new contents.
+        /// Its new contents, or an empty string if it was removed.
         text: String,
     },
     /// The reason why the latest writes failed, or `None` if they succeed again.

@@ -32,10 +32,11 @@ extern "C" fn event_buffer(channel: &mut Channel, length: usize) -> *mut u8 {
 
 /// Handles the event in the buffer, and returns the address of the NUL-terminated response.
 #[unsafe(no_mangle)]
-extern "C" fn handle_event(channel: &mut Channel, elapsed_ms: u32) -> *const u8 {
+extern "C" fn handle_event(channel: &mut Channel, elapsed_ms: u32, unix_seconds: f64) -> *const u8 {
     let event = serde_json::from_slice(&channel.buffer)
         .unwrap_or_else(|error| Event::Notice(format!("Can't read that input: {error}.")));
     let elapsed = Duration::from_millis(elapsed_ms.into());
+    channel.session.set_unix_time(unix_seconds as u64);
     let response = channel.session.handle(elapsed, event);
     channel.buffer = serde_json::to_vec(&response).expect("all keys in a response are strings");
     channel.buffer.push(0);

@@ -1,5 +1,6 @@
 //! The user's work as entries in the browser's local storage, which all tabs share.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey};
@@ -44,7 +45,6 @@ pub(crate) fn lesson_key(lesson: &Lesson) -> String {
 /// Returns the library of everything in `stored` that parses.
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let mut library = ContentLibrary::default();
-    // A run's name begins with the id of its tab, so the newest runs come last.
     let latest = stored.get(LATEST_PROGRESS_KEY);
     let latest = latest.and_then(|key| stored.get_key_value(key));
     for (key, text) in stored.iter().chain(latest) {
@@ -52,6 +52,7 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
             library.record_save(&data);
         }
     }
+    library.saved_runs.sort_by_key(|run| Reverse(run.saved_at));
     for (id, text) in with_prefix(stored, LESSON_PREFIX) {
         if let Ok(lesson) = Lesson::parse(id, text) {
             library.add_custom_lesson(lesson);
@@ -91,6 +92,13 @@ impl Storage {
         self.written.remove(&key);
         self.entries.insert(key, text);
         data
+    }
+
+    /// Forgets the run `name`, and returns the write that removes its entry.
+    pub(crate) fn delete_run(&mut self, name: &str) -> Entries {
+        let key = entry_key(&SaveFileKey::Run(name.to_owned()));
+        self.entries.remove(&key);
+        Entries::from([(key, String::new())])
     }
 
     /// Returns the writes that save `data`, and set aside an older entry that doesn't parse.
