@@ -80,7 +80,7 @@ fn work_is_saved_without_a_further_key_and_survives_a_kill() {
         assert_eq!(solved_tasks(data.path()), ["First"]);
 
         let mut terminal = Terminal::start(data.path(), &["sandbox"]);
-        terminal.wait_for("C0 submits");
+        terminal.wait_for("[Space] step");
         for (action, narration) in [
             ("crash A2", "A2 crashes"),
             ("restart A2", "A2 restarts"),
@@ -204,7 +204,7 @@ fn idle_window_does_not_overwrite_progress() {
 fn second_window_on_a_run_saves_to_a_copy() {
     let data = tempdir().unwrap();
     let mut first = Terminal::start(data.path(), &["sandbox"]);
-    first.wait_for("C0 submits");
+    first.wait_for("[Space] step");
     first.type_keys(":crash A2\r");
     wait_until_saved(&first, data.path(), "crash A2");
     first.kill();
