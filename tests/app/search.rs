@@ -90,7 +90,8 @@ fn found_run_plays_one_step_a_second_and_stops_at_its_conclusion() {
 #[test]
 fn chosen_command_is_final_across_a_restart() {
     let run = run_of(&format!("{A_IS_CHOSEN}; restart A1"));
-    assert_answer(&run, "B is chosen for slot 1", NO);
+    let answer = ask(&mut Session::run(&run), "B is chosen for slot 1");
+    assert!(answer.starts_with(NO) && answer.ends_with("no disk is wiped."));
 }
 
 #[test]
