@@ -18,7 +18,7 @@ export_screen() {
     "$PAXOSCOPE" export --view screen "$@" >"$new/$name.svg"
 }
 
-export_screen sandbox assets/images/sandbox.ron --size 80x24 --step 8 --end-step 23
+export_screen sandbox assets/images/sandbox.ron --size 80x24 --step 11 --end-step 26
 export_screen slides slides/31 --size 100x28 --step 1
 export_screen timed slides/29 --size 80x24 --step 7
 
