@@ -12,7 +12,7 @@ use crate::common::screen::Session;
 use crate::rounds;
 use crate::timeline::link;
 
-use super::fixtures::{Frame, play_at_random, sandbox_after};
+use super::fixtures::{Frame, play_at_random, sample_page, sandbox_after};
 
 fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
     let messages = run.messages_in_flight().map(|message| message.envelope);
@@ -189,4 +189,17 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
     assert!(deliveries > 100, "{deliveries}");
+}
+
+#[test]
+fn prompt_for_a_message_shows_the_digits_on_a_page_too() {
+    let mut session = sample_page(2);
+    assert!(Frame::of(&session).digits().is_empty());
+    let digits = Frame::of(session.press("d")).digits();
+    let (envelope, digit) = digits.into_iter().next_back().unwrap();
+    session.press(&digit.to_string());
+    assert_eq!(
+        session.run_tree().last_action(),
+        Some(&Action::Drop(envelope))
+    );
 }
