@@ -27,16 +27,15 @@ fn messages_are_listed_once_by_the_age_of_their_newest_copy() {
 }
 
 #[test]
-fn default_schedule_finishes_what_was_started_last() {
-    let mut run = run_after("elect L0, elect L1");
+fn default_schedule_delivers_elections_first_and_other_messages_to_acceptors_last() {
+    let mut run = run_after("elect L0, phase1 L0 A0 A1, put k v, elect L1");
     assert_eq!(suggested_link(&run), "L1>A0");
-    apply_all(
-        &mut run,
-        "deliver L1>A0, deliver L1>A1, deliver A0>L1, deliver A1>L1",
-    );
-    assert_eq!(suggested_link(&run), "L1>A2");
-    apply_all(&mut run, "deliver L1>A2, deliver A2>L1");
-    assert_eq!(suggested_link(&run), "L0>A0");
+    apply_all(&mut run, "deliver L1>A0");
+    assert_eq!(suggested_link(&run), "A0>L1");
+    apply_all(&mut run, "deliver A0>L1, phase1 L1 A1");
+    assert_eq!(suggested_link(&run), "C0>R0");
+    apply_all(&mut run, "drop C0>R0, drop C0>R1");
+    assert_eq!(suggested_link(&run), "L0>A2");
 }
 
 #[test]
@@ -56,7 +55,7 @@ fn messages_that_waited_for_a_restart_arrive_in_order() {
 }
 
 #[test]
-fn leaders_that_retry_at_once_still_take_turns() {
+fn every_duel_ends_once_preempted_leaders_wait() {
     for seed in 0..crate::rounds(20) {
         let mut setup = Setup::default();
         setup.cluster.leaders = 2 + (seed % 2) as u8;
@@ -66,6 +65,7 @@ fn leaders_that_retry_at_once_still_take_turns() {
         for _ in 0..40 {
             apply_random_action(&mut run, &mut schedule);
         }
+        apply_all(&mut run, "option on_preempted wait");
         let deliveries = std::iter::from_fn(|| {
             let action = suggested_action(&run, CommandSubmissionMode::Manual)?;
             run.apply(action).ok()
