@@ -239,6 +239,15 @@ fn typed_question_gets_a_no_or_a_run() {
     assert_eq!(highest, ["1.0 A", "2.1 B", "3.2 A"]);
 }
 
+#[test]
+fn earlier_yes_is_not_on_screen_beside_a_no() {
+    let mut session = sandbox();
+    session.enter(":", "reach A0 0.0 A, A1 0.1 B");
+    session.shows("Yes, ").shows("Run to A0 0.0 A, A1 0.1 B");
+    session.enter(":", "reach A0 0.0 A, A1 0.0 B");
+    session.shows("No. ").does_not_show("Yes");
+}
+
 /// Types `question` after `actions`, and returns the verdict, all of which must fit on the screen.
 fn verdict(acceptors: u8, actions: &str, question: &str) -> String {
     let mut session = Session::sandbox(Cluster {
