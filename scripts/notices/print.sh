@@ -19,7 +19,12 @@ if ! cargo_about=$(command -v cargo-about); then
     cargo_about=$tools/bin/cargo-about
 fi
 
+# cargo-about refuses to print to standard output if PowerShell is among its ancestors.
+notices=$(mktemp)
+trap 'rm "$notices"' EXIT
+
 # With --frozen, the notices come from the crates' own files and not from any website.
 cargo fetch --locked
 "$cargo_about" generate --frozen --fail --manifest-path "$manifest" --target "$triple" \
-    --config scripts/notices/about.toml scripts/notices/template.hbs
+    --config scripts/notices/about.toml --output-file "$notices" scripts/notices/template.hbs
+cat "$notices"
