@@ -279,6 +279,7 @@ fn verdicts_give_their_reasons() {
             "wait",
             "A0 0.0 A, A1 0.1 A, A2 3.0 B, A3 5.1 C, A4 9.0 D",
         ),
+        (5, "wait", "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C"),
         (3, "restart A3", "A3 0.0 A"),
         (3, voted, "A0 none"),
         (3, voted, "A1 0.0 B"),

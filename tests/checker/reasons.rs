@@ -148,7 +148,7 @@ impl Case {
                     && self.is_asked(asked)
             }
             Reason::EveryQuorumReports { ref stretch, asked } => {
-                self.is_stretch(stretch)
+                self.is_stretch(stretch, &BTreeSet::new())
                     && self.every_quorum_includes(stretch.voters)
                     && self.is_asked(asked)
                     && *stretch.ballots.end() < asked.ballot
@@ -160,8 +160,9 @@ impl Case {
             }
             Reason::TooFewAcceptors {
                 ref stretch,
+                ref unused,
                 ref commands,
-            } => self.too_few_are_left(stretch, commands),
+            } => self.too_few_are_left(stretch, unused, commands),
             Reason::NoQuorumLeft { refusers, asked } => {
                 self.refuse(refusers, asked) && self.every_quorum_includes(refusers)
             }
@@ -169,13 +170,19 @@ impl Case {
         }
     }
 
-    fn too_few_are_left(&self, stretch: &Stretch, commands: &BTreeSet<CommandId>) -> bool {
+    fn too_few_are_left(
+        &self,
+        stretch: &Stretch,
+        unused: &BTreeSet<Ballot>,
+        commands: &BTreeSet<CommandId>,
+    ) -> bool {
         let votes_last = |voter| {
             let wanted = self.wanted.by_acceptor[&voter];
             wanted.is_some_and(|(ballot, _)| stretch.ballots.contains(&ballot))
         };
         let end = Some(*stretch.ballots.end());
-        self.is_stretch(stretch)
+        self.is_stretch(stretch, unused)
+            && unused.len() < commands.len()
             && stretch.voters.iter().all(votes_last)
             && commands.is_disjoint(&stretch.commands)
             && commands.iter().all(|&it| self.is_asked_above(end, it))
@@ -191,7 +198,7 @@ impl Case {
             && lower.all(|ballot| !self.can_have(ballot, asked.command))
     }
 
-    fn is_stretch(&self, stretch: &Stretch) -> bool {
+    fn is_stretch(&self, stretch: &Stretch, unused: &BTreeSet<Ballot>) -> bool {
         let has_voted = |voter| {
             let votes = self.votes_of(voter);
             votes.iter().any(|it| stretch.ballots.contains(&it.ballot))
@@ -201,7 +208,7 @@ impl Case {
         let mut ballots = ballots.filter(|ballot| stretch.ballots.contains(ballot));
         let is_known = |ballot| match self.command_of(ballot) {
             Some(command) => stretch.commands.contains(&command),
-            None => self.is_closed(ballot),
+            None => self.is_closed(ballot) != unused.contains(&ballot),
         };
         stretch.voters.count() > 0 && stretch.voters.iter().all(has_voted) && ballots.all(is_known)
     }
@@ -475,6 +482,16 @@ fn large_clusters_and_high_rounds_need_no_search() {
     let chosen = "A0 3.0 A, A1 3.0 A, A2 3.0 A, A3 3.0 A, A4 3.0 A, A5 1000000.1 B";
     let reason = Reason::find(&start, &reach(&start, chosen));
     assert!(matches!(reason, Some(Reason::Chosen { .. })));
+}
+
+#[test]
+fn each_unused_ballot_makes_room_for_one_command() {
+    let start = state_after("cluster: (acceptors: 5)", "");
+    let two_unused = reach(&start, "A0 0.0 A, A1 1.1 A, A2 2.0 B, A3 2.1 C");
+    assert!(planned_run(&start, &two_unused).is_some());
+    let one_unused = reach(&start, "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C");
+    let reason = Reason::find(&start, &one_unused);
+    assert!(matches!(reason, Some(Reason::TooFewAcceptors { unused, .. }) if unused.len() == 1));
 }
 
 #[test]
