@@ -314,12 +314,12 @@ pub(super) fn verb_and_reply_count(
     (verb, spell_count_with_noun(counted, noun))
 }
 
-/// A command that the new leader proposes only because phase 1 reported it (invariant C2).
+/// A command that phase 1 obliges the new leader to propose (invariant C2).
 #[derive(Clone, Copy)]
 struct ForcedProposal {
     /// The reported pvalue with the highest ballot in its slot.
     accepted: PValue,
-    /// The leader's own proposal for that slot, which is another command.
+    /// The leader's own proposal for that slot.
     own: Option<CommandId>,
 }
 
@@ -335,8 +335,7 @@ impl LeaderStepNarrator<'_> {
                 }
                 // What a buggy leader picks is not what it must propose.
                 HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
-                    if step.after.world.context().is_correct_paxos()
-                        && own != Some(accepted.command) =>
+                    if step.after.world.context().is_correct_paxos() =>
                 {
                     obligations.push(ForcedProposal { accepted, own });
                 }
@@ -346,8 +345,11 @@ impl LeaderStepNarrator<'_> {
         // A slot whose configuration has not adopted the ballot gets no commander yet.
         let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
         obligations.retain(|obligation| slots.contains(&obligation.accepted.slot));
+        let is_wanted = |it: &ForcedProposal| it.own == Some(it.accepted.command);
+        let (wanted, obligations): (Vec<_>, Vec<_>) = obligations.into_iter().partition(is_wanted);
         let text = match obligations[..] {
-            [] => self.narrate_own_proposals(ballot, &proposals),
+            [] if wanted.is_empty() => self.narrate_own_proposals(ballot, &proposals),
+            [] => self.narrate_wanted_reports(&wanted),
             [only] => self.narrate_one_forced_proposal(ballot, only),
             _ => self.narrate_forced_proposals(&obligations),
         };
@@ -381,6 +383,13 @@ impl LeaderStepNarrator<'_> {
         }
         let proposals = self.view.proposal_list(proposals);
         self.adopted_ballot_text(ballot, &format!("{id} proposes {proposals}."))
+    }
+
+    /// Narrates a new leader whose own proposals agree with every report.
+    fn narrate_wanted_reports(self, reports: &[ForcedProposal]) -> String {
+        let Self { view, id, .. } = self;
+        let commands = view.command_list(reports.iter().map(|it| it.accepted.command));
+        format!("{id} wins. Phase 1 reported {commands}, which it already meant to propose.")
     }
 
     /// Narrates a new leader on which phase 1 forces several commands.

@@ -325,7 +325,7 @@ fn new_leader_must_propose_only_what_it_did_not_want_already() {
         ),
         (
             "propose L1 1 A; propose L1 2 B;",
-            "Ballot 0.1 has a majority. L1 proposes A and B for slots 1 and 2.",
+            "L1 wins. Phase 1 reported A and B, which it already meant to propose.",
         ),
     ] {
         let script = format!(
