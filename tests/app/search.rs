@@ -28,7 +28,7 @@ fn run_of(actions: &str) -> RunTree {
     run
 }
 
-/// Asks the question that contains `goal`, and returns the answer or the found run's first caption.
+/// Asks the question that contains `goal`, and returns the answer.
 fn ask(session: &mut Session, goal: &str) -> String {
     session
         .press("/")
@@ -37,8 +37,7 @@ fn ask(session: &mut Session, goal: &str) -> String {
 }
 
 fn answer(session: &Session) -> String {
-    let notice = session.app.notice.as_deref();
-    notice.or(session.run_tree().caption()).unwrap().to_owned()
+    session.app.notice.clone().unwrap()
 }
 
 #[track_caller]
