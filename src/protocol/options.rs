@@ -1,8 +1,9 @@
 //! Protocol options: the points on which published versions differ, quorum sizes, stable storage
 //! and deliberate bugs.
 //!
-//! The doc comments in the two macros below are also the help that users see. The options menu, the
-//! `option` action and `paxoscope formats` are all generated from these declarations.
+//! The doc comments in the two macros below are also the help that users see. `paxoscope formats`
+//! is generated from these declarations, as are the options menu and the `option` action for options
+//! with named values. A number or a set needs a variant of its own in `OptionChange`.
 
 use std::collections::BTreeSet;
 use std::fmt;
