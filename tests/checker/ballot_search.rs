@@ -424,9 +424,19 @@ fn unreduced_search(start: &State, kinds: &[ActionKind], max_states: usize) -> V
 
 #[test]
 fn search_agrees_with_the_unreduced_search() {
+    compare_with_the_unreduced_search(rounds(10));
+}
+
+#[test]
+#[ignore = "takes minutes without --release"]
+fn search_agrees_with_the_unreduced_search_on_dozens_of_cases() {
+    compare_with_the_unreduced_search(24);
+}
+
+fn compare_with_the_unreduced_search(cases: u64) {
     use ActionKind::{Elect, Propose, Resend, Restart};
     let mut tally = Tally::default();
-    for seed in 0..rounds(24) {
+    for seed in 0..cases {
         let rng = &mut Rng::new(seed);
         let case = random_case(seed, 2 + rng.next_below(2), rng);
         let mut kinds = vec![Elect, Propose, Resend, Restart];
