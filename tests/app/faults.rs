@@ -264,3 +264,13 @@ fn one_way_cut_holds_requests_but_not_replies() {
     session.shows("Links cut: L0 | A2, A0 A1 > L1");
     session.shows("replaces the earlier one");
 }
+
+#[test]
+fn bug_is_found_by_any_word_of_its_name_and_no_match_injects_nothing() {
+    let mut session = sandbox();
+    session.enter("!", "qqq").shows("No match");
+    assert_eq!(session.step_number(), 0);
+    session.press("esc").enter("!", "tie");
+    let bugs = &session.world().context().options.bugs;
+    assert_eq!(bugs.first().map(|bug| bug.name()), Some("no_tiebreak"));
+}
