@@ -39,6 +39,6 @@ pub use page::{
 pub use predicate::{format_predicate, parse_reach, reach_example};
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
 pub use scenario::{
-    Autosave, Branch, Caption, RunPosition, SavedFrame, SavedPicture, Scenario, TimedLine,
+    Autosave, Branch, Caption, RunPosition, SavedExperiment, SavedFrame, Scenario, TimedLine,
     format_cluster_and_options,
 };

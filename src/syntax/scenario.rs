@@ -82,15 +82,17 @@ pub struct Autosave {
     /// The step of the main run at which the intervention begins that was undone last.
     #[serde(skip_serializing_if = "is_default")]
     pub undone_step: Option<u32>,
-    /// The picture of an experiment, or `None` for a sandbox.
+    /// `None` for a sandbox.
     #[serde(skip_serializing_if = "is_default")]
-    pub picture: Option<SavedPicture>,
+    pub experiment: Option<SavedExperiment>,
 }
 
-/// The parts of the cluster that an experiment shows.
+/// Where an experiment began, and the parts of the cluster that it shows.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct SavedPicture {
+pub struct SavedExperiment {
+    /// The step at which the experiment first appeared.
+    pub start: u32,
     /// The names of the visible items, as in a lesson's `shows`.
     pub shows: Vec<String>,
     /// The names of the hidden kinds of message, as in a lesson's `hides`.

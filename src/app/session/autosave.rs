@@ -4,19 +4,19 @@ use super::FreePlay;
 use crate::app::library::ContentLibrary;
 use crate::lesson::{LessonFrame, frames_for_page};
 use crate::narration::summarize_step;
-use crate::sim::CommandSubmissionMode;
-use crate::syntax::{Autosave, SavedFrame, SavedPicture};
+use crate::syntax::{Autosave, SavedExperiment, SavedFrame};
 
 impl FreePlay {
     /// Returns the state of free play, without the time of the save.
     pub(super) fn to_autosave(&self) -> Autosave {
         let last_step = self.run.last_step();
         let last_step = last_step.map(|step| summarize_step(&self.view, step));
-        let began_as_experiment = self.scheduler.workload == CommandSubmissionMode::Manual;
         Autosave {
             last_step: last_step.unwrap_or_default(),
             undone_step: self.undone_step(),
-            picture: began_as_experiment.then(|| self.saved_picture()),
+            experiment: self
+                .experiment_start
+                .map(|start| self.saved_experiment(start)),
             ..Autosave::default()
         }
     }
@@ -28,9 +28,10 @@ impl FreePlay {
         (self.run.node_at_step(step) == Some(node)).then_some(step)
     }
 
-    fn saved_picture(&self) -> SavedPicture {
+    fn saved_experiment(&self, start: u32) -> SavedExperiment {
         let hidden = self.view.hidden_messages.iter();
-        SavedPicture {
+        SavedExperiment {
+            start,
             shows: self.view.visible.iter().map(ToString::to_string).collect(),
             hides: hidden.map(|kind| kind.name().to_owned()).collect(),
             origin: self.origin.as_ref().map(|frame| SavedFrame {
@@ -48,11 +49,11 @@ impl FreePlay {
     pub(in crate::app) fn restore(&mut self, saved: &Autosave, library: &ContentLibrary) {
         let undone = saved.undone_step;
         self.scheduler.undone_group = undone.and_then(|step| self.run.node_at_step(step));
-        if let Some(picture) = &saved.picture {
-            self.scheduler.workload = CommandSubmissionMode::Manual;
-            self.view.visible = picture.shows.iter().flat_map(|it| it.parse()).collect();
-            self.view.hidden_messages = picture.hides.iter().flat_map(|it| it.parse()).collect();
-            let origin = picture.origin.as_ref();
+        if let Some(experiment) = &saved.experiment {
+            self.experiment_start = Some(experiment.start.min(self.run.branch_length()));
+            self.view.visible = experiment.shows.iter().flat_map(|it| it.parse()).collect();
+            self.view.hidden_messages = experiment.hides.iter().flat_map(|it| it.parse()).collect();
+            let origin = experiment.origin.as_ref();
             self.origin = origin.and_then(|frame| find_frame(frame, library));
         }
         self.plan_next_step();
