@@ -240,9 +240,11 @@ impl BreadthFirstSearch {
         false
     }
 
-    /// Returns `true` if a step from the current node sent nothing and changed no process.
+    /// Returns `true` if a step from the current node put nothing in flight and changed no process.
     fn step_had_no_effect(&self, events: &[Event], after: &SearchState) -> bool {
-        let has_sent = events.iter().any(|event| matches!(event, Event::Sent(_)));
+        let has_sent = events
+            .iter()
+            .any(|event| event.message_in_flight().is_some());
         let before = &self.current_node().state;
         !has_sent && after.world.processes().eq(before.world.processes())
     }

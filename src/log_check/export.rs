@@ -61,7 +61,7 @@ fn to_log_cluster(world: &World) -> LogCluster {
 fn step_events(step: &Step) -> Vec<LogEvent> {
     let mut events = replica_restart_events(step);
     events.extend(step.events.iter().filter_map(|event| match event {
-        Event::Sent(envelope) => event_for_sent_message(envelope),
+        Event::Sent(envelope) | Event::Lost(envelope) => event_for_sent_message(envelope),
         Event::Executed { process, branch } => event_for_handler_branch(*process, branch),
     }));
     // A broadcast is logged once.

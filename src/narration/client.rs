@@ -46,10 +46,18 @@ fn describe_submission(
             ),
             summary: format!("{id} submits {name}"),
         },
-        _ => StepDescription {
-            text: format!("{id} resubmits command {name}."),
-            summary: format!("{id} resubmits {name}"),
-        },
+        _ => {
+            let client = step.before.world.client(id);
+            let text = if client.is_some_and(|it| it.state.pending.contains(&command)) {
+                format!(
+                    "The timer at {id} fires. It has no response to {name}, so it resubmits {name}."
+                )
+            } else {
+                format!("{id} resubmits command {name}.")
+            };
+            let summary = format!("{id} resubmits {name}");
+            StepDescription { text, summary }
+        }
     }
 }
 

@@ -22,7 +22,7 @@ pub(super) fn revise_description(
                 process,
                 branch: HandlerBranch::Collection(branch),
             } => Some((branch, process)),
-            Event::Executed { .. } | Event::Sent(_) => None,
+            Event::Executed { .. } | Event::Sent(_) | Event::Lost(_) => None,
         })
     };
     if let Some(own) = branches().find_map(|(branch, id)| describe_branch(view, step, id, branch)) {

@@ -313,7 +313,10 @@ listing!(
     DECISION_CHECK = line("  if s not in decisions: decisions[s] := c"),
     PERFORM_LOOP = line("  while slot_out in decisions:"),
     DISPLACED_CHECK = line("    if proposals[slot_out] is another command:"),
-    REQUEUE = line("      requests += that command"),
+    REQUEUE = line("      requests += that command").with_variant_text(
+        caches_results,
+        "      requests += that command, unless decided"
+    ),
     CALL_PERFORM = line("    perform(decisions[slot_out])"),
     CALL_PROPOSE = line("  propose()"),
     PERFORM = header("perform(c):"),

@@ -19,7 +19,10 @@ use crate::wording::truncate;
 /// unless the view hides [`HideableConcept::Rules`].
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
     let actual = describe_step(view, step).text;
-    if !view.shows_concept(HideableConcept::Rules) || step.before.monitor.has_deviated() {
+    if !view.shows_concept(HideableConcept::Rules)
+        || step.before.monitor.has_deviated()
+        || environment::resets_diskless_replica(step)
+    {
         return actual;
     }
     let Some(correct_step) = step.replay_without_bugs() else {
@@ -104,7 +107,9 @@ fn describe_action(view: &ViewOptions, step: &Step) -> StepDescription {
         Action::Restart(machine) => environment::describe_restart(view, step, *machine),
         Action::Wipe(machine) => environment::describe_disk_wipe(view, step, *machine),
         Action::Resend(process) => environment::describe_resend(view, step, *process),
-        Action::ResendP1a(leader, _) => environment::describe_resend(view, step, (*leader).into()),
+        Action::ResendP1a(leader, acceptor) => {
+            environment::describe_p1a_resend(step, *leader, *acceptor)
+        }
         Action::Partition(partition) => environment::describe_partition(view, step, partition),
         Action::Slow(_) | Action::Heal | Action::Wait => {
             let summary = action_label(view, &step.before.world, &step.action);

@@ -96,7 +96,8 @@ choices! {
         /// It proposes the command again, as in Figure 1, but neither performs nor answers it twice.
         Propose,
         /// It replies with the saved result, so that a client can recover from a lost response.
-        /// It also ignores a repeated request while it is proposing the command.
+        /// It also ignores a repeated request while it is proposing the command, and does not
+        /// propose a displaced command again if it knows of a decision for it.
         Answer,
     }
 }

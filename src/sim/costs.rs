@@ -81,7 +81,12 @@ impl RunCosts {
         }
         for event in &step.events {
             match event {
-                Event::Sent(envelope) => self.record_sent(envelope, step, now),
+                Event::Sent(envelope) => {
+                    let arrival = self.record_sent(envelope, step, now);
+                    self.arrival_times
+                        .insert(Arc::new(envelope.clone()), arrival);
+                }
+                Event::Lost(envelope) => _ = self.record_sent(envelope, step, now),
                 Event::Executed { branch, .. } => self.record_start_or_finish(branch, step, now),
             }
         }
@@ -96,14 +101,14 @@ impl RunCosts {
         receiver_clock.max(arrival).copied().unwrap_or(0)
     }
 
-    fn record_sent(&mut self, envelope: &Envelope, step: &Step, now: u32) {
+    /// Counts `envelope`, and returns the earliest time at which it could arrive.
+    fn record_sent(&mut self, envelope: &Envelope, step: &Step, now: u32) -> u32 {
         let hops = u32::from(!envelope.is_local(step.after.world.cluster()));
         self.process_clocks.insert(envelope.from, now);
-        self.arrival_times
-            .insert(Arc::new(envelope.clone()), now + hops);
         if let Some(cost) = self.cost_for_message_mut(&envelope.message, step) {
             cost.messages += u64::from(hops);
         }
+        now + hops
     }
 
     /// Returns the cost that `message`, which `step` sent, counts toward.

@@ -60,6 +60,16 @@ pub enum WaitCause {
     AlreadyAnswered(ProcessId),
 }
 
+/// What it takes to end a wait, from the quickest remedy to the slowest.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Remedy {
+    Retransmission,
+    Election,
+    /// A client retries last, because Figure 1 gives the same command another slot each time.
+    ClientRetry,
+    Intervention,
+}
+
 impl Wait {
     /// Returns the wait that holds up the clients or, if none of them is waiting, any other.
     ///
@@ -72,7 +82,7 @@ impl Wait {
             commands.flat_map(move |&command| follow_client(world, client, command))
         });
         // A replica that lags may be catching up, only to wait for the same thing as the others.
-        let foremost = of_clients.min_by_key(|(slot, wait)| (Reverse(*slot), wait.rank()));
+        let foremost = of_clients.min_by_key(|(slot, wait)| (Reverse(*slot), wait.remedy()));
         let foremost = foremost.map(|(_, wait)| wait);
         foremost.or_else(|| most_promising(follow_servers(world)))
     }
@@ -114,15 +124,16 @@ impl Wait {
 
     /// Returns `true` if no timer can help, so that the wait lasts until the user intervenes.
     pub const fn is_lasting(&self) -> bool {
-        self.rank() == 2
+        matches!(self.remedy(), Remedy::Intervention)
     }
 
-    const fn rank(&self) -> u8 {
+    const fn remedy(&self) -> Remedy {
         match self.cause {
-            WaitCause::Delayed(_) | WaitCause::Reproposing(_) => 0,
-            WaitCause::NoLeader(_) | WaitCause::Duel => 1,
+            WaitCause::Delayed(Action::Resubmit(..)) => Remedy::ClientRetry,
+            WaitCause::Delayed(_) | WaitCause::Reproposing(_) => Remedy::Retransmission,
+            WaitCause::NoLeader(_) | WaitCause::Duel => Remedy::Election,
             WaitCause::Unreachable(_) | WaitCause::Abandoned(_) | WaitCause::AlreadyAnswered(_) => {
-                2
+                Remedy::Intervention
             }
         }
     }
@@ -139,7 +150,7 @@ impl Wait {
 
 /// Returns the first of the `waits` that are closest to their end.
 fn most_promising(waits: impl Iterator<Item = Wait>) -> Option<Wait> {
-    waits.min_by_key(Wait::rank)
+    waits.min_by_key(Wait::remedy)
 }
 
 /// Returns the unanswered commands with their clients, oldest first.

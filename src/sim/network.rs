@@ -19,7 +19,7 @@ pub struct Envelope {
 
 impl Envelope {
     /// Returns `true` if the message stays within one machine. Such a message is free, and can't be
-    /// dropped, duplicated or held by a partition.
+    /// dropped or duplicated, and no partition affects it.
     pub(crate) fn is_local(&self, cluster: Cluster) -> bool {
         Machine::hosting(self.from, cluster) == Machine::hosting(self.to, cluster)
     }

@@ -10,7 +10,8 @@ use super::Machine;
 use crate::protocol::ProcessId;
 use crate::wording::comma_separated;
 
-/// A non-empty set of cut links. A cut link holds the messages that travel in its direction.
+/// A non-empty set of cut links. A cut link loses the messages that are sent over it, and holds
+/// those that are already in flight.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Partition {
     /// Pairs of a sender and a receiver.
@@ -38,8 +39,8 @@ impl Partition {
         Self::from_links(links)
     }
 
-    /// Creates a partition that holds the messages from `senders` to `receivers`, but not those in
-    /// the other direction.
+    /// Creates a partition that cuts the links from `senders` to `receivers`, but not those in the
+    /// other direction.
     ///
     /// Returns `None` if a group is empty or the groups overlap.
     pub fn one_way(senders: &BTreeSet<Machine>, receivers: &BTreeSet<Machine>) -> Option<Self> {
@@ -70,7 +71,7 @@ impl Partition {
         other.cut_links.is_subset(&self.cut_links)
     }
 
-    /// Returns `true` unless the messages that `from` sends to `to` are held.
+    /// Returns `true` unless the link from `from` to `to` is cut.
     pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
         let mut links = self.cut_links.iter();
         !links.any(|(sender, receiver)| sender.hosts(from) && receiver.hosts(to))

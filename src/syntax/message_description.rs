@@ -149,7 +149,9 @@ fn not_in_flight_error(
         .map(|(envelope, _)| format_envelope(envelope, world))
         .collect();
     let mut message = format!("no {wanted} is in flight from {from} to {to}");
-    if !related.is_empty() {
+    if !world.can_send(from, to) {
+        message.push_str(": one that is sent to a node that is down, or over a cut link, is lost");
+    } else if !related.is_empty() {
         message.push_str(&format!("; try {}", format_quoted_list(&related)));
     }
     ActionError::new(message)

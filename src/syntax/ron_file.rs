@@ -109,6 +109,10 @@ fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
+/// The version of the scenario format in which crashes and partitions only delayed messages. No other
+/// kind of file has an older version.
+const FORMAT_WITHOUT_LOSS: u32 = 1;
+
 /// The `format` field of a file. It is written as `SUPPORTED`, and any other version is rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct FormatVersion<const SUPPORTED: u32>;
@@ -128,6 +132,11 @@ impl<'de, const SUPPORTED: u32> Deserialize<'de> for FormatVersion<SUPPORTED> {
         let mut message = format!("unsupported format {found}: expected format {SUPPORTED}");
         if found > SUPPORTED {
             message.push_str("; upgrade Paxoscope to read this file");
+        } else if found == FORMAT_WITHOUT_LOSS {
+            message.push_str(
+                ". This run is from before crashes and partitions lost messages, so it may not \
+                 replay. To try it anyway, change the number in the file",
+            );
         }
         Err(D::Error::custom(message))
     }

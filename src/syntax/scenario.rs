@@ -25,8 +25,8 @@ use crate::sim::{ClientRequest, Setup, TimingSetting, World};
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
-    /// The version of the file format.
-    pub format: FormatVersion<1>,
+    /// The version of the file format. In version 1, a crash or a partition lost no messages.
+    pub format: FormatVersion<2>,
     /// A one-line title.
     #[serde(default, skip_serializing_if = "is_default")]
     pub title: String,

@@ -47,6 +47,13 @@ impl RunTree {
         }
     }
 
+    /// Returns `true` if the last step, or its undo group, is the start of a named branch.
+    pub fn has_just_branched(&self) -> bool {
+        let mut ancestors = self.nodes.ancestors(self.current_node_id());
+        let start = ancestors.find(|&node| !self.continues_undo_group(node));
+        start.is_some_and(|start| start != ROOT && self.branch_name(start).is_some())
+    }
+
     /// Like [`Self::branches`], but the first branch is exactly the current one.
     pub(super) fn branches_with_current_first(&self) -> Vec<BranchInfo> {
         self.split_into_branches(|node| {

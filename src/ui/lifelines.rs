@@ -15,7 +15,7 @@
 
 use std::collections::BTreeMap;
 
-use ratatui::style::Style;
+use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Borders;
 
@@ -148,7 +148,9 @@ impl Lifelines<'_> {
 
     /// Returns the rows of `entries`, with a mark on each process that a step happens to.
     pub(super) fn rows_without_arrows(&self, entries: &[Entry<'_>]) -> Vec<Line<'static>> {
-        Canvas::with_marks(self, entries).into_lines()
+        let mut canvas = Canvas::with_marks(self, entries);
+        canvas.mark_losses(entries);
+        canvas.into_lines()
     }
 
     /// Like [`Self::rows_without_arrows`], but also draws the messages.
@@ -163,6 +165,7 @@ impl Lifelines<'_> {
                 Entry::InFlight(envelopes) => canvas.draw_stubs(row, envelopes),
             }
         }
+        canvas.mark_losses(entries);
         canvas.into_lines()
     }
 }
@@ -183,6 +186,7 @@ type Symbol = (&'static str, Style);
 /// The mark of a process that receives a message, unless an arrow shows that.
 const RECEIPT: &str = "•";
 const LIFELINE: Symbol = ("│", DIM);
+const LOSS: Symbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
 
 /// The cells of a diagram, by row and then by column.
 struct Canvas<'a> {
@@ -219,6 +223,17 @@ impl<'a> Canvas<'a> {
         }
     }
 
+    /// Marks the receiver of each message that is lost in the step that sends it.
+    fn mark_losses(&mut self, entries: &[Entry<'_>]) {
+        for (row, entry) in with_first_rows(entries) {
+            let lost = entry.steps().iter().flat_map(|step| step.lost_messages());
+            let shown = lost.filter(|envelope| self.lifelines.model.view.shows_message(envelope));
+            for column in shown.filter_map(|envelope| self.lifelines.column(envelope.to)) {
+                self.cells[row + entry.height() - 1][column] = LOSS;
+            }
+        }
+    }
+
     /// Draws a lane for each message that would otherwise seem to leave after a later step of its
     /// sender, or while its sender is down.
     fn draw_lanes(&mut self, entries: &[Entry<'_>]) {
@@ -242,7 +257,7 @@ impl<'a> Canvas<'a> {
                 if let Some(gone) = ending_message(step).filter(|ended| !network.contains(ended)) {
                     sent_in.remove(gone);
                 }
-                for envelope in step.sent_messages() {
+                for envelope in step.messages_put_in_flight() {
                     sent_in.entry(envelope).or_insert(last_row);
                 }
                 last_acted_in.extend(actors(step).into_iter().map(|actor| (actor, last_row)));
@@ -404,7 +419,7 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
     let mark = match step.action.class() {
         ActionClass::Delivery(_) if rejects => ("✗", FAULT.patch(BOLD)),
         ActionClass::Delivery(envelope) => (RECEIPT, message_style(model, envelope)),
-        ActionClass::Loss(_) => ("⊘", FAULT.patch(BOLD)),
+        ActionClass::Loss(_) => LOSS,
         ActionClass::Crash(_) => ("✗", FAULT),
         ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => ("✗", FAULT),
         ActionClass::Restart(_)

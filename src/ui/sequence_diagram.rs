@@ -10,7 +10,7 @@ use super::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN};
 use crate::app::RunViewModel;
 use crate::narration::{HideableConcept, summarize_step};
 use crate::protocol::ProcessId;
-use crate::sim::{ActionClass, Step};
+use crate::sim::{ActionClass, Envelope, Step};
 use crate::timeline::RunTree;
 use crate::wording::truncate;
 
@@ -140,7 +140,8 @@ impl<'a> StepMargin<'a> {
 }
 
 /// Returns the message or the summary of a step, or of the steps of a fan, in `width` columns. If
-/// there is room, it adds that the message is lost or not needed, or that a command is now chosen.
+/// there is room, it adds that the message is lost or not needed, that a command is now chosen, or
+/// which of the messages that the step sent is lost.
 pub(super) fn steps_caption(
     model: &RunViewModel<'_>,
     steps: &[&Step],
@@ -154,12 +155,16 @@ pub(super) fn steps_caption(
         None => highlight_notation(model, &truncate(&summarize_step(view, step), width), PLAIN),
     };
     let chooses = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
+    let lost = steps.iter().flat_map(|step| step.lost_messages());
+    let lost = lost.filter(|envelope| view.shows_message(envelope)).last();
     let remark = if matches!(step.action.class(), ActionClass::Loss(_)) {
         Span::styled(" lost", BOLD)
     } else if delivers_late_reply(step) {
         Span::styled(" not needed", DIM)
     } else if steps.iter().any(chooses) && view.shows_concept(HideableConcept::Chosen) {
         Span::styled(" chosen", BOLD)
+    } else if let Some(Envelope { to, message, .. }) = lost {
+        Span::styled(format!(" ({} to {to} lost)", message.kind()), BOLD)
     } else {
         return line;
     };

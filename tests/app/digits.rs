@@ -55,7 +55,7 @@ fn held_message_keeps_its_digit_but_gets_no_new_one() {
     );
     assert_eq!(
         digits_after(&format!("{faults}; heal; restart A0")),
-        "L0>A0 L0>A1 L0>A2 L1>A1 L1>A2 L1>A0 - - -"
+        "L0>A0 L0>A1 L0>A2 L1>A1 L1>A2 - - - -"
     );
 }
 

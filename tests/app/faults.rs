@@ -84,7 +84,7 @@ fn impossible_faults_are_rejected_with_a_reason() {
 #[test]
 fn dropped_message_is_marked_and_can_be_resent() {
     let mut session = sandbox_after("elect L0");
-    session.press("d 2").shows("⊘").shows("dropped");
+    session.press("d 2").shows("⊘").shows("lost");
     assert_eq!(session.run_tree().messages_in_flight().count(), 2);
     session.press("y enter").shows("L0 p1a(0.0)");
     assert_eq!(session.run_tree().messages_in_flight().count(), 3);

@@ -13,6 +13,7 @@ mod fuzz;
 mod keymap;
 mod lanes;
 mod lessons;
+mod loss;
 mod messages;
 mod motion;
 mod mouse;

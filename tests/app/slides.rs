@@ -129,8 +129,8 @@ fn crash_on_any_slide_leaves_the_slide_as_it_was() {
 #[test]
 fn crashing_the_leader_on_slide_32_leads_to_a_takeover() {
     let mut session = slides();
-    session.enter("j", "32").press("c L 0");
-    session.does_not_show("Leader L1");
+    session.enter("j", "32").does_not_show("Leader L1");
+    session.press("c L 0");
     session.press_until("space", 40, |session| session.is_active(1));
     session.shows("Leader L1").does_not_show("Replica R0");
     session.press_until("space", 40, |it| it.text().contains("Replica R0"));

@@ -196,3 +196,37 @@ fn wait_for_retired_acceptors_is_not_called_a_stall() {
     }
     assert!(longest_log(&session) > 3);
 }
+
+#[test]
+fn duel_needs_a_replica() {
+    let mut session = default_sandbox();
+    session.press("c R 0 c R 1 D").shows("A duel needs");
+}
+
+#[test]
+fn end_of_a_duel_is_put_in_plain_words() {
+    let mut session = default_sandbox();
+    session
+        .press("D D")
+        .shows("From now on, a preempted leader stays passive.");
+}
+
+#[test]
+fn first_response_comes_by_press_21() {
+    let mut session = default_sandbox();
+    let client = &session.repeat("space", 21).world().clients()[0];
+    assert_eq!(client.state.responses.len(), 1);
+}
+
+#[test]
+fn new_step_after_going_back_says_that_it_starts_a_branch() {
+    let mut session = default_sandbox();
+    session
+        .press("space space left space")
+        .does_not_show("new branch");
+    session.press("left 3").shows("This starts a new branch.");
+    session.press("space").does_not_show("new branch");
+    for number in [12, 24, 31, 36] {
+        slide(number).press("c A 0").does_not_show("new branch");
+    }
+}

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
-use paxoscope::checker::{BallotSearch, Goal, SearchOutcome, SortedRun};
+use paxoscope::checker::{Answer, BallotSearch, Goal, Inquiry, SearchOutcome, SortedRun};
 use paxoscope::protocol::{Ballot, Bug, CommandId, MessageKind, Op, Slot};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
@@ -24,7 +24,7 @@ const MAX_STEPS: usize = if cfg!(debug_assertions) {
 };
 
 pub(super) fn state_after(fields: &str, actions: &str) -> State {
-    let scenario = Scenario::parse("test", &format!("(format: 1, {fields})")).unwrap();
+    let scenario = Scenario::parse("test", &format!("(format: 2, {fields})")).unwrap();
     let mut state = State::new(&scenario.setup().unwrap()).unwrap();
     for line in actions.split_terminator(';') {
         for action in parse_actions(line, &state.world).unwrap() {
@@ -208,20 +208,46 @@ fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
     let fields = format!("cluster: ({cluster}), options: ({options})");
     let mut start = state_after(&fields, "");
     let mut lines = wander(&mut start, rng.next_below(40), rng);
-    let machines: Vec<_> = Machine::all(start.world.cluster()).collect();
-    let fault = match rng.next_below(12) {
-        0 | 1 => format!("crash {}", rng.pick(&machines).unwrap()),
-        2 => "partition L0 A0 | L1 A1".to_owned(),
-        3 => "partition A0 > L0".to_owned(),
-        4 => "partition L0 > A1".to_owned(),
-        _ => "wait".to_owned(),
-    };
-    for action in parse_actions(&fault, &start.world).unwrap_or_default() {
-        start.apply(&action).unwrap();
-        lines.push(fault.clone());
+    if rng.next_below(2) == 0 {
+        lines.extend(begin_outage(&mut start, rng));
+    }
+    if rng.next_below(4) == 0 {
+        lines.extend(end_outages(&mut start));
     }
     let description = format!("seed {seed}: {fields}, after {}", lines.join("; "));
     Case { start, description }
+}
+
+/// Crashes a machine or cuts some links, and goes on for a while, so that some messages are lost
+/// and others are held. Returns the actions.
+pub(super) fn begin_outage(state: &mut State, rng: &mut Rng) -> Vec<String> {
+    let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
+    let fault = match rng.next_below(6) {
+        0..=2 => format!("crash {}", rng.pick(&machines).unwrap()),
+        _ if state.world.cluster().is_colocated => "partition S0".to_owned(),
+        3 => "partition L0 | A0".to_owned(),
+        4 => "partition A0 > L0".to_owned(),
+        _ => "partition L0 > A1".to_owned(),
+    };
+    for action in parse_actions(&fault, &state.world).unwrap() {
+        state.apply(&action).unwrap();
+    }
+    let mut lines = vec![fault];
+    lines.extend(wander(state, rng.next_below(15), rng));
+    lines
+}
+
+/// Restarts every machine that is down, and heals the network. Returns the actions.
+pub(super) fn end_outages(state: &mut State) -> Vec<String> {
+    let restarts = state.world.crashed_machines().map(Action::Restart);
+    let mut repairs: Vec<_> = restarts.collect();
+    repairs.extend(state.world.partition().map(|_| Action::Heal));
+    let mut lines = Vec::new();
+    for repair in repairs {
+        lines.push(format_action(&repair, &state.world));
+        state.apply(&repair).unwrap();
+    }
+    lines
 }
 
 /// Returns the actions of `kind` that a "no" has to withstand.
@@ -398,6 +424,29 @@ fn states_that_random_runs_reach_are_never_ruled_out() {
     }
     println!("{tally:?}");
     assert!(tally.found > 2 * tally.inconclusive, "{tally:?}");
+}
+
+/// A plain "no" also covers the runs in which an outage ends, at any time.
+#[test]
+fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
+    let mut blamed = 0;
+    for seed in 0..rounds(24) {
+        let rng = &mut Rng::new(seed);
+        let mut start = state_after("cluster: (replicas: 1)", "");
+        let mut lines = wander(&mut start, rng.next_below(20), rng);
+        lines.extend(begin_outage(&mut start, rng));
+        let mut end = start.clone();
+        wander(&mut end, 8, rng);
+        end_outages(&mut end);
+        wander(&mut end, 25, rng);
+        for goal in goals_reached_in(&end, &start) {
+            let answer = Inquiry::new(&start, &goal).run_to_completion();
+            let is_ruled_out = matches!(answer, Answer::No(_));
+            assert!(!is_ruled_out, "seed {seed}: {goal:?} after {lines:?}");
+            blamed += u32::from(matches!(answer, Answer::NotWhile(_)));
+        }
+    }
+    assert!(blamed > 2, "{blamed}");
 }
 
 /// Returns the states that a search without any reduction visits first. Beyond deliveries, it takes

@@ -15,7 +15,7 @@ use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, ActionKind, HighestPValues, State};
 use paxoscope::syntax::parse_actions;
 
-use super::ballot_search::{reach, state_after, wander};
+use super::ballot_search::{begin_outage, end_outages, reach, state_after, wander};
 use super::env_or;
 use crate::rounds;
 
@@ -60,7 +60,13 @@ fn random_case(seed: u64, acceptors: RangeInclusive<usize>) -> Case {
     let mut start = state_after(&fields, "");
     let is_initial = seed.is_multiple_of(2);
     let steps = if is_initial { 0 } else { rng.next_below(50) };
-    let lines = wander(&mut start, steps, rng).join("; ");
+    let mut lines = wander(&mut start, steps, rng);
+    // The search can't rule a state out for good while an outage lasts, but a reason does.
+    if seed % 4 == 3 {
+        lines.extend(begin_outage(&mut start, rng));
+        lines.extend(end_outages(&mut start));
+    }
+    let lines = lines.join("; ");
     let wanted = random_question(&start, rng);
     Case {
         description: format!("seed {seed}: {fields}, after {lines}\n{wanted:?}"),
@@ -390,8 +396,12 @@ fn states_that_random_runs_reach_have_no_reason_against_them() {
         let rng = &mut Rng::new(seed);
         let mut states = vec![random_case(seed, 3..=5).start];
         let mut end = states[0].clone();
-        for _ in 0..20 {
-            wander(&mut end, 4, rng);
+        for round in 0..20 {
+            match round % 10 {
+                2 => begin_outage(&mut end, rng),
+                6 => end_outages(&mut end),
+                _ => wander(&mut end, 4, rng),
+            };
             let acceptors = end.world.cluster().acceptors();
             let highest = acceptors.map(|it| (it, HighestPValues::of_acceptor(&end.world, it)));
             let by_acceptor = highest.collect();

@@ -125,16 +125,21 @@ fn gaps_and_displaced_commands_are_narrated() {
 
 #[test]
 fn narration_names_the_commands_that_a_new_leader_must_repropose() {
-    let fields = r#"actions: ["propose L0 1 put k a", "propose L0 2 put k b", "propose L1 1 B"]"#;
+    let fields = r#"actions: ["propose L0 1 put k a", "propose L0 2 put k b"]"#;
     let accepts = "deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a(0.0, 2, B)";
-    let mut run = Run::new(
-        fields,
-        &format!("{L0_IS_ELECTED}; {accepts}; {L1_IS_NEARLY_ELECTED}"),
-    );
-    assert_eq!(
-        run.narrate(&notation(), "deliver A1>L1"),
-        "L1 wins. It must propose A and B, because acceptors reported them."
-    );
+    for (own_proposal, obligation) in [
+        ("wait", "A and B, because acceptors reported them."),
+        (
+            "propose L1 1 B",
+            "A, not B, because A0 reported ⟨0.0, 1, A⟩.",
+        ),
+    ] {
+        let script = format!("{L0_IS_ELECTED}; {accepts}; {own_proposal}; {L1_IS_NEARLY_ELECTED}");
+        assert_eq!(
+            Run::new(fields, &script).narrate(&notation(), "deliver A1>L1"),
+            format!("L1 wins. It must propose {obligation}")
+        );
+    }
 }
 
 #[test]
@@ -255,7 +260,7 @@ fn hidden_concepts_and_processes_are_not_mentioned() {
     let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a"));
     assert_eq!(
         run.narrate(&view, "resend L0"),
-        "L0 resends p2a(⟨0.0, 1, A⟩) to 3 nodes."
+        "The timer at L0 fires. It resends p2a(⟨0.0, 1, A⟩) to 3 nodes."
     );
     assert_eq!(
         run.narrate(&view, "deliver L0>A1 p2a"),
@@ -306,9 +311,9 @@ fn restarted_leader_is_not_said_never_to_have_run() {
 fn request_for_a_missing_decision_is_not_called_a_retransmission() {
     let mut run = Run::new("", "put k a; deliver C0>R0");
     let narration = run.narrate(&notation(), "resend R0");
-    assert!(
-        narration.starts_with("R0 times out and sends "),
-        "{narration}"
+    assert_eq!(
+        narration,
+        "The timer at R0 fires. It proposes again and asks about slot 1."
     );
 }
 

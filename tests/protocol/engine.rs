@@ -42,7 +42,7 @@ fn parse_case(block: &str) -> Case {
             .collect::<Vec<_>>()
     };
     let (name, fields) = (values("case: ").concat(), values("scenario: ").concat());
-    let file = Scenario::parse(&name, &format!("(format: 1, {fields})"))
+    let file = Scenario::parse(&name, &format!("(format: 2, {fields})"))
         .unwrap_or_else(|error| panic!("{error}"));
     let actions = values("given: ")
         .into_iter()

@@ -49,14 +49,16 @@ fn collection_stops_while_one_of_two_replicas_is_down() {
     let mut run = collecting_run("");
     run.complete("crash R1; put k A; put k B");
     assert_eq!(pvalue_counts(&run), [2, 2, 2]);
-    run.complete("restart R1");
+    run.complete("restart R1; put k C");
+    assert_eq!(pvalue_counts(&run), [3, 3, 3]);
+    run.complete("resend R1");
     assert_eq!(pvalue_counts(&run), [0, 0, 0]);
 }
 
 #[test]
 fn one_of_three_replicas_catches_up_from_its_peers() {
     let mut run = collecting_run("replicas: 3");
-    run.complete("crash R2; put k A; drop L0>R2 decision; drop C0>R2 request");
+    run.complete("crash R2; put k A");
     assert_eq!(pvalue_counts(&run), [0, 0, 0]);
     let slot_out = |run: &Run| run.state.world.replicas()[2].state.slot_out;
     run.complete("restart R2; put k B");

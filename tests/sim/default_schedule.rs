@@ -176,13 +176,13 @@ fn commander_that_exits_without_a_decision_is_diagnosed() {
 }
 
 #[test]
-fn schedule_stops_without_a_quorum() {
+fn schedule_stops_after_one_command_without_a_quorum() {
     let mut run = sandbox(2);
     complete(&mut run, 1);
     run.apply_line("crash A0; crash A1").unwrap();
     let mut steps = follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
     steps.retain(|line| !line.starts_with("deliver"));
-    assert_eq!(steps, ["submit C1 put k1 v2", "submit C0 put k1 v3"]);
+    assert_eq!(steps, ["submit C1 put k1 v2"]);
 }
 
 /// Returns `true` if some client reaches a majority through a replica and a leader.

@@ -18,7 +18,7 @@ use super::progress::{random_reconfiguration, varied_setup};
 
 /// Plays `script`, follows the schedule to its end, and returns the reason why it ended.
 fn reason(fields: &str, script: &str) -> String {
-    let scenario = Scenario::parse("run.ron", &format!("(format: 1, {fields})")).unwrap();
+    let scenario = Scenario::parse("run.ron", &format!("(format: 2, {fields})")).unwrap();
     let mut run = RunTree::new(scenario.setup().unwrap()).unwrap();
     run.apply_line(script).unwrap();
     follow(&mut run, CommandSubmissionMode::Manual, |_| false);
@@ -74,7 +74,7 @@ fn reason_names_the_waiter_and_the_fault() {
 
 #[test]
 fn lost_response_is_final_if_replicas_respond_only_once() {
-    let script = "elect L0; partition R0 > C0; put k a; deliver all; drop R0>C0; heal";
+    let script = "elect L0; partition R0 > C0; put k a; deliver all; heal";
     assert_eq!(
         reason("cluster: (replicas: 1)", script),
         "C0 needs a response, but R0 responds only once."
@@ -84,8 +84,8 @@ fn lost_response_is_final_if_replicas_respond_only_once() {
 #[test]
 fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
     let script = "elect L0; deliver all; reconfigure A3 A4 A5; deliver all; \
-                  crash R1; put k a; deliver all; drop L0>R1; \
-                  crash R0; crash A0; crash A1; restart L0; restart R1; deliver C0>R1";
+                  crash R1; put k a; deliver all; \
+                  crash R0; crash A0; crash A1; restart L0; restart R1; submit C0 B";
     assert_eq!(
         reason("cluster: (standby: 3), options: (window: 2)", script),
         "L0 needs 1 more promise for ballot 1.0, but A0 and A1 are down."
@@ -94,7 +94,7 @@ fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
 
 #[test]
 fn replica_that_missed_a_collected_slot_needs_its_peers() {
-    let script = "elect L0; crash R2; put k a; deliver all; drop L0>R2; drop C0>R2; \
+    let script = "elect L0; crash R2; put k a; deliver all; \
                   crash R0; crash R1; restart R2; put k b";
     assert_eq!(
         reason(

@@ -5,6 +5,7 @@ mod default_schedule;
 mod diagnosis;
 mod incremental_check;
 mod invariants;
+mod loss;
 mod preemption;
 mod progress;
 mod properties;

@@ -45,7 +45,7 @@ fn replay_blames_the_bug_that_took_effect() {
 
 #[test]
 fn replay_does_not_blame_a_step_for_a_faulty_initial_state() {
-    let text = "(format: 1, options: (start: run, bugs: [no_tiebreak]))";
+    let text = "(format: 2, options: (start: run, bugs: [no_tiebreak]))";
     let mut run = RunTree::new(Scenario::parse("test", text).unwrap().setup().unwrap()).unwrap();
     run.apply_line("deliver L0>A0").unwrap();
     assert!(BugFreeReplayPlan::new(&run).is_none());

@@ -47,7 +47,7 @@ fn default_schedule_skips_held_messages() {
 #[test]
 fn messages_that_waited_for_a_restart_arrive_in_order() {
     let run = run_after(
-        "crash A2, elect L0, phase1 L0 A0 A1, propose L0 1 put k a, phase2 L0 A0 A1, \
+        "elect L0, phase1 L0 A0 A1, propose L0 1 put k a, crash A2, phase2 L0 A0 A1, \
          deliver all, restart A2",
     );
     let action = suggested_action(&run, CommandSubmissionMode::Manual).unwrap();

@@ -118,7 +118,7 @@ fn undone_steps_are_saved_as_a_side_branch_after_redo_is_cleared() {
 #[test]
 fn scenario_without_a_saved_position_opens_at_its_start() {
     let run = load(
-        r#"(format: 1, actions: ["elect L0", "deliver L0>A0"],
+        r#"(format: 2, actions: ["elect L0", "deliver L0>A0"],
             branches: [(run: 0, after: 1, actions: ["crash L0"])])"#,
     );
     assert_eq!((run.step_number(), run.steps_ahead()), (0, 2));
@@ -128,7 +128,7 @@ fn scenario_without_a_saved_position_opens_at_its_start() {
 #[test]
 fn errors_in_branches_name_their_position() {
     let error = |fields: &str| {
-        let text = format!("(format: 1, actions: [\"elect L0\"],\n{fields})");
+        let text = format!("(format: 2, actions: [\"elect L0\"],\n{fields})");
         let scenario = Scenario::parse("a.ron", &text).unwrap();
         let error = run_from_scenario(&scenario).unwrap_err();
         error.to_file_error("a.ron", &text).to_string()
