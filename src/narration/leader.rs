@@ -347,10 +347,12 @@ impl LeaderStepNarrator<'_> {
         obligations.retain(|obligation| slots.contains(&obligation.accepted.slot));
         let is_wanted = |it: &ForcedProposal| it.own == Some(it.accepted.command);
         let (wanted, obligations): (Vec<_>, Vec<_>) = obligations.into_iter().partition(is_wanted);
-        let text = match obligations[..] {
-            [] if wanted.is_empty() => self.narrate_own_proposals(ballot, &proposals),
-            [] => self.narrate_wanted_reports(&wanted),
-            [only] => self.narrate_one_forced_proposal(ballot, only),
+        // Giving up a proposal is the news, however many old slots are repeated with it.
+        let replacement = obligations.iter().rfind(|it| it.own.is_some());
+        let text = match (&obligations[..], replacement) {
+            ([], _) if wanted.is_empty() => self.narrate_own_proposals(ballot, &proposals),
+            ([], _) => self.narrate_wanted_reports(&wanted),
+            (&[only], _) | (_, Some(&only)) => self.narrate_one_forced_proposal(ballot, only),
             _ => self.narrate_forced_proposals(&obligations),
         };
         StepDescription {

@@ -19,6 +19,7 @@ mod motion;
 mod mouse;
 mod preemption;
 mod results;
+mod rival_commands;
 mod sandbox;
 mod saved_runs;
 mod search;

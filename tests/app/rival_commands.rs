@@ -1,0 +1,81 @@
+//! The key that makes two leaders want different commands.
+
+use paxoscope::app::Session as AppSession;
+use paxoscope::protocol::Cluster;
+
+use crate::common::screen::{Session, lesson};
+
+fn default_sandbox() -> Session {
+    Session::of(AppSession::default_sandbox())
+}
+
+/// Presses `v`, and then Space until the plan ends. Returns the last screen.
+fn play_to_the_end(session: &mut Session) -> String {
+    session.press("v").shows("Coming up:");
+    session.press_until("space", 150, |it| it.run_tree().steps_ahead() == 0);
+    session.text()
+}
+
+#[test]
+fn plan_works_at_step_0_and_explains_itself() {
+    let mut session = default_sandbox();
+    session
+        .press("f v")
+        .shows("L0 wants A in slot 1, but L1 wants B");
+    session
+        .press("> >")
+        .shows("will drop the other copies of A");
+    session.press(">").shows("will drop the other copies of B");
+    // Going back doesn't lose the plan.
+    session.press("left left left");
+    session.press_until("space", 15, |it| it.is_active(1));
+    session.shows("It must propose A, not B");
+    assert_eq!(session.run_tree().steps_ahead(), 0);
+    let logs = |it: &Session| it.world().replicas()[1].state.log.len();
+    session.press_until(">", 10, |it| logs(it) == 2);
+}
+
+#[test]
+fn plan_works_at_any_step_and_after_other_faults() {
+    let starts = [
+        "",
+        "> > p enter > > >",
+        "> > c A 0",
+        "> > c L 0 > > r L 0",
+        "t",
+    ];
+    for (keys, presses) in itertools::iproduct!(starts, [0, 1, 4, 9, 13, 18, 22]) {
+        let mut session = default_sandbox();
+        session.press(keys).repeat("space", presses);
+        let screen = play_to_the_end(&mut session);
+        assert!(screen.contains(", not "), "{keys}, {presses}:\n{screen}");
+    }
+}
+
+#[test]
+fn plan_works_in_other_clusters_and_on_a_slide() {
+    let five = Cluster {
+        acceptors: 5,
+        leaders: 3,
+        replicas: 3,
+        ..Cluster::default()
+    };
+    for cluster in [five, Cluster::new_colocated(3, 1)] {
+        let screen = play_to_the_end(&mut Session::sandbox(cluster));
+        assert!(screen.contains("It must propose A, not B"), "{screen}");
+    }
+    let mut session = Session::lesson(&lesson("slides"));
+    let screen = play_to_the_end(session.enter("j", "30"));
+    assert!(screen.contains("It must propose B, not C"), "{screen}");
+}
+
+#[test]
+fn plan_says_what_it_needs() {
+    for keys in ["c R 0", "c L 1", "c A 0 c A 1"] {
+        let mut session = default_sandbox();
+        let step = session.press(keys).step_number();
+        session.press("v").shows("two up-to-date replicas");
+        assert_eq!(session.step_number(), step);
+    }
+    default_sandbox().press("D v").shows("End the duel first");
+}
