@@ -9,7 +9,9 @@ use itertools::Itertools;
 
 use super::run_tree::RunTree;
 use super::suggested_action::suggested_action;
-use crate::protocol::{CommandId, HandlerBranch, LeaderBranch, LeaderId, ProcessId, Slot};
+use crate::protocol::{
+    AcceptorId, CommandId, HandlerBranch, LeaderBranch, LeaderId, Phase, ProcessId, Slot,
+};
 use crate::sim::{
     Action, CommandSubmissionMode, Envelope, Step, World, next_client_request, pick_rival,
     plan_preemption,
@@ -53,12 +55,10 @@ impl RivalCommands {
         let leader = world.current_leader().filter(|leader| leader.active)?.id;
         let rival = pick_rival(&world, leader).ok()?;
         let (replica, other_replica) = most_advanced_replicas(&world)?;
-        let mut acceptors = world.current_acceptors().iter();
-        let voter =
-            acceptors.find(|&it| world.can_reach(leader, it) && world.can_reach(rival, it))?;
+        let voter = last_to_promise(&world, leader, rival)?;
 
         let first = submit_to_one_leader(&mut run, replica, leader)?;
-        // The vote's p2b stays in flight, which makes the voter the first that the rival asks.
+        // The p2b stays in flight. Otherwise the rival would prefer the acceptors that have yet to vote.
         let p2a = last_sent_messages(&run)
             .into_iter()
             .find(|it| it.to == voter.into())?;
@@ -87,6 +87,17 @@ fn run_until_idle(run: &mut RunTree) -> Option<()> {
         }
     }
     None
+}
+
+/// Returns the acceptor that will complete the phase 1 of `rival`, so that its report is on screen
+/// together with its effect.
+fn last_to_promise(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
+    let quorum = world.current_quorum(Phase::One);
+    let mut reachable = quorum
+        .members()
+        .iter()
+        .filter(|&it| world.can_reach(leader, it) && world.can_reach(rival, it));
+    reachable.nth(quorum.size().checked_sub(1)?)
 }
 
 /// Returns the two running replicas that have performed the most. One that lags would propose for

@@ -184,16 +184,17 @@ impl Votes {
     }
 }
 
-/// Asserts that the box of `process` lists a run of `entries`, and that its border counts the rest.
+/// Asserts that the box of `process` lists a run of `entries`, with an ellipsis for the rest.
 fn assert_list_shown(frame: &Frame, process: ProcessId, field: &str, entries: &[String]) {
-    let (earlier, later) = frame.hidden_entries(process);
-    let ellipsis = |count| if count > 0 { "…" } else { "" };
-    let shown = entries[earlier..entries.len() - later].join(",");
-    let list = format!("{field}:[{}{shown}{}]", ellipsis(earlier), ellipsis(later));
-    assert!(
-        frame.box_contents(process).contains(&list),
-        "{process} should show {list}:\n{frame}"
-    );
+    let contents = frame.box_contents(process);
+    let ellipsis = |is_cut| if is_cut { "…" } else { "" };
+    let mut runs = (0..=entries.len()).flat_map(|end| (0..=end).map(move |start| start..end));
+    let is_shown = runs.any(|run| {
+        let (before, after) = (ellipsis(run.start > 0), ellipsis(run.end < entries.len()));
+        let shown = entries[run].join(",");
+        contents.contains(&format!("{field}:[{before}{shown}{after}]"))
+    });
+    assert!(is_shown, "{process} should show {entries:?}:\n{frame}");
 }
 
 fn assert_lists_shown(frame: &Frame, world: &World) {
@@ -336,7 +337,8 @@ fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
     let a0 = AcceptorId(0).into();
     let mut session = sandbox_with_pvalues(3, 8);
     let frame = Frame::of(&session);
-    assert_eq!(frame.hidden_entries(a0), (3, 0), "{frame}");
+    assert!(frame.box_contents(a0).contains("[…⟨0.0,4,D⟩"), "{frame}");
+    assert!(!frame.to_string().contains("earlier"), "{frame}");
     assert_lists_shown(&frame, session.world());
 
     session.apply("elect L1; phase1 L1 A0 A1; deliver L1>A0 p2a(0.1, 1, A)");
@@ -354,6 +356,13 @@ fn partition_keeps_the_clients_and_the_log_grid() {
         .shows("no quorum")
         .shows("Client C0")
         .shows("Log ");
+}
+
+#[test]
+fn log_grid_is_never_on_the_side_of_the_minority() {
+    let mut session = sandbox_after("elect L0; put k v; deliver all; partition A0");
+    session.shows("Slot 1: accepted by");
+    assert!(!session.text().contains("Log "), "{}", session.text());
 }
 
 #[test]

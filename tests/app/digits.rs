@@ -5,19 +5,19 @@ use std::sync::Arc;
 
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::sim::{Action, Envelope};
-use paxoscope::syntax::Lesson;
+use paxoscope::syntax::{Lesson, PageKind};
 use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run};
 
 use crate::common::screen::Session;
 use crate::rounds;
 use crate::timeline::link;
 
-use super::fixtures::{Frame, play_at_random, sample_page, sandbox_after};
+use super::fixtures::{Frame, for_each_lesson_frame, play_at_random, sample_page, sandbox_after};
 
 fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
     let messages = run.messages_in_flight().map(|message| message.envelope);
     messages
-        .filter_map(|envelope| Some((envelope.clone(), run.digits(None).of(envelope)?)))
+        .filter_map(|envelope| Some((envelope.clone(), run.digits().of(envelope)?)))
         .collect()
 }
 
@@ -47,61 +47,45 @@ fn reply_takes_over_the_digit_of_its_request_although_a_lower_one_is_free() {
 }
 
 #[test]
-fn held_message_keeps_its_digit_but_gets_no_new_one() {
+fn held_message_gives_up_its_digit_until_it_can_be_delivered() {
     let faults = "elect L0; partition L0 | A2; crash A0; elect L1";
-    assert_eq!(
-        digits_after(faults),
-        "L0>A0 L0>A1 L0>A2 L1>A1 L1>A2 - - - -"
-    );
+    assert_eq!(digits_after(faults), "L1>A1 L0>A1 L1>A2 - - - - - -");
     assert_eq!(
         digits_after(&format!("{faults}; heal; restart A0")),
-        "L0>A0 L0>A1 L0>A2 L1>A1 L1>A2 - - - -"
+        "L1>A1 L0>A1 L1>A2 L0>A2 L0>A0 - - - -"
     );
 }
 
 #[test]
-fn next_message_takes_the_digit_of_a_held_message_or_else_of_the_newest() {
-    let all_in_use = "elect L0; elect L0; elect L0; slow L0";
+fn next_message_waits_for_a_free_digit_and_space_delivers_it() {
+    let all_in_use = "elect L0; elect L0; elect L0; slow L0; put k v";
     assert_eq!(
-        digits_after(&format!("{all_in_use}; put k v")),
-        "L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 C0>R0"
+        digits_after(all_in_use),
+        "L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2"
     );
-    assert_eq!(
-        digits_after(&format!("{all_in_use}; crash A1; put k v")),
-        "L0>A0 C0>R0 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2"
-    );
+    let mut session = sandbox_after(all_in_use);
+    let delivered = session.press("space").run_tree().last_action();
+    assert_eq!(link(delivered.unwrap().envelope().unwrap()), "C0>R0");
 }
 
 #[test]
-fn digits_stay_put_at_every_size_and_after_a_reload_in_random_play() {
-    let mut takings = 0;
+fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_reload() {
+    let mut shortages = 0;
     for seed in 0..rounds(3) {
         let mut before = BTreeMap::new();
         play_at_random(seed, (80, 24), |session| {
             let run = session.run_tree().clone();
             let after = digits(&run);
-            let next = session
-                .app
-                .view_model()
-                .unwrap()
-                .selected_message()
-                .cloned();
-            let digit_of_next = next.map(|next| after[&next]);
-            // A message without a digit can be delivered only by making it the next one.
-            let target = run.last_action().and_then(Action::envelope);
-            if target.is_some_and(|target| !before.contains_key(target)) {
-                before.clear();
+            let is_deliverable = |it: &Envelope| run.world().check_deliverable(it).is_ok();
+            assert!(after.keys().all(is_deliverable), "seed {seed}");
+            for (envelope, digit) in before.iter().filter(|(it, _)| is_deliverable(it)) {
+                assert_eq!(after.get(envelope), Some(digit), "seed {seed}");
             }
-            for (envelope, &digit) in &before {
-                if run.world().network().contains(envelope) && after.get(envelope) != Some(&digit) {
-                    assert_eq!(
-                        (after.len(), digit_of_next),
-                        (9, Some(digit)),
-                        "seed {seed}"
-                    );
-                    takings += 1;
-                }
-            }
+            let waiting = run.messages_in_flight().map(|message| message.envelope);
+            let waiting = waiting.filter(|it| is_deliverable(it)).count();
+            assert_eq!(after.len(), waiting.min(9), "seed {seed}");
+            shortages += usize::from(waiting > 9);
+
             for (width, height) in [(80, 24), (120, 36)] {
                 for (envelope, digit) in Frame::of(session.resize(width, height)).digits() {
                     assert_eq!(digit, char::from(b'0' + after[&envelope]), "seed {seed}");
@@ -114,28 +98,42 @@ fn digits_stay_put_at_every_size_and_after_a_reload_in_random_play() {
             before = after;
         });
     }
-    assert!(takings > 0, "the digits never ran out");
+    assert!(shortages > 0, "the digits never ran out");
 }
 
 #[test]
-fn digit_of_a_message_without_room_first_shows_it_and_then_delivers_it() {
-    let mut session = sandbox_after("put k 1; put k 2; put k 3; put k 4");
-    let (frame, step) = (Frame::of(&session), session.step_number());
-    let mut numbered = digits(session.run_tree()).into_iter();
-    let (envelope, digit) = numbered
-        .find(|(it, _)| frame.message_label(it).is_none())
-        .unwrap();
+fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
+    let mut before = (String::new(), BTreeMap::new());
+    for_each_lesson_frame(|session| {
+        let frame = session.frame();
+        let (page, after) = (
+            format!("{}/{}", frame.lesson.id, frame.page),
+            digits(&frame.run),
+        );
+        if frame.task().is_some() {
+            let mut shown: Vec<_> = after.values().copied().collect();
+            shown.sort_unstable();
+            assert_eq!(shown, Vec::from_iter(1..=after.len() as u8), "{page}");
+        } else if page == before.0 && matches!(frame.page_spec().kind, PageKind::Walkthrough { .. })
+        {
+            for (envelope, digit) in &after {
+                assert_eq!(before.1.get(envelope).unwrap_or(digit), digit, "{page}");
+            }
+        }
+        before = (page, after);
+    });
+}
 
-    session
-        .redraw()
-        .press(&digit.to_string())
-        .shows("again to deliver");
-    assert_eq!(session.step_number(), step);
-    assert!(Frame::of(&session).message_label(&envelope).is_some());
-    session.redraw().press(&digit.to_string());
+#[test]
+fn digit_delivers_a_message_that_is_only_a_dot() {
+    let mut session = sandbox_after("put k 1; put k 2; put k 3; put k 4");
+    let frame = Frame::of(&session);
+    let (envelope, _) = frame.dots().next().unwrap();
+    let digit = digits(session.run_tree())[envelope];
+    session.press(&digit.to_string());
     assert_eq!(
         session.run_tree().last_action(),
-        Some(&Action::Deliver(envelope))
+        Some(&Action::Deliver(envelope.clone()))
     );
 }
 

@@ -8,7 +8,7 @@ use paxoscope::protocol::{AcceptorBranch, AcceptorId, HandlerBranch, ProcessId};
 use paxoscope::sim::{Action, Envelope, Setup, Step};
 use paxoscope::timeline::RunTree;
 use paxoscope::ui::{self, DisplayOptions};
-use ratatui::layout::{Position, Rect};
+use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::{Color, Modifier};
 
 use crate::common::screen::{Session, lesson};
@@ -141,21 +141,59 @@ fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
 }
 
 #[test]
-fn vote_keeps_the_color_of_its_ballot_under_a_new_promise_and_in_a_crash() {
+fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise_and_in_a_crash() {
     let mut session = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
-    let blue = Frame::of(&session).title_color("A1");
-    let filled_in_blue = |frame: &Frame| -> String {
-        let cells = frame.area("A0").positions().map(|at| &frame.buf[at]);
-        let filled = cells.filter(|cell| cell.bg == blue);
-        filled.map(|cell| cell.symbol()).collect()
+    let written_in_blue = |frame: &Frame| -> String {
+        let inside = frame.area("A0").inner(Margin::new(1, 1));
+        let cells: Vec<_> = inside.positions().map(|at| &frame.buf[at]).collect();
+        assert!(cells.iter().all(|it| it.bg == Color::Reset), "{frame}");
+        let is_blue = |color| ui::color_to_rgb(color) == Some([0, 135, 255]);
+        let blue = cells.iter().filter(|cell| is_blue(cell.fg));
+        blue.map(|cell| cell.symbol()).collect()
     };
     let frame = Frame::of(&session);
-    assert!(![blue, Color::Reset].contains(&frame.title_color("A0")));
-    assert_eq!(filled_in_blue(&frame), "0.0", "{frame}");
+    assert!(![frame.title_color("A1"), Color::Reset].contains(&frame.title_color("A0")));
+    assert_eq!(written_in_blue(&frame), "0.0", "{frame}");
 
     let frame = Frame::of(session.apply("crash A0"));
     assert_eq!(frame.title_color("A0"), Color::Reset);
-    assert_eq!(filled_in_blue(&frame), "0.0", "{frame}");
+    assert_eq!(written_in_blue(&frame), "0.0", "{frame}");
+}
+
+#[test]
+fn command_is_filled_only_where_it_is_decided() {
+    let frame = Frame::of(&sandbox_after(DECIDED));
+    let is_filled_in = |process| {
+        let inside = frame.area(process).inner(Margin::new(1, 1));
+        let mut cells = inside.positions().map(|at| &frame.buf[at]);
+        cells.find(|cell| cell.symbol() == "A").unwrap().bg != Color::Reset
+    };
+    assert_eq!(["R0", "L0", "A0"].map(is_filled_in), [true, false, false]);
+}
+
+#[test]
+fn message_of_a_crashed_node_has_no_fill_and_no_wire() {
+    let frame = Frame::of(&sandbox_after("elect L0; crash L0"));
+    assert_eq!(frame.messages().count(), 3, "{frame}");
+    assert_eq!(frame.lane_cells("━┃▲▼"), [], "{frame}");
+    let mut starts = frame.messages().map(|(_, area)| area.as_position());
+    assert!(starts.all(|at| frame.buf[at].bg == Color::Reset), "{frame}");
+}
+
+#[test]
+fn new_leader_shows_the_report_that_loses() {
+    let mut session = Session::lesson(&lesson("slides"));
+    session.enter("j", "23");
+    session
+        .repeat("space", 2)
+        .shows("⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩");
+}
+
+#[test]
+fn header_shortens_a_violation_instead_of_cutting_it_off() {
+    let text = sandbox_after(&format!("{DECIDED}; wipe A1")).text();
+    let header = text.lines().next().unwrap();
+    assert!(header.ends_with("invariant violated"), "{text}");
 }
 
 #[test]
@@ -187,8 +225,8 @@ fn selection_takes_the_reverse_video_from_the_changed_value() {
 #[test]
 fn finished_tally_stays_for_one_step() {
     let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; phase2 L0 A0");
-    session.shows("slot 1 ● ○ ○ 1 of 2");
-    assert_eq!(Frame::of(&session).reversed_text(), "1 of 2");
+    session.shows("slot 1 ● ○ ○ 1 to go");
+    assert_eq!(Frame::of(&session).reversed_text(), "1 to go");
     session.apply("phase2 L0 A2").shows("slot 1 ● ○ ● ✓ enough");
     session.press("space").does_not_show("enough");
 }
@@ -199,7 +237,7 @@ fn tally_gives_the_size_of_a_quorum_that_is_not_a_majority() {
     (setup.options.phase1_quorum, setup.options.phase2_quorum) = (Some(3), Some(1));
     let mut run = RunTree::new(setup).unwrap();
     run.apply_line("elect L0; phase1 L0 A0 A1").unwrap();
-    Session::run(&run).shows("promises ● ● ○ 2 of 3");
+    Session::run(&run).shows("promises ● ● ○ 1 to go");
 }
 
 #[test]
@@ -207,7 +245,7 @@ fn tally_marks_a_rejection_and_a_slot_that_is_proposed_again() {
     let takeover = "elect L1; phase1 L1 A0 A1; propose L0 2 put k b; phase2 L0 A1";
     sandbox_after(&format!("{DECIDED}; {takeover}"))
         .resize(100, 30)
-        .shows("slot 2 votes ○ ✗ ○ 0 of 2")
+        .shows("slot 2 votes ○ ✗ ○ ╯")
         .shows("slot 1 again")
         .shows("PREEMPTED");
 }
@@ -226,7 +264,7 @@ fn leader_that_was_told_nothing_does_not_propose_again() {
         "{minority}; elect L1; phase1 L1 A1 A2; phase2 L1 A1"
     ))
     .resize(120, 36)
-    .shows("slot 1 votes ○ ● ○ 1 of 2")
+    .shows("slot 1 votes ○ ● ○ 1 to go")
     .does_not_show("again");
 }
 

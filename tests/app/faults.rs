@@ -96,7 +96,7 @@ fn duplicated_message_shows_its_count() {
 }
 
 #[test]
-fn held_message_keeps_its_digit_and_says_why_it_cannot_be_delivered() {
+fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
     for (fault, reason) in [
         ("crash A1", "A1 is down"),
         ("partition A1", "a partition separates L0 from A1"),
@@ -108,7 +108,7 @@ fn held_message_keeps_its_digit_and_says_why_it_cannot_be_delivered() {
             .iter()
             .find(|message| message.state != MessageState::Deliverable)
             .unwrap();
-        assert_eq!(model.digit_of(held), Some(2));
+        assert_eq!(model.digit_of(held), None);
         let target = ClickTarget::Message(held.envelope.clone());
         session.click(&target);
         session.shows(reason);
@@ -133,7 +133,9 @@ fn cut_links_accumulate_and_are_restored_individually() {
     let mut session = sandbox_after("elect L0");
     session.press("x 1 x 2").shows("Links cut");
     assert_eq!(reachable_from_l0(&session), ["A2"]);
-    session.press("x").click_on("L0→A1");
+    let frame = Frame::of(session.press("x"));
+    let (held, _) = frame.dots().nth(1).unwrap();
+    session.click(&ClickTarget::Message(held.clone()));
     assert_eq!(reachable_from_l0(&session), ["A1", "A2"]);
 }
 

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use paxoscope::app::ClickTarget;
 use paxoscope::app::Session as AppSession;
+use paxoscope::lesson::built_in_lessons;
 use paxoscope::protocol::{Cluster, ProcessId};
 use paxoscope::sim::ActionKind;
 use paxoscope::sim::Envelope;
@@ -175,6 +176,18 @@ pub(super) fn play_at_random(seed: u64, size: (u16, u16), mut check: impl FnMut(
     }
 }
 
+/// Calls `check` on every frame of every built-in lesson, at 80x24.
+pub(super) fn for_each_lesson_frame(mut check: impl FnMut(&mut Session)) {
+    for lesson in built_in_lessons() {
+        let mut session = Session::lesson(lesson);
+        let guide = session.app.session().unwrap().guide().unwrap();
+        for index in 0..guide.frames().len() {
+            session.app.seek(index);
+            check(&mut session);
+        }
+    }
+}
+
 /// A drawn screen, with the positions of its nodes and messages.
 pub(super) struct Frame {
     pub(super) buf: Buffer,
@@ -248,25 +261,9 @@ impl Frame {
         text
     }
 
-    /// Returns the numbers of earlier and of later entries that the borders of `process` count.
-    pub(super) fn hidden_entries(&self, process: ProcessId) -> (usize, usize) {
-        let rows: Vec<Rect> = self.node_area(process).rows().collect();
-        let border = self.text_in(rows[0]) + &self.text_in(rows[rows.len() - 1]);
-        let words: Vec<&str> = border.split(' ').collect();
-        let count = |word, arrow| {
-            let spelled = words
-                .windows(2)
-                .find(|pair| pair[1] == word)
-                .map(|pair| pair[0]);
-            let number = spelled.or(words.iter().find_map(|word| word.strip_prefix(arrow)));
-            number.map_or(0, |number| number.parse().unwrap())
-        };
-        (count("earlier", '↑'), count("later", '↓'))
-    }
-
     /// Returns the label of the message, or `None` if it isn't drawn.
     pub(super) fn message_label(&self, envelope: &Envelope) -> Option<String> {
-        let area = self.area_of(&ClickTarget::Message(envelope.clone()))?;
+        let (_, area) = self.messages().find(|(it, _)| *it == envelope)?;
         Some(self.text_in(area))
     }
 
@@ -280,8 +277,17 @@ impl Frame {
             .collect()
     }
 
-    /// Returns every message that is drawn, with the area of its label.
+    /// Returns every message in flight that is written out, with the area of its label.
     pub(super) fn messages(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
+        self.labels_and_dots().filter(|(_, area)| area.width > 1)
+    }
+
+    /// Returns every message that is drawn as a dot, with its cell.
+    pub(super) fn dots(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
+        self.labels_and_dots().filter(|(_, area)| area.width == 1)
+    }
+
+    fn labels_and_dots(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
         self.clicks
             .iter()
             .filter_map(|(area, target)| match target {

@@ -54,7 +54,7 @@ fn reply_travels_to_its_leader_before_the_leader_or_the_sentence_changes() {
     for frame in before {
         let text = frame.to_string();
         assert!(
-            text.contains("1 of 2") && text.contains("Last: A2 adopts"),
+            text.contains("1 to go") && text.contains("Last: A2 adopts"),
             "{frame}"
         );
         assert!(

@@ -46,14 +46,9 @@ fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
     for _ in 0..=60 {
         if run.world().leaders()[0].state.active {
             let mut session = Session::run(&run);
-            session.press("p 0").press_until("space", 12, |it| {
-                let model = it.app.view_model().unwrap();
-                let mut next = model
-                    .messages_in_flight()
-                    .filter(|it| model.is_selected(it));
-                assert!(next.all(|next| model.digit_of(next).is_some()));
-                it.text().contains(" rejects ")
-            });
+            session
+                .press("p 0")
+                .press_until("space", 12, |it| it.text().contains(" rejects "));
             assert!(!session.press("space").is_active(0));
             preemptions += 1;
         }

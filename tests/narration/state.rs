@@ -39,12 +39,12 @@ fn status_counts_only_replies_that_have_arrived() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "promises (1 of 2): from A0; none yet from A1 and A2"
+        "promises (1 to go): from A0; none yet from A1 and A2"
     );
     run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 votes (0 of 2): none yet from A0, A1 and A2"
+        "slot 1 votes (2 to go): none yet from A0, A1 and A2"
     );
     assert_eq!(status(&run, &showing(&["L0.proposals"]), "L0"), "");
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
@@ -59,17 +59,17 @@ fn status_does_not_count_standby_acceptors_as_replies() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "promises (0 of 2): none yet from A0, A1 and A2"
+        "promises (2 to go): none yet from A0, A1 and A2"
     );
     run.play("deliver L0>A0; deliver A0>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "promises (1 of 2): from A0; none yet from A1 and A2"
+        "promises (1 to go): from A0; none yet from A1 and A2"
     );
     run.play("deliver L0>A1; deliver A1>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 votes (0 of 2): none yet from A0, A1 and A2"
+        "slot 1 votes (2 to go): none yet from A0, A1 and A2"
     );
 }
 
@@ -312,7 +312,7 @@ fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
     let run = Run::new(RIVALS, &script);
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "promises (1 of 2): from A0; none yet from A1 and A2"
+        "promises (1 to go): from A0; none yet from A1 and A2"
     );
     let line = |width| {
         process_status_line(
@@ -330,6 +330,6 @@ fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 votes (0 of 2): none yet from A0, A1 and A2"
+        "slot 1 votes (2 to go): none yet from A0, A1 and A2"
     );
 }

@@ -1,0 +1,185 @@
+//! The messages of one column that have no label: `+●●` have no room, `▿●● held` can't be delivered,
+//! and `⊘⊘` have just been lost. Each dot has the color of its ballot.
+
+use itertools::Itertools;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::text::Span;
+use ratatui::widgets::Widget;
+
+use super::labels::{Direction, Label};
+use crate::app::{ClickTarget, MessageState, RunViewModel};
+use crate::sim::Envelope;
+use crate::ui::ClickAreas;
+use crate::ui::text::{clipped_column_areas, message_style};
+use crate::ui::theme::{DIM, FAULT, PLAIN};
+
+/// More dots than this can't be told apart at a glance, so they are counted.
+const MAX_DOTS: usize = 6;
+
+/// The labels that are not written out.
+#[derive(Default)]
+pub(super) struct Dots<'a> {
+    pub(super) labels: Vec<Label<'a>>,
+}
+
+/// Dots with their wording.
+pub(super) struct DotRow<'a> {
+    /// Each span, with the message that a click on it picks.
+    pieces: Vec<(Span<'static>, Option<&'a Envelope>)>,
+}
+
+/// The ways to write dots, from the longest to the shortest.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    /// `+●● ▿● held`
+    Words,
+    /// `+●● ▿●`
+    Marks,
+    /// `+2 ▿1`
+    Counts,
+    /// `+3`
+    Total,
+}
+
+/// The reasons why a message has no label.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Group {
+    Waiting,
+    Held,
+    Lost,
+}
+
+impl Group {
+    const fn of(label: &Label<'_>) -> Self {
+        match label.message.state {
+            MessageState::Deliverable | MessageState::JustDelivered => Self::Waiting,
+            MessageState::Blocked | MessageState::Held => Self::Held,
+            MessageState::JustLost => Self::Lost,
+        }
+    }
+}
+
+impl<'a> Dots<'a> {
+    /// Returns `true` if a message is held by a wall in `direction`.
+    pub(super) fn touches_wall(&self, direction: Direction) -> bool {
+        let mut labels = self.labels.iter();
+        labels.any(|it| it.message.state == MessageState::Blocked && it.direction == direction)
+    }
+
+    /// Returns the first form from `longest` on that fits in `width` columns, or else the total.
+    pub(super) fn row(&self, model: &RunViewModel<'_>, longest: Form, width: u16) -> DotRow<'a> {
+        let forms = [Form::Words, Form::Marks, Form::Counts].into_iter();
+        let forms = forms.skip_while(|form| *form != longest);
+        let mut rows = forms.map(|form| self.row_in_form(model, form));
+        let fitting = rows.find(|row| row.width() <= width);
+        fitting.unwrap_or_else(|| self.row_in_form(model, Form::Total))
+    }
+
+    fn row_in_form(&self, model: &RunViewModel<'_>, form: Form) -> DotRow<'a> {
+        let mut row = DotRow { pieces: Vec::new() };
+        if form == Form::Total && !self.labels.iter().map(Group::of).all_equal() {
+            row.push_text(format!("+{}", self.labels.len()));
+            return row;
+        }
+        let mut groups = [Group::Held, Group::Waiting, Group::Lost];
+        if self.touches_wall(Direction::Right) {
+            groups.reverse();
+        }
+        for group in groups {
+            let members = self.labels.iter().filter(|label| Group::of(label) == group);
+            let members = members.copied().collect_vec();
+            if members.is_empty() {
+                continue;
+            }
+            if !row.pieces.is_empty() {
+                row.push_text(" ");
+            }
+            match group {
+                Group::Waiting => row.push_waiting(model, &members, form),
+                Group::Held => row.push_held(model, &members, form),
+                Group::Lost => row.push_lost(members.len(), form),
+            }
+        }
+        row
+    }
+}
+
+impl<'a> DotRow<'a> {
+    pub(super) fn width(&self) -> u16 {
+        self.pieces.iter().map(|(it, _)| it.width() as u16).sum()
+    }
+
+    pub(super) fn draw(&self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        let widths = self.pieces.iter().map(|(span, _)| span.width() as u16);
+        let cells = clipped_column_areas(widths, 0, area);
+        for ((span, envelope), cell) in self.pieces.iter().zip(cells) {
+            span.render(cell, buf);
+            clicks.extend(envelope.map(|it| (cell, ClickTarget::Message(it.clone()))));
+        }
+    }
+
+    fn push_waiting(&mut self, model: &RunViewModel<'_>, labels: &[Label<'a>], form: Form) {
+        self.push_text("+");
+        self.push_dots(model, labels, form);
+    }
+
+    /// The arrowhead of a message that a wall holds goes on the side of that wall.
+    fn push_held(&mut self, model: &RunViewModel<'_>, labels: &[Label<'a>], form: Form) {
+        let first = labels[0];
+        let arrowhead = first.direction.held_arrowhead(first.message.state);
+        let word = (form == Form::Words).then(|| held_word(labels));
+        if first.direction == Direction::Right {
+            self.push_text(word.map_or_else(String::new, |word| word + " "));
+            self.push_dots(model, labels, form);
+            self.push_text(arrowhead);
+        } else {
+            self.push_text(arrowhead);
+            self.push_dots(model, labels, form);
+            self.push_text(word.map_or_else(String::new, |word| format!(" {word}")));
+        }
+    }
+
+    fn push_lost(&mut self, count: usize, form: Form) {
+        let text = if is_counted(count, form) {
+            format!("⊘{count}")
+        } else {
+            "⊘".repeat(count)
+        };
+        self.pieces.push((Span::styled(text, FAULT), None));
+    }
+
+    fn push_dots(&mut self, model: &RunViewModel<'_>, labels: &[Label<'a>], form: Form) {
+        if is_counted(labels.len(), form) {
+            let count = Span::styled(labels.len().to_string(), PLAIN);
+            return self.pieces.push((count, None));
+        }
+        for envelope in labels.iter().map(|label| label.message.envelope) {
+            let dot = Span::styled("●", message_style(model, envelope));
+            self.pieces.push((dot, Some(envelope)));
+        }
+    }
+
+    fn push_text(&mut self, text: impl Into<String>) {
+        self.pieces.push((Span::styled(text.into(), DIM), None));
+    }
+}
+
+const fn is_counted(count: usize, form: Form) -> bool {
+    match form {
+        Form::Words | Form::Marks => count > MAX_DOTS,
+        Form::Counts | Form::Total => count > 1,
+    }
+}
+
+/// Returns `held`, or `held for L0` if that is the node that is down and the dots are not beside it.
+fn held_word(labels: &[Label<'_>]) -> String {
+    let crashed_elsewhere = |label: &Label<'_>| {
+        let receiver = label.message.envelope.to;
+        (label.message.state == MessageState::Held && receiver != label.beside).then_some(receiver)
+    };
+    match labels.iter().map(crashed_elsewhere).all_equal_value() {
+        Ok(Some(receiver)) => format!("held for {receiver}"),
+        Ok(None) | Err(_) => "held".to_owned(),
+    }
+}

@@ -1,0 +1,236 @@
+//! The messages that wait in one column of a lane.
+//!
+//! Each row of the column holds one label. The most important messages get a row, and keep it from
+//! step to step. The others are dots.
+
+use itertools::Itertools;
+use ratatui::layout::Constraint::Fill;
+use ratatui::layout::{Layout, Margin, Rect};
+
+use super::dots::{DotRow, Dots, Form};
+use super::labels::{Direction, Label};
+use super::layout::ClusterLayout;
+use super::spots::Spot;
+use crate::app::{MessageState, MessageView, RunViewModel};
+
+/// In a narrower column, dots can't share a row with a label.
+const MIN_SHARED_WIDTH: u16 = 19;
+/// The blank columns between a label and the dots in its row.
+const DOT_GAP: u16 = 1;
+
+/// A label in its cell of a lane.
+#[derive(Clone, Copy)]
+pub(super) struct Cell<'a> {
+    pub(super) label: Label<'a>,
+    pub(super) spot: Spot,
+    pub(super) area: Rect,
+}
+
+/// The labels and the dots of one column.
+#[derive(Default)]
+pub(super) struct Stack<'a> {
+    pub(super) cells: Vec<Cell<'a>>,
+    pub(super) dots: Option<(DotRow<'a>, Rect)>,
+    /// The dots of a column that has no row left at all.
+    pub(super) displaced: Dots<'a>,
+}
+
+impl<'a> Cell<'a> {
+    /// Returns the label of `message`, with all of its column. Returns `None` if neither of its ends
+    /// has a box.
+    pub(super) fn new(
+        model: &RunViewModel<'a>,
+        layout: &ClusterLayout,
+        message: MessageView<'a>,
+    ) -> Option<Self> {
+        let spot = Spot::of(layout, &message)?;
+        let direction = spot.direction_of(message.envelope);
+        Some(Self {
+            label: Label::new(model, message, spot.process, direction),
+            spot,
+            area: spot.label_area(),
+        })
+    }
+
+    /// Returns the screen rows of the column in the order in which they fill. Wires need the first
+    /// and the last row, so those come last.
+    fn rows_from_inside(&self) -> Vec<u16> {
+        let mut rows: Vec<u16> = self.spot.rows().iter().map(|row| row.y).collect();
+        if let [inner @ .., _] = &mut rows[..]
+            && !inner.is_empty()
+        {
+            inner.rotate_left(1);
+        }
+        rows
+    }
+
+    /// Returns the screen row that the message keeps from step to step, if the lane has that row.
+    fn own_row(&self, model: &RunViewModel<'_>) -> Option<u16> {
+        let index = model.row_of(&self.label.message)?;
+        self.rows_from_inside().get(index).copied()
+    }
+
+    /// Puts `dots` at the end of the cell, in the room that the label can spare.
+    pub(super) fn share_with(
+        &mut self,
+        model: &RunViewModel<'_>,
+        dots: &Dots<'a>,
+        longest: Form,
+    ) -> (DotRow<'a>, Rect) {
+        // A blank column keeps the dots from seeming to belong to the next label.
+        let needed = self.label.compact_width(model) + 2 * DOT_GAP;
+        let row = dots.row(model, longest, self.area.width.saturating_sub(needed));
+        let has_margin = self.label.min_width(model) + row.width() + 2 * DOT_GAP <= self.area.width;
+        let end = self.area.right() - u16::from(has_margin && !dots.touches_wall(Direction::Right));
+        let x = end.saturating_sub(row.width()).max(self.area.x);
+        let area = Rect::new(x, self.area.y, end - x, 1);
+        self.area.width = (x - self.area.x).saturating_sub(DOT_GAP);
+        (row, area)
+    }
+}
+
+impl<'a> Stack<'a> {
+    /// Lays out the `waiting` messages of one column, in the rows that don't touch `reserved`.
+    pub(super) fn new(model: &RunViewModel<'a>, waiting: &[Cell<'a>], reserved: Rect) -> Self {
+        let column = waiting.iter().map(|cell| cell.area).reduce(Rect::union);
+        let column = column.unwrap_or_default();
+        let mut free: Vec<Rect> = column.rows().collect();
+        free.retain(|row| !row.outer(Margin::new(1, 0)).intersects(reserved));
+        if let [row] = free[..]
+            && let Some(cells) = pair_in_one_row(model, waiting, row)
+        {
+            return Self {
+                cells,
+                ..Self::default()
+            };
+        }
+
+        let (written, unwritten) = pick_written(model, waiting, &free);
+        let has_held = unwritten.iter().any(|cell| cell.label.message.is_held());
+        let mut stack = Self {
+            cells: assign_rows(model, written, &mut free, has_held),
+            ..Self::default()
+        };
+        if let Some(first) = unwritten.first() {
+            let labels = unwritten.iter().map(|cell| cell.label).collect();
+            let mut rows = first.spot.rows().into_iter();
+            let nearest = rows.find_map(|row| free.iter().find(|it| it.y == row.y));
+            stack.add_dots(model, Dots { labels }, nearest.copied());
+        }
+        stack
+    }
+
+    /// Puts `dots` in `free_row`, or else beside the label that can spare the most room.
+    fn add_dots(&mut self, model: &RunViewModel<'_>, dots: Dots<'a>, free_row: Option<Rect>) {
+        if let Some(mut area) = free_row {
+            let row = dots.row(model, self.longest_form_in(area), area.width);
+            let width = row.width().min(area.width);
+            if dots.touches_wall(Direction::Right) {
+                area.x = area.right() - width;
+            }
+            self.dots = Some((row, Rect { width, ..area }));
+            return;
+        }
+        let need = |cell: &&Cell<'_>| (cell.label.is_filled, cell.label.compact_width(model));
+        let Some(index) = self.cells.iter().position_min_by_key(need) else {
+            self.displaced = dots;
+            return;
+        };
+        let longest = self.longest_form_in(self.cells[index].area);
+        self.dots = Some(self.cells[index].share_with(model, &dots, longest));
+    }
+
+    /// Dots have no words in or next to the row of a lost message: "lost held" reads as one phrase.
+    fn longest_form_in(&self, row: Rect) -> Form {
+        let is_lost_nearby = self.cells.iter().any(|cell| {
+            cell.label.message.state == MessageState::JustLost && cell.area.y.abs_diff(row.y) <= 1
+        });
+        if is_lost_nearby {
+            Form::Marks
+        } else {
+            Form::Words
+        }
+    }
+}
+
+/// Returns the two `waiting` messages side by side, if there are no others and both fit in `row`.
+fn pair_in_one_row<'a>(
+    model: &RunViewModel<'a>,
+    waiting: &[Cell<'a>],
+    row: Rect,
+) -> Option<Vec<Cell<'a>>> {
+    let mut pair: [Cell<'a>; 2] = waiting.try_into().ok()?;
+    let widths = pair.map(|cell| cell.label.min_width(model));
+    let areas: [Rect; 2] = Layout::horizontal(widths.map(Fill)).spacing(1).areas(row);
+    for ((cell, width), area) in pair.iter_mut().zip(widths).zip(areas) {
+        if area.width < width || !model.deserves_label(&cell.label.message) {
+            return None;
+        }
+        cell.area = area;
+    }
+    Some(pair.into())
+}
+
+/// Divides the `waiting` messages into those that get one of the `free` rows, and the others.
+fn pick_written<'a>(
+    model: &RunViewModel<'a>,
+    waiting: &[Cell<'a>],
+    free: &[Rect],
+) -> (Vec<Cell<'a>>, Vec<Cell<'a>>) {
+    let candidates = waiting.iter().filter(|cell| {
+        let message = &cell.label.message;
+        // It is better for a label to be a dot for one step than to jump.
+        let has_lost_row = cell
+            .own_row(model)
+            .is_some_and(|row| !free.iter().any(|it| it.y == row));
+        model.deserves_label(message) && (!has_lost_row || model.is_selected_by_user(message))
+    });
+    let candidates: Vec<_> = candidates.map(|cell| cell.label.message).collect();
+    let has_dots = candidates.len().min(free.len()) < waiting.len();
+    let capacity = match free {
+        [first, _, ..] if has_dots && first.width < MIN_SHARED_WIDTH => free.len() - 1,
+        _ => free.len(),
+    };
+    let written = model.most_important(&candidates, capacity);
+    let cells = waiting.iter();
+    cells.partition(|cell| written.contains(&cell.label.message))
+}
+
+/// Gives each of `cells` its own row if that is `free`, and the others what is left.
+fn assign_rows<'a>(
+    model: &RunViewModel<'a>,
+    cells: Vec<Cell<'a>>,
+    free: &mut Vec<Rect>,
+    has_held_dots: bool,
+) -> Vec<Cell<'a>> {
+    // A page has no rows to keep, and prefers a stack that is in order.
+    let starts_inside = model.shows.controls || cells.len() + 2 <= free.len();
+    let rows_of = |cell: &Cell<'_>| {
+        let mut rows = cell.rows_from_inside();
+        let is_lost = cell.label.message.state == MessageState::JustLost;
+        if is_lost && has_held_dots {
+            // The dots are next to the box, and must not seem to be what is lost.
+            rows.reverse();
+        } else if !starts_inside {
+            rows = cell.spot.rows().iter().map(|row| row.y).collect();
+        }
+        rows
+    };
+    let mut take = |y: u16| {
+        let index = free.iter().position(|row| row.y == y)?;
+        Some(free.remove(index))
+    };
+
+    let (mut placed, mut homeless) = (Vec::new(), Vec::new());
+    for cell in cells {
+        match cell.own_row(model).and_then(&mut take) {
+            Some(area) => placed.push(Cell { area, ..cell }),
+            None => homeless.push(cell),
+        }
+    }
+    for cell in homeless {
+        let area = rows_of(&cell).into_iter().find_map(&mut take);
+        placed.extend(area.map(|area| Cell { area, ..cell }));
+    }
+    placed
+}
