@@ -140,3 +140,13 @@ fn every_arrow_points_at_its_receiver() {
     }
     assert!(arrows > 50, "{arrows}");
 }
+
+#[test]
+fn label_of_a_crash_leaves_its_mark_visible_on_every_lifeline() {
+    for process in ["R0", "L0", "A0", "A2"] {
+        let session = page(&format!("elect L0; crash {process}"));
+        let text = session.text();
+        let row = text.lines().nth(row_of(&text, "crashes")).unwrap();
+        assert!(row.contains('✗'), "{text}");
+    }
+}
