@@ -128,3 +128,13 @@ fn run_from_before_messages_could_be_lost_says_why_it_does_not_open() {
     let notice = session.app.notice.unwrap();
     assert!(notice.contains("before crashes and partitions lost messages"));
 }
+
+#[test]
+fn crash_loses_no_message_of_its_own_in_timed_mode() {
+    let mut session = sandbox_after("elect L0; deliver all");
+    session.press("t").apply("propose L0 1 put k a; crash L0");
+    session.press_until("space", 40, |it| {
+        let mut acceptors = it.world().acceptors().iter();
+        acceptors.all(|node| !node.state.accepted.is_empty())
+    });
+}
