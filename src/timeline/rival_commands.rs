@@ -38,8 +38,9 @@ pub struct Contender {
     pub leader: LeaderId,
     /// The command.
     pub command: CommandId,
-    /// The number of the step in which a client submits the command.
-    pub submitted_at_step: u32,
+    /// The number of the step that drops the first copy of the command. Up to there, the steps may
+    /// be those of an ordinary run.
+    pub first_drop_step: u32,
 }
 
 impl RivalCommands {
@@ -116,13 +117,13 @@ fn submit_to_one_leader(
 ) -> Option<Contender> {
     let request = next_client_request(run.world())?;
     run.apply(Action::Submit(request.client, request.op)).ok()?;
-    let submitted_at_step = run.step_number();
+    let first_drop_step = run.step_number() + 1;
     deliver_only_to(run, replica)?;
     let proposal = deliver_only_to(run, leader.into())?;
     Some(Contender {
         leader,
         command: proposal.message.command()?,
-        submitted_at_step,
+        first_drop_step,
     })
 }
 

@@ -22,10 +22,8 @@ fn plan_works_at_step_0_and_explains_itself() {
     session
         .press("f v")
         .shows("L0 wants A in slot 1, but L1 wants B");
-    session
-        .press("> >")
-        .shows("will drop the other copies of A");
-    session.press(">").shows("will drop the other copies of B");
+    session.press("> >").shows("drops the other copies of A");
+    session.press(">").shows("drops the other copies of B");
     // Going back doesn't lose the plan.
     session.press("left left left");
     session.press_until("space", 15, |it| it.is_active(1));
@@ -78,4 +76,13 @@ fn plan_says_what_it_needs() {
         assert_eq!(session.step_number(), step);
     }
     default_sandbox().press("D v").shows("End the duel first");
+}
+
+#[test]
+fn plan_leaves_the_captions_of_the_default_run_alone() {
+    let mut session = default_sandbox();
+    session.repeat("space", 8).enter("C", "Mine");
+    session.repeat("space", 6).press("home v");
+    session.repeat("space", 7).shows("Mine");
+    session.press("space").shows("drops the other copies of A");
 }
