@@ -4,6 +4,7 @@ use itertools::Itertools;
 
 use super::phrases::join_with_and;
 use crate::sim::{ActionClass, Envelope, Machine, Step};
+use crate::wording::format_count;
 
 /// Returns what a restarted machine has missed, what a healed partition has lost or, at the first
 /// loss of a run, how a lost message differs from a held one.
@@ -52,15 +53,20 @@ fn missed_while_down<'a>(
         .filter(|it| machine.hosts(it.to))
         .map(|it| it.message.kind());
     let counts = kinds.sorted().dedup_with_count().collect_vec();
-    let noun = match counts[..] {
+    let missed = match counts[..] {
         [] => return None,
-        [(1, _)] => "message",
-        _ => "messages",
+        [(count, kind)] => format_count(
+            count,
+            &format!("{kind} message"),
+            &format!("{kind} messages"),
+        ),
+        _ => {
+            let total: usize = counts.iter().map(|(count, _)| count).sum();
+            let parts = counts.iter().map(|(count, kind)| format!("{count} {kind}"));
+            format!("{total} messages: {}", join_with_and(parts))
+        }
     };
-    let missed = join_with_and(counts.iter().map(|(count, kind)| format!("{count} {kind}")));
-    Some(format!(
-        "While it was down, {machine} missed {missed} {noun}."
-    ))
+    Some(format!("While it was down, {machine} missed {missed}."))
 }
 
 fn lost_in_partition<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option<String> {

@@ -122,7 +122,8 @@ impl Wait {
         )
     }
 
-    /// Returns `true` if no timer can help, so that the wait lasts until the user intervenes.
+    /// Returns `true` if no timer can help over links that work both ways, so that the schedule
+    /// leaves the wait to the user.
     pub const fn is_lasting(&self) -> bool {
         matches!(self.remedy(), Remedy::Intervention)
     }

@@ -32,7 +32,7 @@ fn restart_says_what_the_node_has_missed() {
     let mut session = sandbox_after("crash A2; elect L0; put k a; put k b; deliver all");
     session
         .press("r A 2")
-        .shows("While it was down, A2 missed 1 p1a and 2 p2a messages.");
+        .shows("While it was down, A2 missed 3 messages: 1 p1a and 2 p2a.");
     session.press("c A 2 r A 2").does_not_show("missed");
 }
 
@@ -80,6 +80,14 @@ fn minority_catches_up_by_retransmission_after_the_heal() {
 fn replica_that_cannot_know_that_it_lags_is_pointed_out() {
     let mut session = sandbox_after("elect L0; crash R1; put k a; deliver all; restart R1; wait");
     session.shows("R1 has missed slot 1's decision.");
+
+    // While it is cut off no command reveals anything, and a held decision will still arrive.
+    for actions in [
+        "partition R1; put k a; deliver all; wait",
+        "propose L0 1 put k a; phase2 L0 A0 A1; crash R1; deliver all; partition R1; restart R1; wait",
+    ] {
+        sandbox_after(&format!("elect L0; deliver all; {actions}")).does_not_show("has missed");
+    }
 }
 
 #[test]
@@ -104,7 +112,10 @@ fn command_that_nobody_knows_to_be_chosen_has_to_be_proposed_again() {
     const CHOSEN: &str = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; deliver L0>A1; \
                           crash L0";
     sandbox_after(&format!("{CHOSEN}; elect L1; phase1 L1 A1 A2"))
-        .shows("No process knows yet that A is chosen, so L1 has to propose it again.");
+        .shows("A is chosen, but no replica knows that yet. L1 proposes it again.");
+    let lost_decisions = "elect L0; deliver all; partition L0 > R0 R1; propose L0 1 put k a; \
+                          phase2 L0 A0 A1; crash L0; heal; elect L1; phase1 L1 A1 A2";
+    sandbox_after(lost_decisions).shows("no replica knows that yet");
     let another = "wipe A1; propose L1 1 put k b; elect L1; phase1 L1 A1 A2";
     sandbox_after(&format!("{CHOSEN}; {another}")).does_not_show("again");
 }
@@ -117,6 +128,8 @@ fn replica_needs_no_disk() {
     sandbox_after(&actions)
         .shows("with an empty log")
         .does_not_show("In correct Paxos");
+    sandbox_after(&format!("option garbage_collection true; {actions}"))
+        .does_not_show("learn again");
 }
 
 #[test]
