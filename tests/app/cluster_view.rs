@@ -431,3 +431,12 @@ fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
         .shows(" A1 ")
         .shows("replaced");
 }
+
+#[test]
+fn vote_grid_stays_on_the_last_slot_with_a_vote_and_has_no_empty_row() {
+    let mut session = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
+    session.shows("Slot 1: accepted by");
+    session.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
+    let model = session.app.view_model().unwrap();
+    assert_eq!(model.focused_slot_vote_table().unwrap().rows.len(), 1);
+}

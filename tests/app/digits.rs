@@ -113,7 +113,7 @@ fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
         if frame.task().is_some() {
             let mut shown: Vec<_> = after.values().copied().collect();
             shown.sort_unstable();
-            assert_eq!(shown, Vec::from_iter(1..=after.len() as u8), "{page}");
+            assert!(shown.into_iter().eq(1..=after.len() as u8), "{page}");
         } else if page == before.0 && matches!(frame.page_spec().kind, PageKind::Walkthrough { .. })
         {
             for (envelope, digit) in &after {

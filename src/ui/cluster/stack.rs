@@ -206,15 +206,15 @@ fn assign_rows<'a>(
     // A page has no rows to keep, and prefers a stack that is in order.
     let starts_inside = model.shows.controls || cells.len() + 2 <= free.len();
     let rows_of = |cell: &Cell<'_>| {
-        let mut rows = cell.rows_from_inside();
-        let is_lost = cell.label.message.state == MessageState::JustLost;
-        if is_lost && has_held_dots {
+        let from_box = cell.spot.rows().into_iter().map(|row| row.y);
+        if has_held_dots && cell.label.message.state == MessageState::JustLost {
             // The dots are next to the box, and must not seem to be what is lost.
-            rows.reverse();
-        } else if !starts_inside {
-            rows = cell.spot.rows().iter().map(|row| row.y).collect();
+            from_box.rev().collect()
+        } else if starts_inside {
+            cell.rows_from_inside()
+        } else {
+            from_box.collect()
         }
-        rows
     };
     let mut take = |y: u16| {
         let index = free.iter().position(|row| row.y == y)?;
