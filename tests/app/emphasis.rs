@@ -448,3 +448,9 @@ fn large_window_centers_a_slide_and_opens_the_sequence_diagram() {
         .shows("# L0        A0        A1")
         .does_not_show("Costs  Log");
 }
+
+#[test]
+fn tally_in_a_narrow_box_still_names_the_ballot_that_it_counts() {
+    sandbox_after("elect L0; deliver L0>A1; elect L0; partition L0 L1 A1; deliver A1>L0")
+        .shows("for 0.0 ");
+}

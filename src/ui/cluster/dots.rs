@@ -36,7 +36,7 @@ pub(super) enum Form {
     Words,
     /// `+●● ▿●`
     Marks,
-    /// `+2 ▿1`
+    /// `+2 ▿●`
     Counts,
     /// `+3`
     Total,
@@ -120,7 +120,9 @@ impl<'a> DotRow<'a> {
     }
 
     fn push_waiting(&mut self, model: &RunViewModel<'_>, labels: &[Label<'a>], form: Form) {
-        self.push_text("+");
+        if !is_counted(labels.len(), form) {
+            self.push_text("+");
+        }
         self.push_dots(model, labels, form);
     }
 
@@ -151,7 +153,8 @@ impl<'a> DotRow<'a> {
 
     fn push_dots(&mut self, model: &RunViewModel<'_>, labels: &[Label<'a>], form: Form) {
         if is_counted(labels.len(), form) {
-            let count = Span::styled(labels.len().to_string(), PLAIN);
+            // A bare number would look like the digit of a message.
+            let count = Span::styled(format!("+{}", labels.len()), PLAIN);
             return self.pieces.push((count, None));
         }
         for envelope in labels.iter().map(|label| label.message.envelope) {
