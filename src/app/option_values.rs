@@ -19,3 +19,14 @@ pub struct OptionsMenuValues {
     /// Whether the Next line reveals the outcome of the step.
     pub shows_outcome: bool,
 }
+
+impl OptionsMenuValues {
+    /// Returns `true` if the cluster or a quorum size differs from that in `other`. Those are fixed
+    /// when a run starts.
+    pub(super) fn needs_another_run_than(&self, other: &Self) -> bool {
+        let (own, others) = (&self.protocol, &other.protocol);
+        self.cluster != other.cluster
+            || own.phase1_quorum != others.phase1_quorum
+            || own.phase2_quorum != others.phase2_quorum
+    }
+}

@@ -30,3 +30,4 @@ mod space;
 mod tasks;
 mod timed_mode;
 mod timeline_bar;
+mod what_if;

@@ -1,0 +1,285 @@
+//! "What if there were five?": the options menu replays a run in another cluster.
+
+use itertools::Itertools;
+use paxoscope::app::Session as AppSession;
+use paxoscope::lesson::lesson_frames;
+use paxoscope::narration::{ViewOptions, describe_action, join_with_and};
+use paxoscope::protocol::{Cluster, Phase, ProcessId, Slot};
+use paxoscope::sim::{Action, Step};
+use paxoscope::timeline::RunTree;
+
+use super::fixtures::{TASK_PAGE, sample_page};
+use crate::common::screen::{Session, lesson};
+
+const STOPS_EARLY: &str = "The replay stops early";
+
+/// Opens the slides at build `build` (from 1) of slide `page`.
+fn slide(page: usize, build: usize) -> Session {
+    let mut slides = AppSession::lesson(&lesson("slides")).unwrap();
+    slides.go_to_page(page);
+    let mut session = Session::of(slides);
+    session.repeat("page-down", build - 1);
+    session
+}
+
+fn set_acceptors(session: &mut Session, count: u8) -> &mut Session {
+    let current = session.world().cluster().acceptors;
+    let key = if count > current { "right" } else { "left" };
+    let presses = count.abs_diff(current).into();
+    session.press("o").repeat(key, presses).press("enter")
+}
+
+fn steps(run: &RunTree) -> Vec<&Step> {
+    run.steps_to_node(run.current_node_id())
+}
+
+fn chosen(run: &RunTree, view: &ViewOptions, slot: Slot) -> Vec<String> {
+    let chosen = run.history().chosen_commands_in_slot(slot);
+    chosen.map(|(id, _)| view.command_name(id)).collect()
+}
+
+fn plural(count: usize, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+/// Returns a sentence for each quorum that a leader is still waiting for.
+fn true_shortfalls(run: &RunTree) -> Vec<String> {
+    let world = run.world();
+    let needed = usize::from(world.cluster().acceptors) / 2 + 1;
+    let mut sentences = Vec::new();
+    for leader in world.leaders().iter().map(|it| &it.state) {
+        let id = leader.ballot_num.leader;
+        for scout in leader.scouts.values() {
+            let promises = plural(scout.quorum(world.context()).replies().count(), "promise");
+            sentences.push(format!("{id} has {promises}, but now needs {needed}."));
+        }
+        for (pvalue, commander) in leader.commanders.iter() {
+            let votes = plural(commander.quorum(world.context()).replies().count(), "vote");
+            let slot = pvalue.slot;
+            sentences.push(format!(
+                "{id} has {votes} for slot {slot}, but now needs {needed}."
+            ));
+        }
+    }
+    sentences
+}
+
+/// Returns the sentences about slots in which `run` has not chosen what `original` has.
+fn true_differences(original: &RunTree, run: &RunTree, view: &ViewOptions) -> Vec<String> {
+    let mut sentences = Vec::new();
+    for slot in original.history().used_slots() {
+        let now = chosen(run, view, slot);
+        match &now[..] {
+            _ if now == chosen(original, view, slot) => {}
+            [] => sentences.push(format!("Nothing is chosen for slot {slot} yet.")),
+            [only] => sentences.extend([
+                format!("So far, only {only} is chosen for slot {slot}."),
+                format!("Now {only} is chosen for slot {slot}."),
+            ]),
+            all => sentences.push(format!(
+                "Now {} are chosen for slot {slot}.",
+                join_with_and(all)
+            )),
+        }
+    }
+    sentences
+}
+
+/// Returns the part of `caption` before the sentence about helpers, which must each have replied.
+fn check_helpers<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
+    let Some(start) = caption.strip_suffix(" helped to complete earlier quorums.") else {
+        return caption;
+    };
+    let (rest, names) = start.split_at(start.rfind(". ").unwrap() + 1);
+    for name in names.split([' ', ',']).filter(|it| it.starts_with('A')) {
+        let helper: ProcessId = name.parse().unwrap();
+        assert!(!original.world().cluster().contains(helper), "{caption}");
+        let is_reply = |action: &Action| matches!(action, Action::Deliver(it) if it.from == helper);
+        assert!(run.actions().iter().any(is_reply), "{caption}");
+    }
+    rest
+}
+
+/// Asserts that `run` has taken the steps of `original` in order, as far as they exist in it.
+fn assert_moment_is_reached(original: &RunTree, run: &RunTree) {
+    let outline = |action: &Action| match action.envelope() {
+        Some(it) => format!(
+            "{} {} {} {:?}",
+            action.kind(),
+            it.from,
+            it.to,
+            it.message.kind()
+        ),
+        None => format!("{action:?}"),
+    };
+    let cluster = run.world().cluster();
+    // A smaller quorum may make a later message of a round trip unnecessary, and a reply may have
+    // come early. Everything else must be there.
+    let is_required = |action: &&Action| {
+        let receiver = action.envelope().map(|it| it.to);
+        let processes = action.involved_processes().chain(receiver).collect_vec();
+        let has_acceptor = processes
+            .iter()
+            .any(|it| matches!(it, ProcessId::Acceptor(_)));
+        processes.iter().all(|it| cluster.contains(*it)) && !(has_acceptor && receiver.is_some())
+    };
+    let mut taken = run.actions().iter().map(outline).collect_vec().into_iter();
+    for action in original.actions().iter().filter(is_required) {
+        assert!(taken.contains(&outline(action)), "{action:?} is missing");
+    }
+    // No acceptor of the slide has voted less often.
+    for (old, new) in original
+        .world()
+        .acceptors()
+        .iter()
+        .zip(run.world().acceptors())
+    {
+        assert_eq!(old.up, new.up);
+        assert!(new.state.accepted.len() >= old.state.accepted.len());
+    }
+}
+
+/// Checks every claim of the caption of `run`. Returns `true` if it has reached the moment.
+fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool {
+    let count = usize::from(run.world().cluster().acceptors);
+    let caption = run.caption().unwrap();
+    let quorum = format!(
+        "With {}, a quorum is {}.",
+        plural(count, "acceptor"),
+        count / 2 + 1
+    );
+    let claim = check_helpers(caption, original, run).strip_prefix(&quorum);
+    let claim = claim.unwrap_or_else(|| panic!("{caption}")).trim_start();
+    let shortfalls = true_shortfalls(run);
+
+    if let Some(reason) = claim.strip_prefix(STOPS_EARLY) {
+        let refusals = steps(original).into_iter().map(|step| {
+            let action = describe_action(view, &step.before.world, &step.action);
+            format!(", because this step doesn't carry over: {action}")
+        });
+        let shortfalls = shortfalls.iter().map(|it| format!(": {it}"));
+        assert!(refusals.chain(shortfalls).contains(reason), "{caption}");
+        return false;
+    }
+    assert_moment_is_reached(original, run);
+    let differences = true_differences(original, run, view);
+    if claim.is_empty() {
+        assert_eq!(differences, [""; 0], "{caption}");
+    } else {
+        let mut truths = shortfalls.iter().chain(&differences);
+        assert!(truths.any(|truth| truth == claim), "{caption}");
+    }
+    true
+}
+
+#[test]
+fn every_untimed_slide_reaches_its_moment_with_one_to_seven_acceptors_or_says_why_not() {
+    let frames = lesson_frames(&lesson("slides")).unwrap();
+    let mut session = slide(1, 1);
+    let (mut reached, mut stopped) = (0, Vec::new());
+    for (index, frame) in frames.iter().enumerate() {
+        if frame.timed_part.is_some() || frame.run.step_number() == 0 {
+            continue;
+        }
+        for count in (1..=7).filter(|count| *count != frame.run.world().cluster().acceptors) {
+            session.app.seek(index);
+            set_acceptors(&mut session, count);
+            println!("slide {} with {count}", frame.page);
+            assert!(session.is_in_experiment());
+            assert_eq!(session.world().cluster().acceptors, count);
+            if check_caption(&frame.run, session.run_tree(), &frame.view) {
+                reached += 1;
+            } else {
+                stopped.push((frame.page, count));
+            }
+            assert_eq!(session.press("q").frame().page, frame.page);
+        }
+    }
+    // New acceptors can always make up a quorum, but removed ones may have been part of it.
+    assert!(stopped.iter().all(|(_, count)| *count < 3), "{stopped:?}");
+    assert!(reached > 10 * stopped.len(), "{reached}, {stopped:?}");
+}
+
+#[test]
+fn last_quorum_falls_short_and_space_completes_it() {
+    let mut session = slide(28, 1);
+    let page = session.text();
+    set_acceptors(&mut session, 4).shows("L0 has 2 promises, but now needs 3.");
+    session.shows("Acceptor A3").shows("[q] back to slide");
+    assert!(!session.is_active(0));
+    session.press_until("space", 6, |it| it.is_active(0));
+    assert_eq!(session.press("q").text(), page);
+}
+
+#[test]
+fn five_acceptors_do_not_cure_a_lost_disk() {
+    let mut session = slide(38, 1);
+    session.press_until("page-down", 9, |it| {
+        it.run_tree().state().violates_agreement()
+    });
+    set_acceptors(&mut session, 5).shows("So far, only A is chosen");
+    session.press_until("space", 20, |it| it.run_tree().state().violates_agreement());
+}
+
+#[test]
+fn smaller_quorum_gets_a_command_chosen_earlier() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0");
+    session.press("o down down right").shows("need not overlap");
+    session.press("up left").shows("They always overlap");
+    session.press("enter");
+    session.shows("With 3 acceptors, phase 1 needs 3 and phase 2 needs 1.");
+    session.shows("stops early: L0 has 2");
+
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0");
+    session.press("o down left down right enter");
+    assert_eq!(session.world().current_quorum(Phase::Two).size(), 1);
+    session.shows("Now A is chosen for slot");
+    assert!(session.saved().contains("phase2_quorum: 1"));
+}
+
+#[test]
+fn quorum_that_is_larger_than_the_cluster_becomes_a_majority() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.press("o down left up left enter");
+    assert_eq!(session.world().context().options.phase1_quorum, None);
+    assert_eq!(session.world().cluster().acceptors, 2);
+}
+
+#[test]
+fn replay_stops_at_a_partition_and_names_it() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("elect L0; partition L0 A0 | L1 A1 A2; elect L1");
+    let original = session.run_tree().clone();
+    set_acceptors(&mut session, 5).shows("doesn't carry over");
+    assert_eq!(session.step_number(), 1);
+    let view = ViewOptions::default();
+    assert!(!check_caption(&original, session.run_tree(), &view));
+}
+
+#[test]
+fn timed_slide_starts_afresh_and_says_so() {
+    let mut session = slide(29, 1);
+    session.press_until("page-down", 9, |it| it.frame().timed_part.is_some());
+    set_acceptors(&mut session, 5).shows("starts afresh");
+    assert_eq!(session.step_number(), 0);
+    assert!(session.run_tree().clock().is_some());
+    assert_eq!(session.press("q").frame().page, 29);
+}
+
+#[test]
+fn page_that_shows_one_acceptor_or_none_gets_them_all() {
+    for page in [1, 17] {
+        set_acceptors(&mut slide(page, 1), 5)
+            .shows("A1")
+            .shows("A4");
+    }
+}
+
+#[test]
+fn task_keeps_its_cluster() {
+    let mut session = sample_page(TASK_PAGE);
+    session.press("o").shows("The rules are fixed");
+    assert!(session.app.overlay().is_none());
+}
