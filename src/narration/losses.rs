@@ -29,18 +29,19 @@ pub fn loss_remark<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<Stri
 }
 
 fn first_loss<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> Option<String> {
-    let Envelope { to, .. } = last.lost_messages().next()?;
+    let Envelope { to, message, .. } = last.lost_messages().next()?;
     if earlier.any(|step| step.lost_messages().next().is_some()) {
         return None;
     }
-    let place = if last.after.world.is_up(*to) {
-        "over a cut link"
+    let (world, kind) = (&last.after.world, message.kind());
+    let loss = if world.is_up(*to) {
+        format!("A cut link loses the {kind}.")
     } else {
-        "to a crashed node"
+        format!("{to} is down, so its {kind} is lost.")
     };
-    Some(format!(
-        "New messages {place} are lost. One already in flight is held."
-    ))
+    let is_any_held = world.network().all_copies().any(|it| world.is_held(it));
+    let verb = if is_any_held { "is" } else { "would be" };
+    Some(format!("{loss} One already in flight {verb} held."))
 }
 
 fn missed_while_down<'a>(
@@ -81,6 +82,6 @@ fn lost_in_partition<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option<Stri
         count => format!("{count} messages were"),
     };
     Some(format!(
-        "{lost} lost in the partition. Timers resend what is needed."
+        "{lost} lost on cut links. Timers resend what is needed."
     ))
 }

@@ -16,7 +16,7 @@ fn log_length(session: &Session, replica: usize) -> usize {
 
 #[test]
 fn lost_message_is_drawn_for_one_step_and_explained_once() {
-    const EXPLANATION: &str = "are lost. One already in flight is held.";
+    const EXPLANATION: &str = " One already in flight ";
     let mut session = sandbox_after("crash A2");
     session
         .press("space")
@@ -67,9 +67,7 @@ fn minority_catches_up_by_retransmission_after_the_heal() {
     session.press("n R 0 L 0 A 0 enter");
     session.press_until(">", 12, |it| log_length(it, 1) == 3);
     assert_eq!(log_length(&session, 0), 0);
-    session
-        .press("h")
-        .shows("messages were lost in the partition");
+    session.press("h").shows("messages were lost on cut links");
     session.press_until(">", 8, |it| it.text().contains("The timer at R0 fires."));
     assert_eq!(log_length(&session, 0), 0);
     session.press(">");
@@ -150,4 +148,15 @@ fn crash_loses_no_message_of_its_own_in_timed_mode() {
         let mut acceptors = it.world().acceptors().iter();
         acceptors.all(|node| !node.state.accepted.is_empty())
     });
+}
+
+#[test]
+fn first_loss_names_the_message_and_claims_no_held_one_that_is_missing() {
+    let mut session = Session::of(paxoscope::app::Session::default_sandbox());
+    session.apply("crash A2; elect L0");
+    session.shows("A2 is down, so its p1a is lost. One already in flight would be held.");
+
+    let mut session = Session::of(paxoscope::app::Session::default_sandbox());
+    session.apply("elect L0; partition L0 | A2; resend L0");
+    session.shows("A cut link loses the p1a. One already in flight is held.");
 }
