@@ -157,6 +157,10 @@ impl Lesson {
             let message = format!("the lesson has {count} pages: expected 1 to {MAX_PAGES}");
             return Err(FieldPath::ROOT.join_field("pages").error(message));
         }
+        if self.shown_pages().next().is_none() {
+            let message = "every page is hidden: remove `hidden: true` from at least one";
+            return Err(FieldPath::ROOT.join_field("pages").error(message));
+        }
         self.check_shown_items_exist()
     }
 
@@ -185,11 +189,30 @@ impl Lesson {
         Setup::new(self.cluster, self.options.clone())
     }
 
+    /// Returns the pages that are not [hidden](Page::hidden), each with its number (from 1).
+    pub fn shown_pages(&self) -> impl Iterator<Item = (usize, &Page)> {
+        (1..).zip(&self.pages).filter(|(_, page)| !page.hidden)
+    }
+
+    /// Returns the number of the first shown page after page `number`, if there is one.
+    pub fn page_after(&self, number: usize) -> Option<usize> {
+        let mut shown = self.shown_pages().map(|(number, _)| number);
+        shown.find(|other| *other > number)
+    }
+
+    /// Returns `number` if that page is shown. For a hidden page, returns the next one that is shown,
+    /// or else the last one. Returns `None` if the lesson has no such page.
+    pub fn shown_page_near(&self, number: usize) -> Option<usize> {
+        let index = number.checked_sub(1).filter(|it| *it < self.pages.len())?;
+        let last = || self.shown_pages().last().map(|(number, _)| number);
+        self.page_after(index).or_else(last)
+    }
+
     /// Returns the pages that count toward the lesson's result, each with its number (from 1): the
     /// questions and tasks. A lecture has none, because its questions are for the class.
     pub fn exercises(&self) -> impl Iterator<Item = (usize, &Page)> {
         let is_lecture = self.track == Some(LessonTrack::Lecture);
-        let pages = (1..).zip(&self.pages).filter(move |_| !is_lecture);
+        let pages = self.shown_pages().filter(move |_| !is_lecture);
         pages.filter(|(_, page)| page.question().is_some() || page.task().is_some())
     }
 

@@ -2,6 +2,7 @@
 
 use paxoscope::app::Session as AppSession;
 use paxoscope::lesson::{FrameKind, built_in_lessons};
+use paxoscope::syntax::Lesson;
 
 use crate::common::screen::{Session, lesson};
 
@@ -97,4 +98,19 @@ fn deck_ends_on_its_last_slide() {
     let guide = session.press("end").app.session().unwrap().guide().unwrap();
     let last = guide.frames().last().unwrap();
     assert!(!matches!(last.kind, FrameKind::Result));
+}
+
+#[test]
+fn hidden_question_does_not_count_and_one_page_must_be_shown() {
+    let mut lesson = (*sample_lesson()).clone();
+    lesson.pages[QUESTION_PAGE - 1].hidden = true;
+    let mut session = Session::lesson(&lesson.into());
+    session
+        .press("end")
+        .shows("1 task")
+        .does_not_show("question");
+
+    let text = r#"Lesson(format: 1, id: "x", title: "X", pages: [Page(title: "A", hidden: true)])"#;
+    let error = Lesson::parse("x.ron", text).unwrap_err();
+    assert!(error.message.contains("every page is hidden"), "{error}");
 }

@@ -343,3 +343,33 @@ fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     session.press("page-up").shows("5-11 s");
     assert_eq!(session.repeat("page-down", 2).frame().page, 30);
 }
+
+#[test]
+fn hidden_slides_are_skipped_and_the_others_stay_as_they_were() {
+    let (original, hidden) = (lesson("slides"), [1, 10, 12, 22, 39]);
+    let mut deck = (*original).clone();
+    for number in hidden {
+        deck.pages[number - 1].hidden = true;
+    }
+    let deck = std::sync::Arc::new(deck);
+    let outline = |lesson| -> Vec<_> {
+        let frames = paxoscope::lesson::lesson_frames(lesson).unwrap();
+        let frames = frames.into_iter();
+        frames
+            .map(|it| (it.page, it.text, it.run.actions()))
+            .collect()
+    };
+    let mut expected = outline(&original);
+    expected.retain(|(page, ..)| !hidden.contains(page));
+    assert_eq!(outline(&deck), expected);
+
+    let mut opened = paxoscope::app::Session::lesson(&deck).unwrap();
+    for (asked, shown) in [(39, 38), (1, 2), (12, 13)] {
+        assert!(opened.go_to_page(asked));
+        assert_eq!(opened.frame().unwrap().page, shown);
+    }
+    assert!(!opened.go_to_page(0) && !opened.go_to_page(40));
+    let mut session = Session::of(opened);
+    assert_eq!(session.press("j enter").frame().page, 13);
+    assert_eq!(session.press("left").frame().page, 11);
+}
