@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::iter;
 
-use crate::narration::{Milestone, ViewOptions, narrate_step, summarize_step};
+use crate::narration::{Milestone, ViewOptions, join_with_and, narrate_step, summarize_step};
 use crate::sim::{Action, Step};
 use crate::syntax::{escape_markdown, format_cluster_and_options, format_steps, strip_markdown};
 use crate::timeline::{NodeId, RunTree};
@@ -43,8 +43,8 @@ pub struct Recording<'a> {
 impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
-    /// It has a page for each caption, on any branch, and a second one that answers a caption with a
-    /// question. A run without captions gets pages for the milestones of its current branch, and
+    /// It has a page for each caption, on any branch, and after a caption with a question, a second one
+    /// that says what is chosen. A run without captions gets pages for the milestones of its current branch, and
     /// one for its end. The lesson has no clock. Hundreds of captions, or dozens late in a very long
     /// run, make it too large to be valid.
     pub fn to_lesson_source(&self) -> String {
@@ -90,8 +90,8 @@ impl Recording<'_> {
         nodes
     }
 
-    /// Returns the page that ends at `node`, after `steps`, and the page with its answer if it asks
-    /// a question. The page before it ended after `previous`.
+    /// Returns the page that ends at `node`, after `steps`, and the page that says what is chosen if
+    /// it asks a question. The page before it ended after `previous`.
     fn pages_source(
         &self,
         node: NodeId,
@@ -103,8 +103,9 @@ impl Recording<'_> {
         let caption = self.run.caption_at_node(node);
         let narration = last.map(|step| narrate_step(self.view, step));
         let say = caption.or(narration.as_deref());
-        let say = escape_markdown(say.unwrap_or("The cluster has just started."));
-        let mut page = |name: &str, more_fields: Vec<String>| {
+        let say = say.unwrap_or("The cluster has just started.");
+        let mut page = |name: &str, say: &str, more_fields: Vec<String>| {
+            let say = escape_markdown(say);
             let title = unique_title(&strip_markdown(name), titles);
             let fields = [format!("title: {title:?}"), format!("say: {say:?}")];
             page_source(fields.into_iter().chain(more_fields))
@@ -120,14 +121,31 @@ impl Recording<'_> {
         let actions = self.action_fields(steps, previous);
         let Some(question) = caption.and_then(first_question) else {
             let fields = shows_conclusions.into_iter().chain(actions);
-            return page(&self.describe(last), fields.collect());
+            return page(&self.describe(last), say, fields.collect());
         };
-        // A stage of the same page could answer it too, but a walkthrough has no stages.
         let question = truncate(question, MAX_QUESTION_TITLE_WIDTH);
         let fields = iter::once(format!("shows: [{items}]")).chain(actions);
-        let question_page = page(&question, fields.collect());
-        let answer_title = format!("Answer: {question}");
-        question_page + &page(&answer_title, shows_conclusions.into_iter().collect())
+        let question_page = page(&question, say, fields.collect());
+        // Only the lecturer knows the answer, but what the page has hidden may be part of it.
+        let Some(conclusion) = last.and_then(|step| self.describe_chosen(step)) else {
+            return question_page;
+        };
+        // A stage of the same page could say it too, but a walkthrough has no stages.
+        let fields = shows_conclusions.into_iter().collect();
+        question_page + &page("What is chosen", &conclusion, fields)
+    }
+
+    /// Says what is chosen for the last slot that is in use after `step`, if any is.
+    fn describe_chosen(&self, step: &Step) -> Option<String> {
+        let history = step.after.history();
+        let slot = history.used_slots().next_back()?;
+        let chosen = history.chosen_commands_in_slot(slot);
+        let names = Vec::from_iter(chosen.map(|(command, _)| self.view.command_name(command)));
+        Some(match &names[..] {
+            [] => format!("Nothing is chosen for slot {slot} yet."),
+            [only] => format!("{only} is chosen for slot {slot}."),
+            all => format!("{} are chosen for slot {slot}.", join_with_and(all)),
+        })
     }
 
     /// Returns the fields that take a page to the end of `steps`, from the end of `previous`.

@@ -96,7 +96,8 @@ fn question_in_a_caption_is_answered_only_by_the_next_key() {
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
     let mut lesson = Session::lesson(&lesson);
     lesson.shows("Is it safe?").does_not_show("chosen");
-    lesson.press("space").shows("A is chosen");
+    lesson.press("space").shows("A is chosen for slot 1.");
+    lesson.does_not_show("Is it safe?");
 }
 
 #[test]
@@ -110,7 +111,7 @@ fn pages_are_titled_with_their_questions_and_can_all_become_walkthroughs() {
     let output = make_lesson(dir.path(), run);
     let lesson = parse(&output);
     let titles: Vec<_> = lesson.pages.iter().map(|it| it.title.as_str()).collect();
-    assert_eq!(titles[2..4], ["Can L0 win?", "Answer: Can L0 win?"]);
+    assert_eq!(titles, ["Who leads?", "Can L0 win?", "A1 crashes"]);
 
     let changed = output.out.replace("Demo(", "Walkthrough(");
     assert_ne!(changed, output.out);
