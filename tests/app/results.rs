@@ -2,7 +2,7 @@
 
 use paxoscope::app::Session as AppSession;
 use paxoscope::lesson::{FrameKind, built_in_lessons};
-use paxoscope::syntax::Lesson;
+use paxoscope::syntax::{Lesson, strip_markdown};
 
 use crate::common::screen::{Session, lesson};
 
@@ -113,4 +113,84 @@ fn hidden_question_does_not_count_and_one_page_must_be_shown() {
     let text = r#"Lesson(format: 1, id: "x", title: "X", pages: [Page(title: "A", hidden: true)])"#;
     let error = Lesson::parse("x.ron", text).unwrap_err();
     assert!(error.message.contains("every page is hidden"), "{error}");
+}
+
+#[test]
+fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
+    for lesson in built_in_lessons() {
+        let mut session = Session::lesson(lesson);
+        let mut answers = Vec::new();
+        for (number, page) in lesson.exercises() {
+            let Some(question) = page.question() else {
+                continue;
+            };
+            session.press("j").pick(&format!("{number} {}", page.title));
+            // The last of these is a second try, which must not replace the first.
+            let choices = session.app.text_panel().unwrap().choices;
+            for wrong in [question.wrong.last(), question.wrong.first()].map(Option::unwrap) {
+                let index = choices.iter().position(|it| it.text == wrong.text.as_str());
+                session.press(&(index.unwrap() + 1).to_string());
+            }
+            answers.push(strip_markdown(&question.wrong.last().unwrap().text));
+        }
+        if answers.is_empty() {
+            continue;
+        }
+        let screen = session.press("end").shows(": not done").text();
+        let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+        for answer in answers {
+            let answer = answer.split_whitespace().collect::<Vec<_>>().join(" ");
+            assert!(
+                screen.contains(&format!("(answered: {answer})")),
+                "{screen}"
+            );
+        }
+    }
+}
+
+/// Returns the result of a student who gives the answer that contains `answer`.
+#[cfg(unix)]
+fn report_after_answering(answer: &str) -> String {
+    let mut session = Session::pages(
+        r#"Page(title: "Is 0.0 < 0.1?", kind: Question(ask: "Is it?", right: (text: "Yes", why: "."),
+            wrong: [(text: "No, \"0.1\" is older", why: "."), (text: "No, they tie", why: ".")]))"#,
+    );
+    session.click_on(answer).press("end");
+    let guide = session.app.session().unwrap().guide().unwrap();
+    guide.result_report().unwrap()
+}
+
+#[cfg(unix)]
+#[test]
+fn counting_command_of_the_guide_reads_plain_files_csv_and_html() {
+    let guide = std::fs::read_to_string("lessons/README.md").unwrap();
+    let command = guide.lines().find(|it| it.ends_with("uniq -c")).unwrap();
+    let reports = ["Yes", "older", "older", "tie"].map(report_after_answering);
+    let in_csv = |text: &str| format!("\"12/27/2026, 10:00\",\"{}\",Ann\r\n", text.trim());
+    let formats: [&dyn Fn(&str) -> String; 4] = [
+        &|text| text.to_owned(),
+        &|text| text.replace('\n', "\r\n"),
+        &in_csv,
+        &|text| format!("<p>{}</p>", text.trim().replace('\n', "<br>")),
+    ];
+    for format in formats {
+        let dir = tempfile::tempdir().unwrap();
+        let results = dir.path().join("results");
+        std::fs::create_dir(&results).unwrap();
+        let texts = reports.each_ref().map(|report| format(report));
+        std::fs::write(results.join("first"), &texts[0]).unwrap();
+        std::fs::write(results.join("others"), texts[1..].concat()).unwrap();
+
+        let mut shell = std::process::Command::new("sh");
+        let output = shell.args(["-c", command]).current_dir(&dir).output();
+        let output = String::from_utf8(output.unwrap().stdout).unwrap();
+        let mut lines: Vec<_> = output.lines().map(str::trim_start).collect();
+        lines.sort_unstable();
+        let expected = [
+            "1 test/1, right at the first try: Is 0.0 ‹ 0.1?",
+            "1 test/1, wrong at the first try: Is 0.0 ‹ 0.1? (answered: No, they tie)",
+            "2 test/1, wrong at the first try: Is 0.0 ‹ 0.1? (answered: No, '0.1' is older)",
+        ];
+        assert_eq!(lines, expected, "{texts:?}");
+    }
 }

@@ -6,7 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use crate::lesson::{Help, LessonFrame, LessonProgress, OutdatedAttempt, frames_after_task};
+use crate::lesson::{
+    Help, LessonFrame, LessonProgress, OutdatedAttempt, QuizChoice, frames_after_task,
+};
 use crate::timeline::RunTree;
 
 /// The learner's answers, attempts and solutions in one lesson. Frames are identified by index.
@@ -20,6 +22,8 @@ pub(super) struct LearnerWork {
     solutions: BTreeMap<usize, Vec<LessonFrame>>,
     /// See [`LessonProgress::answers`].
     answers: BTreeMap<String, bool>,
+    /// See [`LessonProgress::wrong_answers`].
+    wrong_answers: BTreeMap<String, String>,
     /// See [`LessonProgress::help`].
     help: BTreeMap<String, Help>,
     outdated: BTreeSet<OutdatedAttempt>,
@@ -40,6 +44,7 @@ impl LearnerWork {
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         *self = Self::new(std::mem::take(&mut self.frames));
         self.answers.clone_from(&saved.answers);
+        self.wrong_answers.clone_from(&saved.wrong_answers);
         self.help.clone_from(&saved.help);
         // Solutions come first, because a task starts over when it is solved.
         for (current, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
@@ -114,6 +119,7 @@ impl LearnerWork {
                 .filter_map(|(task, run)| self.saved_steps(*task, run))
                 .collect(),
             answers: self.answers.clone(),
+            wrong_answers: self.wrong_answers.clone(),
             help: self.help.clone(),
             outdated: self.outdated.clone(),
             ..LessonProgress::default()
@@ -143,9 +149,15 @@ impl LearnerWork {
     }
 
     /// Records an answer to the question on frame `index`, unless it has had one before.
-    pub(super) fn record_answer(&mut self, index: usize, is_correct: bool) {
+    pub(super) fn record_answer(&mut self, index: usize, choice: QuizChoice) {
         let title = self.frames[index].page_spec().title.to_string();
-        self.answers.entry(title).or_insert(is_correct);
+        if self.answers.contains_key(&title) {
+            return;
+        }
+        self.answers.insert(title.clone(), choice.is_correct);
+        if !choice.is_correct {
+            self.wrong_answers.insert(title, choice.text);
+        }
     }
 
     /// Records `help` with the page of frame `index`, unless it is already answered or solved.

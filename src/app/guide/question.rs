@@ -146,8 +146,9 @@ impl Guide {
             let frame = page.and_then(|page| self.first_frame_of_page(page));
             return self.go_to_frame(frame.unwrap_or(0));
         }
-        let is_correct = self.choices()[index].is_correct;
-        self.work.record_answer(self.frame_index, is_correct);
+        let choice = self.choices()[index].clone();
+        let is_correct = choice.is_correct;
+        self.work.record_answer(self.frame_index, choice);
         if is_correct {
             self.go_to_frame(self.frame_index + 1);
         }
