@@ -194,3 +194,41 @@ fn counting_command_of_the_guide_reads_plain_files_csv_and_html() {
         assert_eq!(lines, expected, "{texts:?}");
     }
 }
+
+#[test]
+fn page_that_is_made_up_leads_back_to_the_result() {
+    let mut session = sample_page(TASK_PAGE);
+    play(&mut session, "solve end 1 right");
+    session.shows("[Space] your result");
+    session.press("space").shows("Sample: done");
+    session.press("2 >").shows("Sample: done");
+    // Leaving the page ends the detour.
+    assert_eq!(session.press("1 < > >").frame().page, QUESTION_PAGE + 1);
+}
+
+#[test]
+fn pages_that_are_done_say_so_when_they_are_seen_again() {
+    let mut session = sample_page(QUESTION_PAGE);
+    play(&mut session, "wrong");
+    session.does_not_show("already");
+    session.press("z").shows("already answered");
+    play(session.press("> >").does_not_show("already"), "solve");
+    session.press("z").shows("already solved");
+}
+
+#[test]
+fn next_student_can_start_over_after_a_confirmation() {
+    let mut session = sample_page(1);
+    let (first_page, blank) = (session.text(), session.saved_progress());
+    play(&mut session, "> > wrong > > H solve end");
+    let result = session.text();
+    for refusal in ["enter", "n", "esc"] {
+        assert_eq!(session.press("z").press(refusal).text(), result);
+    }
+    assert_eq!(session.press("z y").text(), first_page);
+    assert_eq!(session.saved_progress(), blank);
+
+    play(&mut session, "> > right j");
+    session.pick("Start over").press("y");
+    assert_eq!(session.saved_progress(), blank);
+}

@@ -39,10 +39,14 @@ impl LearnerWork {
         }
     }
 
+    pub(super) fn clear(&mut self) {
+        *self = Self::new(std::mem::take(&mut self.frames));
+    }
+
     /// Replaces all work with that in `saved`. Sets aside what no longer fits the lesson, and takes
     /// back what was set aside if it fits again and no newer work has taken its place.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
-        *self = Self::new(std::mem::take(&mut self.frames));
+        self.clear();
         self.answers.clone_from(&saved.answers);
         self.wrong_answers.clone_from(&saved.wrong_answers);
         self.help.clone_from(&saved.help);
@@ -158,6 +162,12 @@ impl LearnerWork {
         if !choice.is_correct {
             self.wrong_answers.insert(title, choice.text);
         }
+    }
+
+    /// Returns `true` if the question on frame `index` has had an answer.
+    pub(super) fn is_answered(&self, index: usize) -> bool {
+        let title = self.frames[index].page_spec().title.as_str();
+        self.answers.contains_key(title)
     }
 
     /// Records `help` with the page of frame `index`, unless it is already answered or solved.

@@ -144,7 +144,9 @@ impl Guide {
                 .nth(index)
                 .map(|(page, _)| page);
             let frame = page.and_then(|page| self.first_frame_of_page(page));
-            return self.go_to_frame(frame.unwrap_or(0));
+            self.go_to_frame(frame.unwrap_or(0));
+            self.is_revisiting = true;
+            return;
         }
         let choice = self.choices()[index].clone();
         let is_correct = choice.is_correct;
