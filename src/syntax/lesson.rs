@@ -128,6 +128,11 @@ impl Lesson {
         Ok(lesson)
     }
 
+    /// Returns the contents of the lesson's file.
+    pub fn source(&self) -> &str {
+        &self.source
+    }
+
     /// Returns the path of the page at `index`, for reporting an error in it.
     pub fn page_field_path(index: usize) -> FieldPath {
         FieldPath::ROOT.join_field("pages").join_index(index)

@@ -10,7 +10,12 @@ use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use paxoscope::lesson::split_page_suffix;
 
 /// Email and chat programs tend to cut off longer links.
-pub(crate) const MAX_LINK_BYTES: usize = 2_000;
+pub(crate) const MAX_RUN_LINK_BYTES: usize = 2_000;
+/// A link to a lesson is posted on a course's site, and web software is expected to handle this much
+/// (RFC 9110, section 4.1).
+pub(crate) const MAX_LESSON_LINK_BYTES: usize = 8_000;
+/// What may stick to the end of a link that is copied from a sentence.
+const TRAILING_PUNCTUATION: [char; 8] = ['.', ',', ';', ':', '!', '?', ')', '/'];
 /// Bounds the memory that a malicious link can take up.
 const MAX_FILE_BYTES: usize = 1 << 20;
 /// The version of the format in which a link embeds a file.
@@ -35,20 +40,32 @@ pub(crate) enum Link {
 #[error("This link is damaged. Check that all of it was copied.")]
 pub(crate) struct DamagedLink;
 
+impl Link {
+    /// Returns the link's fragment, unless that would be longer than `max_bytes`.
+    pub(crate) fn fragment_within(&self, max_bytes: usize) -> Option<String> {
+        if matches!(self, Self::File(text) if text.len() > MAX_FILE_BYTES) {
+            return None;
+        }
+        Some(self.to_string()).filter(|fragment| fragment.len() <= max_bytes)
+    }
+}
+
 impl FromStr for Link {
     type Err = DamagedLink;
 
     fn from_str(fragment: &str) -> Result<Self, DamagedLink> {
         let name = fragment.trim_start_matches('#');
+        let name = name.trim_end_matches(TRAILING_PUNCTUATION);
         if let Some((format, encoded)) = name.split_once(',') {
             let text = decode_file(encoded).filter(|_| format == FILE_FORMAT);
             return text.map(Self::File).ok_or(DamagedLink);
         }
-        Ok(match name {
+        let name = name.to_ascii_lowercase();
+        Ok(match name.as_str() {
             "sandbox" => Self::Sandbox,
             "timed" => Self::TimedSandbox,
             _ => {
-                let (id, page) = split_page_suffix(name);
+                let (id, page) = split_page_suffix(&name);
                 let id = id.to_owned();
                 Self::Lesson { id, page }
             }
@@ -95,6 +112,15 @@ mod tests {
     }
 
     #[test]
+    fn capitals_and_trailing_punctuation_are_ignored() {
+        for fragment in ["#Roles", "#roles.", "#roles/", "#ROLES),"] {
+            assert_eq!(fragment.parse::<Link>().unwrap().to_string(), "#roles");
+        }
+        let link = Link::File(FILE.to_owned());
+        assert_eq!(format!("{link}.").parse(), Ok(link));
+    }
+
+    #[test]
     fn embedded_file_round_trips() {
         let link = Link::File(FILE.to_owned());
         assert_eq!(link.to_string().parse(), Ok(link));
@@ -106,7 +132,7 @@ mod tests {
         let truncated = &link[..link.len() - 4];
         let newer_format = link.replace("#1,", "#2,");
         let oversized = Link::File(" ".repeat(MAX_FILE_BYTES + 1)).to_string();
-        for fragment in [truncated, &newer_format, &oversized, "#1,", "#1,ä"] {
+        for fragment in [truncated, &newer_format, &oversized, "#1,a", "#1,ä"] {
             assert_eq!(fragment.parse::<Link>(), Err(DamagedLink), "{fragment}");
         }
     }

@@ -149,6 +149,22 @@ test("a student taps from the bare link to a copied result", async () => {
   await assertResultWasCopied(page)
 })
 
+test("a lecturer shares a lesson file, and a student follows the link to a copied result", async () => {
+  const lecturer = await open("")
+  const [chooser] = await Promise.all([lecturer.waitForEvent("filechooser"), lecturer.click("#open")])
+  await chooser.setFiles(LESSON_FILE)
+  await waitForText(lecturer, "Which one is active?")
+  const link = await share(lecturer)
+  assert.equal(lecturer.url(), link)
+
+  const student = await open(link)
+  await click(student, "Only L1.")
+  await playToResult(student, () => press(student, "PageDown"))
+  await student.click("#copy")
+  await assertResultWasCopied(student)
+  assert.match(await paste(student), /^fixture\/1, wrong .*\(answered: Only L1\.\)$/m)
+})
+
 test("dragging over a result selects it, and copying gives the whole result", async () => {
   const page = await openResult()
   await page.mouse.move(...await positionOf(page, "Test lesson: not done"))
