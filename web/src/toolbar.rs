@@ -14,7 +14,8 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let mut toolbar = vec![back_button(app)];
     let is_interactive = app.session().is_some_and(Session::is_interactive);
     if is_interactive {
-        while let Some(hint) = take(&mut hints, &[Command::Autoplay, Menu::Faults.into()]) {
+        let frequent = [Command::Autoplay, Menu::Faults.into(), Move::Hint.into()];
+        while let Some(hint) = take(&mut hints, &frequent) {
             toolbar.push(button(&hint, ""));
         }
     }

@@ -1,6 +1,6 @@
 // Tests the built page in Chromium. Run it through web/test-browser.sh.
 import assert from "node:assert/strict"
-import { readFileSync } from "node:fs"
+import { readFileSync, readdirSync } from "node:fs"
 import { join } from "node:path"
 import { after, afterEach, before, test } from "node:test"
 import { fileURLToPath, pathToFileURL } from "node:url"
@@ -141,7 +141,6 @@ test("a student taps from the bare link to a copied result", async () => {
     const primary = await page.innerText("#toolbar .primary")
     if (/tap an answer/i.test(primary)) return page.tap("#text button")
     if (!/tap a message/i.test(primary)) return page.tap("#toolbar .primary")
-    await page.tap("#more")
     await tap(page, "hint")
   })
   await page.tap("#copy")
@@ -331,6 +330,33 @@ for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": P
     }
   })
 }
+
+// Returns the fragment and the last words of the instruction of every built-in task.
+function builtInTasks() {
+  const folder = fileURLToPath(new URL("../../lessons", import.meta.url))
+  return readdirSync(folder).filter(name => name.endsWith(".ron")).flatMap(name => {
+    const pages = readFileSync(join(folder, name), "utf8").split(/^\s*Page\(/m)
+    return [...pages.entries()].filter(([, source]) => source.includes("kind: Task(")).map(([number, source]) => ({
+      fragment: `#${name.replace(".ron", "")}/${number}`,
+      ending: source.match(/say: "((?:[^"\\]|\\.)*)"/)[1].replace(/[*`\\]/g, "").slice(-20),
+    }))
+  })
+}
+
+test("phone: every task's instruction is visible when the task opens", async () => {
+  const page = await open("", PHONE)
+  const tasks = builtInTasks()
+  assert(tasks.length >= 40)
+  for (const { fragment, ending } of tasks) {
+    await page.goto(site.url + fragment)
+    const instruction = await page.locator("#text p", { hasText: ending }).last().boundingBox()
+    const visibleBottom = await page.locator("#text").evaluate(text => {
+      const scrollHint = text.classList.contains("has-more") ? getComputedStyle(text, "::after").height : 0
+      return text.getBoundingClientRect().bottom - parseFloat(scrollHint)
+    })
+    assert(instruction.y + instruction.height <= visibleBottom, fragment)
+  }
+})
 
 test("phone: the fault menu crashes the node that is tapped", async () => {
   const page = await open("#sandbox", PHONE)
