@@ -178,7 +178,8 @@ impl Replayer {
     }
 
     /// Returns the next message of `round_trip`, or of its ballot's phase 1, that `is_allowed`, and
-    /// the acceptor that sends or receives it.
+    /// the acceptor that sends or receives it. A rejection is never added, because it could preempt
+    /// a leader that carries on in the original.
     fn next_message(
         &self,
         round_trip: RoundTrip,
@@ -195,6 +196,7 @@ impl Replayer {
         };
         let messages = self.replay.run.world().deliverable_messages();
         let (leg, envelope) = messages
+            .filter(|envelope| !envelope.message.is_rejection())
             .filter_map(|envelope| Some((Leg::of(envelope)?, envelope)))
             .filter(|(leg, _)| [phase1, round_trip].contains(&leg.round_trip) && is_allowed(*leg))
             .min_by_key(|(leg, _)| (has_helped_rival(leg.acceptor), *leg))?;

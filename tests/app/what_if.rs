@@ -127,6 +127,12 @@ fn assert_moment_is_reached(original: &RunTree, run: &RunTree) {
     for action in original.actions().iter().filter(is_required) {
         assert!(taken.contains(&outline(action)), "{action:?} is missing");
     }
+    if cluster.acceptors > original.world().cluster().acceptors {
+        let taken = run.actions().iter().map(outline).counts();
+        for (action, count) in original.actions().iter().map(outline).counts() {
+            assert!(taken.get(&action) >= Some(&count), "{action} is missing");
+        }
+    }
     // No acceptor of the slide has voted less often.
     for (old, new) in original
         .world()
@@ -229,13 +235,13 @@ fn smaller_quorum_gets_a_command_chosen_earlier() {
     session.press("up left").shows("They always overlap");
     session.press("enter");
     session.shows("With 3 acceptors, phase 1 needs 3 and phase 2 needs 1.");
-    session.shows("stops early: L0 has 2");
+    session.shows("stops early:").shows("L0 has 2 promises");
 
     let mut session = Session::sandbox(Cluster::default());
     session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0");
     session.press("o down left down right enter");
     assert_eq!(session.world().current_quorum(Phase::Two).size(), 1);
-    session.shows("Now A is chosen for slot");
+    session.shows("Now A is chosen");
     assert!(session.saved().contains("phase2_quorum: 1"));
 }
 
