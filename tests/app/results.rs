@@ -136,7 +136,10 @@ fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
         if answers.is_empty() {
             continue;
         }
-        let screen = session.press("end").shows(": not done").text();
+        let screen = session
+            .press("end")
+            .shows(" wrong at the first try\n")
+            .text();
         let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
         for answer in answers {
             let answer = answer.split_whitespace().collect::<Vec<_>>().join(" ");
