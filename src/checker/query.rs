@@ -1,6 +1,6 @@
 //! The input and the result of a search.
 
-use crate::protocol::{Ballot, CommandId, OnDuplicateRequest, Replica, Slot};
+use crate::protocol::{Ballot, CommandId, Message, OnDuplicateRequest, Replica, Slot};
 use crate::sim::{
     Action, ActionKind, Event, HighestPValues, History, NotEnabled, Pattern, Predicate, State,
     World, violates_agreement,
@@ -75,6 +75,24 @@ impl Goal {
             }
             Self::Predicate(_) | Self::AgreementViolated => false,
         }
+    }
+
+    /// Returns `true` if the goal needs a new vote, and an outage keeps the `p2a` from its acceptor.
+    /// This assumes correct Paxos, in which only the leader of a ballot sends its messages.
+    pub(super) fn lacks_p2a(&self, start: &State) -> bool {
+        let (Self::HighestPValues(wanted), world) = (self, &start.world) else {
+            return false;
+        };
+        let mut votes = wanted.votes(world.context().options.first_slot).into_iter();
+        votes.any(|(pvalue, acceptor)| {
+            let leader = pvalue.ballot.leader;
+            let is_p2a = |message: &Message| *message == Message::P2a { pvalue };
+            let in_flight = world.network().find_on_link(leader, acceptor, is_p2a);
+            let can_send =
+                world.is_up(leader.into()) && world.can_send(leader.into(), acceptor.into());
+            let can_arrive = world.is_up(acceptor.into()) && (can_send || in_flight.is_some());
+            !can_arrive && !start.history().voters(&pvalue).contains(acceptor)
+        })
     }
 
     /// Returns the ballots in which [`Self::HighestPValues`] needs votes.

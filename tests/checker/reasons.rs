@@ -5,7 +5,7 @@ use std::ops::{Range, RangeInclusive};
 
 use itertools::Itertools;
 use paxoscope::checker::{
-    Answer, BallotSearch, Goal, Inquiry, NextProposal, Reason, SearchOutcome, Stretch,
+    Answer, BallotSearch, Goal, Inquiry, NextProposal, Outage, Reason, SearchOutcome, Stretch,
 };
 use paxoscope::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, Message, PValue, Phase,
@@ -492,6 +492,31 @@ fn large_clusters_and_high_rounds_need_no_search() {
     let chosen = "A0 3.0 A, A1 3.0 A, A2 3.0 A, A3 3.0 A, A4 3.0 A, A5 1000000.1 B";
     let reason = Reason::find(&start, &reach(&start, chosen));
     assert!(matches!(reason, Some(Reason::Chosen { .. })));
+}
+
+#[test]
+fn outage_that_keeps_a_p2a_from_its_acceptor_is_blamed_without_a_search() {
+    let crash = |machine: &str| Outage::Crash(machine.parse().unwrap());
+    for (faults, outage) in [
+        ("crash A6", crash("A6")),
+        ("crash R1; crash A6", crash("A6")),
+        ("crash L1", crash("L1")),
+        ("partition L1 | A6", Outage::Partition),
+    ] {
+        let start = state_after("cluster: (acceptors: 7)", faults);
+        let goal = reach(&start, "A0 1.0 A, A1 2.0 B, A2 3.0 C, A6 4.1 A");
+        let mut inquiry = Inquiry::new(&start, &goal);
+        let answer = (0..3).find_map(|_| inquiry.advance(0));
+        assert_eq!(answer, Some(Answer::NotWhile(vec![outage])), "{faults}");
+    }
+}
+
+#[test]
+fn outage_does_not_rule_out_a_vote_that_is_cast_or_on_its_way() {
+    let voted = "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0";
+    let start = state_after("", &format!("{voted}; crash L0; crash A0"));
+    let answer = Inquiry::new(&start, &reach(&start, "A0 0.0 A, A1 0.0 A")).run_to_completion();
+    assert!(matches!(answer, Answer::Yes(_)), "{answer:?}");
 }
 
 #[test]
