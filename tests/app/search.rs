@@ -486,3 +486,14 @@ fn escape_cancels_a_running_search() {
     assert!(!session.app.needs_frequent_ticks());
     assert_eq!(session.depth(), 1);
 }
+
+#[test]
+fn running_search_shows_its_progress() {
+    let mut session = sandbox_after("option bugs +no_dedup");
+    session.press("/").app.paste("Can it happen that two");
+    _ = session.app.handle_key(Key::Enter);
+    let before = session.app.status_lines(None);
+    _ = session.app.tick(Duration::ZERO);
+    let after = session.app.status_lines(None);
+    assert!(after != before && after[0].text.ends_with("states so far."));
+}
