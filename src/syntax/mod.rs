@@ -36,7 +36,7 @@ pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, NewRunSpec, Page,
     PageKind, PagePanel, PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
 };
-pub use predicate::{format_predicate, parse_reach, reach_example};
+pub use predicate::{ReachQuestion, format_predicate, parse_reach, reach_example};
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
 pub use scenario::{
     Autosave, Branch, Caption, RunPosition, SavedExperiment, SavedFrame, Scenario, TimedLine,

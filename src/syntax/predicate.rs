@@ -3,13 +3,18 @@
 
 use std::collections::BTreeMap;
 
+use itertools::Itertools;
 use ron::ser::PrettyConfig;
 
 use super::error::ActionError;
-use super::lexer::{Lexer, parse_process};
+use super::lexer::{Lexer, parse_id};
 use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId};
 use crate::sim::{HighestPValues, MAX_ROUND, Predicate, World};
 use crate::wording::comma_separated;
+
+const OPENING: [char; 2] = ['<', '⟨'];
+const CLOSING: [char; 2] = ['>', '⟩'];
+const HOW_TO_RESIZE: &str = "To add more, press Esc, and then o in the sandbox";
 
 /// Formats `predicate` on one line, in a form that [`parse_ron`](super::parse_ron) accepts.
 ///
@@ -19,25 +24,38 @@ pub fn format_predicate(predicate: &Predicate) -> String {
     ron::ser::to_string_pretty(predicate, config).unwrap_or_default()
 }
 
-/// Parses what follows `reach`: acceptors, each with a ballot and a command, or with `none`.
+/// A question for the model checker, and the names that it gives to commands.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ReachQuestion {
+    /// The state that is asked for.
+    pub wanted: HighestPValues,
+    /// The labels of the run's commands, followed by those that the question introduces.
+    pub labels: Vec<String>,
+}
+
+/// An acceptor of a question, with the ballot and the name of the command that it is to hold.
+type Entry<'a> = (AcceptorId, Option<(Ballot, &'a str)>);
+
+/// Parses what follows `reach`: acceptors, each with a pvalue such as `0.1 A` or `<0.1, 1, A>`, or
+/// with `none`.
 ///
-/// A command is named by one of `labels` or, failing that, by its letter. Case does not matter.
+/// A command is named by one of `labels` or, failing that, by its letter. Any other word with a
+/// digit in it, such as `v1`, names a new command. Case does not matter.
 ///
 /// # Errors
 ///
 /// Returns an [`ActionError`] that ends with an example if `text` is malformed, lists an acceptor
-/// twice, or names an acceptor or a leader that `world` does not have, or a command that it can't
-/// create.
+/// twice, or names a later slot, an acceptor or a leader that `world` does not have, or a command
+/// that it can't create.
 pub fn parse_reach(
     text: &str,
     world: &World,
     labels: &[String],
-) -> Result<HighestPValues, ActionError> {
-    let by_acceptor = parse_acceptors(text, world, labels).map_err(|error| {
+) -> Result<ReachQuestion, ActionError> {
+    parse_question(text, world, labels).map_err(|error| {
         let example = reach_example(world.cluster());
         ActionError::new(format!("{error}. Example: {example}"))
-    })?;
-    Ok(HighestPValues { by_acceptor })
+    })
 }
 
 /// Returns a whole question that is valid in `cluster`.
@@ -52,68 +70,138 @@ pub fn reach_example(cluster: Cluster) -> String {
     format!("reach {}", comma_separated(parts))
 }
 
-fn parse_acceptors(
+fn parse_question(
     text: &str,
     world: &World,
     labels: &[String],
-) -> Result<BTreeMap<AcceptorId, Option<(Ballot, CommandId)>>, ActionError> {
+) -> Result<ReachQuestion, ActionError> {
+    let mut is_in_brackets = false;
+    let parts = text.split(|char| {
+        is_in_brackets = (is_in_brackets || OPENING.contains(&char)) && !CLOSING.contains(&char);
+        char == ',' && !is_in_brackets
+    });
+    let entries: Vec<_> = parts.map(|part| parse_entry(part, world)).try_collect()?;
+    let labels = with_new_labels(labels, &entries, world);
     let mut by_acceptor = BTreeMap::new();
-    for part in text.split(',') {
-        let mut lexer = Lexer::new(part)?;
-        let acceptor = parse_process(lexer.next_token(), world, "an acceptor")?;
-        let pvalue = parse_pvalue(&mut lexer, world, labels)?;
-        if !lexer.is_at_end() {
-            return Err(ActionError::unexpected(lexer.peek(), "a comma"));
-        }
+    for (acceptor, pvalue) in entries {
+        let pvalue = match pvalue {
+            Some((ballot, name)) => Some((ballot, parse_command(name, world, &labels)?)),
+            None => None,
+        };
         if by_acceptor.insert(acceptor, pvalue).is_some() {
-            return Err(ActionError::new(format!("{acceptor} is listed twice")));
+            return Err(ActionError::new(format!(
+                "{acceptor} is listed twice. Give only its highest pvalue, or first play its \
+                 earlier votes with `elect`, `phase1` and `phase2`"
+            )));
         }
     }
-    Ok(by_acceptor)
+    let wanted = HighestPValues { by_acceptor };
+    Ok(ReachQuestion { wanted, labels })
 }
 
-fn parse_pvalue(
-    lexer: &mut Lexer<'_>,
-    world: &World,
-    labels: &[String],
-) -> Result<Option<(Ballot, CommandId)>, ActionError> {
-    if lexer.peek().eq_ignore_ascii_case("none") {
-        lexer.next_token();
-        return Ok(None);
+fn parse_entry<'a>(text: &'a str, world: &World) -> Result<Entry<'a>, ActionError> {
+    let mut lexer = Lexer::new(text)?;
+    let acceptor: AcceptorId = lexer.expect_id("an acceptor")?;
+    if let Err(error) = world.check_exists(acceptor) {
+        return Err(ActionError::new(format!("{error}. {HOW_TO_RESIZE}")));
     }
-    let ballot: Ballot = lexer.expect_id("a ballot or `none`")?;
+    if let Some(tuple) = lexer.rest().strip_prefix(OPENING) {
+        return Ok((acceptor, Some(parse_tuple(tuple, world)?)));
+    }
+    let token = lexer.next_token();
+    if !token.eq_ignore_ascii_case("none") {
+        return Ok((acceptor, Some((parse_ballot(token, world)?, lexer.rest()))));
+    }
+    expect_comma(&lexer)?;
+    Ok((acceptor, None))
+}
+
+/// Parses what follows the opening bracket of `<0.1, 1, A>`.
+fn parse_tuple<'a>(text: &'a str, world: &World) -> Result<(Ballot, &'a str), ActionError> {
+    let fields = text.strip_suffix(CLOSING).unwrap_or_default().split(',');
+    let Some((ballot, slot, name)) = fields.map(str::trim).collect_tuple() else {
+        return Err(ActionError::new(
+            "expected <ballot, slot, command>, and a comma before the next acceptor",
+        ));
+    };
+    let first = world.context().options.first_slot;
+    if slot.parse() != Ok(first.0) {
+        let expected = format!("slot {first}, the only one that `reach` asks about");
+        return Err(ActionError::unexpected(slot, &expected));
+    }
+    Ok((parse_ballot(ballot, world)?, name))
+}
+
+fn parse_ballot(token: &str, world: &World) -> Result<Ballot, ActionError> {
+    let ballot: Ballot =
+        parse_id(token).ok_or_else(|| ActionError::unexpected(token, "a ballot or `none`"))?;
     if let Err(error) = world.check_exists(ballot.leader) {
-        let message = format!("ballot {ballot} belongs to {}, but {error}", ballot.leader);
-        return Err(ActionError::new(message));
+        return Err(ActionError::new(format!(
+            "ballot {ballot} belongs to {}, but {error}. {HOW_TO_RESIZE}",
+            ballot.leader
+        )));
     }
     if ballot.seqnum > MAX_ROUND {
         let message = format!("the round of ballot {ballot} is above {MAX_ROUND}");
         return Err(ActionError::new(message));
     }
-    let command = parse_command(lexer, labels)?;
+    Ok(ballot)
+}
+
+/// Returns `labels` and the new names in `entries`. These get commands that don't exist yet, and
+/// that no letter in the question stands for.
+fn with_new_labels(labels: &[String], entries: &[Entry<'_>], world: &World) -> Vec<String> {
+    let names = entries.iter().filter_map(|&(_, pvalue)| Some(pvalue?.1));
+    let known = names
+        .clone()
+        .flat_map(|it| parse_command(it, world, labels));
+    let first_new = known.map(|command| usize::from(command.0) + 1);
+    let first_new = first_new.fold(world.context().commands.len(), usize::max);
+    let mut labels = labels.to_vec();
+    for name in names {
+        // Requiring a digit keeps a mistyped label from becoming a new command.
+        let is_value = name.contains(char::is_numeric) && name.chars().all(char::is_alphanumeric);
+        if is_value && !labels.iter().any(|label| is_named(label, name)) {
+            labels.extend((labels.len()..first_new).map(|id| CommandId(id as u16).to_string()));
+            labels.push(name.to_owned());
+        }
+    }
+    labels
+}
+
+fn parse_command(name: &str, world: &World, labels: &[String]) -> Result<CommandId, ActionError> {
+    let matches = labels.iter().positions(|label| is_named(label, name));
+    let command = match matches.at_most_one() {
+        Ok(Some(id)) => CommandId(id as u16),
+        Ok(None) => {
+            let mut lexer = Lexer::new(name)?;
+            let command = lexer.expect_id("the letter of a command, or a name such as v1")?;
+            expect_comma(&lexer)?;
+            command
+        }
+        Err(_) => {
+            return Err(ActionError::unexpected(
+                name,
+                "the name of only one command",
+            ));
+        }
+    };
     if !world.may_propose_by_name(command) {
         let next = CommandId(world.context().commands.len() as u16);
         let message = format!("there is no command {command}, and the next new one is {next}");
         return Err(ActionError::new(message));
     }
-    Ok(Some((ballot, command)))
+    Ok(command)
 }
 
-fn parse_command(lexer: &mut Lexer<'_>, labels: &[String]) -> Result<CommandId, ActionError> {
-    // A label may contain spaces.
-    let name = lexer.rest();
-    let mut matches = (0..=u16::MAX)
-        .zip(labels)
-        .filter(|(_, label)| label.trim().to_lowercase() == name.to_lowercase());
-    let Some((id, _)) = matches.next() else {
-        return lexer.expect_id("the letter of a command");
-    };
-    if matches.next().is_some() {
-        return Err(ActionError::unexpected(
-            name,
-            "the name of only one command",
-        ));
+fn is_named(label: &str, name: &str) -> bool {
+    label.trim().to_lowercase() == name.to_lowercase()
+}
+
+/// Fails unless `lexer` is at the end of one acceptor's part of a question.
+fn expect_comma(lexer: &Lexer<'_>) -> Result<(), ActionError> {
+    if lexer.is_at_end() {
+        return Ok(());
     }
-    lexer.eat(name);
-    Ok(CommandId(id))
+    Err(ActionError::unexpected(lexer.peek(), "a comma"))
 }

@@ -356,6 +356,30 @@ fn question_may_name_a_command_by_its_label() {
 }
 
 #[test]
+fn question_may_use_the_notation_of_the_slides() {
+    let ask = |question: &str| answer(sandbox().enter(":", &format!("reach {question}")));
+    assert_eq!(
+        ask("A0 <0.0,1,A>, A1 ⟨0.1, 1, B⟩, A2 none"),
+        ask("A0 0.0 A, A1 0.1 B, A2 none")
+    );
+}
+
+#[test]
+fn value_with_a_digit_is_a_new_command_that_keeps_its_name() {
+    for (actions, question, expected) in [
+        ("wait", "A0 0.0 v1, A1 0.0 V1, A2 0.1 v2", "v1, not v2"),
+        ("wait", "A0 0.0 v1, A1 0.0 v1, A2 0.1 A", "v1, not A"),
+        (A_IS_CHOSEN, "A2 <0.1,1,42>", "A, not 42"),
+    ] {
+        let answer = answer(sandbox_after(actions).enter(":", &format!("reach {question}")));
+        assert!(answer.contains(expected), "{question}: {answer}");
+    }
+    let mut session = sandbox();
+    session.enter(":", "reach A0 0.0 v1, A1 0.1 v2");
+    session.press("end").shows("1, v2⟩");
+}
+
+#[test]
 fn mistyped_label_is_not_taken_for_a_new_command() {
     let reply = reach_with_labels(&["Ann", "Bob"], "A0 0.0 An, A1 0.0 Bob");
     assert!(reply.starts_with("there is no command AN"), "{reply}");
@@ -390,12 +414,15 @@ fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
 fn invalid_question_gets_an_error_with_an_example() {
     for (question, problem) in [
         ("", "expected an acceptor"),
-        ("A3 0.0 A", "there is no A3"),
+        ("A3 0.0 A", "A0 to A2. To add more, press Esc, and then o"),
+        ("A0 <0.0,2,A>", "expected slot 1, the only one"),
+        ("A0 <0.0,1,A, A1 none", "expected <ballot, slot, command>"),
+        ("A0 none A1 none", "expected a comma, but found `A1`"),
         ("A0 3.2 A", "ballot 3.2 belongs to L2, but there is no L2"),
         ("A0 A", "expected a ballot or `none`, but found `A`"),
         ("A0 0.0", "expected the letter of a command"),
         ("A0 0.0 A A1 0.0 A", "expected a comma, but found `A1`"),
-        ("A0 0.0 A, A0 none", "A0 is listed twice"),
+        ("A0 0.0 A, A0 none", "with `elect`, `phase1` and `phase2`"),
         ("A0 4000000000.0 A", "is above 1000000"),
     ] {
         let mut session = sandbox();

@@ -35,7 +35,7 @@ pub(super) fn state_after(fields: &str, actions: &str) -> State {
 }
 
 pub(super) fn reach(start: &State, question: &str) -> Goal {
-    Goal::HighestPValues(parse_reach(question, &start.world, &[]).unwrap())
+    Goal::HighestPValues(parse_reach(question, &start.world, &[]).unwrap().wanted)
 }
 
 /// Searches, and checks that a run reaches the goal, but not without any one of its steps.
