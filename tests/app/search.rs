@@ -227,7 +227,7 @@ fn three_leaders() -> Session {
 fn typed_question_gets_a_no_or_a_run() {
     let mut session = three_leaders();
     session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 C");
-    assert!(answer(&session).starts_with("No. A leader can bring in a new command only if"));
+    assert!(answer(&session).starts_with("No. A leader copies the command of the highest"));
     session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
     let yes = answer(&session);
     assert!(
@@ -284,7 +284,13 @@ fn verdicts_give_their_reasons() {
         (3, voted, "A1 0.0 B"),
         (3, "elect L1; phase1 L1 A1", "A1 0.0 A"),
         (3, "elect L1; phase1 L1 A0 A1", "A2 0.0 A"),
-        (3, "elect L0; elect L0", "A0 0.0 A"),
+        (3, "elect L0 5.0", "A0 2.0 A"),
+        (3, "elect L0; restart L0", "A0 0.0 A"),
+        (
+            3,
+            &format!("{voted}; drop L0>A1 p2a; restart L0"),
+            "A1 0.0 A",
+        ),
         (3, "propose L0 1 A; elect L0", "A0 0.0 B"),
         (
             3,

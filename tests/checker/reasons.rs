@@ -138,6 +138,12 @@ impl Case {
                 let is_adopted = self.ballot_num(acceptor) == Some(adopted);
                 is_adopted && adopted > asked.ballot && self.has_yet_to_vote(acceptor, asked)
             }
+            Reason::Abandoned(asked) => {
+                let leader = &world.leader(asked.ballot.leader).unwrap().state;
+                self.proposed_in(asked.ballot).is_none()
+                    && (leader.ballot_num >= asked.ballot && self.is_closed(asked.ballot))
+                    && self.is_asked(asked)
+            }
             Reason::NoMoreP2a { acceptor, asked } => {
                 self.has_yet_to_vote(acceptor, asked) && self.gets_no_p2a(acceptor, asked)
             }
@@ -253,7 +259,7 @@ impl Case {
         world.apply(&resend).unwrap();
         let mut messages = world.network().all_copies();
         !messages.any(|it| it.to == acceptor.into() && it.message == Message::P2a { pvalue })
-            && (self.proposed_in(pvalue.ballot).is_some() || self.is_closed(pvalue.ballot))
+            && self.proposed_in(pvalue.ballot).is_some()
     }
 
     fn refuse(&self, refusers: AcceptorSet, asked: PValue) -> bool {
@@ -387,7 +393,7 @@ fn every_statement_of_a_reason_is_true_of_the_state() {
         }
     }
     println!("{kinds:?}");
-    assert_eq!(kinds.len(), 11, "some reason was never given: {kinds:?}");
+    assert_eq!(kinds.len(), 12, "some reason was never given: {kinds:?}");
 }
 
 #[test]
