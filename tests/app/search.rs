@@ -530,3 +530,17 @@ fn running_search_shows_its_progress() {
     let after = session.app.status_lines(None);
     assert!(after != before && after[0].text.ends_with("states so far."));
 }
+
+#[test]
+fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
+    let mut session = sandbox();
+    session.app.notice = Some((1..=30).map(|number| format!("Line {number}.")).join("\n"));
+    session.resize(80, 24).shows("Line 14.").shows("Press ↓");
+    session
+        .repeat("down", 15)
+        .shows("Line 16.")
+        .shows("Line 30.");
+    session.does_not_show("Press ↓");
+    session.press("up").shows("Line 15.").shows("Press ↓");
+    session.press("space").does_not_show("Line 15.");
+}
