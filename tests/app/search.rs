@@ -5,7 +5,7 @@ use std::time::Duration;
 use itertools::Itertools;
 use paxoscope::app::{Key, Session as AppSession};
 use paxoscope::narration::ViewOptions;
-use paxoscope::protocol::{Cluster, CommandId, Slot};
+use paxoscope::protocol::{Cluster, CommandId, MessageKind, Slot};
 use paxoscope::sim::{Action, Setup};
 use paxoscope::syntax::Scenario;
 use paxoscope::timeline::{RunTree, run_from_scenario};
@@ -230,10 +230,7 @@ fn typed_question_gets_a_no_or_a_run() {
     assert!(answer(&session).starts_with("No. A leader copies the command of the highest"));
     session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
     let yes = answer(&session);
-    assert!(
-        yes.starts_with("Yes, that state can be reached in 20 steps") && yes.contains(HANDED),
-        "{yes}"
-    );
+    assert!(yes.starts_with("Yes, in 20 steps.\n1.0: L0 hears"), "{yes}");
     let highest = highest_pvalues(session.press("end"));
     assert_eq!(highest, ["1.0 A", "2.1 B", "3.2 A"]);
 }
@@ -257,7 +254,8 @@ fn verdict(acceptors: u8, actions: &str, question: &str) -> String {
     session.resize(80, 24).enter(":", actions);
     let verdict = answer(session.enter(":", &format!("reach {question}")));
     let screen = session.text().split_whitespace().join(" ");
-    assert!(screen.contains(&verdict), "{verdict}\n{}", session.text());
+    let words = verdict.split_whitespace().join(" ");
+    assert!(screen.contains(&words), "{verdict}\n{}", session.text());
     verdict
 }
 
@@ -298,6 +296,20 @@ fn verdicts_give_their_reasons() {
             "A1 0.1 B",
         ),
         (3, "wait", "A0 0.0 A, A1 1.0 A, A2 1.1 B"),
+        (3, "wait", "A0 1.0 X, A1 2.0 X, A2 3.0 Y"),
+        (3, "wait", "A0 1.0 X, A1 1.1 X, A2 2.0 Y"),
+        (5, "wait", "A0 0.0 A, A1 0.1 B, A2 1.0 C, A3 none, A4 none"),
+        (3, voted, "A0 0.0 A, A1 0.0 A, A2 0.1 A"),
+        (
+            3,
+            "propose L1 1 A; elect L0; phase1 L0 A0 A1",
+            "A0 0.1 B, A1 0.1 B, A2 none",
+        ),
+        (
+            3,
+            "option bugs +ignore_pvalues",
+            "A0 0.0 A, A1 0.0 A, A2 0.1 B",
+        ),
         (3, "wait", "A0 0.0 A, A1 0.1 A, A2 none"),
         (3, "wait", "A0 0.0 A, A1 none, A2 none"),
         (3, "wait", "A0 0.0 A, A1 none"),
@@ -309,6 +321,27 @@ fn verdicts_give_their_reasons() {
         format!("{acceptors} acceptors: {actions}; reach {question}\n{verdict}\n")
     });
     insta::assert_snapshot!(answers.join("\n"));
+}
+
+#[test]
+fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
+    let mut session = sandbox_after("put k v");
+    let yes = answer(session.enter(":", "reach A0 1.0 X, A1 2.0 X, A2 3.0 Y"));
+    let mut run = session.run_tree().clone();
+    let mut lines = yes.lines().filter(|line| line.ends_with("votes."));
+    while run.steps_ahead() > 0 {
+        let action = run.next_action().cloned().unwrap();
+        run.forward();
+        let is_vote = action
+            .envelope()
+            .is_some_and(|it| it.message.kind() == MessageKind::P2a);
+        assert_eq!(run.caption().is_some(), is_vote);
+        assert!(
+            run.caption()
+                .is_none_or(|it| it.starts_with(lines.next().unwrap()))
+        );
+    }
+    assert_eq!(lines.next(), None);
 }
 
 #[test]

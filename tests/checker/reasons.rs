@@ -5,11 +5,12 @@ use std::ops::{Range, RangeInclusive};
 
 use itertools::Itertools;
 use paxoscope::checker::{
-    Answer, BallotSearch, Goal, Inquiry, NextProposal, Outage, Reason, SearchOutcome, Stretch,
+    Answer, BallotSearch, BallotSummary, Goal, Inquiry, NextProposal, Outage, ProposalOrigin,
+    Reason, SearchOutcome, Stretch, summarize_ballots,
 };
 use paxoscope::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, Message, PValue, Phase,
-    Slot,
+    ProcessId, SharedSet, Slot,
 };
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, ActionKind, HighestPValues, State};
@@ -111,6 +112,14 @@ fn random_question(start: &State, rng: &mut Rng) -> HighestPValues {
 impl Case {
     fn goal(&self) -> Goal {
         Goal::HighestPValues(self.wanted.clone())
+    }
+
+    /// Returns the number of ballots that `run` uses beyond those of the question, and its restarts.
+    fn cost(&self, run: &[Action]) -> (usize, usize) {
+        let end = end_of(&self.start, run);
+        let voted = end.history().votes_in_slot(SLOT);
+        let unnamed = voted.filter(|&(&pvalue, _)| !self.is_asked(pvalue));
+        (unnamed.count(), restart_count(run))
     }
 
     fn statements_hold(&self, reason: &Reason) -> bool {
@@ -446,13 +455,11 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
         match search.run_to_completion() {
             SearchOutcome::Found { actions } => {
                 assert_eq!(reason, None, "{description}");
+                checked_summaries(&case, &actions);
                 tally.yes += 1;
                 tally.planned += u64::from(plan.is_some());
                 if let Some(plan) = plan.filter(|_| case.is_initial) {
-                    assert!(
-                        restart_count(&plan) <= restart_count(&actions),
-                        "{description}"
-                    );
+                    assert!(case.cost(&plan) <= case.cost(&actions), "{description}");
                 }
             }
             SearchOutcome::Exhausted => {
@@ -554,7 +561,17 @@ fn no_reason_is_given_once_a_disk_has_been_wiped() {
 }
 
 #[test]
-fn leader_restarts_only_if_no_other_leader_can_bring_in_the_command() {
+fn plan_restarts_a_leader_rather_than_use_a_ballot_that_was_not_named() {
+    let start = state_after("", "");
+    for (question, restarts) in [("A0 0.0 A, A1 1.0 B", 1), ("A0 0.0 A, A1 0.1 B", 0)] {
+        let run = planned_run(&start, &reach(&start, question)).unwrap();
+        assert_eq!(summarize_ballots(&start.world, &run).len(), 2);
+        assert_eq!(restart_count(&run), restarts);
+    }
+}
+
+#[test]
+fn search_restarts_a_leader_only_if_no_other_can_bring_in_the_command() {
     for (leaders, restarts) in [(1, 1), (2, 0)] {
         let start = state_after(&format!("cluster: (leaders: {leaders})"), "");
         let goal = reach(&start, "A0 0.0 A, A1 1.0 B");
@@ -563,11 +580,95 @@ fn leader_restarts_only_if_no_other_leader_can_bring_in_the_command() {
             panic!("the search found no run");
         };
         assert_eq!(restart_count(&actions), restarts);
-        assert_eq!(
-            restart_count(&planned_run(&start, &goal).unwrap()),
-            restarts
-        );
     }
+}
+
+/// Rebuilds the summary of `pvalue` from the states that `run` passes through, without its events.
+fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSummary {
+    let (ballot, mut state) = (pvalue.ballot, start.clone());
+    let leader_in = |state: &State| state.world.leader(ballot.leader).unwrap().state.clone();
+    let has_proposed = |state: &State| state.history().proposals_in_slot(SLOT).contains(&pvalue);
+    let mut origin = ProposalOrigin::default();
+    let (mut voters, mut last_step) = (AcceptorSet::default(), 0);
+    for (index, action) in run.iter().enumerate() {
+        let before = state.clone();
+        state.apply(action).unwrap();
+        let (old, new) = (leader_in(&before), leader_in(&state));
+        let (old_proposal, new_proposal) = (old.proposals.get(&SLOT), new.proposals.get(&SLOT));
+        let proposal_count = |it: &State| {
+            let proposals = it.history().proposals_in_slot(SLOT);
+            proposals
+                .filter(|it| it.ballot.leader == ballot.leader)
+                .count()
+        };
+        if !has_proposed(&state) && proposal_count(&state) > proposal_count(&before) {
+            origin.forgotten = None;
+        } else if !has_proposed(&state) && old_proposal.is_some() && new_proposal.is_none() {
+            origin.forgotten = old_proposal.copied();
+        }
+        let new_voters = state.history().voters(&pvalue);
+        for voter in new_voters.iter() {
+            if !before.history().voters(&pvalue).contains(voter) {
+                voters.insert(voter);
+                last_step = index;
+            }
+        }
+        let Action::Deliver(envelope) = action else {
+            continue;
+        };
+        let highest = |pvalues: &SharedSet<PValue>| {
+            let in_slot = pvalues.iter().filter(|it| it.slot == SLOT);
+            in_slot.map(|it| it.ballot).max()
+        };
+        if let (Message::P1b { to, accepted, .. }, ProcessId::Acceptor(from)) =
+            (&envelope.message, envelope.from)
+            && let Some(scout) = old.scouts.get(&ballot).filter(|_| *to == ballot)
+        {
+            let acceptors = start.world.cluster().acceptors();
+            origin.heard = acceptors
+                .filter(|&it| it == from || !scout.waitfor.contains(it))
+                .collect();
+            origin.reported = highest(&scout.pvalues).max(highest(accepted));
+        } else if let Message::Adopted {
+            ballot: adopted,
+            pvalues,
+            ..
+        } = &envelope.message
+            && *adopted == ballot
+        {
+            origin.reported = highest(pvalues);
+        }
+    }
+    BallotSummary {
+        pvalue,
+        origin: (!has_proposed(start)).then_some(origin),
+        voters,
+        last_step,
+    }
+}
+
+/// Returns the summaries of `run`, and fails unless they can be rebuilt from its states.
+fn checked_summaries(case: &Case, run: &[Action]) -> Vec<BallotSummary> {
+    let end = end_of(&case.start, run);
+    let voted = end.history().votes_in_slot(SLOT);
+    let rebuilt = voted.map(|(&pvalue, _)| rebuilt_summary(&case.start, run, pvalue));
+    let rebuilt = rebuilt.filter(|it| it.voters.count() > 0).collect_vec();
+    let summaries = summarize_ballots(&case.start.world, run);
+    assert_eq!(summaries, rebuilt, "{}", case.description);
+    summaries
+}
+
+#[test]
+fn summary_of_each_ballot_can_be_rebuilt_from_the_run() {
+    let mut origins = Vec::new();
+    for seed in 0..rounds(200) {
+        let case = random_case(seed, 3..=5);
+        if let Some(run) = planned_run(&case.start, &case.goal()) {
+            origins.extend(checked_summaries(&case, &run).iter().map(|it| it.origin));
+        }
+    }
+    assert!(origins.iter().flatten().any(|it| it.forgotten.is_some()));
+    assert!(origins.iter().flatten().any(|it| it.reported.is_some()));
 }
 
 /// Returns what L0 must propose if it restarts and is elected by `quorum`.
@@ -592,7 +693,7 @@ fn proposal_after_election(state: &State, quorum: &[AcceptorId]) -> Option<Comma
 }
 
 #[test]
-fn next_leader_may_propose_exactly_what_some_quorum_makes_it_propose() {
+fn next_proposal_is_what_each_quorum_makes_a_higher_ballot_propose() {
     let mut checked = 0;
     for seed in 0..rounds(100) {
         let case = random_case(2 * seed, 3..=5);
@@ -602,11 +703,13 @@ fn next_leader_may_propose_exactly_what_some_quorum_makes_it_propose() {
             continue;
         };
         let end = end_of(start, &run);
-        let quorums = phase1_quorums(start);
-        let proposals = quorums.iter().map(|it| proposal_after_election(&end, it));
-        let forced: Option<BTreeSet<_>> = proposals.collect();
-        let actual = forced.map_or(NextProposal::Any, NextProposal::OneOf);
-        assert_eq!(claim, actual, "{}", case.description);
+        for quorum in phase1_quorums(start) {
+            let mut cases = claim.cases.iter();
+            let heard = cases.find(|(some, _)| quorum.iter().any(|&it| some.contains(it)));
+            let claimed = heard.map(|it| it.1).or(claim.otherwise);
+            let actual = proposal_after_election(&end, &quorum);
+            assert_eq!(claimed, actual, "{quorum:?}\n{}", case.description);
+        }
         checked += 1;
     }
     assert!(checked > 20);

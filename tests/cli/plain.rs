@@ -194,7 +194,7 @@ fn model_checker_answers_one_question_after_another() {
         &[
             "No. A ballot has only one command",
             "there is no L2",
-            "Yes, that state can be reached in 7 steps",
+            "Yes, in 7 steps",
         ],
     );
 }
