@@ -186,3 +186,12 @@ fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
         }
     }
 }
+
+#[test]
+fn impossible_state_can_be_drawn_by_way_of_a_bug() {
+    let directory = tempfile::tempdir().unwrap();
+    let keys = ":option bugs +ignore_pvalues\n:reach A0 1.0 A, A1 2.0 B, A2 3.0 C\nend\n:save q\n";
+    with_stdin(directory.path(), &["--plain", "sandbox"], keys.as_bytes());
+    let run = std::fs::read_to_string(directory.path().join("q.ron")).unwrap();
+    insta::assert_snapshot!(export(&run, &["--view=acceptors", "--format=text"]));
+}
