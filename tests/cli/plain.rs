@@ -70,12 +70,12 @@ fn typed_question_lists_the_matches_and_opens_one_only_on_enter() {
 }
 
 #[test]
-fn weak_match_is_admitted() {
+fn matches_are_only_called_the_nearest_questions() {
     let output = run_plain(
         &["sandbox"],
         "/ Does my landlord allow a toaster under the lease?\n",
     );
-    assert_in_order(&output, &["No close match. Nearest questions:\n> "]);
+    assert_in_order(&output, &["Nearest questions\n> "]);
 }
 
 #[test]

@@ -60,8 +60,7 @@ struct Term {
 /// A document that contains a word of the query.
 pub(super) struct Match {
     pub(super) index: usize,
-    /// How much of the query the document covers, from 0 to 1. A rare word counts for more, and a
-    /// word that no document contains counts the most.
+    /// Its relevance, which means something only in comparison with the other matches.
     pub(super) score: f32,
 }
 
@@ -100,7 +99,6 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
     let count = documents.len() as f32;
     let average_length = documents.iter().map(Document::length).sum::<f32>() / count;
     let mut scores = vec![0.0; documents.len()];
-    let mut total_rarity = 0.0;
     for term in query_terms(query) {
         let frequencies = documents.iter().map(|document| document.frequency(&term));
         let matches: Vec<(usize, f32)> = frequencies
@@ -109,7 +107,6 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
             .collect();
         let match_count = matches.len() as f32;
         let rarity = ((count - match_count + 0.5) / (match_count + 0.5)).ln_1p();
-        total_rarity += rarity;
         for (index, frequency) in matches {
             let relative_length = documents[index].length() / average_length;
             let damping = SATURATION * (1.0 - LENGTH_PENALTY + LENGTH_PENALTY * relative_length);
@@ -119,7 +116,7 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
     let matching = (0..scores.len()).filter(|&index| scores[index] > 0.0);
     let matches = matching.map(|index| Match {
         index,
-        score: documents[index].weight * scores[index] / total_rarity,
+        score: documents[index].weight * scores[index],
     });
     let ranked = matches.sorted_by(|first, second| second.score.total_cmp(&first.score));
     ranked.collect()
