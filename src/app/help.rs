@@ -1,0 +1,64 @@
+//! The pages of the help, and the definitions that it shares with the FAQ's search.
+
+use strum::VariantArray;
+
+/// A help page.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
+pub enum HelpPage {
+    /// The binding table.
+    Keys,
+    /// The marks and colors of the cluster view.
+    Legend,
+    /// The terms of the protocol.
+    Glossary,
+    /// The action language.
+    Actions,
+}
+
+/// The marks of the cluster view, each with its meaning.
+#[rustfmt::skip]
+pub const LEGEND: &[(&str, &str)] = &[
+    ("⟨0.1, 1, A⟩", "A pvalue: ballot 0.1, slot 1, command A."),
+    ("0.1", "A ballot: round 0 of leader L1. Its votes keep L1's color."),
+    ("filled title", "An active leader, or an acceptor at a leader's last ballot."),
+    ("reverse video", "The value that the last step changed, or your selection."),
+    ("2▾ L1 p2a", "A message in flight, on its way down. Its digit delivers it."),
+    ("filled, next", "The message that Space delivers next."),
+    ("▲ delivered ╍┓", "The message that has just arrived, and its trail."),
+    ("✗ rejects 0.0", "A reply that refuses a request in ballot 0.0."),
+    ("⊘ lost", "A message that was dropped, or sent where it can't arrive."),
+    ("▿●● held", "Two messages in flight that wait for a restart or a heal."),
+    ("+●●  +9", "More messages. ↑ and ↓ select each one and write it out."),
+    ("● ○ ○ 1 to go", "One reply counted, and one more needed. ✗ is a rejection."),
+    ("ACTIVE  ●", "The leader believes its ballot is adopted (heavy border)."),
+    ("PHASE 1  ?", "The leader is collecting promises."),
+    ("PREEMPTED  ↓", "The leader has heard of a higher ballot."),
+    ("✗ CRASHED", "The node is down. Its box shows what is on disk."),
+    ("A  (A)  A?", "In the log: performed, decided behind a gap, only proposed."),
+    ("✓ ·", "In the vote grid: has accepted, has not accepted."),
+    ("─0.1──A──✗─●", "The timeline: an election, a command chosen, a crash, now."),
+];
+
+/// The terms of the protocol, each with its meaning.
+#[rustfmt::skip]
+pub const GLOSSARY: &[(&str, &str)] = &[
+    ("replica", "Keeps the log, performs its commands and answers clients."),
+    ("leader", "Gets a ballot adopted, then gets commands accepted."),
+    ("acceptor", "Adopts ballots and accepts pvalues: the protocol's memory."),
+    ("slot", "A position in the replicated log."),
+    ("ballot", "A round and a leader's id. Higher ballots preempt lower ones."),
+    ("quorum", "Enough acceptors, usually a majority. Any two quorums overlap."),
+    ("scout", "Runs phase 1, the election, for one ballot."),
+    ("commander", "Runs phase 2 for one pvalue."),
+    ("p1a, p1b", "A request to adopt a ballot, and the promise or rejection."),
+    ("p2a, p2b", "A request to accept a pvalue, and the vote or rejection."),
+    ("ballot_num", "The highest ballot an acceptor has adopted, or a leader's own."),
+    ("accepted", "The pvalues that an acceptor has accepted."),
+    ("proposals", "The command that a replica or leader wants in each slot."),
+    ("pmax", "For each slot, the reported pvalue with the highest ballot."),
+    ("chosen", "Accepted by a quorum in one ballot, even if no node knows it."),
+    ("decided", "Known to be chosen, and announced to the replicas."),
+    ("slot 1 again", "Phase 2 for a chosen slot, which a new ballot repeats."),
+    ("preempted", "Stopped by a reply that carries a higher ballot."),
+    ("agreement", "The safety property: at most one command is chosen per slot."),
+];
