@@ -20,7 +20,7 @@ pub(super) const SECONDARY_WEIGHT: f32 = 0.7;
 
 /// Words that say nothing about the subject of a question. `s` and `t` are left from contractions.
 const STOP_WORDS: &str = "a about an and are as at be been by can could did do does for from had \
-    actually happen happens has have how i if in is it its just me my \
+    actually happen happens has have how i if in is it its just me mean means my \
     need needs of on or paxos really s should so t that the their them then there they this to \
     use uses was we were what when which who why will with would you";
 
@@ -154,11 +154,12 @@ fn synonym_of(word: &str) -> Option<&'static str> {
 }
 
 /// Returns the words of `text`. A ballot is one word, and `phase 1` yields `phase` and `phase1`.
+/// Symbols count as words too, and come first.
 fn split_words(text: &str, weight: f32) -> Vec<Word> {
     let text = text.to_lowercase();
     let text = text.replace("phase 1", "phase phase1");
     let text = text.replace("phase 2", "phase phase2");
-    let mut words = Vec::new();
+    let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
     for chunk in text.split(|char| !is_word_char(char) && char != '.') {
         let chunk = chunk.trim_end_matches('.');
         if is_ballot(chunk) {
@@ -173,6 +174,18 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
         weight,
     });
     words.collect()
+}
+
+/// Returns `chunk` without the punctuation around it, if the rest is a symbol such as `>=`, `⊘` or
+/// `(a)`: one letter or digit at most, and something else.
+fn as_symbol(chunk: &str) -> Option<&str> {
+    let chunk = chunk.trim_matches(['.', ',', ':', ';', '"', '`', '*']);
+    match chunk.matches(is_word_char).count() {
+        0 => Some(chunk.trim_end_matches('?')).filter(|symbol| !symbol.is_empty()),
+        // The log shows a command that is only proposed as `A?`.
+        1 if !chunk.chars().all(is_word_char) => Some(chunk),
+        _ => None,
+    }
 }
 
 fn stem_of(word: &str) -> String {
@@ -237,6 +250,13 @@ mod tests {
     fn the_number_of_a_phase_does_not_match_other_numbers() {
         let texts = ["slot 2", "phase 1", "Phase 2"];
         assert_eq!(ranked("phase 2", &texts), ["Phase 2", "phase 1"]);
+    }
+
+    #[test]
+    fn a_symbol_matches_only_itself() {
+        let texts = ["Is it A or B?", "`>=`, not >", "A?"];
+        assert_eq!(ranked("Is it >=?", &texts), [texts[1]]);
+        assert_eq!(ranked("what is A? for", &texts), [texts[2]]);
     }
 
     #[test]
