@@ -91,8 +91,8 @@ impl Checker {
                     .check_and_record_apply(apply, &self.chosen, line)
             }
             LogEvent::Resume { node, slot } => {
-                self.replicas.set_next_slot(node, *slot, line);
-                Ok(())
+                self.replicas
+                    .check_and_record_resume(node, *slot, &self.chosen, line)
             }
         }
     }

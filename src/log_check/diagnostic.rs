@@ -179,6 +179,7 @@ pub enum LogRule {
     ApplyChosen,
     ApplyInOrder,
     ApplyOnce,
+    ResumeAfterChosen,
 }
 
 impl LogRule {
@@ -231,6 +232,10 @@ impl LogRule {
             Self::ApplyOnce => {
                 "a command chosen in several slots is applied only in the first (PMMC figure 1)"
             }
+            Self::ResumeAfterChosen => {
+                "a replica's state results from the commands chosen for all slots below its next \
+                 one (PMMC invariants R2 and R3)"
+            }
         }
     }
 
@@ -278,6 +283,10 @@ impl LogRule {
                 "applying a decision as soon as it arrives, or applying a duplicated decision again"
             }
             Self::ApplyOnce => "not remembering which requests have already been applied",
+            Self::ResumeAfterChosen => {
+                "resuming after the highest slot that the replica has heard of, instead of the \
+                 last one that its state includes"
+            }
         }
     }
 
@@ -294,7 +303,7 @@ impl LogRule {
             }
             Self::HighestReportedCommand => "preemption",
             Self::ApplyOnce => "common-bugs",
-            Self::ApplyChosen | Self::ApplyInOrder => "log-gaps",
+            Self::ApplyChosen | Self::ApplyInOrder | Self::ResumeAfterChosen => "log-gaps",
         }
     }
 }

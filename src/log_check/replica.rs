@@ -11,6 +11,8 @@ use super::event::{LogLine, LogSlot, SlotEvent};
 /// The position of every replica in the sequence of slots.
 pub(super) struct ReplicaNextSlots {
     first_slot: LogSlot,
+    /// Every slot below this one is known to be chosen, so no `resume` checks it again.
+    chosen_below: LogSlot,
     /// The next slot of each replica, with the `apply` or `resume` line that moved it there.
     next_slot: BTreeMap<String, (LogSlot, LogLine)>,
 }
@@ -19,12 +21,36 @@ impl ReplicaNextSlots {
     pub(super) fn new(first_slot: LogSlot) -> Self {
         Self {
             first_slot,
+            chosen_below: first_slot,
             next_slot: BTreeMap::new(),
         }
     }
 
-    pub(super) fn set_next_slot(&mut self, node: &str, slot: LogSlot, line: &LogLine) {
+    fn set_next_slot(&mut self, node: &str, slot: LogSlot, line: &LogLine) {
         self.next_slot.insert(node.to_owned(), (slot, line.clone()));
+    }
+
+    /// Checks and records that a replica continues with a state that includes every slot below
+    /// `slot`.
+    pub(super) fn check_and_record_resume(
+        &mut self,
+        node: &str,
+        slot: LogSlot,
+        chosen: &ChosenCommands,
+        line: &LogLine,
+    ) -> CheckResult {
+        while chosen.get(self.chosen_below).is_some() {
+            self.chosen_below += 1;
+        }
+        if slot > self.chosen_below {
+            let (name, gap) = (sanitize_node_name(node), self.chosen_below);
+            let message =
+                format!("{name} resumes at slot {slot}, but nothing is chosen for slot {gap}");
+            let error = LogError::violation(LogRule::ResumeAfterChosen, message);
+            return Err(error.with_span(line.field_span("slot")));
+        }
+        self.set_next_slot(node, slot, line);
+        Ok(())
     }
 
     /// Checks and records that a replica applies a command.

@@ -338,6 +338,19 @@ fn only_resume_lets_a_replica_go_back_or_jump_ahead() {
 }
 
 #[test]
+fn replica_cannot_resume_beyond_a_slot_that_is_not_chosen() {
+    let log = Log::new().elect().choose(1, "A").choose(3, "C").resume(2);
+    for slot in [3, 4] {
+        let text = log
+            .clone()
+            .resume(slot)
+            .assert_breaks(LogRule::ResumeAfterChosen);
+        assert!(text.contains("nothing is chosen for slot 2"), "{text}");
+    }
+    log.choose(2, "B").resume(4).assert_passes();
+}
+
+#[test]
 fn summary_counts_events_and_names_the_lowest_open_slot() {
     let log = Log::new()
         .elect()
