@@ -57,13 +57,13 @@ fn search_finishes_before_the_next_prompt() {
 
 #[test]
 fn typed_question_lists_the_matches_and_opens_one_only_on_enter() {
-    let question = "Can a chosen command ever change?";
+    let question = "Why is Paxos safe?";
     let output = run_plain(&["sandbox"], "/ Is a committed value final?\n\n");
     assert_in_order(
         &output,
         &[
             &format!("\n> {question}\n"),
-            &format!("\n{question}\n\nNo. "),
+            &format!("\n{question}\n\nA chosen command never changes. "),
             &format!("> {question}, step "),
         ],
     );

@@ -17,24 +17,10 @@ struct RuledOut {
     budget: &'static str,
 }
 
-const RULED_OUT: [RuledOut; 13] = [
+const RULED_OUT: [RuledOut; 11] = [
     ruled_out("When is a command chosen?", "Chosen(1, B)", "elect=1"),
-    ruled_out(
-        "How do accepted, chosen and decided differ?",
-        "Chosen(1, B)",
-        "elect=1",
-    ),
-    ruled_out(
-        "Why can't two different commands be chosen?",
-        "Chosen(1, A)",
-        "elect=1",
-    ),
     ruled_out("Why not use the most reported command?", "Chosen(1, A)", ""),
-    ruled_out(
-        "Can a chosen command ever change?",
-        "Chosen(1, B)",
-        "elect=1",
-    ),
+    ruled_out("Why is Paxos safe?", "Chosen(1, B)", "elect=1"),
     ruled_out(
         "Why does pmax pick the highest ballot?",
         "Chosen(1, A)",
