@@ -1,6 +1,7 @@
 //! Tests of lesson validation and of the built-in lessons.
 
 mod faq;
+mod faq_rules;
 mod lint;
 mod readme;
 mod rules_matter;

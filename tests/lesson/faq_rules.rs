@@ -1,0 +1,146 @@
+//! An FAQ answer that argues from a rule would end differently without that rule.
+
+use paxoscope::lesson::validate_lesson;
+use paxoscope::protocol::Bug;
+use paxoscope::syntax::{Lesson, Page, PageKind, PageStart};
+
+use crate::common::screen::lesson;
+
+/// Every answer that has a run, with the bugs that break the rules it argues from. It has none if
+/// it only defines terms, or if no bug breaks its rule.
+#[rustfmt::skip]
+const MATCHING_BUGS: &[(&str, &[Bug])] = &[
+    ("What does each role do?", &[]),
+    ("Why have replicas as well as acceptors?", &[]),
+    ("What are scouts and commanders?", &[]),
+    ("What do p1a, p1b, p2a and p2b mean?", &[]),
+    ("What are n_p, n_a and v_a called here?", &[]),
+    ("Is this Multi-Paxos?", &[]),
+    ("Can one server play several roles?", &[]),
+    ("Can Paxos elect another service's leader?", &[]),
+    ("Why does Paxos need a majority?", &[]),
+    ("How many failures can Paxos tolerate?", &[]),
+    ("Why is the number of acceptors odd?", &[Bug::HalfQuorum]),
+    ("Why not wait for all the acceptors?", &[]),
+    ("Must both phases use the same acceptors?", &[]),
+    ("Can a quorum be smaller than a majority?", &[Bug::ScoutQuorum1, Bug::IgnorePvalues]),
+    ("Why is phase 1 needed?", &[Bug::ScoutQuorum1]),
+    ("Why can phase 1 be skipped for later slots?", &[Bug::AcceptLower]),
+    ("How is a leader elected?", &[Bug::ScoutQuorum1]),
+    ("What if a p1b arrives late?", &[Bug::StaleP1b]),
+    ("How are ballot numbers kept unique?", &[Bug::NoTiebreak]),
+    ("How are ballots compared?", &[Bug::AdoptLower, Bug::NoTiebreak]),
+    ("What exactly does an acceptor promise?", &[Bug::AcceptLower, Bug::HideAccepted, Bug::PromiseForgets]),
+    ("What happens when a leader is preempted?", &[Bug::RejectionIsVote]),
+    ("Can two leaders be active at once?", &[Bug::AcceptLower]),
+    ("When is a command chosen?", &[Bug::CommanderQuorum1]),
+    ("Why must a leader give up its own command?", &[Bug::PreferOwnProposal]),
+    ("Why does pmax pick the highest ballot?", &[Bug::PmaxLowest, Bug::PmaxFirst]),
+    ("Why not use the most reported command?", &[Bug::PmaxLowest]),
+    ("When may a leader propose its own command?", &[Bug::AcceptLower]),
+    ("What if only a minority accepts a command?", &[Bug::IgnorePvalues]),
+    ("Can an acceptor accept two commands?", &[Bug::KeepFirstAccepted]),
+    ("Do votes from different ballots add up?", &[Bug::PmaxLowest]),
+    ("Can an acceptor vote without a p1a?", &[Bug::AcceptNoRaise]),
+    ("Who learns that a command is chosen?", &[]),
+    ("Why is Paxos safe?", &[Bug::AcceptLower, Bug::HideAccepted, Bug::IgnorePvalues]),
+    ("What are Lamport's P2b and P2c?", &[Bug::IgnorePvalues, Bug::ScoutQuorum1]),
+    ("What if the leader crashes?", &[Bug::IgnorePvalues, Bug::ScoutQuorum1]),
+    ("What if an acceptor crashes?", &[Bug::ForgetAccepted, Bug::ForgetBallot]),
+    ("What if a majority of the acceptors is down?", &[Bug::CommanderQuorum1, Bug::ForgetAccepted]),
+    ("What does a crashed node miss?", &[]),
+    ("What must be in stable storage?", &[Bug::ForgetBallot]),
+    ("What if an acceptor loses its disk?", &[Bug::Amnesia]),
+    ("What if an old leader comes back?", &[Bug::ReuseBallot]),
+    ("What if a replica crashes or falls behind?", &[]),
+    ("What if a node lies?", &[Bug::AcceptLower]),
+    ("What if a message is lost?", &[]),
+    ("What if messages are delayed or reordered?", &[Bug::AdoptLower]),
+    ("What if a message is duplicated?", &[Bug::CountDuplicates]),
+    ("What happens in a network partition?", &[Bug::CommanderQuorum1, Bug::AcceptLower]),
+    ("Can leaders preempt each other forever?", &[]),
+    ("How is a leader's crash detected?", &[]),
+    ("Does a phase 2 timeout need a new phase 1?", &[Bug::OverwriteProposal]),
+    ("Can slots be decided out of order?", &[]),
+    ("What if there is a gap in the log?", &[]),
+    ("Can a no-op cause a command to be lost?", &[Bug::NoRepropose]),
+    ("What if two commands compete for a slot?", &[Bug::OverwriteProposal, Bug::NoRepropose]),
+    ("Can a command be performed twice?", &[Bug::NoDedup]),
+    ("What if a client gets no response?", &[]),
+    ("Can a client send several requests at once?", &[]),
+    ("Do reads have to go through Paxos?", &[Bug::LocalReads]),
+    ("Can I read from a majority of the acceptors?", &[]),
+    ("How many round trips does a command take?", &[]),
+    ("How do I add, remove or replace a node?", &[Bug::OldQuorumSize]),
+    ("Why is a reconfiguration delayed by WINDOW?", &[Bug::ReconfigureAtOnce]),
+    ("Must an acceptor keep every pvalue?", &[Bug::IgnorePvalues]),
+    ("Does the log grow forever?", &[Bug::HideGcSlot]),
+    ("Why are elections expensive with a long log?", &[Bug::HideAccepted]),
+    ("How does Raft differ from Paxos?", &[Bug::IgnorePvalues]),
+    ("Can a rejection be mistaken for a vote?", &[Bug::StaleP2b]),
+];
+
+#[test]
+fn every_answer_with_a_run_names_its_matching_bugs() {
+    let faq = lesson("faq");
+    let has_run = |page: &&Page| page.is_faq_entry() && has_assertions(page);
+    let answers = faq.pages.iter().filter(has_run);
+    let titles: Vec<&str> = answers.map(|page| page.title.as_str()).collect();
+    let listed: Vec<&str> = MATCHING_BUGS.iter().map(|(title, _)| *title).collect();
+    assert_eq!(titles, listed);
+}
+
+fn has_assertions(page: &Page) -> bool {
+    let has_stages = matches!(&page.kind, PageKind::Demo { stages, .. } if !stages.is_empty());
+    has_stages || !page.expect.is_empty()
+}
+
+#[test]
+fn matching_bug_makes_an_assertion_of_the_answer_fail() {
+    let faq = lesson("faq");
+    let mut survivors = Vec::new();
+    for (title, bugs) in MATCHING_BUGS {
+        let page = faq.pages.iter().find(|page| page.title.as_str() == *title);
+        for &bug in *bugs {
+            if !fails_an_assertion(&faq, with_bug_toggled(page.expect(title), bug)) {
+                survivors.push(format!("{title} ({bug})"));
+            }
+        }
+    }
+    assert!(survivors.is_empty(), "{survivors:#?}");
+}
+
+/// Returns `page` with `bug` injected after its setup, or removed if the page demonstrates it.
+fn with_bug_toggled(page: &Page, bug: Bug) -> Page {
+    let inject = format!("option bugs +{bug}");
+    let starts_with_bug = matches!(&page.start, PageStart::NewRun(run) if run.options.has_bug(bug));
+    let toggle = if starts_with_bug || page.setup.iter().any(|line| line.as_str() == inject) {
+        format!("option bugs -{bug}")
+    } else {
+        inject
+    };
+    let mut page = page.clone();
+    page.setup
+        .push(ron::from_str(&format!("{toggle:?}")).unwrap());
+    page
+}
+
+/// Returns `true` if an assertion of `page` is false. It is not enough that one of its actions can
+/// no longer be taken, so such a demo is judged by its earlier stages.
+fn fails_an_assertion(faq: &Lesson, mut page: Page) -> bool {
+    // Unlike a clone, this has no source, which each error would parse again to find its line.
+    let mut lesson = Lesson::default();
+    lesson.cluster = faq.cluster;
+    lesson.setup.clone_from(&faq.setup);
+    // An answer starts from the first page, or from a run of its own.
+    lesson.pages = vec![faq.pages[0].clone(), page.clone()];
+    let errors = validate_lesson(&lesson).err().unwrap_or_default();
+    let errors: String = errors.iter().map(ToString::to_string).collect();
+    if errors.contains(", but it is ") || errors.contains(" in flight: ") {
+        return true;
+    }
+    let PageKind::Demo { stages, .. } = &mut page.kind else {
+        return false;
+    };
+    stages.pop().is_some() && fails_an_assertion(faq, page)
+}
