@@ -8,13 +8,13 @@ use ron::ser::PrettyConfig;
 
 use super::error::ActionError;
 use super::lexer::{Lexer, parse_id};
-use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId};
+use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId, Op};
 use crate::sim::{HighestPValues, MAX_ROUND, Predicate, World};
 use crate::wording::comma_separated;
 
 const OPENING: [char; 2] = ['<', '⟨'];
 const CLOSING: [char; 2] = ['>', '⟩'];
-const HOW_TO_RESIZE: &str = "To add more, press Esc, and then o in the sandbox";
+const HOW_TO_RESIZE: &str = "To add more, press Esc, and then o";
 
 /// Formats `predicate` on one line, in a form that [`parse_ron`](super::parse_ron) accepts.
 ///
@@ -81,7 +81,7 @@ fn parse_question(
         char == ',' && !is_in_brackets
     });
     let entries: Vec<_> = parts.map(|part| parse_entry(part, world)).try_collect()?;
-    let labels = with_new_labels(labels, &entries, world);
+    let labels = with_new_labels(labels, &entries, world)?;
     let mut by_acceptor = BTreeMap::new();
     for (acceptor, pvalue) in entries {
         let pvalue = match pvalue {
@@ -91,7 +91,7 @@ fn parse_question(
         if by_acceptor.insert(acceptor, pvalue).is_some() {
             return Err(ActionError::new(format!(
                 "{acceptor} is listed twice. Give only its highest pvalue, or first play its \
-                 earlier votes with `elect`, `phase1` and `phase2`"
+                 earlier votes with `propose`, `elect`, `phase1` and `phase2`"
             )));
         }
     }
@@ -148,25 +148,50 @@ fn parse_ballot(token: &str, world: &World) -> Result<Ballot, ActionError> {
     Ok(ballot)
 }
 
-/// Returns `labels` and the new names in `entries`. These get commands that don't exist yet, and
-/// that no letter in the question stands for.
-fn with_new_labels(labels: &[String], entries: &[Entry<'_>], world: &World) -> Vec<String> {
+/// Returns `labels` and the new names in `entries`. These get the first commands that don't exist
+/// yet, and that no letter in the question stands for.
+fn with_new_labels(
+    labels: &[String],
+    entries: &[Entry<'_>],
+    world: &World,
+) -> Result<Vec<String>, ActionError> {
     let names = entries.iter().filter_map(|&(_, pvalue)| Some(pvalue?.1));
-    let known = names
+    let lettered = names
         .clone()
         .flat_map(|it| parse_command(it, world, labels));
-    let first_new = known.map(|command| usize::from(command.0) + 1);
-    let first_new = first_new.fold(world.context().commands.len(), usize::max);
+    let lettered = lettered.collect_vec();
+    let is_taken = |id: CommandId| {
+        usize::from(id.0) < world.context().commands.len() || lettered.contains(&id)
+    };
     let mut labels = labels.to_vec();
     for name in names {
         // Requiring a digit keeps a mistyped label from becoming a new command.
         let is_value = name.contains(char::is_numeric) && name.chars().all(char::is_alphanumeric);
-        if is_value && !labels.iter().any(|label| is_named(label, name)) {
-            labels.extend((labels.len()..first_new).map(|id| CommandId(id as u16).to_string()));
-            labels.push(name.to_owned());
+        if !is_value || labels.iter().any(|label| is_named(label, name)) {
+            continue;
         }
+        check_value_is_unused(name, world)?;
+        let ids = (labels.len() as u16..u16::MAX).map(CommandId);
+        labels.extend(ids.take_while(|id| is_taken(*id)).map(|id| id.to_string()));
+        labels.push(name.to_owned());
     }
-    labels
+    Ok(labels)
+}
+
+/// Fails if a command of the run writes `name`, which could then mean that command or a new one.
+fn check_value_is_unused(name: &str, world: &World) -> Result<(), ActionError> {
+    let mut commands = world.context().commands.iter();
+    let index = commands.position(|command| match &command.op {
+        Op::Put { value, .. } | Op::Append { value, .. } => is_named(value, name),
+        Op::Get { .. } | Op::Noop | Op::Reconfigure(_) => false,
+    });
+    let Some(command) = index.map(|index| CommandId(index as u16)) else {
+        return Ok(());
+    };
+    Err(ActionError::new(format!(
+        "{name} is the value of command {command}. Write {command} for that command, or another \
+         name for a new one"
+    )))
 }
 
 fn parse_command(name: &str, world: &World, labels: &[String]) -> Result<CommandId, ActionError> {

@@ -461,7 +461,7 @@ fn invalid_question_gets_an_error_with_an_example() {
         ("A0 A", "expected a ballot or `none`, but found `A`"),
         ("A0 0.0", "expected the letter of a command"),
         ("A0 0.0 A A1 0.0 A", "expected a comma, but found `A1`"),
-        ("A0 0.0 A, A0 none", "with `elect`, `phase1` and `phase2`"),
+        ("A0 0.0 A, A0 none", "with `propose`, `elect`, `phase1`"),
         ("A0 4000000000.0 A", "is above 1000000"),
     ] {
         let mut session = sandbox();
@@ -569,11 +569,41 @@ fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
     let mut session = sandbox();
     session.app.notice = Some((1..=30).map(|number| format!("Line {number}.")).join("\n"));
     session.resize(80, 24).shows("Line 14.").shows("Press ↓");
-    session
-        .repeat("down", 15)
-        .shows("Line 16.")
-        .shows("Line 30.");
+    for _ in 0..30 {
+        session.redraw().press("down");
+    }
+    session.shows("Line 16.").shows("Line 30.");
     session.does_not_show("Press ↓");
     session.press("up").shows("Line 15.").shows("Press ↓");
     session.press("space").does_not_show("Line 15.");
+}
+
+#[test]
+fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
+    let mut session = sandbox();
+    session.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; elect L1 1.1");
+    session.enter(":", "reach A0 0.0 A, A1 2.0 A, A2 3.0 B");
+    let answer = session.app.notice.unwrap();
+    assert!(answer.contains("which you didn't name.\n"), "{answer}");
+}
+
+#[test]
+fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
+    let mut session = sandbox();
+    session.apply("elect L0").enter(":", "reach A0 0.0 A");
+    assert!(session.app.notice.as_ref().unwrap().lines().count() > 1);
+    session.redraw().press("down");
+    assert_eq!(session.app.notice, None);
+    assert!(session.app.view_model().unwrap().selection.is_some());
+}
+
+#[test]
+fn value_in_a_question_is_a_new_command_or_else_refused() {
+    let mut session = sandbox();
+    session.enter(":", "reach A0 0.0 Z, A1 0.1 v1");
+    session.shows("proposes Z").shows("proposes v1");
+
+    let mut session = sandbox();
+    session.apply("put k1 v1").enter(":", "reach A0 0.0 v1");
+    session.shows("v1 is the value of command A");
 }

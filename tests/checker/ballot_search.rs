@@ -437,6 +437,19 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
         lines.extend(begin_outage(&mut start, rng));
         let mut end = start.clone();
         wander(&mut end, 8, rng);
+        // Nor may an outage be blamed for a state that is reached while it lasts.
+        let outages_in = |state: &State| {
+            let world = &state.world;
+            let down = world.cluster().processes().filter(|it| !world.is_up(*it));
+            (down.collect::<Vec<_>>(), world.partition().cloned())
+        };
+        if outages_in(&end) == outages_in(&start) {
+            for goal in goals_reached_in(&end, &start) {
+                let answer = Inquiry::new(&start, &goal).run_to_completion();
+                let is_blamed = matches!(answer, Answer::NotWhile(_));
+                assert!(!is_blamed, "seed {seed}: {goal:?} after {lines:?}");
+            }
+        }
         end_outages(&mut end);
         wander(&mut end, 25, rng);
         for goal in goals_reached_in(&end, &start) {
