@@ -9,7 +9,7 @@
 //!
 //! Nothing follows the last step, so its quorum may fall short. That is what the user asked about.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use super::run_tree::RunTree;
@@ -28,7 +28,10 @@ pub struct Replay {
     pub steps_before: Vec<u32>,
     /// The new acceptors that completed an earlier quorum, each with the last leader that it helped.
     pub helpers: BTreeMap<AcceptorId, LeaderId>,
-    /// The last quorum that the original reached, if the new run falls short of it.
+    /// The processes that no longer exist, and whose steps were therefore left out.
+    pub left_out: BTreeSet<ProcessId>,
+    /// The quorum at which the replay has stopped. If it hasn't stopped early, this is the one that
+    /// the last step counts toward, provided that the original reached it or needed another size.
     pub shortfall: Option<Shortfall>,
 }
 
@@ -69,18 +72,24 @@ impl Replay {
         let steps = original.steps_to_node(original.current_node_id());
         let deliveries = steps.iter().enumerate();
         let deliveries = deliveries.filter_map(|(index, it)| Some((Leg::delivered_by(it)?, index)));
+        let new_ids = original.setup().cluster.acceptors..setup.cluster.acceptors;
         let mut replayer = Replayer {
+            new_acceptors: new_ids.map(AcceptorId).collect(),
             replay: Self {
                 run: RunTree::new(setup)?,
                 steps_before: Vec::new(),
                 helpers: BTreeMap::new(),
+                left_out: BTreeSet::new(),
                 shortfall: None,
             },
             original_cluster: original.setup().cluster,
             last_delivery: deliveries.collect(),
             delivered: BTreeMap::new(),
         };
-        _ = steps.into_iter().try_for_each(|step| replayer.take(step));
+        let flow = steps.iter().try_for_each(|step| replayer.take(step));
+        if let (ControlFlow::Continue(()), Some(last)) = (flow, steps.last()) {
+            replayer.compare_open_quorum(last);
+        }
         Ok(replayer.replay)
     }
 }
@@ -89,6 +98,8 @@ impl Replay {
 struct Replayer {
     replay: Replay,
     original_cluster: Cluster,
+    /// The acceptors that only the new initial configuration has. They may have been standbys.
+    new_acceptors: AcceptorSet,
     /// The index of the last step of the original that delivers each message.
     last_delivery: BTreeMap<Leg, usize>,
     /// The acceptors whose request or reply the original has delivered so far.
@@ -112,20 +123,32 @@ impl Replayer {
         ControlFlow::Continue(())
     }
 
+    /// Reports a quorum that neither run has reached with the reply of `last`, if its size differs.
+    fn compare_open_quorum(&mut self, last: &Step) {
+        let reply = Leg::delivered_by(last).filter(|leg| leg.is_reply());
+        let worlds = [&last.after.world, self.replay.run.world()];
+        if let [Some(old), Some(new)] = worlds.map(|world| reply?.round_trip.shortfall_in(world))
+            && old.quorum.size() != new.quorum.size()
+        {
+            self.replay.shortfall = Some(new);
+        }
+    }
+
     /// Makes up for the shortfall, if there is one.
     fn complete_quorum(&mut self) -> ControlFlow<()> {
+        let mut helpers = Vec::new();
         while let Some(Shortfall { round_trip, .. }) = self.replay.shortfall {
             let may_help = |leg: Leg| self.is_new(leg.acceptor) || self.is_delivered_later(leg);
-            let Some((acceptor, envelope)) = self.next_message(round_trip, may_help) else {
+            let Some((leg, envelope)) = self.next_message(round_trip, may_help) else {
                 return ControlFlow::Break(());
             };
             self.apply(Action::Deliver(envelope))?;
-            if self.is_new(acceptor) {
-                let leader = round_trip.ballot.leader;
-                self.replay.helpers.insert(acceptor, leader);
+            if leg.is_reply() && leg.round_trip == round_trip && self.is_new(leg.acceptor) {
+                helpers.push((leg.acceptor, round_trip.ballot.leader));
             }
             self.replay.shortfall = round_trip.shortfall_in(self.replay.run.world());
         }
+        self.replay.helpers.extend(helpers);
         ControlFlow::Continue(())
     }
 
@@ -135,7 +158,8 @@ impl Replayer {
         let mut action = step.action.clone();
         let receiver = action.envelope().map(|envelope| envelope.to);
         let mut processes = step.action.involved_processes().chain(receiver);
-        if processes.any(|process| !world.cluster().contains(process)) {
+        if let Some(removed) = processes.find(|process| !world.cluster().contains(*process)) {
+            self.replay.left_out.insert(removed);
             return ControlFlow::Continue(());
         }
         // A partition doesn't say on which side the new processes are.
@@ -164,27 +188,26 @@ impl Replayer {
             .entry((leg.round_trip, leg.kind))
             .or_default();
         delivered.insert(leg.acceptor);
-        let mut acceptors = world.cluster().acceptors();
+        let mut acceptors = (0..self.original_cluster.acceptors).map(AcceptorId);
         if acceptors.any(|id| world.is_up(id.into()) && !delivered.contains(id)) {
             return ControlFlow::Continue(());
         }
         // The kinds are in the order of the protocol, so no new acceptor gets ahead of the others.
-        let original = self.original_cluster;
-        let is_behind = |it: Leg| !original.contains(it.acceptor.into()) && it.kind <= leg.kind;
+        let new_acceptors = self.new_acceptors;
+        let is_behind = |it: Leg| new_acceptors.contains(it.acceptor) && it.kind <= leg.kind;
         while let Some((_, envelope)) = self.next_message(leg.round_trip, is_behind) {
             self.apply(Action::Deliver(envelope))?;
         }
         ControlFlow::Continue(())
     }
 
-    /// Returns the next message of `round_trip`, or of its ballot's phase 1, that `is_allowed`, and
-    /// the acceptor that sends or receives it. A rejection is never added, because it could preempt
-    /// a leader that carries on in the original.
+    /// Returns the next message of `round_trip`, or of its ballot's phase 1, that `is_allowed`. A
+    /// rejection is never added, because it could preempt a leader that carries on in the original.
     fn next_message(
         &self,
         round_trip: RoundTrip,
         is_allowed: impl Fn(Leg) -> bool,
-    ) -> Option<(AcceptorId, Envelope)> {
+    ) -> Option<(Leg, Envelope)> {
         let phase1 = RoundTrip {
             slot: None,
             ..round_trip
@@ -200,7 +223,7 @@ impl Replayer {
             .filter_map(|envelope| Some((Leg::of(envelope)?, envelope)))
             .filter(|(leg, _)| [phase1, round_trip].contains(&leg.round_trip) && is_allowed(*leg))
             .min_by_key(|(leg, _)| (has_helped_rival(leg.acceptor), *leg))?;
-        Some((leg.acceptor, envelope.clone()))
+        Some((leg, envelope.clone()))
     }
 
     fn apply(&mut self, action: Action) -> ControlFlow<()> {
@@ -211,7 +234,7 @@ impl Replayer {
     }
 
     fn is_new(&self, acceptor: AcceptorId) -> bool {
-        !self.original_cluster.contains(acceptor.into())
+        self.new_acceptors.contains(acceptor)
     }
 
     fn is_delivered_later(&self, leg: Leg) -> bool {
@@ -251,6 +274,10 @@ impl Leg {
             round_trip: RoundTrip { ballot, slot },
             kind: envelope.message.kind(),
         })
+    }
+
+    fn is_reply(self) -> bool {
+        matches!(self.kind, MessageKind::P1b | MessageKind::P2b)
     }
 
     fn delivered_by(step: &Step) -> Option<Self> {

@@ -43,22 +43,21 @@ fn plural(count: usize, noun: &str) -> String {
 }
 
 /// Returns a sentence for each quorum that a leader is still waiting for.
-fn true_shortfalls(run: &RunTree) -> Vec<String> {
+fn true_shortfalls(original: &RunTree, run: &RunTree) -> Vec<String> {
     let world = run.world();
-    let needed = usize::from(world.cluster().acceptors) / 2 + 1;
+    let [old, new] = [original, run].map(|it| it.world().cluster().acceptors / 2 + 1);
+    let needed = format!("{}needs {new}", if old == new { "" } else { "now " });
     let mut sentences = Vec::new();
     for leader in world.leaders().iter().map(|it| &it.state) {
         let id = leader.ballot_num.leader;
         for scout in leader.scouts.values() {
             let promises = plural(scout.quorum(world.context()).replies().count(), "promise");
-            sentences.push(format!("{id} has {promises}, but now needs {needed}."));
+            sentences.push(format!("{id} has {promises}, but {needed}."));
         }
         for (pvalue, commander) in leader.commanders.iter() {
             let votes = plural(commander.quorum(world.context()).replies().count(), "vote");
             let slot = pvalue.slot;
-            sentences.push(format!(
-                "{id} has {votes} for slot {slot}, but now needs {needed}."
-            ));
+            sentences.push(format!("{id} has {votes} for slot {slot}, but {needed}."));
         }
     }
     sentences
@@ -94,9 +93,34 @@ fn check_helpers<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a
     for name in names.split([' ', ',']).filter(|it| it.starts_with('A')) {
         let helper: ProcessId = name.parse().unwrap();
         assert!(!original.world().cluster().contains(helper), "{caption}");
-        let is_reply = |action: &Action| matches!(action, Action::Deliver(it) if it.from == helper);
-        assert!(run.actions().iter().any(is_reply), "{caption}");
+        let is_counted = |action: &Action| matches!(action, Action::Deliver(it) if it.from == helper && !it.message.is_rejection());
+        assert!(run.actions().iter().any(is_counted), "{caption}");
     }
+    rest
+}
+
+/// Returns the part of `caption` before the sentence about removed processes. At the end of the
+/// original, it must name all that took a step.
+fn check_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
+    let actions = original.actions();
+    let processes = actions.iter().flat_map(|action| {
+        let receiver = action.envelope().map(|it| it.to);
+        action.involved_processes().chain(receiver)
+    });
+    let removed = processes.filter(|it| !run.world().cluster().contains(*it));
+    let removed = removed.sorted().dedup().collect_vec();
+    let (rest, names) = caption
+        .split_once(" The steps of ")
+        .unwrap_or((caption, ""));
+    let named = removed.iter().filter(|it| names.contains(&it.to_string()));
+    let named = named.collect_vec();
+    if !names.is_empty() {
+        assert_eq!(names, format!("{} are left out.", join_with_and(&named)));
+    }
+    assert!(
+        named.len() == removed.len() || caption.contains(STOPS_EARLY),
+        "{caption}"
+    );
     rest
 }
 
@@ -154,9 +178,10 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
         plural(count, "acceptor"),
         count / 2 + 1
     );
-    let claim = check_helpers(caption, original, run).strip_prefix(&quorum);
+    let claim = check_helpers(caption, original, run);
+    let claim = check_left_out(claim, original, run).strip_prefix(&quorum);
     let claim = claim.unwrap_or_else(|| panic!("{caption}")).trim_start();
-    let shortfalls = true_shortfalls(run);
+    let shortfalls = true_shortfalls(original, run);
 
     if let Some(reason) = claim.strip_prefix(STOPS_EARLY) {
         let refusals = steps(original).into_iter().map(|step| {
@@ -169,11 +194,10 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
     }
     assert_moment_is_reached(original, run);
     let differences = true_differences(original, run, view);
-    if claim.is_empty() {
-        assert_eq!(differences, [""; 0], "{caption}");
-    } else {
-        let mut truths = shortfalls.iter().chain(&differences);
-        assert!(truths.any(|truth| truth == claim), "{caption}");
+    let after_shortfall = shortfalls.iter().find_map(|it| claim.strip_prefix(it));
+    match after_shortfall.unwrap_or(claim).trim_start() {
+        "" => assert_eq!(differences, [""; 0], "{caption}"),
+        claim => assert!(differences.iter().any(|it| it == claim), "{caption}"),
     }
     true
 }
@@ -288,4 +312,52 @@ fn task_keeps_its_cluster() {
     let mut session = sample_page(TASK_PAGE);
     session.press("o").shows("The rules are fixed");
     assert!(session.app.overlay().is_none());
+}
+
+/// Returns the caption after `keys` in a sandbox of `cluster`, in which L0 has got A chosen.
+fn caption_after(cluster: Cluster, keys: &str) -> String {
+    let mut session = Session::sandbox(cluster);
+    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; elect L1");
+    session.press(keys).run_tree().caption().unwrap().to_owned()
+}
+
+#[test]
+fn caption_speaks_only_of_what_has_changed_and_happened() {
+    let cluster = Cluster::default();
+    for (keys, caption) in [
+        (
+            "o down down down left enter",
+            "The steps of L1 are left out.",
+        ),
+        (
+            "o down down down right enter",
+            "These are the same steps in the new cluster.",
+        ),
+        (
+            "o right down left enter",
+            "With 4 acceptors, phase 1 needs 4 and phase 2 needs 3. The replay stops early: L0 \
+             has 3 promises, but now needs 4.",
+        ),
+    ] {
+        assert_eq!(caption_after(cluster, keys), caption);
+    }
+}
+
+#[test]
+fn standby_that_becomes_a_member_helps_like_a_new_acceptor() {
+    let cluster = Cluster {
+        standby: 1,
+        ..Cluster::default()
+    };
+    assert_eq!(
+        caption_after(cluster, "o right enter"),
+        "With 4 acceptors, a quorum is 3. A3 helped to complete earlier quorums."
+    );
+}
+
+#[test]
+fn second_question_gets_its_answer_too() {
+    let mut session = slide(28, 1);
+    set_acceptors(&mut session, 4);
+    set_acceptors(&mut session, 6).shows("L0 has 2 promises, but now needs 4.");
 }

@@ -4,7 +4,7 @@ use super::FreePlay;
 use crate::app::InputError;
 use crate::app::option_values::OptionsMenuValues;
 use crate::narration::{ViewOptions, describe_action, join_with_and};
-use crate::protocol::{Phase, ProcessId};
+use crate::protocol::{Configuration, Phase, ProcessId, Quorum};
 use crate::sim::{Setup, World};
 use crate::timeline::{Replay, RunTree, Shortfall};
 use crate::wording::format_count;
@@ -58,46 +58,71 @@ impl FreePlay {
 }
 
 fn describe_difference(view: &ViewOptions, original: &RunTree, replay: &Replay) -> String {
-    let mut sentences = vec![describe_quorums(replay.run.world())];
+    let mut sentences = Vec::from_iter(describe_new_quorums(original, &replay.run));
+    let shortfall = replay
+        .shortfall
+        .map(|it| describe_shortfall(it, original.world()));
     let steps_taken = replay.steps_before.len() as u32;
     let refused = original.step_at(steps_taken + 1);
     let refused = refused.filter(|_| steps_taken < original.step_number());
-    sentences.extend(match (refused, replay.shortfall) {
-        (None, None) => describe_other_choice(view, original, &replay.run),
-        (None, Some(shortfall)) => Some(describe_shortfall(shortfall)),
-        (Some(_), Some(shortfall)) => Some(format!(
-            "The replay stops early: {}",
-            describe_shortfall(shortfall)
-        )),
-        (Some(step), None) => Some(format!(
+    match (refused, shortfall) {
+        (None, shortfall) => {
+            sentences.extend(shortfall);
+            sentences.extend(describe_other_choice(view, original, &replay.run));
+        }
+        (Some(_), Some(shortfall)) => {
+            sentences.push(format!("The replay stops early: {shortfall}"))
+        }
+        (Some(step), None) => sentences.push(format!(
             "The replay stops early, because this step doesn't carry over: {}",
             describe_action(view, &step.before.world, &step.action)
         )),
-    });
+    }
+    if !replay.left_out.is_empty() {
+        let names = join_with_and(&replay.left_out);
+        sentences.push(format!("The steps of {names} are left out."));
+    }
     if !replay.helpers.is_empty() {
         let names = join_with_and(replay.helpers.keys());
         sentences.push(format!("{names} helped to complete earlier quorums."));
     }
+    if sentences.is_empty() {
+        return "These are the same steps in the new cluster.".to_owned();
+    }
     sentences.join(" ")
 }
 
-fn describe_quorums(world: &World) -> String {
-    let [phase1, phase2] = [Phase::One, Phase::Two].map(|phase| world.current_quorum(phase));
-    let acceptors = format_count(phase1.members().count(), "acceptor", "acceptors");
-    let (phase1, phase2) = (phase1.size(), phase2.size());
-    if phase1 == phase2 {
-        return format!("With {acceptors}, a quorum is {phase1}.");
+/// Describes the initial configuration of `replayed`, unless it is that of `original`.
+fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String> {
+    let [old, new] = [original, replayed].map(|run| {
+        let context = run.world().context();
+        [Phase::One, Phase::Two].map(|phase| context.quorum(phase, Configuration::Initial))
+    });
+    if old == new {
+        return None;
     }
-    format!("With {acceptors}, phase 1 needs {phase1} and phase 2 needs {phase2}.")
+    let acceptors = format_count(new[0].members().count(), "acceptor", "acceptors");
+    let [phase1, phase2] = new.map(Quorum::size);
+    Some(if phase1 == phase2 {
+        format!("With {acceptors}, a quorum is {phase1}.")
+    } else {
+        format!("With {acceptors}, phase 1 needs {phase1} and phase 2 needs {phase2}.")
+    })
 }
 
-fn describe_shortfall(Shortfall { round_trip, quorum }: Shortfall) -> String {
+fn describe_shortfall(Shortfall { round_trip, quorum }: Shortfall, original: &World) -> String {
     let (leader, count) = (round_trip.ballot.leader, quorum.replies().count());
-    let replies = match round_trip.slot {
-        None => format_count(count, "promise", "promises"),
-        Some(slot) => format!("{} for slot {slot}", format_count(count, "vote", "votes")),
+    let (phase, replies) = match round_trip.slot {
+        None => (Phase::One, format_count(count, "promise", "promises")),
+        Some(slot) => {
+            let votes = format_count(count, "vote", "votes");
+            (Phase::Two, format!("{votes} for slot {slot}"))
+        }
     };
-    format!("{leader} has {replies}, but now needs {}.", quorum.size())
+    let size = quorum.size();
+    let is_new_size = size != original.current_quorum(phase).size();
+    let needs = if is_new_size { "now needs" } else { "needs" };
+    format!("{leader} has {replies}, but {needs} {size}.")
 }
 
 /// Describes the first slot in which `replayed` has not chosen what `original` has.
