@@ -235,3 +235,14 @@ fn next_student_can_start_over_after_a_confirmation() {
     session.pick("Start over").press("y");
     assert_eq!(session.saved_progress(), blank);
 }
+
+#[test]
+fn window_that_rests_on_an_answer_starts_over_with_the_other() {
+    let (mut idle, mut busy) = (sample_page(QUESTION_PAGE), sample_page(QUESTION_PAGE));
+    play(&mut idle, "right");
+    play(&mut busy, "right end z y");
+    let blank = busy.saved_progress();
+    idle.app
+        .adopt_save(&paxoscope::app::SaveData::LessonProgress(blank));
+    assert!(!idle.press("space").saved_progress().has_work());
+}
