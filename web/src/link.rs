@@ -56,6 +56,9 @@ impl FromStr for Link {
     fn from_str(fragment: &str) -> Result<Self, DamagedLink> {
         let name = fragment.trim_start_matches('#');
         let name = name.trim_end_matches(TRAILING_PUNCTUATION);
+        if name == FILE_FORMAT {
+            return Err(DamagedLink);
+        }
         if let Some((format, encoded)) = name.split_once(',') {
             let text = decode_file(encoded).filter(|_| format == FILE_FORMAT);
             return text.map(Self::File).ok_or(DamagedLink);
@@ -132,7 +135,7 @@ mod tests {
         let truncated = &link[..link.len() - 4];
         let newer_format = link.replace("#1,", "#2,");
         let oversized = Link::File(" ".repeat(MAX_FILE_BYTES + 1)).to_string();
-        for fragment in [truncated, &newer_format, &oversized, "#1,a", "#1,ä"] {
+        for fragment in [truncated, &newer_format, &oversized, "#1,", "#1,ä"] {
             assert_eq!(fragment.parse::<Link>(), Err(DamagedLink), "{fragment}");
         }
     }
