@@ -35,13 +35,13 @@ fn first_loss<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> O
     }
     let (world, kind) = (&last.after.world, message.kind());
     let loss = if world.is_up(*to) {
-        format!("A cut link loses the {kind}.")
+        format!("A cut link loses this {kind}.")
     } else {
-        format!("{to} is down, so its {kind} is lost.")
+        format!("{to} is down, so this {kind} is lost.")
     };
     let is_any_held = world.network().all_copies().any(|it| world.is_held(it));
     let verb = if is_any_held { "is" } else { "would be" };
-    Some(format!("{loss} One already in flight {verb} held."))
+    Some(format!("{loss} An earlier message {verb} held."))
 }
 
 fn missed_while_down<'a>(
