@@ -21,7 +21,7 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
     ("Why does Paxos need a majority?", &[]),
     ("How many failures can Paxos tolerate?", &[]),
     ("Why is the number of acceptors odd?", &[Bug::HalfQuorum]),
-    ("Why not wait for all the acceptors?", &[]),
+    ("Why not wait for all the acceptors?", &[Bug::CommanderQuorum1]),
     ("Must both phases use the same acceptors?", &[]),
     ("Can a quorum be smaller than a majority?", &[Bug::ScoutQuorum1, Bug::IgnorePvalues]),
     ("Why is phase 1 needed?", &[Bug::ScoutQuorum1]),
@@ -42,8 +42,8 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
     ("Can an acceptor accept two commands?", &[Bug::KeepFirstAccepted]),
     ("Do votes from different ballots add up?", &[Bug::PmaxLowest]),
     ("Can an acceptor vote without a p1a?", &[Bug::AcceptNoRaise]),
-    ("Who learns that a command is chosen?", &[]),
-    ("Why is Paxos safe?", &[Bug::AcceptLower, Bug::HideAccepted, Bug::IgnorePvalues]),
+    ("Who learns that a command is chosen?", &[Bug::CommanderQuorum1]),
+    ("Why is Paxos safe?", &[Bug::AcceptLower, Bug::HideAccepted, Bug::IgnorePvalues, Bug::ScoutQuorum1]),
     ("What are Lamport's P2b and P2c?", &[Bug::IgnorePvalues, Bug::ScoutQuorum1]),
     ("What if the leader crashes?", &[Bug::IgnorePvalues, Bug::ScoutQuorum1]),
     ("What if an acceptor crashes?", &[Bug::ForgetAccepted, Bug::ForgetBallot]),
@@ -58,7 +58,7 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
     ("What if messages are delayed or reordered?", &[Bug::AdoptLower]),
     ("What if a message is duplicated?", &[Bug::CountDuplicates]),
     ("What happens in a network partition?", &[Bug::CommanderQuorum1, Bug::AcceptLower]),
-    ("Can leaders preempt each other forever?", &[]),
+    ("Can leaders preempt each other forever?", &[Bug::AcceptLower, Bug::RejectionIsVote]),
     ("How is a leader's crash detected?", &[]),
     ("Does a phase 2 timeout need a new phase 1?", &[Bug::OverwriteProposal]),
     ("Can slots be decided out of order?", &[]),
@@ -101,8 +101,10 @@ fn matching_bug_makes_an_assertion_of_the_answer_fail() {
     let mut survivors = Vec::new();
     for (title, bugs) in MATCHING_BUGS {
         let page = faq.pages.iter().find(|page| page.title.as_str() == *title);
+        let page = page.expect(title);
+        assert!(!fails_an_assertion(&faq, page.clone()), "{title}");
         for &bug in *bugs {
-            if !fails_an_assertion(&faq, with_bug_toggled(page.expect(title), bug)) {
+            if !fails_an_assertion(&faq, with_bug_toggled(page, bug)) {
                 survivors.push(format!("{title} ({bug})"));
             }
         }

@@ -160,6 +160,8 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
     let text = text.replace("phase 1", "phase phase1");
     let text = text.replace("phase 2", "phase phase2");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
+    // The legend shows most marks as part of an example, such as `2▾`.
+    words.extend(text.matches(is_mark));
     for chunk in text.split(|char| !is_word_char(char) && char != '.') {
         let chunk = chunk.trim_end_matches('.');
         if is_ballot(chunk) {
@@ -186,6 +188,11 @@ fn as_symbol(chunk: &str) -> Option<&str> {
         1 if !chunk.chars().all(is_word_char) => Some(chunk),
         _ => None,
     }
+}
+
+/// Returns `true` for an arrowhead, a dot or another of Unicode's geometric shapes.
+const fn is_mark(char: char) -> bool {
+    matches!(char, '\u{25a0}'..='\u{25ff}')
 }
 
 fn stem_of(word: &str) -> String {
