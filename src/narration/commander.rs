@@ -40,7 +40,11 @@ impl LeaderStepNarrator<'_> {
             }
             CommanderBranch::P2bWithoutCommander { pvalue } => {
                 let has_majority = self.before.decisions.contains_key(&pvalue.slot);
-                self.describe_late_reply(&self.view.pvalue_notation(pvalue), has_majority, "vote")
+                self.describe_late_reply(
+                    &self.view.pvalue_notation(pvalue),
+                    has_majority,
+                    Phase::Two,
+                )
             }
         })
     }

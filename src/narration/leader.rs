@@ -153,12 +153,16 @@ impl<'a> LeaderStepNarrator<'a> {
         self,
         subject: &str,
         has_majority: bool,
-        noun: &str,
+        phase: Phase,
     ) -> StepDescription {
         let id = self.id;
+        let noun = match phase {
+            Phase::One => "promise",
+            Phase::Two => "vote",
+        };
         let is_rejection = self.delivered_message().is_some_and(Message::is_rejection);
         let reply = if is_rejection { "rejection" } else { noun };
-        let quorum = self.step.before.world.current_quorum(Phase::Two).noun();
+        let quorum = self.step.before.world.current_quorum(phase).noun();
         StepDescription {
             text: if has_majority {
                 format!("{id} already has a {quorum}, so this {reply} changes nothing.")

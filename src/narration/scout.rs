@@ -35,7 +35,7 @@ impl LeaderStepNarrator<'_> {
             }
             ScoutBranch::P1bWithoutScout { ballot } => {
                 let has_majority = self.before.active && self.before.ballot_num == ballot;
-                self.describe_late_reply(&format!("ballot {ballot}"), has_majority, "promise")
+                self.describe_late_reply(&format!("ballot {ballot}"), has_majority, Phase::One)
             }
         })
     }

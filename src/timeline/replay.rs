@@ -21,7 +21,8 @@ use crate::sim::{Action, Envelope, Setup, SetupError, Step, World};
 
 /// The result of replaying a run up to its current step.
 pub struct Replay {
-    /// The new run, at its end.
+    /// The new run, at the step that corresponds to the last one of the original. Any steps ahead
+    /// make up for the `shortfall`.
     pub run: RunTree,
     /// For each step of the original that was repeated or left out, the number of steps that come
     /// before it in the new run. If the replay has stopped early, the later steps are missing.
@@ -88,6 +89,7 @@ impl Replay {
         };
         let flow = steps.iter().try_for_each(|step| replayer.take(step));
         if let (ControlFlow::Continue(()), Some(last)) = (flow, steps.last()) {
+            replayer.queue_missing_replies();
             replayer.compare_open_quorum(last);
         }
         Ok(replayer.replay)
@@ -121,6 +123,16 @@ impl Replayer {
             self.replay.shortfall = leg.round_trip.shortfall_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
+    }
+
+    /// Records the deliveries that make up for the shortfall as the steps ahead. The default schedule
+    /// could pick an acceptor that has helped a rival.
+    fn queue_missing_replies(&mut self) {
+        let (helpers, shortfall) = (self.replay.helpers.clone(), self.replay.shortfall);
+        let end = self.replay.run.current_node_id();
+        _ = self.complete_quorum();
+        self.replay.run.jump(end);
+        (self.replay.helpers, self.replay.shortfall) = (helpers, shortfall);
     }
 
     /// Reports a quorum that neither run has reached with the reply of `last`, if its size differs.

@@ -57,7 +57,9 @@ fn true_shortfalls(original: &RunTree, run: &RunTree) -> Vec<String> {
         for (pvalue, commander) in leader.commanders.iter() {
             let votes = plural(commander.quorum(world.context()).replies().count(), "vote");
             let slot = pvalue.slot;
-            sentences.push(format!("{id} has {votes} for slot {slot}, but {needed}."));
+            sentences.push(format!(
+                "{id} has received {votes} for slot {slot}, but {needed}."
+            ));
         }
     }
     sentences
@@ -252,18 +254,35 @@ fn five_acceptors_do_not_cure_a_lost_disk() {
 }
 
 #[test]
+fn space_completes_the_last_quorum_without_the_acceptors_of_the_rival() {
+    let mut session = slide(38, 3);
+    set_acceptors(&mut session, 5).shows("L1 has 2 promises, but now needs 3.");
+    session.press("space space");
+    assert!(session.is_active(1));
+    session.shows("proposals: [⟨1, B⟩]");
+}
+
+#[test]
+fn late_promise_is_not_said_to_follow_a_majority_if_the_quorum_is_smaller() {
+    let mut session = slide(28, 1);
+    session
+        .press("o down left enter")
+        .shows("L0 already has a quorum");
+}
+
+#[test]
 fn smaller_quorum_gets_a_command_chosen_earlier() {
     let mut session = Session::sandbox(Cluster::default());
     session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0");
-    session.press("o down down right").shows("need not overlap");
-    session.press("up left").shows("They always overlap");
+    session.press("o down down left").shows("need not overlap");
+    session.press("up right").shows("They always overlap");
     session.press("enter");
     session.shows("With 3 acceptors, phase 1 needs 3 and phase 2 needs 1.");
     session.shows("stops early:").shows("L0 has 2 promises");
 
     let mut session = Session::sandbox(Cluster::default());
     session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0");
-    session.press("o down left down right enter");
+    session.press("o down right down left enter");
     assert_eq!(session.world().current_quorum(Phase::Two).size(), 1);
     session.shows("Now A is chosen");
     assert!(session.saved().contains("phase2_quorum: 1"));
@@ -272,7 +291,7 @@ fn smaller_quorum_gets_a_command_chosen_earlier() {
 #[test]
 fn quorum_that_is_larger_than_the_cluster_becomes_a_majority() {
     let mut session = Session::sandbox(Cluster::default());
-    session.press("o down left up left enter");
+    session.press("o down right up left enter");
     assert_eq!(session.world().context().options.phase1_quorum, None);
     assert_eq!(session.world().cluster().acceptors, 2);
 }
@@ -334,7 +353,7 @@ fn caption_speaks_only_of_what_has_changed_and_happened() {
             "These are the same steps in the new cluster.",
         ),
         (
-            "o right down left enter",
+            "o right down right enter",
             "With 4 acceptors, phase 1 needs 4 and phase 2 needs 3. The replay stops early: L0 \
              has 3 promises, but now needs 4.",
         ),

@@ -116,7 +116,7 @@ fn describe_shortfall(Shortfall { round_trip, quorum }: Shortfall, original: &Wo
         None => (Phase::One, format_count(count, "promise", "promises")),
         Some(slot) => {
             let votes = format_count(count, "vote", "votes");
-            (Phase::Two, format!("{votes} for slot {slot}"))
+            (Phase::Two, format!("received {votes} for slot {slot}"))
         }
     };
     let size = quorum.size();
