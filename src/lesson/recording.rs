@@ -140,7 +140,9 @@ impl Recording<'_> {
         let history = step.after.history();
         let slot = history.used_slots().next_back()?;
         let chosen = history.chosen_commands_in_slot(slot);
-        let names = Vec::from_iter(chosen.map(|(command, _)| self.view.command_name(command)));
+        let names: Vec<_> = chosen
+            .map(|(command, _)| self.view.command_name(command))
+            .collect();
         Some(match &names[..] {
             [] => format!("Nothing is chosen for slot {slot} yet."),
             [only] => format!("{only} is chosen for slot {slot}."),

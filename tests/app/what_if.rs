@@ -54,7 +54,7 @@ fn true_shortfalls(original: &RunTree, run: &RunTree) -> Vec<String> {
             let promises = plural(scout.quorum(world.context()).replies().count(), "promise");
             sentences.push(format!("{id} has {promises}, but {needed}."));
         }
-        for (pvalue, commander) in leader.commanders.iter() {
+        for (pvalue, commander) in &leader.commanders {
             let votes = plural(commander.quorum(world.context()).replies().count(), "vote");
             let slot = pvalue.slot;
             sentences.push(format!(
@@ -114,13 +114,13 @@ fn check_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'
     let (rest, names) = caption
         .split_once(" The steps of ")
         .unwrap_or((caption, ""));
-    let named = removed.iter().filter(|it| names.contains(&it.to_string()));
-    let named = named.collect_vec();
+    let listed = removed.iter().filter(|it| names.contains(&it.to_string()));
+    let listed = listed.collect_vec();
     if !names.is_empty() {
-        assert_eq!(names, format!("{} are left out.", join_with_and(&named)));
+        assert_eq!(names, format!("{} are left out.", join_with_and(&listed)));
     }
     assert!(
-        named.len() == removed.len() || caption.contains(STOPS_EARLY),
+        listed.len() == removed.len() || caption.contains(STOPS_EARLY),
         "{caption}"
     );
     rest

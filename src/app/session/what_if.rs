@@ -71,7 +71,7 @@ fn describe_difference(view: &ViewOptions, original: &RunTree, replay: &Replay) 
             sentences.extend(describe_other_choice(view, original, &replay.run));
         }
         (Some(_), Some(shortfall)) => {
-            sentences.push(format!("The replay stops early: {shortfall}"))
+            sentences.push(format!("The replay stops early: {shortfall}"));
         }
         (Some(step), None) => sentences.push(format!(
             "The replay stops early, because this step doesn't carry over: {}",
@@ -134,7 +134,8 @@ fn describe_other_choice(
     original.history().used_slots().find_map(|slot| {
         let [before, now] = [original, replayed].map(|run| {
             let chosen = run.history().chosen_commands_in_slot(slot);
-            Vec::from_iter(chosen.map(|(command, _)| view.command_name(command)))
+            let names = chosen.map(|(command, _)| view.command_name(command));
+            names.collect::<Vec<_>>()
         });
         if now == before {
             return None;
