@@ -608,7 +608,7 @@ listing!(
     LISTING,
     Some("Leader (ping and pong are prose in the paper; we add learn)"),
     START_ELECTION = header("to start an election:"),
-    NEXT_BALLOT = line("  active := false; ballot_num := higher than any seen"),
+    NEXT_BALLOT = line("  active := false; ballot_num := above any seen"),
     START_SCOUT = line("  start scout: send p1a(ballot_num) to all"),
     ON_PROPOSE = header("on propose(s, c):"),
     SLOT_FREE_CHECK = line("  if s not in proposals:"),

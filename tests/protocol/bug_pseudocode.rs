@@ -47,11 +47,11 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
             "slot 1: C → A from 0.1; without the bug, slot 2: F → D from 0.0",
         ),
         Bug::NoTiebreak => (
-            "higher than any seen",
+            "above any seen",
             "ballot_num = 0.0 (initial); without the bug, ballot_num = 0.1 (initial)",
         ),
         Bug::ReuseBallot => (
-            "higher than any seen",
+            "above any seen",
             "ballot_num = 0.0 (initial); without the bug, ballot_num := 1.0",
         ),
         Bug::OverwriteProposal => ("if s not in proposals", "no: slot 1: A"),
