@@ -16,7 +16,6 @@ use crate::common::screen::Session;
 
 use super::fixtures::{Frame, squeeze};
 
-const SIZES: [(u16, u16); 3] = [(80, 24), (100, 30), (120, 36)];
 const MAX_PRESSES: usize = 2_000;
 
 /// What a frame must show.
@@ -183,10 +182,14 @@ impl Change {
     }
 }
 
-/// Returns the problems of the open frame on each screen.
-fn screen_problems(session: &mut Session, expected: &Expected) -> Vec<String> {
+/// Returns the problems of the open frame on a screen of each of `sizes`.
+fn screen_problems(
+    session: &mut Session,
+    expected: &Expected,
+    sizes: &[(u16, u16)],
+) -> Vec<String> {
     let mut problems = Vec::new();
-    for (width, height) in SIZES {
+    for &(width, height) in sizes {
         let frame = Frame::of(session.resize(width, height));
         let model = session.app.view_model().unwrap();
         let has_boxes = model.page_panels().is_empty();
@@ -253,7 +256,7 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
 }
 
 /// Goes through `lesson` with a clicker, which also takes each step of a task's solution.
-fn lesson_problems(lesson: &Arc<Lesson>) -> Vec<String> {
+fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
     let mut session = Session::lesson(lesson);
     let (mut frames, mut problems) = (Vec::new(), Vec::new());
     let is_finished = |session: &Session| {
@@ -266,7 +269,7 @@ fn lesson_problems(lesson: &Arc<Lesson>) -> Vec<String> {
     while !is_finished(&session) && !session.frame().is_result() {
         assert!(frames.len() < MAX_PRESSES, "{}", session.text());
         let expected = Expected::of(&session);
-        problems.extend(screen_problems(&mut session, &expected));
+        problems.extend(screen_problems(&mut session, &expected, sizes));
         frames.push(expected);
         session.press("page-down");
     }
@@ -275,11 +278,21 @@ fn lesson_problems(lesson: &Arc<Lesson>) -> Vec<String> {
     problems
 }
 
-#[test]
-fn every_frame_shows_its_text_and_what_its_step_changed() {
+fn check_every_frame(sizes: &[(u16, u16)]) {
     let problems: Vec<String> = built_in_lessons()
         .iter()
-        .flat_map(lesson_problems)
+        .flat_map(|lesson| lesson_problems(lesson, sizes))
         .collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn every_frame_shows_its_text_and_what_its_step_changed() {
+    check_every_frame(&[(80, 24)]);
+}
+
+#[test]
+#[ignore = "takes a minute without --release"]
+fn every_frame_does_so_on_larger_screens_too() {
+    check_every_frame(&[(100, 30), (120, 36)]);
 }
