@@ -429,7 +429,7 @@ fn states_that_random_runs_reach_are_never_ruled_out() {
 /// A plain "no" also covers the runs in which an outage ends, at any time.
 #[test]
 fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
-    let mut blamed = 0;
+    let (mut blamed, mut reached_during_outage) = (0, 0);
     for seed in 0..rounds(24) {
         let rng = &mut Rng::new(seed);
         let mut start = state_after("cluster: (replicas: 1)", "");
@@ -448,6 +448,7 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
                 let answer = Inquiry::new(&start, &goal).run_to_completion();
                 let is_blamed = matches!(answer, Answer::NotWhile(_));
                 assert!(!is_blamed, "seed {seed}: {goal:?} after {lines:?}");
+                reached_during_outage += 1;
             }
         }
         end_outages(&mut end);
@@ -460,6 +461,7 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
         }
     }
     assert!(blamed > 2, "{blamed}");
+    assert!(reached_during_outage > 2, "{reached_during_outage}");
 }
 
 /// Returns the states that a search without any reduction visits first. Beyond deliveries, it takes
