@@ -2,7 +2,8 @@
 # Builds target/web/paxoscope.html, a single file that holds the whole program.
 #
 # Usage: web/build.sh [--dev] [--site URL]
-#   --dev       Skip optimization. The build is faster, and the page is larger and slower.
+#   --dev       Skip optimization and the license notices. The build is faster, and the page is
+#               larger and slower, and not for publishing.
 #   --site URL  Add link-preview tags for a page at URL, with its image at URL/preview.png.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -46,7 +47,11 @@ CARGO_ENCODED_RUSTFLAGS=$encoded_flags \
 target=${CARGO_TARGET_DIR:-target}
 module=$target/$triple/$profile_dir/paxoscope_web.wasm
 page=$target/web/paxoscope.html
-notices=$(scripts/notices/print.sh web/Cargo.toml $triple)
+if [[ $profile == dev ]]; then
+    notices="This is a development build. To include the license notices, build it without --dev."
+else
+    notices=$(scripts/notices/print.sh web/Cargo.toml $triple)
+fi
 
 preview_tags() {
     [[ -n $site ]] || return 0
