@@ -15,9 +15,7 @@ triple=${2:?$usage}
 
 if ! cargo_about=$(command -v cargo-about); then
     tools=${CARGO_TARGET_DIR:-target}/tools
-    # It runs once, so optimizing it would cost more time than it saves.
-    CARGO_PROFILE_DEV_DEBUG=false \
-        cargo install --debug --locked --features cli --root "$tools" cargo-about@0.9.3
+    cargo install --locked --features cli --root "$tools" cargo-about@0.9.3
     cargo_about=$tools/bin/cargo-about
 fi
 
