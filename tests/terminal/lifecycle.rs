@@ -419,17 +419,14 @@ fn named_runs_remain_listed_among_many_unnamed_runs() {
     for number in 0..30 {
         fs::write(runs_dir.join(format!("{number}.ron")), &unnamed).unwrap();
     }
-    // File times may be as coarse as a clock tick.
-    thread::sleep(Duration::from_millis(20));
     fs::write(runs_dir.join("broken.ron"), &unnamed[..50]).unwrap();
     let mut terminal = Terminal::start(data.path(), &[]);
     terminal.wait_for("Saved runs");
     terminal.type_keys("5");
-    // The broken file is the newest, and the named run the oldest.
-    terminal.wait_for("broken");
+    // The broken file has no time in it, so it comes last.
     terminal.type_keys("\x1b[A");
+    terminal.wait_for("broken");
     terminal.wait_for("Two leaders");
-    terminal.type_keys("\x1b[B");
     terminal.type_keys("\r");
     terminal.wait_for("broken:");
     terminal.type_keys("\x03");

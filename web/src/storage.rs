@@ -1,6 +1,5 @@
 //! The user's work as entries in the browser's local storage, which all tabs share.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey};
@@ -52,7 +51,6 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
             library.record_save(&data);
         }
     }
-    library.saved_runs.sort_by_key(|run| Reverse(run.saved_at));
     for (id, text) in with_prefix(stored, LESSON_PREFIX) {
         if let Ok(lesson) = Lesson::parse(id, text) {
             library.add_custom_lesson(lesson);
