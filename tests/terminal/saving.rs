@@ -200,6 +200,67 @@ fn idle_window_does_not_overwrite_progress() {
     assert_eq!(solved_tasks(data.path()), ["First"]);
 }
 
+/// Takes the lock that every write of progress waits for, which then looks like a stalled disk.
+fn stall_progress(data: &Path) -> fs::File {
+    let lock = fs::File::create(data.join("paxoscope/progress/lock")).unwrap();
+    lock.lock().unwrap();
+    lock
+}
+
+#[test]
+fn two_windows_that_save_at_once_keep_each_others_solutions() {
+    let data = tempdir().unwrap();
+    let mut first = open_lesson(data.path());
+    let mut second = open_lesson(data.path());
+    second.type_keys("j2\r");
+    wait_until_saved(&second, data.path(), "page: \"Second\"");
+    let stall = stall_progress(data.path());
+    for window in [&mut first, &mut second] {
+        page_down(window);
+        window.wait_for("not saved");
+    }
+    drop(stall);
+    for window in [&first, &second] {
+        window.wait_for("Saving works again.");
+    }
+    assert_eq!(solved_tasks(data.path()), ["First", "Second"]);
+}
+
+#[test]
+fn stalled_disk_is_reported_and_blocks_neither_a_rescue_nor_quitting() {
+    let data = tempdir().unwrap();
+    let mut terminal = open_lesson(data.path());
+    wait_until_saved(&terminal, data.path(), "First");
+    let _stall = stall_progress(data.path());
+    page_down(&mut terminal);
+    terminal.wait_for("the disk is not responding");
+    terminal.wait_for("not saved");
+
+    let rescued = data.path().join("rescued.ron");
+    terminal.type_keys(&format!("S{}\r", rescued.display()));
+    terminal.wait_for("Saved this run");
+    terminal.type_keys("\x03");
+    terminal.wait_for("Quit again");
+    terminal.type_keys("\x03");
+    assert!(terminal.ends(0).contains("could not be saved"));
+}
+
+#[test]
+fn second_attempt_to_quit_succeeds_while_autoplay_changes_the_run() {
+    let data = tempdir().unwrap();
+    fs::write(data.path().join("paxoscope"), "not a directory").unwrap();
+    let mut terminal = Terminal::start(data.path(), &["sandbox"]);
+    terminal.wait_for("[Space] step");
+    terminal.type_keys("tg");
+    terminal.wait_for("not saved");
+    terminal.type_keys("\x03");
+    terminal.wait_for("Quit again");
+    let at_warning = terminal.contents();
+    terminal.wait_until("the run has changed", |it| it.contents() != at_warning);
+    terminal.type_keys("\x03");
+    assert!(terminal.ends(0).contains("could not be saved"));
+}
+
 #[test]
 fn second_window_on_a_run_saves_to_a_copy() {
     let data = tempdir().unwrap();
