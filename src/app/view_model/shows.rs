@@ -21,19 +21,23 @@ pub struct Shows {
     pub votes: bool,
     /// The last step, in words and highlights.
     pub last_step: bool,
+    /// Whether the user picks from a simplified picture, whose room goes to the messages.
+    pub favors_messages: bool,
 }
 
 impl Shows {
     /// Returns what free play shows. An experiment that `keeps_page` is drawn like its page, but
     /// narrated like the sandbox.
     pub(in crate::app) fn free_play(view: &ViewOptions, keeps_page: bool) -> Self {
+        let is_simplified = !keeps_page && !view.shows_concept(HideableConcept::Details);
         Self {
             controls: true,
             verdicts: true,
             outcomes: true,
-            remarks: keeps_page || view.shows_concept(HideableConcept::Details),
+            remarks: !is_simplified,
             votes: true,
             last_step: true,
+            favors_messages: is_simplified,
         }
     }
 
@@ -55,12 +59,8 @@ impl Shows {
             remarks: frame.view.shows_concept(HideableConcept::Details),
             votes: frame.shows_vote_table,
             last_step: frame.narrates_last_step,
+            favors_messages: false,
         }
-    }
-
-    /// Returns `true` if the user picks from a simplified picture, whose room goes to the messages.
-    pub const fn favors_messages(self) -> bool {
-        self.controls && !self.remarks
     }
 
     /// Returns what a figure of this screen shows. It may be handed out before a task is solved,
@@ -70,6 +70,7 @@ impl Shows {
             controls: false,
             verdicts: self.outcomes,
             last_step: false,
+            favors_messages: false,
             ..self
         }
     }
