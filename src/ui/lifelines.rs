@@ -13,7 +13,7 @@
 //! │              ◁────●     that of A1 is in flight
 //! ```
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use ratatui::style::{Modifier, Style};
 use ratatui::text::{Line, Span};
@@ -140,6 +140,20 @@ impl Lifelines<'_> {
         (head < self.width()).then_some((from, head))
     }
 
+    /// Returns the world as it is before each of `entries`.
+    fn worlds_before<'w>(&'w self, entries: &[Entry<'w>]) -> Vec<&'w World> {
+        let first_step = entries.iter().flat_map(Entry::steps).next();
+        let mut world = first_step.map_or(self.model.world(), |step| &step.before.world);
+        let mut worlds = Vec::new();
+        for entry in entries {
+            worlds.push(world);
+            if let Some(step) = entry.steps().last() {
+                world = &step.after.world;
+            }
+        }
+        worlds
+    }
+
     /// Returns the names of the processes, each starting above its lifeline.
     pub(super) fn header(&self) -> String {
         let names = self.processes.iter().map(ProcessId::to_string);
@@ -161,7 +175,7 @@ impl Lifelines<'_> {
             match entry {
                 Entry::Blank => {}
                 Entry::Step(step) => canvas.draw_arrow(row, step),
-                Entry::Fan(_) => canvas.draw_fan(row, entry.messages()),
+                Entry::Fan(steps) => canvas.draw_fan(row, steps),
                 Entry::InFlight(envelopes) => canvas.draw_stubs(row, envelopes),
             }
         }
@@ -199,10 +213,8 @@ struct Canvas<'a> {
 impl<'a> Canvas<'a> {
     /// Draws the lifelines of the processes that are up, and the marks of the steps.
     fn with_marks(lifelines: &'a Lifelines<'a>, entries: &[Entry<'_>]) -> Self {
-        let first_step = entries.iter().flat_map(Entry::steps).next();
-        let mut world = first_step.map_or(lifelines.model.world(), |step| &step.before.world);
         let mut cells = Vec::new();
-        for entry in entries {
+        for (entry, world) in entries.iter().zip(lifelines.worlds_before(entries)) {
             let mut row = vec![(" ", PLAIN); lifelines.width()];
             for (index, process) in lifelines.processes.iter().enumerate() {
                 if world.is_up(*process) {
@@ -212,7 +224,6 @@ impl<'a> Canvas<'a> {
             cells.extend(std::iter::repeat_n(row.clone(), entry.height() - 1));
             for step in entry.steps() {
                 mark_step(lifelines, step, &mut row);
-                world = &step.after.world;
             }
             cells.push(row);
         }
@@ -240,14 +251,14 @@ impl<'a> Canvas<'a> {
         // Both lack what happened before the first row, and `None` is less than any row.
         let mut sent_in = BTreeMap::new();
         let mut last_acted_in = BTreeMap::new();
-        for (row, entry) in with_first_rows(entries) {
+        let worlds = self.lifelines.worlds_before(entries);
+        for ((row, entry), world) in with_first_rows(entries).zip(worlds) {
             for envelope in entry.messages() {
                 let Some((from, _)) = self.lifelines.ends(envelope) else {
                     continue;
                 };
                 let sent = sent_in.get(envelope);
-                let is_down = self.cells[row][from].0 == " ";
-                if last_acted_in.get(&envelope.from) > sent || is_down {
+                if last_acted_in.get(&envelope.from) > sent || !world.is_up(envelope.from) {
                     self.draw_lane(from + 1, sent.copied(), row);
                 }
             }
@@ -299,31 +310,33 @@ impl<'a> Canvas<'a> {
             "━"
         };
         self.draw_shaft(row, (from, to), (shaft, style));
-        self.draw_head(row, (from, to), style);
+        self.draw_head(row, (from, to), step, style);
     }
 
     /// Draws a trunk with a branch for each receiver. One line through all of them would look like
     /// a relay.
-    fn draw_fan(&mut self, row: usize, envelopes: Vec<&Envelope>) {
-        let style = message_style(self.lifelines.model, envelopes[0]);
-        let arrows = envelopes.into_iter();
-        let mut arrows: Vec<_> = arrows
-            .filter_map(|envelope| self.lifelines.ends(envelope))
-            .collect();
+    fn draw_fan(&mut self, row: usize, steps: &[&Step]) {
+        let arrow_of = |step| {
+            let envelope = ending_message(step)?;
+            Some((self.lifelines.ends(envelope)?, envelope, step))
+        };
+        let mut arrows: Vec<_> = steps.iter().copied().filter_map(arrow_of).collect();
         // The trunk to a far receiver would cover the branch to a near one.
-        arrows.sort_by_key(|(from, to)| std::cmp::Reverse(from.abs_diff(*to)));
-        for (from, to) in arrows {
+        arrows.sort_by_key(|((from, to), ..)| std::cmp::Reverse(from.abs_diff(*to)));
+        let mut trunk_directions = BTreeSet::new();
+        for ((from, to), envelope, step) in arrows {
+            let style = message_style(self.lifelines.model, envelope);
             let (branch, trunk_end, corner) = if from < to {
                 (to - BRANCH_LENGTH, "┓", "┗")
             } else {
                 (to + BRANCH_LENGTH, "┏", "┛")
             };
-            let trunk_goes_on = self.cells[row][branch].0 == "━";
+            let trunk_goes_on = !trunk_directions.insert(from.cmp(&to));
             self.draw_shaft(row, (from, branch), ("━", style));
             self.cells[row][branch] = (if trunk_goes_on { "┳" } else { trunk_end }, style);
             self.cells[row + 1][branch] = (corner, style);
             self.fill_between(row + 1, (branch, to), ("━", style));
-            self.draw_head(row + 1, (from, to), style);
+            self.draw_head(row + 1, (from, to), step, style);
         }
     }
 
@@ -356,13 +369,14 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws an arrowhead beside the lifeline in column `to`, or on it if a lane is in the way.
-    fn draw_head(&mut self, row: usize, (from, to): (usize, usize), style: Style) {
+    fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
         let (head, mut column) = if from < to {
             ("▶", to - 1)
         } else {
             ("◀", to + 1)
         };
-        if self.cells[row][to].0 == RECEIPT {
+        // The arrow makes the mark of a receipt redundant, but not that of a loss or a rejection.
+        if is_plain_receipt(self.lifelines.model, step) {
             self.cells[row][to] = LIFELINE;
             let lane = self.lanes[row][column];
             if !lane.is_empty() {
@@ -410,15 +424,21 @@ fn actors(step: &Step) -> Vec<ProcessId> {
     }
 }
 
+/// Returns `true` if `step` delivers a message, and the receiver is not shown to reject it.
+fn is_plain_receipt(model: &RunViewModel<'_>, step: &Step) -> bool {
+    let mut replies = step.sent_messages();
+    matches!(step.action.class(), ActionClass::Delivery(_))
+        && !replies.any(|reply| model.is_marked_as_rejection(reply))
+}
+
 /// Puts a mark on the lifelines of the processes that `step` happens to.
 fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
     let model = lifelines.model;
-    let rejects = step
-        .sent_messages()
-        .any(|reply| model.is_marked_as_rejection(reply));
     let mark = match step.action.class() {
-        ActionClass::Delivery(_) if rejects => ("✗", FAULT.patch(BOLD)),
-        ActionClass::Delivery(envelope) => (RECEIPT, message_style(model, envelope)),
+        ActionClass::Delivery(envelope) if is_plain_receipt(model, step) => {
+            (RECEIPT, message_style(model, envelope))
+        }
+        ActionClass::Delivery(_) => ("✗", FAULT.patch(BOLD)),
         ActionClass::Loss(_) => LOSS,
         ActionClass::Crash(_) => ("✗", FAULT),
         ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => ("✗", FAULT),
