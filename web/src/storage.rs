@@ -99,16 +99,21 @@ impl Storage {
         Entries::from([(key, String::new())])
     }
 
-    /// Returns the writes that save `data`, and set aside an older entry that doesn't parse.
-    pub(crate) fn save(&mut self, data: &SaveData, tab_id: &str) -> Entries {
+    /// Returns the write that keeps a copy of the entry of `file`, if that entry doesn't parse.
+    pub(crate) fn set_aside(&self, file: &SaveFileKey, tab_id: &str) -> Option<(String, String)> {
+        let key = entry_key(file);
+        let old = self.entries.get(&key)?;
+        let is_unreadable = !self.written.contains(&key) && file.parse(old).is_err();
+        is_unreadable.then(|| (format!("unreadable/{tab_id}/{key}"), old.clone()))
+    }
+
+    /// Returns the writes that save `data`. Call [`Self::set_aside`] first.
+    pub(crate) fn save(&mut self, data: &SaveData) -> Entries {
         let (file, text) = (data.file_key(), data.to_ron());
         let key = entry_key(&file);
-        let is_first_write = self.written.insert(key.clone());
-        let replaced = self.entries.insert(key.clone(), text.clone());
+        self.written.insert(key.clone());
+        self.entries.insert(key.clone(), text.clone());
         let mut writes = Entries::new();
-        if let Some(old) = replaced.filter(|old| is_first_write && file.parse(old).is_err()) {
-            writes.insert(format!("unreadable/{tab_id}/{key}"), old);
-        }
         if let SaveFileKey::LessonProgress(_) = file {
             writes.insert(LATEST_PROGRESS_KEY.to_owned(), key.clone());
         }
