@@ -2,8 +2,9 @@
 //! share a run lose no steps.
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::path::Path;
+use std::time::Duration;
+use std::{fs, thread};
 
 use paxoscope::lesson::LessonProgress;
 use paxoscope::sim::rng::Rng;
@@ -243,6 +244,22 @@ fn stalled_disk_is_reported_and_blocks_neither_a_rescue_nor_quitting() {
     terminal.wait_for("Quit again");
     terminal.type_keys("\x03");
     assert!(terminal.ends(0).contains("could not be saved"));
+}
+
+#[test]
+fn warning_before_quitting_stays_while_the_disk_is_stalled() {
+    let data = tempdir().unwrap();
+    let mut terminal = open_lesson(data.path());
+    wait_until_saved(&terminal, data.path(), "First");
+    let _stall = stall_progress(data.path());
+    page_down(&mut terminal);
+    terminal.type_keys("\x03");
+    terminal.wait_for("Quit again");
+    // Long enough for several polls, the first of which may bring news from before the stall.
+    thread::sleep(Duration::from_millis(1500));
+    assert!(terminal.contents().contains("Quit again"));
+    terminal.type_keys("\x03");
+    terminal.ends(0);
 }
 
 #[test]
