@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
+use std::process::Command;
 use std::time::Duration;
 use std::{fs, thread};
 
@@ -201,11 +202,34 @@ fn idle_window_does_not_overwrite_progress() {
     assert_eq!(solved_tasks(data.path()), ["First"]);
 }
 
-/// Takes the lock that every write of progress waits for, which then looks like a stalled disk.
-fn stall_progress(data: &Path) -> fs::File {
-    let lock = fs::File::create(data.join("paxoscope/progress/lock")).unwrap();
+const PROGRESS_LOCK: &str = "paxoscope/progress/lock";
+
+/// Takes the lock that every write of progress needs, as a suspended window might.
+fn lock_progress(data: &Path) -> fs::File {
+    let lock = fs::File::create(data.join(PROGRESS_LOCK)).unwrap();
     lock.lock().unwrap();
     lock
+}
+
+/// Replaces that lock with a named pipe. Opening it blocks, as a call to a stalled disk does.
+fn stall_progress(data: &Path) {
+    fs::remove_file(data.join(PROGRESS_LOCK)).unwrap();
+    let status = Command::new("mkfifo")
+        .arg(data.join(PROGRESS_LOCK))
+        .status();
+    assert!(status.unwrap().success());
+}
+
+#[test]
+fn runs_are_saved_while_another_window_holds_the_lock_of_the_progress() {
+    let data = tempdir().unwrap();
+    let mut terminal = open_lesson(data.path());
+    wait_until_saved(&terminal, data.path(), "First");
+    let _lock = lock_progress(data.path());
+    page_down(&mut terminal);
+    terminal.wait_for("not saved");
+    terminal.type_keys("cA2");
+    wait_until_saved(&terminal, data.path(), "crash A2");
 }
 
 #[test]
@@ -215,12 +239,12 @@ fn two_windows_that_save_at_once_keep_each_others_solutions() {
     let mut second = open_lesson(data.path());
     second.type_keys("j2\r");
     wait_until_saved(&second, data.path(), "page: \"Second\"");
-    let stall = stall_progress(data.path());
+    let lock = lock_progress(data.path());
     for window in [&mut first, &mut second] {
         page_down(window);
         window.wait_for("not saved");
     }
-    drop(stall);
+    drop(lock);
     for window in [&first, &second] {
         window.wait_for("Saving works again.");
     }
@@ -232,7 +256,7 @@ fn stalled_disk_is_reported_and_blocks_neither_a_rescue_nor_quitting() {
     let data = tempdir().unwrap();
     let mut terminal = open_lesson(data.path());
     wait_until_saved(&terminal, data.path(), "First");
-    let _stall = stall_progress(data.path());
+    stall_progress(data.path());
     page_down(&mut terminal);
     terminal.wait_for("the disk is not responding");
     terminal.wait_for("not saved");
@@ -251,7 +275,7 @@ fn warning_before_quitting_stays_while_the_disk_is_stalled() {
     let data = tempdir().unwrap();
     let mut terminal = open_lesson(data.path());
     wait_until_saved(&terminal, data.path(), "First");
-    let _stall = stall_progress(data.path());
+    stall_progress(data.path());
     page_down(&mut terminal);
     terminal.type_keys("\x03");
     terminal.wait_for("Quit again");
