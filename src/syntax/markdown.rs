@@ -98,7 +98,9 @@ pub(super) fn join_wrapped_lines(text: &str) -> String {
 
 /// Describes the first delimiter that is still open at the end of its line, if there is one.
 pub(super) fn unclosed_delimiter_name(text: &str) -> Option<&'static str> {
+    // This runs for every text of every lesson at start-up, and most lines have no delimiter.
     text.lines()
+        .filter(|line| line.contains('*') || line.contains('`'))
         .find_map(|line| match parse_spans_and_final_emphasis(line).1 {
             Emphasis::Plain => None,
             Emphasis::Bold => Some("`**`"),
