@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use paxoscope::app::Key;
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::sim::{Action, Envelope};
 use paxoscope::syntax::{Lesson, PageKind};
@@ -179,7 +180,8 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
                     ));
                     break;
                 };
-                session.press(&digit.to_string());
+                // `press` would wait for the dead-end search.
+                _ = session.app.handle_key(Key::Char(digit));
                 deliveries += 1;
             }
             assert!(!session.is_in_experiment(), "{}/{}", lesson.id, task.page);

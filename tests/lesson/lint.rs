@@ -178,7 +178,9 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
 fn is_solved_by_repeating(task: &LessonFrame, keys: &[&str]) -> bool {
     let mut opened = AppSession::lesson(&task.lesson).unwrap();
     opened.go_to_page(task.page);
-    let mut screen = Session::of(opened);
+    // `Session::of` would wait for the dead-end search.
+    let mut screen = Session::home(Vec::new());
+    _ = screen.app.open(opened);
     (0..MAX_REPEATED_PRESSES).any(|_| {
         for key in keys {
             _ = screen.app.handle_key(key.parse().unwrap());
