@@ -1,4 +1,5 @@
-# Runs the tests that are marked #[ignore] because they take minutes.
+# Runs the tests that are marked #[ignore] because they take minutes, and the others with all their
+# cases, of which an unoptimized build takes only a sample.
 name: Slow tests
 
 on:
@@ -15,4 +16,4 @@ jobs:
     timeout-minutes: 240
     steps:
       - uses: actions/checkout@v5
-      - run: cargo test --release --locked --no-fail-fast -- --ignored
+      - run: cargo test --release --locked --no-fail-fast -- --include-ignored
