@@ -3,12 +3,14 @@
 use std::sync::Arc;
 
 use paxoscope::app::{App, Key, Session as AppSession};
-use paxoscope::lesson::{FrameKind, built_in_lessons};
+use paxoscope::lesson::FrameKind;
 use paxoscope::sim::{Action, plan_preemption};
 use paxoscope::syntax::{Lesson, format_action};
 
+use crate::all_rounds;
 use crate::common::screen::Session;
-use crate::rounds;
+
+use super::fixtures::lessons_to_page_through;
 
 fn is_finished(session: &Session) -> bool {
     let notice = session.app.notice.as_deref().unwrap_or_default();
@@ -16,21 +18,19 @@ fn is_finished(session: &Session) -> bool {
 }
 
 /// Returns the lessons except the FAQ, which has more pages than all others together.
-fn course() -> impl Iterator<Item = &'static Arc<Lesson>> {
-    built_in_lessons()
-        .iter()
-        .filter(|lesson| lesson.id != "faq")
+fn course() -> impl Iterator<Item = Arc<Lesson>> {
+    lessons_to_page_through().filter(|lesson| lesson.id != "faq")
 }
 
 /// Calls `check` for every `stride`th frame of the course that draws boxes. More `ROUNDS`
 /// shorten the stride.
 fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
     for lesson in course() {
-        let opened = AppSession::lesson(lesson).unwrap();
+        let opened = AppSession::lesson(&lesson).unwrap();
         let count = opened.guide().unwrap().frames().len();
         let mut session = Session::home(Vec::new());
         session.app = App::showing(opened);
-        for index in (0..count).step_by(stride.div_ceil(rounds(1) as usize)) {
+        for index in (0..count).step_by(stride.div_ceil(all_rounds(1) as usize)) {
             session.app.seek(index);
             let model = session.app.view_model().unwrap();
             if model.has_visible_processes() {
@@ -43,7 +43,7 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
 #[test]
 fn every_question_and_task_can_be_solved() {
     for lesson in course() {
-        let mut session = Session::of(AppSession::lesson(lesson).unwrap());
+        let mut session = Session::of(AppSession::lesson(&lesson).unwrap());
         for _ in 0..2_000 {
             match session.frame().kind.clone() {
                 FrameKind::Task(task) => solve(&mut session, &task.solution),

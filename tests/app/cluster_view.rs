@@ -13,7 +13,7 @@ use ratatui::layout::{Margin, Rect};
 
 use crate::common::random_run::Schedule;
 use crate::common::screen::{Session, lesson};
-use crate::rounds;
+use crate::{rounds, sample};
 
 use super::fixtures::{Frame, cluster, sandbox, sandbox_after};
 
@@ -73,16 +73,12 @@ fn acceptor_ballot(world: &World, id: AcceptorId) -> String {
 
 #[test]
 fn every_node_is_on_the_standard_screen_for_up_to_9_acceptors_5_leaders_and_5_replicas() {
-    for acceptors in 1..=9 {
-        for leaders in 1..=5 {
-            for replicas in 1..=5 {
-                let mut session = Session::sandbox(cluster(acceptors, leaders, replicas));
-                session.apply("elect L0; deliver all; propose L0 1 put k v");
-                assert_all_nodes_shown(&session);
-                session.apply("crash R0; partition L0 A0");
-                assert_all_nodes_shown(&session);
-            }
-        }
+    for (leaders, replicas, acceptors) in sample(itertools::iproduct!(1..=5, 1..=5, 1..=9)) {
+        let mut session = Session::sandbox(cluster(acceptors, leaders, replicas));
+        session.apply("elect L0; deliver all; propose L0 1 put k v");
+        assert_all_nodes_shown(&session);
+        session.apply("crash R0; partition L0 A0");
+        assert_all_nodes_shown(&session);
     }
 }
 

@@ -12,7 +12,7 @@ use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::{Color, Modifier};
 
 use crate::common::screen::{Session, lesson};
-use crate::rounds;
+use crate::{rounds, scaled};
 
 use super::fixtures::{Frame, cluster, play_at_random, sandbox_after};
 use super::timed_mode::steady_state;
@@ -128,7 +128,7 @@ fn picture_shows_the_last_step_in_random_runs() {
             });
         }
     }
-    assert!(marks > 10, "{marks} marks");
+    assert!(marks > scaled(10), "{marks} marks");
 }
 
 #[test]

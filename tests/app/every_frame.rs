@@ -13,8 +13,9 @@ use ratatui::layout::Rect;
 
 use crate::common::binary::with_stdin;
 use crate::common::screen::Session;
+use crate::sample;
 
-use super::fixtures::{Frame, squeeze};
+use super::fixtures::{Frame, lessons_to_page_through, squeeze};
 
 const MAX_PRESSES: usize = 2_000;
 
@@ -274,14 +275,16 @@ fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
         session.press("page-down");
     }
     assert_eq!(session.frame().page, lesson.pages.len(), "{}", lesson.id);
-    problems.extend(line_mode_problems(lesson, &frames));
+    // A lesson whose timetables were left out equals no built-in one, and has other frames.
+    if sample(built_in_lessons()).any(|built_in| built_in == lesson) {
+        problems.extend(line_mode_problems(lesson, &frames));
+    }
     problems
 }
 
 fn check_every_frame(sizes: &[(u16, u16)]) {
-    let problems: Vec<String> = built_in_lessons()
-        .iter()
-        .flat_map(|lesson| lesson_problems(lesson, sizes))
+    let problems: Vec<String> = lessons_to_page_through()
+        .flat_map(|lesson| lesson_problems(&lesson, sizes))
         .collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }

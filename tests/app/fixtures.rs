@@ -17,6 +17,7 @@ use paxoscope::ui::{self, ClickAreas};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
 
+use crate::STRIDE;
 use crate::common::random_run::Schedule;
 use crate::common::screen::Session;
 
@@ -176,10 +177,26 @@ pub(super) fn play_at_random(seed: u64, size: (u16, u16), mut check: impl FnMut(
     }
 }
 
-/// Calls `check` on every frame of every built-in lesson, at 80x24.
+/// Returns the built-in lessons for a test that visits all their frames.
+///
+/// Playing the timetables takes longer than all other frames together, so a build that takes only a
+/// sample of the cases leaves them to the test of `paxoscope check`.
+pub(super) fn lessons_to_page_through() -> impl Iterator<Item = Arc<Lesson>> {
+    built_in_lessons().iter().map(|lesson| {
+        let mut lesson = Lesson::clone(lesson);
+        if STRIDE > 1 {
+            for page in &mut lesson.pages {
+                page.timed = None;
+            }
+        }
+        Arc::new(lesson)
+    })
+}
+
+/// Calls `check` on every frame of the [`lessons_to_page_through`], at 80x24.
 pub(super) fn for_each_lesson_frame(mut check: impl FnMut(&mut Session)) {
-    for lesson in built_in_lessons() {
-        let mut session = Session::lesson(lesson);
+    for lesson in lessons_to_page_through() {
+        let mut session = Session::lesson(&lesson);
         let guide = session.app.session().unwrap().guide().unwrap();
         for index in 0..guide.frames().len() {
             session.app.seek(index);
@@ -225,7 +242,8 @@ impl Frame {
     /// Returns the cells of the cluster, outside its boxes, that show one of `symbols`.
     pub(super) fn lane_cells(&self, symbols: &str) -> Vec<Position> {
         let cells = self.cluster_area().positions();
-        let matching = cells.filter(|at| symbols.contains(self.buf[*at].symbol()));
+        let is_listed = |symbol| symbol != " " && symbols.contains(symbol);
+        let matching = cells.filter(|at| is_listed(self.buf[*at].symbol()));
         matching.filter(|at| self.node_at(*at).is_none()).collect()
     }
 

@@ -3,6 +3,7 @@
 use paxoscope::app::Session as AppSession;
 
 use crate::common::screen::{Session, lesson};
+use crate::sample;
 
 fn sandbox_after(actions: &str) -> Session {
     let mut session = Session::of(AppSession::default_sandbox());
@@ -91,7 +92,7 @@ fn replica_that_cannot_know_that_it_lags_is_pointed_out() {
 #[test]
 fn no_fault_on_the_slides_about_proposals_gets_a_command_proposed_twice() {
     let faults = ["c L 0", "c A 0", "n L 0 enter", "n L 0 A 0 enter"];
-    for (slide, fault) in itertools::iproduct!(30..=36, faults) {
+    for (slide, fault) in sample(itertools::iproduct!(30..=36, faults)) {
         let mut session = Session::lesson(&lesson("slides"));
         session.enter("j", &slide.to_string()).press(fault);
         session.repeat(">", 8);

@@ -5,6 +5,7 @@ use paxoscope::sim::{ActionKind, CommandSubmissionMode, plan_preemption};
 use paxoscope::timeline::suggested_action;
 
 use crate::common::screen::Session;
+use crate::{STRIDE, sample, scaled};
 
 use super::fixtures::{sandbox, sandbox_after};
 
@@ -20,7 +21,11 @@ fn ballot_of(session: &Session, leader: u8) -> Ballot {
 fn preempt_works_at_each_of_the_first_200_steps() {
     let mut run = sandbox().run_tree().clone();
     let mut preemptions = 0;
-    for step in 0..200 {
+    for step in sample(0..200) {
+        while run.step_number() < step {
+            let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
+            run.apply(action).unwrap();
+        }
         let mut session = Session::run(&run);
         if run.world().leaders()[0].state.is_active_or_campaigning() {
             let old_ballot = ballot_of(&session, 0);
@@ -33,18 +38,16 @@ fn preempt_works_at_each_of_the_first_200_steps() {
                 .press("p")
                 .shows("No leader is active or in phase 1.");
         }
-        let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
-        run.apply(action).unwrap();
     }
-    assert!(preemptions > 190, "{preemptions}");
+    assert!(preemptions > scaled(190), "{preemptions}");
 }
 
 #[test]
 fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
     let mut run = sandbox().run_tree().clone();
     let mut preemptions = 0;
-    for _ in 0..=60 {
-        if run.world().leaders()[0].state.active {
+    for step in 0..=60 {
+        if step % STRIDE == 0 && run.world().leaders()[0].state.active {
             let mut session = Session::run(&run);
             session
                 .press("p 0")
@@ -55,7 +58,7 @@ fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
         let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
         run.apply(action).unwrap();
     }
-    assert!(preemptions > 45, "{preemptions}");
+    assert!(preemptions > scaled(45), "{preemptions}");
 }
 
 #[test]

@@ -4,6 +4,7 @@ use paxoscope::app::Session as AppSession;
 use paxoscope::protocol::Cluster;
 
 use crate::common::screen::{Session, lesson};
+use crate::sample;
 
 fn default_sandbox() -> Session {
     Session::of(AppSession::default_sandbox())
@@ -42,7 +43,7 @@ fn plan_works_at_any_step_and_after_other_faults() {
         "> > c L 0 > > r L 0",
         "t",
     ];
-    for (keys, presses) in itertools::iproduct!(starts, [0, 1, 4, 9, 13, 18, 22]) {
+    for (keys, presses) in sample(itertools::iproduct!(starts, [0, 1, 4, 9, 13, 18, 22])) {
         let mut session = default_sandbox();
         session.press(keys).repeat("space", presses);
         let screen = play_to_the_end(&mut session);

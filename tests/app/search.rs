@@ -11,6 +11,7 @@ use paxoscope::syntax::Scenario;
 use paxoscope::timeline::{RunTree, run_from_scenario};
 
 use crate::common::screen::Session;
+use crate::sample;
 
 use super::fixtures::{sandbox, sandbox_after};
 
@@ -475,7 +476,7 @@ fn invalid_question_gets_an_error_with_an_example() {
 /// Checks that each bug's counterexample is found in at most the given number of steps, starting
 /// after the proposals and requests with which its scenario opens.
 fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
-    for &(name, max_steps) in bugs {
+    for &(name, max_steps) in sample(bugs) {
         let text = std::fs::read_to_string(format!("tests/scenarios/bugs/{name}.ron")).unwrap();
         let mut run = run_from_scenario(&Scenario::parse(name, &text).unwrap()).unwrap();
         run.jump_to_step(0);

@@ -9,7 +9,7 @@ use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, ActionKind, Envelope};
 
 use crate::common::screen::{Session, lesson};
-use crate::rounds;
+use crate::{rounds, sample};
 
 fn default_sandbox() -> Session {
     Session::of(AppSession::default_sandbox())
@@ -126,7 +126,7 @@ fn timed_mode_starts_paused() {
 #[test]
 fn duel_lasts_until_the_user_ends_it() {
     let takeovers = ["", "> > p enter", "> > c L 0 > > r L 0", "e L 1 > e L 0"];
-    for (keys, presses) in itertools::iproduct!(takeovers, [0, 3, 9, 14, 18, 25]) {
+    for (keys, presses) in sample(itertools::iproduct!(takeovers, [0, 3, 9, 14, 18, 25])) {
         let mut session = default_sandbox();
         session.press(keys).repeat("space", presses).press("f D");
         session.shows("D ends it");

@@ -10,6 +10,7 @@ use paxoscope::timeline::RunTree;
 
 use super::fixtures::{TASK_PAGE, sample_page};
 use crate::common::screen::{Session, lesson};
+use crate::sample;
 
 const STOPS_EARLY: &str = "The replay stops early";
 
@@ -209,7 +210,7 @@ fn every_untimed_slide_reaches_its_moment_with_one_to_seven_acceptors_or_says_wh
     let frames = lesson_frames(&lesson("slides")).unwrap();
     let mut session = slide(1, 1);
     let (mut reached, mut stopped) = (0, Vec::new());
-    for (index, frame) in frames.iter().enumerate() {
+    for (index, frame) in sample(frames.iter().enumerate()) {
         if frame.timed_part.is_some() || frame.run.step_number() == 0 {
             continue;
         }

@@ -14,7 +14,7 @@ use paxoscope::sim::{
 };
 use paxoscope::syntax::{Scenario, format_action, parse_actions, parse_reach, parse_ron};
 
-use crate::rounds;
+use crate::{all_rounds, rounds, sample, scaled};
 
 /// A search that hits this limit makes no claim, so its time is wasted.
 const MAX_STEPS: usize = if cfg!(debug_assertions) {
@@ -430,7 +430,7 @@ fn states_that_random_runs_reach_are_never_ruled_out() {
 #[test]
 fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
     let (mut blamed, mut reached_during_outage) = (0, 0);
-    for seed in 0..rounds(24) {
+    for seed in 0..all_rounds(24) {
         let rng = &mut Rng::new(seed);
         let mut start = state_after("cluster: (replicas: 1)", "");
         let mut lines = wander(&mut start, rng.next_below(20), rng);
@@ -488,7 +488,7 @@ fn unreduced_search(start: &State, kinds: &[ActionKind], max_states: usize) -> V
 
 #[test]
 fn search_agrees_with_the_unreduced_search() {
-    compare_with_the_unreduced_search(rounds(10));
+    compare_with_the_unreduced_search(all_rounds(10));
 }
 
 #[test]
@@ -580,11 +580,11 @@ fn audit(start: &State, goal: &Goal, max_pairs: usize, description: &str) -> usi
 
 #[test]
 fn runs_with_the_same_fingerprint_have_the_same_future() {
-    for (fields, actions) in [
+    for (fields, actions) in sample([
         ("", ""),
         ("", "partition L0 | A0, L1 | A1"),
         ("options: (phase1_quorum: 1)", ""),
-    ] {
+    ]) {
         let start = state_after(fields, actions);
         let description = format!("{fields}{actions}");
         assert!(
@@ -618,5 +618,5 @@ fn random_runs_with_the_same_fingerprint_have_the_same_future() {
         }
     }
     println!("{pairs} pairs");
-    assert!(pairs > 100);
+    assert!(pairs > scaled(100));
 }

@@ -18,7 +18,7 @@ use paxoscope::syntax::parse_actions;
 
 use super::ballot_search::{begin_outage, end_outages, reach, state_after, wander};
 use super::env_or;
-use crate::rounds;
+use crate::{all_rounds, rounds, scaled};
 
 const SLOT: Slot = Slot(1);
 
@@ -393,7 +393,7 @@ fn restart_count(actions: &[Action]) -> usize {
 #[test]
 fn every_statement_of_a_reason_is_true_of_the_state() {
     let mut kinds = BTreeMap::new();
-    for seed in 0..rounds(2_000) {
+    for seed in 0..all_rounds(2_000) {
         let case = random_case(seed, 3..=5);
         if let Some(reason) = Reason::find(&case.start, &case.goal()) {
             let description = &case.description;
@@ -712,5 +712,5 @@ fn next_proposal_is_what_each_quorum_makes_a_higher_ballot_propose() {
         }
         checked += 1;
     }
-    assert!(checked > 20);
+    assert!(checked > scaled(20));
 }

@@ -7,7 +7,7 @@ use paxoscope::sim::{Action, Pattern, Predicate, State, World};
 use paxoscope::syntax::Scenario;
 
 use super::stateright_model::{Allowance, parse_allowance};
-use crate::rounds;
+use crate::{rounds, scaled};
 
 /// Faults that the answer is supposed to withstand in any number.
 const UNLIMITED_FAULTS: &str = "duplicate=*,crash=*,restart=*,resend=*";
@@ -73,5 +73,5 @@ fn performed_command_is_never_chosen_for_another_slot() {
         }
         claims += goals.len();
     }
-    assert!(claims > 30, "only {claims} goals were ruled out");
+    assert!(claims > scaled(30), "only {claims} goals were ruled out");
 }

@@ -5,6 +5,7 @@ use paxoscope::syntax::Scenario;
 use paxoscope::timeline::run_from_scenario;
 
 use crate::common::binary::{paxoscope, with_stdin};
+use crate::sample;
 
 /// L0 crashes while its p2a messages are in flight. One is duplicated and one is lost.
 const CRASH: &str = r#"(format: 2, cluster: (leaders: 1), actions: [
@@ -151,7 +152,7 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
 #[test]
 fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
     let directory = tempfile::tempdir().unwrap();
-    for (page, step, texts) in [
+    for (page, step, texts) in sample([
         (
             "slides/29",
             "7",
@@ -172,7 +173,7 @@ fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
             "3",
             &["14 s: garbage_collection true"],
         ),
-    ] {
+    ]) {
         for view in ["cluster", "screen"] {
             let arguments = [
                 "export", page, "--step", step, "--view", view, "--format", "text",

@@ -12,10 +12,10 @@ use strum::VariantArray;
 
 use crate::rounds;
 
-/// Returns the settings for a test with `count` cases, scaled by `ROUNDS`.
+/// Returns the settings for a test with `count` cases, scaled like [`rounds`].
 ///
 /// The seed is fixed so that failures are reproducible. Set `PROPTEST_RNG_SEED` to try other cases.
-pub(crate) fn cases(count: u64) -> ProptestConfig {
+pub(crate) fn cases(count: usize) -> ProptestConfig {
     ProptestConfig {
         cases: rounds(count) as u32,
         rng_seed: RngSeed::Fixed(0),

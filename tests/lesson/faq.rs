@@ -67,7 +67,7 @@ const fn ruled_out(title: &'static str, goal: &'static str, budget: &'static str
     }
 }
 
-/// By default the longest searches are cut short; `ROUNDS=100` raises the limit.
+/// The longest searches are cut short; a release build and `ROUNDS=100` raise the limit.
 #[test]
 fn outcomes_described_as_impossible_are_not_reached() {
     let frames = lesson_frames(&lesson("faq")).unwrap();

@@ -6,6 +6,7 @@ use paxoscope::sim::{ActionKind, Step};
 use unicode_width::UnicodeWidthStr;
 
 use crate::common::random_run::Schedule;
+use crate::sample;
 
 use super::{Run, notation};
 
@@ -61,7 +62,7 @@ fn configurations() -> Vec<String> {
 /// Plays one run per configuration, which checks the claims of every step, and returns the steps.
 fn random_steps(first_seed: u64) -> Vec<Step> {
     let mut steps = Vec::new();
-    for (seed, options) in (first_seed..).zip(configurations()) {
+    for (seed, options) in (first_seed..).zip(sample(configurations())) {
         // This bug has an effect only with an even number of acceptors.
         let (acceptors, leaders) = if options.contains("half_quorum") {
             (4, 3)

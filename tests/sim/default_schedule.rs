@@ -285,5 +285,5 @@ fn retired_acceptors_are_not_needed_after_random_faults() {
         }
         complete(&mut run, 1);
     }
-    assert!(retired > 5, "{retired}");
+    assert!(retired > crate::scaled(5), "{retired}");
 }

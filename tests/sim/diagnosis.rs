@@ -345,7 +345,7 @@ fn check_diagnoses(runs: u64, check: fn(u64) -> Option<&'static str>) {
 
 #[test]
 fn timed_run_that_stays_stuck_gets_a_true_diagnosis() {
-    check_diagnoses(crate::rounds(25), check_timed_run);
+    check_diagnoses(crate::all_rounds(25), check_timed_run);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use paxoscope::sim::{
 };
 
 use crate::common::random_run::Schedule;
-use crate::rounds;
+use crate::{STRIDE, rounds, sample};
 
 const STEPS: usize = 500;
 
@@ -88,11 +88,15 @@ fn incremental_check_agrees_with_full_check_under_faults_and_bugs() {
     let mut violated = BTreeSet::new();
     let mut seeds = Rng::new(1);
     for _ in 0..rounds(1) {
-        for &bug in Bug::ALL {
+        for &bug in sample(Bug::ALL) {
             violated.extend(compare_in_random_run(seeds.next_u64(), bug, false));
             violated.extend(compare_in_random_run(seeds.next_u64(), bug, true));
         }
     }
     // Otherwise the comparison would prove little.
-    assert!(violated.len() >= 16, "the runs violated only {violated:?}");
+    let expected = if STRIDE > 1 { 10 } else { 16 };
+    assert!(
+        violated.len() >= expected,
+        "the runs violated only {violated:?}"
+    );
 }
