@@ -4,7 +4,6 @@ use paxoscope::app::Effect;
 use paxoscope::lesson::LessonProgress;
 
 use crate::common::screen::{Session, lesson};
-use crate::sample;
 
 use super::fixtures::{Frame, squeeze};
 
@@ -271,7 +270,7 @@ fn deck_ends_with_its_conclusion_alone_on_the_screen() {
 
 #[test]
 fn any_one_key_pages_through_the_whole_deck() {
-    for key in sample(["space", "right", "page-down"]) {
+    for key in ["space", "right", "page-down"] {
         let mut session = slides();
         let mut pages = vec![1];
         while !session.press(key).app.was_input_rejected() {

@@ -54,7 +54,7 @@ fn configurations() -> Vec<String> {
         let names: Vec<String> = kept.map(|field| format!("\"{field}\"")).collect();
         format!("stable: [{}]", names.join(", "))
     });
-    let bugs = Bug::ALL.iter().map(|bug| format!("bugs: [{bug}]"));
+    let bugs = sample(Bug::ALL).map(|bug| format!("bugs: [{bug}]"));
     let variants = variants.into_iter().map(str::to_owned);
     variants.chain(lost_fields).chain(bugs).collect()
 }
@@ -62,7 +62,7 @@ fn configurations() -> Vec<String> {
 /// Plays one run per configuration, which checks the claims of every step, and returns the steps.
 fn random_steps(first_seed: u64) -> Vec<Step> {
     let mut steps = Vec::new();
-    for (seed, options) in (first_seed..).zip(sample(configurations())) {
+    for (seed, options) in (first_seed..).zip(configurations()) {
         // This bug has an effect only with an even number of acceptors.
         let (acceptors, leaders) = if options.contains("half_quorum") {
             (4, 3)
