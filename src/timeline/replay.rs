@@ -8,6 +8,9 @@
 //!   later anyway, or else from the new acceptors. If it can't, the replay stops there.
 //!
 //! Nothing follows the last step, so its quorum may fall short. That is what the user asked about.
+//!
+//! Just before that step, the new acceptors lose their messages of any earlier ballot that has none
+//! left in the original. Otherwise those messages would pile up and bury the ones that matter.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -87,10 +90,8 @@ impl Replay {
             last_delivery: deliveries.collect(),
             delivered: BTreeMap::new(),
         };
-        let flow = steps.iter().try_for_each(|step| replayer.take(step));
-        if let (ControlFlow::Continue(()), Some(last)) = (flow, steps.last()) {
-            replayer.queue_missing_replies();
-            replayer.compare_open_quorum(last);
+        if let Some((last, earlier)) = steps.split_last() {
+            _ = replayer.take_all(earlier, last);
         }
         Ok(replayer.replay)
     }
@@ -109,9 +110,21 @@ struct Replayer {
 }
 
 impl Replayer {
-    /// Takes `step` of the original, with the deliveries that go before and after it.
+    /// Takes the `earlier` steps of the original and then its `last` one, unless it has to stop.
+    fn take_all(&mut self, earlier: &[&Step], last: &Step) -> ControlFlow<()> {
+        for step in earlier {
+            self.take(step)?;
+            self.complete_quorum()?;
+        }
+        self.drop_stale_messages(&last.before.world)?;
+        self.take(last)?;
+        self.queue_missing_replies();
+        self.compare_open_quorum(last);
+        ControlFlow::Continue(())
+    }
+
+    /// Takes `step` of the original, and lets the new acceptors catch up with it.
     fn take(&mut self, step: &Step) -> ControlFlow<()> {
-        self.complete_quorum()?;
         let steps_before = self.replay.run.step_number();
         self.repeat(step)?;
         self.replay.steps_before.push(steps_before);
@@ -123,6 +136,23 @@ impl Replayer {
             self.replay.shortfall = leg.round_trip.shortfall_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
+    }
+
+    /// Drops the new acceptors' messages of each ballot that has none in flight in `original`, and
+    /// that a higher ballot has followed.
+    fn drop_stale_messages(&mut self, original: &World) -> ControlFlow<()> {
+        let ballot_of = |leg: Leg| leg.round_trip.ballot;
+        let in_flight = original.network().all_copies().filter_map(Leg::of);
+        let live_ballots: BTreeSet<_> = in_flight.map(ballot_of).collect();
+        let highest = self.last_delivery.keys().copied().map(ballot_of).max();
+        let is_stale = |leg: Leg| {
+            let ballot = ballot_of(leg);
+            self.is_new(leg.acceptor) && Some(ballot) < highest && !live_ballots.contains(&ballot)
+        };
+        let messages = self.replay.run.world().network().all_copies();
+        let stale = messages.filter(|envelope| Leg::of(envelope).is_some_and(is_stale));
+        let drops: Vec<_> = stale.cloned().map(Action::Drop).collect();
+        drops.into_iter().try_for_each(|drop| self.apply(drop))
     }
 
     /// Records the deliveries that make up for the shortfall as the steps ahead. The default schedule

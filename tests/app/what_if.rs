@@ -4,7 +4,7 @@ use itertools::Itertools;
 use paxoscope::app::Session as AppSession;
 use paxoscope::lesson::lesson_frames;
 use paxoscope::narration::{ViewOptions, describe_action, join_with_and};
-use paxoscope::protocol::{Cluster, Phase, ProcessId, Slot};
+use paxoscope::protocol::{Cluster, Message, Phase, ProcessId, Slot};
 use paxoscope::sim::{Action, Step};
 use paxoscope::timeline::RunTree;
 
@@ -242,6 +242,43 @@ fn last_quorum_falls_short_and_space_completes_it() {
     assert!(!session.is_active(0));
     session.press_until("space", 6, |it| it.is_active(0));
     assert_eq!(session.press("q").text(), page);
+}
+
+/// Returns the ballots of the p2a messages that are on their way to `acceptor`.
+fn p2a_ballots_for(session: &Session, acceptor: &str) -> Vec<String> {
+    let messages = session.world().network().all_copies();
+    let messages = messages.filter(|it| it.to.to_string() == acceptor);
+    let ballots = messages.filter_map(|it| match it.message {
+        Message::P2a { pvalue } => Some(pvalue.ballot.to_string()),
+        _ => None,
+    });
+    ballots.collect()
+}
+
+#[test]
+fn new_acceptors_are_not_buried_under_the_messages_of_earlier_ballots() {
+    let mut session = slide(23, 4);
+    set_acceptors(&mut session, 5);
+    assert_eq!(p2a_ballots_for(&session, "A3"), ["1.0"]);
+    assert_eq!(p2a_ballots_for(&session, "A4"), ["1.0"]);
+    let last_step = steps(session.run_tree()).pop().unwrap();
+    assert!(matches!(last_step.action, Action::Deliver(_)));
+}
+
+#[test]
+fn new_acceptors_lose_a_message_only_if_its_ballot_is_over() {
+    let (lost, takeover) = ("drop L0>A1; drop L0>A2", "elect L1; phase1 L1 A1 A2");
+    for (actions, is_kept) in [
+        (format!("{lost}; {takeover}; crash R0"), false),
+        (format!("{lost}; crash R0"), true),
+        (format!("drop L0>A1; {takeover}; crash R0"), true),
+    ] {
+        let mut session = Session::sandbox(Cluster::default());
+        session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0");
+        set_acceptors(session.apply(&actions), 5);
+        let ballots = p2a_ballots_for(&session, "A4");
+        assert_eq!(ballots == ["0.0"], is_kept, "{actions}");
+    }
 }
 
 #[test]
