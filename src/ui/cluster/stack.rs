@@ -39,14 +39,14 @@ impl<'a> Cell<'a> {
     /// Returns the label of `message`, with all of its column. Returns `None` if neither of its ends
     /// has a box.
     pub(super) fn new(
-        model: &RunViewModel<'a>,
         layout: &ClusterLayout,
         message: MessageView<'a>,
+        filled: Option<MessageView<'a>>,
     ) -> Option<Self> {
         let spot = Spot::of(layout, &message)?;
         let direction = spot.direction_of(message.envelope);
         Some(Self {
-            label: Label::new(model, message, spot.process, direction),
+            label: Label::new(message, spot.process, direction, filled),
             spot,
             area: spot.label_area(),
         })
