@@ -9,16 +9,16 @@
 //!
 //! Nothing follows the last step, so its quorum may fall short. That is what the user asked about.
 //!
-//! Just before that step, the new acceptors lose their messages of any earlier ballot that has none
-//! left in the original. Otherwise those messages would pile up and bury the ones that matter.
+//! When a ballot is over, the new acceptors' leftover messages of that ballot are dropped, so that
+//! they don't bury the ones that matter.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use super::run_tree::RunTree;
 use crate::protocol::{
-    AcceptorId, AcceptorSet, Ballot, Cluster, LeaderId, Message, MessageKind, ProcessId, Quorum,
-    Slot,
+    AcceptorId, AcceptorSet, Ballot, Cluster, LeaderId, Message, MessageKind, Phase, ProcessId,
+    Quorum, Slot,
 };
 use crate::sim::{Action, Envelope, Setup, SetupError, Step, World};
 
@@ -90,8 +90,10 @@ impl Replay {
             last_delivery: deliveries.collect(),
             delivered: BTreeMap::new(),
         };
-        if let Some((last, earlier)) = steps.split_last() {
-            _ = replayer.take_all(earlier, last);
+        let flow = steps.iter().try_for_each(|step| replayer.take(step));
+        if let (ControlFlow::Continue(()), Some(last)) = (flow, steps.last()) {
+            replayer.queue_missing_replies();
+            replayer.compare_open_quorum(last);
         }
         Ok(replayer.replay)
     }
@@ -110,21 +112,9 @@ struct Replayer {
 }
 
 impl Replayer {
-    /// Takes the `earlier` steps of the original and then its `last` one, unless it has to stop.
-    fn take_all(&mut self, earlier: &[&Step], last: &Step) -> ControlFlow<()> {
-        for step in earlier {
-            self.take(step)?;
-            self.complete_quorum()?;
-        }
-        self.drop_stale_messages(&last.before.world)?;
-        self.take(last)?;
-        self.queue_missing_replies();
-        self.compare_open_quorum(last);
-        ControlFlow::Continue(())
-    }
-
-    /// Takes `step` of the original, and lets the new acceptors catch up with it.
+    /// Takes `step` of the original, with the deliveries that go before and after it.
     fn take(&mut self, step: &Step) -> ControlFlow<()> {
+        self.complete_quorum()?;
         let steps_before = self.replay.run.step_number();
         self.repeat(step)?;
         self.replay.steps_before.push(steps_before);
@@ -136,23 +126,6 @@ impl Replayer {
             self.replay.shortfall = leg.round_trip.shortfall_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
-    }
-
-    /// Drops the new acceptors' messages of each ballot that has none in flight in `original`, and
-    /// that a higher ballot has followed.
-    fn drop_stale_messages(&mut self, original: &World) -> ControlFlow<()> {
-        let ballot_of = |leg: Leg| leg.round_trip.ballot;
-        let in_flight = original.network().all_copies().filter_map(Leg::of);
-        let live_ballots: BTreeSet<_> = in_flight.map(ballot_of).collect();
-        let highest = self.last_delivery.keys().copied().map(ballot_of).max();
-        let is_stale = |leg: Leg| {
-            let ballot = ballot_of(leg);
-            self.is_new(leg.acceptor) && Some(ballot) < highest && !live_ballots.contains(&ballot)
-        };
-        let messages = self.replay.run.world().network().all_copies();
-        let stale = messages.filter(|envelope| Leg::of(envelope).is_some_and(is_stale));
-        let drops: Vec<_> = stale.cloned().map(Action::Drop).collect();
-        drops.into_iter().try_for_each(|drop| self.apply(drop))
     }
 
     /// Records the deliveries that make up for the shortfall as the steps ahead. The default schedule
@@ -219,7 +192,29 @@ impl Replayer {
                 None => return ControlFlow::Continue(()),
             }
         }
+        // The drops come first, because the picture is about the last step.
+        self.drop_stale_messages(&step.before.world)?;
         self.apply(action)
+    }
+
+    /// Drops the new acceptors' messages of each ballot that is over: a quorum has adopted higher
+    /// ballots, and no message of that ballot is still in flight in `original`.
+    fn drop_stale_messages(&mut self, original: &World) -> ControlFlow<()> {
+        let world = self.replay.run.world();
+        let in_flight = original.network().all_copies().filter_map(Leg::of);
+        let live_ballots: BTreeSet<_> = in_flight.map(|leg| leg.round_trip.ballot).collect();
+        let is_over = |ballot| {
+            let is_higher = |acceptor| world.promised_ballot(acceptor) > Some(ballot);
+            let higher = world
+                .current_quorum(Phase::One)
+                .with_replies_where(is_higher);
+            higher.is_reached() && !live_ballots.contains(&ballot)
+        };
+        let is_stale = |leg: Leg| self.is_new(leg.acceptor) && is_over(leg.round_trip.ballot);
+        let messages = world.network().all_copies();
+        let stale = messages.filter(|envelope| Leg::of(envelope).is_some_and(is_stale));
+        let drops: Vec<_> = stale.cloned().map(Action::Drop).collect();
+        drops.into_iter().try_for_each(|drop| self.apply(drop))
     }
 
     /// Takes note that the original has delivered `leg`, and is now at `world`. Once that is true of

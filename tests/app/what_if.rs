@@ -261,8 +261,18 @@ fn new_acceptors_are_not_buried_under_the_messages_of_earlier_ballots() {
     set_acceptors(&mut session, 5);
     assert_eq!(p2a_ballots_for(&session, "A3"), ["1.0"]);
     assert_eq!(p2a_ballots_for(&session, "A4"), ["1.0"]);
-    let last_step = steps(session.run_tree()).pop().unwrap();
-    assert!(matches!(last_step.action, Action::Deliver(_)));
+}
+
+#[test]
+fn replay_does_not_end_on_a_drop_of_its_own() {
+    let mut session = Session::sandbox(Cluster {
+        acceptors: 5,
+        ..Cluster::default()
+    });
+    session.apply("elect L0; phase1 L0 A0 A1 A2; drop L0>A3; drop L0>A4");
+    session.apply("elect L1; phase1 L1 A0 A1 A2 A3");
+    let last_action = set_acceptors(&mut session, 7).run_tree().last_action();
+    assert!(matches!(last_action, Some(Action::Deliver(_))));
 }
 
 #[test]
@@ -270,7 +280,7 @@ fn new_acceptors_lose_a_message_only_if_its_ballot_is_over() {
     let (lost, takeover) = ("drop L0>A1; drop L0>A2", "elect L1; phase1 L1 A1 A2");
     for (actions, is_kept) in [
         (format!("{lost}; {takeover}; crash R0"), false),
-        (format!("{lost}; crash R0"), true),
+        (format!("{lost}; elect L1; phase1 L1 A2; crash R0"), true),
         (format!("drop L0>A1; {takeover}; crash R0"), true),
     ] {
         let mut session = Session::sandbox(Cluster::default());
