@@ -6,7 +6,6 @@ use paxoscope::sim::{ActionKind, Step};
 use unicode_width::UnicodeWidthStr;
 
 use crate::common::random_run::Schedule;
-use crate::sample;
 
 use super::{Run, notation};
 
@@ -54,7 +53,7 @@ fn configurations() -> Vec<String> {
         let names: Vec<String> = kept.map(|field| format!("\"{field}\"")).collect();
         format!("stable: [{}]", names.join(", "))
     });
-    let bugs = sample(Bug::ALL).map(|bug| format!("bugs: [{bug}]"));
+    let bugs = Bug::ALL.iter().map(|bug| format!("bugs: [{bug}]"));
     let variants = variants.into_iter().map(str::to_owned);
     variants.chain(lost_fields).chain(bugs).collect()
 }
