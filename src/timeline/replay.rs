@@ -9,16 +9,16 @@
 //!
 //! Nothing follows the last step, so its quorum may fall short. That is what the user asked about.
 //!
-//! When a ballot is over, the new acceptors' leftover messages of that ballot are dropped, so that
-//! they don't bury the ones that matter.
+//! If the original loses messages, the new acceptors are left with some that it never delivers. Those
+//! that can no longer count are dropped, so that they don't bury the ones that matter.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
 use super::run_tree::RunTree;
 use crate::protocol::{
-    AcceptorId, AcceptorSet, Ballot, Cluster, LeaderId, Message, MessageKind, Phase, ProcessId,
-    Quorum, Slot,
+    AcceptorId, AcceptorSet, Ballot, Cluster, LeaderId, Message, MessageKind, ProcessId, Quorum,
+    Slot,
 };
 use crate::sim::{Action, Envelope, Setup, SetupError, Step, World};
 
@@ -197,22 +197,22 @@ impl Replayer {
         self.apply(action)
     }
 
-    /// Drops the new acceptors' messages of each ballot that is over: a quorum has adopted higher
-    /// ballots, and no message of that ballot is still in flight in `original`.
+    /// Drops the added acceptors' messages that can no longer count, unless `original` still has a
+    /// message of the same round trip in flight. Rejections stay, or a run without losses would get some.
     fn drop_stale_messages(&mut self, original: &World) -> ControlFlow<()> {
         let world = self.replay.run.world();
         let in_flight = original.network().all_copies().filter_map(Leg::of);
-        let live_ballots: BTreeSet<_> = in_flight.map(|leg| leg.round_trip.ballot).collect();
-        let is_over = |ballot| {
-            let is_higher = |acceptor| world.promised_ballot(acceptor) > Some(ballot);
-            let higher = world
-                .current_quorum(Phase::One)
-                .with_replies_where(is_higher);
-            higher.is_reached() && !live_ballots.contains(&ballot)
+        let under_way: BTreeSet<_> = in_flight.map(|leg| leg.round_trip).collect();
+        let is_stale = |leg: Leg| {
+            let is_added = !self.original_cluster.contains(leg.acceptor.into());
+            is_added && !under_way.contains(&leg.round_trip) && !leg.can_count_in(world)
         };
-        let is_stale = |leg: Leg| self.is_new(leg.acceptor) && is_over(leg.round_trip.ballot);
-        let messages = world.network().all_copies();
-        let stale = messages.filter(|envelope| Leg::of(envelope).is_some_and(is_stale));
+        let stale = world
+            .network()
+            .all_copies()
+            .filter(|envelope| !envelope.message.is_rejection())
+            .filter(|envelope| Leg::of(envelope).is_some_and(is_stale))
+            .filter(|envelope| world.check_droppable(envelope).is_ok());
         let drops: Vec<_> = stale.cloned().map(Action::Drop).collect();
         drops.into_iter().try_for_each(|drop| self.apply(drop))
     }
@@ -315,6 +315,15 @@ impl Leg {
 
     fn is_reply(self) -> bool {
         matches!(self.kind, MessageKind::P1b | MessageKind::P2b)
+    }
+
+    /// Returns `false` for a reply that no leader is waiting for, and for a request to an acceptor
+    /// that has adopted a higher ballot.
+    fn can_count_in(self, world: &World) -> bool {
+        if self.is_reply() {
+            return self.round_trip.shortfall_in(world).is_some();
+        }
+        world.promised_ballot(self.acceptor) <= Some(self.round_trip.ballot)
     }
 
     fn delivered_by(step: &Step) -> Option<Self> {

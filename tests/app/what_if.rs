@@ -252,15 +252,15 @@ fn p2a_ballots_for(session: &Session, acceptor: &str) -> Vec<String> {
         Message::P2a { pvalue } => Some(pvalue.ballot.to_string()),
         _ => None,
     });
-    ballots.collect()
+    ballots.sorted().dedup().collect()
 }
 
 #[test]
-fn new_acceptors_are_not_buried_under_the_messages_of_earlier_ballots() {
+fn new_acceptors_keep_only_the_requests_that_they_may_still_accept() {
     let mut session = slide(23, 4);
     set_acceptors(&mut session, 5);
     assert_eq!(p2a_ballots_for(&session, "A3"), ["1.0"]);
-    assert_eq!(p2a_ballots_for(&session, "A4"), ["1.0"]);
+    assert_eq!(p2a_ballots_for(&session, "A4"), ["0.1", "1.0"]);
 }
 
 #[test]
@@ -276,19 +276,22 @@ fn replay_does_not_end_on_a_drop_of_its_own() {
 }
 
 #[test]
-fn new_acceptors_lose_a_message_only_if_its_ballot_is_over() {
-    let (lost, takeover) = ("drop L0>A1; drop L0>A2", "elect L1; phase1 L1 A1 A2");
-    for (actions, is_kept) in [
-        (format!("{lost}; {takeover}; crash R0"), false),
-        (format!("{lost}; elect L1; phase1 L1 A2; crash R0"), true),
-        (format!("drop L0>A1; {takeover}; crash R0"), true),
-    ] {
-        let mut session = Session::sandbox(Cluster::default());
-        session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0");
-        set_acceptors(session.apply(&actions), 5);
-        let ballots = p2a_ballots_for(&session, "A4");
-        assert_eq!(ballots == ["0.0"], is_kept, "{actions}");
-    }
+fn replay_of_a_run_without_losses_loses_nothing() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.repeat("space", 40).press("p enter");
+    set_acceptors(session.repeat("space", 40), 7).does_not_show(STOPS_EARLY);
+    let actions = session.run_tree().actions();
+    assert!(!actions.iter().any(|it| matches!(it, Action::Drop(_))));
+}
+
+#[test]
+fn new_acceptor_keeps_a_vote_that_an_old_leader_is_still_waiting_for() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2");
+    session.apply("deliver L0>A0; deliver L0>A1; deliver L0>A2; deliver A1>L0");
+    session.apply("drop A0>L0; drop A2>L0; elect L1; phase1 L1 A1 A2");
+    session.apply("resend L0; phase2 L0 A0; crash R0");
+    set_acceptors(&mut session, 4).does_not_show(STOPS_EARLY);
 }
 
 #[test]
