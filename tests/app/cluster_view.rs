@@ -13,7 +13,7 @@ use ratatui::layout::{Margin, Rect};
 
 use crate::common::random_run::Schedule;
 use crate::common::screen::{Session, lesson};
-use crate::{all_rounds, sample};
+use crate::{rounds, sample};
 
 use super::fixtures::{Frame, cluster, sandbox, sandbox_after};
 
@@ -256,7 +256,8 @@ fn assert_header_correct(frame: &Frame, run: &RunTree) {
 
 #[test]
 fn screen_matches_the_state_in_random_runs() {
-    for seed in 0..all_rounds(2) {
+    // Odd and even seeds play different kinds of run.
+    for seed in 0..rounds(4).max(2) {
         let mut run = RunTree::new(Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
         let mut votes = Votes::default();
