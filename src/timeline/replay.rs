@@ -192,13 +192,14 @@ impl Replayer {
                 None => return ControlFlow::Continue(()),
             }
         }
-        // The drops come first, because the picture is about the last step.
+        // The drops come first, so that the replay doesn't end on one that the user didn't make.
         self.drop_stale_messages(&step.before.world)?;
         self.apply(action)
     }
 
     /// Drops the added acceptors' messages that can no longer count, unless `original` still has a
-    /// message of the same round trip in flight. Rejections stay, or a run without losses would get some.
+    /// message of the same round trip in flight. Rejections are kept, because otherwise the replay of
+    /// a run without losses would contain drops.
     fn drop_stale_messages(&mut self, original: &World) -> ControlFlow<()> {
         let world = self.replay.run.world();
         let in_flight = original.network().all_copies().filter_map(Leg::of);
@@ -318,12 +319,13 @@ impl Leg {
     }
 
     /// Returns `false` for a reply that no leader is waiting for, and for a request to an acceptor
-    /// that has adopted a higher ballot.
+    /// that has adopted a higher ballot, unless a bug might make it accept the request anyway.
     fn can_count_in(self, world: &World) -> bool {
         if self.is_reply() {
             return self.round_trip.shortfall_in(world).is_some();
         }
-        world.promised_ballot(self.acceptor) <= Some(self.round_trip.ballot)
+        let is_overtaken = world.promised_ballot(self.acceptor) > Some(self.round_trip.ballot);
+        !is_overtaken || !world.context().is_correct_paxos()
     }
 
     fn delivered_by(step: &Step) -> Option<Self> {

@@ -265,14 +265,33 @@ fn new_acceptors_keep_only_the_requests_that_they_may_still_accept() {
 
 #[test]
 fn replay_does_not_end_on_a_drop_of_its_own() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("elect L0; deliver L0>A0; deliver L0>A1; deliver L0>A2");
+    session.apply("drop A0>L0; drop A1>L0; drop A2>L0; crash L0");
+    let last_action = set_acceptors(&mut session, 4).run_tree().last_action();
+    assert!(matches!(last_action, Some(Action::Crash(_))));
+}
+
+#[test]
+fn replay_does_not_stop_at_a_stale_message_that_can_not_be_lost() {
     let mut session = Session::sandbox(Cluster {
-        acceptors: 5,
+        leaders: 4,
         ..Cluster::default()
     });
-    session.apply("elect L0; phase1 L0 A0 A1 A2; drop L0>A3; drop L0>A4");
-    session.apply("elect L1; phase1 L1 A0 A1 A2 A3");
-    let last_action = set_acceptors(&mut session, 7).run_tree().last_action();
-    assert!(matches!(last_action, Some(Action::Deliver(_))));
+    session.apply("elect L3; drop L3>A0; drop L3>A1; drop L3>A2");
+    session.apply("elect L0 1.0; phase1 L0 A0 A1 A2; crash C0");
+    session.press("o right right").repeat("down", 6);
+    session.press("right enter").does_not_show(STOPS_EARLY);
+    assert!(session.saved().contains("servers: 5"));
+}
+
+#[test]
+fn faulty_new_acceptor_keeps_the_request_of_a_lower_ballot() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("option bugs +adopt_lower; elect L0; phase1 L0 A0 A1; drop L0>A2");
+    session.apply("elect L1; phase1 L1 A0 A1 A2; resend L0 A2; deliver L0>A2");
+    let acceptors = set_acceptors(&mut session, 5).world().acceptors();
+    assert_eq!(acceptors[4].state.ballot_num, acceptors[2].state.ballot_num);
 }
 
 #[test]
