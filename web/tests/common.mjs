@@ -35,7 +35,7 @@ export function assertResultMatchesTerminal(copied, storage) {
     if (!folders[kind]) continue
     const folder = join(dataHome, "paxoscope", folders[kind])
     mkdirSync(folder, { recursive: true })
-    writeFileSync(join(folder, `${id}.ron`), text)
+    writeFileSync(join(folder, `lesson-${id}.ron`), text)
   }
   const env = { ...process.env, XDG_DATA_HOME: dataHome }
   const output = execFileSync(process.env.PAXOSCOPE, ["lesson"], { env, encoding: "utf8" })
