@@ -318,8 +318,8 @@ impl Leg {
         matches!(self.kind, MessageKind::P1b | MessageKind::P2b)
     }
 
-    /// Returns `false` for a reply that no leader is waiting for, and for a request to an acceptor
-    /// that has adopted a higher ballot, unless a bug might make it accept the request anyway.
+    /// Returns `false` for a reply that no leader is waiting for. If `world` runs correct Paxos, it
+    /// also returns `false` for a request to an acceptor that has adopted a higher ballot.
     fn can_count_in(self, world: &World) -> bool {
         if self.is_reply() {
             return self.round_trip.shortfall_in(world).is_some();
