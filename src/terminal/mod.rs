@@ -9,8 +9,6 @@
 
 mod event_loop;
 mod signals;
-#[cfg(debug_assertions)]
-mod test_hooks;
 
 use std::io::{IsTerminal, Write};
 use std::mem::ManuallyDrop;

@@ -1,16 +1,17 @@
 //! The binary in a pseudo-terminal: however it ends, the terminal is restored and no work is lost.
 
-use std::fs;
 use std::io::Write;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::thread;
 use std::time::{Duration, Instant};
+use std::{env, fs};
 
 use crate::common::pty::{PROGRAM, Terminal};
-use paxoscope::app::DEFAULT_RUN_TITLE;
+use paxoscope::app::{App, DEFAULT_RUN_TITLE, Effect, Session};
 use paxoscope::sim::rng::Rng;
 use paxoscope::syntax::Scenario;
+use paxoscope::ui::DisplayOptions;
 use portable_pty::CommandBuilder;
 use tempfile::{TempDir, tempdir};
 
@@ -19,22 +20,11 @@ const SANDBOX_KEY_BAR: &str = "[Space] step";
 
 /// Starts a sandbox and crashes A2, so that there is something to save.
 fn start_sandbox() -> (TempDir, Terminal) {
-    with_environment(&[])
-}
-
-fn with_environment(environment: &[(&str, &str)]) -> (TempDir, Terminal) {
     let data = tempdir().unwrap();
-    let mut command = CommandBuilder::new(PROGRAM);
-    command.args(["--mouse", "sandbox"]);
-    for (name, value) in environment {
-        command.env(name, value);
-    }
-    let mut terminal = Terminal::run(data.path(), command);
+    let mut terminal = Terminal::start(data.path(), &["--mouse", "sandbox"]);
     terminal.wait_for(SANDBOX_KEY_BAR);
     assert!(!terminal.is_restored());
-    if environment.is_empty() {
-        crash(&mut terminal);
-    }
+    crash(&mut terminal);
     (data, terminal)
 }
 
@@ -128,36 +118,77 @@ fn closed_terminal_is_detected_without_sighup() {
     assert_run_saved(&data);
 }
 
-#[cfg(debug_assertions)]
 #[test]
-fn errors_and_panics_are_printed_after_restoring_the_terminal() {
-    for (fault, code, expected) in [
-        (
-            "error",
-            2,
-            "paxoscope: can't use the terminal: injected error",
-        ),
-        ("panic", 101, "crashed because of a bug"),
-        ("thread", 101, "crashed because of a bug"),
-    ] {
-        let (_data, mut terminal) = with_environment(&[("PAXOSCOPE_TEST_FAULT", fault)]);
-        terminal.type_keys("x");
-        let screen = terminal.ends(code);
-        assert!(
-            screen.contains(expected) && screen.contains("injected"),
-            "{fault}: {screen}"
-        );
-    }
+fn error_is_printed_after_restoring_the_terminal() {
+    let data = tempdir().unwrap();
+    // Reading a key fails, because standard input is open only for writing.
+    let mut terminal = Terminal::shell(data.path(), r#"exec "$0" sandbox 0>"$(tty)""#);
+    terminal.wait_for(SANDBOX_KEY_BAR);
+    terminal.type_keys("x");
+    let screen = terminal.ends(2);
+    assert!(
+        screen.contains("paxoscope: can't use the terminal: "),
+        "{screen}"
+    );
 }
 
-#[cfg(debug_assertions)]
+/// Runs a sandbox in a terminal, and takes a step whose save calls `fail`.
+///
+/// The executable has no way to fail on request. So the calling test starts a copy of itself in the
+/// terminal, and in that copy this function runs the event loop and never returns.
+fn sandbox_that_fails(fail: fn()) -> (TempDir, Terminal) {
+    const IS_COPY: &str = "IS_COPY_OF_TEST";
+    if env::var_os(IS_COPY).is_some() {
+        let mut app = App::showing(Session::default_sandbox());
+        app.settings.mouse_enabled = true;
+        let outcome = paxoscope::terminal::run(&mut app, DisplayOptions::default(), |_, effect| {
+            if let Effect::Save(_) = effect {
+                fail();
+            }
+            Vec::new()
+        });
+        panic!("the event loop has ended: {outcome:?}");
+    }
+    let data = tempdir().unwrap();
+    let mut command = CommandBuilder::new(env::current_exe().unwrap());
+    command.args(["--exact", thread::current().name().unwrap()]);
+    command.args(["--nocapture", "--quiet"]);
+    command.env(IS_COPY, "1");
+    let mut terminal = Terminal::run(data.path(), command);
+    terminal.wait_for(SANDBOX_KEY_BAR);
+    terminal.type_keys(" ");
+    (data, terminal)
+}
+
+#[track_caller]
+fn assert_panic_is_reported(fail: fn()) {
+    let (_data, mut terminal) = sandbox_that_fails(fail);
+    let screen = terminal.ends(101);
+    assert!(screen.contains("crashed because of a bug"), "{screen}");
+    assert!(screen.contains("injected"), "{screen}");
+}
+
+#[test]
+fn panic_is_printed_after_restoring_the_terminal() {
+    assert_panic_is_reported(|| panic!("injected"));
+}
+
+#[test]
+fn panic_in_another_thread_ends_the_program() {
+    assert_panic_is_reported(|| drop(thread::spawn(|| panic!("injected"))));
+}
+
 #[test]
 fn signal_ends_a_hung_process() {
-    let (_data, mut terminal) = with_environment(&[("PAXOSCOPE_TEST_FAULT", "hang")]);
-    terminal.type_keys("x");
-    thread::sleep(Duration::from_millis(300));
+    let (_data, mut terminal) = sandbox_that_fails(|| {
+        println!("\rhanging");
+        loop {
+            thread::park();
+        }
+    });
+    terminal.wait_for("hanging");
     terminal.signal("TERM");
-    assert_eq!(terminal.ends(143), "");
+    assert_eq!(terminal.ends(143), "running 1 test");
 }
 
 /// Output blocks after ctrl-s, or when an SSH connection stalls.
