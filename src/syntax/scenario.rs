@@ -43,22 +43,9 @@ pub struct Scenario {
     /// Display names for the commands A, B, C and so on. Actions always use the letters.
     #[serde(default, skip_serializing_if = "is_default")]
     pub labels: Vec<String>,
-    /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub actions: Vec<Arc<str>>,
-    /// The events of a timetable that follows `actions`. The clock runs between them.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub timetable: Vec<TimedLine>,
-    /// The other runs of a saved tree, numbered from 1.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub branches: Vec<Branch>,
     /// The texts that are attached to steps, in the order in which they were written.
     #[serde(default, skip_serializing_if = "is_default")]
     pub captions: Vec<Caption>,
-    /// The first step of each intervention of the user, such as a fault. After it is undone, the
-    /// run goes on without it.
-    #[serde(default, skip_serializing_if = "is_default")]
-    pub interventions: Vec<RunPosition>,
     /// The step that was on screen when the run was saved.
     #[serde(default, skip_serializing_if = "is_default")]
     pub at: Option<RunPosition>,
@@ -69,6 +56,21 @@ pub struct Scenario {
     /// Present in a run that was saved automatically.
     #[serde(default, skip_serializing_if = "is_default")]
     pub autosave: Option<Box<Autosave>>,
+
+    // The long lists come last, so that `parse_head` can stop here.
+    /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub actions: Vec<Arc<str>>,
+    /// The events of a timetable that follows `actions`. The clock runs between them.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub timetable: Vec<TimedLine>,
+    /// The other runs of a saved tree, numbered from 1.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub branches: Vec<Branch>,
+    /// The first step of each intervention of the user, such as a fault. After it is undone, the
+    /// run goes on without it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub interventions: Vec<RunPosition>,
 }
 
 /// What it takes to list a saved run without playing it, and to resume it as it was left.
@@ -79,6 +81,8 @@ pub struct Autosave {
     pub time: u64,
     /// A summary of the step at [`Scenario::at`], or an empty string in the initial state.
     pub last_step: String,
+    /// The number of steps in all branches.
+    pub steps: usize,
     /// The step of the main run at which the intervention begins that was undone last.
     #[serde(skip_serializing_if = "is_default")]
     pub undone_step: Option<u32>,
@@ -174,6 +178,23 @@ impl Scenario {
         checked.map_err(|error| error.to_file_error(file, text))?;
         scenario.sanitize_texts();
         Ok(scenario)
+    }
+
+    /// Like [`Self::parse`], but may leave out the fields after `autosave`. That is enough to list a
+    /// saved run, and takes the same time however many steps it has.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if the part that is read is malformed.
+    pub fn parse_head(file: &str, text: &str) -> Result<Self, FileError> {
+        // RON can't stop in the middle of a struct, so the text is cut instead.
+        let long_lists = ["\n    actions: [", "\n    branches: ["];
+        let head = long_lists.iter().find_map(|start| text.split_once(start));
+        match head.map(|(head, _)| Self::parse(file, &format!("{head})"))) {
+            Some(Ok(head)) if head.autosave.is_some() => Ok(head),
+            // A file that was written by hand can have its fields in any order.
+            _ => Self::parse(file, text),
+        }
     }
 
     /// Returns the cluster, the options and the parsed workload.

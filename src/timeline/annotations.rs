@@ -40,6 +40,7 @@ impl RunTree {
 
     /// Names the branch that begins at `start`. An empty `name` removes its name.
     pub fn set_branch_name(&mut self, start: NodeId, name: &str) {
+        self.text_revision += 1;
         if name.is_empty() {
             self.branch_names.remove(&start);
         } else {
@@ -130,6 +131,10 @@ impl RunTree {
 
     /// Replaces the caption of the step that leads to `node`. An empty `text` removes it.
     pub fn set_caption(&mut self, node: NodeId, text: &str) {
+        if text == self.caption_at_node(node).unwrap_or_default() {
+            return;
+        }
+        self.text_revision += 1;
         if text.is_empty() {
             self.captions.shift_remove(&node);
         } else {

@@ -30,6 +30,8 @@ pub(super) struct Tree<T: Clone> {
     cursor: NodeId,
     /// The path along the redo links, indexed by depth. It passes through the cursor.
     branch: Vec<NodeId>,
+    /// Counts the changes to the nodes, the cursor and the branch.
+    revision: u64,
 }
 
 impl<T> Entry<T> {
@@ -50,11 +52,16 @@ impl<T: Clone> Tree<T> {
             entries: Vector::unit(Entry::leaf(root, ROOT, 0)),
             cursor: ROOT,
             branch: vec![ROOT],
+            revision: 0,
         }
     }
 
     pub(super) fn node_count(&self) -> usize {
         self.entries.len()
+    }
+
+    pub(super) fn revision(&self) -> u64 {
+        self.revision
     }
 
     pub(super) fn cursor(&self) -> NodeId {
@@ -66,7 +73,7 @@ impl<T: Clone> Tree<T> {
     }
 
     pub(super) fn current_mut(&mut self) -> &mut T {
-        &mut self.entries[self.cursor.0].value
+        self.index_mut(self.cursor)
     }
 
     /// Returns the current branch, from the root through the cursor to its end.
@@ -130,10 +137,11 @@ impl<T: Clone> Tree<T> {
 
     /// Moves the cursor to `target`, switching branches if necessary. Ignores an unknown id.
     pub(super) fn jump(&mut self, target: NodeId) {
-        if target >= self.next_id() {
+        if target == self.cursor || target >= self.next_id() {
             return;
         }
         self.cursor = target;
+        self.revision += 1;
         if self.is_on_branch(target) {
             return;
         }
@@ -148,8 +156,10 @@ impl<T: Clone> Tree<T> {
 
     /// Ends the current branch at the cursor.
     pub(super) fn clear_redo(&mut self) {
-        self.entries[self.cursor.0].redo_child = None;
-        self.rebuild_branch_after(self.cursor);
+        if self.entries[self.cursor.0].redo_child.take().is_some() {
+            self.revision += 1;
+            self.rebuild_branch_after(self.cursor);
+        }
     }
 
     fn rebuild_branch_after(&mut self, fork: NodeId) {
@@ -169,6 +179,7 @@ impl<T: Clone> Index<NodeId> for Tree<T> {
 
 impl<T: Clone> IndexMut<NodeId> for Tree<T> {
     fn index_mut(&mut self, node: NodeId) -> &mut T {
+        self.revision += 1;
         &mut self.entries[node.0].value
     }
 }

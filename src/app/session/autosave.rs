@@ -1,18 +1,24 @@
 //! What an automatic save holds besides the run, so that free play resumes as it was left.
 
-use super::FreePlay;
+use super::{FreePlay, Revision};
 use crate::app::library::ContentLibrary;
 use crate::lesson::{LessonFrame, frames_for_page};
 use crate::narration::summarize_step;
 use crate::syntax::{Autosave, SavedExperiment, SavedFrame};
 
 impl FreePlay {
+    /// Everything else that is saved changes only together with the run.
+    pub(in crate::app) fn revision(&self) -> Revision {
+        Revision::Run(self.run.revision(), self.title.clone())
+    }
+
     /// Returns the state of free play, without the time of the save.
     pub(super) fn to_autosave(&self) -> Autosave {
         let last_step = self.run.last_step();
         let last_step = last_step.map(|step| summarize_step(&self.view, step));
         Autosave {
             last_step: last_step.unwrap_or_default(),
+            steps: self.run.step_count(),
             undone_step: self.undone_step(),
             experiment: self
                 .experiment_start
