@@ -1,5 +1,5 @@
 # Runs the tests that are marked #[ignore] because they take minutes, and the others with all their
-# cases, of which an unoptimized build takes only a sample.
+# cases, of which a debug build takes only a sample.
 name: Slow tests
 
 on:

@@ -181,7 +181,7 @@ impl Scenario {
     }
 
     /// Like [`Self::parse`], but may leave out the fields after `autosave`. That is enough to list a
-    /// saved run, and takes the same time however many steps it has.
+    /// saved run, and much faster for a long one.
     ///
     /// # Errors
     ///
@@ -192,7 +192,7 @@ impl Scenario {
         let head = long_lists.iter().find_map(|start| text.split_once(start));
         match head.map(|(head, _)| Self::parse(file, &format!("{head})"))) {
             Some(Ok(head)) if head.autosave.is_some() => Ok(head),
-            // A file that was written by hand can have its fields in any order.
+            // The fields may be in another order.
             _ => Self::parse(file, text),
         }
     }

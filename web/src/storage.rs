@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey};
-use paxoscope::syntax::Lesson;
+use paxoscope::syntax::{Lesson, Scenario};
 
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";
@@ -36,6 +36,15 @@ fn parse_entry(key: &str, text: &str) -> Option<SaveData> {
     parse_entry_key(key)?.parse(text).ok()
 }
 
+/// Like [`parse_entry`], but a run may lack its steps.
+fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
+    let SaveFileKey::Run(name) = parse_entry_key(key)? else {
+        return parse_entry(key, text);
+    };
+    let head = Scenario::parse_head(&name, text).ok()?;
+    Some(SaveData::Run(name, head))
+}
+
 /// Returns the key of the entry that holds the source of a custom lesson.
 pub(crate) fn lesson_key(lesson: &Lesson) -> String {
     format!("{LESSON_PREFIX}{}", lesson.id)
@@ -47,7 +56,7 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let latest = stored.get(LATEST_PROGRESS_KEY);
     let latest = latest.and_then(|key| stored.get_key_value(key));
     for (key, text) in stored.iter().chain(latest) {
-        if let Some(data) = parse_entry(key, text) {
+        if let Some(data) = parse_for_listing(key, text) {
             library.record_save(&data);
         }
     }
