@@ -22,8 +22,6 @@ pub struct Wait {
     pub awaited: AwaitedReply,
     /// Why that has not arrived.
     pub cause: WaitCause,
-    /// A passive leader that could do the work, and the rival whose pongs keep it passive.
-    pub held_back: Option<(LeaderId, LeaderId)>,
 }
 
 /// A reply that a process is waiting for.
@@ -48,8 +46,6 @@ pub enum WaitCause {
     NoLeader(LeaderId),
     /// The leader is still repeating phase 2 for this many earlier slots. Only with a clock.
     Reproposing(usize),
-    /// The leaders keep preempting each other. Only with a clock.
-    Duel,
     /// It takes a reply from one of these processes. Each is down, or its link to the waiter is
     /// cut in at least one direction.
     Unreachable(Vec<ProcessId>),
@@ -87,18 +83,11 @@ impl Wait {
         foremost.or_else(|| most_promising(follow_servers(world)))
     }
 
-    /// Like [`Self::find`], for a timed run that has had `elections` in a row without a response.
-    pub(super) fn find_timed(world: &World, elections: usize) -> Option<Self> {
+    /// Like [`Self::find`], for a timed run.
+    pub(super) fn find_timed(world: &World) -> Option<Self> {
         let mut wait = Self::find(world)?;
         if wait.is_lasting() {
             return Some(wait);
-        }
-        // In an ordinary takeover, each leader starts at most one election.
-        if elections > world.leaders().len()
-            && let Some((command, client)) = pending_commands(world).pop()
-        {
-            let awaited = AwaitedReply::Response(command);
-            return Some(Self::new(client, awaited, WaitCause::Duel));
         }
         if let AwaitedReply::Votes(PValue { ballot, slot, .. }) = wait.awaited {
             let pvalues = world.leader_state(ballot.leader).commanders.keys();
@@ -132,7 +121,7 @@ impl Wait {
         match self.cause {
             WaitCause::Delayed(Action::Resubmit(..)) => Remedy::ClientRetry,
             WaitCause::Delayed(_) | WaitCause::Reproposing(_) => Remedy::Retransmission,
-            WaitCause::NoLeader(_) | WaitCause::Duel => Remedy::Election,
+            WaitCause::NoLeader(_) => Remedy::Election,
             WaitCause::Unreachable(_) | WaitCause::Abandoned(_) | WaitCause::AlreadyAnswered(_) => {
                 Remedy::Intervention
             }
@@ -144,7 +133,6 @@ impl Wait {
             waiter: waiter.into(),
             awaited,
             cause,
-            held_back: None,
         }
     }
 }
@@ -254,13 +242,8 @@ fn follow_replica(world: &World, replica: &Replica) -> Wait {
         follow_leader(world, leader, slot).or_else(|| Some(wait(WaitCause::Abandoned(id))))
     };
     let far = far.into_iter().map(ProcessId::from).collect();
-    let mut best = most_promising(near.iter().filter_map(through))
-        .unwrap_or_else(|| wait(WaitCause::Unreachable(far)));
-    if best.is_lasting() {
-        let mut able = near.into_iter().filter(|&leader| can_decide(leader));
-        best.held_back = able.find_map(|id| Some((id, world.answering_rival(id)?)));
-    }
-    best
+    most_promising(near.iter().filter_map(through))
+        .unwrap_or_else(|| wait(WaitCause::Unreachable(far)))
 }
 
 fn processes_that_know_decision(world: &World, slot: Slot) -> Vec<ProcessId> {

@@ -7,7 +7,7 @@ use std::fmt;
 use itertools::Itertools;
 
 use super::Machine;
-use crate::protocol::ProcessId;
+use crate::protocol::{ProcessId, ServerId};
 use crate::wording::comma_separated;
 
 /// A non-empty set of cut links. A cut link loses the messages that are sent over it, and holds
@@ -73,8 +73,12 @@ impl Partition {
 
     /// Returns `true` unless the link from `from` to `to` is cut.
     pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
-        let mut links = self.cut_links.iter();
-        !links.any(|(sender, receiver)| sender.hosts(from) && receiver.hosts(to))
+        let hosts = |process: ProcessId| {
+            let machines = [process.into(), Machine::Server(ServerId(process.index()))];
+            machines.into_iter().filter(move |it| it.hosts(process))
+        };
+        let mut links = hosts(from).cartesian_product(hosts(to));
+        !links.any(|link| self.cut_links.contains(&link))
     }
 
     /// Returns the machines that have at least one cut link.

@@ -237,11 +237,7 @@ fn assert_labels_correct(frame: &Frame, world: &World) {
 fn assert_header_correct(frame: &Frame, run: &RunTree) {
     let header = frame.text_in(frame.buf.area.rows().next().unwrap());
     let has_violation = !run.state().monitor.ever_violated_invariants().is_empty();
-    assert_eq!(
-        header.contains("invariants hold"),
-        !has_violation,
-        "{frame}"
-    );
+    assert_eq!(header.contains("✓ safe"), !has_violation, "{frame}");
     let Some(vote) = run
         .quorum_completing_votes()
         .next()

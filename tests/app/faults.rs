@@ -163,7 +163,9 @@ fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
     let has_promised =
         |session: &Session| session.world().acceptors()[0].state.ballot_num.is_some();
     let before = session.step_number();
-    session.press("w A 0").shows("invariant violated");
+    session
+        .press("w A 0")
+        .shows("violated: ballot never decreases");
     assert_eq!(session.step_number(), before + 1);
     assert!(session.is_up("A0") && !has_promised(&session));
 

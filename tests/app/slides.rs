@@ -335,7 +335,7 @@ fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     assert!(!session.app.needs_frequent_ticks());
     session
         .shows("5 s: retry at once")
-        .shows("the leaders keep preempting each other");
+        .shows("The leaders keep preempting each other");
 
     session.press("page-down").wait(5_000);
     assert_eq!(plot_outline(&session), "#_#");

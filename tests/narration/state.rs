@@ -116,7 +116,7 @@ fn safety_status_escalates_to_a_safety_violation() {
         &format!("{RIVALS}, options: (bugs: [ignore_pvalues])"),
         &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}"),
     );
-    assert_eq!(header(&run).label(&notation()), "invariants hold");
+    assert_eq!(header(&run).label(&notation()), "safe");
     run.play("deliver A1>L1");
     assert_eq!(
         header(&run),

@@ -220,10 +220,7 @@ fn preempted_scout_loses_its_election() {
 #[test]
 fn servers_crash_and_restart_as_a_whole() {
     let mut run = Run::new("cluster: (servers: 3)", "crash S1");
-    assert_eq!(
-        run.narrate(&notation(), "crash S0"),
-        "S0 crashes. There is no majority: only 1 of 3 acceptors is up."
-    );
+    assert_eq!(run.narrate(&notation(), "crash S0"), "S0 crashes.");
     assert_eq!(
         run.narrate(&notation(), "restart S0"),
         "S0 restarts and recovers its state from disk."

@@ -2,8 +2,8 @@
 
 use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, OnPreempted, ProcessId};
 use paxoscope::sim::{
-    AcceptorStatus, Action, ActionKind, CommandSubmissionMode, ElectionReason, Machine, Setup,
-    Wait, WaitCause, World,
+    AcceptorStatus, Action, ActionKind, Blocker, CommandSubmissionMode, ElectionReason, Machine,
+    Progress, Setup, Wait, WaitCause, World,
 };
 use paxoscope::syntax::format_action;
 use paxoscope::timeline::{RunTree, suggested_action};
@@ -176,13 +176,13 @@ fn commander_that_exits_without_a_decision_is_diagnosed() {
 }
 
 #[test]
-fn schedule_stops_after_one_command_without_a_quorum() {
+fn schedule_submits_nothing_without_a_quorum() {
     let mut run = sandbox(2);
     complete(&mut run, 1);
     run.apply_line("crash A0; crash A1").unwrap();
     let mut steps = follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
     steps.retain(|line| !line.starts_with("deliver"));
-    assert_eq!(steps, ["submit C1 put k1 v2"]);
+    assert_eq!(steps, [""; 0]);
 }
 
 /// Returns `true` if some client reaches a majority through a replica and a leader.
@@ -213,8 +213,12 @@ fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
         if responses(run.world()) >= goal {
             return;
         }
-        let wait = Wait::find(run.world()).unwrap();
-        let (_, leader) = wait.held_back.unwrap_or_else(|| panic!("{wait:?}"));
+        let progress = Progress::of(run.state(), None);
+        let (Progress::Stuck(Blocker::HeldBack(_, leader, _))
+        | Progress::AtRisk(Blocker::HeldBack(_, leader, _))) = progress
+        else {
+            panic!("{progress:?}")
+        };
         // After a restart it is idle, so it no longer answers pings.
         let machine = Machine::hosting(leader.into(), run.world().cluster());
         run.apply(Action::Restart(machine)).unwrap();

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paxoscope::narration::{no_next_step_reason, timed_stall_hint};
+use paxoscope::narration::{standstill_reason, timed_stall_hint};
 use paxoscope::protocol::{LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, Quorum};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
-    Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, Partition, Setup, Simulation,
-    State, TimingSettings, Wait, WaitCause, World,
+    Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, Partition, Progress, Setup,
+    Simulation, State, TimingSettings, Wait, WaitCause, World,
 };
 use paxoscope::syntax::Scenario;
 use paxoscope::timeline::{RunTree, TimedRun, suggested_action};
@@ -22,49 +22,42 @@ fn reason(fields: &str, script: &str) -> String {
     let mut run = RunTree::new(scenario.setup().unwrap()).unwrap();
     run.apply_line(script).unwrap();
     follow(&mut run, CommandSubmissionMode::Manual, |_| false);
-    no_next_step_reason(run.world())
+    standstill_reason(run.state()).unwrap_or_default()
 }
 
 #[test]
 fn reason_names_the_waiter_and_the_fault() {
-    let held_back = "L0 won't take over, because L1 still answers its pings.";
+    let held_back = "L0 won't take over while L1 answers its pings.";
     for (fault, expected) in [
-        ("crash A0", "Nothing is left to do.".to_owned()),
+        ("crash A0", String::new()),
         (
             "crash A0; crash A1",
-            "L1 needs 1 more vote for slot 1, but A0 and A1 are down.".to_owned(),
+            "L1 needs 2 votes, but A0 and A1 are down.".to_owned(),
         ),
         (
             "crash L0; crash L1",
-            "R0 needs slot 1's decision, but L0 and L1 are down.".to_owned(),
+            "Only a leader can get a command decided.".to_owned(),
         ),
-        (
-            "crash R0",
-            "C0 needs a response, but R0 is down.".to_owned(),
-        ),
+        ("crash R0", "L1 needs a replica, but R0 is down.".to_owned()),
         (
             "partition R0 > C0",
-            "C0 needs a response, but it can't hear from R0.".to_owned(),
+            "R0 needs a client, but its messages can't reach C0.".to_owned(),
         ),
         (
             "partition L1 > R0",
-            format!("R0 needs slot 1's decision, but it can't hear from L1. {held_back}"),
+            format!("L1 needs a replica, but its messages can't reach R0. {held_back}"),
         ),
         (
             "partition R0 > L1",
-            format!("R0 needs slot 1's decision, but its messages can't reach L1. {held_back}"),
+            format!("L1 needs a replica, but it can't hear from R0. {held_back}"),
         ),
         (
             "partition A0 A1 > L1",
-            format!(
-                "L1 needs 1 more vote for slot 1, but it can't hear from A0 and A1. {held_back}"
-            ),
+            format!("L1 needs 2 votes, but it can't hear from A0 and A1. {held_back}"),
         ),
         (
             "crash A0; partition A1 | L1",
-            format!(
-                "L1 needs 1 more vote for slot 1, but A0 is down and it is cut off from A1. {held_back}"
-            ),
+            format!("L1 needs 2 votes, but A0 is down and it is cut off from A1. {held_back}"),
         ),
     ] {
         let script = format!("elect L1; deliver all; {fault}; put k a");
@@ -88,7 +81,7 @@ fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
                   crash R0; crash A0; crash A1; restart L0; restart R1; submit C0 B";
     assert_eq!(
         reason("cluster: (standby: 3), options: (window: 2)", script),
-        "L0 needs 1 more promise for ballot 1.0, but A0 and A1 are down."
+        "R1 has missed old decisions, and reaches no replica that has them."
     );
 }
 
@@ -101,8 +94,7 @@ fn replica_that_missed_a_collected_slot_needs_its_peers() {
             "cluster: (replicas: 3), options: (garbage_collection: true)",
             script
         ),
-        "R2 needs slot 1's decision, but R0 and R1 are down. \
-         The slot has been garbage collected."
+        "R2 has missed old decisions, and reaches no replica that has them."
     );
 }
 
@@ -116,8 +108,8 @@ fn total_loss_is_named() {
     let now = Duration::from_secs(5);
     run.run_before(now).unwrap();
     assert_eq!(
-        timed_stall_hint(&run.state().world, run.clock(), now).unwrap(),
-        "C0 needs a response. The network loses 100% of all messages."
+        timed_stall_hint(run.state(), run.clock(), now).unwrap(),
+        "The network loses 100% of all messages."
     );
 }
 
@@ -157,10 +149,6 @@ fn check_awaited(world: &World, wait: &Wait) -> Option<Quorum> {
 fn check_lasting(world: &World, wait: &Wait) -> &'static str {
     let quorum = check_awaited(world, wait);
     let leader = |id: LeaderId| &world.leader(id).unwrap().state;
-    if let Some((passive, rival)) = wait.held_back {
-        assert!(!leader(passive).active && !leader(rival).is_idle());
-        assert!(has_round_trip(world, passive, rival));
-    }
     match (&wait.cause, wait.awaited) {
         (WaitCause::Unreachable(peers), awaited) => {
             assert!(!peers.is_empty());
@@ -201,7 +189,7 @@ fn check_lasting(world: &World, wait: &Wait) -> &'static str {
     }
 }
 
-fn random_setup(rng: &mut Rng) -> Setup {
+pub(super) fn random_setup(rng: &mut Rng) -> Setup {
     let mut setup = varied_setup(rng);
     match rng.next_below(8) {
         0 => setup.options.duplicate_request = OnDuplicateRequest::Propose,
@@ -212,7 +200,7 @@ fn random_setup(rng: &mut Rng) -> Setup {
 }
 
 /// Returns any fault. A partition leaves some machines out, and is often one-way.
-fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
+pub(super) fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
     let machines: Vec<Machine> = Machine::all(world.cluster()).collect();
     let machine = *rng.pick(&machines)?;
     let mut sides = [BTreeSet::new(), BTreeSet::new(), BTreeSet::new()];
@@ -273,9 +261,15 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let wait = run.clock().diagnose_stall(world, now).unwrap();
     println!(
         "seed {seed}: {}",
-        timed_stall_hint(world, run.clock(), now).unwrap()
+        timed_stall_hint(run.state(), run.clock(), now).unwrap()
     );
-    if wait.cause == WaitCause::Duel {
+    let is_duel = |run: &Simulation| {
+        matches!(
+            Progress::of(run.state(), Some(run.clock())),
+            Progress::Duel(_)
+        )
+    };
+    if is_duel(&run) {
         check_awaited(world, &wait);
         let recent = now.saturating_sub(Duration::from_secs(20))..now;
         assert!(run.clock().measure(recent).elections > 2, "seed {seed}");
@@ -292,7 +286,8 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let later = run
         .clock()
         .diagnose_stall(&run.state().world, now + Duration::from_secs(40));
-    let is_explained = later.is_some_and(|it| it.is_lasting() || it.cause == WaitCause::Duel);
+    let is_explained = later.is_some_and(|it| it.is_lasting())
+        || Progress::of(run.state(), Some(run.clock())) != Progress::CanDecide;
     assert!(
         if kind.is_some() {
             !has_resumed
@@ -332,7 +327,12 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
     if responses(world) >= goal || !is_any_client_up(world) {
         return None;
     }
-    println!("seed {seed}: {}", no_next_step_reason(world));
+    println!("seed {seed}: {}", standstill_reason(run.state()).unwrap());
+    // A stuck cluster takes no new command, so nobody need be waiting.
+    let is_stuck = Progress::of(run.state(), None).is_stuck();
+    if is_stuck && !Wait::find(world).is_some_and(|it| it.is_lasting()) {
+        return None;
+    }
     Some(check_lasting(world, &Wait::find(world).unwrap()))
 }
 
@@ -350,7 +350,7 @@ fn timed_run_that_stays_stuck_gets_a_true_diagnosis() {
 
 #[test]
 fn schedule_that_ends_gives_a_true_reason() {
-    check_diagnoses(crate::rounds(100), check_untimed_run);
+    check_diagnoses(crate::all_rounds(300), check_untimed_run);
 }
 
 #[test]

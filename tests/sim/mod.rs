@@ -12,3 +12,4 @@ mod properties;
 mod random_simulation;
 mod timed;
 mod timetables;
+mod verdict;

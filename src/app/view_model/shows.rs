@@ -17,6 +17,8 @@ pub struct Shows {
     pub outcomes: bool,
     /// Remarks on the cluster, and violations of invariants other than agreement.
     pub remarks: bool,
+    /// The standing verdict on progress.
+    pub progress: bool,
     /// The vote grid.
     pub votes: bool,
     /// The last step, in words and highlights.
@@ -35,6 +37,7 @@ impl Shows {
             verdicts: true,
             outcomes: true,
             remarks: !is_simplified,
+            progress: true,
             votes: true,
             last_step: true,
             favors_messages: is_simplified,
@@ -45,6 +48,7 @@ impl Shows {
     pub(in crate::app) fn task(view: &ViewOptions, has_had_help: bool) -> Self {
         Self {
             outcomes: has_had_help,
+            progress: false,
             ..Self::free_play(view, false)
         }
     }
@@ -57,6 +61,7 @@ impl Shows {
             verdicts: !is_open,
             outcomes: !is_open,
             remarks: frame.view.shows_concept(HideableConcept::Details),
+            progress: false,
             votes: frame.shows_vote_table,
             last_step: frame.narrates_last_step,
             favors_messages: false,

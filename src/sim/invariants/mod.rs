@@ -15,8 +15,9 @@ use super::{Action, Event, History, World};
 pub use crate::protocol::Invariant;
 use crate::protocol::{
     AcceptorBranch, AcceptorId, AcceptorSet, Ballot, ClientId, CommandId, Configuration,
-    HandlerBranch, LeaderId, OpResult, PValue, ProcessId, ReplicaId, Slot,
+    HandlerBranch, LeaderBranch, LeaderId, OpResult, PValue, ProcessId, ReplicaId, Slot,
 };
+use crate::sim::ActionKind;
 
 /// A counterexample to an [`Invariant`].
 ///
@@ -218,6 +219,8 @@ pub struct Monitor {
     ever_violated_invariants: BTreeSet<Invariant>,
     newly_chosen_pvalue: Option<PValue>,
     has_deviated: bool,
+    /// The [elections in a row](Self::elections_in_a_row), and the leader of the last one.
+    elections: (usize, Option<ProcessId>),
 }
 
 impl Monitor {
@@ -232,6 +235,7 @@ impl Monitor {
             ever_violated_invariants: BTreeSet::new(),
             newly_chosen_pvalue: None,
             has_deviated: world.start_deviates(),
+            elections: (0, None),
         };
         monitor.recheck_all_invariants(world);
         monitor
@@ -291,6 +295,8 @@ impl Monitor {
                 && !old_history.is_command_chosen_for_slot(*vote)
         });
 
+        self.count_election(action, events);
+
         self.step_violations = check_step(before, after, events);
         let stale_read = self
             .preceding_writes
@@ -311,6 +317,30 @@ impl Monitor {
         };
         let scopes = transition.scopes_to_recheck(&self.state_violations);
         self.check_scopes(after, scopes);
+    }
+
+    /// Returns the number of elections since a command was last chosen, or since the last crash, partition,
+    /// repair or change of an option. Consecutive elections of one leader count as one.
+    pub fn elections_in_a_row(&self) -> usize {
+        self.elections.0
+    }
+
+    fn count_election(&mut self, action: &Action, events: &[Event]) {
+        use ActionKind::{Crash, Heal, Option, Partition, Restart};
+        let changes_conditions =
+            matches!(action.kind(), Crash | Restart | Partition | Heal | Option);
+        if changes_conditions || self.newly_chosen_pvalue.is_some() {
+            self.elections = (0, None);
+        }
+        let (count, last_leader) = self.elections;
+        for event in events {
+            if let Event::Executed { process, branch } = event
+                && let HandlerBranch::Leader(LeaderBranch::SpawnScout { .. }) = branch
+                && last_leader != Some(*process)
+            {
+                self.elections = (count + 1, Some(*process));
+            }
+        }
     }
 
     /// Checks the state invariants for every process and every slot of `world`.

@@ -1,0 +1,157 @@
+//! The verdict on progress, checked against timed mode, whose steps don't depend on it.
+
+use std::time::Duration;
+
+use itertools::Itertools;
+use paxoscope::protocol::{Bug, LocalDelivery, OnPreempted};
+use paxoscope::sim::rng::Rng;
+use paxoscope::sim::{
+    Action, ActionKind, BackOff, CommandSubmissionMode, Progress, Repair, Simulation, State,
+    TimingSettings,
+};
+use paxoscope::timeline::{RunTree, TimedRun, next_timed_action, suggested_action};
+
+use super::diagnosis::{random_fault, random_setup};
+
+/// Returns a run with faults, which may be timed, and which ends at any moment.
+fn random_run(seed: u64) -> RunTree {
+    let mut rng = Rng::new(seed);
+    let mut setup = random_setup(&mut rng);
+    let (options, acceptors) = (&mut setup.options, u32::from(setup.cluster.acceptors));
+    match rng.next_below(12) {
+        0..3 => {
+            let size = 1 + rng.next_below(acceptors as usize) as u32;
+            (options.phase1_quorum, options.phase2_quorum) =
+                (Some(size), Some(acceptors + 1 - size));
+        }
+        3 => options.on_preempted = OnPreempted::Rescout,
+        4 => options.local = LocalDelivery::Stepped,
+        // These clusters are odd, so they have no half.
+        5 => options
+            .bugs
+            .extend(rng.pick(Bug::ALL).filter(|it| **it != Bug::HalfQuorum)),
+        _ => {}
+    }
+    let mut run = RunTree::new(setup).unwrap();
+    let back_off = rng.pick(&[BackOff::Fixed, BackOff::Adaptive, BackOff::AtOnce]);
+    let timing = TimingSettings {
+        seed,
+        back_off: *back_off.unwrap(),
+        ..TimingSettings::default()
+    };
+    run.set_timing((rng.next_below(3) == 0).then_some(timing))
+        .unwrap();
+    for _ in 0..=rng.next_below(200) {
+        if let Some((time, action)) = random_step(&mut rng, &run) {
+            run.apply_at_time(time, action).unwrap();
+        }
+    }
+    run
+}
+
+fn random_step(rng: &mut Rng, run: &RunTree) -> Option<(Duration, Action)> {
+    let any = |rng: &mut Rng, kind| {
+        rng.pick(&run.world().enabled_actions_of_kind(kind))
+            .cloned()
+    };
+    let action = match rng.next_below(100) {
+        0..5 => random_fault(rng, run.world()),
+        5 => any(rng, ActionKind::Elect),
+        6..9 => any(rng, ActionKind::Drop),
+        9..15 => any(rng, ActionKind::Deliver),
+        _ if run.clock().is_some() => return next_timed_action(run),
+        _ => suggested_action(run, CommandSubmissionMode::Continuous),
+    };
+    Some((Duration::ZERO, action?))
+}
+
+fn decided_slots(state: &State) -> usize {
+    let history = state.history();
+    let slots = history.used_slots();
+    slots
+        .filter(|&slot| history.decided_commands_in_slot(slot).next().is_some())
+        .count()
+}
+
+/// Returns `true` if timed mode decides another slot within `seconds`.
+fn decides(mut run: Simulation, seconds: u64) -> bool {
+    let (before, start) = (decided_slots(run.state()), run.clock().now());
+    (1..=seconds).any(|second| {
+        run.run_before(start + Duration::from_secs(second)).unwrap();
+        decided_slots(run.state()) > before
+    })
+}
+
+/// Continues `run` in timed mode. An untimed run gets a timeout that even a slow leader meets.
+fn with_clock(run: &RunTree) -> Simulation {
+    if let Some(clock) = run.clock() {
+        return Simulation::resume(run.state().clone(), clock.clone());
+    }
+    let mut settings = TimingSettings::default();
+    let mut leaders = run.world().cluster().leaders();
+    if leaders.any(|it| run.world().is_slow(it.into())) {
+        settings.timeout *= 3;
+    }
+    Simulation::new(run.state().clone(), settings).unwrap()
+}
+
+#[test]
+fn can_decide_is_followed_by_a_decision_and_stuck_is_not() {
+    let check = |seed| {
+        let run = random_run(seed);
+        let is_safe = run.state().monitor.ever_violated_invariants().is_empty();
+        let progress = Progress::of(run.state(), run.clock());
+        match progress {
+            _ if !is_safe => "unsafe",
+            Progress::CanDecide if decides(with_clock(&run), 120) => "can decide",
+            Progress::Stuck(_) if !decides(with_clock(&run), 20) => "stuck",
+            Progress::AtRisk(_) | Progress::Duel(_) => "open",
+            Progress::CanDecide | Progress::Stuck(_) => {
+                println!("seed {seed}: {progress:?}");
+                "wrong"
+            }
+        }
+    };
+    let counts = (0..crate::rounds(2_000)).map(check).counts();
+    println!("{counts:?}");
+    assert_eq!(counts.get("wrong"), None);
+    assert!(counts["open"] < counts["stuck"] + counts["can decide"]);
+    assert!(counts["stuck"].min(counts["can decide"]) > 50);
+}
+
+#[test]
+fn stuck_cluster_only_delivers_and_decides_again_after_its_repair() {
+    let mut repaired = 0;
+    for seed in 0..crate::rounds(500) {
+        let mut run = random_run(seed);
+        run.set_timing(None).unwrap();
+        if !Progress::of(run.state(), None).is_stuck() {
+            continue;
+        }
+        // Leaders that retry at once never run out of messages.
+        while let Some(action) = suggested_action(&run, CommandSubmissionMode::Continuous)
+            && run.step_number() < 500
+        {
+            assert_eq!(action.kind(), ActionKind::Deliver, "seed {seed}");
+            run.apply(action).unwrap();
+        }
+        let repairs = match Repair::find(run.state()).unwrap() {
+            Repair::AnyOf(actions) => actions.into_iter().map(|it| vec![it]).collect(),
+            Repair::AllOf(actions) => vec![actions],
+        };
+        for actions in repairs {
+            let mut run = run.clone();
+            actions
+                .into_iter()
+                .try_for_each(|it| run.apply(it))
+                .unwrap();
+            let progress = Progress::of(run.state(), None);
+            assert!(!progress.is_stuck(), "seed {seed}");
+            if progress == Progress::CanDecide && run.world().context().is_correct_paxos() {
+                assert!(decides(with_clock(&run), 120), "seed {seed}");
+                repaired += 1;
+            }
+        }
+    }
+    assert!(repaired > 20, "{repaired}");
+}
