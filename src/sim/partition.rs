@@ -7,7 +7,7 @@ use std::fmt;
 use itertools::Itertools;
 
 use super::Machine;
-use crate::protocol::{ProcessId, ServerId};
+use crate::protocol::{Cluster, ProcessId, ServerId};
 use crate::wording::comma_separated;
 
 /// A non-empty set of cut links. A cut link loses the messages that are sent over it, and holds
@@ -79,6 +79,22 @@ impl Partition {
         };
         let mut links = hosts(from).cartesian_product(hosts(to));
         !links.any(|link| self.cut_links.contains(&link))
+    }
+
+    /// Returns the partition of `cluster` in which each machine has the links that `like` of it has
+    /// here. Returns `None` if no cut link remains.
+    pub(crate) fn extended_to(
+        &self,
+        cluster: Cluster,
+        like: impl Fn(Machine) -> Machine,
+    ) -> Option<Self> {
+        let machines = Machine::all(cluster).collect();
+        let links = links_between(&machines, &machines);
+        Self::from_links(
+            links
+                .filter(|&(from, to)| self.cut_links.contains(&(like(from), like(to))))
+                .collect(),
+        )
     }
 
     /// Returns the machines that have at least one cut link.

@@ -101,7 +101,7 @@ pub struct SavedExperiment {
     pub shows: Vec<String>,
     /// The names of the hidden kinds of message, as in a lesson's `hides`.
     pub hides: Vec<String>,
-    /// The frame of a lesson whose layout the experiment keeps, if any.
+    /// The frame of a lesson on which the experiment began, if any.
     #[serde(default, skip_serializing_if = "is_default")]
     pub origin: Option<SavedFrame>,
 }
@@ -116,6 +116,12 @@ pub struct SavedFrame {
     pub page: String,
     /// The number of the step that the frame shows.
     pub step: u32,
+    /// The step of the experiment at which the page begins, or `None` if it is the same as in the lesson.
+    #[serde(default)]
+    pub first_step: Option<u32>,
+    /// Whether the experiment has switched to the layout of the sandbox.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub has_left_picture: bool,
 }
 
 /// A run that forks from an earlier one.

@@ -1,37 +1,38 @@
 //! Replays a run in another cluster, or with other quorum sizes.
 //!
 //! The same actions happen in the same order, except for those of processes that no longer exist.
-//! Two kinds of delivery are added:
+//! Two kinds of step are added:
 //!
-//! - A message that has reached every running acceptor also reaches the new ones.
+//! - An added process shares the fate of its [twin](Twins). It is on the same side of a partition,
+//!   and its messages are delivered or dropped together with the twin's.
 //! - A leader that had a quorum gets one before the run goes on: from replies that would have come
 //!   later anyway, or else from the new acceptors. If it can't, the replay stops there.
 //!
 //! Nothing follows the last step, so its quorum may fall short. That is what the user asked about.
-//!
-//! If the original loses messages, the new acceptors are left with some that it never delivers. Those
-//! that can no longer count are dropped, so that they don't bury the ones that matter.
 
+use std::cmp::max_by_key;
 use std::collections::{BTreeMap, BTreeSet};
+use std::iter::once;
 use std::ops::ControlFlow;
 
+use itertools::{Itertools, iproduct};
+
+use super::plan::Plan;
 use super::run_tree::RunTree;
-use crate::protocol::{
-    AcceptorId, AcceptorSet, Ballot, Cluster, LeaderId, Message, MessageKind, ProcessId, Quorum,
-    Slot,
-};
+use super::twins::Twins;
+use crate::protocol::{AcceptorId, Ballot, Message, MessageKind, ProcessId, Quorum, Slot};
 use crate::sim::{Action, Envelope, Setup, SetupError, Step, World};
 
 /// The result of replaying a run up to its current step.
+#[derive(Clone)]
 pub struct Replay {
-    /// The new run, at the step that corresponds to the last one of the original. Any steps ahead
-    /// make up for the `shortfall`.
+    /// The new run, at the step that corresponds to the current one of the original.
     pub run: RunTree,
+    /// The steps that make up for the `shortfall`, and then those that the original has ahead.
+    pub plan: Plan,
     /// For each step of the original that was repeated or left out, the number of steps that come
     /// before it in the new run. If the replay has stopped early, the later steps are missing.
     pub steps_before: Vec<u32>,
-    /// The new acceptors that completed an earlier quorum, each with the last leader that it helped.
-    pub helpers: BTreeMap<AcceptorId, LeaderId>,
     /// The processes that no longer exist, and whose steps were therefore left out.
     pub left_out: BTreeSet<ProcessId>,
     /// The quorum at which the replay has stopped. If it hasn't stopped early, this is the one that
@@ -66,76 +67,95 @@ struct Leg {
 }
 
 impl Replay {
-    /// Replays the steps that lead to the current state of `original`, starting from `setup`. The
-    /// new run has no clock and no captions.
+    /// Replays the current branch of `original`, starting from `setup`. The new run has no clock
+    /// and no captions.
     ///
     /// # Errors
     ///
     /// Returns a [`SetupError`] if `setup` is invalid.
-    pub fn new(original: &RunTree, setup: Setup) -> Result<Self, SetupError> {
-        let steps = original.steps_to_node(original.current_node_id());
+    pub fn new(original: &RunTree, setup: &Setup) -> Result<Self, SetupError> {
+        let replay = Self::attempt(original, setup, true)?;
+        if replay.reaches_step(original.branch_length()) {
+            return Ok(replay);
+        }
+        // With four acceptors, say, a quorum may need the very message whose twin was dropped.
+        let luckier = Self::attempt(original, setup, false)?;
+        Ok(max_by_key(luckier, replay, |it| it.steps_before.len()))
+    }
+
+    /// Returns `true` unless the replay has stopped before step `number` of the original.
+    pub fn reaches_step(&self, number: u32) -> bool {
+        self.steps_before.len() >= number as usize
+    }
+
+    fn attempt(original: &RunTree, setup: &Setup, shares_drops: bool) -> Result<Self, SetupError> {
+        let steps = original.steps_to_node(original.branch_end());
+        let (past, future) = steps.split_at(original.step_number() as usize);
         let deliveries = steps.iter().enumerate();
         let deliveries = deliveries.filter_map(|(index, it)| Some((Leg::delivered_by(it)?, index)));
-        let new_ids = original.setup().cluster.acceptors..setup.cluster.acceptors;
         let mut replayer = Replayer {
-            new_acceptors: new_ids.map(AcceptorId).collect(),
             replay: Self {
-                run: RunTree::new(setup)?,
+                run: RunTree::new(setup.clone())?,
+                plan: Plan::default(),
                 steps_before: Vec::new(),
-                helpers: BTreeMap::new(),
                 left_out: BTreeSet::new(),
                 shortfall: None,
             },
-            original_cluster: original.setup().cluster,
+            twins: Twins::new(original.setup().cluster, setup.cluster, &steps),
+            shares_drops,
             last_delivery: deliveries.collect(),
-            delivered: BTreeMap::new(),
         };
-        let flow = steps.iter().try_for_each(|step| replayer.take(step));
-        if let (ControlFlow::Continue(()), Some(last)) = (flow, steps.last()) {
-            replayer.queue_missing_replies();
-            replayer.compare_open_quorum(last);
+        if past
+            .iter()
+            .try_for_each(|step| replayer.take(step))
+            .is_continue()
+        {
+            replayer.plan_ahead(future);
+            if let Some(last) = past.last() {
+                replayer.compare_open_quorum(last);
+            }
         }
         Ok(replayer.replay)
     }
 }
 
 /// A [`Replay`] in progress.
+#[derive(Clone)]
 struct Replayer {
     replay: Replay,
-    original_cluster: Cluster,
-    /// The acceptors that only the new initial configuration has. They may have been standbys.
-    new_acceptors: AcceptorSet,
+    twins: Twins,
+    /// Whether an added process loses a message if its twin does.
+    shares_drops: bool,
     /// The index of the last step of the original that delivers each message.
     last_delivery: BTreeMap<Leg, usize>,
-    /// The acceptors whose request or reply the original has delivered so far.
-    delivered: BTreeMap<(RoundTrip, MessageKind), AcceptorSet>,
 }
 
 impl Replayer {
-    /// Takes `step` of the original, with the deliveries that go before and after it.
+    /// Takes `step` of the original, with the added steps that go before it.
     fn take(&mut self, step: &Step) -> ControlFlow<()> {
         self.complete_quorum()?;
         let steps_before = self.replay.run.step_number();
+        // The twins go first, so that the replay ends on a step that the user knows.
+        self.repeat_for_twins(step);
         self.repeat(step)?;
         self.replay.steps_before.push(steps_before);
         let Some(leg) = Leg::delivered_by(step) else {
             return ControlFlow::Continue(());
         };
-        self.include_new_acceptors(leg, &step.after.world)?;
         if leg.round_trip.is_completed_by(step) {
             self.replay.shortfall = leg.round_trip.shortfall_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
     }
 
-    /// Records the deliveries that make up for the shortfall as the steps ahead. The default schedule
-    /// could pick an acceptor that has helped a rival.
-    fn queue_missing_replies(&mut self) {
-        let (helpers, shortfall) = (self.replay.helpers.clone(), self.replay.shortfall);
-        let end = self.replay.run.current_node_id();
-        _ = self.complete_quorum();
-        self.replay.run.jump(end);
-        (self.replay.helpers, self.replay.shortfall) = (helpers, shortfall);
+    /// Takes the `future` steps of the original on a copy, and makes them the plan.
+    fn plan_ahead(&mut self, future: &[&Step]) {
+        let mut ahead = self.clone();
+        _ = future.iter().try_for_each(|step| ahead.take(step));
+        _ = ahead.complete_quorum();
+        let position = self.replay.run.step_number() as usize;
+        self.replay.plan = Plan::staged(ahead.replay.run.actions().split_off(position));
+        self.replay.steps_before = ahead.replay.steps_before;
     }
 
     /// Reports a quorum that neither run has reached with the reply of `last`, if its size differs.
@@ -151,19 +171,15 @@ impl Replayer {
 
     /// Makes up for the shortfall, if there is one.
     fn complete_quorum(&mut self) -> ControlFlow<()> {
-        let mut helpers = Vec::new();
         while let Some(Shortfall { round_trip, .. }) = self.replay.shortfall {
-            let may_help = |leg: Leg| self.is_new(leg.acceptor) || self.is_delivered_later(leg);
-            let Some((leg, envelope)) = self.next_message(round_trip, may_help) else {
+            let may_help =
+                |leg: Leg| self.twins.is_added(leg.acceptor) || self.is_delivered_later(leg);
+            let Some(envelope) = self.next_message(round_trip, may_help) else {
                 return ControlFlow::Break(());
             };
             self.apply(Action::Deliver(envelope))?;
-            if leg.is_reply() && leg.round_trip == round_trip && self.is_new(leg.acceptor) {
-                helpers.push((leg.acceptor, round_trip.ballot.leader));
-            }
             self.replay.shortfall = round_trip.shortfall_in(self.replay.run.world());
         }
-        self.replay.helpers.extend(helpers);
         ControlFlow::Continue(())
     }
 
@@ -177,66 +193,87 @@ impl Replayer {
             self.replay.left_out.insert(removed);
             return ControlFlow::Continue(());
         }
-        // A partition doesn't say on which side the new processes are.
-        if matches!(action, Action::Partition(_)) && world.cluster() != self.original_cluster {
-            return ControlFlow::Break(());
+        if let Action::Partition(partition) = &action
+            && world.cluster().is_colocated == step.before.world.cluster().is_colocated
+        {
+            let twin_of = |machine| self.twins.of_machine(machine, &step.before.world);
+            action = partition
+                .extended_to(world.cluster(), twin_of)
+                .map_or(Action::Heal, Action::Partition);
+        }
+        if action == Action::Heal && !world.has_network_fault() {
+            return ControlFlow::Continue(());
         }
         if let Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) =
             &mut action
             && !world.network().contains(envelope)
-            && let Some(leg) = Leg::of(envelope)
         {
-            let mut in_flight = world.network().sent_by(envelope.from);
-            match in_flight.find(|other| Leg::of(other) == Some(leg)) {
+            let matches = |other: &Message| is_counterpart(other, &envelope.message);
+            match world
+                .network()
+                .find_on_link(envelope.from, envelope.to, matches)
+            {
                 Some(counterpart) => *envelope = counterpart.clone(),
-                None => return ControlFlow::Continue(()),
+                // A quorum has not needed it, or has needed it earlier.
+                None if Leg::of(envelope).is_some() => return ControlFlow::Continue(()),
+                None => return ControlFlow::Break(()),
             }
         }
-        // The drops come first, so that the replay doesn't end on one that the user didn't make.
-        self.drop_stale_messages(&step.before.world)?;
         self.apply(action)
     }
 
-    /// Drops the added acceptors' messages that can no longer count, unless `original` still has a
-    /// message of the same round trip in flight. Rejections are kept, because otherwise the replay of
-    /// a run without losses would contain drops.
-    fn drop_stale_messages(&mut self, original: &World) -> ControlFlow<()> {
-        let world = self.replay.run.world();
-        let in_flight = original.network().all_copies().filter_map(Leg::of);
-        let under_way: BTreeSet<_> = in_flight.map(|leg| leg.round_trip).collect();
-        let is_stale = |leg: Leg| {
-            let is_added = !self.original_cluster.contains(leg.acceptor.into());
-            is_added && !under_way.contains(&leg.round_trip) && !leg.can_count_in(world)
+    /// Does to the added processes what `step` does to their twins, as far as that is possible.
+    fn repeat_for_twins(&mut self, step: &Step) {
+        let twin_of = |process| self.twins.of(process, &step.before.world);
+        let actions: Vec<_> = match &step.action {
+            Action::Deliver(it) => self
+                .twin_messages(it, twin_of)
+                .map(Action::Deliver)
+                .collect(),
+            Action::Duplicate(it) => self
+                .twin_messages(it, twin_of)
+                .map(Action::Duplicate)
+                .collect(),
+            Action::Drop(it) if self.shares_drops => {
+                self.twin_messages(it, twin_of).map(Action::Drop).collect()
+            }
+            // That is how a replica catches up.
+            &Action::Resend(replica @ ProcessId::Replica(_)) => {
+                let twins = self.twins.added().filter(|&it| twin_of(it) == replica);
+                twins.map(Action::Resend).collect()
+            }
+            &Action::ResendP1a(leader, acceptor) => {
+                let acceptors = self.replay.run.world().cluster().acceptors();
+                let twins =
+                    acceptors.filter(|&it| it != acceptor && twin_of(it.into()) == acceptor.into());
+                twins.map(|it| Action::ResendP1a(leader, it)).collect()
+            }
+            _ => Vec::new(),
         };
-        let stale = world
-            .network()
-            .all_copies()
-            .filter(|envelope| !envelope.message.is_rejection())
-            .filter(|envelope| Leg::of(envelope).is_some_and(is_stale))
-            .filter(|envelope| world.check_droppable(envelope).is_ok());
-        let drops: Vec<_> = stale.cloned().map(Action::Drop).collect();
-        drops.into_iter().try_for_each(|drop| self.apply(drop))
+        for action in actions {
+            _ = self.apply(action);
+        }
     }
 
-    /// Takes note that the original has delivered `leg`, and is now at `world`. Once that is true of
-    /// every running acceptor, the new ones catch up.
-    fn include_new_acceptors(&mut self, leg: Leg, world: &World) -> ControlFlow<()> {
-        let delivered = self
-            .delivered
-            .entry((leg.round_trip, leg.kind))
-            .or_default();
-        delivered.insert(leg.acceptor);
-        let mut acceptors = (0..self.original_cluster.acceptors).map(AcceptorId);
-        if acceptors.any(|id| world.is_up(id.into()) && !delivered.contains(id)) {
-            return ControlFlow::Continue(());
-        }
-        // The kinds are in the order of the protocol, so no new acceptor gets ahead of the others.
-        let new_acceptors = self.new_acceptors;
-        let is_behind = |it: Leg| new_acceptors.contains(it.acceptor) && it.kind <= leg.kind;
-        while let Some((_, envelope)) = self.next_message(leg.round_trip, is_behind) {
-            self.apply(Action::Deliver(envelope))?;
-        }
-        ControlFlow::Continue(())
+    /// Returns the messages in flight that are to the added processes what `original` is to their twins.
+    fn twin_messages(
+        &self,
+        original: &Envelope,
+        twin_of: impl Fn(ProcessId) -> ProcessId,
+    ) -> impl Iterator<Item = Envelope> {
+        let with_twins = |end| {
+            let twins = self.twins.added().filter(|&it| twin_of(it) == end);
+            once(end).chain(twins).collect_vec()
+        };
+        let links = iproduct!(with_twins(original.from), with_twins(original.to)).skip(1);
+        let network = self.replay.run.world().network();
+        links.filter_map(|(from, to)| {
+            let same = network.find_on_link(from, to, |it| *it == original.message);
+            same.or_else(|| {
+                network.find_on_link(from, to, |it| is_counterpart(it, &original.message))
+            })
+            .cloned()
+        })
     }
 
     /// Returns the next message of `round_trip`, or of its ballot's phase 1, that `is_allowed`. A
@@ -245,23 +282,18 @@ impl Replayer {
         &self,
         round_trip: RoundTrip,
         is_allowed: impl Fn(Leg) -> bool,
-    ) -> Option<(Leg, Envelope)> {
+    ) -> Option<Envelope> {
         let phase1 = RoundTrip {
             slot: None,
             ..round_trip
         };
-        // Quorums that overlap more than they must would make the larger cluster look safer.
-        let has_helped_rival = |acceptor| {
-            let leader = self.replay.helpers.get(&acceptor);
-            leader.is_some_and(|leader| *leader != round_trip.ballot.leader)
-        };
         let messages = self.replay.run.world().deliverable_messages();
-        let (leg, envelope) = messages
+        let (_, envelope) = messages
             .filter(|envelope| !envelope.message.is_rejection())
             .filter_map(|envelope| Some((Leg::of(envelope)?, envelope)))
             .filter(|(leg, _)| [phase1, round_trip].contains(&leg.round_trip) && is_allowed(*leg))
-            .min_by_key(|(leg, _)| (has_helped_rival(leg.acceptor), *leg))?;
-        Some((leg, envelope.clone()))
+            .min_by_key(|(leg, _)| *leg)?;
+        Some(envelope.clone())
     }
 
     fn apply(&mut self, action: Action) -> ControlFlow<()> {
@@ -271,15 +303,18 @@ impl Replayer {
         }
     }
 
-    fn is_new(&self, acceptor: AcceptorId) -> bool {
-        self.new_acceptors.contains(acceptor)
-    }
-
     fn is_delivered_later(&self, leg: Leg) -> bool {
         let next_index = self.replay.steps_before.len();
         let last = self.last_delivery.get(&leg);
         last.is_some_and(|index| *index >= next_index)
     }
+}
+
+/// Returns `true` if two messages differ at most in the contents that depend on the cluster.
+fn is_counterpart(one: &Message, other: &Message) -> bool {
+    let outline = |it: &Message| (it.kind(), it.request_ballot(), it.slot());
+    let is_about_votes = one.request_ballot().is_some() || one.kind() == MessageKind::Decision;
+    is_about_votes && outline(one) == outline(other)
 }
 
 impl Leg {
@@ -316,16 +351,6 @@ impl Leg {
 
     fn is_reply(self) -> bool {
         matches!(self.kind, MessageKind::P1b | MessageKind::P2b)
-    }
-
-    /// Returns `false` for a reply that no leader is waiting for. If `world` runs correct Paxos, it
-    /// also returns `false` for a request to an acceptor that has adopted a higher ballot.
-    fn can_count_in(self, world: &World) -> bool {
-        if self.is_reply() {
-            return self.round_trip.shortfall_in(world).is_some();
-        }
-        let is_overtaken = world.promised_ballot(self.acceptor) > Some(self.round_trip.ballot);
-        !is_overtaken || !world.context().is_correct_paxos()
     }
 
     fn delivered_by(step: &Step) -> Option<Self> {

@@ -2,19 +2,17 @@
 //!
 //! Left alone, every replica proposes the same command for a slot, and to every leader. Here each
 //! of two commands reaches only one replica and one leader, because its other copies are dropped.
-
-use std::cmp::Reverse;
+//! A cluster without two replicas to do that has the commands handed to its leaders directly.
 
 use itertools::Itertools;
 
+use super::plan::Plan;
 use super::run_tree::RunTree;
 use super::suggested_action::suggested_action;
-use crate::protocol::{
-    AcceptorId, CommandId, HandlerBranch, LeaderBranch, LeaderId, Phase, ProcessId, Slot,
-};
+use crate::protocol::{AcceptorId, CommandId, LeaderId, Phase, ProcessId, Slot};
 use crate::sim::{
-    Action, CommandSubmissionMode, Envelope, Step, World, next_client_request, pick_rival,
-    plan_preemption,
+    Action, CannotPreempt, CommandArgument, CommandSubmissionMode, DirectProposal, Envelope, Step,
+    World, next_client_request, pick_rival, plan_preemption,
 };
 
 /// Bounds the wait for an idle cluster, which a duel puts off forever.
@@ -27,8 +25,8 @@ pub struct RivalCommands {
     pub slot: Slot,
     /// The active leader, whose command one acceptor votes for, and then its rival.
     pub contenders: [Contender; 2],
-    /// The actions, of which the last one completes the rival's phase 1.
-    pub actions: Vec<Action>,
+    /// The leaders get their commands at once. The last staged step completes the rival's phase 1.
+    pub plan: Plan,
 }
 
 /// A leader, and the command that only it hears of.
@@ -38,46 +36,121 @@ pub struct Contender {
     pub leader: LeaderId,
     /// The command.
     pub command: CommandId,
-    /// The number of the step that drops the first copy of the command. Up to there, the steps may
-    /// be those of an ordinary run.
-    pub first_drop_step: u32,
+}
+
+/// The reason why two leaders can't be given rival commands.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum NoRivalCommands {
+    /// The messages in flight don't run out.
+    #[error("the cluster is too busy; let it finish its work first")]
+    Busy,
+    /// No leader is or becomes active.
+    #[error("no leader can get elected")]
+    NoLeader,
+    /// No other leader can take over.
+    #[error(transparent)]
+    NoTakeover(#[from] CannotPreempt),
+    /// The rival would not find the vote.
+    #[error("{0} and {1} need a quorum that both of them can reach")]
+    NoCommonQuorum(LeaderId, LeaderId),
+    /// Neither the replicas nor a direct proposal can bring the commands to the leaders.
+    #[error("this run needs a client, two up-to-date replicas, and room for more steps")]
+    NoProposals,
 }
 
 impl RivalCommands {
     /// Plans the steps from the current state of `start`. The cluster first finishes its work, and
     /// elects a leader if it has none.
     ///
-    /// Returns `None` if the cluster never becomes idle, if it lacks a second leader or replica or
-    /// a quorum, or if a bug keeps the rival from finding the vote.
-    pub fn plan(start: &RunTree) -> Option<Self> {
-        let mut run = start.clone();
-        run_until_idle(&mut run)?;
-        let world = run.world().clone();
-        let leader = world.current_leader().filter(|leader| leader.active)?.id;
-        let rival = pick_rival(&world, leader).ok()?;
-        let (replica, other_replica) = most_advanced_replicas(&world)?;
-        let voter = last_to_promise(&world, leader, rival)?;
+    /// # Errors
+    ///
+    /// Returns what the cluster lacks.
+    pub fn plan(start: &RunTree) -> Result<Self, NoRivalCommands> {
+        let mut idle = start.clone();
+        run_until_idle(&mut idle).ok_or(NoRivalCommands::Busy)?;
+        let world = idle.world();
+        let leader = world.current_leader().filter(|leader| leader.active);
+        let leader = leader.ok_or(NoRivalCommands::NoLeader)?.id;
+        let rival = pick_rival(world, leader)?;
+        let no_voter = NoRivalCommands::NoCommonQuorum(leader, rival);
+        let voter = last_to_promise(world, leader, rival).ok_or(no_voter)?;
 
-        let first = submit_to_one_leader(&mut run, replica, leader)?;
+        let slot = first_unused_slot(&idle);
+        let mut ways = [propose_through_replicas, propose_directly].into_iter();
+        let proposed = ways.find_map(|propose| {
+            let run = propose(idle.clone(), slot, [leader, rival])?;
+            let [first, second] = [leader, rival].map(|it| Contender::find(run.world(), it, slot));
+            Some((run, [first?, second?]))
+        });
+        let (run, contenders) = proposed.ok_or(NoRivalCommands::NoProposals)?;
+        let mut plan = Plan::immediate(run.actions().split_off(start.step_number() as usize));
+
         // The p2b stays in flight. Otherwise the rival would prefer the acceptors that have yet to vote.
-        let p2a = last_sent_messages(&run)
-            .into_iter()
-            .find(|it| it.to == voter.into())?;
-        run.apply(Action::Deliver(p2a)).ok()?;
-        let second = submit_to_one_leader(&mut run, other_replica, rival)?;
-        for action in plan_preemption(run.world(), leader).ok()? {
-            run.apply(action).ok()?;
-            if let Some(slot) = slot_of_replacement(run.last_step()?, second.command, first.command)
-            {
-                return Some(Self {
-                    slot,
-                    contenders: [first, second],
-                    actions: run.actions().split_off(start.step_number() as usize),
-                });
-            }
-        }
-        None
+        let mut world = run.world().clone();
+        let p2a = world
+            .network()
+            .find_on_link(leader, voter, |it| it.slot() == Some(slot));
+        let vote = Action::Deliver(p2a.ok_or(no_voter)?.clone());
+        world.apply(&vote).map_err(|_| no_voter)?;
+        plan.staged.push(vote);
+        let ballot = world.leader_state(leader).ballot_num;
+        let takeover = plan_preemption(&world, leader)?.into_iter();
+        plan.staged.extend(takeover.take_while(|action| {
+            let rival = world.leader_state(rival);
+            let has_won = rival.active && rival.ballot_num > ballot;
+            !has_won && world.apply(action).is_ok()
+        }));
+        Ok(Self {
+            slot,
+            contenders,
+            plan,
+        })
     }
+}
+
+impl Contender {
+    fn find(world: &World, leader: LeaderId, slot: Slot) -> Option<Self> {
+        let command = *world.leader_state(leader).proposals.get(&slot)?;
+        Some(Self { leader, command })
+    }
+}
+
+fn first_unused_slot(run: &RunTree) -> Slot {
+    let leaders = run.world().leaders().iter();
+    let proposed = leaders.filter_map(|node| node.state.proposals.keys().next_back().copied());
+    let last = proposed.chain(run.history().last_slot()).max();
+    last.map_or(run.world().context().options.first_slot, Slot::next)
+}
+
+fn propose_through_replicas(
+    mut run: RunTree,
+    slot: Slot,
+    leaders: [LeaderId; 2],
+) -> Option<RunTree> {
+    // A replica that lags would propose for an old slot.
+    let replicas = run.world().replicas().iter();
+    let current = replicas.filter(|node| node.up && node.state.slot_out == slot);
+    let replicas: [_; 2] = current.map(|node| node.state.id).next_array()?;
+    for (replica, leader) in replicas.into_iter().zip(leaders) {
+        let request = next_client_request(run.world())?;
+        run.apply(Action::Submit(request.client, request.op)).ok()?;
+        deliver_only_to(&mut run, replica.into())?;
+        deliver_only_to(&mut run, leader.into())?;
+    }
+    Some(run)
+}
+
+fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Option<RunTree> {
+    for leader in leaders {
+        let command = CommandArgument::New(run.world().next_op());
+        run.apply(Action::Propose(DirectProposal {
+            leader,
+            slot,
+            command,
+        }))
+        .ok()?;
+    }
+    Some(run)
 }
 
 fn run_until_idle(run: &mut RunTree) -> Option<()> {
@@ -93,7 +166,9 @@ fn run_until_idle(run: &mut RunTree) -> Option<()> {
 /// Returns the acceptor that will complete the phase 1 of `rival`, so that its report is on screen
 /// together with its effect.
 fn last_to_promise(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
-    let quorum = world.current_quorum(Phase::One);
+    let quorum = world
+        .context()
+        .effective_quorum(Phase::One, world.current_configuration());
     let mut reachable = quorum
         .members()
         .iter()
@@ -101,34 +176,8 @@ fn last_to_promise(world: &World, leader: LeaderId, rival: LeaderId) -> Option<A
     reachable.nth(quorum.size().checked_sub(1)?)
 }
 
-/// Returns the two running replicas that have performed the most. One that lags would propose for
-/// an old slot.
-fn most_advanced_replicas(world: &World) -> Option<(ProcessId, ProcessId)> {
-    let running = world.replicas().iter().filter(|node| node.up);
-    let sorted = running.sorted_by_key(|node| Reverse(node.state.slot_out));
-    sorted.map(|node| node.state.id.into()).next_tuple()
-}
-
-/// Submits a new command, and lets it travel to `leader` by way of `replica` alone.
-fn submit_to_one_leader(
-    run: &mut RunTree,
-    replica: ProcessId,
-    leader: LeaderId,
-) -> Option<Contender> {
-    let request = next_client_request(run.world())?;
-    run.apply(Action::Submit(request.client, request.op)).ok()?;
-    let first_drop_step = run.step_number() + 1;
-    deliver_only_to(run, replica)?;
-    let proposal = deliver_only_to(run, leader.into())?;
-    Some(Contender {
-        leader,
-        command: proposal.message.command()?,
-        first_drop_step,
-    })
-}
-
-/// Drops the copies of the last step's broadcast, except for the one that it delivers and returns.
-fn deliver_only_to(run: &mut RunTree, receiver: ProcessId) -> Option<Envelope> {
+/// Drops the copies of the last step's broadcast, except for the one that it delivers.
+fn deliver_only_to(run: &mut RunTree, receiver: ProcessId) -> Option<()> {
     let (kept, others): (Vec<_>, Vec<_>) = last_sent_messages(run)
         .into_iter()
         .partition(|envelope| envelope.to == receiver);
@@ -137,8 +186,7 @@ fn deliver_only_to(run: &mut RunTree, receiver: ProcessId) -> Option<Envelope> {
         _ = run.apply(Action::Drop(copy));
     }
     let envelope = kept.into_iter().next()?;
-    run.apply(Action::Deliver(envelope.clone())).ok()?;
-    Some(envelope)
+    run.apply(Action::Deliver(envelope)).ok()
 }
 
 fn last_sent_messages(run: &RunTree) -> Vec<Envelope> {
@@ -146,14 +194,4 @@ fn last_sent_messages(run: &RunTree) -> Vec<Envelope> {
     step.flat_map(Step::messages_put_in_flight)
         .cloned()
         .collect()
-}
-
-/// Returns the slot in which `step` makes a leader propose `reported` instead of `wanted`, if any.
-fn slot_of_replacement(step: &Step, wanted: CommandId, reported: CommandId) -> Option<Slot> {
-    step.handler_branches().find_map(|branch| {
-        let HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own }) = *branch else {
-            return None;
-        };
-        (own == Some(wanted) && accepted.command == reported).then_some(accepted.slot)
-    })
 }

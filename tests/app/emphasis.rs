@@ -190,13 +190,16 @@ fn new_leader_shows_the_report_that_loses() {
 }
 
 #[test]
-fn header_shortens_a_violation_instead_of_cutting_it_off() {
+fn header_shortens_a_verdict_instead_of_cutting_it_off() {
     let text = sandbox_after(&format!(
         "{DECIDED}; crash L0; crash L1; option bugs +amnesia; wipe A1"
     ))
     .text();
     let header = text.lines().next().unwrap();
-    assert!(header.contains("✗ invariant violated  ✗ stuck"), "{text}");
+    assert!(
+        header.ends_with("✗ violated: ballot never decreases  ✗ stuck"),
+        "{text}"
+    );
 }
 
 #[test]

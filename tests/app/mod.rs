@@ -30,4 +30,5 @@ mod space;
 mod tasks;
 mod timed_mode;
 mod timeline_bar;
+mod verdicts;
 mod what_if;

@@ -12,7 +12,7 @@ fn default_sandbox() -> Session {
 
 /// Presses `v`, and then Space until the plan ends. Returns the last screen.
 fn play_to_the_end(session: &mut Session) -> String {
-    session.press("v").shows("Coming up:");
+    session.press("v").shows("take over");
     session.press_until("space", 150, |it| it.run_tree().steps_ahead() == 0);
     session.text()
 }
@@ -22,11 +22,10 @@ fn plan_works_at_step_0_and_explains_itself() {
     let mut session = default_sandbox();
     session
         .press("f v")
-        .shows("L0 wants A in slot 1, but L1 wants B");
-    session.press("> >").shows("drops the other copies of A");
-    session.press(">").shows("drops the other copies of B");
+        .shows("L0 wants A in slot 1. L1 has heard only of B");
+    session.shows("[⟨1, A⟩]").shows("[⟨1, B⟩]");
     // Going back doesn't lose the plan.
-    session.press("left left left");
+    session.press("space space left left");
     session.press_until("space", 15, |it| it.is_active(1));
     session.shows("It must propose A, not B");
     assert_eq!(session.run_tree().steps_ahead(), 0);
@@ -70,10 +69,13 @@ fn plan_works_in_other_clusters_and_on_a_slide() {
 
 #[test]
 fn plan_says_what_it_needs() {
-    for keys in ["c R 0", "c L 1", "c A 0 c A 1"] {
+    for (keys, reason) in [
+        ("c L 1", "no other leader is up"),
+        ("c A 0 c A 1", "no leader can get elected"),
+    ] {
         let mut session = default_sandbox();
         let step = session.press(keys).step_number();
-        session.press("v").shows("two up-to-date replicas");
+        session.press("v").shows(reason);
         assert_eq!(session.step_number(), step);
     }
     default_sandbox().press("D v").shows("End the duel first");
@@ -84,6 +86,38 @@ fn plan_leaves_the_captions_of_the_default_run_alone() {
     let mut session = default_sandbox();
     session.repeat("space", 8).enter("C", "Mine");
     session.repeat("space", 6).press("home v");
-    session.repeat("space", 7).shows("Mine");
-    session.press("space").shows("drops the other copies of A");
+    assert_eq!(session.run_tree().captioned_nodes().count(), 1);
+    session.press("j").shows("Mine");
+}
+
+#[test]
+fn plan_works_on_every_slide() {
+    for page in 1..=39 {
+        let mut session = Session::lesson(&lesson("slides"));
+        session
+            .enter("j", &page.to_string())
+            .press("v")
+            .shows("take over");
+        session.press("end").shows(", not ");
+    }
+}
+
+#[test]
+fn plan_shows_what_a_bug_makes_of_it() {
+    let mut session = default_sandbox();
+    session
+        .enter(":", "option bugs +ignore_pvalues")
+        .press("v end");
+    assert!(session.shows("[⟨1, B⟩]").is_active(1));
+}
+
+#[test]
+fn planned_messages_take_their_time_in_timed_mode() {
+    for keys in ["v", "p enter"] {
+        let mut session = default_sandbox();
+        session.press("t").repeat("space", 4).press(keys);
+        let now = |it: &Session| it.run_tree().clock().unwrap().now().as_millis();
+        let start = now(&session);
+        assert!(now(session.press("end")) > start + 100, "{keys}");
+    }
 }

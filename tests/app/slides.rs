@@ -133,13 +133,14 @@ fn crashing_the_leader_on_slide_32_leads_to_a_takeover() {
     session.press("c L 0");
     session.press_until("space", 40, |session| session.is_active(1));
     session.shows("Leader L1").does_not_show("Replica R0");
-    session.press_until("space", 40, |it| it.text().contains("Replica R0"));
+    session.press_until("space", 40, |it| log_of_r0(it) == "A");
+    session.does_not_show("Replica R0");
 }
 
 /// Follows the speaker notes of slide 32.
 #[test]
 fn b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
-    for (is_p1a_dropped, log) in [(true, "log: [B]"), (false, "log: [A]")] {
+    for (is_p1a_dropped, log) in [(true, "B"), (false, "A")] {
         let mut session = slides();
         session.enter("j", "32").press("space");
         session.press("d enter d enter c L 0");
@@ -147,7 +148,7 @@ fn b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
         if is_p1a_dropped {
             session.press("d enter").shows("p1a(0.1) from L1 to A0");
         }
-        session.press_until("space", 30, |it| it.text().contains(log));
+        session.press_until("space", 30, |it| log_of_r0(it) == log);
     }
 }
 
@@ -179,7 +180,7 @@ fn what_if_keeps_the_boxes_and_their_fields() {
 fn preempting_the_leader_of_a_slide_still_gets_a_command_decided() {
     let mut session = slides();
     // With only one vote, A can lose its slot to B, which L1 wants.
-    let (only_a, either) = (&["log: [A]"][..], &["log: [A]", "log: [B]"][..]);
+    let (only_a, either) = (&["A"][..], &["A", "B"][..]);
     for (slide, logs) in [
         ("31", only_a),
         ("32", either),
@@ -187,9 +188,7 @@ fn preempting_the_leader_of_a_slide_still_gets_a_command_decided() {
         ("36", only_a),
     ] {
         session.enter("j", slide).press("p enter");
-        session.press_until("space", 60, |it| {
-            logs.iter().any(|log| it.text().contains(log))
-        });
+        session.press_until("space", 60, |it| logs.contains(&log_of_r0(it).as_str()));
         assert!(session.is_active(1), "slide {slide}");
         session.press("q");
     }
@@ -372,4 +371,9 @@ fn hidden_slides_are_skipped_and_the_others_stay_as_they_were() {
     let mut session = Session::of(opened);
     assert_eq!(session.press("j enter").frame().page, 13);
     assert_eq!(session.press("left").frame().page, 11);
+}
+
+fn log_of_r0(session: &Session) -> String {
+    let log = &session.world().replicas()[0].state.log;
+    log.iter().map(ToString::to_string).collect()
 }

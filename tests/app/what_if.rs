@@ -3,10 +3,11 @@
 use itertools::Itertools;
 use paxoscope::app::Session as AppSession;
 use paxoscope::lesson::lesson_frames;
-use paxoscope::narration::{ViewOptions, describe_action, join_with_and};
-use paxoscope::protocol::{Cluster, Message, Phase, ProcessId, Slot};
-use paxoscope::sim::{Action, Step};
+use paxoscope::narration::{ViewOptions, join_with_and};
+use paxoscope::protocol::{Cluster, Phase, ProcessId, Slot};
+use paxoscope::sim::Action;
 use paxoscope::timeline::RunTree;
+use paxoscope::wording::format_count;
 
 use super::fixtures::{TASK_PAGE, sample_page};
 use crate::common::screen::{Session, lesson};
@@ -28,10 +29,6 @@ fn set_acceptors(session: &mut Session, count: u8) -> &mut Session {
     let key = if count > current { "right" } else { "left" };
     let presses = count.abs_diff(current).into();
     session.press("o").repeat(key, presses).press("enter")
-}
-
-fn steps(run: &RunTree) -> Vec<&Step> {
-    run.steps_to_node(run.current_node_id())
 }
 
 fn chosen(run: &RunTree, view: &ViewOptions, slot: Slot) -> Vec<String> {
@@ -87,18 +84,14 @@ fn true_differences(original: &RunTree, run: &RunTree, view: &ViewOptions) -> Ve
     sentences
 }
 
-/// Returns the part of `caption` before the sentence about helpers, which must each have replied.
-fn check_helpers<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
-    let Some(start) = caption.strip_suffix(" helped to complete earlier quorums.") else {
+/// Returns the part of `caption` before the sentence about the messages of command A.
+fn check_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
+    let Some((rest, counts)) = caption.split_once(" A has taken ") else {
         return caption;
     };
-    let (rest, names) = start.split_at(start.rfind(". ").unwrap() + 1);
-    for name in names.split([' ', ',']).filter(|it| it.starts_with('A')) {
-        let helper: ProcessId = name.parse().unwrap();
-        assert!(!original.world().cluster().contains(helper), "{caption}");
-        let is_counted = |action: &Action| matches!(action, Action::Deliver(it) if it.from == helper && !it.message.is_rejection());
-        assert!(run.actions().iter().any(is_counted), "{caption}");
-    }
+    // A request, a proposal, a decision and a response, and a round trip per acceptor.
+    let [old, new] = [original, run].map(|it| 4 + 2 * it.world().cluster().acceptors);
+    assert_eq!(counts, format!("{new} messages instead of {old}."));
     rest
 }
 
@@ -177,22 +170,19 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
     let count = usize::from(run.world().cluster().acceptors);
     let caption = run.caption().unwrap();
     let quorum = format!(
-        "With {}, a quorum is {}.",
+        "With {}, a quorum is {}, so the cluster tolerates {}.",
         plural(count, "acceptor"),
-        count / 2 + 1
+        count / 2 + 1,
+        format_count((count - 1) / 2, "crash", "crashes")
     );
-    let claim = check_helpers(caption, original, run);
-    let claim = check_left_out(claim, original, run).strip_prefix(&quorum);
+    let claim = check_left_out(caption, original, run);
+    let claim = check_cost(claim, original, run).strip_prefix(&quorum);
     let claim = claim.unwrap_or_else(|| panic!("{caption}")).trim_start();
     let shortfalls = true_shortfalls(original, run);
 
     if let Some(reason) = claim.strip_prefix(STOPS_EARLY) {
-        let refusals = steps(original).into_iter().map(|step| {
-            let action = describe_action(view, &step.before.world, &step.action);
-            format!(", because this step doesn't carry over: {action}")
-        });
-        let shortfalls = shortfalls.iter().map(|it| format!(": {it}"));
-        assert!(refusals.chain(shortfalls).contains(reason), "{caption}");
+        let mut shortfalls = shortfalls.iter().map(|it| format!(": {it}"));
+        assert!(shortfalls.contains(reason), "{caption}");
         return false;
     }
     assert_moment_is_reached(original, run);
@@ -237,30 +227,36 @@ fn every_untimed_slide_reaches_its_moment_with_one_to_seven_acceptors_or_says_wh
 fn last_quorum_falls_short_and_space_completes_it() {
     let mut session = slide(28, 1);
     let page = session.text();
-    set_acceptors(&mut session, 4).shows("L0 has 2 promises, but now needs 3.");
+    set_acceptors(&mut session, 4).has_caption("L0 has 2 promises, but now needs 3.");
     session.shows("Acceptor A3").shows("[q] back to slide");
     assert!(!session.is_active(0));
     session.press_until("space", 6, |it| it.is_active(0));
     assert_eq!(session.press("q").text(), page);
 }
 
-/// Returns the ballots of the p2a messages that are on their way to `acceptor`.
-fn p2a_ballots_for(session: &Session, acceptor: &str) -> Vec<String> {
-    let messages = session.world().network().all_copies();
-    let messages = messages.filter(|it| it.to.to_string() == acceptor);
-    let ballots = messages.filter_map(|it| match it.message {
-        Message::P2a { pvalue } => Some(pvalue.ballot.to_string()),
-        _ => None,
-    });
-    ballots.sorted().dedup().collect()
-}
-
 #[test]
-fn new_acceptors_keep_only_the_requests_that_they_may_still_accept() {
-    let mut session = slide(23, 4);
-    set_acceptors(&mut session, 5);
-    assert_eq!(p2a_ballots_for(&session, "A3"), ["1.0"]);
-    assert_eq!(p2a_ballots_for(&session, "A4"), ["0.1", "1.0"]);
+fn five_acceptors_reach_the_same_moment_on_every_slide_with_no_old_messages() {
+    let frames = lesson_frames(&lesson("slides")).unwrap();
+    let mut session = slide(1, 1);
+    for (index, frame) in frames.iter().enumerate() {
+        if frame.timed_part.is_some() {
+            continue;
+        }
+        println!("slide {}", frame.page);
+        session.app.seek(index);
+        let run = set_acceptors(&mut session, 5).run_tree();
+        assert_eq!(run.last_action(), frame.run.last_action());
+        assert_eq!(true_differences(&frame.run, run, &frame.view), [""; 0]);
+        let original = frame.run.world().network();
+        for (envelope, copies) in run.world().network().messages_with_copy_counts() {
+            let mut old = original.messages_with_copy_counts();
+            assert!(
+                old.any(|(it, count)| it.message == envelope.message && count == copies),
+                "{envelope:?}"
+            );
+        }
+        session.press("q");
+    }
 }
 
 #[test]
@@ -291,7 +287,7 @@ fn faulty_new_acceptor_keeps_the_request_of_a_lower_ballot() {
     session.apply("option bugs +adopt_lower; elect L0; phase1 L0 A0 A1; drop L0>A2");
     session.apply("elect L1; phase1 L1 A0 A1 A2; resend L0 A2; deliver L0>A2");
     let acceptors = set_acceptors(&mut session, 5).world().acceptors();
-    assert_eq!(acceptors[4].state.ballot_num, acceptors[2].state.ballot_num);
+    assert_eq!(acceptors[3].state.ballot_num, acceptors[2].state.ballot_num);
 }
 
 #[test]
@@ -319,17 +315,17 @@ fn five_acceptors_do_not_cure_a_lost_disk() {
     session.press_until("page-down", 9, |it| {
         it.run_tree().state().violates_agreement()
     });
-    set_acceptors(&mut session, 5).shows("So far, only A is chosen");
-    session.press_until("space", 20, |it| it.run_tree().state().violates_agreement());
+    set_acceptors(&mut session, 5).shows("A and B chosen");
 }
 
 #[test]
-fn space_completes_the_last_quorum_without_the_acceptors_of_the_rival() {
-    let mut session = slide(38, 3);
-    set_acceptors(&mut session, 5).shows("L1 has 2 promises, but now needs 3.");
-    session.press("space space");
-    assert!(session.is_active(1));
-    session.shows("proposals: [⟨1, B⟩]");
+fn five_acceptors_survive_the_two_crashes_that_stop_three() {
+    let mut session = slide(31, 1);
+    session.press("c A 0 c A 1").shows("stuck");
+    set_acceptors(&mut session, 5)
+        .shows("✓ can decide")
+        .shows("tolerates 2 crashes");
+    session.press_until("space", 6, |it| it.text().contains("A is chosen"));
 }
 
 #[test]
@@ -347,14 +343,14 @@ fn smaller_quorum_gets_a_command_chosen_earlier() {
     session.press("o down down left").shows("need not overlap");
     session.press("up right").shows("They always overlap");
     session.press("enter");
-    session.shows("With 3 acceptors, phase 1 needs 3 and phase 2 needs 1.");
+    session.shows("With 3 acceptors, phase 1 needs 3 and phase 2 needs 1,");
     session.shows("stops early:").shows("L0 has 2 promises");
 
     let mut session = Session::sandbox(Cluster::default());
     session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0");
     session.press("o down right down left enter");
     assert_eq!(session.world().current_quorum(Phase::Two).size(), 1);
-    session.shows("Now A is chosen");
+    session.has_caption("Now A is chosen");
     assert!(session.saved().contains("phase2_quorum: 1"));
 }
 
@@ -367,14 +363,62 @@ fn quorum_that_is_larger_than_the_cluster_becomes_a_majority() {
 }
 
 #[test]
-fn replay_stops_at_a_partition_and_names_it() {
+fn added_acceptors_are_on_the_sides_of_their_twins() {
     let mut session = Session::sandbox(Cluster::default());
-    session.apply("elect L0; partition L0 A0 | L1 A1 A2; elect L1");
-    let original = session.run_tree().clone();
-    set_acceptors(&mut session, 5).shows("doesn't carry over");
-    assert_eq!(session.step_number(), 1);
-    let view = ViewOptions::default();
-    assert!(!check_caption(&original, session.run_tree(), &view));
+    session.apply("elect L0; partition L0 A0 | L1 A1 A2; elect L1; phase1 L1 A1 A2");
+    set_acceptors(&mut session, 5).shows("L0 A0 A4 | L1 A1 A2 A3");
+    assert!(session.is_active(1));
+}
+
+#[test]
+fn steps_ahead_carry_over_and_the_original_is_saved() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.enter(":", "reach A0 0.0 A, A1 0.1 B, A2 1.0 A");
+    let mut original = session.run_tree().clone();
+    original.jump_to_end();
+    set_acceptors(&mut session, 5).press("end");
+    assert_eq!(
+        session.world().acceptors()[..3],
+        *original.world().acceptors()
+    );
+    assert_eq!(session.app.library.saved_runs.len(), 2);
+
+    let mut session = Session::sandbox(Cluster::default());
+    set_acceptors(session.press("v"), 5).press("end");
+    assert!(session.does_not_show("[⟨1, B⟩]").is_active(1));
+}
+
+#[test]
+fn added_replica_has_kept_up() {
+    let mut session = Session::sandbox(Cluster::default());
+    session
+        .repeat("space", 62)
+        .press("o down down down down right enter");
+    let replicas = session.world().replicas();
+    assert!(replicas[2].state.log.len() > 1);
+    assert_eq!(replicas[2].state.log, replicas[0].state.log);
+}
+
+#[test]
+fn cost_of_a_command_is_counted_again() {
+    set_acceptors(&mut slide(39, 2), 5).has_caption("14 messages instead of 10");
+}
+
+#[test]
+fn question_without_an_answer_changes_nothing() {
+    let colocate = "o down down down down down down right enter";
+    for (actions, keys, reason) in [
+        (
+            "reconfigure A0 A1",
+            "o right right enter",
+            "names its acceptors",
+        ),
+        ("elect L0; crash A0", colocate, "step 2 can't happen"),
+    ] {
+        let mut session = Session::sandbox(Cluster::default());
+        let before = session.apply(actions).world().clone();
+        assert_eq!(*session.press(keys).shows(reason).world(), before);
+    }
 }
 
 #[test]
@@ -424,7 +468,7 @@ fn caption_speaks_only_of_what_has_changed_and_happened() {
         ),
         (
             "o right down right enter",
-            "With 4 acceptors, phase 1 needs 4 and phase 2 needs 3. The replay stops early: L0 \
+            "With 4 acceptors, phase 1 needs 4 and phase 2 needs 3, so the cluster tolerates 0 crashes. The replay stops early: L0 \
              has 3 promises, but now needs 4.",
         ),
     ] {
@@ -440,7 +484,7 @@ fn standby_that_becomes_a_member_helps_like_a_new_acceptor() {
     };
     assert_eq!(
         caption_after(cluster, "o right enter"),
-        "With 4 acceptors, a quorum is 3. A3 helped to complete earlier quorums."
+        "With 4 acceptors, a quorum is 3, so the cluster tolerates 1 crash."
     );
 }
 
@@ -448,5 +492,5 @@ fn standby_that_becomes_a_member_helps_like_a_new_acceptor() {
 fn second_question_gets_its_answer_too() {
     let mut session = slide(28, 1);
     set_acceptors(&mut session, 4);
-    set_acceptors(&mut session, 6).shows("L0 has 2 promises, but now needs 4.");
+    set_acceptors(&mut session, 6).has_caption("L0 has 3 promises, but now needs 4.");
 }

@@ -1,5 +1,6 @@
 //! What an automatic save holds besides the run, so that free play resumes as it was left.
 
+use super::origin::Origin;
 use super::{FreePlay, Revision};
 use crate::app::library::ContentLibrary;
 use crate::lesson::{LessonFrame, frames_for_page};
@@ -21,7 +22,8 @@ impl FreePlay {
             steps: self.run.step_count(),
             undone_step: self.undone_step(),
             experiment: self
-                .experiment_start
+                .origin
+                .start()
                 .map(|start| self.saved_experiment(start)),
             ..Autosave::default()
         }
@@ -40,10 +42,12 @@ impl FreePlay {
             start,
             shows: self.view.visible.iter().map(ToString::to_string).collect(),
             hides: hidden.map(|kind| kind.name().to_owned()).collect(),
-            origin: self.origin.as_ref().map(|frame| SavedFrame {
+            origin: self.origin.frame().map(|frame| SavedFrame {
                 lesson: frame.lesson.id.clone(),
                 page: frame.page_spec().title.to_string(),
                 step: frame.shown_run().step_number(),
+                first_step: Some(frame.first_step),
+                has_left_picture: self.origin.picture().is_none(),
             }),
         }
     }
@@ -56,22 +60,32 @@ impl FreePlay {
         let undone = saved.undone_step;
         self.scheduler.undone_group = undone.and_then(|step| self.run.node_at_step(step));
         if let Some(experiment) = &saved.experiment {
-            self.experiment_start = Some(experiment.start.min(self.run.branch_length()));
+            let start = experiment.start.min(self.run.branch_length());
             self.view.visible = experiment.shows.iter().flat_map(|it| it.parse()).collect();
             self.view.hidden_messages = experiment.hides.iter().flat_map(|it| it.parse()).collect();
             let origin = experiment.origin.as_ref();
-            self.origin = origin.and_then(|frame| find_frame(frame, library));
+            let page = origin.and_then(|frame| find_page(frame, start, library));
+            self.origin = page.unwrap_or(Origin::Answer { start });
         }
         self.plan_next_step();
     }
 }
 
-/// Returns the frame that `saved` identifies, or the last one of its page if that has changed.
-fn find_frame(saved: &SavedFrame, library: &ContentLibrary) -> Option<LessonFrame> {
+/// Finds the frame that `saved` identifies, or the last one of its page if that has changed.
+fn find_page(saved: &SavedFrame, start: u32, library: &ContentLibrary) -> Option<Origin> {
     let lesson = library.find_lesson(&saved.lesson)?;
     let mut pages = lesson.pages.iter();
     let index = pages.position(|page| page.title.as_str() == saved.page)?;
     let frames = frames_for_page(lesson, index + 1).ok()?;
     let is_saved = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
-    frames.iter().find(is_saved).or(frames.last()).cloned()
+    let mut frame = Box::new(frames.iter().find(is_saved).or(frames.last())?.clone());
+    frame.first_step = saved
+        .first_step
+        .unwrap_or(frame.first_step)
+        .clamp(1, start + 1);
+    Some(Origin::Page {
+        start,
+        frame,
+        keeps_picture: !saved.has_left_picture,
+    })
 }

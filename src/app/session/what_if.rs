@@ -3,8 +3,8 @@
 use super::FreePlay;
 use crate::app::InputError;
 use crate::app::option_values::OptionsMenuValues;
-use crate::narration::{ViewOptions, describe_action, join_with_and};
-use crate::protocol::{Configuration, Phase, ProcessId, Quorum};
+use crate::narration::{HideableConcept, ViewOptions, describe_action, join_with_and};
+use crate::protocol::{CommandId, Configuration, Phase, ProcessId, Quorum};
 use crate::sim::{Setup, World};
 use crate::timeline::{Replay, RunTree, Shortfall};
 use crate::wording::format_count;
@@ -24,29 +24,41 @@ impl FreePlay {
         setup.cluster = values.cluster;
         setup.options.phase1_quorum = values.protocol.phase1_quorum;
         setup.options.phase2_quorum = values.protocol.phase2_quorum;
-        let replay = Replay::new(&self.run, setup)?;
-        let caption = describe_difference(&self.view, &self.run, &replay);
-        let mut play = self.continue_in(replay);
+        let is_resized = setup.cluster.acceptors != self.run.setup().cluster.acceptors;
+        if is_resized && self.run.world().context().has_reconfiguration() {
+            return Err(InputError::AcceptorsAreNamed);
+        }
+        let replay = Replay::new(&self.run, &setup)?;
+        self.check_answer(&replay)?;
+        let mut play = self.continue_in(&replay);
+        let caption = describe_difference(&play.view, &self.run, &replay);
+        play.install(&replay.plan)?;
         play.apply_options(values)?;
-        if self.run.step_number() > 0 {
+        if self.run.branch_length() > 0 {
             play.set_caption(&caption);
         }
-        if self.is_experiment() {
-            play.start_experiment_here();
-        }
+        play.start_experiment_here();
         Ok(play)
     }
 
-    /// Returns free play at the end of `replay`, in this picture with the new processes added.
-    fn continue_in(&self, replay: Replay) -> Self {
-        let mut origin = self.origin.clone();
-        if let Some(frame) = &mut origin {
-            let earlier = replay.steps_before.get(frame.first_step as usize - 1);
-            frame.first_step = earlier.copied().unwrap_or(replay.run.step_number()) + 1;
+    /// Checks that `replay` gets to the current step, or else stops for lack of a quorum, which is an answer too.
+    fn check_answer(&self, replay: &Replay) -> Result<(), InputError> {
+        let number = replay.steps_before.len() as u32 + 1;
+        match self.run.step_at(number) {
+            Some(step) if number <= self.run.step_number() && replay.shortfall.is_none() => {
+                let action = describe_action(&self.view, &step.before.world, &step.action);
+                Err(InputError::StepDoesNotCarryOver { number, action })
+            }
+            Some(_) | None => Ok(()),
         }
+    }
+
+    /// Returns free play at the end of `replay`, in this picture with the new processes added.
+    fn continue_in(&self, replay: &Replay) -> Self {
+        let mut origin = self.origin.clone();
+        origin.carry_over_to(replay);
         let (old, new) = (self.run.setup().cluster, replay.run.setup().cluster);
-        let view = self.view.clone();
-        let mut play = Self::new(&self.title, replay.run, view, self.experiment_start, origin);
+        let mut play = Self::new(&self.title, replay.run.clone(), self.view.clone(), origin);
         for process in new.processes() {
             // The caption counts all acceptors, even if the page shows only one.
             if matches!(process, ProcessId::Acceptor(_)) || !old.contains(process) {
@@ -62,29 +74,19 @@ fn describe_difference(view: &ViewOptions, original: &RunTree, replay: &Replay) 
     let shortfall = replay
         .shortfall
         .map(|it| describe_shortfall(it, original.world()));
-    let steps_taken = replay.steps_before.len() as u32;
-    let refused = original.step_at(steps_taken + 1);
-    let refused = refused.filter(|_| steps_taken < original.step_number());
-    match (refused, shortfall) {
-        (None, shortfall) => {
-            sentences.extend(shortfall);
-            sentences.extend(describe_other_choice(view, original, &replay.run));
+    if replay.reaches_step(original.step_number()) {
+        sentences.extend(shortfall);
+        sentences.extend(describe_other_choice(view, original, &replay.run));
+        sentences.extend(describe_other_cost(view, original, &replay.run));
+        if !replay.reaches_step(original.branch_length()) {
+            sentences.push("Not all of the steps ahead carry over.".to_owned());
         }
-        (Some(_), Some(shortfall)) => {
-            sentences.push(format!("The replay stops early: {shortfall}"));
-        }
-        (Some(step), None) => sentences.push(format!(
-            "The replay stops early, because this step doesn't carry over: {}",
-            describe_action(view, &step.before.world, &step.action)
-        )),
+    } else {
+        sentences.extend(shortfall.map(|it| format!("The replay stops early: {it}")));
     }
     if !replay.left_out.is_empty() {
         let names = join_with_and(&replay.left_out);
         sentences.push(format!("The steps of {names} are left out."));
-    }
-    if !replay.helpers.is_empty() {
-        let names = join_with_and(replay.helpers.keys());
-        sentences.push(format!("{names} helped to complete earlier quorums."));
     }
     if sentences.is_empty() {
         return "These are the same steps in the new cluster.".to_owned();
@@ -103,11 +105,49 @@ fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String
     }
     let acceptors = format_count(new[0].members().count(), "acceptor", "acceptors");
     let [phase1, phase2] = new.map(Quorum::size);
-    Some(if phase1 == phase2 {
-        format!("With {acceptors}, a quorum is {phase1}.")
+    let crashes = format_count(new[0].spare().min(new[1].spare()), "crash", "crashes");
+    let sizes = if phase1 == phase2 {
+        format!("a quorum is {phase1}")
     } else {
-        format!("With {acceptors}, phase 1 needs {phase1} and phase 2 needs {phase2}.")
-    })
+        format!("phase 1 needs {phase1} and phase 2 needs {phase2}")
+    };
+    if !replayed.world().context().quorums_intersect() {
+        return Some(format!("With {acceptors}, {sizes}. They need not overlap."));
+    }
+    Some(format!(
+        "With {acceptors}, {sizes}, so the cluster tolerates {crashes}."
+    ))
+}
+
+/// Compares the messages of the newest command that has had its response in both runs.
+fn describe_other_cost(
+    view: &ViewOptions,
+    original: &RunTree,
+    replayed: &RunTree,
+) -> Option<String> {
+    if !view.shows_concept(HideableConcept::Clients) {
+        return None;
+    }
+    let costs = original.costs().commands;
+    let (&command, _) = costs
+        .iter()
+        .rfind(|(_, cost)| cost.message_delays.is_some())?;
+    let [before, now] = [original, replayed].map(|run| count_messages(view, run, command));
+    let (name, before, now) = (view.command_name(command), before?, now?);
+    (now != before).then(|| format!("{name} has taken {now} messages instead of {before}."))
+}
+
+/// Returns the cost of `command`, once it has had its response. The hidden rival that an experiment gives a
+/// lone leader is left out, as it is on the page.
+fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Option<u64> {
+    let cost = run.costs().commands.remove(&command)?;
+    let is_hidden_rival = |to| matches!(to, ProcessId::Leader(id) if !view.shows_process(to) && run.world().leader_state(id).is_idle());
+    let sent = run
+        .past_steps_newest_first()
+        .flat_map(|(_, step)| step.sent_messages());
+    let unseen = sent.filter(|it| it.message.command() == Some(command) && is_hidden_rival(it.to));
+    cost.message_delays
+        .and(cost.messages.checked_sub(unseen.count() as u64))
 }
 
 fn describe_shortfall(Shortfall { round_trip, quorum }: Shortfall, original: &World) -> String {

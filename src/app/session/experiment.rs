@@ -1,0 +1,143 @@
+//! Experiments: how they begin, and how much of a page's picture they keep.
+
+use super::FreePlay;
+use super::origin::Origin;
+use crate::app::InputError;
+use crate::lesson::LessonFrame;
+use crate::narration::{HideableConcept, ViewItem, ViewOptions};
+use crate::protocol::{LeaderStart, MessageKind, ProcessId};
+use crate::sim::{Action, ActionClass};
+use crate::timeline::{BugFreeReplayPlan, Plan, Replay, RunTree};
+
+impl FreePlay {
+    /// Creates an experiment that starts at the current step of `run`.
+    pub(in crate::app) fn answer(title: &str, run: RunTree, view: ViewOptions) -> Self {
+        let start = run.step_number();
+        Self::new(title, run, view, Origin::Answer { start })
+    }
+
+    /// Creates an experiment on `frame`, which shows `run`.
+    ///
+    /// It keeps the page's picture, unless that is the sandbox's already. A lone leader gets a
+    /// rival, to take over after a crash or preemption.
+    pub(in crate::app) fn experiment_on_page(frame: &LessonFrame, run: &RunTree) -> Self {
+        use HideableConcept::{Chosen, Details, Rules, Status};
+        let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
+        let mut view = frame.view.clone();
+        // Showing more would give a task away.
+        let is_task = frame.task().is_some();
+        if !is_task && frame.timed_part.is_none() {
+            view.visible
+                .extend([Chosen, Rules, Status].map(ViewItem::Concept));
+            view.hidden_messages.clear();
+        }
+        let mut origin = Origin::Page {
+            start: run.step_number(),
+            frame: Box::new(frame.clone()),
+            keeps_picture: !is_task && !frame.view.shows_concept(Details),
+        };
+        let Some(replay) = replay_with_second_leader(run) else {
+            return Self::new(&title, run.clone(), view, origin);
+        };
+        origin.carry_over_to(&replay);
+        Self::new(&title, replay.run, view, origin)
+    }
+
+    /// Creates an experiment that has the first faulty step of `run` ahead, in correct Paxos.
+    pub(in crate::app) fn replay_without_bug(
+        run: &RunTree,
+        view: &ViewOptions,
+    ) -> Result<Self, InputError> {
+        let replay = BugFreeReplayPlan::new(run).ok_or(InputError::NoFaultyStep)?;
+        let mut plan = Plan::staged(replay.actions);
+        plan.conclude(&format!(
+            "The rule that prevents this failure: {}.",
+            replay.restored_rule
+        ));
+        let mut view = view.clone();
+        view.reveal_everything();
+        let mut play = Self::answer("Replay without the bug", replay.run, view);
+        play.install(&plan)?;
+        Ok(play)
+    }
+
+    pub(in crate::app) fn start_experiment_here(&mut self) {
+        self.origin.start_at(self.run.step_number());
+    }
+
+    pub(super) const fn is_experiment(&self) -> bool {
+        self.origin.start().is_some()
+    }
+
+    pub(super) fn is_at_experiment_start(&self) -> bool {
+        self.origin
+            .start()
+            .is_some_and(|start| self.run.step_number() <= start)
+    }
+
+    /// Shows who takes part in `action`. A page's picture changes only for a process that changes
+    /// the outcome, and a plot needs no more boxes.
+    pub(super) fn reveal_participants(&mut self, action: &Action) {
+        use MessageKind::{P1a, P2a};
+        match (self.origin.picture(), action) {
+            (None, _) => self.view.reveal_participants(action),
+            (Some(frame), _) if frame.timed_part.is_some() => {}
+            // Promises and votes make the outcome. Other messages only carry it somewhere.
+            (Some(_), Action::Deliver(request)) if matches!(request.message.kind(), P1a | P2a) => {
+                self.view.reveal_like_peers(request.from);
+                self.view.reveal_like_peers(request.to);
+            }
+            (Some(_), _) => match action.class() {
+                ActionClass::Initiative(_)
+                | ActionClass::Ping(_)
+                | ActionClass::Crash(_)
+                | ActionClass::Restart(_) => {
+                    for process in action.involved_processes() {
+                        self.reveal_process(process);
+                    }
+                }
+                ActionClass::Retransmission(_)
+                | ActionClass::Delivery(_)
+                | ActionClass::Loss(_)
+                | ActionClass::Duplication(_)
+                | ActionClass::LinkCut
+                | ActionClass::Slowdown(_)
+                | ActionClass::NetworkRepair
+                | ActionClass::Bookkeeping => {}
+            },
+        }
+    }
+
+    /// Shows `process` like its peers. A page's picture has no row for a role that it omits.
+    pub(super) fn reveal_process(&mut self, process: ProcessId) {
+        self.view.reveal_like_peers(process);
+        if !matches!(process, ProcessId::Client(_)) && !self.view.shows_process(process) {
+            self.leave_page_picture();
+        }
+    }
+
+    /// Switches from the picture of a lesson's page, if it has one, to that of the sandbox.
+    pub(super) fn leave_page_picture(&mut self) {
+        if let Origin::Page { keeps_picture, .. } = &mut self.origin
+            && *keeps_picture
+        {
+            *keeps_picture = false;
+            self.view.reveal_everything();
+        }
+    }
+}
+
+/// Replays `run` with a passive second leader. Returns `None` if it already has one, or if adding
+/// one would change the scenario.
+fn replay_with_second_leader(run: &RunTree) -> Option<Replay> {
+    let mut setup = run.setup().clone();
+    let has_lone_leader = setup.cluster.leaders == 1 && !setup.cluster.is_colocated;
+    // A clock makes every leader run for office.
+    let would_be_passive = setup.options.start == LeaderStart::Idle && run.clock().is_none();
+    if !has_lone_leader || !would_be_passive {
+        return None;
+    }
+    setup.cluster.leaders += 1;
+    let replay = Replay::new(run, &setup).ok()?;
+    replay.reaches_step(run.step_number()).then_some(replay)
+}

@@ -1,0 +1,145 @@
+//! The screen says what came of a fault, and an experiment stays on its question.
+
+use paxoscope::sim::ActionKind;
+
+use super::fixtures::{sandbox, sandbox_after};
+use crate::common::binary;
+use crate::common::screen::{Session, lesson};
+
+fn slide(number: &str) -> Session {
+    let mut session = Session::lesson(&lesson("slides"));
+    session.enter("j", number);
+    session
+}
+
+#[test]
+fn stuck_cluster_names_its_cause_and_every_single_repair() {
+    for (faults, cause, repair) in [
+        (
+            "crash A0; crash A1",
+            "1 of 3 acceptors is up",
+            "restart A0 or A1.",
+        ),
+        ("crash L0; crash L1", "no leader is up", "restart L0 or L1."),
+        (
+            "crash R0; crash R1",
+            "L0 reaches no replica",
+            "restart R0 or R1.",
+        ),
+        (
+            "crash A0; partition A1",
+            "no leader reaches a quorum",
+            "restart A0 or heal the network.",
+        ),
+        (
+            "partition A0 A1 > L0",
+            "L0 reaches no quorum",
+            "heal the network or elect L1.",
+        ),
+        (
+            "crash A0; crash A1; crash A2",
+            "no acceptors are up",
+            "restart A0 and A1.",
+        ),
+    ] {
+        let mut session = sandbox_after(&format!("elect L0; deliver all; {faults}"));
+        session.shows(&format!("✓ safe  ✗ stuck: {cause}"));
+        let step = session.step_number();
+        let notice = session.press("space").app.notice.clone().unwrap();
+        assert!(notice.ends_with(repair), "{notice}");
+        assert_eq!(session.step_number(), step);
+    }
+}
+
+#[test]
+fn clicker_drains_a_stuck_experiment_and_pauses_before_it_leaves() {
+    let mut session = slide("31");
+    session.press_until("page-down", 3, |it| it.text().contains("p2a(⟨0.0"));
+    let start = session.press("c A 0 c A 1").step_number() as usize;
+    session.press_until("page-down", 5, |it| it.text().contains("To go on"));
+    session.shows("[r] restart").does_not_show("Replica");
+    let actions = session.run_tree().actions();
+    assert!(
+        actions[start..]
+            .iter()
+            .all(|it| it.kind() == ActionKind::Deliver)
+    );
+    session.press("page-down").shows("To go on");
+    assert!(!session.press("page-down").is_in_experiment());
+}
+
+#[test]
+fn duel_is_named_for_as_long_as_it_lasts() {
+    let mut session = sandbox();
+    session.press("D").shows("compete");
+    session.press_until("space", 60, |it| {
+        it.text().contains("! duel: 3 elections, nothing chosen")
+    });
+    for _ in 0..50 {
+        session.press("space").shows("! duel");
+    }
+    session.press("D").shows("✓ can decide");
+}
+
+#[test]
+fn experiment_on_an_open_task_has_no_verdict_on_progress() {
+    let mut session = Session::lesson(&lesson("dueling-leaders"));
+    assert!(session.enter("j", "2").is_in_task());
+    session
+        .does_not_show("can decide")
+        .press("c A 0 c A 1")
+        .does_not_show("stuck");
+    session
+        .press("q q")
+        .click_on("Saved runs")
+        .press("enter")
+        .does_not_show("stuck");
+    assert!(session.is_in_experiment());
+}
+
+#[test]
+fn line_mode_announces_a_verdict_when_it_changes() {
+    let directory = tempfile::tempdir().unwrap();
+    let input = b"crash A0\ncrash A1\nspace\nrestart A0\n";
+    let output = binary::with_stdin(directory.path(), &["--plain", "sandbox"], input).out;
+    let verdicts = output
+        .lines()
+        .filter_map(|it| it.strip_prefix("Safety: safe. Progress: "));
+    assert_eq!(
+        Vec::from_iter(verdicts),
+        [
+            "can decide.",
+            "stuck: 1 of 3 acceptors is up.",
+            "can decide."
+        ]
+    );
+}
+
+#[test]
+fn lost_vote_does_not_change_the_picture_of_its_slide() {
+    let mut session = slide("36");
+    session.press("d enter").shows("drops p2b");
+    while session.is_in_experiment() {
+        session.does_not_show("Replica").does_not_show("Leader L1");
+        session
+            .shows("accepted by")
+            .shows("Last:")
+            .press("page-down");
+    }
+}
+
+#[test]
+fn preemption_says_why_it_submits_a_command() {
+    let mut session = sandbox();
+    session.press("> > > > > p enter").repeat("space", 5);
+    session.shows("submits").shows("needs a command");
+}
+
+#[test]
+fn missed_p1a_is_repeated_with_garbage_collection() {
+    let mut session =
+        sandbox_after("option garbage_collection true; crash A1; elect L0; restart A1");
+    session.press_until(">", 10, |it| {
+        it.world().acceptors()[1].state.ballot_num.is_some()
+    });
+}
