@@ -477,7 +477,7 @@ fn invalid_question_gets_an_error_with_an_example() {
 /// after the proposals and requests with which its scenario opens.
 fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
     for &(name, max_steps) in sample(bugs) {
-        let text = std::fs::read_to_string(format!("tests/scenarios/bugs/{name}.ron")).unwrap();
+        let text = std::fs::read_to_string(format!("assets/counterexamples/{name}.ron")).unwrap();
         let mut run = run_from_scenario(&Scenario::parse(name, &text).unwrap()).unwrap();
         run.jump_to_step(0);
         while let Some(Action::Propose(_) | Action::Submit(..)) = run.next_action() {

@@ -78,7 +78,7 @@ fn exported_counterexample_exits_1_unless_it_stops_before_the_bug() {
     let directory = tempdir().unwrap();
     let scenario = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/tests/scenarios/bugs/pmax_lowest.ron"
+        "/assets/counterexamples/pmax_lowest.ron"
     );
     let check = |extra: &[&str]| {
         let export = paxoscope(
@@ -110,7 +110,7 @@ fn handout_prints_the_format_page() {
 fn run_with_a_reconfiguration_is_not_exported() {
     let scenario = concat!(
         env!("CARGO_MANIFEST_DIR"),
-        "/tests/scenarios/bugs/reconfigure_at_once.ron"
+        "/assets/counterexamples/reconfigure_at_once.ron"
     );
     let output = paxoscope(
         tempdir().unwrap().path(),

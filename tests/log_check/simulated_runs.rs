@@ -70,7 +70,7 @@ fn safety_bugs() -> Vec<Bug> {
 }
 
 fn counterexample_log(bug: Bug) -> String {
-    let path = format!("tests/scenarios/bugs/{bug}.ron");
+    let path = format!("assets/counterexamples/{bug}.ron");
     let scenario = Scenario::parse(&path, &std::fs::read_to_string(&path).unwrap()).unwrap();
     let mut run = run_from_scenario(&scenario).unwrap();
     run.jump_to_end();

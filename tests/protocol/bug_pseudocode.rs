@@ -5,7 +5,7 @@ use paxoscope::narration::pseudocode::executed_lines;
 use paxoscope::protocol::Bug;
 use paxoscope::sim::Step;
 
-use super::run::load_scenario;
+use super::run::load_counterexample;
 use crate::common::playback::Playback;
 
 /// Returns a part of the line that `bug` breaks, and the values next to it. An acceptor loses its
@@ -66,7 +66,7 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
 }
 
 fn first_faulty_step(bug: Bug) -> Step {
-    let scenario = load_scenario(&format!("bugs/{bug}"));
+    let scenario = load_counterexample(bug);
     let mut steps = Playback::new(&scenario).unwrap().map(Result::unwrap);
     let step = steps.find(|step| step.after.monitor.has_deviated());
     step.unwrap_or_else(|| panic!("{bug} has no effect"))

@@ -22,7 +22,7 @@ use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
 use paxoscope::timeline::{RunTree, TimedRun, run_from_scenario, suggested_action};
 use strum::VariantArray;
 
-use super::run::{Run, load_scenario};
+use super::run::{Run, load_counterexample};
 use crate::common::random_run::{Schedule, pending_command};
 use crate::rounds;
 
@@ -233,7 +233,7 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
 
 #[test]
 fn reconfiguring_immediately_violates_agreement() {
-    let run = Run::from_scenario(&load_scenario("bugs/reconfigure_at_once"));
+    let run = Run::from_scenario(&load_counterexample(Bug::ReconfigureAtOnce));
     assert_eq!(
         run.state.history().chosen_commands_in_slot(Slot(2)).count(),
         2

@@ -2,14 +2,22 @@
 
 use std::collections::BTreeSet;
 
+use paxoscope::protocol::Bug;
 use paxoscope::sim::{Action, Invariant, State};
 use paxoscope::syntax::{Scenario, parse_action};
 
 /// Loads `tests/scenarios/{name}.ron`.
 pub(super) fn load_scenario(name: &str) -> Scenario {
-    let path = format!("tests/scenarios/{name}.ron");
-    let text = std::fs::read_to_string(&path).unwrap();
-    Scenario::parse(&path, &text).unwrap_or_else(|error| panic!("{error}"))
+    load(&format!("tests/scenarios/{name}.ron"))
+}
+
+pub(super) fn load_counterexample(bug: Bug) -> Scenario {
+    load(&format!("assets/counterexamples/{bug}.ron"))
+}
+
+fn load(path: &str) -> Scenario {
+    let text = std::fs::read_to_string(path).unwrap();
+    Scenario::parse(path, &text).unwrap_or_else(|error| panic!("{error}"))
 }
 
 pub(super) struct Run {

@@ -1,8 +1,9 @@
 //! State reduction (section 4.1): an acceptor keeps only its last pvalue in each slot.
 
+use paxoscope::protocol::Bug;
 use paxoscope::sim::Invariant;
 
-use super::run::{Run, load_scenario};
+use super::run::{Run, load_counterexample};
 
 fn pvalues_at_first_acceptor(run: &Run) -> Vec<String> {
     let accepted = &run.state.world.acceptors()[0].state.accepted;
@@ -47,7 +48,7 @@ fn option_can_change_during_a_run_without_violating_a3() {
 
 #[test]
 fn accept_no_raise_keeps_agreement_without_state_reduction() {
-    let mut scenario = load_scenario("bugs/accept_no_raise");
+    let mut scenario = load_counterexample(Bug::AcceptNoRaise);
     scenario.options.state_reduction = false;
     // Stop once L2 is elected. A1 has reported both pvalues, so L2 proposes B.
     scenario.actions.truncate(21);
