@@ -3,6 +3,7 @@
 mod built_in_lessons;
 mod cluster_view;
 mod colors;
+mod counterexamples;
 mod digits;
 mod emphasis;
 mod every_frame;

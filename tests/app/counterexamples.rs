@@ -1,0 +1,99 @@
+//! The bug menu, and the key that shows how a bug breaks Paxos.
+
+use paxoscope::protocol::{Bug, Slot};
+use paxoscope::syntax::Scenario;
+
+use super::fixtures::sandbox;
+use crate::common::screen::{Session, lesson};
+
+fn enabled_bugs(session: &Session) -> Vec<Bug> {
+    Vec::from_iter(session.world().context().options.bugs.clone())
+}
+
+/// Checks that the current state has the harm of `bug`, and that the screen says so.
+fn assert_shows_harm(session: &mut Session, bug: Bug) {
+    let state = session.run_tree().state();
+    let violations = state.monitor.violations();
+    let is_violated = violations
+        .iter()
+        .any(|it| bug.violated_invariants().contains(&it.invariant()));
+    let is_idle = violations.is_empty() && state.world.deliverable_messages().next().is_none();
+    let is_chosen = state.history().chosen_commands_in_slot(Slot(1)).count() > 0;
+    let is_waiting = !state.world.clients()[0].state.pending.is_empty();
+    let (is_harmed, caption) = match bug {
+        Bug::KeepFirstAccepted => (is_idle && !is_chosen, "Slot 1 is stuck"),
+        Bug::NoRepropose => (is_idle && is_waiting, "B is lost"),
+        Bug::NoDedup => (is_violated, "performs A twice"),
+        Bug::LocalReads => (is_violated, "The read is stale"),
+        _ => (state.violates_agreement(), "Agreement is broken"),
+    };
+    assert!(is_harmed, "{bug}");
+    session.shows(caption);
+}
+
+#[test]
+fn two_keys_lead_from_any_bug_to_its_harm_and_a_third_to_its_rule() {
+    for &bug in Bug::ALL {
+        let mut session = sandbox();
+        session.enter("!", bug.name()).shows("Press B").shows("[B]");
+        session.press("B").shows("End shows the harm");
+        assert_eq!(enabled_bugs(&session), [bug]);
+        assert_eq!((session.depth(), session.step_number()), (2, 0));
+        assert_shows_harm(session.press("end"), bug);
+        session.shows("[F]").press("F end");
+        let caption = session.run_tree().caption().unwrap();
+        assert!(caption.contains(bug.violated_rule()), "{bug}: {caption}");
+    }
+}
+
+#[test]
+fn captions_fit_in_a_row_and_blame_the_first_faulty_step() {
+    for &bug in Bug::ALL {
+        let scenario = Scenario::parse(bug.name(), bug.counterexample()).unwrap();
+        for caption in &scenario.captions {
+            assert!(caption.text.len() <= 78, "{bug}: {}", caption.text);
+        }
+        let mut session = sandbox();
+        session.enter("!", bug.name()).press("B");
+        session.press_until("right", 50, |it| {
+            it.run_tree().state().monitor.has_deviated()
+        });
+        session.shows("The bug: ");
+    }
+}
+
+#[test]
+fn counterexample_is_of_the_latest_bug_that_is_still_on() {
+    let mut session = sandbox();
+    session.does_not_show("[B]").press("B").shows("Press !");
+    for bug in ["amnesia", "local_reads", "pmax_first", "no_dedup"] {
+        session
+            .enter(":", &format!("option bugs +{bug}"))
+            .shows("Press B");
+    }
+    session.enter("!", "no_dedup").does_not_show("Press B");
+    assert_eq!(enabled_bugs(session.press("B")), [Bug::PmaxFirst]);
+    assert_eq!(session.press("q").step_number(), 5);
+}
+
+#[test]
+fn counterexample_starts_over_instead_of_stacking() {
+    let mut session = sandbox();
+    session
+        .enter("!", "amnesia")
+        .press("B end")
+        .does_not_show("[B]");
+    session.press("B");
+    assert_eq!((session.depth(), session.step_number()), (2, 0));
+}
+
+#[test]
+fn counterexample_is_withheld_in_a_task_and_in_an_experiment_on_it() {
+    let mut session = Session::lesson(&lesson("common-bugs"));
+    session.press_until(">", 10, Session::is_in_task);
+    session.press("B").shows("could give away");
+    session.enter(":", "option bugs +amnesia");
+    assert!(session.is_in_experiment());
+    session.does_not_show("Press B").does_not_show("[B]");
+    session.press("B").shows("could give away");
+}
