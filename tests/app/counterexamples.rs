@@ -1,6 +1,6 @@
 //! The bug menu, and the key that shows how a bug breaks Paxos.
 
-use paxoscope::protocol::{Bug, Slot};
+use paxoscope::protocol::{Bug, BugGroup, Slot};
 use paxoscope::syntax::Scenario;
 
 use super::fixtures::sandbox;
@@ -96,4 +96,19 @@ fn counterexample_is_withheld_in_a_task_and_in_an_experiment_on_it() {
     assert!(session.is_in_experiment());
     session.does_not_show("Press B").does_not_show("[B]");
     session.press("B").shows("could give away");
+}
+
+#[test]
+fn menu_shows_the_title_name_and_harm_of_each_bug() {
+    for &bug in Bug::ALL {
+        let is_safe = bug.violated_invariants().is_empty();
+        assert_eq!(bug.group() == BugGroup::Progress, is_safe, "{bug}");
+        let mut session = sandbox();
+        session.press("!").app.paste(bug.name());
+        let last_word = bug.group().harm().rsplit(' ').next().unwrap();
+        for (width, height) in [(80, 24), (120, 36)] {
+            session.resize(width, height).shows(bug.title());
+            session.shows(&format!("{bug}:")).shows(last_word);
+        }
+    }
 }
