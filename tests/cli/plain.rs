@@ -96,6 +96,18 @@ fn invariant_violation_is_reported() {
 }
 
 #[test]
+fn forgotten_promise_is_announced_before_its_effect_on_the_leader() {
+    let lines = "option bugs +forget_ballot\nelect L1; phase1 L1 A1 A2\nrestart A1\n";
+    assert_in_order(
+        &run_plain(&["sandbox"], lines),
+        &[
+            "The ballot_num of A1 has dropped",
+            "needs a quorum of 2 at or above it, and has 1.",
+        ],
+    );
+}
+
+#[test]
 fn violation_in_the_middle_of_a_line_is_announced() {
     let lines = "option bugs +ignore_pvalues\npropose L0 1 put a 1\nelect L0\ndeliver all\n\
         propose L1 1 put b 2\nelect L1\ndeliver all\n";
