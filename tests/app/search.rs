@@ -511,6 +511,7 @@ fn counterexamples_are_found() {
         ("count_duplicates", 18),
         ("half_quorum", 18),
         ("rejection_is_vote", 18),
+        ("restamp_votes", 23),
         ("pmax_first", 20),
         ("pmax_lowest", 20),
     ]);

@@ -41,6 +41,7 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
     ("What if only a minority accepts a command?", &[Bug::IgnorePvalues]),
     ("Can an acceptor accept two commands?", &[Bug::KeepFirstAccepted]),
     ("Do votes from different ballots add up?", &[Bug::PmaxLowest]),
+    ("Why does an acceptor need two ballots?", &[Bug::RestampVotes]),
     ("Can an acceptor vote without a p1a?", &[Bug::AcceptNoRaise]),
     ("Who learns that a command is chosen?", &[Bug::CommanderQuorum1]),
     ("Why is Paxos safe?", &[Bug::AcceptLower, Bug::HideAccepted, Bug::IgnorePvalues, Bug::ScoutQuorum1]),

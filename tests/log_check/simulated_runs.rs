@@ -48,6 +48,7 @@ fn faulty_role(bug: Bug) -> Option<char> {
         | Bug::HideAccepted
         | Bug::HideGcSlot
         | Bug::PromiseForgets
+        | Bug::RestampVotes
         | Bug::AdoptLower
         | Bug::AcceptNoRaise
         | Bug::AcceptLower => Some('A'),

@@ -20,6 +20,7 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
             "send p1b",
             "0.1, 0 pvalues; without the bug, 0.1, 0 pvalues, gc_slot 2",
         ),
+        Bug::RestampVotes => ("send p1b", "1.0, 1 pvalue"),
         Bug::AdoptLower => ("if b > ballot_num", "no: 0.0 > 0.1"),
         Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 = 0.1"),
         Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 = 0.0"),
@@ -95,6 +96,7 @@ fn pseudocode_shows_the_line_that_each_bug_breaks() {
         let is_broken = |shown: &(&str, String)| shown.0.contains(line) && shown.1 == values;
         assert!(code.iter().any(is_broken), "{bug}: {code:#?}");
         let correct = code_of(&step.replay_without_bugs().unwrap());
-        assert_ne!(code, correct, "{bug}");
+        // This one runs every line correctly, and then changes the state.
+        assert_eq!(code == correct, bug == Bug::RestampVotes, "{bug}");
     }
 }

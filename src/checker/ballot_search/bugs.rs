@@ -33,6 +33,7 @@ const fn extra_for(bug: Bug) -> Option<Extra> {
         | Bug::ForgetBallot
         | Bug::HideAccepted
         | Bug::PromiseForgets
+        | Bug::RestampVotes
         | Bug::ScoutQuorum1
         | Bug::CommanderQuorum1
         | Bug::HalfQuorum
