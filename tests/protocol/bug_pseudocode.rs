@@ -5,7 +5,7 @@ use paxoscope::narration::pseudocode::executed_lines;
 use paxoscope::protocol::Bug;
 use paxoscope::sim::Step;
 
-use super::run::load_scenario;
+use super::run::load_counterexample;
 use crate::common::playback::Playback;
 
 /// Returns a part of the line that `bug` breaks, and the values next to it. An acceptor loses its
@@ -20,6 +20,7 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
             "send p1b",
             "0.1, 0 pvalues; without the bug, 0.1, 0 pvalues, gc_slot 2",
         ),
+        Bug::RestampVotes => ("send p1b", "1.0, 1 pvalue"),
         Bug::AdoptLower => ("if b > ballot_num", "no: 0.0 > 0.1"),
         Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 = 0.1"),
         Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 = 0.0"),
@@ -66,7 +67,7 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
 }
 
 fn first_faulty_step(bug: Bug) -> Step {
-    let scenario = load_scenario(&format!("bugs/{bug}"));
+    let scenario = load_counterexample(bug);
     let mut steps = Playback::new(&scenario).unwrap().map(Result::unwrap);
     let step = steps.find(|step| step.after.monitor.has_deviated());
     step.unwrap_or_else(|| panic!("{bug} has no effect"))
@@ -95,6 +96,7 @@ fn pseudocode_shows_the_line_that_each_bug_breaks() {
         let is_broken = |shown: &(&str, String)| shown.0.contains(line) && shown.1 == values;
         assert!(code.iter().any(is_broken), "{bug}: {code:#?}");
         let correct = code_of(&step.replay_without_bugs().unwrap());
-        assert_ne!(code, correct, "{bug}");
+        // This one runs every line correctly, and then changes the state.
+        assert_eq!(code == correct, bug == Bug::RestampVotes, "{bug}");
     }
 }
