@@ -17,6 +17,9 @@ pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
     let (verdict, cause) = match progress {
         Progress::CanDecide => return ["can decide"; 2].map(String::from),
         Progress::Duel(count) => ("duel", format!("{count} elections, nothing chosen")),
+        Progress::AtRisk(blocker) if blocker.stalled_slot().is_some() => {
+            ("stalled", summarize_blocker(world, blocker))
+        }
         Progress::AtRisk(blocker) => ("may stall", summarize_blocker(world, blocker)),
         Progress::Stuck(blocker) => ("stuck", summarize_blocker(world, blocker)),
     };

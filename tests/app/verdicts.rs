@@ -143,3 +143,14 @@ fn missed_p1a_is_repeated_with_garbage_collection() {
         it.world().acceptors()[1].state.ballot_num.is_some()
     });
 }
+
+#[test]
+fn refused_vote_stalls_the_log_and_is_not_asked_for_again() {
+    let mut session = sandbox_after("option bugs +keep_first_accepted");
+    session.press("B end").shows("stalled: A0 won't vote again");
+    let step = session.step_number();
+    assert_eq!(
+        session.press("space").shows("restart A2").step_number(),
+        step
+    );
+}

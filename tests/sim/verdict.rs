@@ -26,10 +26,7 @@ fn random_run(seed: u64) -> RunTree {
         }
         3 => options.on_preempted = OnPreempted::Rescout,
         4 => options.local = LocalDelivery::Stepped,
-        // These clusters are odd, so they have no half.
-        5 => options
-            .bugs
-            .extend(rng.pick(Bug::ALL).filter(|it| **it != Bug::HalfQuorum)),
+        5 => options.bugs.extend(rng.pick(Bug::ALL)),
         _ => {}
     }
     let mut run = RunTree::new(setup).unwrap();

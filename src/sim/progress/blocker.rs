@@ -76,6 +76,22 @@ impl Blocker {
         matches!(self, Self::Rivals(..) | Self::RuleOff)
     }
 
+    /// Returns the slot at which the log has stopped, although later slots may still be decided.
+    pub fn stalled_slot(&self) -> Option<Slot> {
+        match self {
+            Self::Abandoned(_, slot) | Self::VoteRefused(_, slot) => Some(*slot),
+            Self::HeldBack(.., cause) => cause.stalled_slot(),
+            Self::TotalLoss
+            | Self::NoLeader
+            | Self::NoQuorum(..)
+            | Self::NoReplica(_)
+            | Self::ReplicaBehind(_)
+            | Self::NoClient(_)
+            | Self::Rivals(..)
+            | Self::RuleOff => None,
+        }
+    }
+
     /// Returns how much of the chain is there.
     const fn links_in_place(&self) -> u8 {
         match self {
