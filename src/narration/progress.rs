@@ -28,7 +28,7 @@ pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
 
 fn summarize_blocker(world: &World, blocker: &Blocker) -> String {
     match *blocker {
-        Blocker::TotalLoss => "all messages are lost".to_owned(),
+        Blocker::Loss(percent) => format!("{percent}% of messages are lost"),
         Blocker::NoLeader => "no leader is up".to_owned(),
         Blocker::NoQuorum(_, phase, quorum) => {
             let running = quorum.with_replies_where(|it| world.is_up(it.into()));
@@ -40,20 +40,20 @@ fn summarize_blocker(world: &World, blocker: &Blocker) -> String {
             };
             match (phase, running.replies().count(), quorum.members().count()) {
                 (Phase::One, ..) => format!("an election needs {} {acceptors}", quorum.size()),
-                _ if running.is_reached() => "no leader reaches a quorum".to_owned(),
+                _ if running.is_reached() => "no leader has a quorum".to_owned(),
                 (_, up, all) if up == all => format!("leaders wait for {} votes", quorum.size()),
                 (_, 0, _) => format!("no {acceptors} are up"),
                 (_, 1, all) => format!("1 of {all} {acceptors} is up"),
                 (_, up, all) => format!("{up} of {all} {acceptors} are up"),
             }
         }
-        Blocker::NoReplica(leader) => format!("{leader} reaches no replica"),
+        Blocker::NoReplica(leader) => format!("{leader} has no replica"),
         Blocker::ReplicaBehind(replica) => format!("{replica} is too far behind"),
-        Blocker::NoClient(replica) => format!("{replica} reaches no client"),
+        Blocker::NoClient(replica) => format!("{replica} has no client"),
         Blocker::Abandoned(leader, slot) => format!("{leader} gave up on slot {slot}"),
         Blocker::VoteRefused(acceptor, _) => format!("{acceptor} won't vote again"),
         Blocker::HeldBack(.., ref cause) => match **cause {
-            Blocker::NoQuorum(rival, ..) => format!("{rival} reaches no quorum"),
+            Blocker::NoQuorum(rival, ..) => format!("{rival} has no quorum"),
             ref cause => summarize_blocker(world, cause),
         },
         Blocker::Rivals(leader, rival) => format!("{leader} and {rival} compete"),
@@ -70,7 +70,7 @@ fn describe_blocker(world: &World, blocker: &Blocker) -> String {
     };
     let cluster = world.cluster();
     match *blocker {
-        Blocker::TotalLoss => "The network loses 100% of all messages.".to_owned(),
+        Blocker::Loss(percent) => format!("The network loses {percent}% of all messages."),
         Blocker::RuleOff => "A rule that progress depends on is turned off.".to_owned(),
         Blocker::NoLeader => "Only a leader can get a command decided.".to_owned(),
         Blocker::NoQuorum(leader, phase, quorum) => {
@@ -113,7 +113,7 @@ fn describe_missing_quorum(
 ) -> String {
     let replies = match phase {
         Phase::One => format_count(quorum.size(), "promise", "promises"),
-        Phase::Two => format_count(quorum.size(), "vote", "votes"),
+        Phase::Two => format_count(quorum.size(), "acceptor", "acceptors"),
     };
     let silent = quorum.waitfor().iter().map_into().collect_vec();
     format!(
@@ -123,8 +123,8 @@ fn describe_missing_quorum(
 }
 
 /// Returns the repair that `state` needs, if any: `To go on, restart A0 or A1.`
-pub fn repair_advice(state: &State) -> Option<String> {
-    let (actions, join): (_, fn(Vec<String>) -> String) = match Repair::find(state)? {
+pub fn repair_advice(state: &State, clock: Option<&Clock>) -> Option<String> {
+    let (actions, join): (_, fn(Vec<String>) -> String) = match Repair::find(state, clock)? {
         Repair::AnyOf(actions) => (actions, join_with_or),
         Repair::AllOf(actions) => (actions, join_with_and),
     };
@@ -178,9 +178,11 @@ pub fn timed_stall_hint(state: &State, clock: &Clock, now: Duration) -> Option<S
         return Some("The leaders keep preempting each other.".to_owned());
     }
     let wait = clock.diagnose_stall(world, now)?;
-    let (text, loss) = (describe_wait(world, &wait), clock.settings().loss_percent);
-    if loss > 0 && !wait.is_lasting() {
-        return Some(format!("{text} The network loses {loss}% of all messages."));
-    }
-    Some(text)
+    let text = describe_wait(world, &wait);
+    Some(match clock.settings().loss_percent {
+        loss @ 1.. if !wait.is_lasting() => {
+            format!("{text} {}", describe_blocker(world, &Blocker::Loss(loss)))
+        }
+        _ => text,
+    })
 }

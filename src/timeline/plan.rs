@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::run_tree::RunTree;
 use crate::sim::Action;
 
 /// The steps that are to follow the current state of a run.
@@ -38,6 +39,20 @@ impl Plan {
             staged: actions.split_off(count.min(actions.len())),
             ..Self::immediate(actions)
         }
+    }
+
+    /// Returns the plan that stages the steps ahead in `run` again, with their captions.
+    pub fn of_steps_ahead(run: &RunTree) -> Self {
+        let mut plan = Self::default();
+        let nodes = (run.step_number() + 1..).map_while(|step| run.node_at_step(step));
+        for (index, node) in nodes.enumerate() {
+            plan.staged.extend(run.action_at_node(node).cloned());
+            plan.captions.extend(
+                run.caption_at_node(node)
+                    .map(|text| (index, text.to_owned())),
+            );
+        }
+        plan
     }
 
     /// Adds `text` to the caption of the last staged step.

@@ -8,15 +8,12 @@ use itertools::Itertools;
 
 use super::plan::Plan;
 use super::run_tree::RunTree;
-use super::suggested_action::suggested_action;
+use super::suggested_action::run_until_idle;
 use crate::protocol::{AcceptorId, CommandId, LeaderId, Phase, ProcessId, Slot};
 use crate::sim::{
-    Action, CannotPreempt, CommandArgument, CommandSubmissionMode, DirectProposal, Envelope, Step,
-    World, next_client_request, pick_rival, plan_preemption,
+    Action, CannotPreempt, CommandArgument, DirectProposal, Envelope, Step, World,
+    next_client_request, pick_rival, plan_preemption,
 };
-
-/// Bounds the wait for an idle cluster, which a duel puts off forever.
-const MAX_STEPS_UNTIL_IDLE: usize = 500;
 
 /// The steps by which a rival that wants one command is made to propose another.
 #[derive(Clone, Debug)]
@@ -50,9 +47,9 @@ pub enum NoRivalCommands {
     /// No other leader can take over.
     #[error(transparent)]
     NoTakeover(#[from] CannotPreempt),
-    /// The rival would not find the vote.
-    #[error("{0} and {1} need a quorum that both of them can reach")]
-    NoCommonQuorum(LeaderId, LeaderId),
+    /// The active leader can't get the first vote.
+    #[error("{0} can't reach an acceptor")]
+    NoVoter(LeaderId),
     /// Neither the replicas nor a direct proposal can bring the commands to the leaders.
     #[error("this run needs a client, two up-to-date replicas, and room for more steps")]
     NoProposals,
@@ -66,13 +63,12 @@ impl RivalCommands {
     ///
     /// Returns what the cluster lacks.
     pub fn plan(start: &RunTree) -> Result<Self, NoRivalCommands> {
-        let mut idle = start.clone();
-        run_until_idle(&mut idle).ok_or(NoRivalCommands::Busy)?;
+        let idle = run_until_idle(start).ok_or(NoRivalCommands::Busy)?;
         let world = idle.world();
         let leader = world.current_leader().filter(|leader| leader.active);
         let leader = leader.ok_or(NoRivalCommands::NoLeader)?.id;
         let rival = pick_rival(world, leader)?;
-        let no_voter = NoRivalCommands::NoCommonQuorum(leader, rival);
+        let no_voter = NoRivalCommands::NoVoter(leader);
         let voter = last_to_promise(world, leader, rival).ok_or(no_voter)?;
 
         let slot = first_unused_slot(&idle);
@@ -153,27 +149,20 @@ fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Opt
     Some(run)
 }
 
-fn run_until_idle(run: &mut RunTree) -> Option<()> {
-    for _ in 0..MAX_STEPS_UNTIL_IDLE {
-        match suggested_action(run, CommandSubmissionMode::Manual) {
-            Some(action) => run.apply(action).ok()?,
-            None => return Some(()),
-        }
-    }
-    None
-}
-
 /// Returns the acceptor that will complete the phase 1 of `rival`, so that its report is on screen
 /// together with its effect.
 fn last_to_promise(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
     let quorum = world
         .context()
         .effective_quorum(Phase::One, world.current_configuration());
-    let mut reachable = quorum
-        .members()
+    let reachable = quorum.members().filter(|it| world.can_reach(leader, it));
+    let shared = reachable.filter(|it| world.can_reach(rival, it));
+    // With quorums that don't overlap, the rival may never hear of the vote.
+    shared
         .iter()
-        .filter(|&it| world.can_reach(leader, it) && world.can_reach(rival, it));
-    reachable.nth(quorum.size().checked_sub(1)?)
+        .take(quorum.size())
+        .last()
+        .or(reachable.iter().next())
 }
 
 /// Drops the copies of the last step's broadcast, except for the one that it delivers.

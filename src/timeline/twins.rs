@@ -21,7 +21,8 @@ impl Twins {
     /// Deals out the processes that `new` adds among those of `old`, which takes `steps`.
     ///
     /// They are dealt evenly, so any two of three acceptors, with their twins, are still a majority
-    /// of five, seven or nine. A twin's crash is not shared, so those that never crash go first.
+    /// of five, seven or nine. Those with the fewest faults go first, so that a fault stays
+    /// the size that the user gave it. A crash is never shared.
     pub(super) fn new(old: Cluster, new: Cluster, steps: &[&Step]) -> Self {
         let is_crash = |step: &&&Step| {
             matches!(
@@ -29,10 +30,23 @@ impl Twins {
                 ActionClass::Crash(_) | ActionClass::Restart(_)
             )
         };
-        let crashes = steps.iter().filter(is_crash);
-        let crashed: BTreeSet<_> = crashes
+        let failures = steps.iter().filter(is_crash);
+        let crashed: BTreeSet<_> = failures
             .flat_map(|it| it.action.involved_processes())
             .collect();
+        let partitions = steps
+            .iter()
+            .filter_map(|it| it.after.world.partition())
+            .dedup()
+            .collect_vec();
+        let cut_links = |process| {
+            let links = partitions
+                .iter()
+                .cartesian_product(old.processes().collect_vec());
+            links
+                .filter(|&(cut, peer)| !cut.connects(process, peer) || !cut.connects(peer, process))
+                .count()
+        };
         let [old_members, new_members] = [old, new].map(|it| Cluster { standby: 0, ..it });
         let mut candidates = BTreeMap::new();
         for added in new_members
@@ -44,7 +58,14 @@ impl Twins {
                 .filter(|it| discriminant(it) == discriminant(&added));
             // A2, then A0: the usual quorum, A0 and A1, must not get more twins than it needs.
             let mut peers = peers
-                .sorted_by_key(|it| (crashed.contains(it), it.index() % 2, Reverse(*it)))
+                .sorted_by_cached_key(|it| {
+                    (
+                        crashed.contains(it),
+                        cut_links(*it),
+                        it.index() % 2,
+                        Reverse(*it),
+                    )
+                })
                 .collect_vec();
             let turn = usize::from(added.index()).checked_rem(peers.len());
             peers.rotate_left(turn.unwrap_or(0));

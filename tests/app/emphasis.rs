@@ -196,10 +196,7 @@ fn header_shortens_a_verdict_instead_of_cutting_it_off() {
     ))
     .text();
     let header = text.lines().next().unwrap();
-    assert!(
-        header.ends_with("✗ violated: ballot never decreases  ✗ stuck"),
-        "{text}"
-    );
+    assert!(header.ends_with("never decreases\"  ✗ stuck"), "{text}");
 }
 
 #[test]

@@ -165,7 +165,7 @@ fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
     let before = session.step_number();
     session
         .press("w A 0")
-        .shows("violated: ballot never decreases");
+        .shows("violated: \"ballot never decreases\"");
     assert_eq!(session.step_number(), before + 1);
     assert!(session.is_up("A0") && !has_promised(&session));
 

@@ -121,3 +121,15 @@ fn planned_messages_take_their_time_in_timed_mode() {
         assert!(now(session.press("end")) > start + 100, "{keys}");
     }
 }
+
+#[test]
+fn plan_survives_a_change_of_mode() {
+    for (keys, is_timed) in [("v t", true), ("t v t", false)] {
+        let mut session = default_sandbox();
+        session
+            .press(keys)
+            .repeat("space", 6)
+            .shows("It must propose A, not B");
+        assert_eq!(session.run_tree().clock().is_some(), is_timed);
+    }
+}

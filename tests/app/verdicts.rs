@@ -23,17 +23,17 @@ fn stuck_cluster_names_its_cause_and_every_single_repair() {
         ("crash L0; crash L1", "no leader is up", "restart L0 or L1."),
         (
             "crash R0; crash R1",
-            "L0 reaches no replica",
+            "L0 has no replica",
             "restart R0 or R1.",
         ),
         (
             "crash A0; partition A1",
-            "no leader reaches a quorum",
+            "no leader has a quorum",
             "restart A0 or heal the network.",
         ),
         (
             "partition A0 A1 > L0",
-            "L0 reaches no quorum",
+            "L0 has no quorum",
             "heal the network or elect L1.",
         ),
         (
@@ -106,7 +106,7 @@ fn line_mode_announces_a_verdict_when_it_changes() {
         .lines()
         .filter_map(|it| it.strip_prefix("Safety: safe. Progress: "));
     assert_eq!(
-        Vec::from_iter(verdicts),
+        verdicts.collect::<Vec<_>>(),
         [
             "can decide.",
             "stuck: 1 of 3 acceptors is up.",
@@ -150,7 +150,59 @@ fn refused_vote_stalls_the_log_and_is_not_asked_for_again() {
     session.press("B end").shows("stalled: A0 won't vote again");
     let step = session.step_number();
     assert_eq!(
-        session.press("space").shows("restart A2").step_number(),
+        session
+            .press("space")
+            .shows("restart A2")
+            .does_not_show("elect L")
+            .step_number(),
         step
     );
+}
+
+#[test]
+fn experiment_on_an_open_question_does_not_explain_its_stall() {
+    let mut session = Session::lesson(&lesson("dueling-leaders"));
+    session.enter("j", "6").apply("put k v").repeat(">", 8);
+    session
+        .shows("Nothing is left to do")
+        .does_not_show("cut off");
+}
+
+#[test]
+fn takeovers_that_nobody_opposes_are_no_duel() {
+    let elections = "elect L0; deliver all; elect L1; deliver all; elect L0; deliver all";
+    sandbox_after(elections)
+        .apply("propose L0 1 put k v")
+        .shows("✓ can decide");
+}
+
+#[test]
+fn disjoint_quorums_are_safe_only_until_the_leaders_disagree() {
+    let mut session = sandbox();
+    session
+        .press("o right right down left down left enter")
+        .shows("safe so far");
+    session
+        .apply("partition L0 A0 A1 R0")
+        .repeat(">", 9)
+        .press("v");
+    session.press_until("space", 60, |it| it.text().contains("SAFETY VIOLATION"));
+}
+
+#[test]
+fn what_if_does_not_narrate_the_setup_of_its_page() {
+    slide("20")
+        .press("o right right enter")
+        .does_not_show("drops")
+        .shows("tolerates 2");
+}
+
+#[test]
+fn what_if_keeps_a_picture_that_has_only_acceptors() {
+    for page in ["8", "23"] {
+        slide(page)
+            .press("o right right enter")
+            .shows("A4")
+            .does_not_show("Leader");
+    }
 }

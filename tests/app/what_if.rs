@@ -86,7 +86,7 @@ fn true_differences(original: &RunTree, run: &RunTree, view: &ViewOptions) -> Ve
 
 /// Returns the part of `caption` before the sentence about the messages of command A.
 fn check_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
-    let Some((rest, counts)) = caption.split_once(" A has taken ") else {
+    let Some((rest, counts)) = caption.split_once(" A takes ") else {
         return caption;
     };
     // A request, a proposal, a decision and a response, and a round trip per acceptor.
@@ -366,7 +366,7 @@ fn quorum_that_is_larger_than_the_cluster_becomes_a_majority() {
 fn added_acceptors_are_on_the_sides_of_their_twins() {
     let mut session = Session::sandbox(Cluster::default());
     session.apply("elect L0; partition L0 A0 | L1 A1 A2; elect L1; phase1 L1 A1 A2");
-    set_acceptors(&mut session, 5).shows("L0 A0 A4 | L1 A1 A2 A3");
+    set_acceptors(&mut session, 5).shows("L0 A0 | L1 A1 A2 A3 A4");
     assert!(session.is_active(1));
 }
 
@@ -401,7 +401,7 @@ fn added_replica_has_kept_up() {
 
 #[test]
 fn cost_of_a_command_is_counted_again() {
-    set_acceptors(&mut slide(39, 2), 5).has_caption("14 messages instead of 10");
+    set_acceptors(&mut slide(39, 1), 5).has_caption("14 messages instead of 10");
 }
 
 #[test]
@@ -484,7 +484,7 @@ fn standby_that_becomes_a_member_helps_like_a_new_acceptor() {
     };
     assert_eq!(
         caption_after(cluster, "o right enter"),
-        "With 4 acceptors, a quorum is 3, so the cluster tolerates 1 crash."
+        "With 4 acceptors, a quorum is 3, so the cluster tolerates 1 crash. A takes 12 messages instead of 10."
     );
 }
 
@@ -493,4 +493,13 @@ fn second_question_gets_its_answer_too() {
     let mut session = slide(28, 1);
     set_acceptors(&mut session, 4);
     set_acceptors(&mut session, 6).has_caption("L0 has 3 promises, but now needs 4.");
+}
+
+#[test]
+fn answer_is_not_saved_unasked_and_keeps_its_start_in_another_cluster() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.enter(":", "reach A0 0.1 A");
+    assert_eq!(session.app.library.saved_runs, []);
+    set_acceptors(session.press("end"), 5).press("home");
+    assert_eq!(session.step_number(), 0);
 }

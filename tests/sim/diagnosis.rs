@@ -32,7 +32,7 @@ fn reason_names_the_waiter_and_the_fault() {
         ("crash A0", String::new()),
         (
             "crash A0; crash A1",
-            "L1 needs 2 votes, but A0 and A1 are down.".to_owned(),
+            "L1 needs 2 acceptors, but A0 and A1 are down.".to_owned(),
         ),
         (
             "crash L0; crash L1",
@@ -53,11 +53,11 @@ fn reason_names_the_waiter_and_the_fault() {
         ),
         (
             "partition A0 A1 > L1",
-            format!("L1 needs 2 votes, but it can't hear from A0 and A1. {held_back}"),
+            format!("L1 needs 2 acceptors, but it can't hear from A0 and A1. {held_back}"),
         ),
         (
             "crash A0; partition A1 | L1",
-            format!("L1 needs 2 votes, but A0 is down and it is cut off from A1. {held_back}"),
+            format!("L1 needs 2 acceptors, but A0 is down and it is cut off from A1. {held_back}"),
         ),
     ] {
         let script = format!("elect L1; deliver all; {fault}; put k a");

@@ -96,10 +96,8 @@ fn with_clock(run: &RunTree) -> Simulation {
 fn can_decide_is_followed_by_a_decision_and_stuck_is_not() {
     let check = |seed| {
         let run = random_run(seed);
-        let is_safe = run.state().monitor.ever_violated_invariants().is_empty();
         let progress = Progress::of(run.state(), run.clock());
         match progress {
-            _ if !is_safe => "unsafe",
             Progress::CanDecide if decides(with_clock(&run), 120) => "can decide",
             Progress::Stuck(_) if !decides(with_clock(&run), 20) => "stuck",
             Progress::AtRisk(_) | Progress::Duel(_) => "open",
@@ -109,7 +107,9 @@ fn can_decide_is_followed_by_a_decision_and_stuck_is_not() {
             }
         }
     };
-    let counts = (0..crate::rounds(2_000)).map(check).counts();
+    // These found a repeated reply that a bug counts, and leaders that only look idle.
+    let rare = [39_452, 47_257, 73_066];
+    let counts = (0..crate::rounds(2_000)).chain(rare).map(check).counts();
     println!("{counts:?}");
     assert_eq!(counts.get("wrong"), None);
     assert!(counts["open"] < counts["stuck"] + counts["can decide"]);
@@ -122,7 +122,8 @@ fn stuck_cluster_only_delivers_and_decides_again_after_its_repair() {
     for seed in 0..crate::rounds(500) {
         let mut run = random_run(seed);
         run.set_timing(None).unwrap();
-        if !Progress::of(run.state(), None).is_stuck() {
+        let is_safe = run.state().monitor.ever_violated_invariants().is_empty();
+        if !is_safe || !Progress::of(run.state(), None).is_stuck() {
             continue;
         }
         // Leaders that retry at once never run out of messages.
@@ -132,7 +133,8 @@ fn stuck_cluster_only_delivers_and_decides_again_after_its_repair() {
             assert_eq!(action.kind(), ActionKind::Deliver, "seed {seed}");
             run.apply(action).unwrap();
         }
-        let repairs = match Repair::find(run.state()).unwrap() {
+        let repairs = match Repair::find(run.state(), None).unwrap_or_else(|| panic!("seed {seed}"))
+        {
             Repair::AnyOf(actions) => actions.into_iter().map(|it| vec![it]).collect(),
             Repair::AllOf(actions) => vec![actions],
         };
@@ -144,7 +146,7 @@ fn stuck_cluster_only_delivers_and_decides_again_after_its_repair() {
                 .unwrap();
             let progress = Progress::of(run.state(), None);
             assert!(!progress.is_stuck(), "seed {seed}");
-            if progress == Progress::CanDecide && run.world().context().is_correct_paxos() {
+            if progress == Progress::CanDecide {
                 assert!(decides(with_clock(&run), 120), "seed {seed}");
                 repaired += 1;
             }

@@ -56,9 +56,9 @@ impl FreePlay {
         ));
         let mut view = view.clone();
         view.reveal_everything();
-        let mut play = Self::answer("Replay without the bug", replay.run, view);
-        play.install(&plan)?;
-        Ok(play)
+        let mut answer = Self::answer("Replay without the bug", replay.run, view);
+        answer.install(&plan)?;
+        Ok(answer)
     }
 
     pub(in crate::app) fn start_experiment_here(&mut self) {
@@ -87,6 +87,7 @@ impl FreePlay {
                 self.view.reveal_like_peers(request.from);
                 self.view.reveal_like_peers(request.to);
             }
+            (Some(_), Action::ResendP1a(..)) => {}
             (Some(_), _) => match action.class() {
                 ActionClass::Initiative(_)
                 | ActionClass::Ping(_)

@@ -50,12 +50,15 @@ impl Origin {
         })
     }
 
-    /// Translates the step numbers into those of `replay`, at whose current step it now starts.
+    /// Translates the step numbers into those of `replay`.
     pub(super) fn carry_over_to(&mut self, replay: &Replay) {
-        self.start_at(replay.run.step_number());
-        if let Self::Page { start, frame, .. } = self {
-            let earlier = replay.steps_before.get(frame.first_step as usize - 1);
-            frame.first_step = earlier.unwrap_or(start) + 1;
+        let translate = |step: u32| {
+            let translated = replay.steps_before.get(step as usize).copied();
+            translated.unwrap_or(u32::MAX).min(replay.run.step_number())
+        };
+        self.start_at(self.start().map_or(0, translate));
+        if let Self::Page { frame, .. } = self {
+            frame.first_step = translate(frame.first_step - 1) + 1;
         }
     }
 

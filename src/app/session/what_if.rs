@@ -6,7 +6,7 @@ use crate::app::option_values::OptionsMenuValues;
 use crate::narration::{HideableConcept, ViewOptions, describe_action, join_with_and};
 use crate::protocol::{CommandId, Configuration, Phase, ProcessId, Quorum};
 use crate::sim::{Setup, World};
-use crate::timeline::{Replay, RunTree, Shortfall};
+use crate::timeline::{Replay, RunTree, Shortfall, run_until_idle};
 use crate::wording::format_count;
 
 impl FreePlay {
@@ -31,13 +31,12 @@ impl FreePlay {
         let replay = Replay::new(&self.run, &setup)?;
         self.check_answer(&replay)?;
         let mut play = self.continue_in(&replay);
-        let caption = describe_difference(&play.view, &self.run, &replay);
+        let caption = describe_difference(&self.view, &self.run, &replay);
         play.install(&replay.plan)?;
         play.apply_options(values)?;
-        if self.run.branch_length() > 0 {
+        if self.run.branch_length() > 0 || self.is_experiment() {
             play.set_caption(&caption);
         }
-        play.start_experiment_here();
         Ok(play)
     }
 
@@ -119,7 +118,8 @@ fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String
     ))
 }
 
-/// Compares the messages of the newest command that has had its response in both runs.
+/// Compares the messages of the newest command that gets its response in both runs, once they have finished
+/// their work.
 fn describe_other_cost(
     view: &ViewOptions,
     original: &RunTree,
@@ -128,13 +128,14 @@ fn describe_other_cost(
     if !view.shows_concept(HideableConcept::Clients) {
         return None;
     }
+    let [original, replayed] = &[run_until_idle(original)?, run_until_idle(replayed)?];
     let costs = original.costs().commands;
     let (&command, _) = costs
         .iter()
         .rfind(|(_, cost)| cost.message_delays.is_some())?;
     let [before, now] = [original, replayed].map(|run| count_messages(view, run, command));
     let (name, before, now) = (view.command_name(command), before?, now?);
-    (now != before).then(|| format!("{name} has taken {now} messages instead of {before}."))
+    (now != before).then(|| format!("{name} takes {now} messages instead of {before}."))
 }
 
 /// Returns the cost of `command`, once it has had its response. The hidden rival that an experiment gives a

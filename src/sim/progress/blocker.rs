@@ -12,8 +12,8 @@ use crate::sim::World;
 /// What may keep a new command from being decided.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Blocker {
-    /// The network loses every message.
-    TotalLoss,
+    /// The network loses this percentage of all messages.
+    Loss(u8),
     /// Every leader is down.
     NoLeader,
     /// This leader can't complete this phase. The quorum's replies are the acceptors that it reaches.
@@ -34,15 +34,16 @@ pub enum Blocker {
     HeldBack(LeaderId, LeaderId, Box<Self>),
     /// These leaders may keep preempting each other.
     Rivals(LeaderId, LeaderId),
-    /// A bug or the option `lower_p2b: exit` has turned off a rule that only progress needs.
+    /// A bug or the option `lower_p2b: exit` has turned off a rule that progress needs.
     RuleOff,
 }
 
 impl Blocker {
     /// Returns `None` if every leader that may end up in charge can get a new command decided.
     pub(super) fn find(outlook: &Outlook<'_>) -> Option<Self> {
-        if outlook.loss_percent() == 100 {
-            return Some(Self::TotalLoss);
+        let loss = outlook.loss_percent();
+        if loss == 100 {
+            return Some(Self::Loss(100));
         }
         let (able, blocked): (Vec<_>, Vec<_>) = outlook
             .running_leaders()
@@ -52,8 +53,11 @@ impl Blocker {
             })
             .partition_result();
         if able.is_empty() {
-            let closest = blocked.into_iter().max_by_key(|(leader, blocker)| {
-                (blocker.links_in_place(), leader.is_active_or_campaigning())
+            let closest = blocked.into_iter().rev().max_by_key(|(leader, blocker)| {
+                let ballot = leader
+                    .is_active_or_campaigning()
+                    .then_some(leader.ballot_num);
+                (blocker.links_in_place(), ballot)
             });
             return Some(closest.map_or(Self::NoLeader, |(_, blocker)| blocker));
         }
@@ -69,11 +73,12 @@ impl Blocker {
         let is_settled = || able.iter().any(|leader| outlook.stays_in_charge(leader));
         let risk = held_back.or(rivals).filter(|_| !is_settled());
         risk.or(lacks_rule_for_progress(outlook.world).then_some(Self::RuleOff))
+            .or((loss > 0).then_some(Self::Loss(loss)))
     }
 
     /// Returns `true` if nothing is broken yet, and it takes an unlucky order of messages to stall.
     pub const fn is_matter_of_luck(&self) -> bool {
-        matches!(self, Self::Rivals(..) | Self::RuleOff)
+        matches!(self, Self::Rivals(..) | Self::RuleOff | Self::Loss(..100))
     }
 
     /// Returns the slot at which the log has stopped, although later slots may still be decided.
@@ -81,7 +86,7 @@ impl Blocker {
         match self {
             Self::Abandoned(_, slot) | Self::VoteRefused(_, slot) => Some(*slot),
             Self::HeldBack(.., cause) => cause.stalled_slot(),
-            Self::TotalLoss
+            Self::Loss(_)
             | Self::NoLeader
             | Self::NoQuorum(..)
             | Self::NoReplica(_)
@@ -95,7 +100,7 @@ impl Blocker {
     /// Returns how much of the chain is there.
     const fn links_in_place(&self) -> u8 {
         match self {
-            Self::TotalLoss | Self::NoLeader => 0,
+            Self::Loss(_) | Self::NoLeader => 0,
             Self::NoQuorum(_, Phase::Two, _) => 1,
             Self::NoQuorum(_, Phase::One, _) => 2,
             Self::NoReplica(_) => 3,
@@ -112,6 +117,8 @@ impl Blocker {
 fn lacks_rule_for_progress(world: &World) -> bool {
     let options = &world.context().options;
     options.lower_p2b == OnLowerP2b::Exit
+// A preempted leader then monitors the wrong rival.
+|| options.has_bug(Bug::NoTiebreak)
         || options
             .bugs
             .iter()
@@ -141,7 +148,7 @@ fn check_leader(outlook: &Outlook<'_>, leader: &Leader) -> Result<(), Blocker> {
         .unwrap_or(Err(Blocker::NoReplica(leader.id)))?;
     outlook
         .open_proposals(leader)
-        .try_for_each(|pvalue| check_proposal(world, leader, pvalue))
+        .try_for_each(|pvalue| check_proposal(outlook, leader, pvalue))
 }
 
 fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
@@ -161,26 +168,42 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
     Ok(())
 }
 
-fn check_proposal(world: &World, leader: &Leader, pvalue: PValue) -> Result<(), Blocker> {
+fn check_proposal(outlook: &Outlook<'_>, leader: &Leader, pvalue: PValue) -> Result<(), Blocker> {
+    let world = outlook.world;
     let (context, slot) = (world.context(), pvalue.slot);
     let configuration = leader.phase2_configuration(context, slot);
-    let Some(configuration) = configuration.filter(|_| leader.active) else {
+    let Some(configuration) = configuration else {
         return Ok(());
     };
-    // A commander that has exited with a rejection is about to make its leader step down.
-    let report = world.network().find_on_link(leader.id, leader.id, |_| true);
-    if !leader.commanders.contains_key(&pvalue) && report.is_none() {
+    if leader.active
+        && !leader.commanders.contains_key(&pvalue)
+        && !outlook.has_pending_report(leader)
+    {
         return Err(Blocker::Abandoned(leader.id, slot));
     }
     if !context.options.has_bug(Bug::KeepFirstAccepted) {
         return Ok(());
     }
     let quorum = world.reachable_quorum(leader.id, configuration, Phase::Two);
-    let refusing = quorum.replies().filter(|acceptor| {
-        let accepted = &world.acceptor_state(acceptor).accepted;
-        let mut votes = accepted.range(PValue::range_for_slot(slot));
-        votes.any(|vote| vote.command != pvalue.command)
-    });
+    let votes_of = |acceptor| {
+        world
+            .acceptor_state(acceptor)
+            .accepted
+            .range(PValue::range_for_slot(slot))
+    };
+    // A leader that has yet to be elected will propose what `pmax` finds.
+    let reported = quorum
+        .replies()
+        .iter()
+        .flat_map(votes_of)
+        .max_by_key(|vote| vote.ballot);
+    let command = reported
+        .filter(|_| !leader.active)
+        .unwrap_or(&pvalue)
+        .command;
+    let refusing = quorum
+        .replies()
+        .filter(|it| votes_of(it).any(|vote| vote.command != command));
     match refusing.iter().next() {
         Some(acceptor) if quorum.replies().count() - refusing.count() < quorum.size() => {
             Err(Blocker::VoteRefused(acceptor, slot))

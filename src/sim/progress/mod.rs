@@ -36,7 +36,7 @@ impl Progress {
         let elections = state.monitor.elections_in_a_row();
         let is_duel = elections > state.world.leaders().len() && outlook.is_command_waiting();
         match Blocker::find(&outlook) {
-            None | Some(Blocker::Rivals(..) | Blocker::RuleOff) if is_duel => Self::Duel(elections),
+            Some(Blocker::Rivals(..)) if is_duel => Self::Duel(elections),
             None => Self::CanDecide,
             Some(blocker) if outlook.may_decide() => Self::AtRisk(blocker),
             Some(blocker) => Self::Stuck(blocker),
@@ -70,22 +70,22 @@ pub enum Repair {
 
 impl Repair {
     /// Tries the repairs on copies of `state`. Returns `None` if none is needed, or none helps.
-    pub fn find(state: &State) -> Option<Self> {
-        if helps(state, &[]) {
+    pub fn find(state: &State, clock: Option<&Clock>) -> Option<Self> {
+        if helps(state, clock, &[]) {
             return None;
         }
         let mut needed = possible_repairs(state);
         let mut sufficient = needed.clone();
-        sufficient.retain(|action| helps(state, std::slice::from_ref(action)));
+        sufficient.retain(|action| helps(state, clock, std::slice::from_ref(action)));
         if !sufficient.is_empty() {
             return Some(Self::AnyOf(sufficient));
         }
-        if !helps(state, &needed) {
+        if !helps(state, clock, &needed) {
             return None;
         }
         for index in (0..needed.len()).rev() {
             let action = needed.remove(index);
-            if !helps(state, &needed) {
+            if !helps(state, clock, &needed) {
                 needed.insert(index, action);
             }
         }
@@ -104,7 +104,7 @@ fn possible_repairs(state: &State) -> Vec<Action> {
     restarts.chain(heal).chain(fixes).chain(elections).collect()
 }
 
-fn helps(state: &State, actions: &[Action]) -> bool {
+fn helps(state: &State, clock: Option<&Clock>, actions: &[Action]) -> bool {
     // No repair decides anything, so the history needs no update.
     let mut state = state.clone();
     for action in actions {
@@ -112,6 +112,6 @@ fn helps(state: &State, actions: &[Action]) -> bool {
             return false;
         }
     }
-    let blocker = Blocker::find(&Outlook::new(&state, None));
+    let blocker = Blocker::find(&Outlook::new(&state, clock));
     blocker.is_none_or(|it| it.is_matter_of_luck())
 }

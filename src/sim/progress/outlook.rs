@@ -54,8 +54,8 @@ impl<'a> Outlook<'a> {
         let proposals = leader.proposals.range(self.slot_out..);
         proposals
             .map(move |(&slot, &command)| PValue {
-                ballot,
                 slot,
+                ballot,
                 command,
             })
             .filter(|pvalue| self.is_open(pvalue.slot))
@@ -64,6 +64,14 @@ impl<'a> Outlook<'a> {
     pub(super) fn is_command_waiting(&self) -> bool {
         self.running_leaders()
             .any(|leader| self.open_proposals(leader).next().is_some())
+    }
+
+    /// Returns `true` if a scout or commander has exited, and `leader` has yet to hear why.
+    pub(super) fn has_pending_report(&self, leader: &Leader) -> bool {
+        self.world
+            .network()
+            .find_on_link(leader.id, leader.id, Message::is_leader_internal)
+            .is_some()
     }
 
     fn is_open(&self, slot: Slot) -> bool {
@@ -119,7 +127,8 @@ impl Outlook<'_> {
                 .answering_rival(leader.id)
                 .is_some_and(keeps_trusting);
         let is_deferred_to = |rival| self.defers_to(leader, rival) && keeps_trusting(rival);
-        !is_content || !leader.is_idle() && !self.preemptors(leader).all(is_deferred_to)
+        let may_be_preempted = !leader.is_idle() || self.has_pending_report(leader);
+        !is_content || may_be_preempted && !self.preemptors(leader).all(is_deferred_to)
     }
 
     /// Returns the owners of the existing ballots that may preempt `leader`.
@@ -188,7 +197,8 @@ impl Outlook<'_> {
         // The duplicates of any one reply then stand in for all the others.
         let miscounts = self.world.context().options.has_bug(Bug::CountDuplicates);
         quorum.waiting_for(silent).is_reached()
-            || miscounts && self.inbox(leader.id).next().is_some()
+            || miscounts
+                && (!senders.is_empty() || self.acceptors_heard_by(leader).next().is_some())
     }
 
     /// Returns `true` if `leader` may be active at some time, with a quorum for phase 2.
@@ -203,9 +213,7 @@ impl Outlook<'_> {
         }
         let scout = leader.scouts.get(&ballot);
         leader.active
-            || self
-                .inbox(leader.id)
-                .any(|it| it.message.is_leader_internal())
+            || self.has_pending_report(leader)
             || scout.is_some_and(|it| {
                 self.may_complete(leader, it.quorum(world.context()), ballot, None)
             })
