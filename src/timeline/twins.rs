@@ -60,8 +60,8 @@ impl Twins {
             let mut peers = peers
                 .sorted_by_cached_key(|it| {
                     (
-                        crashed.contains(it),
                         cut_links(*it),
+                        crashed.contains(it),
                         it.index() % 2,
                         Reverse(*it),
                     )

@@ -133,3 +133,12 @@ fn plan_survives_a_change_of_mode() {
         assert_eq!(session.run_tree().clock().is_some(), is_timed);
     }
 }
+
+#[test]
+fn change_of_mode_does_not_bring_back_a_plan_that_was_undone() {
+    let mut session = default_sandbox();
+    session
+        .apply("elect L0; deliver all")
+        .press("v left t space");
+    assert_eq!(session.run_tree().steps_ahead(), 0);
+}

@@ -208,7 +208,11 @@ fn every_untimed_slide_reaches_its_moment_with_one_to_seven_acceptors_or_says_wh
             session.app.seek(index);
             set_acceptors(&mut session, count);
             println!("slide {} with {count}", frame.page);
-            assert!(session.is_in_experiment());
+            if !session.is_in_experiment() {
+                session.shows("Nothing has changed, because step");
+                stopped.push((frame.page, count));
+                continue;
+            }
             assert_eq!(session.world().cluster().acceptors, count);
             if check_caption(&frame.run, session.run_tree(), &frame.view) {
                 reached += 1;
@@ -502,4 +506,11 @@ fn answer_is_not_saved_unasked_and_keeps_its_start_in_another_cluster() {
     assert_eq!(session.app.library.saved_runs, []);
     set_acceptors(session.press("end"), 5).press("home");
     assert_eq!(session.step_number(), 0);
+}
+
+#[test]
+fn two_faults_remain_two_with_five_acceptors() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("elect L0; deliver all; partition A2; crash A0");
+    set_acceptors(&mut session, 5).shows("✓ can decide");
 }
