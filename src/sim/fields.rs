@@ -209,6 +209,12 @@ impl ProcessField {
         self.into()
     }
 
+    /// Returns `true` if this field of `process` survives a crash.
+    pub fn is_on_disk(self, world: &World, process: ProcessId) -> bool {
+        let field = self.stable_field(process);
+        field.is_some_and(|field| world.context().options.survives_crash(field))
+    }
+
     /// Returns where `process` stores this field, or `None` if a crash always loses it.
     pub const fn stable_field(self, process: ProcessId) -> Option<StableField> {
         use ProcessId::{Acceptor, Leader, Replica};

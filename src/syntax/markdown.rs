@@ -13,12 +13,12 @@ pub struct StyledSpan {
     /// The text, without delimiters.
     pub text: String,
     /// The style of the text.
-    pub style: Emphasis,
+    pub style: SpanStyle,
 }
 
 /// An inline style. Styles do not nest.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Emphasis {
+pub enum SpanStyle {
     /// Ordinary text.
     #[default]
     Plain,
@@ -102,25 +102,25 @@ pub(super) fn unclosed_delimiter_name(text: &str) -> Option<&'static str> {
     text.lines()
         .filter(|line| line.contains('*') || line.contains('`'))
         .find_map(|line| match parse_spans_and_final_emphasis(line).1 {
-            Emphasis::Plain => None,
-            Emphasis::Bold => Some("`**`"),
-            Emphasis::Code => Some("a backtick"),
+            SpanStyle::Plain => None,
+            SpanStyle::Bold => Some("`**`"),
+            SpanStyle::Code => Some("a backtick"),
         })
 }
 
 /// Splits `line` into spans, and also returns the style in effect at its end.
-fn parse_spans_and_final_emphasis(line: &str) -> (Vec<StyledSpan>, Emphasis) {
+fn parse_spans_and_final_emphasis(line: &str) -> (Vec<StyledSpan>, SpanStyle) {
     let mut spans: Vec<StyledSpan> = Vec::new();
-    let mut style = Emphasis::Plain;
+    let mut style = SpanStyle::Plain;
     let mut chars = line.chars().peekable();
     while let Some(char) = chars.next() {
-        let is_escape = char == '\\' && style != Emphasis::Code;
+        let is_escape = char == '\\' && style != SpanStyle::Code;
         let escaped = chars.next_if(|next| is_escape && ESCAPABLE.contains(next));
         match (char, style) {
-            ('`', Emphasis::Plain) => style = Emphasis::Code,
-            ('`', Emphasis::Code) => style = Emphasis::Plain,
-            ('*', Emphasis::Plain) if chars.next_if_eq(&'*').is_some() => style = Emphasis::Bold,
-            ('*', Emphasis::Bold) if chars.next_if_eq(&'*').is_some() => style = Emphasis::Plain,
+            ('`', SpanStyle::Plain) => style = SpanStyle::Code,
+            ('`', SpanStyle::Code) => style = SpanStyle::Plain,
+            ('*', SpanStyle::Plain) if chars.next_if_eq(&'*').is_some() => style = SpanStyle::Bold,
+            ('*', SpanStyle::Bold) if chars.next_if_eq(&'*').is_some() => style = SpanStyle::Plain,
             _ => match spans.last_mut() {
                 Some(span) if span.style == style => span.text.push(escaped.unwrap_or(char)),
                 _ => spans.push(StyledSpan {
@@ -162,8 +162,8 @@ mod tests {
         let paragraphs = parse_markdown(UNWRAPPED);
         let is_item: Vec<bool> = paragraphs.iter().map(|line| line.is_list_item).collect();
         assert_eq!(is_item, [false, true, true, false]);
-        assert_eq!(paragraphs[0].spans[1], span("big", Emphasis::Bold));
-        assert_eq!(paragraphs[1].spans[0], span("p1a", Emphasis::Code));
+        assert_eq!(paragraphs[0].spans[1], span("big", SpanStyle::Bold));
+        assert_eq!(paragraphs[1].spans[0], span("p1a", SpanStyle::Code));
     }
 
     #[test]

@@ -29,7 +29,7 @@ pub use error::{
 };
 pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
 pub use markdown::{
-    Emphasis, Paragraph, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
+    Paragraph, SpanStyle, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
 };
 pub use message_description::format_message;
 pub use page::{

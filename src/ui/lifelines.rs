@@ -21,8 +21,8 @@ use ratatui::widgets::Borders;
 
 use super::text::{junction_symbol, message_style};
 use super::theme::{BOLD, DIM, FAULT, PLAIN};
-use crate::app::RunViewModel;
 use crate::protocol::{Message, ProcessId};
+use crate::scene::RunHistory;
 use crate::sim::{ActionClass, Envelope, Step, World};
 
 /// The least distance between two lifelines, in columns.
@@ -104,7 +104,7 @@ pub(super) fn delivers_late_reply(step: &Step) -> bool {
 
 /// The processes of a diagram, at equal distances.
 pub(super) struct Lifelines<'a> {
-    pub(super) model: &'a RunViewModel<'a>,
+    pub(super) history: &'a RunHistory<'a>,
     pub(super) processes: Vec<ProcessId>,
     /// The distance between two lifelines, which is at least [`MIN_PITCH`].
     pub(super) pitch: usize,
@@ -143,7 +143,7 @@ impl Lifelines<'_> {
     /// Returns the world as it is before each of `entries`.
     fn worlds_before<'w>(&'w self, entries: &[Entry<'w>]) -> Vec<&'w World> {
         let first_step = entries.iter().flat_map(Entry::steps).next();
-        let mut world = first_step.map_or(self.model.world(), |step| &step.before.world);
+        let mut world = first_step.map_or(self.history.world(), |step| &step.before.world);
         let mut worlds = Vec::new();
         for entry in entries {
             worlds.push(world);
@@ -238,7 +238,7 @@ impl<'a> Canvas<'a> {
     fn mark_losses(&mut self, entries: &[Entry<'_>]) {
         for (row, entry) in with_first_rows(entries) {
             let lost = entry.steps().iter().flat_map(|step| step.lost_messages());
-            let shown = lost.filter(|envelope| self.lifelines.model.view.shows_message(envelope));
+            let shown = lost.filter(|envelope| self.lifelines.history.view.shows_message(envelope));
             for column in shown.filter_map(|envelope| self.lifelines.column(envelope.to)) {
                 self.cells[row + entry.height() - 1][column] = LOSS;
             }
@@ -303,7 +303,7 @@ impl<'a> Canvas<'a> {
         let Some((from, to)) = self.lifelines.ends(envelope) else {
             return;
         };
-        let style = message_style(self.lifelines.model, envelope);
+        let style = arrow_style(self.lifelines.history, envelope);
         let shaft = if delivers_late_reply(step) {
             "─"
         } else {
@@ -325,7 +325,7 @@ impl<'a> Canvas<'a> {
         arrows.sort_by_key(|((from, to), ..)| std::cmp::Reverse(from.abs_diff(*to)));
         let mut trunk_directions = BTreeSet::new();
         for ((from, to), envelope, step) in arrows {
-            let style = message_style(self.lifelines.model, envelope);
+            let style = arrow_style(self.lifelines.history, envelope);
             let (branch, trunk_end, corner) = if from < to {
                 (to - BRANCH_LENGTH, "┓", "┗")
             } else {
@@ -343,7 +343,7 @@ impl<'a> Canvas<'a> {
     fn draw_stubs(&mut self, row: usize, envelopes: &[&Envelope]) {
         for envelope in envelopes {
             if let Some((from, head)) = self.lifelines.stub_ends(envelope) {
-                let style = message_style(self.lifelines.model, envelope);
+                let style = arrow_style(self.lifelines.history, envelope);
                 self.draw_shaft(row, (from, head), ("─", style));
                 self.cells[row][head] = (if from < head { "▷" } else { "◁" }, style);
             }
@@ -376,7 +376,7 @@ impl<'a> Canvas<'a> {
             ("◀", to + 1)
         };
         // The arrow makes the mark of a receipt redundant, but not that of a loss or a rejection.
-        if is_plain_receipt(self.lifelines.model, step) {
+        if is_plain_receipt(self.lifelines.history, step) {
             self.cells[row][to] = LIFELINE;
             let lane = self.lanes[row][column];
             if !lane.is_empty() {
@@ -425,18 +425,18 @@ fn actors(step: &Step) -> Vec<ProcessId> {
 }
 
 /// Returns `true` if `step` delivers a message, and the receiver is not shown to reject it.
-fn is_plain_receipt(model: &RunViewModel<'_>, step: &Step) -> bool {
+fn is_plain_receipt(history: &RunHistory<'_>, step: &Step) -> bool {
     let mut replies = step.sent_messages();
     matches!(step.action.class(), ActionClass::Delivery(_))
-        && !replies.any(|reply| model.is_marked_as_rejection(reply))
+        && !replies.any(|reply| history.rejected_ballot(reply).is_some())
 }
 
 /// Puts a mark on the lifelines of the processes that `step` happens to.
 fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
-    let model = lifelines.model;
+    let history = lifelines.history;
     let mark = match step.action.class() {
-        ActionClass::Delivery(envelope) if is_plain_receipt(model, step) => {
-            (RECEIPT, message_style(model, envelope))
+        ActionClass::Delivery(envelope) if is_plain_receipt(history, step) => {
+            (RECEIPT, arrow_style(history, envelope))
         }
         ActionClass::Delivery(_) => ("✗", FAULT.patch(BOLD)),
         ActionClass::Loss(_) => LOSS,
@@ -459,4 +459,8 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
     for column in processes.into_iter().filter_map(|id| lifelines.column(id)) {
         row[column] = mark;
     }
+}
+
+pub(super) fn arrow_style(history: &RunHistory<'_>, envelope: &Envelope) -> Style {
+    message_style(envelope, history.rejected_ballot(envelope))
 }

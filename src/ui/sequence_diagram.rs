@@ -5,12 +5,12 @@ use std::ops::RangeInclusive;
 use ratatui::text::{Line, Span};
 
 use super::lifelines::{Entry, Lifelines, MIN_PITCH, delivers_late_reply, ending_message};
-use super::text::{highlight_notation, message_line};
-use super::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN};
-use crate::app::RunViewModel;
+use super::text::{first_fitting_text, highlight_notation};
+use super::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 use crate::narration::{HideableConcept, summarize_step};
 use crate::protocol::ProcessId;
-use crate::sim::{ActionClass, Envelope, Step};
+use crate::scene::RunHistory;
+use crate::sim::{ActionClass, Detail, Envelope, Step};
 use crate::timeline::RunTree;
 use crate::wording::truncate;
 
@@ -24,14 +24,14 @@ const MIN_CAPTION_WIDTH: usize = 9;
 ///
 /// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and then of replicas.
 pub(super) fn sequence_diagram_lines(
-    model: &RunViewModel<'_>,
+    history: &RunHistory<'_>,
     numbers: RangeInclusive<u32>,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let margin = StepMargin::new(model.run, numbers.clone());
+    let margin = StepMargin::new(history.run, numbers.clone());
     let width = usize::from(width).saturating_sub(margin.width());
-    let mut processes = shown_processes(model);
-    processes.retain(|process| takes_part(model.run, numbers.clone(), *process));
+    let mut processes = shown_processes(history);
+    processes.retain(|process| takes_part(history.run, numbers.clone(), *process));
     let fits = |count: usize| count * MIN_PITCH + MIN_CAPTION_WIDTH <= width;
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Client(_)));
@@ -40,7 +40,7 @@ pub(super) fn sequence_diagram_lines(
         processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
     }
     let lifelines = Lifelines {
-        model,
+        history,
         pitch: pitch_beside_captions(processes.len(), width),
         processes,
     };
@@ -49,14 +49,14 @@ pub(super) fn sequence_diagram_lines(
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
     let steps = numbers
         .clone()
-        .map_while(|number| model.run.step_at(number));
+        .map_while(|number| history.run.step_at(number));
     let entries: Vec<_> = steps.map(Entry::Step).collect();
     for ((number, entry), row) in numbers.zip(&entries).zip(lifelines.rows(&entries)) {
-        let mut line = Line::from(step_number_span(model.run, number));
+        let mut line = Line::from(step_number_span(history.run, number));
         line.push_span(Span::styled(margin.time(number), DIM));
         line.extend(row);
-        line.extend(steps_caption(model, entry.steps(), caption_width));
-        if number > model.run.step_number() {
+        line.extend(steps_caption(history, entry.steps(), caption_width));
+        if number > history.run.step_number() {
             // Dimmed colors would be unreadable.
             line = Line::styled(line.to_string(), DIM);
         }
@@ -73,11 +73,11 @@ pub(super) fn pitch_beside_captions(count: usize, width: usize) -> usize {
 }
 
 /// Returns the processes that are displayed, and all leaders, since every p1a and p2a needs one.
-pub(super) fn shown_processes(model: &RunViewModel<'_>) -> Vec<ProcessId> {
+pub(super) fn shown_processes(history: &RunHistory<'_>) -> Vec<ProcessId> {
     let is_shown = |process: &ProcessId| {
-        model.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
+        history.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
     };
-    model
+    history
         .world()
         .cluster()
         .processes()
@@ -143,16 +143,20 @@ impl<'a> StepMargin<'a> {
 /// there is room, it adds that the message is lost or not needed, that a command is now chosen, or
 /// which of the messages that the step sent is lost.
 pub(super) fn steps_caption(
-    model: &RunViewModel<'_>,
+    history: &RunHistory<'_>,
     steps: &[&Step],
     width: u16,
 ) -> Line<'static> {
-    let (view, Some(step)) = (model.view, steps.first()) else {
+    let (view, Some(step)) = (history.view, steps.first()) else {
         return Line::default();
     };
     let mut line = match ending_message(step) {
-        Some(envelope) => message_line(model, envelope, width),
-        None => highlight_notation(model, &truncate(&summarize_step(view, step), width), PLAIN),
+        Some(envelope) => message_line(history, envelope, width),
+        None => highlight_notation(
+            history.names(),
+            &truncate(&summarize_step(view, step), width),
+            PLAIN,
+        ),
     };
     let chooses = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
     let lost = steps.iter().flat_map(|step| step.lost_messages());
@@ -172,4 +176,21 @@ pub(super) fn steps_caption(
         line.push_span(remark);
     }
     line
+}
+
+/// Returns the message of `envelope`, without its ends, in at most `width` columns.
+pub(super) fn message_line(
+    history: &RunHistory<'_>,
+    envelope: &Envelope,
+    width: u16,
+) -> Line<'static> {
+    let texts =
+        Detail::ON_SCREEN.map(|detail| history.view.notation(detail).message(&envelope.message));
+    let rejects = history.rejected_ballot(envelope);
+    let Some(note) = rejects.map(|ballot| format!(" rejects {ballot}")) else {
+        return highlight_notation(history.names(), &first_fitting_text(texts, width), PLAIN);
+    };
+    let wordings =
+        [note.as_str(), ""].map(|note| texts.each_ref().map(|text| format!("✗ {text}{note}")));
+    Span::styled(first_fitting_text(wordings.concat(), width), FAULT).into()
 }

@@ -12,7 +12,8 @@ use super::text::{
     wrapped_paragraph,
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED};
-use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel, Verdict};
+use crate::app::{ChoiceRow, ClickTarget, Key, TextPanel, Verdict};
+use crate::scene::Scene;
 use crate::syntax::{parse_markdown, strip_markdown};
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
@@ -41,9 +42,9 @@ pub(super) struct TextPanelFit {
 
 impl TextPanelFit {
     /// Computes the height of the panel on a screen of `size`.
-    pub(super) fn new(model: &RunViewModel<'_>, text: &TextPanel, size: Size) -> Self {
+    pub(super) fn new(scene: &Scene<'_>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
-        let grid = VoteGrid::for_focused_slot(model).map(|grid| grid.min_size());
+        let grid = VoteGrid::of(scene).map(|grid| grid.min_size());
         let with_grid = grid.map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
@@ -60,7 +61,7 @@ impl TextPanelFit {
 ///
 /// Like the other functions that draw text, it returns `true` if all of the text fits.
 pub(super) fn draw(
-    model: &RunViewModel<'_>,
+    scene: &Scene<'_>,
     text: &TextPanel,
     mut area: Rect,
     buf: &mut Buffer,
@@ -69,7 +70,7 @@ pub(super) fn draw(
     if area.is_empty() {
         return false;
     }
-    if let Some(grid) = VoteGrid::for_focused_slot(model) {
+    if let Some(grid) = VoteGrid::of(scene) {
         let size = grid.min_size();
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
         let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);

@@ -32,8 +32,8 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Session)) {
         session.app = App::showing(opened);
         for index in (0..count).step_by(stride.div_ceil(all_rounds(1) as usize)) {
             session.app.seek(index);
-            let model = session.app.view_model().unwrap();
-            if model.has_visible_processes() {
+            let scene = session.scene();
+            if !scene.picture.nodes.is_empty() {
                 check(&mut session);
             }
         }
@@ -102,12 +102,7 @@ fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
         }
         let page = session.text();
         let world = session.world().clone();
-        for process in session
-            .app
-            .view_model()
-            .unwrap()
-            .visible_non_client_processes()
-        {
+        for process in session.nodes() {
             let key = if world.is_up(process) { "c" } else { "r" };
             let name = process.to_string();
             session.press(&format!("{key} {} {}", &name[..1], &name[1..]));

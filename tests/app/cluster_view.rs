@@ -276,7 +276,7 @@ fn screen_matches_the_state_in_random_runs() {
             if frame.node_area(AcceptorId(0).into()).height > 1 {
                 assert_lists_shown(&frame, run.world());
             }
-            if let Some(table) = session.app.view_model().unwrap().focused_slot_vote_table() {
+            if let Some(table) = session.scene().votes.map(|it| it.table) {
                 votes.assert_matches(&table);
             }
         }
@@ -392,8 +392,8 @@ fn narrow_table_shows_the_last_pvalue_beside_a_message() {
 }
 
 fn cluster_text(session: &Session, size: (u16, u16)) -> String {
-    let model = session.app.view_model().unwrap();
-    let figure = ui::render_cluster(&model, ui::DisplayOptions::default(), size);
+    let scene = session.scene();
+    let figure = ui::render_cluster(&scene, ui::DisplayOptions::default(), size);
     ui::buffer_to_string(&figure)
 }
 
@@ -430,6 +430,6 @@ fn vote_grid_stays_on_the_last_slot_with_a_vote_and_has_no_empty_row() {
     let mut session = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
     session.shows("Slot 1: accepted by");
     session.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
-    let model = session.app.view_model().unwrap();
-    assert_eq!(model.focused_slot_vote_table().unwrap().rows.len(), 1);
+    let scene = session.scene();
+    assert_eq!(scene.votes.map(|it| it.table).unwrap().rows.len(), 1);
 }

@@ -3,10 +3,10 @@
 
 use std::sync::Arc;
 
-use paxoscope::app::RunViewModel;
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::narration::ProcessGroup;
 use paxoscope::protocol::ProcessId;
+use paxoscope::scene::{Illustration, Scene};
 use paxoscope::sim::{Action, Detail, FieldValue, ProcessField, process_fields};
 use paxoscope::syntax::{Lesson, strip_markdown};
 use ratatui::layout::Rect;
@@ -60,7 +60,7 @@ impl Expected {
             name: format!("{}/{}", frame.lesson.id, frame.page),
             title: frame.page_spec().title.to_string(),
             paragraphs,
-            changes: narrated_changes(&session.app.view_model().unwrap()),
+            changes: narrated_changes(&session.scene()),
         }
     }
 
@@ -109,8 +109,9 @@ fn unbreakable_parts(word: &str) -> Vec<&str> {
     vec![word.trim_matches('-')]
 }
 
-fn narrated_changes(model: &RunViewModel<'_>) -> Vec<Change> {
-    let step = model.last_step_narration().and(model.run.last_step());
+fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
+    let is_narrated = scene.narration.iter().any(|it| it.kind.is_last_step());
+    let step = scene.history.run.last_step().filter(|_| is_narrated);
     // What a crash erases is named as lost instead.
     let Some(step) = step.filter(|step| {
         !matches!(
@@ -139,14 +140,14 @@ fn narrated_changes(model: &RunViewModel<'_>) -> Vec<Change> {
             .filter(|entry| !before.entries().contains(entry));
         if let Some(entry) = new_entries.next_back()
             && has_line
-            && model.view.shows_process(process)
+            && scene.history.view.shows_process(process)
         {
-            let notation = model.view.notation(Detail::Compact);
+            let notation = scene.history.view.notation(Detail::Compact);
             let mut texts = vec![squeeze(&notation.value(entry))];
             if let FieldValue::InSlot(_, command) = entry {
                 texts.push(format!("→{}⟩", notation.command(*command)));
             }
-            let is_listed = model.view.shows_in_box(process, field);
+            let is_listed = scene.history.view.shows_in_box(process, field);
             changes.push(Change {
                 process,
                 field,
@@ -192,19 +193,20 @@ fn screen_problems(
     let mut problems = Vec::new();
     for &(width, height) in sizes {
         let frame = Frame::of(session.resize(width, height));
-        let model = session.app.view_model().unwrap();
-        let has_boxes = model.page_panels().is_empty();
+        let scene = session.scene();
+        let has_boxes = !matches!(scene.illustration, Illustration::Panels(_));
         let shows = |change: &Change| !has_boxes || change.is_on_screen(&frame);
         let mut found = expected.problems(&frame.to_string(), shows);
-        let mut nodes = model.visible_non_client_processes();
+        let mut nodes = session.nodes();
         nodes.retain(|_| has_boxes);
         for process in &nodes {
             frame.node_area(*process);
         }
-        let next = model
-            .messages()
+        let next = scene
+            .picture
+            .messages
             .iter()
-            .find(|message| model.is_selected(message));
+            .find(|message| message.is_next);
         if let Some(next) = next
             && nodes.contains(&next.envelope.to)
             && frame.message_label(next.envelope).is_none()

@@ -1,7 +1,8 @@
 //! Injecting faults in the sandbox: crashes, lost messages, partitions and bugs.
 
-use paxoscope::app::{ClickTarget, MessageState};
+use paxoscope::app::ClickTarget;
 use paxoscope::protocol::{AcceptorId, Cluster, LeaderId, Slot};
+use paxoscope::scene::picture::MessageState;
 
 use crate::common::screen::Session;
 
@@ -102,13 +103,14 @@ fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
         ("partition A1", "a partition separates L0 from A1"),
     ] {
         let mut session = sandbox_after(&format!("elect L0; {fault}"));
-        let model = session.app.view_model().unwrap();
-        let held = model
-            .messages()
+        let scene = session.scene();
+        let held = scene
+            .picture
+            .messages
             .iter()
             .find(|message| message.state != MessageState::Deliverable)
             .unwrap();
-        assert_eq!(model.digit_of(held), None);
+        assert_eq!(held.digit, None);
         let target = ClickTarget::Message(held.envelope.clone());
         session.click(&target);
         session.shows(reason);

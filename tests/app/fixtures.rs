@@ -165,7 +165,7 @@ pub(super) fn play_at_random(seed: u64, size: (u16, u16), mut check: impl FnMut(
         .chain([ActionKind::Partition, ActionKind::Heal]);
     let mut schedule = Schedule::new(seed, kinds);
     for _ in 0..60 {
-        let has_next = session.app.view_model().unwrap().next_action.is_some();
+        let has_next = session.scene().next_action.is_some();
         if has_next && *rng.pick(&[true, false]).unwrap() {
             session.press("space");
         } else {

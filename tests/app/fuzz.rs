@@ -94,7 +94,7 @@ fn send(session: &mut Session, input: &Input) {
 }
 
 fn press_offered_key(session: &mut Session, index: Index) {
-    let mut hints = session.app.key_hints(session.app.view_model().as_ref());
+    let mut hints = session.app.key_hints();
     hints.retain(|hint| hint.availability == KeyAvailability::Available);
     let hint = index.get(&hints);
     // A prompt may refuse what was typed into it, and a blank screen takes any key.

@@ -23,6 +23,7 @@ mod results;
 mod rival_commands;
 mod sandbox;
 mod saved_runs;
+mod scenes;
 mod search;
 mod sequence_diagram;
 mod slides;

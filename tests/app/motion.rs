@@ -113,7 +113,7 @@ fn held_key_is_not_animated() {
 fn autoplay_and_slides_are_animated_too() {
     let mut session = animated(Session::of(AppSession::default_sandbox()));
     session.press("g").wait(1_000);
-    assert!(session.app.view_model().unwrap().motion.is_some());
+    assert!(session.scene().picture.motion.is_some());
 
     let mut slides = Session::lesson(&lesson("slides"));
     slides.enter("j", "11");

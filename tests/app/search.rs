@@ -596,7 +596,7 @@ fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
     assert!(session.app.notice.as_ref().unwrap().lines().count() > 1);
     session.redraw().press("down");
     assert_eq!(session.app.notice, None);
-    assert!(session.app.view_model().unwrap().selection.is_some());
+    assert!(session.scene().picture.has_selection);
 }
 
 #[test]

@@ -99,8 +99,8 @@ fn phone_shows_the_whole_path_of_a_command() {
 
 /// Returns the rows of the diagram of the whole run, starting with the names.
 fn figure_rows(session: &Session) -> Vec<Vec<char>> {
-    let model = session.app.view_model().unwrap();
-    let figure = SequenceFigure::new(&model, 1).unwrap();
+    let scene = session.scene();
+    let figure = SequenceFigure::new(&scene.history, 1).unwrap();
     let text = ui::buffer_to_string(&figure.render_as_text(DisplayOptions::default()));
     text.lines().map(|row| row.chars().collect()).collect()
 }

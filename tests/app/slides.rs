@@ -92,12 +92,7 @@ fn slides_that_pose_a_question_do_not_mark_the_outcome() {
 fn slide_does_not_narrate_the_step_that_its_text_describes() {
     let mut session = slides();
     session.enter("j", "10").shows("so A0 adopts it");
-    let sentence = session
-        .app
-        .view_model()
-        .unwrap()
-        .last_step_narration()
-        .unwrap();
+    let sentence = session.app.scene().unwrap().narration.remove(0).text;
     session.does_not_show(&sentence);
     session.press("c A 0").shows("A0 crashes");
 }
@@ -328,7 +323,7 @@ fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     assert!(!session.app.needs_frequent_ticks(), "the page opens paused");
 
     session.press("page-down").wait(2_500);
-    let now = session.app.view_model().unwrap().now.unwrap();
+    let now = session.scene().history.now.unwrap();
     assert_eq!(now.as_secs(), 7, "the part plays from 5 s on");
     session.wait(5_000);
     assert!(!session.app.needs_frequent_ticks());

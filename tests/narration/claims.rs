@@ -4,7 +4,8 @@
 use std::collections::BTreeSet;
 
 use paxoscope::narration::{
-    SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step, process_status_line, summarize_step,
+    SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step, process_status_wordings,
+    summarize_step,
 };
 use paxoscope::protocol::{
     Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Message, Phase,
@@ -52,12 +53,11 @@ fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
     }
     let world = &step.after.world;
     for leader in world.leaders().iter().filter(|leader| leader.state.active) {
-        let status = comma_separated(process_status_line(
+        let status = comma_separated(process_status_wordings(
             view,
             world,
             None,
             leader.state.id.into(),
-            80,
         ));
         assert!(!status.contains("preempted"), "{status}");
     }

@@ -2,7 +2,7 @@
 
 use paxoscope::narration::{
     LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteTable, describe_violation,
-    process_status_line, stale_leader_remark, visible_fields,
+    process_status_wordings, stale_leader_remark, visible_fields,
 };
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::{Detail, Invariant, ProcessField, process_fields};
@@ -83,13 +83,13 @@ fn status_shows_preemption_and_pending_slots() {
         ),
     );
     let line = |process: &str| {
-        process_status_line(
+        process_status_wordings(
             &notation(),
             &run.state.world,
             None,
             process.parse().unwrap(),
-            80,
         )
+        .pop()
     };
     assert_eq!(line("L0").unwrap(), "preempted by 0.1");
     assert_eq!(line("R0").unwrap(), "waiting for slot 1");
@@ -314,16 +314,9 @@ fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
         status(&run, &notation(), "L0"),
         "promises (1 to go): from A0; none yet from A1 and A2"
     );
-    let line = |width| {
-        process_status_line(
-            &notation(),
-            &run.state.world,
-            None,
-            "L0".parse().unwrap(),
-            width,
-        )
-    };
-    assert_eq!(line(21).unwrap(), "reported: ⟨0.0, 1, A⟩");
+    let wordings =
+        process_status_wordings(&notation(), &run.state.world, None, "L0".parse().unwrap());
+    assert_eq!(wordings[0], "reported: ⟨0.0, 1, A⟩");
     let run = Run::new(
         RIVALS,
         &format!("{script}; deliver L0>A1 p1a(1.0); deliver A1>L0"),

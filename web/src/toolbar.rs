@@ -31,7 +31,7 @@ pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
 
 /// Returns a hint for each key that needs a button of its own.
 fn hints(app: &App) -> Vec<KeyHint> {
-    let mut hints = app.key_hints(app.view_model().as_ref());
+    let mut hints = app.key_hints();
     // Messages and rows are tapped directly.
     hints.retain(|hint| {
         hint.key_sent_on_click().is_some() && hint.availability != KeyAvailability::Irrelevant

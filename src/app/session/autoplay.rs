@@ -6,6 +6,7 @@ use std::time::Duration;
 use super::FreePlay;
 use crate::app::InputError;
 use crate::app::key::CycleDirection;
+use crate::scene::StatusLineTopic;
 
 /// The time between two steps at normal speed, outside timed mode.
 const STEP_INTERVAL: Duration = Duration::from_secs(1);
@@ -48,7 +49,7 @@ impl FreePlay {
     /// Returns `true` if the last step violated an invariant that the view mentions.
     fn shows_new_violation(&self) -> bool {
         let violations = self.run.state().monitor.new_violations();
-        !violations.is_empty() && self.view_model().describe_new_violation().is_some()
+        !violations.is_empty() && self.narration_on(StatusLineTopic::Violation).is_some()
     }
 
     /// Returns the virtual time, including what has passed since the last step.

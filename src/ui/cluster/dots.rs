@@ -8,7 +8,8 @@ use ratatui::text::Span;
 use ratatui::widgets::Widget;
 
 use super::labels::{Direction, Label};
-use crate::app::{ClickTarget, MessageState, RunViewModel};
+use crate::app::ClickTarget;
+use crate::scene::picture::MessageState;
 use crate::sim::Envelope;
 use crate::ui::ClickAreas;
 use crate::ui::text::{clipped_column_areas, message_style};
@@ -68,15 +69,15 @@ impl<'a> Dots<'a> {
     }
 
     /// Returns the first form from `longest` on that fits in `width` columns, or else the total.
-    pub(super) fn row(&self, model: &RunViewModel<'_>, longest: Form, width: u16) -> DotRow<'a> {
+    pub(super) fn row(&self, longest: Form, width: u16) -> DotRow<'a> {
         let forms = [Form::Words, Form::Marks, Form::Counts].into_iter();
         let forms = forms.skip_while(|form| *form != longest);
-        let mut rows = forms.map(|form| self.row_in_form(model, form));
+        let mut rows = forms.map(|form| self.row_in_form(form));
         let fitting = rows.find(|row| row.width() <= width);
-        fitting.unwrap_or_else(|| self.row_in_form(model, Form::Total))
+        fitting.unwrap_or_else(|| self.row_in_form(Form::Total))
     }
 
-    fn row_in_form(&self, model: &RunViewModel<'_>, form: Form) -> DotRow<'a> {
+    fn row_in_form(&self, form: Form) -> DotRow<'a> {
         let mut row = DotRow { pieces: Vec::new() };
         if form == Form::Total && !self.labels.iter().map(Group::of).all_equal() {
             row.push_text(format!("+{}", self.labels.len()));
@@ -96,8 +97,8 @@ impl<'a> Dots<'a> {
                 row.push_text(" ");
             }
             match group {
-                Group::Waiting => row.push_waiting(model, &members, form),
-                Group::Held => row.push_held(model, &members, form),
+                Group::Waiting => row.push_waiting(&members, form),
+                Group::Held => row.push_held(&members, form),
                 Group::Lost => row.push_lost(members.len(), form),
             }
         }
@@ -119,25 +120,25 @@ impl<'a> DotRow<'a> {
         }
     }
 
-    fn push_waiting(&mut self, model: &RunViewModel<'_>, labels: &[Label<'a>], form: Form) {
+    fn push_waiting(&mut self, labels: &[Label<'a>], form: Form) {
         if !is_counted(labels.len(), form) {
             self.push_text("+");
         }
-        self.push_dots(model, labels, form);
+        self.push_dots(labels, form);
     }
 
     /// The arrowhead of a message that a wall holds goes on the side of that wall.
-    fn push_held(&mut self, model: &RunViewModel<'_>, labels: &[Label<'a>], form: Form) {
+    fn push_held(&mut self, labels: &[Label<'a>], form: Form) {
         let first = labels[0];
         let arrowhead = first.direction.held_arrowhead(first.message.state);
         let word = (form == Form::Words).then(|| held_word(labels));
         if first.direction == Direction::Right {
             self.push_text(word.map_or_else(String::new, |word| word + " "));
-            self.push_dots(model, labels, form);
+            self.push_dots(labels, form);
             self.push_text(arrowhead);
         } else {
             self.push_text(arrowhead);
-            self.push_dots(model, labels, form);
+            self.push_dots(labels, form);
             self.push_text(word.map_or_else(String::new, |word| format!(" {word}")));
         }
     }
@@ -151,15 +152,15 @@ impl<'a> DotRow<'a> {
         self.pieces.push((Span::styled(text, FAULT), None));
     }
 
-    fn push_dots(&mut self, model: &RunViewModel<'_>, labels: &[Label<'a>], form: Form) {
+    fn push_dots(&mut self, labels: &[Label<'a>], form: Form) {
         if is_counted(labels.len(), form) {
             // A bare number would look like the digit of a message.
             let count = Span::styled(format!("+{}", labels.len()), PLAIN);
             return self.pieces.push((count, None));
         }
-        for envelope in labels.iter().map(|label| label.message.envelope) {
-            let dot = Span::styled("●", message_style(model, envelope));
-            self.pieces.push((dot, Some(envelope)));
+        for Label { message, .. } in labels {
+            let dot = Span::styled("●", message_style(message.envelope, message.rejects));
+            self.pieces.push((dot, Some(message.envelope)));
         }
     }
 

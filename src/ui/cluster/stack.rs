@@ -11,7 +11,7 @@ use super::dots::{DotRow, Dots, Form};
 use super::labels::{Direction, Label};
 use super::layout::ClusterLayout;
 use super::spots::Spot;
-use crate::app::{MessageState, MessageView, RunViewModel};
+use crate::scene::picture::{Emphasis, LaneRow, MessageState, MessageView, Rank};
 
 /// In a narrower column, dots can't share a row with a label.
 const MIN_SHARED_WIDTH: u16 = 19;
@@ -38,18 +38,17 @@ pub(super) struct Stack<'a> {
 impl<'a> Cell<'a> {
     /// Returns the label of `message`, with all of its column. Returns `None` if neither of its ends
     /// has a box.
-    pub(super) fn new(
-        layout: &ClusterLayout,
-        message: MessageView<'a>,
-        filled: Option<MessageView<'a>>,
-    ) -> Option<Self> {
-        let spot = Spot::of(layout, &message)?;
-        let direction = spot.direction_of(message.envelope);
-        Some(Self {
-            label: Label::new(message, spot.process, direction, filled),
-            spot,
-            area: spot.label_area(),
-        })
+    pub(super) fn new(layout: &ClusterLayout<'a>, message: &'a MessageView<'a>) -> Option<Self> {
+        let spot = Spot::of(layout, message)?;
+        let label = Label {
+            message,
+            beside: spot.process,
+            direction: spot.direction_of(message.envelope),
+            names: layout.picture.names,
+            is_on_wire: false,
+        };
+        let area = spot.label_area();
+        Some(Self { label, spot, area })
     }
 
     /// Returns the screen rows of the column in the order in which they fill. Wires need the first
@@ -65,22 +64,19 @@ impl<'a> Cell<'a> {
     }
 
     /// Returns the screen row that the message keeps from step to step, if the lane has that row.
-    fn own_row(&self, model: &RunViewModel<'_>) -> Option<u16> {
-        let index = model.row_of(&self.label.message)?;
-        self.rows_from_inside().get(index).copied()
+    fn own_row(&self) -> Option<u16> {
+        match self.label.message.row {
+            LaneRow::Kept(index) => self.rows_from_inside().get(index).copied(),
+            LaneRow::Any | LaneRow::InOrder => None,
+        }
     }
 
     /// Puts `dots` at the end of the cell, in the room that the label can spare.
-    pub(super) fn share_with(
-        &mut self,
-        model: &RunViewModel<'_>,
-        dots: &Dots<'a>,
-        longest: Form,
-    ) -> (DotRow<'a>, Rect) {
+    pub(super) fn share_with(&mut self, dots: &Dots<'a>, longest: Form) -> (DotRow<'a>, Rect) {
         // A blank column keeps the dots from seeming to belong to the next label.
-        let needed = self.label.compact_width(model) + 2 * DOT_GAP;
-        let row = dots.row(model, longest, self.area.width.saturating_sub(needed));
-        let has_margin = self.label.min_width(model) + row.width() + 2 * DOT_GAP <= self.area.width;
+        let needed = self.label.compact_width() + 2 * DOT_GAP;
+        let row = dots.row(longest, self.area.width.saturating_sub(needed));
+        let has_margin = self.label.min_width() + row.width() + 2 * DOT_GAP <= self.area.width;
         let end = self.area.right() - u16::from(has_margin && !dots.touches_wall(Direction::Right));
         let x = end.saturating_sub(row.width()).max(self.area.x);
         let area = Rect::new(x, self.area.y, end - x, 1);
@@ -91,13 +87,13 @@ impl<'a> Cell<'a> {
 
 impl<'a> Stack<'a> {
     /// Lays out the `waiting` messages of one column, in the rows that don't touch `reserved`.
-    pub(super) fn new(model: &RunViewModel<'a>, waiting: &[Cell<'a>], reserved: Rect) -> Self {
+    pub(super) fn new(waiting: &[Cell<'a>], reserved: Rect) -> Self {
         let column = waiting.iter().map(|cell| cell.area).reduce(Rect::union);
         let column = column.unwrap_or_default();
         let mut free: Vec<Rect> = column.rows().collect();
         free.retain(|row| !row.outer(Margin::new(1, 0)).intersects(reserved));
         if let [row] = free[..]
-            && let Some(cells) = pair_in_one_row(model, waiting, row)
+            && let Some(cells) = pair_in_one_row(waiting, row)
         {
             return Self {
                 cells,
@@ -105,25 +101,25 @@ impl<'a> Stack<'a> {
             };
         }
 
-        let (written, unwritten) = pick_written(model, waiting, &free);
+        let (written, unwritten) = pick_written(waiting, &free);
         let has_held = unwritten.iter().any(|cell| cell.label.message.is_held());
         let mut stack = Self {
-            cells: assign_rows(model, written, &mut free, has_held),
+            cells: assign_rows(written, &mut free, has_held),
             ..Self::default()
         };
         if let Some(first) = unwritten.first() {
             let labels = unwritten.iter().map(|cell| cell.label).collect();
             let mut rows = first.spot.rows().into_iter();
             let nearest = rows.find_map(|row| free.iter().find(|it| it.y == row.y));
-            stack.add_dots(model, Dots { labels }, nearest.copied());
+            stack.add_dots(Dots { labels }, nearest.copied());
         }
         stack
     }
 
     /// Puts `dots` in `free_row`, or else beside the label that can spare the most room.
-    fn add_dots(&mut self, model: &RunViewModel<'_>, dots: Dots<'a>, free_row: Option<Rect>) {
+    fn add_dots(&mut self, dots: Dots<'a>, free_row: Option<Rect>) {
         if let Some(mut area) = free_row {
-            let row = dots.row(model, self.longest_form_in(area), area.width);
+            let row = dots.row(self.longest_form_in(area), area.width);
             let width = row.width().min(area.width);
             if dots.touches_wall(Direction::Right) {
                 area.x = area.right() - width;
@@ -131,13 +127,13 @@ impl<'a> Stack<'a> {
             self.dots = Some((row, Rect { width, ..area }));
             return;
         }
-        let need = |cell: &&Cell<'_>| (cell.label.is_filled, cell.label.compact_width(model));
+        let need = |cell: &&Cell<'_>| (cell.label.is_filled(), cell.label.compact_width());
         let Some(index) = self.cells.iter().position_min_by_key(need) else {
             self.displaced = dots;
             return;
         };
         let longest = self.longest_form_in(self.cells[index].area);
-        self.dots = Some(self.cells[index].share_with(model, &dots, longest));
+        self.dots = Some(self.cells[index].share_with(&dots, longest));
     }
 
     /// Dots have no words in or next to the row of a lost message: "lost held" reads as one phrase.
@@ -154,16 +150,12 @@ impl<'a> Stack<'a> {
 }
 
 /// Returns the two `waiting` messages side by side, if there are no others and both fit in `row`.
-fn pair_in_one_row<'a>(
-    model: &RunViewModel<'a>,
-    waiting: &[Cell<'a>],
-    row: Rect,
-) -> Option<Vec<Cell<'a>>> {
+fn pair_in_one_row<'a>(waiting: &[Cell<'a>], row: Rect) -> Option<Vec<Cell<'a>>> {
     let mut pair: [Cell<'a>; 2] = waiting.try_into().ok()?;
-    let widths = pair.map(|cell| cell.label.min_width(model));
+    let widths = pair.map(|cell| cell.label.min_width());
     let areas: [Rect; 2] = Layout::horizontal(widths.map(Fill)).spacing(1).areas(row);
     for ((cell, width), area) in pair.iter_mut().zip(widths).zip(areas) {
-        if area.width < width || !model.deserves_label(&cell.label.message) {
+        if area.width < width || cell.label.message.emphasis == Emphasis::Dot {
             return None;
         }
         cell.area = area;
@@ -172,45 +164,40 @@ fn pair_in_one_row<'a>(
 }
 
 /// Divides the `waiting` messages into those that get one of the `free` rows, and the others.
-fn pick_written<'a>(
-    model: &RunViewModel<'a>,
-    waiting: &[Cell<'a>],
-    free: &[Rect],
-) -> (Vec<Cell<'a>>, Vec<Cell<'a>>) {
+fn pick_written<'a>(waiting: &[Cell<'a>], free: &[Rect]) -> (Vec<Cell<'a>>, Vec<Cell<'a>>) {
     let candidates = waiting.iter().filter(|cell| {
         let message = &cell.label.message;
         // It is better for a label to be a dot for one step than to jump.
         let has_lost_row = cell
-            .own_row(model)
+            .own_row()
             .is_some_and(|row| !free.iter().any(|it| it.y == row));
-        model.deserves_label(message) && (!has_lost_row || model.is_selected_by_user(message))
+        message.emphasis != Emphasis::Dot && (!has_lost_row || message.rank == Rank::Selected)
     });
-    let candidates: Vec<_> = candidates.map(|cell| cell.label.message).collect();
-    let has_dots = candidates.len().min(free.len()) < waiting.len();
+    let mut written: Vec<_> = candidates.map(|cell| cell.label.message).collect();
+    let has_dots = written.len().min(free.len()) < waiting.len();
     let capacity = match free {
         [first, _, ..] if has_dots && first.width < MIN_SHARED_WIDTH => free.len() - 1,
         _ => free.len(),
     };
-    let written = model.most_important(&candidates, capacity);
+    written.sort_by_key(|message| message.rank);
+    written.truncate(capacity);
     let cells = waiting.iter();
     cells.partition(|cell| written.contains(&cell.label.message))
 }
 
 /// Gives each of `cells` its own row if that is `free`, and the others what is left.
 fn assign_rows<'a>(
-    model: &RunViewModel<'a>,
     cells: Vec<Cell<'a>>,
     free: &mut Vec<Rect>,
     has_held_dots: bool,
 ) -> Vec<Cell<'a>> {
-    // A page has no rows to keep, and prefers a stack that is in order.
-    let starts_inside = model.shows.controls || cells.len() + 2 <= free.len();
+    let has_rows_for_wires = cells.len() + 2 <= free.len();
     let rows_of = |cell: &Cell<'_>| {
         let from_box = cell.spot.rows().into_iter().map(|row| row.y);
         if has_held_dots && cell.label.message.state == MessageState::JustLost {
             // The dots are next to the box, and must not seem to be what is lost.
             from_box.rev().collect()
-        } else if starts_inside {
+        } else if has_rows_for_wires || cell.label.message.row != LaneRow::InOrder {
             cell.rows_from_inside()
         } else {
             from_box.collect()
@@ -223,7 +210,7 @@ fn assign_rows<'a>(
 
     let (mut placed, mut homeless) = (Vec::new(), Vec::new());
     for cell in cells {
-        match cell.own_row(model).and_then(&mut take) {
+        match cell.own_row().and_then(&mut take) {
             Some(area) => placed.push(Cell { area, ..cell }),
             None => homeless.push(cell),
         }

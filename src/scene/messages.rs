@@ -1,0 +1,229 @@
+//! The steps by which a screen adds its messages to a picture. Each only adds, so a screen
+//! withholds whatever it doesn't ask for.
+
+use itertools::Itertools;
+
+use super::history::{is_displayed, rejected_ballot};
+use super::moment::Moment;
+use super::picture::{Emphasis, LaneRow, MessageState, MessageView, Picture, Rank, Tag};
+use crate::narration::Milestone;
+use crate::protocol::ProcessId;
+use crate::sim::{Action, Envelope, Step};
+
+impl<'a> MessageView<'a> {
+    fn new(moment: &Moment<'_>, envelope: &'a Envelope, state: MessageState) -> Self {
+        Self {
+            envelope,
+            state,
+            copies: 0,
+            is_new: false,
+            is_next: false,
+            is_orphan: !moment.run.world().is_up(envelope.from),
+            rejects: None,
+            digit: None,
+            gutter: None,
+            row: LaneRow::InOrder,
+            rank: Rank::Ordinary,
+            emphasis: Emphasis::Plain,
+            tag: None,
+            time_to_arrival: None,
+        }
+    }
+
+    fn promote(&mut self, rank: Rank) {
+        self.rank = self.rank.min(rank);
+    }
+}
+
+// Which messages there are.
+impl<'a> Picture<'a> {
+    pub(super) fn add_messages_in_flight(&mut self, moment: &Moment<'a>) {
+        let (run, world) = (moment.run, moment.run.world());
+        let in_flight = run.messages_in_flight();
+        for sent in in_flight.filter(|it| is_displayed(moment.view, world, it.envelope)) {
+            let envelope = sent.envelope;
+            let (state, rank) = if !world.are_connected(envelope.from, envelope.to) {
+                (MessageState::Blocked, Rank::Held)
+            } else if world.is_up(envelope.to) {
+                (MessageState::Deliverable, Rank::Ordinary)
+            } else {
+                (MessageState::Held, Rank::Held)
+            };
+            self.messages.push(MessageView {
+                rank,
+                copies: world.network().copy_count(envelope),
+                is_new: sent.sent_at_step == run.step_number() && !moment.is_clock_running(),
+                ..MessageView::new(moment, envelope, state)
+            });
+        }
+    }
+
+    /// Adds the messages that the last step lost, and those of up to `max_drops` drops in a row.
+    pub(super) fn add_lost_messages(&mut self, moment: &Moment<'a>, max_drops: usize) {
+        let run = moment.run;
+        let newest = run.past_steps_newest_first().take(max_drops);
+        let dropped = newest.map_while(|(_, step)| match &step.action {
+            Action::Drop(envelope) => Some(envelope),
+            _ => None,
+        });
+        let lost = dropped.chain(run.last_step().into_iter().flat_map(Step::lost_messages));
+        for envelope in lost.filter(|it| is_displayed(moment.view, run.world(), it)) {
+            let message = MessageView::new(moment, envelope, MessageState::JustLost);
+            self.messages.push(message);
+        }
+    }
+
+    /// Shows the delivery that `step` made, if any. Returns the index of the reply if an acceptor
+    /// received the message, or else that of the message itself.
+    pub(super) fn add_delivery(&mut self, moment: &Moment<'_>, step: &'a Step) -> Option<usize> {
+        let envelope = match &step.action {
+            Action::Deliver(envelope) if moment.view.shows_message(envelope) => envelope,
+            _ => return None,
+        };
+        self.arrival = Some(envelope);
+        let is_reply = |envelope: &Envelope| matches!(envelope.from, ProcessId::Acceptor(_));
+        // The reply of a hidden acceptor would seem to come from above.
+        if is_reply(envelope) && self.node(envelope.from).is_none() {
+            return None;
+        }
+        let reply = self.position(|it| it.is_new && is_reply(it.envelope));
+        reply.or_else(|| Some(self.add_delivered(moment, envelope)))
+    }
+
+    /// Adds `envelope` at its receiver, and returns its index.
+    pub(super) fn add_delivered(&mut self, moment: &Moment<'_>, envelope: &'a Envelope) -> usize {
+        self.messages.push(MessageView {
+            tag: Some(Tag::Delivered),
+            ..MessageView::new(moment, envelope, MessageState::JustDelivered)
+        });
+        self.messages.len() - 1
+    }
+
+    pub(super) fn position(&self, is_it: impl Fn(&MessageView<'_>) -> bool) -> Option<usize> {
+        self.messages.iter().position(is_it)
+    }
+
+    /// Returns the indices of the messages that the last step sent, if they are one broadcast.
+    pub(super) fn broadcast(&self, moment: &Moment<'_>) -> Vec<usize> {
+        let sent = self.messages.iter().positions(|it| it.is_new).collect_vec();
+        let mut contents = sent.iter().map(|&it| &self.messages[it].envelope.message);
+        let is_broadcast = sent.len() > 1 && contents.all_equal() && !moment.is_before_arrival();
+        if is_broadcast { sent } else { Vec::new() }
+    }
+}
+
+// What their labels say.
+impl Picture<'_> {
+    pub(super) fn mark_rejections(&mut self) {
+        for message in &mut self.messages {
+            message.rejects = rejected_ballot(message.envelope);
+        }
+    }
+
+    /// Gives the messages their digits, and writes those in front of them if `are_shown`.
+    pub(super) fn add_digits(&mut self, moment: &Moment<'_>, are_shown: bool) {
+        for message in self.messages.iter_mut().filter(|it| it.is_in_flight()) {
+            message.digit = moment.run.digits().of(message.envelope);
+            if let Some(digit) = message.digit {
+                message.gutter = are_shown.then_some(char::from(b'0' + digit));
+                message.promote(Rank::Numbered);
+            }
+        }
+    }
+
+    pub(super) fn add_arrival_times(&mut self, moment: &Moment<'_>) {
+        let Some((clock, now)) = moment.run.clock().zip(moment.now) else {
+            return;
+        };
+        for message in self.messages.iter_mut().filter(|it| !it.is_held()) {
+            let arrival = clock.arrival_time(message.envelope);
+            message.time_to_arrival = arrival.map(|time| time.saturating_sub(now));
+        }
+    }
+
+    /// Tags a filled message as in flight if no other is. Otherwise those would seem not to be.
+    pub(super) fn tag_lone_message(&mut self) {
+        let in_flight = self.messages.iter_mut().filter(|it| it.is_in_flight());
+        if let Ok(message) = in_flight.exactly_one()
+            && message.emphasis == Emphasis::Filled
+        {
+            message.tag = Some(Tag::InFlight);
+        }
+    }
+}
+
+// Which of them stand out.
+impl Picture<'_> {
+    /// Marks the message that moves next, and returns its index if it can be delivered.
+    pub(super) fn mark_next(&mut self, moment: &Moment<'_>) -> Option<usize> {
+        let envelope = moment.next_message()?;
+        let index = self.position(|it| it.is_in_flight() && it.envelope == envelope)?;
+        let message = &mut self.messages[index];
+        message.is_next = true;
+        message.promote(match moment.selection {
+            Some(_) => Rank::Selected,
+            None => Rank::Next,
+        });
+        if moment.is_picking_message() {
+            message.emphasis = Emphasis::Selected;
+        }
+        (!message.is_held()).then_some(index)
+    }
+
+    /// Makes the labels stay put from step to step. A held message is a dot until it is selected.
+    pub(super) fn keep_rows(&mut self, moment: &Moment<'_>) {
+        let messages = self.messages.iter_mut();
+        for message in messages.filter(|it| it.state != MessageState::JustDelivered) {
+            message.gutter.get_or_insert(' ');
+            message.row = LaneRow::Any;
+            if message.is_held() && !message.is_next {
+                message.emphasis = Emphasis::Dot;
+            }
+            if message.is_in_flight()
+                && let Some(row) = moment.run.row_of(message.envelope)
+            {
+                message.row = LaneRow::Kept(row);
+                message.promote(message.digit.map_or(Rank::Placed, |_| Rank::Settled));
+            }
+        }
+    }
+
+    /// Ranks what the last step has sent, lost or delivered above the older messages.
+    pub(super) fn favor_news(&mut self) {
+        for message in &mut self.messages {
+            if message.is_new || message.state == MessageState::JustLost {
+                message.promote(Rank::New);
+            } else if message.state == MessageState::JustDelivered {
+                message.promote(Rank::Delivered);
+            }
+        }
+    }
+
+    /// Ranks the subject above the next message if it is a rejection, or if `step` is a milestone.
+    pub(super) fn favor_milestone(&mut self, step: Option<&Step>) {
+        if let Some(subject) = self.subject.map(|index| &mut self.messages[index])
+            && (subject.rejects.is_some() || step.and_then(Milestone::of).is_some())
+        {
+            subject.promote(Rank::Milestone);
+        }
+    }
+
+    /// Fills the label at `index`, and gives it a wire. That would make a crashed sender look alive,
+    /// so its messages get neither.
+    pub(super) fn fill(&mut self, index: usize) {
+        let message = &mut self.messages[index];
+        if !message.is_orphan {
+            message.emphasis = Emphasis::Filled;
+            message.promote(Rank::Filled);
+            self.wires.push(vec![index]);
+        }
+    }
+
+    /// Gives the subject its wire, and then a `broadcast` its fan.
+    pub(super) fn add_wires(&mut self, broadcast: Vec<usize>) {
+        self.wires.extend(self.subject.map(|index| vec![index]));
+        if !broadcast.is_empty() {
+            self.wires.push(broadcast);
+        }
+    }
+}

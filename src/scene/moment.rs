@@ -1,0 +1,83 @@
+//! The input from which a scene is made.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use super::picture::Motion;
+use crate::narration::ViewOptions;
+use crate::sim::{Action, Clock, Envelope, Machine};
+use crate::timeline::RunTree;
+
+/// A state of a run, and what the user is doing with it.
+pub struct Moment<'a> {
+    /// The run, at that state.
+    pub run: &'a RunTree,
+    /// The fields and concepts that are visible.
+    pub view: &'a ViewOptions,
+    /// The virtual time in timed mode. During autoplay it runs ahead of the last step's time.
+    pub now: Option<Duration>,
+    /// Whether autoplay is on.
+    pub is_playing: bool,
+    /// The action that Space applies.
+    pub next_action: Option<&'a Action>,
+    /// Whether the user has asked to be told what that action will lead to.
+    pub wants_outcome: bool,
+    /// What the user is picking, with the arrow keys or in a prompt.
+    pub selection: Option<Selection<'a>>,
+    /// The animation, or `None` if the picture is still.
+    pub motion: Option<Motion<'a>>,
+}
+
+/// The things in the cluster that the user is picking from.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Selection<'a> {
+    /// The message that Enter would confirm.
+    Message(&'a Envelope),
+    /// Nodes or servers.
+    Machines {
+        /// The valid targets.
+        candidates: &'a [Machine],
+        /// The targets that Enter would confirm.
+        selected: BTreeSet<Machine>,
+    },
+}
+
+impl<'a> Moment<'a> {
+    /// Returns the current state of `run`, at rest and with no next step.
+    pub fn new(run: &'a RunTree, view: &'a ViewOptions) -> Self {
+        Self {
+            run,
+            view,
+            now: run.clock().map(Clock::now),
+            is_playing: false,
+            next_action: None,
+            wants_outcome: false,
+            selection: None,
+            motion: None,
+        }
+    }
+
+    /// Returns the message that moves next: the one that is already on its way, the one that the user
+    /// has selected, or else the one that Space delivers.
+    pub const fn next_message(&self) -> Option<&'a Envelope> {
+        match (self.motion, &self.selection, self.next_action) {
+            (Some(Motion::Arriving { envelope, .. }), ..) => Some(envelope),
+            (_, Some(Selection::Message(envelope)), _) => Some(envelope),
+            (_, _, Some(Action::Deliver(envelope))) => Some(envelope),
+            _ => None,
+        }
+    }
+
+    /// Returns `true` if steps follow each other too fast for any of them to be emphasized.
+    pub(super) const fn is_clock_running(&self) -> bool {
+        self.is_playing && self.now.is_some() && self.selection.is_none()
+    }
+
+    pub(super) const fn is_before_arrival(&self) -> bool {
+        matches!(self.motion, Some(Motion::Arriving { .. }))
+    }
+
+    pub(super) const fn is_picking_message(&self) -> bool {
+        matches!(self.selection, Some(Selection::Message(_)))
+    }
+}

@@ -1,0 +1,317 @@
+//! The boxes, messages and wires of a scene. This is all that the cluster's widgets get to see.
+
+use std::time::Duration;
+
+use crate::narration::{Tally, VisibleField};
+use crate::protocol::{Ballot, Cluster, CommandId, Op, PValue, ProcessId, Quorum};
+use crate::sim::{Detail, Envelope, FailureDetector, Notation, ProcessField};
+use crate::timeline::waits_at;
+
+/// The cluster as it is drawn.
+pub struct Picture<'a> {
+    /// The number of processes in each role, including those that are hidden.
+    pub cluster: Cluster,
+    /// The names of the commands.
+    pub names: CommandNames<'a>,
+    /// The replicas, leaders and acceptors that have a box.
+    pub nodes: Vec<NodeView>,
+    /// The clients that are drawn if there is room.
+    pub clients: Vec<ClientView<'a>>,
+    /// The sides of a partition, the largest first. Without one, there is a single side.
+    pub sides: Vec<SideView>,
+    /// The links that are cut, in words.
+    pub cut_links: Option<String>,
+    /// The messages in flight, oldest first, and then those that the last step lost or delivered.
+    pub messages: Vec<MessageView<'a>>,
+    /// The index of the message that the picture is about.
+    pub subject: Option<usize>,
+    /// The wires, each as the indices of its messages: one, or all those of a broadcast. A lane gets
+    /// the first wire that is clear.
+    pub wires: Vec<Vec<usize>>,
+    /// The message whose arrival is animated before this picture appears.
+    pub arrival: Option<&'a Envelope>,
+    /// The animation, or `None` if the picture is still.
+    pub motion: Option<Motion<'a>>,
+    /// Whether the user is picking a node or a message.
+    pub has_selection: bool,
+    /// What the spare rows of the screen are for.
+    pub spacing: RowPriority,
+    /// Whether a box may leave out its minor fields, and grow for long lists.
+    pub has_flexible_boxes: bool,
+}
+
+impl Picture<'_> {
+    /// Returns the box of `process`, if it has one.
+    pub fn node(&self, process: ProcessId) -> Option<&NodeView> {
+        self.nodes.iter().find(|node| node.name.process == process)
+    }
+}
+
+/// What the spare rows of the screen are for.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RowPriority {
+    /// The boxes and the lanes in turn.
+    Balanced,
+    /// The lanes first, because the user has to see the messages to pick one.
+    Messages,
+    /// As many as a slide needs. The rest stay empty.
+    Compact,
+}
+
+/// The names of a run's commands.
+#[derive(Clone, Copy)]
+pub struct CommandNames<'a> {
+    /// The names of the first commands. The others keep their letters.
+    pub labels: &'a [String],
+    /// The number of commands so far.
+    pub count: usize,
+}
+
+impl<'a> CommandNames<'a> {
+    /// Returns a formatter that uses these names.
+    pub const fn notation(self, detail: Detail) -> Notation<'a> {
+        Notation {
+            detail,
+            command_labels: self.labels,
+        }
+    }
+
+    /// Returns the name of `command`.
+    pub fn of(self, command: CommandId) -> String {
+        self.notation(Detail::Full).command(command)
+    }
+}
+
+/// The name of a process, which a prompt may offer as a target.
+#[derive(Clone, Copy)]
+pub struct NameView {
+    /// The process.
+    pub process: ProcessId,
+    /// Whether it is a valid target.
+    pub is_candidate: bool,
+    /// Whether Enter would confirm it.
+    pub is_selected: bool,
+}
+
+/// The box of a replica, a leader or an acceptor.
+pub struct NodeView {
+    /// Its name.
+    pub name: NameView,
+    /// Its status in a word.
+    pub badge: Option<NodeBadge>,
+    /// The ballot that an acceptor has adopted.
+    pub adopted_ballot: Option<Ballot>,
+    /// The ballot whose color fills the title.
+    pub title_ballot: Option<Ballot>,
+    /// Its variables, with the newest entries of each list.
+    pub fields: Vec<VisibleField>,
+    /// If it handled the last step, the fields that changed. The first that is drawn is in reverse video.
+    pub changes: Option<Vec<ProcessField>>,
+    /// Its vote for the pvalue that has just become chosen.
+    pub choosing_vote: Option<PValue>,
+    /// What it is waiting for or has heard, in ever shorter wordings. Empty if there is nothing to say.
+    pub status: Vec<String>,
+    /// The replies that a leader is counting.
+    pub tally: Option<Tally>,
+    /// A passive leader's failure detector, and the virtual time until it expires.
+    pub countdown: Option<(FailureDetector, Duration)>,
+    /// If it has crashed, the fields on its disk and those that it has lost, including hidden ones.
+    pub stored_and_lost: Option<(Vec<ProcessField>, Vec<ProcessField>)>,
+}
+
+/// A one-word status badge for a node's title.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodeBadge {
+    /// The node is down.
+    Crashed,
+    /// The node's messages are slow.
+    Slow,
+    /// The leader believes that its ballot is adopted.
+    Active,
+    /// The leader's scout is waiting for promises.
+    Scouting,
+    /// The leader has heard of a higher ballot, and is passive.
+    Preempted,
+    /// The acceptor has not been part of any configuration.
+    Standby,
+    /// A reconfiguration has replaced the acceptor.
+    Retired,
+}
+
+/// A client.
+pub struct ClientView<'a> {
+    /// Its name.
+    pub name: NameView,
+    /// Its latest command, if it has submitted any.
+    pub command: Option<(CommandId, &'a Op)>,
+    /// Whether that command has a response.
+    pub is_done: bool,
+    /// How long it has waited for the response, in timed mode.
+    pub waited: Option<Duration>,
+}
+
+/// One side of a partition.
+pub struct SideView {
+    /// Its processes, including those that are hidden.
+    pub processes: Vec<ProcessId>,
+    /// The votes that it can collect, unless that is withheld.
+    pub quorum: Option<Quorum>,
+}
+
+/// A message to draw.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct MessageView<'a> {
+    /// The message with its sender and receiver.
+    pub envelope: &'a Envelope,
+    /// Whether it is in flight, and whether it can be delivered.
+    pub state: MessageState,
+    /// The number of its copies in flight.
+    pub copies: u32,
+    /// Whether the last step sent it.
+    pub is_new: bool,
+    /// Whether it moves next.
+    pub is_next: bool,
+    /// Whether its sender has crashed.
+    pub is_orphan: bool,
+    /// The ballot that it rejects, unless that is withheld.
+    pub rejects: Option<Ballot>,
+    /// The digit that picks it.
+    pub digit: Option<u8>,
+    /// What its label begins with: the digit, or a blank that aligns it with the numbered ones.
+    pub gutter: Option<char>,
+    /// Its row among the labels beside the same box.
+    pub row: LaneRow,
+    /// Its claim to a label where there is no room for all.
+    pub rank: Rank,
+    /// How much it stands out.
+    pub emphasis: Emphasis,
+    /// The words that follow its label.
+    pub tag: Option<Tag>,
+    /// The virtual time until it arrives, if that is shown.
+    pub time_to_arrival: Option<Duration>,
+}
+
+/// The state of a message.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum MessageState {
+    /// It can be delivered.
+    Deliverable,
+    /// Its link is cut, so it waits at its sender.
+    Blocked,
+    /// Its receiver is down.
+    Held,
+    /// The last step delivered it.
+    JustDelivered,
+    /// The last step dropped it, or sent it to a node that is down or over a cut link.
+    JustLost,
+}
+
+impl MessageState {
+    /// Returns the end of `envelope` at which it is drawn, and then the other end.
+    ///
+    /// A message on a cut link stays at its sender, and a delivered one is at its receiver. For the
+    /// others, see [`waits_at`].
+    pub fn ends_by_nearness(self, envelope: &Envelope) -> [ProcessId; 2] {
+        let Envelope { from, to, .. } = *envelope;
+        let near = match self {
+            Self::JustDelivered => to,
+            Self::Blocked => from,
+            Self::Deliverable | Self::Held | Self::JustLost => waits_at(envelope),
+        };
+        if near == to { [to, from] } else { [from, to] }
+    }
+}
+
+impl MessageView<'_> {
+    /// Returns `true` if the message is in flight, but can't be delivered.
+    pub const fn is_held(&self) -> bool {
+        matches!(self.state, MessageState::Blocked | MessageState::Held)
+    }
+
+    /// Returns `true` unless the last step removed the message from the network.
+    pub const fn is_in_flight(&self) -> bool {
+        match self.state {
+            MessageState::Deliverable | MessageState::Blocked | MessageState::Held => true,
+            MessageState::JustDelivered | MessageState::JustLost => false,
+        }
+    }
+}
+
+/// The row of a label. Rows are counted from the inside of a lane, because wires need its edges.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LaneRow {
+    /// It keeps this row from step to step.
+    Kept(usize),
+    /// It takes the first row that is left.
+    Any,
+    /// No row is kept, so the labels are stacked by age.
+    InOrder,
+}
+
+/// A message's claim to a label, the strongest first. Among equals, the oldest message wins.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Rank {
+    /// It moves next, and the user is making a choice.
+    Selected,
+    /// It has caused a milestone, or is a rejection. It may displace any label.
+    Milestone,
+    /// Its label is filled.
+    Filled,
+    /// It moves next.
+    Next,
+    /// It has a digit, and keeps a row.
+    Settled,
+    /// It has a digit.
+    Numbered,
+    /// It keeps a row.
+    Placed,
+    /// A page has just sent or lost it.
+    New,
+    /// A page has just delivered it. It may displace labels that have another row to go to.
+    Delivered,
+    /// It has no claim.
+    Ordinary,
+    /// It can't be delivered.
+    Held,
+}
+
+/// How much a message stands out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Emphasis {
+    /// In reverse video, because the user has selected it.
+    Selected,
+    /// On a colored background, which means "look here".
+    Filled,
+    /// Written out where there is room.
+    Plain,
+    /// Only a dot.
+    Dot,
+}
+
+/// The words that follow a label.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Tag {
+    /// "delivered"
+    Delivered,
+    /// "next"
+    Next,
+    /// "in flight"
+    InFlight,
+}
+
+/// A moment in the animation of a step. A progress runs from 0.0 to 1.0.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Motion<'a> {
+    /// A message is on its way to its receiver, which has not changed yet.
+    Arriving {
+        /// The message that the step delivers.
+        envelope: &'a Envelope,
+        /// How far it has come from the place at which it waited.
+        progress: f32,
+    },
+    /// The messages that the last step sent are leaving their sender.
+    Leaving {
+        /// How far they have come toward the places at which they will wait.
+        progress: f32,
+    },
+}

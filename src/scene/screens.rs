@@ -1,0 +1,326 @@
+//! The policy of each kind of screen: what it shows, what it withholds and what it emphasizes.
+
+use itertools::chain;
+
+use super::history::{RunHistory, Secret};
+use super::moment::Moment;
+use super::picture::{Picture, RowPriority, Tag};
+use super::status_lines::{Commentary, interactive_lines, page_lines};
+use super::{Illustration, NarrationStyle, Scene, TextPlacement};
+use crate::lesson::LessonFrame;
+use crate::narration::HideableConcept::Details;
+use crate::narration::{SafetyStatus, ViewOptions};
+use crate::protocol::{MessageKind, Slot};
+use crate::sim::{Action, ProcessField, Progress, Step};
+use crate::syntax::{LessonTrack, PageKind};
+
+/// The page of a lesson on which an experiment began.
+#[derive(Clone, Copy)]
+pub struct SourcePage<'a> {
+    /// The frame at which the user left the script.
+    pub frame: &'a LessonFrame,
+    /// Whether the experiment is still drawn like that frame.
+    pub keeps_picture: bool,
+    /// Whether the experiment has yet to take a step.
+    pub is_at_start: bool,
+}
+
+impl<'a> Scene<'a> {
+    /// Returns the scene of a sandbox, or of an experiment on `page`.
+    pub fn free_play(moment: &Moment<'a>, page: Option<SourcePage<'a>>) -> Self {
+        let run = moment.run;
+        let kept = page.filter(|page| page.keeps_picture);
+        let is_simplified = kept.is_none() && !moment.view.shows_concept(Details);
+        // A page's set-up is no more news in another cluster than it was on the page.
+        let is_setup = kept.is_some_and(|page| {
+            let is_same_step = run.last_action() == page.frame.run.last_action();
+            page.is_at_start && is_same_step && !page.frame.narrates_last_step
+        });
+        // "Stuck" could be the answer to the page's question.
+        let judges_progress = !page.is_some_and(|page| page.frame.is_exercise());
+
+        let step = run.last_step().filter(|_| !is_setup);
+        let commentary = Commentary {
+            outcome: moment.wants_outcome,
+            stalls: judges_progress,
+            notes: !is_simplified,
+        };
+        let mut scene = Self::interactive(moment, step, is_simplified, commentary);
+        scene.progress = judges_progress.then(|| Progress::of(run.state(), run.clock()));
+        if let Some(page) = kept {
+            scene.picture.spacing = RowPriority::Compact;
+            scene.illustration = illustration(moment, page.frame);
+            scene.text = Some(scene.alone_or(TextPlacement::Blank));
+        }
+        scene
+    }
+
+    /// Returns the scene of an open task. Only a learner who `has_had_help` is told what a step
+    /// will lead to.
+    pub fn task(moment: &Moment<'a>, has_had_help: bool) -> Self {
+        let step = moment.run.last_step();
+        let is_simplified = !moment.view.shows_concept(Details);
+        let commentary = Commentary {
+            outcome: has_had_help,
+            stalls: false,
+            notes: has_had_help && !is_simplified,
+        };
+        let mut scene = Self::interactive(moment, step, is_simplified, commentary);
+        scene.history.secret = (!has_had_help).then_some(Secret::Solution);
+        scene.text = Some(scene.alone_or(TextPlacement::Below));
+        scene
+    }
+
+    /// Returns the scene of `frame` as a page to read, on screen or in a handout.
+    pub fn page(moment: &Moment<'a>, frame: &'a LessonFrame) -> Self {
+        // While a message is arriving, the step before it may belong to another page.
+        let has_step = frame.narrates_last_step && !moment.is_before_arrival();
+        let step = moment.run.last_step().filter(|_| has_step);
+        let mut scene = Self::new(moment, page_picture(moment, step, frame.is_exercise()));
+        scene.history.secret = frame.is_exercise().then_some(Secret::Answer);
+        scene.history.has_vote_grids = frame.shows_vote_table;
+        scene.history.has_all_invariants = moment.view.shows_concept(Details);
+        // In a lesson, the votes of another slot would mislead.
+        scene.show_votes(slots_of_interest(moment).take(1));
+        scene.illustration = illustration(moment, frame);
+        scene.text = Some(if frame.is_statement {
+            TextPlacement::Above
+        } else {
+            scene.alone_or(TextPlacement::Below)
+        });
+        scene.narration = page_lines(moment, &scene.history, step, frame.timed_part.is_some());
+        let is_demo = matches!(frame.page_spec().kind, PageKind::Demo { .. });
+        if is_demo && frame.lesson.track == Some(LessonTrack::Lecture) {
+            scene.narration_style = NarrationStyle::WithoutLastStep;
+        }
+        scene
+    }
+
+    /// Returns `screen` as a figure, which has the same subject but no digits and no last step.
+    pub fn figure(screen: &Self) -> Self {
+        let moment = &Moment::new(screen.history.run, screen.history.view);
+        let mut picture = still_picture(moment);
+        picture.subject = screen.picture.subject.and_then(|index| {
+            let subject = &screen.picture.messages[index];
+            if subject.is_in_flight() {
+                return picture.position(|it| it.envelope == subject.envelope);
+            }
+            Some(picture.add_delivered(moment, subject.envelope))
+        });
+        // It may be handed out before a task is solved, and is then a question.
+        let secret = screen.history.secret.map(|_| Secret::Answer);
+        if secret.is_none() {
+            picture.mark_rejections();
+            picture.mark_quorums(moment, None);
+        }
+        emphasize_for_reader(&mut picture, moment, None, None);
+        let mut scene = Self::new(moment, picture);
+        scene.history.secret = secret;
+        scene.illustration = screen.illustration;
+        scene
+    }
+
+    /// Returns the state of `screen` as the figure of an exam question: in `view`, and with no
+    /// subject and no verdicts.
+    pub fn exam_figure(screen: &Self, view: &'a ViewOptions) -> Self {
+        let moment = &Moment::new(screen.history.run, view);
+        let mut scene = Self::new(moment, still_picture(moment));
+        scene.history.secret = Some(Secret::Answer);
+        scene.history.has_vote_grids = screen.history.has_vote_grids;
+        scene.show_votes(slots_of_interest(moment).take(1));
+        scene
+    }
+
+    /// Returns a scene in which the user picks the steps. One that `is_simplified` has the few
+    /// fields of a task, and says nothing about the messages and the invariants that it hides.
+    fn interactive(
+        moment: &Moment<'a>,
+        step: Option<&'a Step>,
+        is_simplified: bool,
+        commentary: Commentary,
+    ) -> Self {
+        let is_hidden = |message| is_simplified && !moment.view.shows_message(message);
+        let step = step.filter(|step| !step.action.envelope().is_some_and(is_hidden));
+        let mut scene = Self::new(moment, interactive_picture(moment, step, is_simplified));
+        scene.history.has_all_invariants = !is_simplified;
+        scene.show_votes(slots_of_interest(moment));
+        scene.narration = interactive_lines(moment, &scene.history, step, commentary);
+        scene.narration_style = NarrationStyle::Labeled;
+        scene
+    }
+
+    fn new(moment: &Moment<'a>, picture: Picture<'a>) -> Self {
+        let history = RunHistory {
+            run: moment.run,
+            view: moment.view,
+            now: moment.now,
+            secret: None,
+            has_vote_grids: true,
+            has_all_invariants: true,
+        };
+        Self {
+            picture,
+            illustration: Illustration::Cluster,
+            text: None,
+            votes: None,
+            safety: SafetyStatus::from_state(moment.run.state()),
+            progress: None,
+            headline: history.chosen_headline(),
+            narration: Vec::new(),
+            narration_style: NarrationStyle::Sentences,
+            next_action: moment.next_action,
+            history,
+        }
+    }
+
+    /// Shows the votes of the first of `slots` that has any, unless the view hides voting.
+    fn show_votes(&mut self, mut slots: impl Iterator<Item = Slot>) {
+        let mut fields = self.picture.nodes.iter().flat_map(|node| &node.fields);
+        let hidden = &self.history.view.hidden_messages;
+        if fields.any(|it| it.field == ProcessField::Accepted)
+            && !hidden.contains(&MessageKind::P2a)
+        {
+            self.votes = slots.find_map(|slot| self.history.votes(slot));
+        }
+    }
+
+    const fn alone_or(&self, placement: TextPlacement) -> TextPlacement {
+        if self.picture.nodes.is_empty() {
+            TextPlacement::Alone
+        } else {
+            placement
+        }
+    }
+}
+
+impl<'a> Picture<'a> {
+    /// Returns the illustration of a menu item, with only the messages that the last step sent.
+    pub fn preview(moment: &Moment<'a>) -> Self {
+        let mut picture = still_picture(moment);
+        picture.messages.retain(|message| message.is_new);
+        picture.mark_rejections();
+        picture.mark_quorums(moment, None);
+        picture.add_wires(picture.broadcast(moment));
+        picture
+    }
+}
+
+/// The picture of free play and of a task looks ahead: the message that moves next is filled,
+/// unless a rejection has just arrived.
+fn interactive_picture<'a>(
+    moment: &Moment<'a>,
+    step: Option<&'a Step>,
+    is_simplified: bool,
+) -> Picture<'a> {
+    let emphasized = step.filter(|_| !moment.is_clock_running());
+    let mut picture = Picture::of_boxes(moment, emphasized);
+    picture.add_messages_in_flight(moment);
+    if step.is_some() {
+        picture.add_lost_messages(moment, 1);
+    }
+    let next = picture.mark_next(moment);
+    picture.subject = match emphasized {
+        _ if moment.is_before_arrival() => next,
+        Some(step) => picture.add_delivery(moment, step),
+        None => None,
+    };
+    picture.mark_rejections();
+    picture.mark_quorums(moment, emphasized);
+
+    let shows_digits = !moment.is_playing || moment.is_picking_message();
+    picture.add_digits(moment, shows_digits);
+    picture.keep_rows(moment);
+    if !shows_digits {
+        picture.add_arrival_times(moment);
+    } else if let (Some(next), None) = (next, &moment.selection) {
+        picture.messages[next].tag = Some(Tag::Next);
+    }
+    if is_simplified {
+        picture.spacing = RowPriority::Messages;
+    } else {
+        picture.spacing = RowPriority::Balanced;
+        picture.favor_milestone(emphasized);
+    }
+
+    picture.add_wires(picture.broadcast(moment));
+    let rejection = picture.subject.filter(|&index| {
+        let subject = &picture.messages[index];
+        !subject.is_in_flight() && subject.rejects.is_some()
+    });
+    let may_fill = !moment.is_clock_running() && !moment.is_picking_message();
+    if may_fill && let Some(filled) = rejection.or(next) {
+        picture.fill(filled);
+    }
+    picture
+}
+
+/// The picture of a page is about its `step`. If it has none, or `is_question`, it is about the
+/// message that moves next.
+fn page_picture<'a>(moment: &Moment<'a>, step: Option<&'a Step>, is_question: bool) -> Picture<'a> {
+    let mut picture = Picture::of_boxes(moment, step);
+    picture.add_messages_in_flight(moment);
+    if step.is_some() {
+        // A lesson may drop a whole broadcast in one frame.
+        picture.add_lost_messages(moment, usize::MAX);
+    }
+    let next = picture.mark_next(moment);
+    picture.subject = match step {
+        _ if is_question && next.is_some() => next,
+        Some(step) => picture.add_delivery(moment, step),
+        None => next.filter(|_| picture.broadcast(moment).is_empty()),
+    };
+    if !is_question {
+        picture.mark_rejections();
+        picture.mark_quorums(moment, step);
+    }
+    emphasize_for_reader(&mut picture, moment, step, next);
+    picture
+}
+
+/// A page or a figure fills its subject if that is in flight or is a rejection, and otherwise the
+/// `next` message. In a prompt for a message, the digits and the selection take the fill's place.
+fn emphasize_for_reader(
+    picture: &mut Picture<'_>,
+    moment: &Moment<'_>,
+    step: Option<&Step>,
+    next: Option<usize>,
+) {
+    picture.favor_news();
+    picture.favor_milestone(step);
+    picture.add_wires(picture.broadcast(moment));
+    if moment.is_picking_message() {
+        return picture.add_digits(moment, true);
+    }
+    let subject = picture.subject.filter(|&index| {
+        let subject = &picture.messages[index];
+        subject.is_in_flight() || subject.rejects.is_some()
+    });
+    if let Some(filled) = subject.or(next) {
+        picture.fill(filled);
+    }
+    picture.tag_lone_message();
+    picture.add_arrival_times(moment);
+}
+
+fn still_picture<'a>(moment: &Moment<'a>) -> Picture<'a> {
+    let mut picture = Picture::of_boxes(moment, None);
+    picture.add_messages_in_flight(moment);
+    picture
+}
+
+fn illustration<'a>(moment: &Moment<'_>, frame: &'a LessonFrame) -> Illustration<'a> {
+    match &frame.timed_part {
+        Some(part) => Illustration::Plot(part),
+        // The user has to see the cluster to pick from it.
+        None if frame.panels.is_empty() || moment.selection.is_some() => Illustration::Cluster,
+        None => Illustration::Panels(frame),
+    }
+}
+
+/// Returns the slots of the last and the next message, and then the newest ones.
+fn slots_of_interest(moment: &Moment<'_>) -> impl Iterator<Item = Slot> {
+    let last = moment.run.last_action().and_then(Action::envelope);
+    let slots = chain(last, moment.next_message()).filter_map(|it| it.message.slot());
+    let history = moment.run.history();
+    chain!(slots, history.last_slot(), history.last_voted_slot())
+}
