@@ -2,13 +2,16 @@
 //! withholds whatever it doesn't ask for.
 
 use itertools::Itertools;
+use rustc_hash::FxHashSet;
 
 use super::history::{is_displayed, rejected_ballot};
 use super::moment::Moment;
 use super::picture::{Emphasis, LaneRow, MessageState, MessageView, Picture, Rank, Tag};
+use super::rows::rows_of_digits;
 use crate::narration::Milestone;
 use crate::protocol::ProcessId;
 use crate::sim::{Action, Envelope, Step};
+use crate::timeline::Bundle;
 
 impl<'a> MessageView<'a> {
     fn new(moment: &Moment<'_>, envelope: &'a Envelope, state: MessageState) -> Self {
@@ -16,6 +19,7 @@ impl<'a> MessageView<'a> {
             envelope,
             state,
             copies: 0,
+            other_slots: Vec::new(),
             is_new: false,
             is_next: false,
             is_orphan: !moment.run.world().is_up(envelope.from),
@@ -135,7 +139,11 @@ impl Picture<'_> {
         let Some((clock, now)) = moment.run.clock().zip(moment.now) else {
             return;
         };
-        for message in self.messages.iter_mut().filter(|it| !it.is_held()) {
+        for message in self
+            .messages
+            .iter_mut()
+            .filter(|it| it.has_label() && !it.is_held())
+        {
             let arrival = clock.arrival_time(message.envelope);
             message.time_to_arrival = arrival.map(|time| time.saturating_sub(now));
         }
@@ -170,20 +178,19 @@ impl Picture<'_> {
         (!message.is_held()).then_some(index)
     }
 
-    /// Makes the labels stay put from step to step. A held message is a dot until it is selected.
+    /// Makes the labels stay put from step to step. A held message is quiet until it is selected.
     pub(super) fn keep_rows(&mut self, moment: &Moment<'_>) {
+        let rows = rows_of_digits(moment.run);
         let messages = self.messages.iter_mut();
         for message in messages.filter(|it| it.state != MessageState::JustDelivered) {
             message.gutter.get_or_insert(' ');
             message.row = LaneRow::Any;
             if message.is_held() && !message.is_next {
-                message.emphasis = Emphasis::Dot;
+                message.emphasis = Emphasis::Quiet;
             }
-            if message.is_in_flight()
-                && let Some(row) = moment.run.row_of(message.envelope)
-            {
+            if let Some(row) = message.digit.and_then(|it| rows[usize::from(it) - 1]) {
                 message.row = LaneRow::Kept(row);
-                message.promote(message.digit.map_or(Rank::Placed, |_| Rank::Settled));
+                message.promote(Rank::Settled);
             }
         }
     }
@@ -224,6 +231,57 @@ impl Picture<'_> {
         self.wires.extend(self.subject.map(|index| vec![index]));
         if !broadcast.is_empty() {
             self.wires.push(broadcast);
+        }
+    }
+}
+
+// Which of them share a label.
+impl Picture<'_> {
+    /// Gives the messages of each bundle one label. A message stays apart if it has a digit of its own,
+    /// or if a list of slots would hide that it is a second one for its slot.
+    pub(super) fn merge_bundles(&mut self) {
+        let key = |it: &MessageView<'_>| Some((Bundle::of(it.envelope)?, it.state));
+        let messages = self.messages.iter().enumerate();
+        let bundles = messages.filter_map(|(index, it)| Some((key(it)?, index)));
+        for mut members in bundles.into_group_map().into_values() {
+            let (oldest, mut slots) = (members[0], FxHashSet::default());
+            members.retain(|&index| {
+                let message = &self.messages[index];
+                let is_only_one =
+                    slots.insert(message.envelope.message.slot()) && message.copies <= 1;
+                index == oldest || is_only_one && message.digit.is_none()
+            });
+            self.merge(&members);
+        }
+    }
+
+    /// The label is that of the member that moves next, or else of the oldest, whose place it has.
+    fn merge(&mut self, members: &[usize]) {
+        let oldest = &self.messages[members[0]];
+        let next = members.iter().find(|&&index| self.messages[index].is_next);
+        let shown = *next.unwrap_or(&members[0]);
+        let mut label = MessageView {
+            row: oldest.row,
+            ..self.messages[shown].clone()
+        };
+        // Written in full, a message must not show a digit that delivers another.
+        if label.emphasis != Emphasis::Selected {
+            label.gutter = oldest.gutter;
+        }
+        for &index in members.iter().filter(|&&index| index != shown) {
+            let member = &mut self.messages[index];
+            member.emphasis = Emphasis::MergedInto(shown);
+            label.promote(member.rank);
+            label.other_slots.extend(member.envelope.message.slot());
+        }
+        self.messages[shown] = label;
+        for index in self
+            .wires
+            .iter_mut()
+            .flatten()
+            .filter(|it| members.contains(it))
+        {
+            *index = shown;
         }
     }
 }

@@ -8,6 +8,7 @@ mod messages;
 mod moment;
 pub mod picture;
 mod processes;
+mod rows;
 mod screens;
 mod status_lines;
 

@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use crate::narration::{Tally, VisibleField};
-use crate::protocol::{Ballot, Cluster, CommandId, Op, PValue, ProcessId, Quorum};
+use crate::protocol::{Ballot, Cluster, CommandId, Op, PValue, ProcessId, Quorum, Slot};
 use crate::sim::{Detail, Envelope, FailureDetector, Notation, ProcessField};
-use crate::timeline::waits_at;
 
 /// The cluster as it is drawn.
 pub struct Picture<'a> {
@@ -167,6 +166,8 @@ pub struct MessageView<'a> {
     pub state: MessageState,
     /// The number of its copies in flight.
     pub copies: u32,
+    /// The slots of the other messages that its label stands for.
+    pub other_slots: Vec<Slot>,
     /// Whether the last step sent it.
     pub is_new: bool,
     /// Whether it moves next.
@@ -192,7 +193,7 @@ pub struct MessageView<'a> {
 }
 
 /// The state of a message.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum MessageState {
     /// It can be delivered.
     Deliverable,
@@ -223,6 +224,11 @@ impl MessageState {
 }
 
 impl MessageView<'_> {
+    /// Returns `true` unless the label of another message stands for this one.
+    pub const fn has_label(&self) -> bool {
+        !matches!(self.emphasis, Emphasis::MergedInto(_))
+    }
+
     /// Returns `true` if the message is in flight, but can't be delivered.
     pub const fn is_held(&self) -> bool {
         matches!(self.state, MessageState::Blocked | MessageState::Held)
@@ -234,6 +240,16 @@ impl MessageView<'_> {
             MessageState::Deliverable | MessageState::Blocked | MessageState::Held => true,
             MessageState::JustDelivered | MessageState::JustLost => false,
         }
+    }
+}
+
+/// Returns the process beside which `envelope` is drawn while it can be delivered.
+///
+/// That is its receiver, except that an acceptor's reply stays where its request was.
+pub const fn waits_at(envelope: &Envelope) -> ProcessId {
+    match envelope.from {
+        ProcessId::Acceptor(_) => envelope.from,
+        ProcessId::Client(_) | ProcessId::Replica(_) | ProcessId::Leader(_) => envelope.to,
     }
 }
 
@@ -263,8 +279,6 @@ pub enum Rank {
     Settled,
     /// It has a digit.
     Numbered,
-    /// It keeps a row.
-    Placed,
     /// A page has just sent or lost it.
     New,
     /// A page has just delivered it. It may displace labels that have another row to go to.
@@ -284,8 +298,10 @@ pub enum Emphasis {
     Filled,
     /// Written out where there is room.
     Plain,
-    /// Only a dot.
-    Dot,
+    /// Only a dot, unless the screen has rows to spare.
+    Quiet,
+    /// Not drawn, because the label of the message at this index stands for it too.
+    MergedInto(usize),
 }
 
 /// The words that follow a label.

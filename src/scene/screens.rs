@@ -230,9 +230,7 @@ fn interactive_picture<'a>(
     let shows_digits = !moment.is_playing || moment.is_picking_message();
     picture.add_digits(moment, shows_digits);
     picture.keep_rows(moment);
-    if !shows_digits {
-        picture.add_arrival_times(moment);
-    } else if let (Some(next), None) = (next, &moment.selection) {
+    if shows_digits && let (Some(next), None) = (next, &moment.selection) {
         picture.messages[next].tag = Some(Tag::Next);
     }
     if is_simplified {
@@ -250,6 +248,10 @@ fn interactive_picture<'a>(
     let may_fill = !moment.is_clock_running() && !moment.is_picking_message();
     if may_fill && let Some(filled) = rejection.or(next) {
         picture.fill(filled);
+    }
+    picture.merge_bundles();
+    if !shows_digits {
+        picture.add_arrival_times(moment);
     }
     picture
 }

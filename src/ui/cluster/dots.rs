@@ -1,7 +1,7 @@
 //! The messages of one column that have no label: `+●●` have no room, `▿●● held` can't be delivered,
 //! and `⊘⊘` have just been lost. Each dot has the color of its ballot.
 
-use itertools::Itertools;
+use itertools::{Itertools, repeat_n};
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::Span;
@@ -78,9 +78,11 @@ impl<'a> Dots<'a> {
     }
 
     fn row_in_form(&self, form: Form) -> DotRow<'a> {
+        let one_per_message = |it: &Label<'a>| repeat_n(*it, 1 + it.message.other_slots.len());
+        let dots = self.labels.iter().flat_map(one_per_message);
         let mut row = DotRow { pieces: Vec::new() };
         if form == Form::Total && !self.labels.iter().map(Group::of).all_equal() {
-            row.push_text(format!("+{}", self.labels.len()));
+            row.push_text(format!("+{}", dots.count()));
             return row;
         }
         let mut groups = [Group::Held, Group::Waiting, Group::Lost];
@@ -88,8 +90,8 @@ impl<'a> Dots<'a> {
             groups.reverse();
         }
         for group in groups {
-            let members = self.labels.iter().filter(|label| Group::of(label) == group);
-            let members = members.copied().collect_vec();
+            let members = dots.clone().filter(|label| Group::of(label) == group);
+            let members = members.collect_vec();
             if members.is_empty() {
                 continue;
             }

@@ -155,7 +155,7 @@ fn pair_in_one_row<'a>(waiting: &[Cell<'a>], row: Rect) -> Option<Vec<Cell<'a>>>
     let widths = pair.map(|cell| cell.label.min_width());
     let areas: [Rect; 2] = Layout::horizontal(widths.map(Fill)).spacing(1).areas(row);
     for ((cell, width), area) in pair.iter_mut().zip(widths).zip(areas) {
-        if area.width < width || cell.label.message.emphasis == Emphasis::Dot {
+        if area.width < width || cell.label.message.emphasis == Emphasis::Quiet {
             return None;
         }
         cell.area = area;
@@ -171,7 +171,7 @@ fn pick_written<'a>(waiting: &[Cell<'a>], free: &[Rect]) -> (Vec<Cell<'a>>, Vec<
         let has_lost_row = cell
             .own_row()
             .is_some_and(|row| !free.iter().any(|it| it.y == row));
-        message.emphasis != Emphasis::Dot && (!has_lost_row || message.rank == Rank::Selected)
+        message.emphasis != Emphasis::Quiet && (!has_lost_row || message.rank == Rank::Selected)
     });
     let mut written: Vec<_> = candidates.map(|cell| cell.label.message).collect();
     let has_dots = written.len().min(free.len()) < waiting.len();
