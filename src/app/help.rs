@@ -23,7 +23,7 @@ pub const LEGEND: &[(&str, &str)] = &[
     ("filled title", "An active leader, or an acceptor at a leader's last ballot."),
     ("reverse video", "The value that the last step changed, or your selection."),
     ("2▾ L1 p2a", "A message in flight, on its way down. Its digit delivers it."),
-    ("p2a(0.1) … 1–4", "Four messages in one label. Its digit delivers the oldest."),
+    ("p2a slots 6–9", "Four messages in one label. Its digit delivers the oldest."),
     ("filled, next", "The message that Space delivers next."),
     ("▲ delivered ╍┓", "The message that has just arrived, and its trail."),
     ("✗ rejects 0.0", "A reply that refuses a request in ballot 0.0."),

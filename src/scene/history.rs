@@ -37,7 +37,7 @@ pub enum Secret {
 
 /// The vote grid of one slot.
 pub struct Votes {
-    /// The votes, of which there is at least one. A row is chosen only if that may be shown.
+    /// The votes. A row is chosen only if that may be shown.
     pub table: VoteTable,
     /// Whether to say that nothing is chosen.
     pub says_not_chosen: bool,
@@ -53,7 +53,7 @@ impl<'a> RunHistory<'a> {
 
     /// Returns the names of the commands.
     pub fn names(&self) -> CommandNames<'a> {
-        command_names(self.view, self.world())
+        command_names(self.view)
     }
 
     /// Returns the ballot that `envelope` rejects, unless that is withheld.
@@ -71,7 +71,7 @@ impl<'a> RunHistory<'a> {
             .collect()
     }
 
-    /// Returns the vote grid of `slot`, or `None` if it has no votes or they are withheld.
+    /// Returns the vote grid of `slot`, or `None` if it is withheld.
     pub fn votes(&self, slot: Slot) -> Option<Votes> {
         let (world, mut table) = (self.world(), VoteTable::new(self.run.state(), slot));
         let shows_chosen = self.view.shows_concept(HideableConcept::Chosen);
@@ -80,7 +80,7 @@ impl<'a> RunHistory<'a> {
             row.is_chosen &= shows_chosen;
         }
         let with_promise = |id| (id, world.promised_ballot(id).filter(|_| shows_promises));
-        (self.has_vote_grids && !table.rows.is_empty()).then(|| Votes {
+        self.has_vote_grids.then(|| Votes {
             says_not_chosen: shows_chosen && table.rows.iter().all(|row| !row.is_chosen),
             acceptors: world.cluster().acceptors().map(with_promise).collect(),
             table,
@@ -96,7 +96,7 @@ impl<'a> RunHistory<'a> {
             .filter(|_| self.view.shows_concept(HideableConcept::Chosen))?;
         let chosen = self.run.history().chosen_commands_in_slot(vote.slot);
         let names: Vec<String> = chosen
-            .map(|(command, _)| self.view.command_name(command))
+            .map(|(command, _)| self.names().of(command))
             .collect();
         let verb = if names.len() > 1 { "are" } else { "is" };
         Some(format!(
@@ -125,9 +125,8 @@ pub(super) fn rejected_ballot(Envelope { message, .. }: &Envelope) -> Option<Bal
     message.request_ballot().filter(|_| message.is_rejection())
 }
 
-pub(super) fn command_names<'a>(view: &'a ViewOptions, world: &World) -> CommandNames<'a> {
+pub(super) fn command_names(view: &ViewOptions) -> CommandNames<'_> {
     CommandNames {
         labels: &view.command_labels,
-        count: world.context().commands.len(),
     }
 }

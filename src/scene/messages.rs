@@ -6,7 +6,9 @@ use rustc_hash::FxHashSet;
 
 use super::history::{is_displayed, rejected_ballot};
 use super::moment::Moment;
-use super::picture::{Emphasis, LaneRow, MessageState, MessageView, Picture, Rank, Tag};
+use super::picture::{
+    Emphasis, LaneRow, MessageState, MessageView, Picture, Rank, Tag, WireRole, WireView,
+};
 use super::rows::rows_of_digits;
 use crate::narration::Milestone;
 use crate::protocol::ProcessId;
@@ -215,22 +217,30 @@ impl Picture<'_> {
         }
     }
 
-    /// Fills the label at `index`, and gives it a wire. That would make a crashed sender look alive,
-    /// so its messages get neither.
-    pub(super) fn fill(&mut self, index: usize) {
-        let message = &mut self.messages[index];
-        if !message.is_orphan {
-            message.emphasis = Emphasis::Filled;
-            message.promote(Rank::Filled);
-            self.wires.push(vec![index]);
+    /// Fills the labels at `indices`, and gives a single one its wire. That would make a crashed sender
+    /// look alive, so its messages get neither.
+    pub(super) fn fill(&mut self, mut indices: Vec<usize>) {
+        indices.retain(|&index| !self.messages[index].is_orphan);
+        for &index in &indices {
+            self.messages[index].emphasis = Emphasis::Filled;
+            self.messages[index].promote(Rank::Filled);
+        }
+        if indices.len() == 1 {
+            self.add_wire(WireRole::Focus, indices);
         }
     }
 
-    /// Gives the subject its wire, and then a `broadcast` its fan.
-    pub(super) fn add_wires(&mut self, broadcast: Vec<usize>) {
-        self.wires.extend(self.subject.map(|index| vec![index]));
-        if !broadcast.is_empty() {
-            self.wires.push(broadcast);
+    /// Gives a wire to the only message that can be delivered, so that it doesn't seem to float.
+    pub(super) fn wire_lone_message(&mut self) {
+        let messages = self.messages.iter();
+        let deliverable = messages.positions(|it| it.state == MessageState::Deliverable);
+        self.add_wire(WireRole::Background, deliverable.exactly_one().ok());
+    }
+
+    pub(super) fn add_wire(&mut self, role: WireRole, messages: impl IntoIterator<Item = usize>) {
+        let messages = Vec::from_iter(messages);
+        if !messages.is_empty() {
+            self.wires.push(WireView { messages, role });
         }
     }
 }
@@ -275,12 +285,8 @@ impl Picture<'_> {
             label.other_slots.extend(member.envelope.message.slot());
         }
         self.messages[shown] = label;
-        for index in self
-            .wires
-            .iter_mut()
-            .flatten()
-            .filter(|it| members.contains(it))
-        {
+        let wired = self.wires.iter_mut().flat_map(|wire| &mut wire.messages);
+        for index in wired.filter(|it| members.contains(it)) {
             *index = shown;
         }
     }

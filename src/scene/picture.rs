@@ -16,7 +16,7 @@ pub struct Picture<'a> {
     pub nodes: Vec<NodeView>,
     /// The clients that are drawn if there is room.
     pub clients: Vec<ClientView<'a>>,
-    /// The sides of a partition, the largest first. Without one, there is a single side.
+    /// The sides of a partition, from left to right. Without one, there is a single side.
     pub sides: Vec<SideView>,
     /// The links that are cut, in words.
     pub cut_links: Option<String>,
@@ -24,9 +24,8 @@ pub struct Picture<'a> {
     pub messages: Vec<MessageView<'a>>,
     /// The index of the message that the picture is about.
     pub subject: Option<usize>,
-    /// The wires, each as the indices of its messages: one, or all those of a broadcast. A lane gets
-    /// the first wire that is clear.
-    pub wires: Vec<Vec<usize>>,
+    /// The wires, the most important first. Each is drawn if nothing is in its way.
+    pub wires: Vec<WireView>,
     /// The message whose arrival is animated before this picture appears.
     pub arrival: Option<&'a Envelope>,
     /// The animation, or `None` if the picture is still.
@@ -62,20 +61,19 @@ pub enum RowPriority {
 pub struct CommandNames<'a> {
     /// The names of the first commands. The others keep their letters.
     pub labels: &'a [String],
-    /// The number of commands so far.
-    pub count: usize,
 }
 
 impl<'a> CommandNames<'a> {
-    /// Returns a formatter that uses these names.
+    /// Returns a formatter that uses these names, and [marks](Notation::COMMAND_MARK) them.
     pub const fn notation(self, detail: Detail) -> Notation<'a> {
         Notation {
             detail,
             command_labels: self.labels,
+            marks_commands: true,
         }
     }
 
-    /// Returns the name of `command`.
+    /// Returns the marked name of `command`.
     pub fn of(self, command: CommandId) -> String {
         self.notation(Detail::Full).command(command)
     }
@@ -153,6 +151,8 @@ pub struct ClientView<'a> {
 pub struct SideView {
     /// Its processes, including those that are hidden.
     pub processes: Vec<ProcessId>,
+    /// Whether it is the one side with the most machines.
+    pub is_largest: bool,
     /// The votes that it can collect, unless that is withheld.
     pub quorum: Option<Quorum>,
 }
@@ -251,6 +251,27 @@ pub const fn waits_at(envelope: &Envelope) -> ProcessId {
         ProcessId::Acceptor(_) => envelope.from,
         ProcessId::Client(_) | ProcessId::Replica(_) | ProcessId::Leader(_) => envelope.to,
     }
+}
+
+/// A wire that leads from a sender to its receivers.
+pub struct WireView {
+    /// The indices of its messages: one, or all those of a broadcast.
+    pub messages: Vec<usize>,
+    /// What it is for.
+    pub role: WireRole,
+}
+
+/// What a wire is for. A lane has only one wire, apart from those in the background.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WireRole {
+    /// It points out one message.
+    Focus,
+    /// It fans out to the receivers of a broadcast, beside their labels.
+    Fan,
+    /// It fans out through the labels, to the middle of each receiver.
+    CenteredFan,
+    /// It only shows where a message is going.
+    Background,
 }
 
 /// The row of a label. Rows are counted from the inside of a lane, because wires need its edges.

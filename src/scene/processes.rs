@@ -24,16 +24,12 @@ impl<'a> Picture<'a> {
             .cluster()
             .clients()
             .filter(|_| view.shows_concept(Clients));
-        let side = |processes| SideView {
-            processes,
-            quorum: None,
-        };
         Self {
             cluster: world.cluster(),
-            names: command_names(view, world),
+            names: command_names(view),
             nodes: nodes.map(|it| node_view(moment, step, it)).collect(),
             clients: clients.filter_map(|id| client_view(moment, id)).collect(),
-            sides: partition_sides(view, world).into_iter().map(side).collect(),
+            sides: side_views(view, world),
             cut_links: world.partition().map(ToString::to_string),
             messages: Vec::new(),
             subject: None,
@@ -64,7 +60,11 @@ impl<'a> Picture<'a> {
 }
 
 fn node_view(moment: &Moment<'_>, step: Option<&Step>, process: ProcessId) -> NodeView {
-    let (run, view, world) = (moment.run, moment.view, moment.run.world());
+    let (run, view, world) = (
+        moment.run,
+        &moment.view.marking_commands(),
+        moment.run.world(),
+    );
     let (before, is_up) = (step.map(|it| &it.before.world), world.is_up(process));
     let fields = visible_fields(view, before, world, process, MAX_LIST_ENTRIES);
     // A selection takes the reverse video instead.
@@ -156,6 +156,20 @@ fn name_view(moment: &Moment<'_>, process: ProcessId) -> NameView {
         is_candidate,
         is_selected,
     }
+}
+
+/// Returns the sides in the order that keeps the acceptors in theirs, as far as that is possible.
+fn side_views(view: &ViewOptions, world: &World) -> Vec<SideView> {
+    let side = |(index, processes)| SideView {
+        processes,
+        is_largest: index == 0,
+        quorum: None,
+    };
+    let by_size = partition_sides(view, world).into_iter().enumerate();
+    let mut sides: Vec<_> = by_size.map(side).collect();
+    let is_acceptor = |process: &ProcessId| matches!(process, ProcessId::Acceptor(_));
+    sides.sort_by_key(|side| side.processes.iter().copied().find(is_acceptor));
+    sides
 }
 
 /// Returns the processes on each side of the partition, the largest side first.

@@ -8,7 +8,7 @@ use crate::protocol::ProcessId;
 use crate::timeline::RunTree;
 
 /// The height of the lane above the acceptors on the standard screen.
-const KEPT_ROWS: usize = 3;
+const KEPT_ROWS: usize = 4;
 /// The rows are worked out from the last multiple but one of this many steps, which bounds the work.
 const EPOCH: usize = 64;
 

@@ -4,14 +4,14 @@ use itertools::chain;
 
 use super::history::{RunHistory, Secret};
 use super::moment::Moment;
-use super::picture::{Picture, RowPriority, Tag};
+use super::picture::{Picture, RowPriority, Tag, WireRole};
 use super::status_lines::{Commentary, interactive_lines, page_lines};
 use super::{Illustration, NarrationStyle, Scene, TextPlacement};
 use crate::lesson::LessonFrame;
 use crate::narration::HideableConcept::Details;
 use crate::narration::{SafetyStatus, ViewOptions};
-use crate::protocol::{MessageKind, Slot};
-use crate::sim::{Action, ProcessField, Progress, Step};
+use crate::protocol::{MessageKind, ProcessId, Slot};
+use crate::sim::{Action, Envelope, ProcessField, Progress, Step};
 use crate::syntax::{LessonTrack, PageKind};
 
 /// The page of a lesson on which an experiment began.
@@ -51,6 +51,11 @@ impl<'a> Scene<'a> {
             scene.picture.spacing = RowPriority::Compact;
             scene.illustration = illustration(moment, page.frame);
             scene.text = Some(scene.alone_or(TextPlacement::Blank));
+        } else if scene.votes.is_some()
+            && let Some(slot) = slot_at_stake(moment)
+        {
+            // The grid has its own room here, so it stays on that slot even before the first vote.
+            scene.votes = scene.history.votes(slot);
         }
         scene
     }
@@ -174,13 +179,14 @@ impl<'a> Scene<'a> {
     }
 
     /// Shows the votes of the first of `slots` that has any, unless the view hides voting.
-    fn show_votes(&mut self, mut slots: impl Iterator<Item = Slot>) {
+    fn show_votes(&mut self, slots: impl Iterator<Item = Slot>) {
         let mut fields = self.picture.nodes.iter().flat_map(|node| &node.fields);
         let hidden = &self.history.view.hidden_messages;
         if fields.any(|it| it.field == ProcessField::Accepted)
             && !hidden.contains(&MessageKind::P2a)
         {
-            self.votes = slots.find_map(|slot| self.history.votes(slot));
+            let mut grids = slots.filter_map(|slot| self.history.votes(slot));
+            self.votes = grids.find(|votes| !votes.table.rows.is_empty());
         }
     }
 
@@ -200,7 +206,7 @@ impl<'a> Picture<'a> {
         picture.messages.retain(|message| message.is_new);
         picture.mark_rejections();
         picture.mark_quorums(moment, None);
-        picture.add_wires(picture.broadcast(moment));
+        picture.add_wire(WireRole::Fan, picture.broadcast(moment));
         picture
     }
 }
@@ -240,14 +246,15 @@ fn interactive_picture<'a>(
         picture.favor_milestone(emphasized);
     }
 
-    picture.add_wires(picture.broadcast(moment));
+    picture.add_wire(WireRole::Focus, picture.subject);
+    picture.add_wire(WireRole::Fan, picture.broadcast(moment));
     let rejection = picture.subject.filter(|&index| {
         let subject = &picture.messages[index];
         !subject.is_in_flight() && subject.rejects.is_some()
     });
     let may_fill = !moment.is_clock_running() && !moment.is_picking_message();
     if may_fill && let Some(filled) = rejection.or(next) {
-        picture.fill(filled);
+        picture.fill(vec![filled]);
     }
     picture.merge_bundles();
     if !shows_digits {
@@ -279,8 +286,8 @@ fn page_picture<'a>(moment: &Moment<'a>, step: Option<&'a Step>, is_question: bo
     picture
 }
 
-/// A page or a figure fills its subject if that is in flight or is a rejection, and otherwise the
-/// `next` message. In a prompt for a message, the digits and the selection take the fill's place.
+/// A page or a figure fills the first of these that it has: a subject that is in flight or is a
+/// rejection, a broadcast that has just been sent, or the `next` message.
 fn emphasize_for_reader(
     picture: &mut Picture<'_>,
     moment: &Moment<'_>,
@@ -289,17 +296,28 @@ fn emphasize_for_reader(
 ) {
     picture.favor_news();
     picture.favor_milestone(step);
-    picture.add_wires(picture.broadcast(moment));
+    picture.add_wire(WireRole::Focus, picture.subject);
+    let broadcast = picture.broadcast(moment);
     if moment.is_picking_message() {
+        // The digits and the selection take the place of the fill.
+        picture.add_wire(WireRole::Fan, broadcast);
         return picture.add_digits(moment, true);
     }
     let subject = picture.subject.filter(|&index| {
         let subject = &picture.messages[index];
         subject.is_in_flight() || subject.rejects.is_some()
     });
-    if let Some(filled) = subject.or(next) {
-        picture.fill(filled);
-    }
+    let filled = match subject {
+        Some(subject) => vec![subject],
+        None if broadcast.is_empty() => Vec::from_iter(next),
+        None => {
+            picture.add_wire(WireRole::CenteredFan, broadcast.clone());
+            broadcast.clone()
+        }
+    };
+    picture.add_wire(WireRole::Fan, broadcast);
+    picture.fill(filled);
+    picture.wire_lone_message();
     picture.tag_lone_message();
     picture.add_arrival_times(moment);
 }
@@ -325,4 +343,19 @@ fn slots_of_interest(moment: &Moment<'_>) -> impl Iterator<Item = Slot> {
     let slots = chain(last, moment.next_message()).filter_map(|it| it.message.slot());
     let history = moment.run.history();
     chain!(slots, history.last_slot(), history.last_voted_slot())
+}
+
+/// Returns the highest slot that the last step handled or sent a message about, or else that of the
+/// next message, or else the one in which a replica is about to propose a command.
+fn slot_at_stake(moment: &Moment<'_>) -> Option<Slot> {
+    let (step, world) = (moment.run.last_step()?, moment.run.world());
+    let slot_of_request = |envelope: &Envelope| match (envelope.message.kind(), envelope.to) {
+        (MessageKind::Request, ProcessId::Replica(id)) => Some(world.replica(id)?.state.slot_in),
+        _ => None,
+    };
+    let messages = chain(step.action.envelope(), step.sent_messages());
+    let highest = messages.filter_map(|it| it.message.slot()).max();
+    highest
+        .or_else(|| moment.next_message()?.message.slot())
+        .or_else(|| world.deliverable_messages().find_map(slot_of_request))
 }

@@ -130,7 +130,7 @@ pub(super) fn interactive_lines(
         lines.push(StatusLine::new(Explanation, FULL_RUN_ADVICE));
         return lines;
     }
-    let (view, world) = (moment.view, moment.run.world());
+    let (view, world) = (&moment.view.marking_commands(), moment.run.world());
     if let Some(action) = moment.next_action {
         let text = match action
             .envelope()
@@ -176,7 +176,9 @@ fn stall_explanation(moment: &Moment<'_>) -> Option<String> {
 
 fn note_on_the_cluster(moment: &Moment<'_>) -> Option<StatusLine> {
     let remark = remark_on_last_step(moment)
-        .or_else(|| pending_configuration_remark(moment.view, moment.run.world()))
+        .or_else(|| {
+            pending_configuration_remark(&moment.view.marking_commands(), moment.run.world())
+        })
         .or_else(|| lagging_replica_remark(moment.run.world()));
     if let Some(remark) = remark {
         return Some(StatusLine::new(Note, remark));
@@ -203,7 +205,7 @@ fn remark_on_last_step(moment: &Moment<'_>) -> Option<String> {
         return Some(MISSED_P1A_REMARK.to_owned());
     }
     let steps = moment.run.past_steps_newest_first().map(|(_, step)| step);
-    loss_remark(steps).or_else(|| reproposal_remark(moment.view, step))
+    loss_remark(steps).or_else(|| reproposal_remark(&moment.view.marking_commands(), step))
 }
 
 fn caption_and_last_step(history: &RunHistory<'_>, step: Option<&Step>) -> Vec<StatusLine> {
@@ -212,7 +214,7 @@ fn caption_and_last_step(history: &RunHistory<'_>, step: Option<&Step>) -> Vec<S
 }
 
 fn last_step_line(history: &RunHistory<'_>, step: &Step) -> Option<StatusLine> {
-    let view = history.view;
+    let view = &history.view.marking_commands();
     if let Some(violation) = history.describe_violations_of(step).first() {
         return Some(StatusLine::new(Violation, violation));
     }

@@ -252,6 +252,7 @@ impl Lesson {
             self.labels.iter().map(LessonText::to_string).collect(),
         );
         ViewOptions {
+            marks_commands: false,
             visible: shows.map_or(labeled.visible, |shows| shows.iter().copied().collect()),
             hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
             ..labeled

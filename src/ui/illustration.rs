@@ -63,8 +63,8 @@ fn draw_with_grids(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut
     if let (None, Some(votes)) = (lower, VoteGrid::of(scene)) {
         return votes.render(upper, buf);
     }
-    // On the left, which is a smaller side of a partition, the logs would seem to be what it knows.
-    if upper.x > area.x + 1 {
+    // On a smaller side of a partition, the logs would seem to be what that side knows.
+    if grids.largest_side.intersects(upper) {
         LogGridLines::new(&scene.history, upper.width).render(upper, buf);
     }
 }

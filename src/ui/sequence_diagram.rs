@@ -18,7 +18,7 @@ use crate::wording::truncate;
 const MAX_PITCH: usize = 10;
 /// The captions get this many columns before the lifelines move further apart.
 const PREFERRED_CAPTION_WIDTH: usize = 24;
-const MIN_CAPTION_WIDTH: usize = 9;
+const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
 
 /// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
 ///
@@ -154,7 +154,7 @@ pub(super) fn steps_caption(
         Some(envelope) => message_line(history, envelope, width),
         None => highlight_notation(
             history.names(),
-            &truncate(&summarize_step(view, step), width),
+            &truncate(&summarize_step(&view.marking_commands(), step), width),
             PLAIN,
         ),
     };
@@ -185,7 +185,7 @@ pub(super) fn message_line(
     width: u16,
 ) -> Line<'static> {
     let texts =
-        Detail::ON_SCREEN.map(|detail| history.view.notation(detail).message(&envelope.message));
+        Detail::ON_SCREEN.map(|detail| history.names().notation(detail).message(&envelope.message));
     let rejects = history.rejected_ballot(envelope);
     let Some(note) = rejects.map(|ballot| format!(" rejects {ballot}")) else {
         return highlight_notation(history.names(), &first_fitting_text(texts, width), PLAIN);

@@ -306,10 +306,10 @@ fn sandbox_with_pvalues(acceptors: u8, slots: usize) -> Session {
 #[test]
 fn acceptors_have_room_for_their_pvalues() {
     for (acceptors, pvalues, (width, height)) in [
-        (3, 5, (80, 24)),
-        (3, 9, (100, 30)),
-        (3, 9, (120, 36)),
-        (5, 4, (100, 30)),
+        (3, 3, (80, 24)),
+        (3, 7, (100, 30)),
+        (3, 7, (120, 36)),
+        (5, 3, (100, 30)),
     ] {
         let mut session = sandbox_with_pvalues(acceptors, pvalues);
         let frame = Frame::of(session.resize(width, height));
@@ -330,7 +330,7 @@ fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
     let a0 = AcceptorId(0).into();
     let mut session = sandbox_with_pvalues(3, 8);
     let frame = Frame::of(&session);
-    assert!(frame.box_contents(a0).contains("[…⟨0.0,4,D⟩"), "{frame}");
+    assert!(frame.box_contents(a0).contains("[…⟨0.0,6,F⟩"), "{frame}");
     assert!(!frame.to_string().contains("earlier"), "{frame}");
     assert_lists_shown(&frame, session.world());
 
@@ -426,9 +426,10 @@ fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
 }
 
 #[test]
-fn vote_grid_stays_on_the_last_slot_with_a_vote_and_has_no_empty_row() {
+fn vote_grid_follows_the_slot_at_stake_and_has_no_empty_row() {
     let mut session = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
-    session.shows("Slot 1: accepted by");
+    session.shows("Slot 2: accepted by").shows("not chosen");
+    sandbox().press("> > > > D").shows("Slot 4: accepted by");
     session.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
     let scene = session.scene();
     assert_eq!(scene.votes.map(|it| it.table).unwrap().rows.len(), 1);

@@ -248,7 +248,7 @@ fn tally_marks_a_rejection_and_a_slot_that_is_proposed_again() {
     let takeover = "elect L1; phase1 L1 A0 A1; propose L0 2 put k b; phase2 L0 A1";
     sandbox_after(&format!("{DECIDED}; {takeover}"))
         .resize(100, 30)
-        .shows("slot 2 votes ○ ✗ ○ ╯")
+        .shows("slot 2: L0 heard ○ ✗ ○ ╯")
         .shows("slot 1 again")
         .shows("PREEMPTED");
 }
@@ -267,7 +267,7 @@ fn leader_that_was_told_nothing_does_not_propose_again() {
         "{minority}; elect L1; phase1 L1 A1 A2; phase2 L1 A1"
     ))
     .resize(120, 36)
-    .shows("slot 1 votes ○ ● ○ 1 to go")
+    .shows("slot 1: L1 heard ○ ● ○ 1 to go")
     .does_not_show("again");
 }
 

@@ -29,6 +29,7 @@ mod sequence_diagram;
 mod slides;
 mod snapshots;
 mod space;
+mod takeover;
 mod tasks;
 mod timed_mode;
 mod timeline_bar;

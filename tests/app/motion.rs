@@ -121,3 +121,18 @@ fn autoplay_and_slides_are_animated_too() {
     slides.press("space").does_not_show("delivered").wait(500);
     slides.shows("delivered");
 }
+
+#[test]
+fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
+    let mut session = super::takeover::takeover();
+    session.press("3 3");
+    let frames = film(animated(session).press("3"));
+    let has_both = |shared: &str, single: &str| {
+        frames
+            .iter()
+            .map(Frame::to_string)
+            .any(|it| it.contains(shared) && it.contains(single))
+    };
+    assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"));
+    assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"));
+}

@@ -44,7 +44,7 @@ fn status_counts_only_replies_that_have_arrived() {
     run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 votes (2 to go): none yet from A0, A1 and A2"
+        "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
     );
     assert_eq!(status(&run, &showing(&["L0.proposals"]), "L0"), "");
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
@@ -69,7 +69,7 @@ fn status_does_not_count_standby_acceptors_as_replies() {
     run.play("deliver L0>A1; deliver A1>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 votes (2 to go): none yet from A0, A1 and A2"
+        "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
     );
 }
 
@@ -323,6 +323,6 @@ fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
     );
     assert_eq!(
         status(&run, &notation(), "L0"),
-        "slot 1 votes (2 to go): none yet from A0, A1 and A2"
+        "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
     );
 }

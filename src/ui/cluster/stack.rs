@@ -45,7 +45,7 @@ impl<'a> Cell<'a> {
             beside: spot.process,
             direction: spot.direction_of(message.envelope),
             names: layout.picture.names,
-            is_on_wire: false,
+            wire: None,
         };
         let area = spot.label_area();
         Some(Self { label, spot, area })
@@ -87,7 +87,7 @@ impl<'a> Cell<'a> {
 
 impl<'a> Stack<'a> {
     /// Lays out the `waiting` messages of one column, in the rows that don't touch `reserved`.
-    pub(super) fn new(waiting: &[Cell<'a>], reserved: Rect) -> Self {
+    pub(super) fn new(waiting: &[Cell<'a>], reserved: Rect, is_spacious: bool) -> Self {
         let column = waiting.iter().map(|cell| cell.area).reduce(Rect::union);
         let column = column.unwrap_or_default();
         let mut free: Vec<Rect> = column.rows().collect();
@@ -101,7 +101,7 @@ impl<'a> Stack<'a> {
             };
         }
 
-        let (written, unwritten) = pick_written(waiting, &free);
+        let (written, unwritten) = pick_written(waiting, &free, is_spacious);
         let has_held = unwritten.iter().any(|cell| cell.label.message.is_held());
         let mut stack = Self {
             cells: assign_rows(written, &mut free, has_held),
@@ -164,14 +164,19 @@ fn pair_in_one_row<'a>(waiting: &[Cell<'a>], row: Rect) -> Option<Vec<Cell<'a>>>
 }
 
 /// Divides the `waiting` messages into those that get one of the `free` rows, and the others.
-fn pick_written<'a>(waiting: &[Cell<'a>], free: &[Rect]) -> (Vec<Cell<'a>>, Vec<Cell<'a>>) {
+fn pick_written<'a>(
+    waiting: &[Cell<'a>],
+    free: &[Rect],
+    is_spacious: bool,
+) -> (Vec<Cell<'a>>, Vec<Cell<'a>>) {
     let candidates = waiting.iter().filter(|cell| {
         let message = &cell.label.message;
         // It is better for a label to be a dot for one step than to jump.
         let has_lost_row = cell
             .own_row()
             .is_some_and(|row| !free.iter().any(|it| it.y == row));
-        message.emphasis != Emphasis::Quiet && (!has_lost_row || message.rank == Rank::Selected)
+        let may_be_dot = message.emphasis == Emphasis::Quiet || has_lost_row;
+        !may_be_dot || is_spacious || message.rank == Rank::Selected
     });
     let mut written: Vec<_> = candidates.map(|cell| cell.label.message).collect();
     let has_dots = written.len().min(free.len()) < waiting.len();

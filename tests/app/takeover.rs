@@ -1,0 +1,155 @@
+//! Crowded pictures: shared labels, large terminals, and five acceptors in a partition.
+
+use paxoscope::app::Session as AppSession;
+use paxoscope::protocol::{AcceptorId, Slot};
+use paxoscope::ui::{buffer_to_string, narrow_layout};
+
+use super::fixtures::{Frame, play_at_random, sandbox_after};
+use crate::common::screen::{Session, lesson};
+use crate::rounds;
+
+/// Returns the default sandbox just after L1 has taken over four slots.
+pub(super) fn takeover() -> Session {
+    let mut session = Session::of(AppSession::default_sandbox());
+    session.press("> > > > > e enter >");
+    session
+}
+
+fn slide(number: u8) -> Session {
+    let mut session = Session::lesson(&lesson("slides"));
+    session.enter("j", &number.to_string());
+    session
+}
+
+fn last_slot(session: &Session) -> Option<Slot> {
+    session.run_tree().last_action()?.envelope()?.message.slot()
+}
+
+#[test]
+fn new_leader_has_one_label_per_acceptor_and_the_next_message_always_has_a_digit() {
+    let mut session = takeover();
+    assert_eq!(session.text().matches("▾ L1 p2a(0.1) slots 1–4").count(), 3);
+    for _ in 0..35 {
+        let frame = Frame::of(&session);
+        assert!(
+            frame.digits().contains_key(session.next_message().unwrap()),
+            "{frame}"
+        );
+        session.press("space");
+    }
+}
+
+#[test]
+fn digit_of_a_shared_label_delivers_its_messages_in_order() {
+    let mut session = takeover();
+    for slot in 1..=4 {
+        assert_eq!(last_slot(session.press("3")), Some(Slot(slot)));
+    }
+    session.shows("p2b(0.1) slots 1–4");
+}
+
+#[test]
+fn arrow_keys_single_out_a_message_and_dropping_it_leaves_a_gap() {
+    let mut session = takeover();
+    session
+        .resize(100, 30)
+        .press_until("down", 20, |it| it.text().contains("p2a(⟨0.1, 2, B⟩) +3"));
+    session.press("d enter").shows("p2a(0.1) slots 1, 3–4");
+}
+
+#[test]
+fn pair_keeps_its_commands_and_a_duplicate_stays_apart() {
+    let mut session =
+        sandbox_after("elect L0; deliver all; propose L0 1 put k a; propose L0 2 put k b");
+    assert_eq!(Frame::of(&session).digits().len(), 6);
+    session.apply("propose L0 3 put k c");
+    assert_eq!(Frame::of(&session).digits().len(), 3);
+    session
+        .apply("duplicate L0>A1 p2a(0.0, 3, C)")
+        .shows("slots 1–2")
+        .shows("C⟩) ×2");
+}
+
+#[test]
+fn phone_says_how_many_messages_a_digit_stands_for() {
+    let list = narrow_layout::message_list_section(&takeover().scene());
+    assert_eq!(
+        buffer_to_string(&list.rows)
+            .matches(", then 3 more")
+            .count(),
+        3
+    );
+}
+
+#[test]
+fn large_terminal_is_filled_and_has_dots_only_beside_a_label() {
+    for seed in 0..rounds(3).max(2) {
+        play_at_random(seed, (200, 50), |session| {
+            let frame = Frame::of(session);
+            let text = frame.to_string();
+            assert!(
+                text.starts_with(" Sandbox") && text.lines().count() == 50,
+                "{frame}"
+            );
+            // Dots share the row of a label only if their column has no free row.
+            for (_, dot) in frame.dots() {
+                let row = text.lines().nth(dot.y.into()).unwrap();
+                let before: String = row
+                    .chars()
+                    .take(dot.x.into())
+                    .skip(dot.x.saturating_sub(44).into())
+                    .collect();
+                assert!(before.contains('(') || before.contains("slots"), "{frame}");
+            }
+        });
+    }
+}
+
+#[test]
+fn five_acceptors_in_a_partition_stay_boxes_in_their_order() {
+    for side in ["L 0 A 0 A 1", "A 3 A 4"] {
+        let mut session = slide(31);
+        session.press(&format!("o right right enter n {side} enter"));
+        let frame = Frame::of(session.shows("no quorum: 2 of 5").shows(" quorum: 3 of 5"));
+        let boxes = [0, 1, 2, 3, 4].map(|id| frame.node_area(AcceptorId(id).into()));
+        assert!(
+            boxes.is_sorted_by_key(|area| area.x) && boxes[0].height > 1,
+            "{frame}"
+        );
+    }
+}
+
+#[test]
+fn slides_leave_nothing_unmarked() {
+    assert_eq!(Frame::of(&slide(15)).lane_cells("▲").len(), 1);
+    assert_eq!(Frame::of(&slide(28)).lane_cells("▼").len(), 1);
+    slide(36).shows("L0 heard ● ○ ○ 1 to go");
+    slide(38).press("space").shows("✗ lost ⟨0.0, 1, A⟩");
+    assert_eq!(slide(1).text().matches("Moderately Complex").count(), 1);
+}
+
+#[test]
+fn fan_never_runs_past_the_label_of_another_leader() {
+    let frame = Frame::of(&sandbox_after("elect L0; elect L1"));
+    assert_eq!(frame.lane_cells("│"), [], "{frame}");
+}
+
+#[test]
+fn side_panels_cut_no_message_and_no_tuple() {
+    let mut session = takeover();
+    session
+        .resize(120, 36)
+        .press("3 tab")
+        .shows("p2a(⟨0.1, 1, A⟩)");
+    session.press("tab");
+    for _ in 0..20 {
+        for row in session.press("space").text().lines() {
+            let panel: String = row.chars().skip(82).collect();
+            assert!(
+                panel.ends_with('…')
+                    || panel.matches(['(', '⟨']).count() == panel.matches([')', '⟩']).count(),
+                "{panel}"
+            );
+        }
+    }
+}
