@@ -3,13 +3,12 @@
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::text::{Line, Span};
-use ratatui::widgets::{Block, Borders, Padding, Paragraph, Widget};
+use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::ClickAreas;
 use super::grids::VoteGrid;
 use super::text::{
-    BULLET, display_width, draw_lines, emphasized_line, markdown_lines, wrapped_height,
-    wrapped_paragraph,
+    BULLET, display_width, draw_lines, emphasized_line, markdown_lines, wrap_line, wrapped_height,
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED};
 use crate::app::{ChoiceRow, ClickTarget, Key, RunViewModel, TextPanel, Verdict};
@@ -159,7 +158,8 @@ pub(super) fn draw_text_and_choices(
         let [digit_area, text_area] =
             Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)])
                 .areas(*area);
-        choice_paragraph(choice).render(text_area, buf);
+        let rows = wrap_line(&choice_paragraph(choice), text_area.width);
+        draw_lines(rows, text_area, buf);
         // The arrow keys reach the choices after the ninth.
         if let Some(digit) = digits.next() {
             Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
@@ -183,7 +183,7 @@ fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) -> bool {
             .saturating_add(gap)
             .min(free.height);
         Line::from(marker).render(free, buf);
-        paragraph.render(body, buf);
+        draw_lines(wrap_line(&paragraph, body.width), body, buf);
         free.y += height;
         free.height -= height;
     }
@@ -202,24 +202,21 @@ fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
 }
 
 /// Returns the paragraphs of `markdown`, each with its bullet or an empty string.
-fn paragraphs(markdown: &str) -> impl Iterator<Item = (&'static str, Paragraph<'static>)> {
+fn paragraphs(markdown: &str) -> impl Iterator<Item = (&'static str, Line<'static>)> {
     parse_markdown(markdown).into_iter().map(|paragraph| {
         let marker = if paragraph.is_list_item { BULLET } else { "" };
-        (marker, wrapped_paragraph(emphasized_line(&paragraph.spans)))
+        (marker, emphasized_line(&paragraph.spans))
     })
 }
 
-fn choice_paragraph(choice: &ChoiceRow) -> Paragraph<'static> {
+fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
     let mark = match choice.verdict {
         Some(Verdict::Correct) => Span::styled("\u{a0}✓", HEALTHY.patch(BOLD)),
         Some(Verdict::Wrong) => Span::styled("\u{a0}✗", FAULT.patch(BOLD)),
         None => Span::raw(""),
     };
     let style = if choice.is_selected { SELECTED } else { PLAIN };
-    wrapped_paragraph(Line::from_iter([
-        Span::styled(strip_markdown(&choice.text), style),
-        mark,
-    ]))
+    Line::from_iter([Span::styled(strip_markdown(&choice.text), style), mark])
 }
 
 fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
