@@ -8,6 +8,7 @@
 //! loses no work.
 
 mod event_loop;
+mod input;
 mod signals;
 
 use std::io::{IsTerminal, Write};
@@ -22,13 +23,14 @@ use crossterm::terminal::{
 };
 use crossterm::{cursor, event, execute};
 use event_loop::EventLoop;
-pub use event_loop::poll_key;
+pub use input::InputReader;
 use ratatui::backend::CrosstermBackend;
-use ratatui::{DefaultTerminal, Terminal};
+use ratatui::layout::Rect;
+use ratatui::{DefaultTerminal, Terminal, TerminalOptions, Viewport};
 use signals::Signals;
 
 use crate::app::{App, Effect};
-use crate::ui::DisplayOptions;
+use crate::ui::{DisplayOptions, STANDARD_SCREEN_SIZE};
 
 const PANIC_MESSAGE: &str = concat!(
     "Paxoscope ",
@@ -107,7 +109,10 @@ fn init_terminal(mouse_enabled: bool) -> io::Result<CrosstermTerminal> {
     if mouse_enabled {
         execute!(io::stdout(), event::EnableMouseCapture)?;
     }
-    let mut terminal = Terminal::new(CrosstermBackend::new(io::stdout()))?;
+    // A full-screen viewport would take whatever size the terminal reports.
+    let viewport = Viewport::Fixed(screen_area()?);
+    let backend = CrosstermBackend::new(io::stdout());
+    let mut terminal = Terminal::with_options(backend, TerminalOptions { viewport })?;
     force_repaint(&mut terminal)?;
     Ok(ManuallyDrop::new(terminal))
 }
@@ -115,8 +120,16 @@ fn init_terminal(mouse_enabled: bool) -> io::Result<CrosstermTerminal> {
 /// Forces a full repaint. Ratatui's `clear` is avoided because it queries the cursor position, and
 /// fails if the terminal doesn't reply.
 fn force_repaint(terminal: &mut DefaultTerminal) -> io::Result<()> {
-    let area = terminal.get_frame().area();
-    terminal.resize(area)
+    terminal.resize(screen_area()?)
+}
+
+/// Returns the whole screen. A terminal that doesn't know its size, such as a serial line, reports 0.
+fn screen_area() -> io::Result<Rect> {
+    let (columns, rows) = match crossterm::terminal::size()? {
+        (0, _) | (_, 0) => STANDARD_SCREEN_SIZE,
+        size => size,
+    };
+    Ok(Rect::new(0, 0, columns, rows))
 }
 
 /// Undoes [`init_terminal`], if necessary. Errors are ignored, since the terminal may be closed.

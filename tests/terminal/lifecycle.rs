@@ -438,7 +438,9 @@ fn save_is_retried_after_a_full_disk() {
 #[test]
 fn named_runs_remain_listed_among_many_unnamed_runs() {
     let (data, mut terminal) = start_sandbox();
-    terminal.type_keys(&format!("S{}/Two leaders\r\x03", data.path().display()));
+    terminal.type_keys("S");
+    terminal.wait_for("Save as:");
+    terminal.type_keys(&format!("{}/Two leaders\r\x03", data.path().display()));
     terminal.ends(0);
     let (named, run) = saved_runs(data.path()).pop().unwrap();
     let runs_dir = Path::new(&named).parent().unwrap();

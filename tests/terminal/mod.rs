@@ -1,4 +1,5 @@
 //! Tests that run the binary in a pseudo-terminal.
 
+mod input;
 mod lifecycle;
 mod saving;

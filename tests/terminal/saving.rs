@@ -107,7 +107,7 @@ fn keys_do_nothing_while_the_window_is_too_small() {
     let mut terminal = open_lesson(data.path());
     terminal.resize(60, 20);
     terminal.wait_for("Enlarge the window");
-    terminal.type_keys("1:deliver L0>A0\r\x03");
+    terminal.type_keys("1\x0c:deliver L0>A0\r\x03");
     assert_eq!(terminal.wait_for_end(), 0);
     let progress = saved_files(data.path()).remove("lesson-own.ron").unwrap();
     assert!(!progress.contains("deliver"), "{progress}");
@@ -262,7 +262,9 @@ fn stalled_disk_is_reported_and_blocks_neither_a_rescue_nor_quitting() {
     terminal.wait_for("not saved");
 
     let rescued = data.path().join("rescued.ron");
-    terminal.type_keys(&format!("S{}\r", rescued.display()));
+    terminal.type_keys("S");
+    terminal.wait_for("Save as:");
+    terminal.type_keys(&format!("{}\r", rescued.display()));
     terminal.wait_for("Saved this run");
     terminal.type_keys("\x03");
     terminal.wait_for("Quit again");
@@ -375,7 +377,7 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
         "t",
         "g",
         "j\r",
-        "Chello\r",
+        "Chi\r",
         "o\x1b[C\r",
         "nA0\r",
         "h",
@@ -395,6 +397,8 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
         let mut window = windows.remove(rng.next_below(2));
         for _ in 0..15 {
             window.type_keys(rng.pick(&KEYS).unwrap());
+            // Ctrl-L ends the burst, which would otherwise be a paste.
+            window.type_keys("\x0c");
         }
         window.resize(
             100 + rng.next_below(40) as u16,
@@ -402,7 +406,7 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
         );
         // Page Up closes any menu, and the request is then a step that no other round takes.
         window.type_keys(&format!(
-            "\x1b[5~z:put round{round} x\rCround {round} is over\r"
+            "\x1b[5~z\x0c:put round{round} x\r\x0cC\x0cround {round} is over\r"
         ));
         window.wait_for(&format!("round {round} is over"));
         window.type_keys("?");

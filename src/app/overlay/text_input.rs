@@ -46,13 +46,13 @@ impl TextInput {
         self.insert(text);
     }
 
-    /// Inserts `text` at the cursor. Line breaks become semicolons.
+    /// Inserts `text` at the cursor. Line breaks become semicolons, and tabs become spaces.
     pub(in crate::app) fn insert(&mut self, text: &str) {
         let lines: Vec<&str> = text
             .split(['\n', '\r'])
             .filter(|line| !line.is_empty())
             .collect();
-        let pasted = lines.join("; ");
+        let pasted = lines.join("; ").replace('\t', " ");
         for symbol in pasted
             .chars()
             .filter(|symbol| !symbol.is_control())
