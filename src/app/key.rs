@@ -99,8 +99,17 @@ impl FromStr for Key {
     }
 }
 
+/// Where a key works.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum KeyScope {
+    /// Without any menu.
+    Screen,
+    /// In the fault menu, so that nobody hits it by accident, and in a task whose key bar offers it.
+    FaultMenu,
+}
+
 /// The heading under which the help and the fault menu list a binding.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
 pub enum KeyGroup {
     /// Moving through a run.
     Step,

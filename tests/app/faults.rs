@@ -69,11 +69,11 @@ fn impossible_faults_are_rejected_with_a_reason() {
         ("r", "No node is down."),
         ("h", "No link is cut."),
         ("d", "No message is in flight."),
-        ("y", "No node is waiting for a reply."),
+        ("f y", "No node is waiting for a reply."),
         ("F", "No bug has affected this run"),
         ("c A 7", "This cluster has no A7."),
         ("e A 0", "A0 is not a leader."),
-        ("w L 0", "L0 is not an acceptor."),
+        ("f w L 0", "L0 is not an acceptor."),
     ] {
         let mut session = sandbox();
         session.press(keys).shows(reason);
@@ -86,13 +86,15 @@ fn dropped_message_is_marked_and_can_be_resent() {
     let mut session = sandbox_after("elect L0");
     session.press("d 2").shows("⊘").shows("lost");
     assert_eq!(session.run_tree().messages_in_flight().count(), 2);
-    session.press("y enter").shows("L0 p1a(0.0)");
+    session.press("f y enter").shows("L0 p1a(0.0)");
     assert_eq!(session.run_tree().messages_in_flight().count(), 3);
 }
 
 #[test]
 fn duplicated_message_shows_its_count() {
-    sandbox_after("elect L0").press("u 2").shows("p1a(0.0) ×2");
+    sandbox_after("elect L0")
+        .press("f u 2")
+        .shows("p1a(0.0) ×2");
 }
 
 #[test]
@@ -143,7 +145,7 @@ fn cut_links_accumulate_and_are_restored_individually() {
 fn wiping_a_disk_is_one_undoable_step() {
     let mut session = sandbox_after("elect L0; deliver all");
     let before = session.world().clone();
-    session.press("w 1");
+    session.press("f w 1");
     assert_eq!(session.world().acceptors()[1].state.ballot_num, None);
     assert!(session.world().context().options.bugs.is_empty());
     session.does_not_show("invariants hold");
@@ -164,7 +166,7 @@ fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
         |session: &Session| session.world().acceptors()[0].state.ballot_num.is_some();
     let before = session.step_number();
     session
-        .press("w A 0")
+        .press("f w A 0")
         .shows("violated: \"ballot never decreases\"");
     assert_eq!(session.step_number(), before + 1);
     assert!(session.is_up("A0") && !has_promised(&session));
@@ -246,7 +248,7 @@ fn state_tab_tags_replica_proposals_only_if_they_survive_a_crash() {
 fn slow_node_is_marked_and_served_last_until_the_network_heals() {
     let mut session = sandbox();
     session
-        .press("l A 0")
+        .press("f l A 0")
         .shows("A0 becomes slow")
         .shows("SLOW");
     session.press_until("space", 12, |session| session.is_active(0));
@@ -259,7 +261,7 @@ fn slow_node_is_marked_and_served_last_until_the_network_heals() {
 #[test]
 fn one_way_cut_holds_requests_but_not_replies() {
     let mut session = sandbox();
-    session.enter(":", "elect L0").press("X 1");
+    session.enter(":", "elect L0").press("f X 1");
     session.shows("Links cut: L0 > A0");
     let (leader, acceptor) = ("L0".parse().unwrap(), "A0".parse().unwrap());
     assert!(!session.world().are_connected(leader, acceptor));

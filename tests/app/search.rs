@@ -97,7 +97,7 @@ fn chosen_command_is_final_across_a_restart() {
 #[test]
 fn chosen_command_is_not_final_after_a_wiped_disk() {
     let mut session = Session::run(&run_of(A_IS_CHOSEN));
-    let answer = ask(session.press("w 1"), "B is chosen for slot 1");
+    let answer = ask(session.press("f w 1"), "B is chosen for slot 1");
     assert!(answer.starts_with("Yes"), "{answer}");
     assert_eq!(chosen(session.press("end").run_tree(), Slot(1)).len(), 2);
 }
