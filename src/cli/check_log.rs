@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use super::file_io;
-use super::file_io::{CliError, EXIT_INVALID_INPUT, print_error, print_to_stderr};
+use super::file_io::{CliError, EXIT_INVALID_INPUT, FileKind, print_error, print_to_stderr};
 use crate::log_check::{LogError, check_log};
 
 #[derive(clap::Args, Debug)]
@@ -53,7 +53,15 @@ fn check_and_print(path: &Path) -> Result<Verdict, CliError> {
             Ok(Verdict::Violation)
         }
         Err(LogError::Unusable(diagnostic)) => {
-            print_to_stderr(&diagnostic.render(&name));
+            // Standard input and pipes can't be read a second time.
+            let text = path
+                .is_file()
+                .then(|| file_io::read_text(path).ok())
+                .flatten();
+            match file_io::check_kind(path, &text.unwrap_or_default(), &[FileKind::Log]) {
+                Ok(()) => print_to_stderr(&diagnostic.render(&name)),
+                Err(error) => print_error(&error.to_string()),
+            }
             Ok(Verdict::Unusable)
         }
         Err(LogError::Io(error)) => {

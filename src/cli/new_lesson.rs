@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use itertools::Itertools;
 
 use super::check::{TEMPLATE, check_fits_screen};
-use super::file_io::{CliError, print_to_stderr, write_new_file};
+use super::file_io::{CliError, FileKind, print_to_stderr, write_new_file};
 use super::{file_io, storage};
 use crate::app::DEFAULT_RUN_TITLE;
 use crate::lesson::{Recording, built_in_sources, parse_and_validate};
@@ -79,7 +79,7 @@ fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String,
             "expected a saved run, such as run.ron, or a built-in lesson, such as `slides`",
         ));
     }
-    let text = file_io::read_text(path)?;
+    let text = file_io::read_text_as(path, &[FileKind::Lesson, FileKind::Run])?;
     if is_lesson_source(&text) {
         return Err(refuse(
             "it is a lesson already, so you can simply copy the file",

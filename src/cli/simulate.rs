@@ -13,7 +13,7 @@ use strum::VariantNames;
 
 use super::check::warn_of_unsafe_quorums;
 use super::file_io;
-use super::file_io::{CliError, ProgressLine};
+use super::file_io::{CliError, FileKind, ProgressLine};
 use super::flags::ClusterArgs;
 use crate::protocol::OnDuplicateRequest;
 use crate::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
@@ -116,7 +116,7 @@ impl Args {
         let (mut scenario, mut source) = (Scenario::default(), Source::default());
         if let Some(path) = &self.file {
             source.name = file_io::display_path(path);
-            source.text = file_io::read_text(path)?;
+            source.text = file_io::read_text_as(path, &[FileKind::Run])?;
             scenario = Scenario::parse(&source.name, &source.text)?;
         } else {
             scenario.cluster = self.cluster.cluster();

@@ -10,7 +10,7 @@ use serde::Deserialize;
 use super::error::{FileError, did_you_mean};
 use super::page::{LessonText, Page, PageStart};
 use super::ron_file::{
-    FieldError, FieldPath, FormatVersion, PathSegment, parse_ron, root_struct_name,
+    FieldError, FieldPath, FormatVersion, PathSegment, lesson_format, parse_ron, root_struct_name,
 };
 use super::scenario::check_setup;
 use crate::narration::{ViewItem, ViewOptions};
@@ -32,6 +32,7 @@ const MAX_QUOTED_TITLE_WIDTH: usize = 60;
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
     /// The version of the file format.
+    #[serde(deserialize_with = "lesson_format")]
     pub format: FormatVersion<1>,
     /// The name of the file, for error messages.
     #[serde(skip)]

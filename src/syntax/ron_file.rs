@@ -5,7 +5,8 @@ use std::fmt;
 use ron::error::{Error, Span, SpannedError};
 use ron::extensions::Extensions;
 use serde::de::{
-    DeserializeOwned, DeserializeSeed, Error as _, IgnoredAny, MapAccess, SeqAccess, Visitor,
+    DeserializeOwned, DeserializeSeed, Error as _, IgnoredAny, IntoDeserializer, MapAccess,
+    SeqAccess, Visitor,
 };
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -139,6 +140,18 @@ impl<'de, const SUPPORTED: u32> Deserialize<'de> for FormatVersion<SUPPORTED> {
             );
         }
         Err(D::Error::custom(message))
+    }
+}
+
+/// Reads the `format` of a lesson, into which an author may have copied that of a scenario.
+pub(super) fn lesson_format<'de, D: Deserializer<'de>>(
+    input: D,
+) -> Result<FormatVersion<1>, D::Error> {
+    match u32::deserialize(input)? {
+        2 => Err(D::Error::custom(
+            "lessons have format 1, and only scenarios have format 2; write `format: 1`",
+        )),
+        other => FormatVersion::deserialize(other.into_deserializer()),
     }
 }
 

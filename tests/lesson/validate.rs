@@ -225,7 +225,7 @@ fn errors_state_the_expected_input() {
         (NOTES, "hides: [votes],", "unknown name `votes`"),
         ("id: \"my-lesson\"", "id: \"My lesson\"", "invalid id"),
         ("expect:", "expct:", "did you mean `expect`?"),
-        ("format: 1", "format: 2", "expected format 1"),
+        ("format: 1", "format: 3", "expected format 1"),
         (
             "acceptors: 3",
             "acceptors: 0",

@@ -1,0 +1,78 @@
+//! A file is opened whatever its kind, or the error names the command that does.
+
+use std::fs;
+
+use tempfile::{TempDir, tempdir};
+
+use crate::common::binary::{ProcessOutput, paxoscope};
+
+const LESSON: &str = r#"Lesson(format: 1, id: "x", title: "X", pages: [
+    Page(title: "First", say: "One."), Page(title: "Second", say: "Two.")])"#;
+
+fn run(dir: &TempDir, line: &str) -> ProcessOutput {
+    paxoscope(dir.path(), &line.split(' ').collect::<Vec<_>>())
+}
+
+fn file_of_each_kind() -> TempDir {
+    let dir = tempdir().unwrap();
+    let scenario = r#"(format: 2, title: "My run", actions: ["elect L0; deliver all"])"#;
+    fs::write(dir.path().join("run.ron"), scenario).unwrap();
+    fs::write(dir.path().join("deck.ron"), LESSON).unwrap();
+    assert_eq!(run(&dir, "export run.ron --format log -o run.log").out, "");
+    dir
+}
+
+#[track_caller]
+fn assert_refused(dir: &TempDir, line: &str, reason: &str) {
+    let output = run(dir, line);
+    assert!(output.err.contains(reason), "{line}: {output:?}");
+    assert_eq!(output.code, Some(2), "{line}");
+}
+
+#[test]
+fn file_opens_without_a_subcommand() {
+    let dir = file_of_each_kind();
+    for (line, title) in [
+        ("run.ron --plain", "My run"),
+        ("--plain deck.ron", "First"),
+        ("deck.ron/2 --plain", "Second"),
+    ] {
+        assert!(run(&dir, line).out.starts_with(title), "{line}");
+    }
+    assert_refused(&dir, "missing.ron", "missing.ron: no such file");
+    assert_refused(&dir, "sandbx", "'sandbox'");
+}
+
+#[test]
+fn wrong_kind_of_file_gets_the_right_command() {
+    let dir = file_of_each_kind();
+    for (file, right, wrong) in [
+        ("deck.ron", "lesson", "sandbox simulate check-log"),
+        ("run.ron", "sandbox", "lesson slides handout check-log"),
+        (
+            "run.log",
+            "check-log",
+            "--plain check sandbox lesson export",
+        ),
+    ] {
+        let advice = format!("`paxoscope {right} {file}`");
+        for subcommand in wrong.split(' ') {
+            assert_refused(&dir, &format!("{subcommand} {file}"), &advice);
+        }
+    }
+}
+
+#[test]
+fn lesson_with_the_format_of_scenarios_is_told_its_own() {
+    let dir = tempdir().unwrap();
+    fs::write(dir.path().join("x.ron"), LESSON.replace('1', "2")).unwrap();
+    assert_refused(&dir, "check x.ron", "lessons have format 1");
+}
+
+#[test]
+fn export_neither_overwrites_a_file_nor_prints_an_empty_picture() {
+    let dir = file_of_each_kind();
+    assert_refused(&dir, "export run.ron -o run.ron", "already exists");
+    assert_refused(&dir, "export slides/1 --format text", "--view screen");
+    assert_refused(&dir, "export slides/1", "--view screen");
+}
