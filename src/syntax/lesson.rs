@@ -21,6 +21,9 @@ use crate::wording::truncate;
 /// Leaves room for every step of the longest run that can be saved.
 const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
+/// With the right answer, each has a digit.
+const MAX_WRONG_ANSWERS: usize = 8;
+const MAX_PANELS: usize = 2;
 const MAX_ID_LEN: usize = 64;
 const MAX_QUOTED_TITLE_WIDTH: usize = 60;
 
@@ -167,7 +170,28 @@ impl Lesson {
             let message = "every page is hidden: remove `hidden: true` from at least one";
             return Err(FieldPath::ROOT.join_field("pages").error(message));
         }
+        self.check_page_limits()?;
         self.check_shown_items_exist()
+    }
+
+    /// Limits the lists that a page lays out, which takes more than linear time.
+    fn check_page_limits(&self) -> Result<(), FieldError> {
+        for (index, page) in self.pages.iter().enumerate() {
+            let path = Self::page_field_path(index);
+            if page
+                .question()
+                .is_some_and(|it| it.wrong.len() > MAX_WRONG_ANSWERS)
+            {
+                let message =
+                    format!("a question can have at most {MAX_WRONG_ANSWERS} wrong answers");
+                return Err(path.join_field("kind").join_field("wrong").error(message));
+            }
+            if page.panels.len() > MAX_PANELS {
+                let message = format!("a page can have at most {MAX_PANELS} panels");
+                return Err(path.join_field("panels").error(message));
+            }
+        }
+        Ok(())
     }
 
     /// Checks that every entry of a `shows` list exists in one of the lesson's clusters.

@@ -76,3 +76,25 @@ fn export_neither_overwrites_a_file_nor_prints_an_empty_picture() {
     assert_refused(&dir, "export slides/1 --format text", "--view screen");
     assert_refused(&dir, "export slides/1", "--view screen");
 }
+
+#[test]
+fn small_file_that_would_take_very_long_is_refused_with_its_limit() {
+    let dir = tempdir().unwrap();
+    let choice = r#"(text: "t", why: "w"),"#;
+    let wrong = choice.repeat(9);
+    let question = format!(r#"kind: Question(ask: "a", right: {choice} wrong: [{wrong}])"#);
+    let with_page = |fields| LESSON.replace(r#"say: "One.""#, fields);
+    let huge = r#"(format: 2, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
+        cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99))"#;
+    for (text, limit) in [
+        (with_page(&question), "at most 8 wrong answers"),
+        (
+            with_page("panels: [costs, costs, costs]"),
+            "at most 2 panels",
+        ),
+        (huge.to_owned(), "at 0.0 s: this run is full"),
+    ] {
+        fs::write(dir.path().join("x.ron"), text).unwrap();
+        assert_refused(&dir, "check x.ron", limit);
+    }
+}

@@ -132,7 +132,9 @@ pub enum NotEnabled {
     #[error("a run can have at most {0} commands")]
     TooManyCommands(usize),
     /// The run has reached the size limit of a [`RunTree`](crate::timeline::RunTree).
-    #[error("this run is full: its branches have {0} steps")]
+    #[error(
+        "this run is full: its branches have {0} steps, which is the limit for a run with this many messages"
+    )]
     RunIsFull(usize),
     /// The action names a process that doesn't exist, or sets an invalid option.
     #[error(transparent)]
