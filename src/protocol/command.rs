@@ -60,6 +60,20 @@ pub enum Op {
 }
 
 impl Op {
+    /// Returns an operation that writes `value`, for when any key will do.
+    pub fn writing(value: String) -> Self {
+        let key = "k1".to_owned();
+        Self::Put { key, value }
+    }
+
+    /// Returns the value that the operation writes, if any.
+    pub fn value(&self) -> Option<&str> {
+        match self {
+            Self::Put { value, .. } | Self::Append { value, .. } => Some(value),
+            Self::Get { .. } | Self::Noop | Self::Reconfigure(_) => None,
+        }
+    }
+
     /// Applies the operation to `app` and returns its result: `⟨next, result⟩ := op(state)`.
     pub fn perform(&self, app: &mut KeyValueStore) -> OpResult {
         match self {

@@ -6,8 +6,10 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::num::NonZeroU32;
 
+use itertools::Itertools;
+
 use super::error::{ActionError, format_or_list};
-use super::lexer::{Lexer, parse_id};
+use super::lexer::{Lexer, parse_id, words};
 use super::message_description::{format_envelope, parse_in_flight_envelope};
 use crate::protocol::{
     AcceptorId, Ballot, Bug, ClientId, LeaderId, Op, ProcessId, ProtocolOption, Slot, StableField,
@@ -41,6 +43,7 @@ pub fn format_action(action: &Action, world: &World) -> String {
         }) => match command {
             CommandArgument::New(op) => format!("{verb} {leader} {slot} {op}"),
             CommandArgument::Named(id) => format!("{verb} {leader} {slot} {id}"),
+            CommandArgument::Value(value) => format!("{verb} {leader} {slot} \"{value}\""),
         },
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
             format!("{verb} {}", format_envelope(envelope, world))
@@ -70,18 +73,29 @@ pub fn format_action(action: &Action, world: &World) -> String {
 /// either none or several of those in flight.
 pub fn parse_action(text: &str, world: &World) -> Result<Action, ActionError> {
     let mut lexer = Lexer::new(text)?;
-    let kind = parse_action_kind(&mut lexer)?;
+    let kind = parse_action_kind(&mut lexer, world)?;
     let action = parse_arguments(kind, &mut lexer, world)?;
     lexer.expect_end()?;
     Ok(action)
 }
 
-fn parse_action_kind(lexer: &mut Lexer<'_>) -> Result<ActionKind, ActionError> {
+fn parse_action_kind(lexer: &mut Lexer<'_>, world: &World) -> Result<ActionKind, ActionError> {
     // `Put k1 v1` is short for `submit Put k1 v1`.
     if is_operation_name(lexer.peek()) {
         return Ok(ActionKind::Submit);
     }
     let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
+    // The key bar uses these words for what the language calls a partition.
+    if matches!(verb.to_ascii_lowercase().as_str(), "cut" | "isolate") {
+        let (from, to) = if world.cluster().is_colocated {
+            ("S0", "S1")
+        } else {
+            ("L0", "A0")
+        };
+        return Err(ActionError::new(format!(
+            "to cut a link, type `partition {from} | {to}`, or for one direction, `partition {from} > {to}`"
+        )));
+    }
     verb.to_ascii_lowercase().parse().map_err(|_| {
         let names = ActionKind::all_names().chain(MULTI_STEP_VERBS);
         ActionError::unknown_name("action", verb, names.chain(OPERATION_NAMES))
@@ -114,14 +128,16 @@ fn parse_arguments(
     })
 }
 
-/// Parses `L1` or `L1 5.1`.
+/// Parses `L1`, `L1 5.1` or `L1 5`.
 fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
     let leader: LeaderId = lexer.expect_id(EXPECTED_LEADER)?;
     if lexer.is_at_end() {
         return Ok(Action::StartElection(leader));
     }
-    let token = lexer.next_token();
-    let Ok(ballot) = token.parse::<Ballot>() else {
+    let token = lexer.take_while(|_| true);
+    let number = words(token).join(".");
+    let whole = number.parse().map(|seqnum| Ballot { seqnum, leader });
+    let Ok(ballot) = whole.or_else(|_| number.parse()) else {
         let example = Ballot { seqnum: 5, leader };
         return Err(ActionError::unexpected(
             token,
@@ -130,7 +146,10 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
     };
     if ballot.leader != leader {
         let own = Ballot { leader, ..ballot };
-        let message = format!("ballot {ballot} belongs to {}; try `{own}`", ballot.leader);
+        let message = format!(
+            "ballot {ballot} belongs to {}; try `elect {leader} {own}`",
+            ballot.leader
+        );
         return Err(ActionError::new(message));
     }
     Ok(Action::StartElectionWith(ballot))
@@ -152,9 +171,10 @@ fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Actio
         Some(_) => lexer.expect_id(EXPECTED_CLIENT)?,
         None => default_client(world),
     };
-    Ok(match parse_op_or_command_id(lexer)? {
+    Ok(match parse_command_argument(lexer)? {
         CommandArgument::New(op) => Action::Submit(client, op),
         CommandArgument::Named(command) => Action::Resubmit(client, command),
+        CommandArgument::Value(value) => Action::Submit(client, Op::writing(value)),
     })
 }
 
@@ -176,12 +196,20 @@ pub(super) fn parse_workload_request(text: &str) -> Result<ClientRequest, Action
 
 /// Parses `L0 1 put k1 v1`, or `L1 1 A` to reuse a command.
 fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, ActionError> {
-    let leader = lexer.expect_id(EXPECTED_LEADER)?;
+    let leader: LeaderId = lexer.expect_id(EXPECTED_LEADER)?;
     let token = lexer.next_token();
     let Ok(slot) = token.parse::<Slot>() else {
         return Err(ActionError::unexpected(token, "a slot number, such as `1`"));
     };
-    let command = parse_op_or_command_id(lexer)?;
+    let name = lexer.rest();
+    let command = parse_command_argument(lexer).map_err(|error| {
+        if !is_value(name) || is_operation_name(name) {
+            return error;
+        }
+        ActionError::new(format!(
+            "a name without a digit needs quotes: `propose {leader} {slot} \"{name}\"`"
+        ))
+    })?;
     Ok(DirectProposal {
         leader,
         slot,
@@ -189,9 +217,15 @@ fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, Act
     })
 }
 
-/// Parses a new operation, or the uppercase letter of an existing command.
-fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<CommandArgument, ActionError> {
+/// Parses a new operation, the uppercase letter of a command, or a value such as `7` or `"red"`.
+fn parse_command_argument(lexer: &mut Lexer<'_>) -> Result<CommandArgument, ActionError> {
     let token = lexer.peek();
+    // Requiring a digit or quotes keeps a mistyped operation from becoming a value.
+    let value = token.trim_matches('"');
+    if is_value(value) && (value != token || value.contains(char::is_numeric)) {
+        lexer.next_token();
+        return Ok(CommandArgument::Value(value.to_owned()));
+    }
     let is_letters = !token.is_empty() && token.chars().all(|c| c.is_ascii_uppercase());
     if !is_letters || is_operation_name(token) {
         return parse_op(lexer).map(CommandArgument::New);
@@ -199,6 +233,14 @@ fn parse_op_or_command_id(lexer: &mut Lexer<'_>) -> Result<CommandArgument, Acti
     lexer
         .expect_id("the letter of an earlier command, such as `A`")
         .map(CommandArgument::Named)
+}
+
+/// Returns `true` if `text` can be a [`CommandArgument::Value`].
+pub(super) fn is_value(text: &str) -> bool {
+    !text.is_empty()
+        && text
+            .chars()
+            .all(|char| char.is_alphanumeric() || "_-'".contains(char))
 }
 
 fn is_operation_name(token: &str) -> bool {

@@ -46,6 +46,9 @@ impl ActionError {
             "promise" => "we call a promise `p1b`, as in `deliver A0>L0 p1b`",
             "accept" => "we call an accept request `p2a`, as in `deliver L0>A0 p2a`",
             "accepted" => "we call the accepted reply `p2b`, as in `deliver A0>L0 p2b`",
+            "reach" | "save" | "preempt" if kind == "action" => &format!(
+                "`{typed}` works only by itself on the command line; enter the other actions first"
+            ),
             _ => &unknown_name_message(kind, typed, names),
         };
         Self::new(message)
@@ -218,6 +221,11 @@ pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -
     let max_edits = (typed.chars().count() / 3).max(1);
     let closest = names
         .iter()
+        // With another initial, a short word is another word: `set` is not a typo for `get`.
+        .filter(|name| {
+            typed.len() > MIN_PREFIX_LEN
+                || lowercase_and_truncate(name).chars().next() == typed.chars().next()
+        })
         .map(|name| {
             (
                 strsim::osa_distance(&typed, &lowercase_and_truncate(name)),
@@ -261,5 +269,6 @@ mod tests {
         for typed in ["explode", "de", ""] {
             assert_eq!(did_you_mean(typed, VERBS), None, "{typed}");
         }
+        assert_eq!(did_you_mean("set", ["get"]), None);
     }
 }

@@ -3,24 +3,35 @@
 use std::str::FromStr;
 
 use super::error::{ActionError, quote_user_input};
-use crate::protocol::ProcessId;
-use crate::sim::World;
+use crate::protocol::ServerId;
+use crate::sim::{Machine, World};
 
-/// Parses the name of a node, such as `L0` or `l0`.
+/// Parses the name of a node, such as `L0` or `l0`. Where a leader or an acceptor is expected, a
+/// server stands for the one that it runs.
 pub(super) fn parse_id<T: FromStr>(token: &str) -> Option<T> {
-    token.to_ascii_uppercase().parse().ok()
+    let name = token.to_ascii_uppercase();
+    name.parse().ok().or_else(|| {
+        let ServerId(index) = name.parse().ok()?;
+        let roles = [format!("L{index}"), format!("A{index}")];
+        roles.iter().find_map(|role| role.parse().ok())
+    })
 }
 
-/// Parses the name of a process that exists in `world`.
+/// Parses the name of a process or server that exists in `world`.
 pub(super) fn parse_process<T>(token: &str, world: &World, expected: &str) -> Result<T, ActionError>
 where
-    T: FromStr + Copy + Into<ProcessId>,
+    T: FromStr + Copy + Into<Machine>,
 {
     let process: T = parse_id(token).ok_or_else(|| ActionError::unexpected(token, expected))?;
-    world
-        .check_exists(process.into())
-        .map_err(ActionError::new)?;
+    world.check_exists(process).map_err(ActionError::new)?;
     Ok(process)
+}
+
+/// Splits `text` at whitespace, at brackets and quotes of any kind, and at the marks between fields.
+pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
+    const PUNCTUATION: &str = "()[]{}<>⟨⟩〈〉（）\"“”,，;:=";
+    let parts = text.split(|char: char| char.is_whitespace() || PUNCTUATION.contains(char));
+    parts.filter(|word| !word.is_empty())
 }
 
 /// A cursor in the text of one action. Its tokens are empty at the end of the input.

@@ -5,7 +5,7 @@ use itertools::Itertools;
 use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, parse_process};
 use crate::protocol::{Message, MessageKind, ProcessId, Slot};
-use crate::sim::{Envelope, World, message_tokens};
+use crate::sim::{Envelope, Machine, World, message_tokens};
 
 /// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;
@@ -56,7 +56,9 @@ pub(super) fn parse_in_flight_envelope(
     let to = parse_sender_or_receiver(lexer, world, "a receiver after `>`")?;
     let description = lexer.take_while(|_| true);
 
-    let candidates = matching_envelopes(world.network().messages_on_link(from, to), description)?;
+    let in_flight =
+        links(from, to).flat_map(|(from, to)| world.network().messages_on_link(from, to));
+    let candidates = matching_envelopes(in_flight, description)?;
     let Some(&first) = candidates.first() else {
         return Err(not_in_flight_error(world, from, to, description));
     };
@@ -76,11 +78,17 @@ pub(super) fn parse_in_flight_envelope(
     Err(ActionError::new(message))
 }
 
+/// Returns every pair of a process on `from` and a process on `to`.
+fn links(from: Machine, to: Machine) -> impl Iterator<Item = (ProcessId, ProcessId)> {
+    from.processes()
+        .flat_map(move |sender| to.processes().map(move |receiver| (sender, receiver)))
+}
+
 fn parse_sender_or_receiver(
     lexer: &mut Lexer<'_>,
     world: &World,
     expected: &str,
-) -> Result<ProcessId, ActionError> {
+) -> Result<Machine, ActionError> {
     let token = lexer.take_while(char::is_alphanumeric);
     if token.is_empty() {
         return Err(ActionError::unexpected(lexer.rest(), expected));
@@ -93,6 +101,8 @@ fn matching_envelopes<'a>(
     envelopes: impl Iterator<Item = &'a Envelope>,
     description: &str,
 ) -> Result<Vec<&'a Envelope>, ActionError> {
+    // Square brackets stay, because they enclose a list.
+    let description = &description.replace(['<', '>', '{', '}'], " ");
     let typed: Vec<&str> = message_tokens(description).collect();
     if let Some(&text) = typed.first()
         && text.to_ascii_lowercase().parse::<MessageKind>().is_err()
@@ -121,7 +131,7 @@ fn matching_envelopes<'a>(
         let long_form = tokenize(&format_message_unambiguously(envelope));
         if long_form == typed || tokenize(&envelope.message.to_string()) == typed {
             exact_matches.push(envelope);
-        } else if long_form.starts_with(&typed) {
+        } else if abbreviates(&typed, &long_form) {
             prefix_matches.push(envelope);
         }
     }
@@ -131,11 +141,18 @@ fn matching_envelopes<'a>(
     Ok(exact_matches)
 }
 
+/// Returns `true` if `fields` begin with `typed`, in which a ballot may be just its round.
+fn abbreviates(typed: &[String], fields: &[String]) -> bool {
+    let mut pairs = typed.iter().zip(fields);
+    typed.len() <= fields.len()
+        && pairs.all(|(typed, field)| typed == field || field.split('.').next() == Some(typed))
+}
+
 /// Reports that nothing matches, and lists the messages with the same sender or receiver.
 fn not_in_flight_error(
     world: &World,
-    from: ProcessId,
-    to: ProcessId,
+    from: Machine,
+    to: Machine,
     description: &str,
 ) -> ActionError {
     let wanted = match description {
@@ -145,11 +162,11 @@ fn not_in_flight_error(
     let related: Vec<String> = world
         .network()
         .messages_with_copy_counts()
-        .filter(|(envelope, _)| envelope.from == from || envelope.to == to)
+        .filter(|(envelope, _)| from.hosts(envelope.from) || to.hosts(envelope.to))
         .map(|(envelope, _)| format_envelope(envelope, world))
         .collect();
     let mut message = format!("no {wanted} is in flight from {from} to {to}");
-    if !world.can_send(from, to) {
+    if !links(from, to).any(|(from, to)| world.can_send(from, to)) {
         message.push_str(": one that is sent to a node that is down, or over a cut link, is lost");
     } else if !related.is_empty() {
         message.push_str(&format!("; try {}", format_quoted_list(&related)));

@@ -18,6 +18,7 @@ mod loss;
 mod messages;
 mod motion;
 mod mouse;
+mod notation;
 mod preemption;
 mod results;
 mod rival_commands;
