@@ -17,6 +17,7 @@ mod markdown;
 mod message_description;
 mod page;
 mod predicate;
+mod reach;
 mod ron_file;
 mod scenario;
 
@@ -36,7 +37,8 @@ pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, NewRunSpec, Page,
     PageKind, PagePanel, PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
 };
-pub use predicate::{ReachQuestion, format_predicate, parse_reach, reach_example};
+pub use predicate::format_predicate;
+pub use reach::{ReachQuestion, parse_reach, reach_example, resembles_reach};
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
 pub use scenario::{
     Autosave, Branch, Caption, RunPosition, SavedExperiment, SavedFrame, Scenario, TimedLine,

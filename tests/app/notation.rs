@@ -49,3 +49,91 @@ fn error_shows_a_line_that_works() {
         sandbox().apply(error.rsplit('`').nth(1).unwrap());
     }
 }
+
+fn five_acceptors() -> Session {
+    Session::sandbox(Cluster {
+        acceptors: 5,
+        leaders: 2,
+        ..Cluster::default()
+    })
+}
+
+#[test]
+fn whole_ballots_go_to_leaders_that_need_no_restart() {
+    let answer = reply(&mut sandbox(), "reach A0 5 7, A1 5 7, A2 none");
+    assert!(
+        answer.contains("a higher ballot must propose 7"),
+        "{answer}"
+    );
+    let answer = reply(&mut five_acceptors(), "reach A0 1 red, A1 5 red, A2 7 blue");
+    assert!(
+        answer.contains("1 is L0's 1.0, 5 is L0's 5.0, 7 is L1's 7.1"),
+        "{answer}"
+    );
+    assert!(answer.starts_with("Yes") && !answer.contains("restart"));
+}
+
+#[test]
+fn whole_ballot_goes_to_the_leader_that_has_it_or_can_use_it() {
+    for actions in [
+        "elect L1 5",
+        "elect L0 9",
+        "crash L0",
+        "partition L0",
+        "propose L0 1 8",
+    ] {
+        let answer = reply(&mut sandbox_after(actions), "reach A0 5 7");
+        assert!(
+            answer.starts_with("Yes") && answer.contains("L1's 5.1"),
+            "{actions}: {answer}"
+        );
+    }
+}
+
+#[test]
+fn no_ballot_lies_between_consecutive_whole_numbers() {
+    for (line, verdict) in [
+        ("reach A0 1 X, A1 2 X, A2 3 Y", "No."),
+        ("reach A0 1 X, A1 3 X, A2 4 Y", "Yes"),
+    ] {
+        let answer = reply(&mut sandbox(), line);
+        assert!(answer.starts_with(verdict), "{line}: {answer}");
+    }
+    let roomy = reply(&mut sandbox(), "reach A0 10 X, A1 20 X, A2 30 Y");
+    assert!(roomy.contains("20 is L0's 20.0"), "{roomy}");
+}
+
+#[test]
+fn punctuation_of_a_question_does_not_matter() {
+    let expected = reply(&mut sandbox(), "reach A0 1.0 X, A1 2.1 Y, A2 none");
+    for line in [
+        "reach A0 (1.0, X), A1 (2.1, Y), A2 (-, -)",
+        "reach A0: [1.0,1,X]; A1: {2.1, \"Y\"}; A2: ⊥?",
+        ": reach S0=<1.0,X>\nS1=⟨2.1,Y⟩\nS2=(0, null)",
+    ] {
+        assert_eq!(reply(&mut sandbox(), line), expected, "{line}");
+    }
+}
+
+#[test]
+fn question_about_another_cluster_is_answered_or_corrected() {
+    let answer = reply(&mut five_acceptors(), "reach A0 3.1 X, A4 4.5 Y");
+    assert!(answer.contains("4.5 is L0's 4.0"), "{answer}");
+    for line in ["reach A1 1 X, A2 2 Y, A3 none", "reach A0 4.1 X, A1 4.5 Y"] {
+        let error = reply(&mut sandbox(), line);
+        let (_, corrected) = error.rsplit_once(": ").unwrap();
+        assert!(corrected.contains('Y'), "{error}");
+        assert!(
+            reply(&mut sandbox(), corrected).starts_with("Yes"),
+            "{error}"
+        );
+    }
+}
+
+#[test]
+fn command_writes_the_value_that_it_is_named_after() {
+    let mut session = sandbox();
+    session.enter(":", "reach A0 1 v1, A1 2 other");
+    session.enter(":", "reach A0 0.0 v2, A1 0.1 v1, A2 0.1 v1");
+    session.press("end > > i R 0 m").shows("k1 = v1");
+}

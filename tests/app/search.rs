@@ -422,7 +422,7 @@ fn value_with_a_digit_is_a_new_command_that_keeps_its_name() {
 #[test]
 fn mistyped_label_is_not_taken_for_a_new_command() {
     let reply = reach_with_labels(&["Ann", "Bob"], "A0 0.0 An, A1 0.0 Bob");
-    assert!(reply.starts_with("there is no command AN"), "{reply}");
+    assert!(reply.starts_with("there is no command An"), "{reply}");
 }
 
 #[test]
@@ -441,8 +441,8 @@ fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
         assert!(answer(&session).starts_with("No. A is chosen"), "{verb}");
     }
     let mut session = sandbox();
-    session.enter("/", "reach A0 0.0 A, A1 0.7 B");
-    session.shows("no L7").shows(": reach A0 0.0 A, A1 0.7 B");
+    session.enter("/", "reach A0 0.0 A, A7 0.1 B");
+    session.shows("no A7").shows(": reach A0 0.0 A, A7 0.1 B");
     for text in ["reach consensus", "A0 crashes"] {
         let mut session = sandbox();
         session.press("/").app.paste(text);
@@ -454,14 +454,11 @@ fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
 fn invalid_question_gets_an_error_with_an_example() {
     for (question, problem) in [
         ("", "expected an acceptor"),
-        ("A3 0.0 A", "A0 to A2. To add more, press Esc, and then o"),
         ("A0 <0.0,2,A>", "expected slot 1, the only one"),
-        ("A0 <0.0,1,A, A1 none", "expected <ballot, slot, command>"),
-        ("A0 none A1 none", "expected a comma, but found `A1`"),
-        ("A0 3.2 A", "ballot 3.2 belongs to L2, but there is no L2"),
+        ("A0 5 none", "but found `none`"),
+        ("A0, A1 none", "expected a ballot"),
         ("A0 A", "expected a ballot or `none`, but found `A`"),
         ("A0 0.0", "expected the letter of a command"),
-        ("A0 0.0 A A1 0.0 A", "expected a comma, but found `A1`"),
         ("A0 0.0 A, A0 none", "with `propose`, `elect`, `phase1`"),
         ("A0 4000000000.0 A", "is above 1000000"),
     ] {
@@ -600,12 +597,12 @@ fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
 }
 
 #[test]
-fn value_in_a_question_is_a_new_command_or_else_refused() {
+fn value_in_a_question_is_a_new_command_or_the_one_that_writes_it() {
     let mut session = sandbox();
     session.enter(":", "reach A0 0.0 Z, A1 0.1 v1");
     session.shows("proposes Z").shows("proposes v1");
 
     let mut session = sandbox();
     session.apply("put k1 v1").enter(":", "reach A0 0.0 v1");
-    session.shows("v1 is the value of command A");
+    session.shows("proposes A");
 }

@@ -200,12 +200,12 @@ fn invalid_utf8_does_not_end_the_session() {
 
 #[test]
 fn model_checker_answers_one_question_after_another() {
-    let lines = "reach A0 0.0 A, A1 0.0 B\nreach A0 0.2 A\nesc\nreach A0 0.0 A\n";
+    let lines = "reach A0 0.0 A, A1 0.0 B\nreach A3 0.0 A\nesc\nreach A0 0.0 A\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
         &[
             "No. A ballot has only one command",
-            "there is no L2",
+            "there is no A3",
             "Yes, in 7 steps",
         ],
     );
