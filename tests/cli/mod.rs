@@ -4,6 +4,7 @@ mod check_and_export;
 mod figures;
 mod file_io;
 mod file_kinds;
+mod guides;
 mod help;
 #[cfg(unix)]
 mod malicious_input;
