@@ -203,10 +203,11 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Plays `lines` a second at a time, and reports the progress.
+/// Plays `lines` in slices, and reports the progress. The first slices are short, because in a huge
+/// cluster even one second takes minutes.
 fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> {
     let mut progress = ProgressLine::new();
-    let mut second = 0;
+    let mut now = Duration::ZERO;
     for (index, line) in lines.iter().enumerate() {
         let path = FieldPath::ROOT.join_field("timetable").join_index(index);
         let locate = |error| match error {
@@ -215,11 +216,11 @@ fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> 
             }
             _ => path.error(error),
         };
-        while line.time <= MAX_TIMETABLE_TIME && second < line.time.as_secs() {
-            second += 1;
-            run.run_before(Duration::from_secs(second))
-                .map_err(locate)?;
-            progress.update(format_args!("Simulated {second} s"));
+        while line.time <= MAX_TIMETABLE_TIME && now < line.time {
+            let slice = (now / 4).clamp(Duration::from_millis(1), Duration::from_secs(1));
+            now = line.time.min(now + slice);
+            run.run_before(now).map_err(locate)?;
+            progress.update(format_args!("Simulated {:.3} s", now.as_secs_f64()));
         }
         run.play_line(line).map_err(locate)?;
     }
