@@ -4,10 +4,11 @@ use std::collections::BTreeSet;
 
 use itertools::Itertools;
 
-use crate::app::command::DescribedGoal;
-use crate::checker::{
-    BallotSearch, BallotSummary, Goal, NextProposal, Outage, Reason, Stretch, summarize_ballots,
-};
+use super::ballot_search::BallotSearch;
+use super::inquiry::{NextProposal, Outage};
+use super::query::Goal;
+use super::reason::{Reason, Stretch};
+use super::summary::{BallotSummary, summarize_ballots};
 use crate::narration::{ViewOptions, join_with_and, join_with_or};
 use crate::protocol::{
     AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, Phase, Quorum,
@@ -20,26 +21,31 @@ const COPIES_HIGHEST_VOTE: &str =
     "A leader copies the command of the highest vote that it hears of";
 
 /// Words the answers to one question.
-pub(super) struct Wording<'a> {
-    pub(super) question: &'a DescribedGoal,
-    pub(super) start: &'a State,
-    pub(super) view: &'a ViewOptions,
+pub struct Wording<'a> {
+    /// What was asked for.
+    pub goal: &'a Goal,
+    /// The goal as a clause, such as "L1 becomes active".
+    pub clause: &'a str,
+    /// The state that the question starts from.
+    pub start: &'a State,
+    /// The names of the commands.
+    pub view: &'a ViewOptions,
 }
 
 /// What there is to say about a run, beyond its length.
-pub(super) struct Account {
+pub struct Account {
     /// The sentences that qualify the run, each with a space before it.
-    pub(super) remarks: String,
+    pub remarks: String,
     /// One line per ballot, each with the index of the step that completes it.
-    pub(super) ballot_lines: Vec<(usize, String)>,
+    pub ballot_lines: Vec<(usize, String)>,
 }
 
 // The parts of a "Yes".
 impl Wording<'_> {
     /// Returns the sentence that says what the next leader proposes, or `None` if the question
     /// leaves that open.
-    pub(super) fn next_proposal(&self) -> Option<String> {
-        let next = NextProposal::after(self.start, &self.question.goal)?;
+    pub fn next_proposal(&self) -> Option<String> {
+        let next = NextProposal::after(self.start, self.goal)?;
         let mut cases = next.cases.iter().map(|&(acceptors, command)| {
             let acceptors = join_with_or(acceptors.iter());
             format!("{} if it hears from {acceptors}", self.name(command))
@@ -57,9 +63,9 @@ impl Wording<'_> {
         Some(format!("In that state, a higher ballot {rule}."))
     }
 
-    pub(super) fn account_of(&self, actions: &[Action]) -> Account {
+    pub fn account_of(&self, actions: &[Action]) -> Account {
         let (mut remarks, mut ballot_lines) = (String::new(), Vec::new());
-        if let Goal::HighestPValues(wanted) = &self.question.goal {
+        if let Goal::HighestPValues(wanted) = self.goal {
             let ballots = summarize_ballots(&self.start.world, actions);
             remarks += &self.remark_on_unnamed_ballots(wanted, &ballots);
             // With a bug, a leader may break the rules that the lines take for granted.
@@ -176,7 +182,7 @@ impl Wording<'_> {
 
 // The other verdicts.
 impl Wording<'_> {
-    pub(super) fn no(&self, reason: Option<&Reason>) -> String {
+    pub fn no(&self, reason: Option<&Reason>) -> String {
         let Some(reason) = reason else {
             return format!("No. {}", self.what_was_ruled_out());
         };
@@ -187,7 +193,7 @@ impl Wording<'_> {
         format!("No. {because}")
     }
 
-    pub(super) fn not_while(&self, outages: &[Outage]) -> String {
+    pub fn not_while(&self, outages: &[Outage]) -> String {
         let mut down = Vec::new();
         let mut conditions = Vec::new();
         for outage in outages {
@@ -206,9 +212,9 @@ impl Wording<'_> {
 
     fn what_was_ruled_out(&self) -> String {
         let first_slot = Pattern::Exact(self.start.world.context().options.first_slot);
-        let state = format!("a state in which {}", self.question.text);
+        let state = format!("a state in which {}", self.clause);
         // A reconfiguration can't affect the first slot.
-        let (result, assumption) = match &self.question.goal {
+        let (result, assumption) = match self.goal {
             Goal::HighestPValues(_) => ("these highest pvalues", NO_WIPED_DISK),
             Goal::Predicate(Predicate::Chosen(slot, _)) if *slot == first_slot => {
                 (state.as_str(), NO_WIPED_DISK)
@@ -221,14 +227,14 @@ impl Wording<'_> {
         format!("No order of messages and elections leads from here to {result}. {assumption}")
     }
 
-    pub(super) fn needs_replica(leader: LeaderId) -> String {
+    pub fn needs_replica(leader: LeaderId) -> String {
         format!(
             "Inconclusive. The search found a run, but it needs a replica to send {leader} a \
              proposal, and no running replica can reach {leader}."
         )
     }
 
-    pub(super) fn inconclusive(&self, state_count: usize) -> String {
+    pub fn inconclusive(&self, state_count: usize) -> String {
         let states = format_count(state_count, "state", "states");
         let reason = if BallotSearch::can_rule_out(self.start) {
             "There are too many states to try them all."
