@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use itertools::Itertools;
+use itertools::{Itertools, chain};
 
 use super::ballot_search::BallotSearch;
-use super::inquiry::{NextProposal, Outage};
+use super::inquiry::{Answer, NextProposal, Outage};
 use super::query::Goal;
 use super::reason::{Reason, Stretch};
 use super::summary::{BallotSummary, summarize_ballots};
@@ -32,19 +32,40 @@ pub struct Wording<'a> {
     pub view: &'a ViewOptions,
 }
 
-/// What there is to say about a run, beyond its length.
-pub struct Account {
-    /// The sentences that qualify the run, each with a space before it.
-    pub remarks: String,
-    /// One line per ballot, each with the index of the step that completes it.
+/// An [`Answer`] in words.
+#[derive(Clone, Debug, Default)]
+pub struct WordedAnswer {
+    /// The answer with its reason or its qualifications.
+    pub summary: String,
+    /// For a run, one line per ballot, each with the index of the step that completes it.
     pub ballot_lines: Vec<(usize, String)>,
+    /// What a higher ballot proposes after that run, unless the question leaves that open.
+    pub next_proposal: Option<String>,
 }
 
-// The parts of a "Yes".
 impl Wording<'_> {
+    /// Puts `answer` into words.
+    pub fn verdict(&self, answer: &Answer) -> WordedAnswer {
+        let summary = match answer {
+            Answer::Yes(actions) if actions.is_empty() => {
+                let yes = "Yes, that is already the case.".to_owned();
+                chain([yes], self.next_proposal()).join(" ")
+            }
+            Answer::Yes(actions) => return self.yes(actions),
+            Answer::No(reason) => self.no(reason.as_ref()),
+            Answer::NotWhile(outages) => self.not_while(outages),
+            Answer::NeedsReplica(leader) => Self::needs_replica(*leader),
+            Answer::Inconclusive(state_count) => self.inconclusive(*state_count),
+        };
+        WordedAnswer {
+            summary,
+            ..WordedAnswer::default()
+        }
+    }
+
     /// Returns the sentence that says what the next leader proposes, or `None` if the question
     /// leaves that open.
-    pub fn next_proposal(&self) -> Option<String> {
+    fn next_proposal(&self) -> Option<String> {
         let next = NextProposal::after(self.start, self.goal)?;
         let mut cases = next.cases.iter().map(|&(acceptors, command)| {
             let acceptors = join_with_or(acceptors.iter());
@@ -63,26 +84,31 @@ impl Wording<'_> {
         Some(format!("In that state, a higher ballot {rule}."))
     }
 
-    pub fn account_of(&self, actions: &[Action]) -> Account {
-        let (mut remarks, mut ballot_lines) = (String::new(), Vec::new());
-        if let Goal::HighestPValues(wanted) = self.goal {
-            let ballots = summarize_ballots(&self.start.world, actions);
-            remarks += &self.remark_on_unnamed_ballots(wanted, &ballots);
-            // With a bug, a leader may break the rules that the lines take for granted.
-            if BallotSearch::can_rule_out(self.start) {
-                ballot_lines.extend(
-                    ballots
-                        .iter()
-                        .map(|it| (it.last_step, self.ballot_line(it))),
-                );
+    fn yes(&self, actions: &[Action]) -> WordedAnswer {
+        let steps = format_count(actions.len(), "step", "steps");
+        let mut ballot_lines = Vec::new();
+        let mut summary = match self.goal {
+            // Such a question is too long to repeat.
+            Goal::HighestPValues(wanted) => {
+                let ballots = summarize_ballots(&self.start.world, actions);
+                // With a bug, a leader may break the rules that the lines take for granted.
+                if BallotSearch::can_rule_out(self.start) {
+                    let line = |it: &BallotSummary| (it.last_step, self.ballot_line(it));
+                    ballot_lines.extend(ballots.iter().map(line));
+                }
+                format!("Yes, in {steps}.") + &self.remark_on_unnamed_ballots(wanted, &ballots)
             }
-        }
+            Goal::Predicate(_) | Goal::AgreementViolated => {
+                format!("Yes, in {steps}: {}.", self.clause)
+            }
+        };
         if ballot_lines.is_empty() {
-            remarks += &self.remarks_on_shortcuts(actions);
+            summary += &self.remarks_on_shortcuts(actions);
         }
-        Account {
-            remarks,
+        WordedAnswer {
+            summary,
             ballot_lines,
+            next_proposal: self.next_proposal(),
         }
     }
 
@@ -182,7 +208,7 @@ impl Wording<'_> {
 
 // The other verdicts.
 impl Wording<'_> {
-    pub fn no(&self, reason: Option<&Reason>) -> String {
+    fn no(&self, reason: Option<&Reason>) -> String {
         let Some(reason) = reason else {
             return format!("No. {}", self.what_was_ruled_out());
         };
@@ -193,7 +219,7 @@ impl Wording<'_> {
         format!("No. {because}")
     }
 
-    pub fn not_while(&self, outages: &[Outage]) -> String {
+    fn not_while(&self, outages: &[Outage]) -> String {
         let mut down = Vec::new();
         let mut conditions = Vec::new();
         for outage in outages {
@@ -227,14 +253,14 @@ impl Wording<'_> {
         format!("No order of messages and elections leads from here to {result}. {assumption}")
     }
 
-    pub fn needs_replica(leader: LeaderId) -> String {
+    fn needs_replica(leader: LeaderId) -> String {
         format!(
             "Inconclusive. The search found a run, but it needs a replica to send {leader} a \
              proposal, and no running replica can reach {leader}."
         )
     }
 
-    pub fn inconclusive(&self, state_count: usize) -> String {
+    fn inconclusive(&self, state_count: usize) -> String {
         let states = format_count(state_count, "state", "states");
         let reason = if BallotSearch::can_rule_out(self.start) {
             "There are too many states to try them all."
