@@ -120,6 +120,15 @@ pub enum Message {
     },
 }
 
+/// What a scout or a commander asks of the acceptors.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum PhaseRequest {
+    /// Adopt this ballot.
+    P1a(Ballot),
+    /// Accept this pvalue.
+    P2a(PValue),
+}
+
 impl MessageKind {
     /// All kinds, in declaration order.
     pub const ALL: &[Self] = Self::VARIANTS;
@@ -180,6 +189,15 @@ impl Message {
             Self::P2a { pvalue } => Some(pvalue.ballot),
             Self::P1b { ballot_num, .. } | Self::P2b { ballot_num, .. } => *ballot_num,
             Self::Preempted { ballot } => *ballot,
+            _ => None,
+        }
+    }
+
+    /// Returns the request that the message makes or answers, if it belongs to phase 1 or phase 2.
+    pub const fn phase_request(&self) -> Option<PhaseRequest> {
+        match *self {
+            Self::P1a { ballot } | Self::P1b { to: ballot, .. } => Some(PhaseRequest::P1a(ballot)),
+            Self::P2a { pvalue } | Self::P2b { to: pvalue, .. } => Some(PhaseRequest::P2a(pvalue)),
             _ => None,
         }
     }

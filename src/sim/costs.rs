@@ -15,7 +15,7 @@ use super::process::Event;
 use super::step::Step;
 use crate::protocol::{
     Ballot, ClientBranch, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message,
-    ProcessId,
+    PhaseRequest, ProcessId,
 };
 
 /// The cost of one command or election.
@@ -118,16 +118,12 @@ impl RunCosts {
             (Message::Decision { .. }, Some(delivered)) => &delivered.message,
             _ => message,
         };
-        match *cause {
-            Message::P1a { ballot } | Message::P1b { to: ballot, .. } => {
-                Some(self.election_cost_mut(ballot))
-            }
-            Message::P2a { pvalue } | Message::P2b { to: pvalue, .. }
-                if step.before.history().is_reproposal(pvalue) =>
-            {
+        match cause.phase_request() {
+            Some(PhaseRequest::P1a(ballot)) => Some(self.election_cost_mut(ballot)),
+            Some(PhaseRequest::P2a(pvalue)) if step.before.history().is_reproposal(pvalue) => {
                 Some(self.election_cost_mut(pvalue.ballot))
             }
-            _ => Some(self.command_cost_mut(message.command()?)),
+            Some(PhaseRequest::P2a(_)) | None => Some(self.command_cost_mut(message.command()?)),
         }
     }
 

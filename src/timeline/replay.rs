@@ -20,7 +20,9 @@ use itertools::{Itertools, iproduct};
 use super::plan::Plan;
 use super::run_tree::RunTree;
 use super::twins::Twins;
-use crate::protocol::{AcceptorId, Ballot, Message, MessageKind, ProcessId, Quorum, Slot};
+use crate::protocol::{
+    AcceptorId, Ballot, Message, MessageKind, PhaseRequest, ProcessId, Quorum, Slot,
+};
 use crate::sim::{Action, Envelope, Setup, SetupError, Step, World};
 
 /// The result of replaying a run up to its current step.
@@ -320,22 +322,9 @@ fn is_counterpart(one: &Message, other: &Message) -> bool {
 impl Leg {
     /// Returns `None` unless `envelope` is a message of phase 1 or phase 2.
     fn of(envelope: &Envelope) -> Option<Self> {
-        let (ballot, slot) = match envelope.message {
-            Message::P1a { ballot } | Message::P1b { to: ballot, .. } => (ballot, None),
-            Message::P2a { pvalue } | Message::P2b { to: pvalue, .. } => {
-                (pvalue.ballot, Some(pvalue.slot))
-            }
-            Message::Request { .. }
-            | Message::Response { .. }
-            | Message::Propose { .. }
-            | Message::Decision { .. }
-            | Message::Learn { .. }
-            | Message::Ping { .. }
-            | Message::Pong { .. }
-            | Message::Adopted { .. }
-            | Message::Preempted { .. }
-            | Message::Progress { .. }
-            | Message::Collect { .. } => return None,
+        let (ballot, slot) = match envelope.message.phase_request()? {
+            PhaseRequest::P1a(ballot) => (ballot, None),
+            PhaseRequest::P2a(pvalue) => (pvalue.ballot, Some(pvalue.slot)),
         };
         let ((ProcessId::Acceptor(acceptor), _) | (_, ProcessId::Acceptor(acceptor))) =
             (envelope.from, envelope.to)

@@ -22,7 +22,7 @@ use ratatui::widgets::Borders;
 use super::text::{junction_symbol, message_style};
 use super::theme::{BOLD, DIM, FAULT, PLAIN};
 use crate::app::RunViewModel;
-use crate::protocol::{Message, ProcessId};
+use crate::protocol::{PhaseRequest, ProcessId};
 use crate::sim::{ActionClass, Envelope, Step, World};
 
 /// The least distance between two lifelines, in columns.
@@ -85,10 +85,10 @@ pub(super) fn is_late_reply(world: &World, envelope: &Envelope) -> bool {
         return false;
     };
     let leader = world.leader_state(id);
-    let is_awaited = match &envelope.message {
-        Message::P1b { to, .. } => leader.scouts.contains_key(to),
-        Message::P2b { to, .. } => leader.commanders.contains_key(to),
-        _ => return false,
+    let is_awaited = match envelope.message.phase_request() {
+        Some(PhaseRequest::P1a(ballot)) => leader.scouts.contains_key(&ballot),
+        Some(PhaseRequest::P2a(pvalue)) => leader.commanders.contains_key(&pvalue),
+        None => return false,
     };
     !is_awaited && !envelope.message.is_rejection()
 }
