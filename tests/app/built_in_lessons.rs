@@ -13,7 +13,7 @@ use crate::common::screen::Session;
 use super::fixtures::lessons_to_page_through;
 
 fn is_finished(session: &Session) -> bool {
-    let notice = session.app.notice.as_deref().unwrap_or_default();
+    let notice = session.app.notice().unwrap_or_default();
     notice.starts_with("This is the last page.")
 }
 

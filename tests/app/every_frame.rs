@@ -263,8 +263,7 @@ fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
     let is_finished = |session: &Session| {
         session
             .app
-            .notice
-            .as_deref()
+            .notice()
             .is_some_and(|notice| notice.starts_with("This is the last page."))
     };
     while !is_finished(&session) && !session.frame().is_result() {

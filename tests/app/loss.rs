@@ -137,7 +137,7 @@ fn run_from_before_messages_could_be_lost_says_why_it_does_not_open() {
     let old = r#"Scenario(format: 1, actions: ["crash A2", "elect L0", "drop L0>A2"])"#;
     let effects = session.app.open_saved_run("old", old, true);
     assert_eq!((effects, session.depth()), (Vec::new(), 0));
-    let notice = session.app.notice.unwrap();
+    let notice = session.app.notice().unwrap();
     assert!(notice.contains("before crashes and partitions lost messages"));
 }
 

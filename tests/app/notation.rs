@@ -6,7 +6,7 @@ use super::fixtures::{sandbox, sandbox_after};
 use crate::common::screen::Session;
 
 fn reply(session: &mut Session, line: &str) -> String {
-    session.enter(":", line).app.notice.clone().unwrap()
+    session.enter(":", line).app.notice().unwrap().to_owned()
 }
 
 #[test]

@@ -29,7 +29,7 @@ fn preempt_works_at_each_of_the_first_200_steps() {
         let mut session = Session::run(&run);
         if run.world().leaders()[0].state.is_active_or_campaigning() {
             let old_ballot = ballot_of(&session, 0);
-            assert_eq!(session.press("p enter").app.notice, None, "step {step}");
+            assert_eq!(session.press("p enter").app.notice(), None, "step {step}");
             session.press_until("space", 12, |session| session.is_active(1));
             assert!(ballot_of(&session, 1) > old_ballot, "step {step}");
             preemptions += 1;
@@ -82,7 +82,8 @@ fn another_action_cancels_the_queued_steps() {
     let mut session = sandbox_after(L0_IS_ACTIVE);
     session.press("p 0 c A 0 space space");
     assert_eq!(
-        session.app.notice, None,
+        session.app.notice(),
+        None,
         "the queued p1a to A0 was attempted"
     );
 }

@@ -38,7 +38,7 @@ fn ask(session: &mut Session, goal: &str) -> String {
 }
 
 fn answer(session: &Session) -> String {
-    session.app.notice.clone().unwrap()
+    session.app.notice().unwrap().to_owned()
 }
 
 #[track_caller]
@@ -370,7 +370,7 @@ fn reach_with_labels(labels: &[&str], question: &str) -> String {
     let view = ViewOptions::from_command_labels(labels.iter().map(|&it| it.into()).collect());
     let mut session = Session::of(AppSession::from_run("Sandbox", run, view));
     session.enter(":", &format!("reach {question}"));
-    session.app.notice.unwrap()
+    session.app.notice().unwrap().to_owned()
 }
 
 #[test]
@@ -464,7 +464,7 @@ fn invalid_question_gets_an_error_with_an_example() {
     ] {
         let mut session = sandbox();
         session.enter(":", &format!("reach {question}"));
-        let error = session.app.notice.unwrap();
+        let error = session.app.notice().unwrap();
         assert!(error.contains(problem), "{error}");
         assert!(error.ends_with("Example: reach A0 1.0 A, A1 2.1 B, A2 3.0 A"));
     }
@@ -566,7 +566,9 @@ fn running_search_shows_its_progress() {
 #[test]
 fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
     let mut session = sandbox();
-    session.app.notice = Some((1..=30).map(|number| format!("Line {number}.")).join("\n"));
+    session
+        .app
+        .notify((1..=30).map(|number| format!("Line {number}.")).join("\n"));
     session.resize(80, 24).shows("Line 14.").shows("Press ↓");
     for _ in 0..30 {
         session.redraw().press("down");
@@ -582,7 +584,7 @@ fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
     let mut session = sandbox();
     session.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; elect L1 1.1");
     session.enter(":", "reach A0 0.0 A, A1 2.0 A, A2 3.0 B");
-    let answer = session.app.notice.unwrap();
+    let answer = session.app.notice().unwrap();
     assert!(answer.contains("which you didn't name.\n"), "{answer}");
 }
 
@@ -590,9 +592,9 @@ fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
 fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
     let mut session = sandbox();
     session.apply("elect L0").enter(":", "reach A0 0.0 A");
-    assert!(session.app.notice.as_ref().unwrap().lines().count() > 1);
+    assert!(session.app.notice().unwrap().lines().count() > 1);
     session.redraw().press("down");
-    assert_eq!(session.app.notice, None);
+    assert_eq!(session.app.notice(), None);
     assert!(session.app.view_model().unwrap().selection.is_some());
 }
 

@@ -40,7 +40,7 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
         let mut links: BTreeMap<(ProcessId, ProcessId), VecDeque<Envelope>> = BTreeMap::new();
         for _ in 0..150 {
             session.press(rng.pick(&keys).unwrap());
-            assert_eq!(session.app.notice, None, "seed {seed}");
+            assert_eq!(session.app.notice(), None, "seed {seed}");
             let step = session.run_tree().last_step().unwrap();
             assert!(!step.rejects_higher_p2a(), "seed {seed}");
             if let Action::Deliver(envelope) = &step.action {

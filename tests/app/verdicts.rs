@@ -45,7 +45,7 @@ fn stuck_cluster_names_its_cause_and_every_single_repair() {
         let mut session = sandbox_after(&format!("elect L0; deliver all; {faults}"));
         session.shows(&format!("✓ safe  ✗ stuck: {cause}"));
         let step = session.step_number();
-        let notice = session.press("space").app.notice.clone().unwrap();
+        let notice = session.press("space").app.notice().unwrap().to_owned();
         assert!(notice.ends_with(repair), "{notice}");
         assert_eq!(session.step_number(), step);
     }

@@ -34,7 +34,7 @@ fn lines_for_the_prompt_can_be_pasted_whether_or_not_it_is_open() {
         session.enter(keys, line);
         assert!(!session.app.was_input_rejected(), "{}", session.text());
         if line.contains("reach") {
-            let answer = session.app.notice.unwrap();
+            let answer = session.app.notice().unwrap();
             assert!(
                 answer.starts_with("Yes") || answer.starts_with("No."),
                 "{answer}"
