@@ -13,7 +13,7 @@ use strum::VariantNames;
 
 use super::check::warn_of_unsafe_quorums;
 use super::file_io;
-use super::file_io::{CliError, ProgressLine};
+use super::file_io::{CliError, FileKind, ProgressLine};
 use super::flags::ClusterArgs;
 use crate::protocol::OnDuplicateRequest;
 use crate::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
@@ -116,7 +116,7 @@ impl Args {
         let (mut scenario, mut source) = (Scenario::default(), Source::default());
         if let Some(path) = &self.file {
             source.name = file_io::display_path(path);
-            source.text = file_io::read_text(path)?;
+            source.text = file_io::read_text_as(path, &[FileKind::Run])?;
             scenario = Scenario::parse(&source.name, &source.text)?;
         } else {
             scenario.cluster = self.cluster.cluster();
@@ -203,10 +203,11 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Plays `lines` a second at a time, and reports the progress.
+/// Plays `lines` in slices, and reports the progress. The first slices are short, because in a huge
+/// cluster even one second takes minutes.
 fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> {
     let mut progress = ProgressLine::new();
-    let mut second = 0;
+    let mut now = Duration::ZERO;
     for (index, line) in lines.iter().enumerate() {
         let path = FieldPath::ROOT.join_field("timetable").join_index(index);
         let locate = |error| match error {
@@ -215,11 +216,11 @@ fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> 
             }
             _ => path.error(error),
         };
-        while line.time <= MAX_TIMETABLE_TIME && second < line.time.as_secs() {
-            second += 1;
-            run.run_before(Duration::from_secs(second))
-                .map_err(locate)?;
-            progress.update(format_args!("Simulated {second} s"));
+        while line.time <= MAX_TIMETABLE_TIME && now < line.time {
+            let slice = (now / 4).clamp(Duration::from_millis(1), Duration::from_secs(1));
+            now = line.time.min(now + slice);
+            run.run_before(now).map_err(locate)?;
+            progress.update(format_args!("Simulated {:.3} s", now.as_secs_f64()));
         }
         run.play_line(line).map_err(locate)?;
     }

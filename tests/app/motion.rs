@@ -133,6 +133,6 @@ fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
             .map(Frame::to_string)
             .any(|it| it.contains(shared) && it.contains(single))
     };
-    assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"));
+    assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"), "{}", frames[2]);
     assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"));
 }

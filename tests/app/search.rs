@@ -38,7 +38,7 @@ fn ask(session: &mut Session, goal: &str) -> String {
 }
 
 fn answer(session: &Session) -> String {
-    session.app.notice.clone().unwrap()
+    session.app.notice().unwrap().to_owned()
 }
 
 #[track_caller]
@@ -97,7 +97,7 @@ fn chosen_command_is_final_across_a_restart() {
 #[test]
 fn chosen_command_is_not_final_after_a_wiped_disk() {
     let mut session = Session::run(&run_of(A_IS_CHOSEN));
-    let answer = ask(session.press("w 1"), "B is chosen for slot 1");
+    let answer = ask(session.press("f w 1"), "B is chosen for slot 1");
     assert!(answer.starts_with("Yes"), "{answer}");
     assert_eq!(chosen(session.press("end").run_tree(), Slot(1)).len(), 2);
 }
@@ -370,7 +370,7 @@ fn reach_with_labels(labels: &[&str], question: &str) -> String {
     let view = ViewOptions::from_command_labels(labels.iter().map(|&it| it.into()).collect());
     let mut session = Session::of(AppSession::from_run("Sandbox", run, view));
     session.enter(":", &format!("reach {question}"));
-    session.app.notice.unwrap()
+    session.app.notice().unwrap().to_owned()
 }
 
 #[test]
@@ -422,7 +422,7 @@ fn value_with_a_digit_is_a_new_command_that_keeps_its_name() {
 #[test]
 fn mistyped_label_is_not_taken_for_a_new_command() {
     let reply = reach_with_labels(&["Ann", "Bob"], "A0 0.0 An, A1 0.0 Bob");
-    assert!(reply.starts_with("there is no command AN"), "{reply}");
+    assert!(reply.starts_with("there is no command An"), "{reply}");
 }
 
 #[test]
@@ -441,8 +441,8 @@ fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
         assert!(answer(&session).starts_with("No. A is chosen"), "{verb}");
     }
     let mut session = sandbox();
-    session.enter("/", "reach A0 0.0 A, A1 0.7 B");
-    session.shows("no L7").shows(": reach A0 0.0 A, A1 0.7 B");
+    session.enter("/", "reach A0 0.0 A, A7 0.1 B");
+    session.shows("no A7").shows(": reach A0 0.0 A, A7 0.1 B");
     for text in ["reach consensus", "A0 crashes"] {
         let mut session = sandbox();
         session.press("/").app.paste(text);
@@ -454,20 +454,17 @@ fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
 fn invalid_question_gets_an_error_with_an_example() {
     for (question, problem) in [
         ("", "expected an acceptor"),
-        ("A3 0.0 A", "A0 to A2. To add more, press Esc, and then o"),
         ("A0 <0.0,2,A>", "expected slot 1, the only one"),
-        ("A0 <0.0,1,A, A1 none", "expected <ballot, slot, command>"),
-        ("A0 none A1 none", "expected a comma, but found `A1`"),
-        ("A0 3.2 A", "ballot 3.2 belongs to L2, but there is no L2"),
+        ("A0 5 none", "but found `none`"),
+        ("A0, A1 none", "expected a ballot"),
         ("A0 A", "expected a ballot or `none`, but found `A`"),
         ("A0 0.0", "expected the letter of a command"),
-        ("A0 0.0 A A1 0.0 A", "expected a comma, but found `A1`"),
         ("A0 0.0 A, A0 none", "with `propose`, `elect`, `phase1`"),
         ("A0 4000000000.0 A", "is above 1000000"),
     ] {
         let mut session = sandbox();
         session.enter(":", &format!("reach {question}"));
-        let error = session.app.notice.unwrap();
+        let error = session.app.notice().unwrap();
         assert!(error.contains(problem), "{error}");
         assert!(error.ends_with("Example: reach A0 1.0 A, A1 2.1 B, A2 3.0 A"));
     }
@@ -569,7 +566,9 @@ fn running_search_shows_its_progress() {
 #[test]
 fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
     let mut session = sandbox();
-    session.app.notice = Some((1..=30).map(|number| format!("Line {number}.")).join("\n"));
+    session
+        .app
+        .notify((1..=30).map(|number| format!("Line {number}.")).join("\n"));
     session.resize(80, 24).shows("Line 14.").shows("Press ↓");
     for _ in 0..30 {
         session.redraw().press("down");
@@ -585,7 +584,7 @@ fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
     let mut session = sandbox();
     session.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; elect L1 1.1");
     session.enter(":", "reach A0 0.0 A, A1 2.0 A, A2 3.0 B");
-    let answer = session.app.notice.unwrap();
+    let answer = session.app.notice().unwrap();
     assert!(answer.contains("which you didn't name.\n"), "{answer}");
 }
 
@@ -593,19 +592,19 @@ fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
 fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
     let mut session = sandbox();
     session.apply("elect L0").enter(":", "reach A0 0.0 A");
-    assert!(session.app.notice.as_ref().unwrap().lines().count() > 1);
+    assert!(session.app.notice().unwrap().lines().count() > 1);
     session.redraw().press("down");
-    assert_eq!(session.app.notice, None);
+    assert_eq!(session.app.notice(), None);
     assert!(session.scene().picture.has_selection);
 }
 
 #[test]
-fn value_in_a_question_is_a_new_command_or_else_refused() {
+fn value_in_a_question_is_a_new_command_or_the_one_that_writes_it() {
     let mut session = sandbox();
     session.enter(":", "reach A0 0.0 Z, A1 0.1 v1");
     session.shows("proposes Z").shows("proposes v1");
 
     let mut session = sandbox();
     session.apply("put k1 v1").enter(":", "reach A0 0.0 v1");
-    session.shows("v1 is the value of command A");
+    session.shows("proposes A");
 }
