@@ -140,7 +140,8 @@ fn side_panels_cut_no_message_and_no_tuple() {
     session
         .resize(120, 36)
         .press("3 tab")
-        .shows("p2a(⟨0.1, 1, A⟩)");
+        .shows("p2a⟨0.1,1,A⟩")
+        .shows("propose(4, D)");
     session.press("tab");
     for _ in 0..20 {
         for row in session.press("space").text().lines() {
