@@ -166,7 +166,7 @@ fn report_after_answering(answer: &str) -> String {
 #[cfg(unix)]
 #[test]
 fn counting_command_of_the_guide_reads_plain_files_csv_and_html() {
-    let guide = std::fs::read_to_string("lessons/README.md").unwrap();
+    let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
     let command = guide.lines().find(|it| it.ends_with("uniq -c")).unwrap();
     let reports = ["Yes", "older", "older", "tie"].map(report_after_answering);
     let in_csv = |text: &str| format!("\"12/27/2026, 10:00\",\"{}\",Ann\r\n", text.trim());

@@ -17,7 +17,7 @@ fn code_in(file: &str) -> Vec<String> {
 }
 
 fn printed_commands(prefix: &str) -> Vec<String> {
-    let guides = ["README.md", "docs/writing-lessons.md", "lessons/README.md"];
+    let guides = ["README.md", "docs/writing-lessons.md", "docs/teaching.md"];
     let code = guides.into_iter().flat_map(code_in);
     let commands = code
         .filter(|it| it.starts_with(prefix) && it != prefix)

@@ -3,11 +3,11 @@
 mod faq;
 mod faq_rules;
 mod lint;
-mod readme;
 mod rules_matter;
 mod slides;
 mod stages;
 mod task_search;
+mod teaching_guide;
 mod validate;
 
 use paxoscope::syntax::{LessonText, Page, PageKind};

@@ -1,4 +1,4 @@
-//! The tables in `lessons/README.md` match the built-in lessons.
+//! The tables in `docs/teaching.md` match the built-in lessons.
 
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::syntax::{Lesson, LessonTrack};
@@ -24,8 +24,8 @@ fn group(track: LessonTrack) -> impl Iterator<Item = &'static Lesson> {
 }
 
 #[test]
-fn readme_lists_every_track() {
-    let readme = std::fs::read_to_string("lessons/README.md").unwrap();
+fn guide_lists_every_track() {
+    let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
     for track in [
         LessonTrack::Course,
         LessonTrack::Intro,
@@ -34,12 +34,12 @@ fn readme_lists_every_track() {
     ] {
         let table: String = group(track).map(row).collect();
         assert!(
-            readme.contains(&table),
-            "lessons/README.md should have this table:\n\n{table}"
+            guide.contains(&table),
+            "docs/teaching.md should have this table:\n\n{table}"
         );
     }
     let minutes: u16 = group(LessonTrack::Course)
         .map(|lesson| lesson.minutes)
         .sum();
-    assert!(minutes <= 112 && readme.contains(&format!("The main course takes {minutes} minutes")));
+    assert!(minutes <= 112 && guide.contains(&format!("The main course takes {minutes} minutes")));
 }
