@@ -1,7 +1,8 @@
 //! Writes a recorded run as a lesson file, with a page for each caption or milestone.
 
 use std::collections::BTreeSet;
-use std::iter;
+
+use itertools::{Itertools, chain};
 
 use crate::narration::{Milestone, ViewOptions, join_with_and, narrate_step, summarize_step};
 use crate::sim::{Action, Step};
@@ -44,7 +45,7 @@ impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
     /// It has a page for each caption, on any branch, and after a caption with a question, a second one
-    /// that says what is chosen. A run without captions gets pages for the milestones of its current branch, and
+    /// with what that withheld. A run without captions gets pages for the milestones of its current branch, and
     /// one for its end. The lesson has no clock. Hundreds of captions, or dozens late in a very long
     /// run, make it too large to be valid.
     pub fn to_lesson_source(&self) -> String {
@@ -90,8 +91,8 @@ impl Recording<'_> {
         nodes
     }
 
-    /// Returns the page that ends at `node`, after `steps`, and the page that says what is chosen if
-    /// it asks a question. The page before it ended after `previous`.
+    /// Returns the page that ends at `node`, after `steps`, and if it asks a question, a page with
+    /// what it withholds. The page before it ended after `previous`.
     fn pages_source(
         &self,
         node: NodeId,
@@ -101,9 +102,8 @@ impl Recording<'_> {
     ) -> String {
         let last = steps.last().copied();
         let caption = self.run.caption_at_node(node);
-        let narration = last.map(|step| narrate_step(self.view, step));
-        let say = caption.or(narration.as_deref());
-        let say = say.unwrap_or("The cluster has just started.");
+        // A page narrates its last step by itself.
+        let say = caption.unwrap_or_default();
         let mut page = |name: &str, say: &str, more_fields: Vec<String>| {
             let say = escape_markdown(say);
             let title = unique_title(&strip_markdown(name), titles);
@@ -124,15 +124,33 @@ impl Recording<'_> {
             return page(&self.describe(last), say, fields.collect());
         };
         let question = truncate(question, MAX_QUESTION_TITLE_WIDTH);
-        let fields = iter::once(format!("shows: [{items}]")).chain(actions);
-        let question_page = page(&question, say, fields.collect());
+        let fields = [
+            format!("shows: [{items}]"),
+            "hides_last_step: true".to_owned(),
+        ];
+        let question_page = page(&question, say, chain(fields, actions).collect());
         // Only the lecturer knows the answer, but what the page has hidden may be part of it.
-        let Some(conclusion) = last.and_then(|step| self.describe_chosen(step)) else {
+        let unanswered = last.filter(|_| !self.is_answered_by_next_step(node));
+        let Some(chosen) = unanswered.and_then(|step| self.describe_chosen(step)) else {
             return question_page;
         };
         // A stage of the same page could say it too, but a walkthrough has no stages.
         let fields = shows_conclusions.into_iter().collect();
-        question_page + &page("What is chosen", &conclusion, fields)
+        let narration = last.map(|step| narrate_step(self.view, step));
+        let withheld = chain(narration, [chosen]).join(" ");
+        question_page + &page(&self.describe(last), &withheld, fields)
+    }
+
+    /// Returns `true` if the caption after that of `node` is one step later, and asks nothing.
+    fn is_answered_by_next_step(&self, node: NodeId) -> bool {
+        let next = self
+            .run
+            .captioned_nodes()
+            .skip_while(|&it| it != node)
+            .nth(1);
+        next.filter(|&it| self.run.step_number_of(it) == self.run.step_number_of(node) + 1)
+            .and_then(|it| self.run.caption_at_node(it))
+            .is_some_and(|caption| first_question(caption).is_none())
     }
 
     /// Says what is chosen for the last slot that is in use after `step`, if any is.

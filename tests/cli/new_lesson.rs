@@ -101,6 +101,27 @@ fn question_in_a_caption_is_answered_only_by_the_next_key() {
 }
 
 #[test]
+fn question_about_a_takeover_is_not_answered_by_the_narration() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.press("v end").enter("C", "Why did L1 give up?");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    let mut lesson = Session::lesson(&lesson);
+    lesson.shows("Why did L1 give up?").shows("1 of 2");
+    lesson.does_not_show("must propose").does_not_show("B → A");
+    lesson.press("space").shows("It must propose A, not B");
+}
+
+#[test]
+fn prediction_is_followed_by_the_lecturers_own_answer() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.press("v end left").enter("C", "A or B?");
+    session.press("space").enter("C", "It is A.");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    let texts: Vec<_> = lesson.pages.iter().map(|page| page.say.as_str()).collect();
+    assert_eq!(texts, ["A or B?", "It is A."]);
+}
+
+#[test]
 fn pages_are_titled_with_their_questions_and_can_all_become_walkthroughs() {
     let dir = tempdir().unwrap();
     let run = r#"Scenario(format: 2, actions: ["elect L0", "crash A0", "crash A1"], captions: [
@@ -157,6 +178,15 @@ fn run_without_captions_gets_a_page_per_milestone() {
         ["L0 is elected with ballot 0.0", "A is decided for slot 1"]
     );
     assert_eq!(titles.len(), 3);
+}
+
+#[test]
+fn takeover_without_captions_is_told_once_and_without_its_set_up() {
+    let saved = Session::sandbox(Cluster::default()).press("v").saved();
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &saved));
+    let mut lesson = Session::lesson(&lesson);
+    lesson.shows("L0 is elected").press("space").shows("2 of 2");
+    assert_eq!(lesson.text().matches("It must propose A").count(), 1);
 }
 
 /// Returns a run with faults and branches. Every second one has captions.
