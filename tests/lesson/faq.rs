@@ -134,3 +134,13 @@ fn page_on_its_own_shows_the_same_runs_as_in_its_lesson() {
         }
     }
 }
+
+/// The FAQ's menu shows an answer before its run is on screen.
+#[test]
+fn answers_do_not_point_at_their_runs() {
+    for page in &lesson("faq").pages {
+        for phrase in ["this example", "This example", "Here,", "Here "] {
+            assert!(!page.say.contains(phrase), "{}: {phrase}", page.title);
+        }
+    }
+}
