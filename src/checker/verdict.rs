@@ -341,10 +341,11 @@ impl Wording<'_> {
     }
 
     fn chosen(&self, chosen: PValue, voters: AcceptorSet, asked: PValue) -> String {
-        let (command, voters) = (self.name(chosen.command), join_with_and(voters.iter()));
+        let (command, quorum) = (self.name(chosen.command), self.quorum_noun());
+        let (all, any) = (join_with_and(voters.iter()), join_with_or(voters.iter()));
         format!(
-            "{command} is chosen in ballot {} by {voters}, so ballot {} must propose {command}, \
-             not {}.",
+            "{command} is chosen in ballot {} by {all}. Every {quorum} includes {any}, so ballot \
+             {} must propose {command}, not {}.",
             chosen.ballot,
             asked.ballot,
             self.name(asked.command)
