@@ -77,3 +77,14 @@ fn completion_scripts_cover_commands_and_options() {
         assert!(script.contains("no-answers"), "{shell}");
     }
 }
+
+#[test]
+fn list_of_lessons_has_the_titles_and_groups_of_the_menu_in_80_columns() {
+    let list = paxoscope(tempfile::tempdir().unwrap().path(), &["lesson"]).out;
+    assert!(
+        list.contains("Why computers need to agree\nMain course\n  roles "),
+        "{list}"
+    );
+    assert_eq!(list.matches("Main course").count(), 1);
+    assert!(list.lines().all(|line| line.len() <= 80), "{list}");
+}

@@ -262,7 +262,7 @@ fn malicious_user_lessons_are_reported_and_do_not_hide_the_others() {
     }
     let listed = paxoscope(dir.path(), &["lesson".as_ref()], b"");
     assert_eq!(listed.code, Some(0), "{}", listed.err);
-    assert!(listed.out.contains("\nslides "), "the others are there");
+    assert!(listed.out.contains("\n  slides "), "the others are there");
     assert_safe_output("the list", &listed.err, 20_000);
     assert_safe_output("the list", &listed.out, 20_000);
     assert!(
