@@ -372,3 +372,11 @@ fn log_of_r0(session: &Session) -> String {
     let log = &session.world().replicas()[0].state.log;
     log.iter().map(ToString::to_string).collect()
 }
+
+#[test]
+fn key_bar_offers_the_what_if_on_every_slide() {
+    let mut session = Session::lesson(&lesson("slides"));
+    for _ in 0..39 {
+        session.shows("[o] what if").press(">");
+    }
+}
