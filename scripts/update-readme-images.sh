@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Regenerates the README's images. With --check, it only verifies that they are up to date.
+# Regenerates the images of the README and the guide. With --check, it only verifies them.
 # Set PAXOSCOPE to use an executable that is already built.
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -19,6 +19,9 @@ export_screen() {
 }
 
 export_screen sandbox assets/images/sandbox.ron --size 80x24 --step 11 --end-step 26
+export_screen violation assets/counterexamples/amnesia.ron --size 80x24
+export_screen lesson preemption/3 --size 80x24
+export_screen sequence slides/39 --size 80x25 --step 1
 export_screen slides slides/31 --size 100x28 --step 1
 export_screen timed slides/29 --size 80x24 --step 7
 
