@@ -1,25 +1,49 @@
-//! The commands in the README and the guides work as they are printed.
+//! The README and the user's guide: their commands and keys work as printed, and no link is dead.
 
-use std::fs;
+use std::path::{Path, PathBuf};
+use std::{env, fs};
 
 use itertools::Itertools;
-use paxoscope::app::Session as AppSession;
+use paxoscope::app::{Session as AppSession, described_keys};
 use tempfile::tempdir;
 
 use crate::common::binary::paxoscope;
 use crate::common::screen::Session;
 
-/// Returns the code spans and the lines of code in `file`.
-fn code_in(file: &str) -> Vec<String> {
-    let text = fs::read_to_string(file).unwrap();
-    let code = text.split('`').skip(1).step_by(2);
-    code.flat_map(str::lines).map(str::to_owned).collect()
+fn read(file: impl AsRef<Path>) -> String {
+    fs::read_to_string(file).unwrap()
+}
+
+fn markdown_files(root: &Path, directories: &[&str]) -> Vec<PathBuf> {
+    let entries = directories
+        .iter()
+        .flat_map(|it| fs::read_dir(root.join(it)).unwrap());
+    let files = entries.map(|entry| entry.unwrap().path());
+    files
+        .filter(|file| file.extension().is_some_and(|it| it == "md"))
+        .sorted()
+        .collect()
+}
+
+/// Returns the code spans and the lines of code in `text`.
+fn code_in(text: &str) -> impl Iterator<Item = &str> {
+    text.split('`').skip(1).step_by(2).flat_map(str::lines)
+}
+
+fn on_one_line(text: &str) -> String {
+    text.split_whitespace().join(" ")
 }
 
 fn printed_commands(prefix: &str) -> Vec<String> {
-    let guides = ["README.md", "docs/writing-lessons.md", "docs/teaching.md"];
-    let code = guides.into_iter().flat_map(code_in);
-    let commands = code
+    let guide = markdown_files(Path::new("."), &["docs"]);
+    let text = read("README.md") + &guide.iter().map(read).join("\n");
+    let download = read("docs/download.txt");
+    let indented = download
+        .lines()
+        .filter_map(|it| it.strip_prefix("    ./")?.split("  ").next());
+    let commands = code_in(&text)
+        .chain(indented)
+        .map(|it| it.replace("cargo run -- ", "paxoscope "))
         .filter(|it| it.starts_with(prefix) && it != prefix)
         .unique()
         .collect_vec();
@@ -46,7 +70,7 @@ fn lines_for_the_prompt_can_be_pasted_whether_or_not_it_is_open() {
 #[test]
 fn lines_for_the_shell_succeed() {
     let dir = tempdir().unwrap();
-    let guide = fs::read_to_string("docs/writing-lessons.md").unwrap();
+    let guide = read("docs/writing-lessons.md");
     let example = guide
         .split("```")
         .find_map(|it| it.strip_prefix("ron"))
@@ -58,17 +82,161 @@ fn lines_for_the_shell_succeed() {
         dir.path(),
         &["export", "run.ron", "--format", "log", "-o", "run.log"],
     );
+    paxoscope(dir.path(), &["new-lesson", "week5.ron"]);
     for line in printed_commands("paxoscope ") {
         let command = line.split(['#', '>', '|']).next().unwrap();
         let mut arguments = command.split_whitespace().skip(1).collect_vec();
         match arguments[..] {
-            // The first only names a subcommand, and the second needs a terminal.
-            [_] | [.., "--notes"] => continue,
+            // The text only names these subcommands, and the notes need a terminal.
+            ["check" | "check-log" | "export" | "handout"] | [.., "--notes"] => {
+                arguments.push("--help");
+            }
             ["new-lesson", file, ..] => _ = fs::remove_file(dir.path().join(file)),
-            ["slides" | "lesson" | "sandbox", ..] => arguments.push("--plain"),
+            ["slides" | "lesson" | "sandbox" | "--ascii" | "run.ron", ..] => {
+                arguments.push("--plain");
+            }
             _ => {}
         }
         let output = paxoscope(dir.path(), &arguments);
         assert_eq!(output.code, Some(0), "{line}: {}", output.err);
+    }
+}
+
+#[test]
+fn model_checker_gives_the_printed_answers() {
+    let page = read("docs/model-checker.md");
+    let examples = page
+        .split("```")
+        .filter_map(|it| it.strip_prefix("text\n:"))
+        .collect_vec();
+    assert!(examples.len() > 1);
+    for example in examples {
+        let (question, answer) = example.split_once('\n').unwrap();
+        let mut session = Session::of(AppSession::default_sandbox());
+        let screen = on_one_line(&session.enter(":", question).text());
+        for line in answer.lines() {
+            assert!(screen.contains(line), "{line}\n{}", session.text());
+        }
+    }
+}
+
+/// Each row of the README's table has the keys, and then a quotation from the screen.
+#[test]
+fn four_things_to_try_work_in_a_row_and_alone() {
+    let readme = read("README.md");
+    let rows = readme
+        .lines()
+        .filter(|it| it.starts_with("| **"))
+        .collect_vec();
+    assert_eq!(rows.len(), 4);
+    for visit in rows.chunks(1).chain([&rows[..]]) {
+        let mut session = Session::home(Vec::new());
+        session.press("2");
+        for row in visit {
+            let (keys, outcome) = row.split('|').skip(2).next_tuple().unwrap();
+            for key in code_in(keys) {
+                match key {
+                    "Enter" | "End" => _ = session.press(&key.to_lowercase()),
+                    typed => {
+                        for character in typed.chars() {
+                            session.press(&character.to_string().replace(' ', "space"));
+                        }
+                    }
+                }
+            }
+            session.shows(outcome.split('"').nth(1).unwrap());
+        }
+    }
+}
+
+#[test]
+fn page_of_keys_follows_the_binding_table() {
+    const FILE: &str = "docs/keys.md";
+    let page = read(FILE);
+    let mut expected = page.split_inclusive("-->\n").next().unwrap().to_owned();
+    for (group, entries) in &described_keys().chunk_by(|(_, binding)| binding.group) {
+        expected += &format!("\n## {group}\n\n| Keys | Action |\n|---|---|\n");
+        for (keys, binding) in entries {
+            expected += &format!("| `{keys}` | {} |\n", binding.help);
+        }
+    }
+    if env::var("INSTA_UPDATE").is_ok_and(|it| it == "always") && page != expected {
+        fs::write(FILE, &expected).unwrap();
+    }
+    assert_eq!(read(FILE), expected, "run again with INSTA_UPDATE=always");
+}
+
+/// Returns the targets of the links and pictures in `file`, except for those on the web.
+fn local_links(file: &Path) -> Vec<String> {
+    let prose = read(file).split('`').step_by(2).join("");
+    let inline = prose
+        .split("](")
+        .skip(1)
+        .filter_map(|it| it.split(')').next());
+    let defined = prose
+        .lines()
+        .filter_map(|it| Some(it.strip_prefix('[')?.split_once("]: ")?.1));
+    inline
+        .chain(defined)
+        .filter(|it| !it.starts_with("https://"))
+        .map(str::to_owned)
+        .collect()
+}
+
+/// Returns the anchor that GitHub gives to `line`, if that is a heading.
+fn anchor(line: &str) -> Option<String> {
+    let title = line.strip_prefix('#')?.trim_start_matches('#').trim();
+    let mut anchor = title.to_lowercase().replace(' ', "-");
+    anchor.retain(|it| it.is_alphanumeric() || "-_".contains(it));
+    Some(anchor)
+}
+
+fn assert_links_are_alive(root: &Path, directories: &[&str]) {
+    for file in markdown_files(root, directories) {
+        for link in local_links(&file) {
+            let (path, fragment) = link.split_once('#').unwrap_or((&link, ""));
+            let target = match path {
+                "" => file.clone(),
+                _ => file.with_file_name(path),
+            };
+            let has_anchor = || {
+                read(&target)
+                    .lines()
+                    .filter_map(anchor)
+                    .any(|it| it == fragment)
+            };
+            let is_alive = target.exists() && (fragment.is_empty() || has_anchor());
+            assert!(is_alive, "{}: {link} is dead", file.display());
+        }
+    }
+}
+
+#[test]
+fn no_link_is_dead() {
+    assert_links_are_alive(
+        Path::new("."),
+        &[".", "assets/handout", "docs", "lessons", "web"],
+    );
+}
+
+#[cfg(unix)]
+#[test]
+fn no_link_is_dead_in_the_guide_of_a_release() {
+    let dir = tempdir().unwrap();
+    let mut copy = std::process::Command::new("scripts/copy-guide.sh");
+    assert!(copy.arg(dir.path()).status().unwrap().success());
+    assert_links_are_alive(dir.path(), &["assets/handout", "docs"]);
+}
+
+#[test]
+fn index_lists_every_page_of_the_guide() {
+    let links = local_links(Path::new("docs/README.md"));
+    for page in markdown_files(Path::new("."), &["docs"]) {
+        let is_listed = links.iter().any(|link| page.ends_with(link));
+        assert!(
+            is_listed || page.ends_with("README.md"),
+            "{}",
+            page.display()
+        );
     }
 }
