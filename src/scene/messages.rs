@@ -2,7 +2,7 @@
 //! withholds whatever it doesn't ask for.
 
 use itertools::Itertools;
-use rustc_hash::FxHashSet;
+use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::history::{is_displayed, rejected_ballot};
 use super::moment::Moment;
@@ -247,47 +247,30 @@ impl Picture<'_> {
 
 // Which of them share a label.
 impl Picture<'_> {
-    /// Gives the messages of each bundle one label. A message stays apart if it has a digit of its own,
-    /// or if a list of slots would hide that it is a second one for its slot.
-    pub(super) fn merge_bundles(&mut self) {
-        let key = |it: &MessageView<'_>| Some((Bundle::of(it.envelope)?, it.state));
-        let messages = self.messages.iter().enumerate();
-        let bundles = messages.filter_map(|(index, it)| Some((key(it)?, index)));
-        for mut members in bundles.into_group_map().into_values() {
-            let (oldest, mut slots) = (members[0], FxHashSet::default());
-            members.retain(|&index| {
-                let message = &self.messages[index];
-                let is_only_one =
-                    slots.insert(message.envelope.message.slot()) && message.copies <= 1;
-                index == oldest || is_only_one && message.digit.is_none()
-            });
-            self.merge(&members);
+    /// Lets the oldest message of each bundle stand for the others. A message keeps its own label if it
+    /// `stays_apart`, has a digit, or is a second one for its slot, which a list of slots would hide.
+    pub(super) fn merge_bundles(&mut self, stays_apart: impl Fn(&MessageView<'_>) -> bool) {
+        let (mut labels, mut slots) = (FxHashMap::default(), FxHashSet::default());
+        for index in 0..self.messages.len() {
+            let message = &self.messages[index];
+            let Some(key) = Bundle::of(message.envelope).map(|it| (it, message.state)) else {
+                continue;
+            };
+            let (slot, rank) = (message.envelope.message.slot(), message.rank);
+            if stays_apart(message) || message.copies > 1 || !slots.insert((key, slot)) {
+                continue;
+            }
+            let label = *labels.entry(key).or_insert(index);
+            if label != index && message.digit.is_none() {
+                self.messages[index].emphasis = Emphasis::MergedInto(label);
+                self.messages[label].other_slots.extend(slot);
+                self.messages[label].promote(rank);
+            }
         }
-    }
-
-    /// The label is that of the member that moves next, or else of the oldest, whose place it has.
-    fn merge(&mut self, members: &[usize]) {
-        let oldest = &self.messages[members[0]];
-        let next = members.iter().find(|&&index| self.messages[index].is_next);
-        let shown = *next.unwrap_or(&members[0]);
-        let mut label = MessageView {
-            row: oldest.row,
-            ..self.messages[shown].clone()
-        };
-        // Written in full, a message must not show a digit that delivers another.
-        if label.emphasis != Emphasis::Selected {
-            label.gutter = oldest.gutter;
-        }
-        for &index in members.iter().filter(|&&index| index != shown) {
-            let member = &mut self.messages[index];
-            member.emphasis = Emphasis::MergedInto(shown);
-            label.promote(member.rank);
-            label.other_slots.extend(member.envelope.message.slot());
-        }
-        self.messages[shown] = label;
-        let wired = self.wires.iter_mut().flat_map(|wire| &mut wire.messages);
-        for index in wired.filter(|it| members.contains(it)) {
-            *index = shown;
+        for index in self.wires.iter_mut().flat_map(|wire| &mut wire.messages) {
+            if let Emphasis::MergedInto(label) = self.messages[*index].emphasis {
+                *index = label;
+            }
         }
     }
 }

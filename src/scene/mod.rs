@@ -1,7 +1,7 @@
 //! A [`Scene`] is what a screen shows of a run, as plain data that doesn't depend on its size.
 //!
-//! Start with `screens.rs`, which has one constructor for each kind of screen. All that a screen
-//! shows, withholds or emphasizes is decided there. The widgets decide only what fits.
+//! Start with `screens.rs`, which has one constructor for each kind of screen. They decide what it
+//! shows, withholds and emphasizes. The widgets decide what fits, and how each of these looks.
 
 mod history;
 mod messages;

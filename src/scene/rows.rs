@@ -10,6 +10,7 @@ use crate::timeline::RunTree;
 /// The height of the lane above the acceptors on the standard screen.
 const KEPT_ROWS: usize = 4;
 /// The rows are worked out from the last multiple but one of this many steps, which bounds the work.
+/// In a column that is never empty, the labels may therefore move once in that many steps.
 const EPOCH: usize = 64;
 
 /// Returns the row of each digit from 1 to 9, or `None` if it is free or has to wait for a row.

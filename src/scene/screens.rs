@@ -1,16 +1,18 @@
 //! The policy of each kind of screen: what it shows, what it withholds and what it emphasizes.
 
+use std::collections::BTreeSet;
+
 use itertools::chain;
 
 use super::history::{RunHistory, Secret};
 use super::moment::Moment;
-use super::picture::{Picture, RowPriority, Tag, WireRole};
+use super::picture::{Emphasis, Picture, RowPriority, Tag, WireRole};
 use super::status_lines::{Commentary, interactive_lines, page_lines};
 use super::{Illustration, NarrationStyle, Scene, TextPlacement};
 use crate::lesson::LessonFrame;
 use crate::narration::HideableConcept::Details;
 use crate::narration::{SafetyStatus, ViewOptions};
-use crate::protocol::{MessageKind, ProcessId, Slot};
+use crate::protocol::{Message, MessageKind, ProcessId, Slot};
 use crate::sim::{Action, Envelope, ProcessField, Progress, Step};
 use crate::syntax::{LessonTrack, PageKind};
 
@@ -101,7 +103,7 @@ impl<'a> Scene<'a> {
         scene
     }
 
-    /// Returns `screen` as a figure, which has the same subject but no digits and no last step.
+    /// Returns `screen` as a figure, which has the same subject and labels, but no digits and no last step.
     pub fn figure(screen: &Self) -> Self {
         let moment = &Moment::new(screen.history.run, screen.history.view);
         let mut picture = still_picture(moment);
@@ -119,6 +121,10 @@ impl<'a> Scene<'a> {
             picture.mark_quorums(moment, None);
         }
         emphasize_for_reader(&mut picture, moment, None, None);
+        let on_screen = screen.picture.messages.iter();
+        let alone = on_screen.filter(|it| it.has_label() && it.other_slots.is_empty());
+        let alone: BTreeSet<_> = alone.map(|it| it.envelope).collect();
+        picture.merge_bundles(|it| alone.contains(it.envelope));
         let mut scene = Self::new(moment, picture);
         scene.history.secret = secret;
         scene.illustration = screen.illustration;
@@ -256,11 +262,28 @@ fn interactive_picture<'a>(
     if may_fill && let Some(filled) = rejection.or(next) {
         picture.fill(vec![filled]);
     }
-    picture.merge_bundles();
+    picture.merge_bundles(|it| {
+        // The digit of a shared label delivers its oldest message, so no other may pass for the next.
+        let jumps_the_queue = it.is_next && it.digit.is_none() && !moment.is_clock_running();
+        let is_forced = it.is_new && step.is_some_and(|step| overrides_proposal(step, it.envelope));
+        it.emphasis == Emphasis::Selected || jumps_the_queue || is_forced
+    });
     if !shows_digits {
         picture.add_arrival_times(moment);
     }
     picture
+}
+
+/// Returns `true` if `envelope` is a p2a for another command than its leader wanted before `step`.
+fn overrides_proposal(step: &Step, envelope: &Envelope) -> bool {
+    let (ProcessId::Leader(id), Message::P2a { pvalue }) = (envelope.from, &envelope.message)
+    else {
+        return false;
+    };
+    let wanted = &step.before.world.leader_state(id).proposals;
+    wanted
+        .get(&pvalue.slot)
+        .is_some_and(|it| *it != pvalue.command)
 }
 
 /// The picture of a page is about its `step`. If it has none, or `is_question`, it is about the

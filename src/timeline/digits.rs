@@ -30,9 +30,10 @@ impl Bundle {
 
 /// The message that each of the keys 1 to 9 delivers.
 ///
-/// Only the oldest deliverable message of a [`Bundle`] has a digit, except that a bundle which has
-/// never had more than two has one for each. When a message is gone, its digit passes to the next of
-/// its bundle, or else to its reply. If all nine are in use, a message has to wait for one.
+/// Only the oldest deliverable message of a [`Bundle`] has a digit. The exception is a message that is
+/// sent as the second of a pair, until a third joins them or it is held. When a message is gone, its
+/// digit passes to the next of its bundle, or else to its reply. If all nine are in use, a message has
+/// to wait for one.
 #[derive(Clone, Debug, Default)]
 pub struct Digits([Option<Arc<Envelope>>; 9]);
 

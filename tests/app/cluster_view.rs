@@ -428,7 +428,7 @@ fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
 #[test]
 fn vote_grid_follows_the_slot_at_stake_and_has_no_empty_row() {
     let mut session = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
-    session.shows("Slot 2: accepted by").shows("not chosen");
+    session.shows("Slot 2: accepted by").shows("no votes yet");
     sandbox().press("> > > > D").shows("Slot 4: accepted by");
     session.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
     let scene = session.scene();

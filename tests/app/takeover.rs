@@ -2,7 +2,8 @@
 
 use paxoscope::app::Session as AppSession;
 use paxoscope::protocol::{AcceptorId, Slot};
-use paxoscope::ui::{buffer_to_string, narrow_layout};
+use paxoscope::scene::Scene;
+use paxoscope::ui::{DisplayOptions, buffer_to_string, narrow_layout, render_cluster};
 
 use super::fixtures::{Frame, play_at_random, sandbox_after};
 use crate::common::screen::{Session, lesson};
@@ -53,7 +54,7 @@ fn arrow_keys_single_out_a_message_and_dropping_it_leaves_a_gap() {
     let mut session = takeover();
     session
         .resize(100, 30)
-        .press_until("down", 20, |it| it.text().contains("p2a(⟨0.1, 2, B⟩) +3"));
+        .press_until("down", 20, |it| it.text().contains("p2a(⟨0.1, 2, B⟩)"));
     session.press("d enter").shows("p2a(0.1) slots 1, 3–4");
 }
 
@@ -153,4 +154,38 @@ fn side_panels_cut_no_message_and_no_tuple() {
             );
         }
     }
+}
+
+#[test]
+fn next_message_leaves_a_label_whose_digit_would_deliver_another() {
+    let mut session = takeover();
+    session.apply("deliver L1>A0 p2a(0.1, 4, D)").press("left");
+    let mut session = Session::run(session.run_tree());
+    let frame = Frame::of(session.shows("3▾ L1 p2a(0.1) slots 1–3"));
+    let label = frame.message_label(session.next_message().unwrap());
+    assert!(label.unwrap().contains("D⟩"), "{frame}");
+}
+
+#[test]
+fn command_that_a_takeover_forces_is_written_out_on_screen_and_in_a_figure() {
+    let session = sandbox_after(
+        "elect L0; deliver all; propose L0 1 A; propose L0 2 B; propose L0 3 C; deliver all; \
+         propose L1 3 D; elect L1; phase1 L1 A0 A1",
+    );
+    let figure = render_cluster(
+        &Scene::figure(&session.scene()),
+        DisplayOptions::default(),
+        (80, 24),
+    );
+    for text in [session.text(), buffer_to_string(&figure)] {
+        assert_eq!(text.matches("p2a(⟨0.1, 3, C⟩)").count(), 3, "{text}");
+        assert_eq!(text.matches("slots 1–2").count(), 3, "{text}");
+    }
+}
+
+#[test]
+fn dots_between_two_walls_point_at_neither() {
+    sandbox_after("elect L1; partition L0 A0 R0 | L1 A1 | A2 R1")
+        .shows("●● held")
+        .does_not_show("◃");
 }

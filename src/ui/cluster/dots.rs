@@ -132,7 +132,13 @@ impl<'a> DotRow<'a> {
     /// The arrowhead of a message that a wall holds goes on the side of that wall.
     fn push_held(&mut self, labels: &[Label<'a>], form: Form) {
         let first = labels[0];
-        let arrowhead = first.direction.held_arrowhead(first.message.state);
+        let mut arrowhead = first.direction.held_arrowhead(first.message.state);
+        // Between two walls, no one arrowhead is right.
+        if labels.iter().any(|it| {
+            it.message.state == MessageState::Blocked && it.direction == first.direction.opposite()
+        }) {
+            arrowhead.clear();
+        }
         let word = (form == Form::Words).then(|| held_word(labels));
         if first.direction == Direction::Right {
             self.push_text(word.map_or_else(String::new, |word| word + " "));
