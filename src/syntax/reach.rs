@@ -17,6 +17,11 @@ use crate::wording::comma_separated;
 /// The ways to say that an acceptor has not voted.
 const NO_VOTE: [&str; 8] = ["none", "nothing", "null", "nil", "-", "—", "⊥", "∅"];
 
+/// Words that may connect the parts of a question: `A0 accepted proposal 3 with value red`.
+const FILLERS: [&str; 8] = [
+    "accepted", "and", "ballot", "has", "number", "proposal", "value", "with",
+];
+
 /// A question for the model checker, and the names that it gives to commands.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReachQuestion {
@@ -39,7 +44,7 @@ struct TypedBallot {
 type Votes = BTreeMap<AcceptorId, Option<(TypedBallot, String)>>;
 
 /// Parses what follows `reach`: acceptors, each with a pvalue such as `0.1 A`, `(5, v1)` or
-/// `<0.1, 1, A>`, or with `none`. Punctuation and case do not matter.
+/// `<0.1, 1, A>`, or with `none`. Punctuation does not matter.
 ///
 /// A ballot that belongs to no leader of `world` is given to one. A command is named by one of
 /// `labels`, by its letter, or by the value that it writes. Any other word names a new command.
@@ -54,8 +59,18 @@ pub fn parse_reach(
     labels: &[String],
 ) -> Result<ReachQuestion, ActionError> {
     let with_example = |error| {
-        let example = reach_example(world.cluster());
-        ActionError::new(format!("{error}. Example: {example}"))
+        let acceptors = world
+            .cluster()
+            .acceptors()
+            .take(world.cluster().acceptors.into());
+        let votes = ["1 v1", "5 v2"]
+            .into_iter()
+            .chain(std::iter::repeat("none"));
+        let example = comma_separated(acceptors.zip(votes).map(|(id, it)| format!("{id} {it}")));
+        ActionError::new(format!(
+            "{error}. Number the acceptors from A0, and give the ballot and the value that each \
+             accepted last, without its promise. Example: reach {example}"
+        ))
     };
     let votes = parse_votes(text, world).map_err(with_example)?;
     check_acceptors(&votes, world)?;
@@ -85,7 +100,7 @@ pub fn reach_example(cluster: Cluster) -> String {
 }
 
 impl ReachQuestion {
-    /// Returns the sentence that says what the typed ballots have become, if any has changed.
+    /// Returns the clause that says what the typed ballots have become, if any has changed.
     pub fn remark_on_ballots(&self) -> Option<String> {
         let changed = self
             .ballots
@@ -94,18 +109,14 @@ impl ReachQuestion {
         let list = comma_separated(
             changed.map(|(typed, ours)| format!("{typed} is {}'s {ours}", ours.leader)),
         );
-        (!list.is_empty()).then(|| format!("Your ballot {list}."))
+        (!list.is_empty()).then(|| format!("ballot {list}"))
     }
 
     /// Returns the question in which the whole number n is the nth ballot of the cluster, so that
     /// no ballot lies between n and n + 1.
     ///
-    /// Returns `None` unless all ballots are whole numbers and `world` has had no election.
+    /// Returns `None` if `world` has had an election that high, because the numbers would then be mixed up.
     pub fn without_gaps(&self, world: &World) -> Option<Self> {
-        let has_had_election = world.leaders().iter().any(|it| it.state.has_scouted);
-        if has_had_election || self.ballots.keys().any(|typed| typed.leader.is_some()) {
-            return None;
-        }
         let (mut question, leaders) = (self.clone(), u32::from(world.cluster().leaders));
         let wanted = question.wanted.by_acceptor.values_mut().flatten();
         for ballot in wanted
@@ -115,12 +126,19 @@ impl ReachQuestion {
             ballot.leader = LeaderId((ballot.seqnum % leaders) as u8);
             ballot.seqnum /= leaders;
         }
-        Some(question)
+        let lowest = *question.ballots.values().next()?;
+        let mut leaders = world.leaders().iter().map(|it| &it.state);
+        leaders
+            .all(|it| !it.has_scouted || it.ballot_num < lowest)
+            .then_some(question)
     }
 
     /// Returns `true` if there are enough whole numbers around the question's for the ballots that
-    /// a run has `used`, which must be in increasing order.
+    /// a run has `used`, which must be in increasing order. Ballots with a leader leave any room.
     pub fn has_room_for(&self, used: impl IntoIterator<Item = Ballot>) -> bool {
+        if self.ballots.keys().any(|typed| typed.leader.is_some()) {
+            return true;
+        }
         let mut lowest_free = 0;
         for ballot in used {
             let is_named = self.ballots.values().contains(&ballot);
@@ -170,7 +188,9 @@ fn is_no_vote(word: &str) -> bool {
 }
 
 fn parse_votes(text: &str, world: &World) -> Result<Votes, ActionError> {
-    let mut words = words(text.trim_end_matches(['.', '?'])).peekable();
+    let text = text.replace("n=", "").replace("v=", "");
+    let words = words(text.trim_end_matches(['.', '?']));
+    let mut words = words.filter(|it| !FILLERS.contains(it)).peekable();
     let mut votes = Votes::new();
     while votes.is_empty() || words.peek().is_some() {
         let name = words.next().unwrap_or_default();
@@ -292,10 +312,15 @@ fn resolve(votes: &Votes, world: &World, labels: &[String]) -> Result<ReachQuest
         };
         let command = find_command(name, world, &labels)
             .ok_or_else(|| ActionError::new("the question has too many new commands"))?;
+        let voters = votes
+            .keys()
+            .copied()
+            .filter(|it| votes[it] == *vote)
+            .collect_vec();
         let ballot = *ballots.entry(*typed).or_insert_with(|| Ballot {
             seqnum: typed.round,
             leader: owner(*typed, world)
-                .unwrap_or_else(|| best_leader(typed.round, command, &proposals, world)),
+                .unwrap_or_else(|| best_leader(typed.round, command, &voters, &proposals, world)),
         });
         proposals.insert(ballot.leader, command);
         by_acceptor.insert(acceptor, Some((ballot, command)));
@@ -308,11 +333,12 @@ fn resolve(votes: &Votes, world: &World, labels: &[String]) -> Result<ReachQuest
     })
 }
 
-/// Returns the leader that has used `round` already, or else one that can propose `command` in it.
+/// Returns the leader that has used `round` already, or else one that can propose `command` to `voters`.
 /// A leader with another proposal, in `world` or in `proposals`, might have to restart to forget that.
 fn best_leader(
     round: u32,
     command: CommandId,
+    voters: &[AcceptorId],
     proposals: &BTreeMap<LeaderId, CommandId>,
     world: &World,
 ) -> LeaderId {
@@ -325,16 +351,21 @@ fn best_leader(
                 leader,
             },
         );
-        let mut votes = world
+        let votes = world
             .acceptors()
             .iter()
             .flat_map(|it| it.state.accepted.iter());
+        let votes = votes.filter(|it| it.ballot == ballot).collect_vec();
         let proposal = proposals.get(&leader).or(state.proposals.get(&slot));
         (
-            votes.any(|it| (it.ballot, it.command) == (ballot, command)),
+            votes.iter().any(|it| it.command == command),
+            !votes.is_empty(),
             state.has_scouted && state.ballot_num == ballot,
             state.ballot_num <= ballot
                 && world.can_reach_quorum_of(leader, Configuration::Initial, Phase::One),
+            voters
+                .iter()
+                .all(|&it| world.are_connected(leader.into(), it.into())),
             proposal == Some(&command),
             proposal.is_none(),
             Reverse(leader),
@@ -396,9 +427,12 @@ fn new_label<'a>(name: &'a str, known: &'a [String]) -> Result<&'a str, ActionEr
 
 fn find_command(name: &str, world: &World, labels: &[String]) -> Option<CommandId> {
     let index = labels.iter().position(|label| is_named(label, name));
+    // A small letter that no command has yet is a value, as in `(1, x)`.
+    let is_letter =
+        |id: &CommandId| name == id.to_string() || world.context().command(*id).is_some();
     let named = index
         .map(|it| CommandId(it as u16))
-        .or_else(|| parse_id(name));
+        .or_else(|| parse_id(name).filter(is_letter));
     let usable = named.filter(|&it| world.may_propose_by_name(it));
     usable.or_else(|| world.command_that_writes(name))
 }

@@ -349,7 +349,7 @@ fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
 fn run_uses_the_letters_of_the_question() {
     for (question, expected) in [
         ("A0 0.0 B, A1 0.1 A", ["0.0 B", "0.1 A"]),
-        ("a0 0.1 x, a1 0.0 y", ["0.1 X", "0.0 Y"]),
+        ("a0 0.1 X, a1 0.0 Y", ["0.1 X", "0.0 Y"]),
     ] {
         let mut session = sandbox();
         session.enter(":", &format!("reach {question}"));
@@ -466,7 +466,7 @@ fn invalid_question_gets_an_error_with_an_example() {
         session.enter(":", &format!("reach {question}"));
         let error = session.app.notice().unwrap();
         assert!(error.contains(problem), "{error}");
-        assert!(error.ends_with("Example: reach A0 1.0 A, A1 2.1 B, A2 3.0 A"));
+        assert!(error.ends_with("Example: reach A0 1 v1, A1 5 v2, A2 none"));
     }
 }
 
