@@ -80,6 +80,7 @@ fn whole_ballot_goes_to_the_leader_that_has_it_or_can_use_it() {
         "elect L0 9",
         "crash L0",
         "partition L0",
+        "partition L0 | A0",
         "propose L0 1 8",
     ] {
         let answer = reply(&mut sandbox_after(actions), "reach A0 5 7");
@@ -96,8 +97,10 @@ fn no_ballot_lies_between_consecutive_whole_numbers() {
         ("reach A0 1 X, A1 2 X, A2 3 Y", "No."),
         ("reach A0 1 X, A1 3 X, A2 4 Y", "Yes"),
     ] {
-        let answer = reply(&mut sandbox(), line);
-        assert!(answer.starts_with(verdict), "{line}: {answer}");
+        for keys in ["", "space"] {
+            let answer = reply(sandbox().press(keys), line);
+            assert!(answer.contains(verdict), "{line}: {answer}");
+        }
     }
     let roomy = reply(&mut sandbox(), "reach A0 10 X, A1 20 X, A2 30 Y");
     assert!(roomy.contains("20 is L0's 20.0"), "{roomy}");
@@ -136,4 +139,58 @@ fn command_writes_the_value_that_it_is_named_after() {
     session.enter(":", "reach A0 1 v1, A1 2 other");
     session.enter(":", "reach A0 0.0 v2, A1 0.1 v1, A2 0.1 v1");
     session.press("end > > i R 0 m").shows("k1 = v1");
+}
+
+#[test]
+fn verdict_on_whole_ballots_claims_no_more_than_was_checked() {
+    for (actions, line, start) in [
+        (
+            "elect L0 9",
+            "reach A0 11 x, A1 12 x, A2 13 y",
+            "Inconclusive",
+        ),
+        (
+            "elect L0 3; crash L1",
+            "reach A0 2 x",
+            "If your ballot 2 is",
+        ),
+        (
+            "propose L0 1 7; elect L0 1; phase1 L0 A0 A1; phase2 L0 A0; elect L0 3",
+            "reach A1 1 8, A2 1 8",
+            "If your ballot 1 is L0's 1.0: No.",
+        ),
+    ] {
+        let answer = reply(&mut sandbox_after(actions), line);
+        assert!(answer.starts_with(start), "{line}: {answer}");
+    }
+}
+
+#[test]
+fn question_may_be_a_sentence_and_a_small_letter_is_a_value() {
+    let mut session = sandbox();
+    let line =
+        "reach A0 accepted proposal 1 with value x, A1 (n=2, v=v2) and A2 has accepted nothing";
+    assert_eq!(
+        reply(&mut session, line),
+        reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none")
+    );
+    let commands = &session.press("end").world().context().commands;
+    assert!(
+        commands
+            .iter()
+            .map(|it| it.op.value().unwrap())
+            .eq(["x", "v2"])
+    );
+}
+
+#[test]
+fn paste_runs_into_no_earlier_paste_and_closes_no_menu() {
+    let mut session = sandbox();
+    session.app.paste(":crash A0\n");
+    session.app.paste(":crash A1\n");
+    session.press("enter");
+    assert!(!session.is_up("A0") && !session.is_up("A1"));
+    session.press("o right").app.paste("elect L0");
+    session.shows("◂ 4 ▸").press("esc");
+    assert!(reply(&mut session, "restart A0\n:reach A0 1 x").contains("a line of its own"));
 }

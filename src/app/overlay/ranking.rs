@@ -160,7 +160,7 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
     let text = text.replace("phase 1", "phase phase1");
     let text = text.replace("phase 2", "phase phase2");
     // The first half of `no-op` must not match the word "no".
-    let text = text.replace("no-op", "noop").replace("no op", "noop");
+    let text = text.replace("no-op", "noop");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
     // The legend shows most marks as part of an example, such as `2▾`.
     words.extend(text.matches(is_mark));
