@@ -10,6 +10,7 @@ use itertools::Itertools;
 use super::action::is_value;
 use super::error::{ActionError, did_you_mean};
 use super::lexer::{parse_id, words};
+use crate::narration::ViewOptions;
 use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId, Configuration, LeaderId, Phase};
 use crate::sim::{Action, CommandArgument, HighestPValues, MAX_ROUND, World};
 use crate::wording::comma_separated;
@@ -17,10 +18,8 @@ use crate::wording::comma_separated;
 /// The ways to say that an acceptor has not voted.
 const NO_VOTE: [&str; 8] = ["none", "nothing", "null", "nil", "-", "—", "⊥", "∅"];
 
-/// Words that may connect the parts of a question: `A0 accepted proposal 3 with value red`.
-const FILLERS: [&str; 8] = [
-    "accepted", "and", "ballot", "has", "number", "proposal", "value", "with",
-];
+/// Words that only connect the parts of a question: `A0 has accepted (3, red) and A1 nothing`.
+const FILLERS: [&str; 3] = ["accepted", "and", "has"];
 
 /// A question for the model checker, and the names that it gives to commands.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -68,8 +67,8 @@ pub fn parse_reach(
             .chain(std::iter::repeat("none"));
         let example = comma_separated(acceptors.zip(votes).map(|(id, it)| format!("{id} {it}")));
         ActionError::new(format!(
-            "{error}. Number the acceptors from A0, and give the ballot and the value that each \
-             accepted last, without its promise. Example: reach {example}"
+            "{error}. List all acceptors from A0, each with the ballot and the value that it \
+             accepted last, and without its promise. Example: reach {example}"
         ))
     };
     let votes = parse_votes(text, world).map_err(with_example)?;
@@ -188,7 +187,6 @@ fn is_no_vote(word: &str) -> bool {
 }
 
 fn parse_votes(text: &str, world: &World) -> Result<Votes, ActionError> {
-    let text = text.replace("n=", "").replace("v=", "");
     let words = words(text.trim_end_matches(['.', '?']));
     let mut words = words.filter(|it| !FILLERS.contains(it)).peekable();
     let mut votes = Votes::new();
@@ -312,7 +310,7 @@ fn resolve(votes: &Votes, world: &World, labels: &[String]) -> Result<ReachQuest
         };
         let command = find_command(name, world, &labels)
             .ok_or_else(|| ActionError::new("the question has too many new commands"))?;
-        let voters = votes
+        let holders = votes
             .keys()
             .copied()
             .filter(|it| votes[it] == *vote)
@@ -320,7 +318,7 @@ fn resolve(votes: &Votes, world: &World, labels: &[String]) -> Result<ReachQuest
         let ballot = *ballots.entry(*typed).or_insert_with(|| Ballot {
             seqnum: typed.round,
             leader: owner(*typed, world)
-                .unwrap_or_else(|| best_leader(typed.round, command, &voters, &proposals, world)),
+                .unwrap_or_else(|| best_leader(typed.round, command, &holders, &proposals, world)),
         });
         proposals.insert(ballot.leader, command);
         by_acceptor.insert(acceptor, Some((ballot, command)));
@@ -333,12 +331,12 @@ fn resolve(votes: &Votes, world: &World, labels: &[String]) -> Result<ReachQuest
     })
 }
 
-/// Returns the leader that has used `round` already, or else one that can propose `command` to `voters`.
+/// Returns the leader that has used `round` already, or else one that can propose `command` to `holders`.
 /// A leader with another proposal, in `world` or in `proposals`, might have to restart to forget that.
 fn best_leader(
     round: u32,
     command: CommandId,
-    voters: &[AcceptorId],
+    holders: &[AcceptorId],
     proposals: &BTreeMap<LeaderId, CommandId>,
     world: &World,
 ) -> LeaderId {
@@ -363,7 +361,7 @@ fn best_leader(
             state.has_scouted && state.ballot_num == ballot,
             state.ballot_num <= ballot
                 && world.can_reach_quorum_of(leader, Configuration::Initial, Phase::One),
-            voters
+            holders
                 .iter()
                 .all(|&it| world.are_connected(leader.into(), it.into())),
             proposal == Some(&command),
@@ -426,7 +424,11 @@ fn new_label<'a>(name: &'a str, known: &'a [String]) -> Result<&'a str, ActionEr
 }
 
 fn find_command(name: &str, world: &World, labels: &[String]) -> Option<CommandId> {
-    let index = labels.iter().position(|label| is_named(label, name));
+    // The name on the screen goes before one that differs in case, such as `B` before `b`.
+    let view = ViewOptions::from_command_labels(labels.to_vec());
+    let mut commands = 0..world.context().commands.len().max(labels.len());
+    let exact = commands.find(|&it| view.command_name(CommandId(it as u16)) == name);
+    let index = exact.or_else(|| labels.iter().position(|label| is_named(label, name)));
     // A small letter that no command has yet is a value, as in `(1, x)`.
     let is_letter =
         |id: &CommandId| name == id.to_string() || world.context().command(*id).is_some();

@@ -168,8 +168,7 @@ fn verdict_on_whole_ballots_claims_no_more_than_was_checked() {
 #[test]
 fn question_may_be_a_sentence_and_a_small_letter_is_a_value() {
     let mut session = sandbox();
-    let line =
-        "reach A0 accepted proposal 1 with value x, A1 (n=2, v=v2) and A2 has accepted nothing";
+    let line = "reach A0 accepted (1, x), A1 (2, v2) and A2 has accepted nothing";
     assert_eq!(
         reply(&mut session, line),
         reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none")
@@ -192,5 +191,18 @@ fn paste_runs_into_no_earlier_paste_and_closes_no_menu() {
     assert!(!session.is_up("A0") && !session.is_up("A1"));
     session.press("o right").app.paste("elect L0");
     session.shows("◂ 4 ▸").press("esc");
-    assert!(reply(&mut session, "restart A0\n:reach A0 1 x").contains("a line of its own"));
+    assert!(reply(&mut session, "restart A0\n:reach A0 1 x").contains("only by itself"));
+    assert!(reply(session.press("esc"), ":save a\n  :elect L0").contains("only by itself"));
+}
+
+#[test]
+fn question_is_never_read_as_another() {
+    let error = reply(&mut sandbox(), "reach A0 accepted value 7 with ballot 1");
+    assert!(error.contains("Example"), "{error}");
+    let mut session = sandbox();
+    session
+        .enter(":", "reach A0 1 b")
+        .press("end")
+        .apply("propose L1 1 put k 2");
+    assert!(reply(&mut session, "reach A0 1 b, A1 1 b, A2 2 B").contains("No."));
 }
