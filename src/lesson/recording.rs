@@ -131,13 +131,13 @@ impl Recording<'_> {
         let question_page = page(&question, say, chain(fields, actions).collect());
         // Only the lecturer knows the answer, but what the page has hidden may be part of it.
         let unanswered = last.filter(|_| !self.is_answered_by_next_step(node));
-        let Some(chosen) = unanswered.and_then(|step| self.describe_chosen(step)) else {
+        let Some(step) = unanswered else {
             return question_page;
         };
         // A stage of the same page could say it too, but a walkthrough has no stages.
         let fields = shows_conclusions.into_iter().collect();
-        let narration = last.map(|step| narrate_step(self.view, step));
-        let withheld = chain(narration, [chosen]).join(" ");
+        let narration = narrate_step(self.view, step);
+        let withheld = chain([narration], self.describe_chosen(step)).join(" ");
         question_page + &page(&self.describe(last), &withheld, fields)
     }
 

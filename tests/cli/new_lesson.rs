@@ -357,3 +357,22 @@ fn unknown_source_is_an_error_with_examples() {
     );
     assert!(output.err.contains("such as `slides`"), "{}", output.err);
 }
+
+#[test]
+fn walkthrough_to_a_question_withholds_only_its_last_step_until_the_next_page() {
+    let mut session = Session::sandbox(Cluster::default());
+    session
+        .apply("elect L0; phase1 L0 A0 A1")
+        .enter("C", "Has L0 won?");
+    let mut source = make_lesson(tempdir().unwrap().path(), &session.saved());
+    source.out = source.out.replace("kind: Demo", "kind: Walkthrough");
+    let mut lesson = Session::lesson(&parse(&source));
+    lesson
+        .press("space space")
+        .shows("A0 adopts")
+        .shows("1 of 2");
+    lesson
+        .press("space space space")
+        .shows("active: true")
+        .shows("1 of 2");
+}
