@@ -7,7 +7,7 @@ use paxoscope::app::Key;
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::sim::{Action, Envelope};
 use paxoscope::syntax::{Lesson, PageKind};
-use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run};
+use paxoscope::timeline::{Bundle, RunTree, run_from_scenario, scenario_from_run};
 
 use crate::common::screen::Session;
 use crate::rounds;
@@ -79,11 +79,18 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
             let after = digits(&run);
             let is_deliverable = |it: &Envelope| run.world().check_deliverable(it).is_ok();
             assert!(after.keys().all(is_deliverable), "seed {seed}");
-            for (envelope, digit) in before.iter().filter(|(it, _)| is_deliverable(it)) {
+            let shares_a_digit = |envelope: &Envelope| {
+                let bundle = Bundle::of(envelope);
+                !after.contains_key(envelope)
+                    && bundle.is_some()
+                    && after.keys().any(|it| Bundle::of(it) == bundle)
+            };
+            let needs_digit = |it: &Envelope| is_deliverable(it) && !shares_a_digit(it);
+            for (envelope, digit) in before.iter().filter(|(it, _)| needs_digit(it)) {
                 assert_eq!(after.get(envelope), Some(digit), "seed {seed}");
             }
             let waiting = run.messages_in_flight().map(|message| message.envelope);
-            let waiting = waiting.filter(|it| is_deliverable(it)).count();
+            let waiting = waiting.filter(|it| needs_digit(it)).count();
             assert_eq!(after.len(), waiting.min(9), "seed {seed}");
             shortages += usize::from(waiting > 9);
 
