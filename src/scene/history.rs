@@ -2,11 +2,10 @@
 
 use std::time::Duration;
 
-use super::picture::CommandNames;
 use crate::narration::{
     HideableConcept, ViewOptions, VoteTable, describe_violation, join_with_and,
 };
-use crate::protocol::{AcceptorId, Ballot, Slot};
+use crate::protocol::{Ballot, Slot};
 use crate::sim::{Envelope, Step, Violation, World};
 use crate::timeline::RunTree;
 
@@ -35,25 +34,10 @@ pub enum Secret {
     Answer,
 }
 
-/// The vote grid of one slot.
-pub struct Votes {
-    /// The votes. A row is chosen only if that may be shown.
-    pub table: VoteTable,
-    /// Whether to say that nothing is chosen.
-    pub says_not_chosen: bool,
-    /// Each acceptor, with its promise if the votes that this rules out are crossed out.
-    pub acceptors: Vec<(AcceptorId, Option<Ballot>)>,
-}
-
 impl<'a> RunHistory<'a> {
     /// Returns the cluster in the current state.
     pub fn world(&self) -> &'a World {
         self.run.world()
-    }
-
-    /// Returns the names of the commands.
-    pub fn names(&self) -> CommandNames<'a> {
-        command_names(self.view)
     }
 
     /// Returns the ballot that `envelope` rejects, unless that is withheld.
@@ -72,38 +56,21 @@ impl<'a> RunHistory<'a> {
     }
 
     /// Returns the vote grid of `slot`, or `None` if it is withheld.
-    pub fn votes(&self, slot: Slot) -> Option<Votes> {
-        let (world, mut table) = (self.world(), VoteTable::new(self.run.state(), slot));
-        let shows_chosen = self.view.shows_concept(HideableConcept::Chosen);
-        let shows_promises = self.view.shows_concept(HideableConcept::Promises);
-        for row in &mut table.rows {
-            row.is_chosen &= shows_chosen;
-        }
-        let with_promise = |id| (id, world.promised_ballot(id).filter(|_| shows_promises));
-        self.has_vote_grids.then(|| Votes {
-            says_not_chosen: shows_chosen && table.rows.iter().all(|row| !row.is_chosen),
-            acceptors: world.cluster().acceptors().map(with_promise).collect(),
-            table,
-        })
+    pub fn votes(&self, slot: Slot) -> Option<VoteTable> {
+        let table = || VoteTable::new(&self.view.marking_commands(), self.run.state(), slot);
+        self.has_vote_grids.then(table)
     }
 
     /// Returns a headline such as `slot 1: A is chosen` for the slot that was chosen last.
     pub(super) fn chosen_headline(&self) -> Option<String> {
-        let vote = self
-            .run
-            .quorum_completing_votes()
-            .next()
-            .filter(|_| self.view.shows_concept(HideableConcept::Chosen))?;
-        let chosen = self.run.history().chosen_commands_in_slot(vote.slot);
-        let names: Vec<String> = chosen
-            .map(|(command, _)| self.names().of(command))
-            .collect();
+        let view = self.view.marking_commands();
+        let slot = self.run.quorum_completing_votes().next()?.slot;
+        let chosen = self.run.history().chosen_commands_in_slot(slot);
+        let names: Vec<_> = chosen.map(|(it, _)| view.command_name(it)).collect();
         let verb = if names.len() > 1 { "are" } else { "is" };
-        Some(format!(
-            "slot {}: {} {verb} chosen",
-            vote.slot,
-            join_with_and(&names)
-        ))
+        let headline = format!("slot {slot}: {} {verb} chosen", join_with_and(&names));
+        view.shows_concept(HideableConcept::Chosen)
+            .then_some(headline)
     }
 }
 
@@ -123,10 +90,4 @@ pub(super) fn is_displayed(view: &ViewOptions, world: &World, envelope: &Envelop
 
 pub(super) fn rejected_ballot(Envelope { message, .. }: &Envelope) -> Option<Ballot> {
     message.request_ballot().filter(|_| message.is_rejection())
-}
-
-pub(super) fn command_names(view: &ViewOptions) -> CommandNames<'_> {
-    CommandNames {
-        labels: &view.command_labels,
-    }
 }

@@ -12,14 +12,14 @@ mod rows;
 mod screens;
 mod status_lines;
 
-pub use history::{RunHistory, Secret, Votes, displayed_messages};
+pub use history::{RunHistory, Secret, displayed_messages};
 pub use moment::{Moment, Selection};
 use picture::Picture;
 pub use screens::SourcePage;
 pub use status_lines::{StatusLine, StatusLineTopic};
 
 use crate::lesson::{LessonFrame, TimedPart};
-use crate::narration::SafetyStatus;
+use crate::narration::{SafetyStatus, VoteTable};
 use crate::sim::{Action, Progress};
 
 /// Everything that one frame shows of a run.
@@ -31,7 +31,7 @@ pub struct Scene<'a> {
     /// Where a lesson's text goes, or `None` if the grids may have its room.
     pub text: Option<TextPlacement>,
     /// The vote grid, if there is one.
-    pub votes: Option<Votes>,
+    pub votes: Option<VoteTable>,
     /// The verdict on safety.
     pub safety: SafetyStatus,
     /// The verdict on progress, unless it is withheld.

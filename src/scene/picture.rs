@@ -3,15 +3,15 @@
 use std::time::Duration;
 
 use crate::narration::{Tally, VisibleField};
-use crate::protocol::{Ballot, Cluster, CommandId, Op, PValue, ProcessId, Quorum, Slot};
-use crate::sim::{Detail, Envelope, FailureDetector, Notation, ProcessField};
+use crate::protocol::{Ballot, Cluster, CommandId, Op, ProcessId, Quorum, Slot};
+use crate::sim::{Envelope, FailureDetector, Notation, ProcessField};
 
 /// The cluster as it is drawn.
 pub struct Picture<'a> {
     /// The number of processes in each role, including those that are hidden.
     pub cluster: Cluster,
-    /// The names of the commands.
-    pub names: CommandNames<'a>,
+    /// The slides' notation, with the marked names of this run's commands.
+    pub notation: Notation<'a>,
     /// The replicas, leaders and acceptors that have a box.
     pub nodes: Vec<NodeView>,
     /// The clients that are drawn if there is room.
@@ -56,29 +56,6 @@ pub enum RowPriority {
     Compact,
 }
 
-/// The names of a run's commands.
-#[derive(Clone, Copy)]
-pub struct CommandNames<'a> {
-    /// The names of the first commands. The others keep their letters.
-    pub labels: &'a [String],
-}
-
-impl<'a> CommandNames<'a> {
-    /// Returns a formatter that uses these names, and [marks](Notation::COMMAND_MARK) them.
-    pub const fn notation(self, detail: Detail) -> Notation<'a> {
-        Notation {
-            detail,
-            command_labels: self.labels,
-            marks_commands: true,
-        }
-    }
-
-    /// Returns the marked name of `command`.
-    pub fn of(self, command: CommandId) -> String {
-        self.notation(Detail::Full).command(command)
-    }
-}
-
 /// The name of a process, which a prompt may offer as a target.
 #[derive(Clone, Copy)]
 pub struct NameView {
@@ -104,8 +81,8 @@ pub struct NodeView {
     pub fields: Vec<VisibleField>,
     /// If it handled the last step, the fields that changed. The first that is drawn is in reverse video.
     pub changes: Option<Vec<ProcessField>>,
-    /// Its vote for the pvalue that has just become chosen.
-    pub choosing_vote: Option<PValue>,
+    /// Its vote for the pvalue that has just become chosen, as `accepted` lists it, and its command.
+    pub choosing_vote: Option<(String, CommandId)>,
     /// What it is waiting for or has heard, in ever shorter wordings. Empty if there is nothing to say.
     pub status: Vec<String>,
     /// The replies that a leader is counting.

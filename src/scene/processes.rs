@@ -1,6 +1,5 @@
 //! The boxes of a picture, and the sides of a partition that they are on.
 
-use super::history::command_names;
 use super::moment::{Moment, Selection};
 use super::picture::{ClientView, NameView, NodeBadge, NodeView, Picture, RowPriority, SideView};
 use crate::narration::HideableConcept::{Chosen, Clients, Details};
@@ -8,7 +7,9 @@ use crate::narration::{
     ProcessGroup, Tally, ViewOptions, VisibleField, process_status_wordings, visible_fields,
 };
 use crate::protocol::{Ballot, ClientId, Phase, ProcessId};
-use crate::sim::{AcceptorStatus, ActionClass, Machine, ProcessField, Step, World};
+use crate::sim::{
+    AcceptorStatus, ActionClass, Detail, Machine, Notation, ProcessField, Step, World,
+};
 
 /// No box on screen has room for more entries of a list, and on paper they would fill a page.
 const MAX_LIST_ENTRIES: usize = 32;
@@ -26,7 +27,10 @@ impl<'a> Picture<'a> {
             .filter(|_| view.shows_concept(Clients));
         Self {
             cluster: world.cluster(),
-            names: command_names(view),
+            notation: Notation {
+                marks_commands: true,
+                ..view.notation(Detail::Full)
+            },
             nodes: nodes.map(|it| node_view(moment, step, it)).collect(),
             clients: clients.filter_map(|id| client_view(moment, id)).collect(),
             sides: side_views(view, world),
@@ -60,11 +64,8 @@ impl<'a> Picture<'a> {
 }
 
 fn node_view(moment: &Moment<'_>, step: Option<&Step>, process: ProcessId) -> NodeView {
-    let (run, view, world) = (
-        moment.run,
-        &moment.view.marking_commands(),
-        moment.run.world(),
-    );
+    let (run, world) = (moment.run, moment.run.world());
+    let view = &moment.view.marking_commands();
     let (before, is_up) = (step.map(|it| &it.before.world), world.is_up(process));
     let fields = visible_fields(view, before, world, process, MAX_LIST_ENTRIES);
     // A selection takes the reverse video instead.
@@ -97,7 +98,8 @@ fn node_view(moment: &Moment<'_>, step: Option<&Step>, process: ProcessId) -> No
             let chosen = chosen.filter(|_| view.shows_concept(Chosen));
             node.adopted_ballot = adopted;
             node.title_ballot = adopted.filter(|it| !is_abandoned(view, world, *it));
-            node.choosing_vote = chosen.filter(|it| run.history().voters(it).contains(id));
+            let vote = chosen.filter(|it| run.history().voters(it).contains(id));
+            node.choosing_vote = vote.map(|it| (view.pvalue_notation(it), it.command));
         }
         ProcessId::Client(_) | ProcessId::Replica(_) => {}
     }

@@ -192,7 +192,7 @@ impl<'a> Scene<'a> {
             && !hidden.contains(&MessageKind::P2a)
         {
             let mut grids = slots.filter_map(|slot| self.history.votes(slot));
-            self.votes = grids.find(|votes| !votes.table.rows.is_empty());
+            self.votes = grids.find(|votes| !votes.rows.is_empty());
         }
     }
 

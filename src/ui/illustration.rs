@@ -6,7 +6,7 @@ use ratatui::layout::{Layout, Margin, Rect};
 use ratatui::text::Line;
 use ratatui::widgets::Widget;
 
-use super::grids::{LogGridLines, VoteGrid};
+use super::grids::LogGridLines;
 use super::panel::{LiveMetrics, draw_page_panels};
 use super::text::first_fitting_text;
 use super::theme::BOLD;
@@ -60,7 +60,7 @@ fn draw_with_grids(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut
     let Some(upper) = upper else {
         return;
     };
-    if let (None, Some(votes)) = (lower, VoteGrid::of(scene)) {
+    if let (None, Some(votes)) = (lower, &scene.votes) {
         return votes.render(upper, buf);
     }
     // On a smaller side of a partition, the logs would seem to be what that side knows.
@@ -73,7 +73,7 @@ fn draw_with_grids(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut
 fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buffer) {
     if let Some(metrics) = LiveMetrics::new(&scene.history) {
         metrics.draw_compact(area, buf);
-    } else if let Some(grid) = VoteGrid::of(scene) {
+    } else if let Some(grid) = &scene.votes {
         let [_, area] = Layout::vertical([Length(gap), Fill(1)]).areas(area);
         grid.render(area, buf);
     }

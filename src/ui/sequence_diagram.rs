@@ -153,7 +153,6 @@ pub(super) fn steps_caption(
     let mut line = match ending_message(step) {
         Some(envelope) => message_line(history, envelope, width),
         None => highlight_notation(
-            history.names(),
             &truncate(&summarize_step(&view.marking_commands(), step), width),
             PLAIN,
         ),
@@ -184,11 +183,11 @@ pub(super) fn message_line(
     envelope: &Envelope,
     width: u16,
 ) -> Line<'static> {
-    let texts =
-        Detail::ON_SCREEN.map(|detail| history.names().notation(detail).message(&envelope.message));
+    let view = history.view.marking_commands();
+    let texts = Detail::ON_SCREEN.map(|detail| view.notation(detail).message(&envelope.message));
     let rejects = history.rejected_ballot(envelope);
     let Some(note) = rejects.map(|ballot| format!(" rejects {ballot}")) else {
-        return highlight_notation(history.names(), &first_fitting_text(texts, width), PLAIN);
+        return highlight_notation(&first_fitting_text(texts, width), PLAIN);
     };
     let wordings =
         [note.as_str(), ""].map(|note| texts.each_ref().map(|text| format!("✗ {text}{note}")));

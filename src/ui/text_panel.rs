@@ -6,7 +6,6 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::ClickAreas;
-use super::grids::VoteGrid;
 use super::text::{
     BULLET, display_width, draw_lines, emphasized_line, markdown_lines, wrap_line, wrapped_height,
 };
@@ -43,7 +42,7 @@ impl TextPanelFit {
     /// Computes the height of the panel on a screen of `size`.
     pub(super) fn new(scene: &Scene<'_>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
-        let grid = VoteGrid::of(scene).map(|grid| grid.min_size());
+        let grid = scene.votes.as_ref().map(|grid| grid.min_size());
         let with_grid = grid.map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
@@ -69,7 +68,7 @@ pub(super) fn draw(
     if area.is_empty() {
         return false;
     }
-    if let Some(grid) = VoteGrid::of(scene) {
+    if let Some(grid) = &scene.votes {
         let size = grid.min_size();
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
         let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);

@@ -276,7 +276,7 @@ fn screen_matches_the_state_in_random_runs() {
             if frame.node_area(AcceptorId(0).into()).height > 1 {
                 assert_lists_shown(&frame, run.world());
             }
-            if let Some(table) = session.scene().votes.map(|it| it.table) {
+            if let Some(table) = session.scene().votes {
                 votes.assert_matches(&table);
             }
         }
@@ -432,5 +432,5 @@ fn vote_grid_follows_the_slot_at_stake_and_has_no_empty_row() {
     sandbox().press("> > > > D").shows("Slot 4: accepted by");
     session.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
     let scene = session.scene();
-    assert_eq!(scene.votes.map(|it| it.table).unwrap().rows.len(), 1);
+    assert_eq!(scene.votes.unwrap().rows.len(), 1);
 }

@@ -255,7 +255,7 @@ fn vote_table_lists_the_highest_ballot_first() {
     run.play(&format!(
         "{L1_IS_NEARLY_ELECTED}; deliver A1>L1; deliver L1>A1 p2a"
     ));
-    let table = VoteTable::new(&run.state, Slot(1));
+    let table = VoteTable::new(&notation(), &run.state, Slot(1));
     let rows: Vec<_> = table
         .rows
         .into_iter()

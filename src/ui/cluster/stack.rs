@@ -44,7 +44,7 @@ impl<'a> Cell<'a> {
             message,
             beside: spot.process,
             direction: spot.direction_of(message.envelope),
-            names: layout.picture.names,
+            picture: layout.picture,
             wire: None,
         };
         let area = spot.label_area();
