@@ -1,7 +1,7 @@
 //! The rules of each kind of screen, checked on its scene and not on what is drawn.
 
 use paxoscope::scene::picture::{Emphasis, MessageView};
-use paxoscope::scene::{Scene, Secret, StatusLineTopic};
+use paxoscope::scene::{Moment, Scene, Secret, StatusLineTopic};
 
 use super::fixtures::{TASK_PAGE, for_each_lesson_frame, sample_page, sandbox_after};
 use crate::common::screen::Session;
@@ -59,7 +59,7 @@ fn question_never_gives_its_answer_away_and_neither_does_an_exercise_on_paper() 
         }
         let mut scenes = vec![
             Scene::figure(&screen),
-            session.app.session().unwrap().handout_scene(),
+            Scene::page(&Moment::new(&frame.run, &frame.view), frame),
         ];
         scenes.extend(frame.is_awaiting_answer().then_some(screen));
         for scene in scenes {
