@@ -30,6 +30,8 @@ pub struct Scene<'a> {
     pub illustration: Illustration<'a>,
     /// Where a lesson's text goes, or `None` if the grids may have its room.
     pub text: Option<TextPlacement>,
+    /// Whether it stretches to any size, and gives its spare room to the panel, unlike a slide.
+    pub fills_screen: bool,
     /// The vote grid, if there is one.
     pub votes: Option<VoteTable>,
     /// The verdict on safety.

@@ -48,6 +48,7 @@ impl<'a> Scene<'a> {
             notes: !is_simplified,
         };
         let mut scene = Self::interactive(moment, step, is_simplified, commentary);
+        scene.fills_screen = kept.is_none() && !is_simplified;
         scene.progress = judges_progress.then(|| Progress::of(run.state(), run.clock()));
         if let Some(page) = kept {
             scene.picture.spacing = RowPriority::Compact;
@@ -173,6 +174,7 @@ impl<'a> Scene<'a> {
             picture,
             illustration: Illustration::Cluster,
             text: None,
+            fills_screen: false,
             votes: None,
             safety: SafetyStatus::from_state(moment.run.state()),
             progress: None,
