@@ -6,13 +6,11 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::ClickAreas;
-use super::text::{
-    BULLET, display_width, draw_lines, emphasized_line, markdown_lines, wrap_line, wrapped_height,
-};
+use super::text::{display_width, draw_lines, markdown_rows, wrap_line, wrapped_height};
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED};
 use crate::app::{ChoiceRow, ClickTarget, Key, TextPanel, Verdict};
 use crate::scene::Scene;
-use crate::syntax::{parse_markdown, strip_markdown};
+use crate::syntax::strip_markdown;
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
 const MIN_HEIGHT: u16 = 5;
@@ -132,7 +130,7 @@ pub(super) fn draw_text_only_page(
     let [_, body] =
         Layout::vertical([Constraint::Length(TITLE_ROWS), Constraint::Fill(1)]).areas(area);
     // A list is centered as a block, so that its items stay aligned.
-    let lines = markdown_lines(&text.markdown);
+    let lines = markdown_rows(&text.markdown, u16::MAX, 0);
     let widest = lines.iter().map(Line::width).max().unwrap_or(0) as u16;
     draw_prose(
         &text.markdown,
@@ -171,23 +169,9 @@ pub(super) fn draw_text_and_choices(
 
 /// Draws `markdown` with `gap` rows between its paragraphs, ending with `…` if it doesn't fit.
 fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) -> bool {
-    let mut free = area;
-    for (marker, paragraph) in paragraphs(markdown) {
-        let indent = display_width(marker).min(free.width);
-        let body = Rect {
-            x: free.x + indent,
-            width: free.width - indent,
-            ..free
-        };
-        let height = wrapped_height(&paragraph, body.width)
-            .saturating_add(gap)
-            .min(free.height);
-        Line::from(marker).render(free, buf);
-        draw_lines(wrap_line(&paragraph, body.width), body, buf);
-        free.y += height;
-        free.height -= height;
-    }
-    let is_cut_off = prose_height(markdown, area.width, gap) > area.height;
+    let rows = markdown_rows(markdown, area.width, gap);
+    let is_cut_off = rows.len() > area.height.into();
+    draw_lines(rows, area, buf);
     if is_cut_off && let Some(last_row) = area.rows().next_back() {
         Line::from(" …").right_aligned().render(last_row, buf);
     }
@@ -195,18 +179,7 @@ fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) -> bool {
 }
 
 fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
-    let heights = paragraphs(markdown).map(|(marker, paragraph)| {
-        wrapped_height(&paragraph, width.saturating_sub(display_width(marker))).saturating_add(gap)
-    });
-    heights.fold(0, u16::saturating_add).saturating_sub(gap)
-}
-
-/// Returns the paragraphs of `markdown`, each with its bullet or an empty string.
-fn paragraphs(markdown: &str) -> impl Iterator<Item = (&'static str, Line<'static>)> {
-    parse_markdown(markdown).into_iter().map(|paragraph| {
-        let marker = if paragraph.is_list_item { BULLET } else { "" };
-        (marker, emphasized_line(&paragraph.spans))
-    })
+    u16::try_from(markdown_rows(markdown, width, gap).len()).unwrap_or(u16::MAX)
 }
 
 fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
