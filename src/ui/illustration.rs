@@ -6,7 +6,7 @@ use ratatui::layout::{Layout, Margin, Rect};
 use ratatui::text::Line;
 use ratatui::widgets::Widget;
 
-use super::grids::LogGridLines;
+use super::grids::log_grid;
 use super::panel::{LiveMetrics, draw_page_panels};
 use super::text::first_fitting_text;
 use super::theme::BOLD;
@@ -65,7 +65,7 @@ fn draw_with_grids(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut
     }
     // On a smaller side of a partition, the logs would seem to be what that side knows.
     if grids.largest_side.intersects(upper) {
-        LogGridLines::new(&scene.history, upper.width).render(upper, buf);
+        log_grid(&scene.history, upper.as_size()).render(upper, buf);
     }
 }
 
