@@ -271,7 +271,7 @@ impl<'a> Canvas<'a> {
                 for envelope in step.messages_put_in_flight() {
                     sent_in.entry(envelope).or_insert(last_row);
                 }
-                last_acted_in.extend(actors(step).into_iter().map(|actor| (actor, last_row)));
+                last_acted_in.extend(step.action.actors().into_iter().map(|it| (it, last_row)));
             }
         }
     }
@@ -406,24 +406,6 @@ impl<'a> Canvas<'a> {
     }
 }
 
-/// Returns the processes whose state `step` may change.
-fn actors(step: &Step) -> Vec<ProcessId> {
-    match step.action.class() {
-        ActionClass::Delivery(envelope) => vec![envelope.to],
-        ActionClass::Initiative(_)
-        | ActionClass::Retransmission(_)
-        | ActionClass::Ping(_)
-        | ActionClass::Crash(_)
-        | ActionClass::Restart(_) => step.action.involved_processes().collect(),
-        ActionClass::Loss(_)
-        | ActionClass::Duplication(_)
-        | ActionClass::LinkCut
-        | ActionClass::Slowdown(_)
-        | ActionClass::NetworkRepair
-        | ActionClass::Bookkeeping => Vec::new(),
-    }
-}
-
 /// Returns `true` if `step` delivers a message, and the receiver is not shown to reject it.
 fn is_plain_receipt(history: &RunHistory<'_>, step: &Step) -> bool {
     let mut replies = step.sent_messages();
@@ -454,7 +436,7 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
     };
     let processes = match ending_message(step) {
         Some(envelope) => vec![envelope.to],
-        None => actors(step),
+        None => step.action.actors(),
     };
     for column in processes.into_iter().filter_map(|id| lifelines.column(id)) {
         row[column] = mark;
