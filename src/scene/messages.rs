@@ -6,9 +6,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::history::{is_displayed, rejected_ballot};
 use super::moment::Moment;
-use super::picture::{
-    Emphasis, LaneRow, MessageState, MessageView, Picture, Rank, Tag, WireRole, WireView,
-};
+use super::picture::{Emphasis, MessageState, MessageView, Picture, Rank, Tag, WireRole, WireView};
 use super::rows::rows_of_digits;
 use crate::narration::Milestone;
 use crate::protocol::ProcessId;
@@ -27,8 +25,7 @@ impl<'a> MessageView<'a> {
             is_orphan: !moment.run.world().is_up(envelope.from),
             rejects: None,
             digit: None,
-            gutter: None,
-            row: LaneRow::InOrder,
+            kept_row: None,
             rank: Rank::Ordinary,
             emphasis: Emphasis::Plain,
             tag: None,
@@ -45,6 +42,9 @@ impl<'a> MessageView<'a> {
 impl<'a> Picture<'a> {
     pub(super) fn add_messages_in_flight(&mut self, moment: &Moment<'a>) {
         let (run, world) = (moment.run, moment.run.world());
+        let counts = world.network().messages_with_copy_counts();
+        let duplicates: FxHashMap<_, _> = counts.filter(|(_, copies)| *copies > 1).collect();
+        let current_step = (!moment.is_clock_running()).then(|| run.step_number());
         let in_flight = run.messages_in_flight();
         for sent in in_flight.filter(|it| is_displayed(moment.view, world, it.envelope)) {
             let envelope = sent.envelope;
@@ -57,8 +57,8 @@ impl<'a> Picture<'a> {
             };
             self.messages.push(MessageView {
                 rank,
-                copies: world.network().copy_count(envelope),
-                is_new: sent.sent_at_step == run.step_number() && !moment.is_clock_running(),
+                copies: duplicates.get(envelope).copied().unwrap_or(1),
+                is_new: Some(sent.sent_at_step) == current_step,
                 ..MessageView::new(moment, envelope, state)
             });
         }
@@ -128,10 +128,12 @@ impl Picture<'_> {
 
     /// Gives the messages their digits, and writes those in front of them if `are_shown`.
     pub(super) fn add_digits(&mut self, moment: &Moment<'_>, are_shown: bool) {
-        for message in self.messages.iter_mut().filter(|it| it.is_in_flight()) {
-            message.digit = moment.run.digits().of(message.envelope);
-            if let Some(digit) = message.digit {
-                message.gutter = are_shown.then_some(char::from(b'0' + digit));
+        self.shows_digits = are_shown;
+        let digits = moment.run.digits();
+        let messages = self.messages.iter_mut();
+        for message in messages.filter(|it| it.state == MessageState::Deliverable) {
+            message.digit = digits.of(message.envelope);
+            if message.digit.is_some() {
                 message.promote(Rank::Numbered);
             }
         }
@@ -141,11 +143,8 @@ impl Picture<'_> {
         let Some((clock, now)) = moment.run.clock().zip(moment.now) else {
             return;
         };
-        for message in self
-            .messages
-            .iter_mut()
-            .filter(|it| it.has_label() && !it.is_held())
-        {
+        let messages = self.messages.iter_mut();
+        for message in messages.filter(|it| it.has_label() && !it.is_held()) {
             let arrival = clock.arrival_time(message.envelope);
             message.time_to_arrival = arrival.map(|time| time.saturating_sub(now));
         }
@@ -182,16 +181,14 @@ impl Picture<'_> {
 
     /// Makes the labels stay put from step to step. A held message is quiet until it is selected.
     pub(super) fn keep_rows(&mut self, moment: &Moment<'_>) {
+        self.has_steady_labels = true;
         let rows = rows_of_digits(moment.run);
-        let messages = self.messages.iter_mut();
-        for message in messages.filter(|it| it.state != MessageState::JustDelivered) {
-            message.gutter.get_or_insert(' ');
-            message.row = LaneRow::Any;
+        for message in &mut self.messages {
             if message.is_held() && !message.is_next {
                 message.emphasis = Emphasis::Quiet;
             }
             if let Some(row) = message.digit.and_then(|it| rows[usize::from(it) - 1]) {
-                message.row = LaneRow::Kept(row);
+                message.kept_row = Some(row);
                 message.promote(Rank::Settled);
             }
         }
@@ -217,17 +214,15 @@ impl Picture<'_> {
         }
     }
 
-    /// Fills the labels at `indices`, and gives a single one its wire. That would make a crashed sender
-    /// look alive, so its messages get neither.
+    /// Fills the labels at `indices`, and gives a single one its wire. A fill would make a crashed
+    /// sender look alive.
     pub(super) fn fill(&mut self, mut indices: Vec<usize>) {
         indices.retain(|&index| !self.messages[index].is_orphan);
         for &index in &indices {
             self.messages[index].emphasis = Emphasis::Filled;
             self.messages[index].promote(Rank::Filled);
         }
-        if indices.len() == 1 {
-            self.add_wire(WireRole::Focus, indices);
-        }
+        self.point_out(indices.into_iter().exactly_one().ok());
     }
 
     /// Gives a wire to the only message that can be delivered, so that it doesn't seem to float.
@@ -237,8 +232,19 @@ impl Picture<'_> {
         self.add_wire(WireRole::Background, deliverable.exactly_one().ok());
     }
 
+    /// Points out the message at `index` with a wire or, if it has been delivered, with a trail.
+    pub(super) fn point_out(&mut self, index: Option<usize>) {
+        if index.is_some_and(|it| self.messages[it].is_in_flight()) {
+            self.add_wire(WireRole::Focus, index);
+        } else {
+            self.add_wire(WireRole::Trail, index);
+        }
+    }
+
+    /// Adds a wire, except for a solid one from a crashed sender, which would make it look alive.
     pub(super) fn add_wire(&mut self, role: WireRole, messages: impl IntoIterator<Item = usize>) {
-        let messages = Vec::from_iter(messages);
+        let mut messages = Vec::from_iter(messages);
+        messages.retain(|&index| role == WireRole::Trail || !self.messages[index].is_orphan);
         if !messages.is_empty() {
             self.wires.push(WireView { messages, role });
         }

@@ -20,8 +20,12 @@ pub struct Picture<'a> {
     pub sides: Vec<SideView>,
     /// The links that are cut, in words.
     pub cut_links: Option<String>,
-    /// The messages in flight, oldest first, and then those that the last step lost or delivered.
+    /// The messages in flight, oldest first, then those that were just lost, and last the delivered one.
     pub messages: Vec<MessageView<'a>>,
+    /// Whether the labels begin with their digits.
+    pub shows_digits: bool,
+    /// Whether the labels stay put, and leave a column for a digit. Otherwise they are stacked by age.
+    pub has_steady_labels: bool,
     /// The index of the message that the picture is about.
     pub subject: Option<usize>,
     /// The wires, the most important first. Each is drawn if nothing is in its way.
@@ -155,10 +159,8 @@ pub struct MessageView<'a> {
     pub rejects: Option<Ballot>,
     /// The digit that picks it.
     pub digit: Option<u8>,
-    /// What its label begins with: the digit, or a blank that aligns it with the numbered ones.
-    pub gutter: Option<char>,
-    /// Its row among the labels beside the same box.
-    pub row: LaneRow,
+    /// The row that it keeps from step to step, counted from the inside of its lane.
+    pub kept_row: Option<usize>,
     /// Its claim to a label where there is no room for all.
     pub rank: Rank,
     /// How much it stands out.
@@ -241,25 +243,16 @@ pub struct WireView {
 /// What a wire is for. A lane has only one wire, apart from those in the background.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WireRole {
-    /// It points out one message.
+    /// It points out one message in flight.
     Focus,
+    /// It shows the way that a delivered message has come.
+    Trail,
     /// It fans out to the receivers of a broadcast, beside their labels.
     Fan,
     /// It fans out through the labels, to the middle of each receiver.
     CenteredFan,
     /// It only shows where a message is going.
     Background,
-}
-
-/// The row of a label. Rows are counted from the inside of a lane, because wires need its edges.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum LaneRow {
-    /// It keeps this row from step to step.
-    Kept(usize),
-    /// It takes the first row that is left.
-    Any,
-    /// No row is kept, so the labels are stacked by age.
-    InOrder,
 }
 
 /// A message's claim to a label, the strongest first. Among equals, the oldest message wins.

@@ -7,9 +7,7 @@ use crate::narration::{
     ProcessGroup, Tally, ViewOptions, VisibleField, process_status_wordings, visible_fields,
 };
 use crate::protocol::{Ballot, ClientId, Phase, ProcessId};
-use crate::sim::{
-    AcceptorStatus, ActionClass, Detail, Machine, Notation, ProcessField, Step, World,
-};
+use crate::sim::{AcceptorStatus, Action, Detail, Machine, Notation, ProcessField, Step, World};
 
 /// No box on screen has room for more entries of a list, and on paper they would fill a page.
 const MAX_LIST_ENTRIES: usize = 32;
@@ -36,6 +34,8 @@ impl<'a> Picture<'a> {
             sides: side_views(view, world),
             cut_links: world.partition().map(ToString::to_string),
             messages: Vec::new(),
+            shows_digits: false,
+            has_steady_labels: false,
             subject: None,
             wires: Vec::new(),
             arrival: None,
@@ -234,18 +234,8 @@ fn stored_and_lost(world: &World, process: ProcessId) -> (Vec<ProcessField>, Vec
         .partition(|field| field.is_on_disk(world, process))
 }
 
+/// A crash has its badge, and a ping changes nothing worth a look.
 fn acts_in(step: &Step, process: ProcessId) -> bool {
-    match step.action.class() {
-        ActionClass::Delivery(envelope) => envelope.to == process,
-        ActionClass::Initiative(actor) | ActionClass::Retransmission(actor) => actor == process,
-        ActionClass::Restart(machine) => machine.hosts(process),
-        ActionClass::Ping(_)
-        | ActionClass::Loss(_)
-        | ActionClass::Duplication(_)
-        | ActionClass::Crash(_)
-        | ActionClass::LinkCut
-        | ActionClass::Slowdown(_)
-        | ActionClass::NetworkRepair
-        | ActionClass::Bookkeeping => false,
-    }
+    let is_quiet = matches!(step.action, Action::Crash(_) | Action::Ping(_));
+    !is_quiet && step.action.actors().contains(&process)
 }

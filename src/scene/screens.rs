@@ -254,7 +254,7 @@ fn interactive_picture<'a>(
         picture.favor_milestone(emphasized);
     }
 
-    picture.add_wire(WireRole::Focus, picture.subject);
+    picture.point_out(picture.subject);
     picture.add_wire(WireRole::Fan, picture.broadcast(moment));
     let rejection = picture.subject.filter(|&index| {
         let subject = &picture.messages[index];
@@ -321,7 +321,7 @@ fn emphasize_for_reader(
 ) {
     picture.favor_news();
     picture.favor_milestone(step);
-    picture.add_wire(WireRole::Focus, picture.subject);
+    picture.point_out(picture.subject);
     let broadcast = picture.broadcast(moment);
     if moment.is_picking_message() {
         // The digits and the selection take the place of the fill.

@@ -3,7 +3,9 @@
 use paxoscope::app::Session as AppSession;
 use paxoscope::protocol::{AcceptorId, Slot};
 use paxoscope::scene::Scene;
-use paxoscope::ui::{DisplayOptions, buffer_to_string, narrow_layout, render_cluster};
+use paxoscope::ui::{
+    DisplayOptions, buffer_to_string, narrow_layout, render_cluster, render_cluster_to_fit,
+};
 
 use super::fixtures::{Frame, play_at_random, sandbox_after};
 use crate::common::screen::{Session, lesson};
@@ -188,4 +190,19 @@ fn dots_between_two_walls_point_at_neither() {
     sandbox_after("elect L1; partition L0 A0 R0 | L1 A1 | A2 R1")
         .shows("●● held")
         .does_not_show("◃");
+}
+
+#[test]
+fn figure_has_no_rows_for_the_messages_behind_a_shared_label() {
+    let session = takeover();
+    let figure = Scene::figure(&session.scene());
+    let text = buffer_to_string(&render_cluster_to_fit(
+        &figure,
+        DisplayOptions::default(),
+        200,
+    ));
+    assert!(
+        text.contains("slots 1–4") && !text.contains("\n\n\n\n"),
+        "{text}"
+    );
 }

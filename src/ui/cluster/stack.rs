@@ -6,12 +6,13 @@
 use itertools::Itertools;
 use ratatui::layout::Constraint::Fill;
 use ratatui::layout::{Layout, Margin, Rect};
+use rustc_hash::FxHashMap;
 
 use super::dots::{DotRow, Dots, Form};
 use super::labels::{Direction, Label};
 use super::layout::ClusterLayout;
 use super::spots::Spot;
-use crate::scene::picture::{Emphasis, LaneRow, MessageState, MessageView, Rank};
+use crate::scene::picture::{Emphasis, MessageState, Rank};
 
 /// In a narrower column, dots can't share a row with a label.
 const MIN_SHARED_WIDTH: u16 = 19;
@@ -36,19 +37,25 @@ pub(super) struct Stack<'a> {
 }
 
 impl<'a> Cell<'a> {
-    /// Returns the label of `message`, with all of its column. Returns `None` if neither of its ends
-    /// has a box.
-    pub(super) fn new(layout: &ClusterLayout<'a>, message: &'a MessageView<'a>) -> Option<Self> {
-        let spot = Spot::of(layout, message)?;
-        let label = Label {
-            message,
-            beside: spot.process,
-            direction: spot.direction_of(message.envelope),
-            picture: layout.picture,
-            wire: None,
-        };
-        let area = spot.label_area();
-        Some(Self { label, spot, area })
+    /// Returns the label of each message that has one, with all of its column. A message is left out if
+    /// neither of its ends has a box.
+    pub(super) fn all(layout: &ClusterLayout<'a>) -> impl Iterator<Item = Self> {
+        // Hundreds of messages may wait on one link.
+        let mut spots = FxHashMap::default();
+        let messages = layout.picture.messages.iter().filter(|it| it.has_label());
+        messages.filter_map(move |message| {
+            let link = spots.entry((message.envelope.from, message.envelope.to, message.state));
+            let spot = (*link.or_insert_with(|| Spot::of(layout, message)))?;
+            let label = Label {
+                message,
+                beside: spot.process,
+                direction: spot.direction_of(message.envelope),
+                picture: layout.picture,
+                wire: None,
+            };
+            let area = spot.label_area();
+            Some(Self { label, spot, area })
+        })
     }
 
     /// Returns the screen rows of the column in the order in which they fill. Wires need the first
@@ -65,10 +72,8 @@ impl<'a> Cell<'a> {
 
     /// Returns the screen row that the message keeps from step to step, if the lane has that row.
     fn own_row(&self) -> Option<u16> {
-        match self.label.message.row {
-            LaneRow::Kept(index) => self.rows_from_inside().get(index).copied(),
-            LaneRow::Any | LaneRow::InOrder => None,
-        }
+        let index = self.label.message.kept_row?;
+        self.rows_from_inside().get(index).copied()
     }
 
     /// Puts `dots` at the end of the cell, in the room that the label can spare.
@@ -202,7 +207,7 @@ fn assign_rows<'a>(
         if has_held_dots && cell.label.message.state == MessageState::JustLost {
             // The dots are next to the box, and must not seem to be what is lost.
             from_box.rev().collect()
-        } else if has_rows_for_wires || cell.label.message.row != LaneRow::InOrder {
+        } else if has_rows_for_wires || cell.label.picture.has_steady_labels {
             cell.rows_from_inside()
         } else {
             from_box.collect()
