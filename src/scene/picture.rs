@@ -7,6 +7,7 @@ use crate::protocol::{Ballot, Cluster, CommandId, Op, ProcessId, Quorum, Slot};
 use crate::sim::{Envelope, FailureDetector, Notation, ProcessField};
 
 /// The cluster as it is drawn.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub struct Picture<'a> {
     /// The number of processes in each role, including those that are hidden.
     pub cluster: Cluster,
