@@ -15,31 +15,11 @@ use super::{ClickAreas, cluster};
 use crate::lesson::TimedPart;
 use crate::scene::{Illustration, Scene};
 
-/// The preferred way to draw the cluster.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum ClusterDisplayMode {
-    Boxes,
-    /// Boxes, with the grids next to the replicas and leaders if those can spare the space.
-    BoxesWithGrids,
-    /// Tables, which leave room for a panel.
-    Tables,
-}
-
-pub(super) fn draw(
-    scene: &Scene<'_>,
-    mode: ClusterDisplayMode,
-    area: Rect,
-    buf: &mut Buffer,
-    clicks: &mut ClickAreas,
-) {
+pub(super) fn draw(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     match scene.illustration {
         Illustration::Plot(part) => draw_timed_part(scene, part, area, buf, clicks),
         Illustration::Panels(frame) => draw_page_panels(&scene.history, frame, area, buf),
-        Illustration::Cluster => match mode {
-            ClusterDisplayMode::Tables => cluster::draw_tables(&scene.picture, area, buf, clicks),
-            ClusterDisplayMode::Boxes => _ = cluster::draw(&scene.picture, None, area, buf, clicks),
-            ClusterDisplayMode::BoxesWithGrids => draw_with_grids(scene, area, buf, clicks),
-        },
+        Illustration::Cluster => _ = cluster::draw(&scene.picture, None, area, buf, clicks),
     }
 }
 
@@ -47,8 +27,13 @@ pub(super) fn draw(
 const MIN_WIDTH: u16 = 25;
 const WIDTH_PER_EXTRA_ACCEPTOR: u16 = 3;
 
-/// Draws the grids that have room. If only one has, the votes matter more than the log.
-fn draw_with_grids(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+/// Draws the cluster, and the grids that have room. If only one has, the votes matter most.
+pub(super) fn draw_with_grids(
+    scene: &Scene<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
     let acceptors = scene.picture.cluster.acceptors().count() as u16;
     let width = MIN_WIDTH + WIDTH_PER_EXTRA_ACCEPTOR * acceptors.saturating_sub(3);
     let grids = cluster::draw(&scene.picture, Some(width), area, buf, clicks);
