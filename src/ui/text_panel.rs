@@ -9,7 +9,7 @@ use super::ClickAreas;
 use super::text::{display_width, draw_lines, markdown_rows, wrap_line, wrapped_height};
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED};
 use crate::app::{ChoiceRow, ClickTarget, Key, TextPanel, Verdict};
-use crate::scene::Scene;
+use crate::narration::VoteTable;
 use crate::syntax::strip_markdown;
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
@@ -38,9 +38,9 @@ pub(super) struct TextPanelFit {
 
 impl TextPanelFit {
     /// Computes the height of the panel on a screen of `size`.
-    pub(super) fn new(scene: &Scene<'_>, text: &TextPanel, size: Size) -> Self {
+    pub(super) fn new(votes: Option<&VoteTable>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
-        let grid = scene.votes.as_ref().map(|grid| grid.min_size());
+        let grid = votes.map(|grid| grid.min_size());
         let with_grid = grid.map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
@@ -57,7 +57,7 @@ impl TextPanelFit {
 ///
 /// Like the other functions that draw text, it returns `true` if all of the text fits.
 pub(super) fn draw(
-    scene: &Scene<'_>,
+    votes: Option<&VoteTable>,
     text: &TextPanel,
     mut area: Rect,
     buf: &mut Buffer,
@@ -66,7 +66,7 @@ pub(super) fn draw(
     if area.is_empty() {
         return false;
     }
-    if let Some(grid) = &scene.votes {
+    if let Some(grid) = votes {
         let size = grid.min_size();
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
         let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);
