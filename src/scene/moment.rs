@@ -8,12 +8,17 @@ use crate::narration::ViewOptions;
 use crate::sim::{Action, Clock, Envelope, Machine};
 use crate::timeline::RunTree;
 
+/// No box on screen has room for more entries of a list, and on paper they would fill a page.
+const MAX_LIST_ENTRIES: usize = 32;
+
 /// A state of a run, and what the user is doing with it.
 pub struct Moment<'a> {
     /// The run, at that state.
     pub run: &'a RunTree,
     /// The fields and concepts that are visible.
     pub view: &'a ViewOptions,
+    /// How many entries of each list the boxes get. Formatting them is most of the cost of a scene.
+    pub max_list_entries: usize,
     /// The virtual time in timed mode. During autoplay it runs ahead of the last step's time.
     pub now: Option<Duration>,
     /// Whether autoplay is on.
@@ -48,6 +53,7 @@ impl<'a> Moment<'a> {
         Self {
             run,
             view,
+            max_list_entries: MAX_LIST_ENTRIES,
             now: run.clock().map(Clock::now),
             is_playing: false,
             next_action: None,

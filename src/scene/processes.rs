@@ -9,9 +9,6 @@ use crate::narration::{
 use crate::protocol::{Ballot, ClientId, Phase, ProcessId};
 use crate::sim::{AcceptorStatus, Action, Detail, Machine, Notation, ProcessField, Step, World};
 
-/// No box on screen has room for more entries of a list, and on paper they would fill a page.
-const MAX_LIST_ENTRIES: usize = 32;
-
 impl<'a> Picture<'a> {
     /// Returns a picture without messages or verdicts, whose boxes mark the changes of `step`.
     pub(super) fn of_boxes(moment: &Moment<'a>, step: Option<&Step>) -> Self {
@@ -67,7 +64,7 @@ fn node_view(moment: &Moment<'_>, step: Option<&Step>, process: ProcessId) -> No
     let (run, world) = (moment.run, moment.run.world());
     let view = &moment.view.marking_commands();
     let (before, is_up) = (step.map(|it| &it.before.world), world.is_up(process));
-    let fields = visible_fields(view, before, world, process, MAX_LIST_ENTRIES);
+    let fields = visible_fields(view, before, world, process, moment.max_list_entries);
     // A selection takes the reverse video instead.
     let has_acted = moment.selection.is_none() && step.is_some_and(|it| acts_in(it, process));
     let mut node = NodeView {

@@ -16,10 +16,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use ratatui::style::{Modifier, Style};
-use ratatui::text::{Line, Span};
+use ratatui::text::Line;
 use ratatui::widgets::Borders;
 
-use super::text::{junction_symbol, message_style};
+use super::text::{junction_symbol, merged_line, message_style};
 use super::theme::{BOLD, DIM, FAULT, PLAIN};
 use crate::protocol::{PhaseRequest, ProcessId};
 use crate::scene::RunHistory;
@@ -399,10 +399,7 @@ impl<'a> Canvas<'a> {
     }
 
     fn into_lines(self) -> Vec<Line<'static>> {
-        let span = |(symbol, style): Symbol| Span::styled(symbol, style);
-        let rows = self.cells.into_iter();
-        rows.map(|row| row.into_iter().map(span).collect())
-            .collect()
+        self.cells.into_iter().map(merged_line).collect()
     }
 }
 
