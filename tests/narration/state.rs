@@ -181,13 +181,13 @@ fn log_grid_distinguishes_proposed_decided_and_performed() {
     run.play("deliver L0>R0");
     let grid = LogGrid::new(&run.state, Slot(1), 3);
     assert_eq!(grid.chosen, [vec![], vec![B], vec![]]);
-    assert_eq!(grid.rows[0].cells, [Proposed(A), Decided(B), Empty]);
-    assert_eq!(grid.rows[1].cells, [Empty; 3]);
+    assert_eq!(grid.rows[0], [Proposed(A), Decided(B), Empty]);
+    assert_eq!(grid.rows[1], [Empty; 3]);
 
     decide(&mut run, "0.0, 1, A");
     run.play("deliver L0>R0");
     let grid = LogGrid::new(&run.state, Slot(1), 3);
-    assert_eq!(grid.rows[0].cells, [Performed(A), Performed(B), Empty]);
+    assert_eq!(grid.rows[0], [Performed(A), Performed(B), Empty]);
 }
 
 /// Returns a run in which R0 performs A, and then loses its `field` in a crash.
@@ -201,7 +201,7 @@ fn replica_loses(field: &str) -> Run {
 #[test]
 fn log_grid_shows_no_gap_where_a_replica_has_forgotten_its_position() {
     let grid = LogGrid::new(&replica_loses("slot_out").state, Slot(1), 1);
-    assert_eq!(grid.rows[0].cells, [LogCell::Repeated(A)]);
+    assert_eq!(grid.rows[0], [LogCell::Repeated(A)]);
 }
 
 #[test]
