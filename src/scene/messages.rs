@@ -42,6 +42,7 @@ impl<'a> MessageView<'a> {
 impl<'a> Picture<'a> {
     pub(super) fn add_messages_in_flight(&mut self, moment: &Moment<'a>) {
         let (run, world) = (moment.run, moment.run.world());
+        // In a crowded network, one pass is much faster than a lookup for each message.
         let counts = world.network().messages_with_copy_counts();
         let duplicates: FxHashMap<_, _> = counts.filter(|(_, copies)| *copies > 1).collect();
         let current_step = (!moment.is_clock_running()).then(|| run.step_number());

@@ -288,8 +288,8 @@ fn overrides_proposal(step: &Step, envelope: &Envelope) -> bool {
         .is_some_and(|it| *it != pvalue.command)
 }
 
-/// The picture of a page is about its `step`. If it has none, or `is_question`, it is about the
-/// message that moves next.
+/// The picture of a page is about the message that `step` delivered, or about an acceptor's reply to it.
+/// Without a step, or if it `is_question`, it is about the message that moves next.
 fn page_picture<'a>(moment: &Moment<'a>, step: Option<&'a Step>, is_question: bool) -> Picture<'a> {
     let mut picture = Picture::of_boxes(moment, step);
     picture.add_messages_in_flight(moment);
@@ -312,7 +312,8 @@ fn page_picture<'a>(moment: &Moment<'a>, step: Option<&'a Step>, is_question: bo
 }
 
 /// A page or a figure fills the first of these that it has: a subject that is in flight or is a
-/// rejection, a broadcast that has just been sent, or the `next` message.
+/// rejection, a broadcast that has just been sent, or the `next` message. If that comes from a
+/// crashed sender, nothing is filled.
 fn emphasize_for_reader(
     picture: &mut Picture<'_>,
     moment: &Moment<'_>,

@@ -6,7 +6,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
 use super::ClickAreas;
-use super::text::{display_width, draw_lines, markdown_rows, wrap_line, wrapped_height};
+use super::text::{display_width, draw_lines, markdown_rows, wrap_line};
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED};
 use crate::app::{ChoiceRow, ClickTarget, Key, TextPanel, Verdict};
 use crate::narration::VoteTable;
@@ -193,10 +193,8 @@ fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
 }
 
 fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
-    wrapped_height(
-        &choice_paragraph(choice),
-        width.saturating_sub(CHOICE_INDENT),
-    )
+    let width = width.saturating_sub(CHOICE_INDENT);
+    u16::try_from(wrap_line(&choice_paragraph(choice), width).len()).unwrap_or(u16::MAX)
 }
 
 fn body_width(panel_width: u16) -> u16 {

@@ -1,5 +1,8 @@
 //! Contrast, and the monochrome, high-contrast and ASCII display options.
 
+use paxoscope::app::Session as AppSession;
+use paxoscope::narration::ViewOptions;
+use paxoscope::sim::Notation;
 use paxoscope::ui::{self, DisplayOptions};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
@@ -178,4 +181,38 @@ fn broadcast_on_a_slide_is_brighter_than_the_titles() {
     session.enter("j", "31");
     let brightness = |text| luminance(ui::color_to_rgb(cells_of(&session, text)[0].bg).unwrap());
     assert!(brightness("L0 p2a(") > 2.0 * brightness("Acceptor A0"));
+}
+
+#[test]
+fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen() {
+    let run = sandbox_after("propose L0 1 put k v; elect L0; deliver all")
+        .run_tree()
+        .clone();
+    let mut colors = Vec::new();
+    for name in [
+        "Ж",
+        "L1 Ж",
+        "a, Ж",
+        "“Ж",
+        "买Ж",
+        "Ж with a name that is too long for a grid",
+    ] {
+        let view = ViewOptions::from_command_labels(vec![name.to_owned()]);
+        let mut session = Session::of(AppSession::from_run("T", run.clone(), view));
+        let grid = ui::render_vote_table(&session.scene(), DisplayOptions::default()).unwrap();
+        colors.push(
+            grid.content
+                .iter()
+                .find(|it| it.symbol() == "Ж")
+                .unwrap()
+                .fg,
+        );
+        // The steps ahead are dimmed, and so are not highlighted.
+        let text = session.resize(120, 36).press("home").text();
+        assert!(
+            text.contains('Ж') && !text.contains(Notation::is_mark),
+            "{text}"
+        );
+    }
+    assert_eq!(colors, [Color::Indexed(136); 6]);
 }
