@@ -15,10 +15,9 @@ const EPOCH: usize = 64;
 
 /// Returns the row of each digit from 1 to 9, or `None` if it is free or has to wait for a row.
 pub(super) fn rows_of_digits(run: &RunTree) -> [Option<usize>; 9] {
-    let steps = EPOCH + run.step_number() as usize % EPOCH;
-    let states: Vec<_> = run.digits_newest_first().take(steps + 1).collect();
+    let epoch = run.step_number() as usize / EPOCH;
     let mut places: [Option<(ProcessId, usize)>; 9] = [None; 9];
-    for digits in states.into_iter().rev() {
+    for digits in run.digits_since(epoch.saturating_sub(1) * EPOCH) {
         let boxes = digits.holders().map(|holder| holder.map(waits_at));
         for (place, beside) in places.iter_mut().zip(boxes) {
             place.take_if(|(process, _)| Some(*process) != beside);
