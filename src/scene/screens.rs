@@ -65,8 +65,10 @@ impl<'a> Scene<'a> {
 
     /// Returns the scene of an open task. Only a learner who `has_had_help` is told what a step
     /// will lead to.
-    pub fn task(moment: &Moment<'a>, has_had_help: bool) -> Self {
-        let step = moment.run.last_step();
+    pub fn task(moment: &Moment<'a>, frame: &LessonFrame, has_had_help: bool) -> Self {
+        let is_setup = moment.run.step_number() == frame.run.step_number();
+        let is_hidden = is_setup && frame.page_spec().hides_last_step;
+        let step = moment.run.last_step().filter(|_| !is_hidden);
         let is_simplified = !moment.view.shows_concept(Details);
         let commentary = Commentary {
             outcome: has_had_help,

@@ -104,3 +104,14 @@ fn page_and_its_figure_fill_the_new_reply_and_not_the_next_message() {
     assert_eq!(filled(&session.scene()), ["A0>L0"]);
     assert_eq!(filled(&Scene::figure(&session.scene())), ["A0>L0"]);
 }
+
+#[test]
+fn task_can_hide_the_last_step_of_its_setup_but_not_those_of_the_learner() {
+    let mut session = Session::pages(
+        r#"Page(title: "T", say: "S", hides_last_step: true, setup: ["elect L0", "deliver L0>A0"],
+            kind: Task(goal: Active("L0"), hints: ["H"], solution: ["deliver L0>A1", "deliver A0>L0", "deliver A1>L0"]))"#,
+    );
+    let tells_step = |scene: Scene<'_>| scene.narration.iter().any(|it| it.kind.is_last_step());
+    assert!(!tells_step(session.scene()));
+    assert!(tells_step(session.press("1").scene()));
+}
