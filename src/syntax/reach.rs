@@ -10,7 +10,6 @@ use itertools::Itertools;
 use super::action::is_value;
 use super::error::{ActionError, did_you_mean};
 use super::lexer::{parse_id, words};
-use crate::narration::ViewOptions;
 use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId, Configuration, LeaderId, Phase};
 use crate::sim::{Action, CommandArgument, HighestPValues, MAX_ROUND, World};
 use crate::wording::comma_separated;
@@ -43,7 +42,7 @@ struct TypedBallot {
 type Votes = BTreeMap<AcceptorId, Option<(TypedBallot, String)>>;
 
 /// Parses what follows `reach`: acceptors, each with a pvalue such as `0.1 A`, `(5, v1)` or
-/// `<0.1, 1, A>`, or with `none`. Punctuation does not matter.
+/// `<0.1, 1, A>`, or with `none`. Punctuation does not matter, but a semicolon ends a vote.
 ///
 /// A ballot that belongs to no leader of `world` is given to one. A command is named by one of
 /// `labels`, by its letter, or by the value that it writes. Any other word names a new command.
@@ -187,6 +186,13 @@ fn is_no_vote(word: &str) -> bool {
 }
 
 fn parse_votes(text: &str, world: &World) -> Result<Votes, ActionError> {
+    // Otherwise an action that follows the question could pass for a value.
+    let mut starts = text
+        .split(';')
+        .filter_map(|part| words(part).find(|it| !FILLERS.contains(it)));
+    if let Some(word) = starts.find(|it| !is_acceptor(it)) {
+        return Err(ActionError::unexpected(word, "an acceptor"));
+    }
     let words = words(text.trim_end_matches(['.', '?']));
     let mut words = words.filter(|it| !FILLERS.contains(it)).peekable();
     let mut votes = Votes::new();
@@ -396,7 +402,7 @@ fn with_new_labels(
         if find_command(name, world, &labels).is_some() {
             continue;
         }
-        let label = new_label(name, known)?;
+        let label = new_label(name, known, world)?;
         let ids = (labels.len() as u16..u16::MAX).map(CommandId);
         labels.extend(ids.take_while(is_taken).map(|id| id.to_string()));
         labels.push(label.to_owned());
@@ -404,8 +410,13 @@ fn with_new_labels(
     Ok(labels)
 }
 
-/// Returns the label for a new command, unless `name` looks like a typo for a `known` one.
-fn new_label<'a>(name: &'a str, known: &'a [String]) -> Result<&'a str, ActionError> {
+/// Returns the label for a new command, unless `name` looks like a typo for a `known` label,
+/// or differs only in case from the letter or the value of a command of `world`.
+fn new_label<'a>(
+    name: &'a str,
+    known: &'a [String],
+    world: &World,
+) -> Result<&'a str, ActionError> {
     if let Some(label) = known.iter().find(|label| is_named(label, name)) {
         return Ok(label);
     }
@@ -415,30 +426,30 @@ fn new_label<'a>(name: &'a str, known: &'a [String]) -> Result<&'a str, ActionEr
             "the letter of a command, or a name such as v1",
         ));
     }
-    match did_you_mean(name, known.iter().map(String::as_str)) {
-        Some(label) if !name.contains(char::is_numeric) => Err(ActionError::new(format!(
-            "there is no command {name}, but there is {label}"
+    let commands = &world.context().commands;
+    let letters = (0..commands.len()).map(|it| CommandId(it as u16).to_string());
+    let values = commands.iter().filter_map(|it| it.op.value());
+    let mut names = letters.chain(values.map(String::from));
+    let other_case = names.find(|it| it.to_lowercase() == name.to_lowercase());
+    let similar = did_you_mean(name, known.iter().map(String::as_str));
+    let typo = similar.filter(|_| !name.contains(char::is_numeric));
+    match other_case.as_deref().or(typo) {
+        Some(meant) => Err(ActionError::new(format!(
+            "there is no command {name}, but there is {meant}"
         ))),
-        Some(_) | None => Ok(name),
+        None => Ok(name),
     }
 }
 
+/// A label goes before a letter, and a letter before a value.
 fn find_command(name: &str, world: &World, labels: &[String]) -> Option<CommandId> {
-    // The name on the screen goes before one that differs in case, such as `B` before `b`.
-    let view = ViewOptions::from_command_labels(labels.to_vec());
-    let mut commands = 0..world.context().commands.len().max(labels.len());
-    let exact = commands.find(|&it| view.command_name(CommandId(it as u16)) == name);
-    let index = exact.or_else(|| labels.iter().position(|label| is_named(label, name)));
-    // A small letter that no command has yet is a value, as in `(1, x)`.
-    let is_letter =
-        |id: &CommandId| name == id.to_string() || world.context().command(*id).is_some();
-    let named = index
-        .map(|it| CommandId(it as u16))
-        .or_else(|| parse_id(name).filter(is_letter));
+    let index = labels.iter().position(|label| is_named(label, name));
+    let named = index.map(|it| CommandId(it as u16)).or(name.parse().ok());
     let usable = named.filter(|&it| world.may_propose_by_name(it));
     usable.or_else(|| world.command_that_writes(name))
 }
 
+/// Ignores punctuation and case, except that the value `b` is not the command B.
 fn is_named(label: &str, name: &str) -> bool {
-    words(&label.to_lowercase()).eq(words(&name.to_lowercase()))
+    label == name || name.len() > 1 && words(&label.to_lowercase()).eq(words(&name.to_lowercase()))
 }

@@ -206,3 +206,38 @@ fn question_is_never_read_as_another() {
         .apply("propose L1 1 put k 2");
     assert!(reply(&mut session, "reach A0 1 b, A1 1 b, A2 2 B").contains("No."));
 }
+
+#[test]
+fn letters_and_values_that_differ_in_case_are_never_taken_for_each_other() {
+    for (actions, line, part) in [
+        ("", "reach A0 1 B, A1 1 B, A2 2 b", "No."),
+        ("put k red; put k Red", "reach A0 1 red, A1 1 Red", "No."),
+        ("put k b; put k c", "reach A0 1 b, A1 1 c", "No."),
+        ("put k b; put k c", "reach A0 1 b, A1 1 A", "Yes"),
+        ("put k v1", "reach A0 1 a", "but there is A"),
+        ("put k v1", "reach A0 1 V1", "but there is v1"),
+    ] {
+        let answer = reply(&mut sandbox_after(actions), line);
+        assert!(answer.contains(part), "{line}: {answer}");
+    }
+}
+
+#[test]
+fn action_after_a_question_is_not_a_value() {
+    let error = reply(&mut sandbox(), "reach A0 1 1; A1 1 1; heal");
+    assert!(
+        error.contains("an acceptor") && error.contains("heal"),
+        "{error}"
+    );
+}
+
+#[test]
+fn pasted_line_leaves_the_value_before_it_alone() {
+    for second in [":crash A0", "\ncrash A0"] {
+        let mut session = sandbox();
+        session.app.paste(":put k v:");
+        session.app.paste(second);
+        assert!(!session.press("enter").is_up("A0"));
+        assert_eq!(session.world().context().commands[0].op.value(), Some("v:"));
+    }
+}

@@ -391,7 +391,8 @@ fn question_may_name_a_command_by_its_label() {
             "{reply}"
         );
     }
-    let ambiguous = reach_with_labels(&["x", "X"], "A0 0.0 x");
+    assert!(reach_with_labels(&["x", "X"], "A0 0.0 x").contains("already the case"));
+    let ambiguous = reach_with_labels(&["ann", "Ann"], "A0 0.0 ann");
     assert!(ambiguous.starts_with("expected the name of only one command"));
 }
 
