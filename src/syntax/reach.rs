@@ -451,5 +451,6 @@ fn find_command(name: &str, world: &World, labels: &[String]) -> Option<CommandI
 
 /// Ignores punctuation and case, except that the value `b` is not the command B.
 fn is_named(label: &str, name: &str) -> bool {
-    label == name || name.len() > 1 && words(&label.to_lowercase()).eq(words(&name.to_lowercase()))
+    let is_word = name.chars().count() > 1;
+    label == name || is_word && words(&label.to_lowercase()).eq(words(&name.to_lowercase()))
 }

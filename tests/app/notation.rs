@@ -212,6 +212,7 @@ fn letters_and_values_that_differ_in_case_are_never_taken_for_each_other() {
     for (actions, line, part) in [
         ("", "reach A0 1 B, A1 1 B, A2 2 b", "No."),
         ("put k red; put k Red", "reach A0 1 red, A1 1 Red", "No."),
+        ("", "reach A0 1 é, A1 1 É", "No."),
         ("put k b; put k c", "reach A0 1 b, A1 1 c", "No."),
         ("put k b; put k c", "reach A0 1 b, A1 1 A", "Yes"),
         ("put k v1", "reach A0 1 a", "but there is A"),
@@ -233,11 +234,15 @@ fn action_after_a_question_is_not_a_value() {
 
 #[test]
 fn pasted_line_leaves_the_value_before_it_alone() {
-    for second in [":crash A0", "\ncrash A0"] {
+    for second in [":crash A0", " :crash A0", "\ncrash A0"] {
         let mut session = sandbox();
-        session.app.paste(":put k v:");
+        session.app.paste(":put k v");
+        session.app.paste(":80:");
         session.app.paste(second);
         assert!(!session.press("enter").is_up("A0"));
-        assert_eq!(session.world().context().commands[0].op.value(), Some("v:"));
+        assert_eq!(
+            session.world().context().commands[0].op.value(),
+            Some("v:80:")
+        );
     }
 }
