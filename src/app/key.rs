@@ -30,6 +30,10 @@ pub enum Key {
     Left,
     /// The right arrow.
     Right,
+    /// Alt-Left or Alt-B.
+    WordLeft,
+    /// Alt-Right or Alt-F.
+    WordRight,
     /// Home.
     Home,
     /// End.
@@ -46,7 +50,7 @@ pub enum Key {
 pub struct ParseKeyError(String);
 
 /// Each named key with its spelled-out name and its label on screen.
-const NAMED_KEYS: [(Key, &str, &str); 15] = [
+const NAMED_KEYS: [(Key, &str, &str); 17] = [
     (Key::SPACE, "space", "Space"),
     (Key::Enter, "enter", "Enter"),
     (Key::Esc, "esc", "Esc"),
@@ -58,6 +62,8 @@ const NAMED_KEYS: [(Key, &str, &str); 15] = [
     (Key::Down, "down", "↓"),
     (Key::Left, "left", "←"),
     (Key::Right, "right", "→"),
+    (Key::WordLeft, "alt-left", "Alt-←"),
+    (Key::WordRight, "alt-right", "Alt-→"),
     (Key::Home, "home", "Home"),
     (Key::End, "end", "End"),
     (Key::PageUp, "page-up", "PgUp"),

@@ -140,8 +140,11 @@ fn ends_with_word(text: &str) -> bool {
 }
 
 fn key_of_escape_sequence(parameters: &str, last: char) -> Option<Key> {
-    // Any further parameter names a modifier.
-    Some(match (parameters.split(';').next()?, last) {
+    const ALT: &str = "3";
+    let (number, modifier) = parameters.split_once(';').unwrap_or((parameters, ""));
+    Some(match (number, last) {
+        (_, 'C') if modifier == ALT => Key::WordRight,
+        (_, 'D') if modifier == ALT => Key::WordLeft,
         (_, 'A') => Key::Up,
         (_, 'B') => Key::Down,
         (_, 'C') => Key::Right,
@@ -162,9 +165,13 @@ fn translate_key(key: &KeyEvent) -> Option<Key> {
         return None;
     }
     // AltGr arrives as Ctrl+Alt, together with the character that it produced.
-    let is_ctrl =
-        key.modifiers.contains(KeyModifiers::CONTROL) && !key.modifiers.contains(KeyModifiers::ALT);
+    let modifiers = key.modifiers & (KeyModifiers::CONTROL | KeyModifiers::ALT);
+    let is_ctrl = modifiers == KeyModifiers::CONTROL;
+    let is_alt = modifiers == KeyModifiers::ALT;
     Some(match key.code {
+        KeyCode::Left | KeyCode::Char('b' | 'B') if is_alt => Key::WordLeft,
+        KeyCode::Right | KeyCode::Char('f' | 'F') if is_alt => Key::WordRight,
+        KeyCode::Char(_) if is_alt => return None,
         // Some terminals send Ctrl-H for Backspace.
         KeyCode::Char('h') if is_ctrl => Key::Backspace,
         // A line feed arrives as Ctrl-J.

@@ -34,6 +34,17 @@ fn escape_sequence_in_pieces_is_one_key() {
 }
 
 #[test]
+fn alt_moves_by_a_word_and_types_nothing() {
+    let (_data, mut terminal) = start_sandbox();
+    terminal.type_keys(":one two three");
+    terminal.wait_for(": one two three");
+    // Alt-B, Alt-Left, Alt-Left, Alt-X, Alt-F and Alt-Right.
+    terminal.type_keys("\x1bb\x1b[1;3D\x1b[1;3D\x1bx\x1bf\x1b[1;3C+");
+    terminal.wait_for(": one two +three");
+    terminal.kill();
+}
+
+#[test]
 fn pasted_lines_are_actions_whether_or_not_the_terminal_marks_them() {
     for paste in [
         ":put k v\relect L0\rdeliver all\rcrash A2\r",
