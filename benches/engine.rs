@@ -200,7 +200,7 @@ mod long_run {
     /// Replays a saved run, and prepares its first frame.
     #[divan::bench(args = LENGTHS, sample_count = 3)]
     fn load(bencher: Bencher<'_, '_>, length: u32) {
-        let scenario = scenario_from_run(&run_of_length(length), "", &[]);
+        let scenario = scenario_from_run(&run_of_length(length), "");
         bencher.bench_local(|| run_from_scenario(&scenario).inspect(query_frame));
     }
 
@@ -208,6 +208,6 @@ mod long_run {
     #[divan::bench(args = LENGTHS, sample_count = 20)]
     fn snapshot_for_saving(bencher: Bencher<'_, '_>, length: u32) {
         let run = run_of_length(length);
-        bencher.bench_local(|| scenario_from_run(&run, "", &[]));
+        bencher.bench_local(|| scenario_from_run(&run, ""));
     }
 }

@@ -1,6 +1,6 @@
 //! The input and the result of a search.
 
-use crate::protocol::{Ballot, CommandId, Message, OnDuplicateRequest, Replica, Slot};
+use crate::protocol::{Ballot, CommandId, CommandName, Message, OnDuplicateRequest, Replica, Slot};
 use crate::sim::{
     Action, ActionKind, Event, HighestPValues, History, NotEnabled, Pattern, Predicate, State,
     World, violates_agreement,
@@ -36,12 +36,12 @@ impl Goal {
     /// their results, and no earlier proposal is left. A [`BallotSearch`](super::BallotSearch)
     /// can't tell, because it lets a leader have any command.
     pub fn performed_command(&self, start: &State) -> Option<CommandId> {
-        let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command))) =
-            *self
+        let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
         else {
             return None;
         };
         let (world, context) = (&start.world, start.world.context());
+        let command = context.command_named(name)?;
         let is_done = |replica: &Replica| {
             replica.results.contains_key(&command)
                 && !replica.requests.contains(&command)
@@ -50,7 +50,7 @@ impl Goal {
         let is_performed = context.is_correct_paxos()
             && context.options.duplicate_request == OnDuplicateRequest::Answer
             && world.replicas().iter().all(|it| is_done(&it.state));
-        (is_performed && !is_proposed(start, slot, command)).then_some(command)
+        (is_performed && !is_proposed(start, slot, name)).then_some(command)
     }
 
     /// Returns `true` if the goal needs a command that has yet to be proposed, and no replica can
@@ -71,7 +71,7 @@ impl Goal {
             Self::HighestPValues(wanted) => {
                 let slot = world.context().options.first_slot;
                 let mut commands = wanted.commands().into_iter();
-                commands.any(|command| !is_proposed(start, slot, command))
+                commands.any(|command| !is_proposed(start, slot, command.name()))
             }
             Self::Predicate(_) | Self::AgreementViolated => false,
         }
@@ -113,8 +113,12 @@ impl Goal {
     }
 }
 
-/// Returns `true` if a leader may propose `command` for `slot` without hearing from a replica again.
-fn is_proposed(state: &State, slot: Slot, command: CommandId) -> bool {
+/// Returns `true` if a leader may propose the command called `name` for `slot` without hearing from a
+/// replica again.
+fn is_proposed(state: &State, slot: Slot, name: CommandName) -> bool {
+    let Some(command) = state.world.context().command_named(name) else {
+        return false;
+    };
     let mut pvalues = state.history().proposals_in_slot(slot);
     let mut leaders = state.world.leaders().iter();
     let mut messages = state.world.network().all_copies().map(|it| &it.message);

@@ -7,13 +7,14 @@ use itertools::{Itertools, chain};
 use super::ballot_search::BallotSearch;
 use super::inquiry::{Answer, NextProposal, Outage};
 use super::query::Goal;
+use super::reach::{Numbering, ReachQuestion, format_ballot};
 use super::reason::{Reason, Stretch};
 use super::summary::{BallotSummary, summarize_ballots};
 use crate::narration::{ViewOptions, join_with_and, join_with_or};
 use crate::protocol::{
     AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, Phase, Quorum,
 };
-use crate::sim::{Action, ActionKind, HighestPValues, Pattern, Predicate, State};
+use crate::sim::{Action, ActionKind, Pattern, Predicate, State};
 use crate::wording::format_count;
 
 const NO_WIPED_DISK: &str = "This assumes that no disk is wiped.";
@@ -28,7 +29,9 @@ pub struct Wording<'a> {
     pub clause: &'a str,
     /// The state that the question starts from.
     pub start: &'a State,
-    /// The names of the commands.
+    /// The question as it was typed, unless the goal was picked from a list.
+    pub typed: Option<&'a ReachQuestion>,
+    /// How to write the names of the commands.
     pub view: &'a ViewOptions,
 }
 
@@ -89,14 +92,15 @@ impl Wording<'_> {
         let mut ballot_lines = Vec::new();
         let mut summary = match self.goal {
             // Such a question is too long to repeat.
-            Goal::HighestPValues(wanted) => {
+            Goal::HighestPValues(_) => {
                 let ballots = summarize_ballots(&self.start.world, actions);
                 // With a bug, a leader may break the rules that the lines take for granted.
                 if BallotSearch::can_rule_out(self.start) {
                     let line = |it: &BallotSummary| (it.last_step, self.ballot_line(it));
                     ballot_lines.extend(ballots.iter().map(line));
                 }
-                format!("Yes, in {steps}.") + &self.remark_on_unnamed_ballots(wanted, &ballots)
+                let unnamed = self.remark_on_unnamed_ballots(&ballots);
+                format!("Yes, in {steps}.{unnamed}{}", self.remark_on_leaders())
             }
             Goal::Predicate(_) | Goal::AgreementViolated => {
                 format!("Yes, in {steps}: {}.", self.clause)
@@ -114,7 +118,11 @@ impl Wording<'_> {
 
     /// Returns `1.0: L0 hears from A0 and A1, proposes A; A0 votes.`
     fn ballot_line(&self, summary: &BallotSummary) -> String {
-        let (ballot, command) = (summary.pvalue.ballot, self.name(summary.pvalue.command));
+        let (ballot, leader) = (
+            self.ballot(summary.pvalue.ballot),
+            summary.pvalue.ballot.leader,
+        );
+        let command = self.name(summary.pvalue.command);
         let verb = if summary.voters.count() == 1 {
             "votes"
         } else {
@@ -122,10 +130,7 @@ impl Wording<'_> {
         };
         let votes = format!("{} {verb}", join_with_and(summary.voters.iter()));
         let Some(origin) = summary.origin else {
-            return format!(
-                "{ballot}: {} has already proposed {command}; {votes}.",
-                ballot.leader
-            );
+            return format!("{ballot}: {leader} has already proposed {command}; {votes}.");
         };
         let mut clauses = Vec::new();
         if let Some(forgotten) = origin.forgotten {
@@ -135,54 +140,52 @@ impl Wording<'_> {
             clauses.push(format!("hears from {}", join_with_and(origin.heard.iter())));
         }
         clauses.push(match origin.reported {
-            Some(reported) => format!("must propose {command} (from {reported})"),
+            Some(reported) => format!("must propose {command} (from {})", self.ballot(reported)),
             None => format!("proposes {command}"),
         });
-        format!(
-            "{ballot}: {} {}; {votes}.",
-            ballot.leader,
-            clauses.join(", ")
-        )
+        format!("{ballot}: {leader} {}; {votes}.", clauses.join(", "))
     }
 
     /// An exam usually means that its ballots are the only ones, so it may expect a "No".
-    fn remark_on_unnamed_ballots(&self, wanted: &HighestPValues, used: &[BallotSummary]) -> String {
-        let named: BTreeSet<_> = wanted
-            .by_acceptor
-            .values()
-            .flatten()
-            .map(|it| it.0)
-            .collect();
+    fn remark_on_unnamed_ballots(&self, used: &[BallotSummary]) -> String {
+        let named: BTreeSet<_> = self.goal.named_ballots().collect();
         let used: BTreeSet<_> = used.iter().map(|it| it.pvalue.ballot).collect();
         let noun = match used.difference(&named).count() {
             0 => return String::new(),
             1 => "ballot",
             _ => "ballots",
         };
-        let unnamed = join_with_and(used.difference(&named));
+        let unnamed = self.ballots(used.difference(&named).copied());
         let remark = format!(" This run also uses {noun} {unnamed}, which you didn't name.");
-        let consecutive = self.consecutive_ballots(&named);
+        let cluster = self.start.world.cluster();
+        let numbering = self
+            .numbering()
+            .unwrap_or(Numbering::among(cluster.leaders));
+        let numbers = named.iter().map(|&it| numbering.number(it)).collect_vec();
+        let lowest = numbers.first().copied().unwrap_or_default();
+        let consecutive = (lowest..).take(numbers.len()).collect_vec();
         // Numbering the ballots anew leaves no room between them, but still leaves it below. After
         // an election, the new numbers could also be taken.
         let mut leaders = self.start.world.leaders().iter();
         let has_had_election = leaders.any(|leader| leader.state.has_scouted);
-        if consecutive == named || used.first() < named.first() || has_had_election {
+        if consecutive == numbers || used.first() < named.first() || has_had_election {
             return remark;
         }
-        let ballots = join_with_and(consecutive);
+        let ballots = self.ballots(consecutive.into_iter().map(|it| numbering.ballot(it)));
         format!(
             "{remark} If yours are the only ballots, ask again with them renumbered as {ballots}."
         )
     }
 
-    /// Returns as many ballots as `named` has, from its lowest on, with none left out.
-    fn consecutive_ballots(&self, named: &BTreeSet<Ballot>) -> BTreeSet<Ballot> {
-        let leaders = self.start.world.cluster().leaders().collect_vec();
-        let first_round = named.first().map_or(0, |lowest| lowest.seqnum);
-        let pairs = (first_round..).cartesian_product(leaders);
-        let ballots = pairs.map(|(seqnum, leader)| Ballot { seqnum, leader });
-        let from_lowest = ballots.filter(|ballot| Some(ballot) >= named.first());
-        from_lowest.take(named.len()).collect()
+    /// Says what the whole numbers of a question look like in the run that answers it.
+    fn remark_on_leaders(&self) -> String {
+        if self.numbering().is_none() {
+            return String::new();
+        }
+        let named: BTreeSet<_> = self.goal.named_ballots().collect();
+        let describe = |it: Ballot| format!("{} is {}'s {it}", self.ballot(it), it.leader);
+        let ballots = join_with_and(named.into_iter().map(describe));
+        format!(" In the picture, ballot {ballots}.")
     }
 
     fn remarks_on_shortcuts(&self, actions: &[Action]) -> String {
@@ -250,7 +253,9 @@ impl Wording<'_> {
                 "This assumes that no disk is wiped and no acceptor is replaced.",
             ),
         };
-        format!("No order of messages and elections leads from here to {result}. {assumption}")
+        let is_fresh = self.typed.is_some_and(|it| it.fresh_start.is_some());
+        let leads = if is_fresh { "leads" } else { "leads from here" };
+        format!("No order of messages and elections {leads} to {result}. {assumption}")
     }
 
     fn needs_replica(leader: LeaderId) -> String {
@@ -285,7 +290,7 @@ impl Wording<'_> {
             }
             Reason::TwoCommands([one, other]) => format!(
                 "A ballot has only one command, so {} can't have both {} and {}.",
-                one.ballot,
+                self.ballot(one.ballot),
                 self.name(one.command),
                 self.name(other.command)
             ),
@@ -346,8 +351,8 @@ impl Wording<'_> {
         format!(
             "{command} is chosen in ballot {} by {all}. Every {quorum} includes {any}, so ballot \
              {} must propose {command}, not {}.",
-            chosen.ballot,
-            asked.ballot,
+            self.ballot(chosen.ballot),
+            self.ballot(asked.ballot),
             self.name(asked.command)
         )
     }
@@ -368,7 +373,7 @@ impl Wording<'_> {
 
     fn every_quorum_reports(&self, stretch: &Stretch, asked: PValue) -> String {
         let (quorum, voters) = (self.quorum_noun(), join_with_or(stretch.voters.iter()));
-        let (ballot, commands) = (ballot_in(stretch), self.names(&stretch.commands));
+        let (ballot, commands) = (self.ballot_in(stretch), self.names(&stretch.commands));
         let (commands, other) = (join_with_or(commands), self.name(asked.command));
         let which = if stretch.voters.count() == 1 {
             "which"
@@ -383,7 +388,7 @@ impl Wording<'_> {
         format!(
             "Every {quorum} includes {voters}, {which} voted for {commands} in {ballot}.{no_gap} \
              {COPIES_HIGHEST_VOTE}, so ballot {} must propose {commands}, not {other}.",
-            asked.ballot
+            self.ballot(asked.ballot)
         )
     }
 
@@ -404,13 +409,13 @@ impl Wording<'_> {
     ) -> String {
         let names = self.names(commands);
         let (all, any) = (join_with_and(&names), join_with_or(&names));
-        let (first, last) = (stretch.ballots.start(), stretch.ballots.end());
+        let [first, last] = self.ends_of(stretch);
         let room = match unused.len() {
             0 if first == last => format!("That ballot can't also have {any}."),
             0 => format!("No ballot in that range can have {any}."),
             _ => format!(
                 "In that range, only {} can have {any}, and a ballot has only one command.",
-                join_with_and(unused)
+                self.ballots(unused.iter().copied())
             ),
         };
         let introduced = if unused.is_empty() {
@@ -427,7 +432,7 @@ impl Wording<'_> {
             "{}{each} last voted in {}. {room} {COPIES_HIGHEST_VOTE}, so {introduced} in a ballot \
              above {last}, whose leader heard of no vote in ballot {first} or higher. {}",
             join_with_and(stretch.voters.iter()),
-            ballot_in(stretch),
+            self.ballot_in(stretch),
             self.highest_origin_lacks_quorum(commands.len() - 1, stretch.voters)
         )
     }
@@ -491,12 +496,30 @@ impl Wording<'_> {
     fn names(&self, commands: &BTreeSet<CommandId>) -> Vec<String> {
         commands.iter().map(|&it| self.name(it)).collect()
     }
-}
 
-/// Returns `ballot 0.0` or `some ballot from 0.0 to 1.0`.
-fn ballot_in(stretch: &Stretch) -> String {
-    match (stretch.ballots.start(), stretch.ballots.end()) {
-        (first, last) if first == last => format!("ballot {first}"),
-        (first, last) => format!("some ballot from {first} to {last}"),
+    fn numbering(&self) -> Option<Numbering> {
+        self.typed?.numbering
+    }
+
+    /// Returns `ballot` as the question writes it. The reasons that come from the run so far have no
+    /// need for this, because a question in whole numbers has no such run.
+    fn ballot(&self, ballot: Ballot) -> String {
+        format_ballot(ballot, self.numbering())
+    }
+
+    fn ballots(&self, ballots: impl Iterator<Item = Ballot>) -> String {
+        join_with_and(ballots.map(|it| self.ballot(it)))
+    }
+
+    fn ends_of(&self, stretch: &Stretch) -> [String; 2] {
+        [stretch.ballots.start(), stretch.ballots.end()].map(|&it| self.ballot(it))
+    }
+
+    /// Returns `ballot 0.0` or `some ballot from 0.0 to 1.0`.
+    fn ballot_in(&self, stretch: &Stretch) -> String {
+        match self.ends_of(stretch) {
+            [first, last] if first == last => format!("ballot {first}"),
+            [first, last] => format!("some ballot from {first} to {last}"),
+        }
     }
 }

@@ -91,12 +91,10 @@ fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String,
         "" | DEFAULT_RUN_TITLE => default_title,
         title => title,
     };
-    let view = scenario.view_options();
     let source = Recording {
         id,
         title,
         run: &run,
-        view: &view,
     }
     .to_lesson_source();
     let (lesson, _) =

@@ -195,7 +195,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         file_io::print(&report.format_table())?;
     }
     if let Some(path) = &args.save {
-        file_io::write_new_file(path, &scenario_from_run(&run, "Simulation", &[]).to_ron())?;
+        file_io::write_new_file(path, &scenario_from_run(&run, "Simulation").to_ron())?;
     }
     if !report.invariants_hold {
         return Ok(ExitCode::FAILURE);

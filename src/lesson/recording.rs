@@ -37,8 +37,6 @@ pub struct Recording<'a> {
     pub title: &'a str,
     /// The run, with all its branches.
     pub run: &'a RunTree,
-    /// The names of its commands.
-    pub view: &'a ViewOptions,
 }
 
 impl Recording<'_> {
@@ -53,8 +51,8 @@ impl Recording<'_> {
         let mut text =
             format!("{HEADER}Lesson(\n    format: 1,\n    id: {id:?},\n    title: {title:?},\n");
         text += &format!("    {},\n", format_cluster_and_options(self.run.setup()));
-        if !self.view.command_labels.is_empty() {
-            text += &format!("    labels: {:?},\n", self.view.command_labels);
+        if !self.run.setup().names.is_empty() {
+            text += &format!("    names: {:?},\n", self.run.setup().names);
         }
         text += &format!("    shows: [{SHOWN_ITEMS}, {CONCLUSION_ITEMS}],\n    pages: [\n");
         let mut titles = BTreeSet::new();
@@ -136,7 +134,7 @@ impl Recording<'_> {
         };
         // A stage of the same page could say it too, but a walkthrough has no stages.
         let fields = shows_conclusions.into_iter().collect();
-        let narration = narrate_step(self.view, step);
+        let narration = narrate_step(&ViewOptions::default(), step);
         let withheld = chain([narration], self.describe_chosen(step)).join(" ");
         question_page + &page(&self.describe(last), &withheld, fields)
     }
@@ -158,9 +156,7 @@ impl Recording<'_> {
         let history = step.after.history();
         let slot = history.used_slots().next_back()?;
         let chosen = history.chosen_commands_in_slot(slot);
-        let names: Vec<_> = chosen
-            .map(|(command, _)| self.view.command_name(command))
-            .collect();
+        let names: Vec<_> = chosen.map(|(command, _)| command).collect();
         Some(match &names[..] {
             [] => format!("Nothing is chosen for slot {slot} yet."),
             [only] => format!("{only} is chosen for slot {slot}."),
@@ -191,8 +187,8 @@ impl Recording<'_> {
     /// Names a page after its last step.
     fn describe(&self, last: Option<&Step>) -> String {
         match last.map(|step| (step, Milestone::of(step))) {
-            Some((_, Some(milestone))) => milestone.describe(self.view),
-            Some((step, None)) => summarize_step(self.view, step),
+            Some((_, Some(milestone))) => milestone.describe(&ViewOptions::default()),
+            Some((step, None)) => summarize_step(&ViewOptions::default(), step),
             None => "The start".to_owned(),
         }
     }

@@ -95,7 +95,6 @@ pub(super) fn replay_solution(
     task: &TaskSpec,
     start: &RunTree,
 ) -> Result<RunTree, FieldError> {
-    check_processes_exist(path, task, start.world())?;
     let goal = task.end_condition();
     let goal_error = |problem: &str| {
         let field = if task.ends.is_some() { "ends" } else { "goal" };
@@ -127,21 +126,18 @@ pub(super) fn replay_solution(
             run.apply(action).map_err(|error| step_error(&error))?;
         }
     }
+    check_names_exist(path, task, run.world())?;
     if !goal.holds(run.state()) {
         return Err(goal_error("is not met when the solution ends"));
     }
     Ok(run)
 }
 
-/// Checks that the predicates of `task`, which is at `path`, name only processes of `world`.
-fn check_processes_exist(
-    path: &FieldPath,
-    task: &TaskSpec,
-    world: &World,
-) -> Result<(), FieldError> {
+/// Checks that the predicates of `task`, which is at `path`, name only processes and commands of `world`.
+fn check_names_exist(path: &FieldPath, task: &TaskSpec, world: &World) -> Result<(), FieldError> {
     let check = |path: FieldPath, predicate: &Predicate| {
         predicate
-            .check_processes_exist(world)
+            .check_names_exist(world)
             .map_err(|error| path.error(error))
     };
     check(path.join_field("goal"), &task.goal)?;

@@ -4,14 +4,54 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use super::collections::SharedMap;
+use super::command_name::CommandName;
 use super::process_id::{AcceptorId, ClientId};
 
-/// The id of a command, unique in the whole run: an index into
-/// [`super::ProtocolContext::commands`].
+/// The id of a command: its place in [`super::ProtocolContext::commands`], and its name. Each of
+/// them is unique in the run, and never changes. It is displayed as the name.
 ///
 /// It stands for the paper's pair `⟨κ, cid⟩`, in which `cid` is unique only for client `κ`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct CommandId(pub u16);
+pub struct CommandId {
+    pub(super) index: u16,
+    pub(super) name: CommandName,
+}
+
+impl CommandId {
+    /// Sorts before the id of every command.
+    pub(crate) const MIN: Self = Self {
+        index: 0,
+        name: CommandName::MIN,
+    };
+    /// Sorts after the id of every command.
+    pub(crate) const MAX: Self = Self {
+        index: u16::MAX,
+        name: CommandName::MIN,
+    };
+
+    /// Returns the id that command number `index` has in a run that only uses the default names:
+    /// A for 0, B for 1, and so on.
+    pub const fn lettered(index: u16) -> Self {
+        let name = CommandName::letters(index as u32);
+        Self { index, name }
+    }
+
+    /// Returns the number of commands that were created before this one.
+    pub const fn index(self) -> usize {
+        self.index as usize
+    }
+
+    /// Returns the name.
+    pub const fn name(self) -> CommandName {
+        self.name
+    }
+}
+
+impl fmt::Display for CommandId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.name.fmt(f)
+    }
+}
 
 /// A command: with its [`CommandId`], the paper's triple `⟨κ, cid, op⟩`. Two requests for the same
 /// operation are different commands.
@@ -64,14 +104,6 @@ impl Op {
     pub fn writing(value: String) -> Self {
         let key = "k1".to_owned();
         Self::Put { key, value }
-    }
-
-    /// Returns the value that the operation writes, if any.
-    pub fn value(&self) -> Option<&str> {
-        match self {
-            Self::Put { value, .. } | Self::Append { value, .. } => Some(value),
-            Self::Get { .. } | Self::Noop | Self::Reconfigure(_) => None,
-        }
     }
 
     /// Applies the operation to `app` and returns its result: `⟨next, result⟩ := op(state)`.

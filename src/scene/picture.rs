@@ -12,7 +12,7 @@ pub struct Picture<'a> {
     /// The number of processes in each role, including those that are hidden.
     pub cluster: Cluster,
     /// The slides' notation, with the marked names of this run's commands.
-    pub notation: Notation<'a>,
+    pub notation: Notation,
     /// The replicas, leaders and acceptors that have a box.
     pub nodes: Vec<NodeView>,
     /// The clients that are drawn if there is room.

@@ -275,7 +275,7 @@ impl FieldValue {
     }
 }
 
-impl Notation<'_> {
+impl Notation {
     /// Returns `value`, such as `[⟨0.1, 1, A⟩]`, or `0.1 {A0, A1}` for a scout.
     pub fn value(self, value: &FieldValue) -> String {
         match value {

@@ -11,8 +11,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::{BallotNum, History, Machine, ParseNameError, SetupError, State, World};
 use crate::protocol::{
-    AcceptorId, Ballot, CommandId, LeaderId, Message, MessageKind, PValue, ProcessId, ReplicaId,
-    SharedMap, Slot,
+    AcceptorId, Ballot, CommandId, CommandName, LeaderId, Message, MessageKind, PValue, ProcessId,
+    ReplicaId, SharedMap, Slot,
 };
 
 /// The name and parameters of a kind of predicate, for help texts.
@@ -51,9 +51,9 @@ macro_rules! predicates {
             }
         }
 
-        impl MentionsMachines for Predicate {
-            fn mentioned_machines(&self) -> Vec<Machine> {
-                match self { $(Self::$name($($parameter),+) => [$($parameter.mentioned_machines()),+].concat()),+ }
+        impl Mentions for Predicate {
+            fn mentions(&self) -> Vec<Mention> {
+                match self { $(Self::$name($($parameter),+) => [$($parameter.mentions()),+].concat()),+ }
             }
         }
     };
@@ -68,34 +68,34 @@ predicates! {
         leader.matching(world.cluster().leaders()).any(|id| world.leader_state(id).active)
     }
     /// A quorum has accepted the command for the slot in one ballot, now or earlier.
-    Chosen(slot: Pattern<Slot>, command: Pattern<CommandId>) {
-        let is_chosen_for = |slot| history.chosen_commands_in_slot(slot).any(|(it, _)| command.matches(&it));
+    Chosen(slot: Pattern<Slot>, command: Pattern<CommandName>) {
+        let is_chosen_for = |slot| history.chosen_commands_in_slot(slot).any(|(it, _)| command.matches(&it.name()));
         match slot {
             Pattern::Exact(slot) => is_chosen_for(*slot),
             Pattern::Any => history.used_slots().any(is_chosen_for),
         }
     }
     /// The replica has learned this decision for the slot.
-    Decided(replica: Pattern<ReplicaId>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
+    Decided(replica: Pattern<ReplicaId>, slot: Pattern<Slot>, command: Pattern<CommandName>) {
         let mut replicas = replica.matching(world.cluster().replicas());
-        replicas.any(|id| has_matching_entry(&world.replica_state(id).decisions, slot, command))
+        replicas.any(|id| has_command_in_slot(&world.replica_state(id).decisions, slot, command))
     }
     /// A client has received a response to the command.
-    Answered(command: Pattern<CommandId>) {
+    Answered(command: Pattern<CommandName>) {
         let mut answered = world.clients().iter().flat_map(|client| client.state.responses.keys());
-        answered.any(|answered| command.matches(answered))
+        answered.any(|answered| command.matches(&answered.name()))
     }
     /// The acceptor has accepted the command for the slot in the ballot.
-    Accepted(acceptor: Pattern<AcceptorId>, ballot: Pattern<Ballot>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
+    Accepted(acceptor: Pattern<AcceptorId>, ballot: Pattern<Ballot>, slot: Pattern<Slot>, command: Pattern<CommandName>) {
         let acceptors = acceptor.matching(world.cluster().acceptors());
         let mut votes = acceptors.flat_map(|id| &world.acceptor_state(id).accepted);
-        votes.any(|it| ballot.matches(&it.ballot) && slot.matches(&it.slot) && command.matches(&it.command))
+        votes.any(|it| ballot.matches(&it.ballot) && slot.matches(&it.slot) && command.matches(&it.command.name()))
     }
     /// The leader or replica has this proposal for the slot.
-    Proposal(leader_or_replica: Pattern<ProcessId>, slot: Pattern<Slot>, command: Pattern<CommandId>) {
+    Proposal(leader_or_replica: Pattern<ProcessId>, slot: Pattern<Slot>, command: Pattern<CommandName>) {
         leader_or_replica.matching(world.cluster().processes()).any(|process| match process {
-            ProcessId::Leader(id) => has_matching_entry(&world.leader_state(id).proposals, slot, command),
-            ProcessId::Replica(id) => has_matching_entry(&world.replica_state(id).proposals, slot, command),
+            ProcessId::Leader(id) => has_command_in_slot(&world.leader_state(id).proposals, slot, command),
+            ProcessId::Replica(id) => has_command_in_slot(&world.replica_state(id).proposals, slot, command),
             ProcessId::Client(_) | ProcessId::Acceptor(_) => false,
         })
     }
@@ -118,8 +118,9 @@ predicates! {
     }
     /// The replica's key-value store has this value for the key.
     App(replica: Pattern<ReplicaId>, key: Pattern<String>, value: Pattern<String>) {
-        let mut replicas = replica.matching(world.cluster().replicas());
-        replicas.any(|id| has_matching_entry(&world.replica_state(id).app, key, value))
+        let replicas = replica.matching(world.cluster().replicas());
+        let mut entries = replicas.flat_map(|id| &world.replica_state(id).app);
+        entries.any(|entry| key.matches(entry.0) && value.matches(entry.1))
     }
     /// A message of this kind ("p1a"), or this exact message ("p1a(0.0)"), is in flight.
     InFlight(message: Pattern<MessagePattern>) {
@@ -158,39 +159,38 @@ predicates! {
     }
 }
 
-fn has_matching_entry<K: Ord, V: PartialEq>(
-    map: &SharedMap<K, V>,
-    key: &Pattern<K>,
-    value: &Pattern<V>,
+fn has_command_in_slot(
+    commands: &SharedMap<Slot, CommandId>,
+    slot: &Pattern<Slot>,
+    command: &Pattern<CommandName>,
 ) -> bool {
-    map.iter()
-        .any(|entry| key.matches(entry.0) && value.matches(entry.1))
+    let mut entries = commands.iter();
+    entries.any(|entry| slot.matches(entry.0) && command.matches(&entry.1.name()))
 }
 
-impl MentionsMachines for Vec<Predicate> {
-    fn mentioned_machines(&self) -> Vec<Machine> {
-        self.iter()
-            .flat_map(MentionsMachines::mentioned_machines)
-            .collect()
+impl Mentions for Vec<Predicate> {
+    fn mentions(&self) -> Vec<Mention> {
+        self.iter().flat_map(Mentions::mentions).collect()
     }
 }
 
-impl MentionsMachines for Box<Predicate> {
-    fn mentioned_machines(&self) -> Vec<Machine> {
-        self.as_ref().mentioned_machines()
+impl Mentions for Box<Predicate> {
+    fn mentions(&self) -> Vec<Mention> {
+        self.as_ref().mentions()
     }
 }
 
 impl Predicate {
-    /// Checks that every process and server named in this predicate exists in `world`.
+    /// Checks that every process, server and command named in this predicate exists in `world`.
     ///
     /// # Errors
     ///
     /// Returns a [`SetupError`] for the first one that does not.
-    pub fn check_processes_exist(&self, world: &World) -> Result<(), SetupError> {
-        self.mentioned_machines()
-            .into_iter()
-            .try_for_each(|machine| world.check_exists(machine))
+    pub fn check_names_exist(&self, world: &World) -> Result<(), SetupError> {
+        self.mentions().into_iter().try_for_each(|it| match it {
+            Mention::Machine(machine) => world.check_exists(machine),
+            Mention::Command(name) => world.existing_command(name).map(drop),
+        })
     }
 
     /// Returns `true` if this predicate holds in `state`.
@@ -199,11 +199,25 @@ impl Predicate {
     }
 }
 
-/// A state of the acceptors, as an exam question describes it.
+/// The ballot and the command of each acceptor's last vote, or `None` if it has not voted.
+pub type LastVotes<B> = BTreeMap<AcceptorId, Option<(B, CommandName)>>;
+
+/// A state of the acceptors, as an exam question writes it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum AskedVotes {
+    /// The ballots are whole numbers without owners, as in Lamport's Paxos.
+    Whole(LastVotes<u32>),
+    /// The ballots are those of PMMC: `round.leader`.
+    Dotted(LastVotes<Ballot>),
+}
+
+/// A state of the acceptors in a particular cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HighestPValues {
     /// The ballot and command of each acceptor's highest pvalue for the first slot, or `None` if it
-    /// is to have none. An acceptor that is left out may have any. The commands need not exist yet.
+    /// is to have none. An acceptor that is left out may have any.
+    ///
+    /// A command need not exist yet. A run may then give it another index, so only its name counts.
     pub by_acceptor: BTreeMap<AcceptorId, Option<(Ballot, CommandId)>>,
 }
 
@@ -219,9 +233,10 @@ impl HighestPValues {
         world: &World,
         is_checked: impl Fn(Option<Ballot>) -> bool,
     ) -> bool {
+        let by_name = |(ballot, command): (Ballot, CommandId)| (ballot, command.name());
         self.by_acceptor.iter().all(|(&acceptor, &wanted)| {
             !is_checked(wanted.map(|(ballot, _)| ballot))
-                || Self::of_acceptor(world, acceptor) == wanted
+                || Self::of_acceptor(world, acceptor).map(by_name) == wanted.map(by_name)
         })
     }
 
@@ -306,7 +321,7 @@ impl FromStr for MessagePattern {
 /// Splits the text of a message into its name, its values and its square brackets, so that two
 /// spellings can be compared regardless of spacing and other punctuation.
 pub(crate) fn message_tokens(text: &str) -> impl Iterator<Item = &str> {
-    text.split([' ', ',', '(', ')', '⟨', '⟩'])
+    text.split(|char| " ,()<>{}⟨⟩“”".contains(char))
         .flat_map(|token| token.split_inclusive(['[', ']']))
         .filter(|token| !token.is_empty())
 }
@@ -320,19 +335,28 @@ pub enum Pattern<T> {
     Exact(T),
 }
 
-/// An argument that may name machines, which must exist in the cluster.
-trait MentionsMachines {
-    fn mentioned_machines(&self) -> Vec<Machine> {
+/// A name in a predicate, which must exist in the run.
+#[derive(Clone, Copy, Debug)]
+pub enum Mention {
+    /// A process or a server.
+    Machine(Machine),
+    /// A command.
+    Command(CommandName),
+}
+
+/// An argument that may contain names.
+trait Mentions {
+    fn mentions(&self) -> Vec<Mention> {
         Vec::new()
     }
 }
 
-impl MentionsMachines for u64 {}
+impl Mentions for u64 {}
 
-impl<T: PredicateArg> MentionsMachines for Pattern<T> {
-    fn mentioned_machines(&self) -> Vec<Machine> {
+impl<T: PredicateArg> Mentions for Pattern<T> {
+    fn mentions(&self) -> Vec<Mention> {
         if let Self::Exact(expected) = self {
-            expected.as_machine().into_iter().collect()
+            expected.as_mention().into_iter().collect()
         } else {
             Vec::new()
         }
@@ -357,8 +381,8 @@ pub trait PredicateArg: FromStr + fmt::Display {
     /// A description with an example, for error messages.
     const EXPECTED: &'static str;
 
-    /// Returns the machine that this value names, if any.
-    fn as_machine(&self) -> Option<Machine> {
+    /// Returns the machine or the command that this value names, if any.
+    fn as_mention(&self) -> Option<Mention> {
         None
     }
 
@@ -377,9 +401,9 @@ macro_rules! arguments {
         $(impl PredicateArg for $type {
             const EXPECTED: &'static str = $expected;
 
-            $(fn as_machine(&self) -> Option<Machine> {
+            $(fn as_mention(&self) -> Option<Mention> {
                 let machine: fn(&Self) -> Machine = $machine;
-                Some(machine(self))
+                Some(Mention::Machine(machine(self)))
             })?
         })+
     };
@@ -393,10 +417,17 @@ arguments! {
     Machine: "a process such as \"A0\" or \"L0\"", names |machine| *machine;
     Ballot: "a ballot such as \"0.0\"", names |ballot| ballot.leader.into();
     BallotNum: "a ballot such as \"0.0\", or \"0\" for none yet";
-    CommandId: "a command such as \"A\"";
     MessageKind: "a kind of message such as \"p1a\"";
     MessagePattern: "a message such as \"p1a\" or \"p1a(0.0)\"";
     String: "a quoted string";
+}
+
+impl PredicateArg for CommandName {
+    const EXPECTED: &'static str = "a command such as \"A\"";
+
+    fn as_mention(&self) -> Option<Mention> {
+        Some(Mention::Command(*self))
+    }
 }
 
 impl PredicateArg for Slot {
@@ -446,7 +477,7 @@ mod tests {
             pvalue: PValue {
                 ballot,
                 slot: Slot(1),
-                command: CommandId(0),
+                command: CommandId::lettered(0),
             },
         };
         let matches = |text: &str| {

@@ -1,6 +1,7 @@
 //! Parses and formats single actions.
 //!
-//! Verbs, operations, message kinds and node names are case-insensitive. Keys and values are not.
+//! Verbs, operations, message kinds and node names are case-insensitive. Keys, values and the names
+//! of commands are not.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -8,11 +9,12 @@ use std::num::NonZeroU32;
 
 use itertools::Itertools;
 
-use super::error::{ActionError, format_or_list};
+use super::error::{ActionError, format_or_list, quote_user_input};
 use super::lexer::{Lexer, parse_id, words};
 use super::message_description::{format_envelope, parse_in_flight_envelope};
 use crate::protocol::{
-    AcceptorId, Ballot, Bug, ClientId, LeaderId, Op, ProcessId, ProtocolOption, Slot, StableField,
+    AcceptorId, Ballot, Bug, ClientId, CommandName, LeaderId, OPERATION_NAMES, Op, ProcessId,
+    ProtocolOption, Slot, StableField,
 };
 use crate::sim::{
     Action, ActionKind, ClientRequest, CommandArgument, DirectProposal, Machine, OptionChange,
@@ -21,7 +23,6 @@ use crate::sim::{
 
 const EXPECTED_CLIENT: &str = "a client, such as `C0`";
 pub(super) const EXPECTED_LEADER: &str = "a leader, such as `L0`";
-const OPERATION_NAMES: [&str; 5] = ["put", "get", "append", "noop", "reconfigure"];
 
 /// Verbs that expand to several actions. They are only listed here, for spelling suggestions.
 const MULTI_STEP_VERBS: [&str; 2] = ["phase1", "phase2"];
@@ -42,8 +43,7 @@ pub fn format_action(action: &Action, world: &World) -> String {
             command,
         }) => match command {
             CommandArgument::New(op) => format!("{verb} {leader} {slot} {op}"),
-            CommandArgument::Named(id) => format!("{verb} {leader} {slot} {id}"),
-            CommandArgument::Value(value) => format!("{verb} {leader} {slot} \"{value}\""),
+            CommandArgument::Named(name) => format!("{verb} {leader} {slot} {name}"),
         },
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
             format!("{verb} {}", format_envelope(envelope, world))
@@ -171,11 +171,16 @@ fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Actio
         Some(_) => lexer.expect_id(EXPECTED_CLIENT)?,
         None => default_client(world),
     };
-    Ok(match parse_command_argument(lexer)? {
-        CommandArgument::New(op) => Action::Submit(client, op),
-        CommandArgument::Named(command) => Action::Resubmit(client, command),
-        CommandArgument::Value(value) => Action::Submit(client, Op::writing(value)),
-    })
+    let name = match parse_command_argument(lexer)? {
+        CommandArgument::New(op) => return Ok(Action::Submit(client, op)),
+        CommandArgument::Named(name) => name,
+    };
+    let command = world.existing_command(name).map_err(|error| {
+        ActionError::new(format!(
+            "{error}. To submit a new one, give its operation, as in `put k1 {name}`"
+        ))
+    })?;
+    Ok(Action::Resubmit(client, command))
 }
 
 /// Returns the first client that is up. If none is, applying the request reports why `C0` fails.
@@ -194,53 +199,35 @@ pub(super) fn parse_workload_request(text: &str) -> Result<ClientRequest, Action
     Ok(ClientRequest { client, op })
 }
 
-/// Parses `L0 1 put k1 v1`, or `L1 1 A` to reuse a command.
+/// Parses `L0 1 put k1 v1` or `L1 1 A`.
 fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, ActionError> {
     let leader: LeaderId = lexer.expect_id(EXPECTED_LEADER)?;
     let token = lexer.next_token();
-    let Ok(slot) = token.parse::<Slot>() else {
-        return Err(ActionError::unexpected(token, "a slot number, such as `1`"));
+    // A lone number, as in `propose L0 42`, could be either.
+    let (Ok(slot), false) = (token.parse::<Slot>(), lexer.is_at_end()) else {
+        return Err(ActionError::new(format!(
+            "expected a slot and then a command, as in `propose {leader} 1 v1`"
+        )));
     };
-    let name = lexer.rest();
-    let command = parse_command_argument(lexer).map_err(|error| {
-        if !is_value(name) || is_operation_name(name) {
-            return error;
-        }
-        ActionError::new(format!(
-            "a name without a digit needs quotes: `propose {leader} {slot} \"{name}\"`"
-        ))
-    })?;
     Ok(DirectProposal {
         leader,
         slot,
-        command,
+        command: parse_command_argument(lexer)?,
     })
 }
 
-/// Parses a new operation, the uppercase letter of a command, or a value such as `7` or `"red"`.
+/// Parses the rest of the line: a new operation, or a single word that names a command.
 fn parse_command_argument(lexer: &mut Lexer<'_>) -> Result<CommandArgument, ActionError> {
     let token = lexer.peek();
-    // Requiring a digit or quotes keeps a mistyped operation from becoming a value.
-    let value = token.trim_matches('"');
-    if is_value(value) && (value != token || value.contains(char::is_numeric)) {
-        lexer.next_token();
-        return Ok(CommandArgument::Value(value.to_owned()));
-    }
-    let is_letters = !token.is_empty() && token.chars().all(|c| c.is_ascii_uppercase());
-    if !is_letters || is_operation_name(token) {
+    if token.is_empty() || token != lexer.rest() || is_operation_name(token) {
         return parse_op(lexer).map(CommandArgument::New);
     }
-    lexer
-        .expect_id("the letter of an earlier command, such as `A`")
-        .map(CommandArgument::Named)
+    parse_command_name(lexer.next_token().trim_matches('"')).map(CommandArgument::Named)
 }
 
-/// Returns `true` if `text` can be a [`CommandArgument::Value`].
-pub(super) fn is_value(text: &str) -> bool {
-    !text.is_empty()
-        && text
-            .chars()
-            .all(|char| char.is_alphanumeric() || "_-'".contains(char))
+pub(super) fn parse_command_name(word: &str) -> Result<CommandName, ActionError> {
+    let explain = |error| ActionError::new(format!("{}: {error}", quote_user_input(word)));
+    word.parse().map_err(explain)
 }
 
 fn is_operation_name(token: &str) -> bool {

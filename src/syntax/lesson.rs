@@ -14,7 +14,7 @@ use super::ron_file::{
 };
 use super::scenario::check_setup;
 use crate::narration::{ViewItem, ViewOptions};
-use crate::protocol::{Cluster, MessageKind, ProtocolOptions};
+use crate::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions};
 use crate::sim::Setup;
 use crate::wording::truncate;
 
@@ -59,9 +59,9 @@ pub struct Lesson {
     /// The terms that the lesson introduces.
     #[serde(default)]
     pub new_terms: Vec<LessonText>,
-    /// Display names for the commands A, B, C and so on.
+    /// The names of the first commands in each of the lesson's runs. Later commands get letters.
     #[serde(default)]
-    pub labels: Vec<LessonText>,
+    pub names: Vec<CommandName>,
     /// The processes, fields and concepts to display, or `None` for all of them.
     pub shows: Option<Vec<ViewItem>>,
     /// The kinds of message to hide.
@@ -214,9 +214,12 @@ impl Lesson {
         Ok(())
     }
 
-    /// Returns the cluster and options from which the lesson's initial state is built.
+    /// Returns the cluster, options and names from which the lesson's initial state is built.
     pub fn initial_setup(&self) -> Setup {
-        Setup::new(self.cluster, self.options.clone())
+        Setup {
+            names: self.names.clone(),
+            ..Setup::new(self.cluster, self.options.clone())
+        }
     }
 
     /// Returns the pages that are not [hidden](Page::hidden), each with its number (from 1).
@@ -273,14 +276,11 @@ impl Lesson {
     pub fn view_options_for_page(&self, index: usize) -> ViewOptions {
         let page = &self.pages[index];
         let shows = page.shows.as_ref().or(self.shows.as_ref());
-        let labeled = ViewOptions::from_command_labels(
-            self.labels.iter().map(LessonText::to_string).collect(),
-        );
+        let default = ViewOptions::default();
         ViewOptions {
-            marks_commands: false,
-            visible: shows.map_or(labeled.visible, |shows| shows.iter().copied().collect()),
+            visible: shows.map_or(default.visible, |shows| shows.iter().copied().collect()),
             hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
-            ..labeled
+            ..default
         }
     }
 }

@@ -27,11 +27,18 @@ where
     Ok(process)
 }
 
+pub(super) const OPENING_BRACKETS: [char; 7] = ['(', '[', '{', '<', '⟨', '〈', '（'];
+pub(super) const CLOSING_BRACKETS: [char; 7] = [')', ']', '}', '>', '⟩', '〉', '）'];
+
 /// Splits `text` at whitespace, at brackets and quotes of any kind, and at the marks between fields.
 pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
-    const PUNCTUATION: &str = "()[]{}<>⟨⟩〈〉（）\"“”,，;:=";
-    let parts = text.split(|char: char| char.is_whitespace() || PUNCTUATION.contains(char));
-    parts.filter(|word| !word.is_empty())
+    let is_separator = |char: char| {
+        char.is_whitespace()
+            || OPENING_BRACKETS.contains(&char)
+            || CLOSING_BRACKETS.contains(&char)
+            || "\"“”,，;:=".contains(char)
+    };
+    text.split(is_separator).filter(|word| !word.is_empty())
 }
 
 /// A cursor in the text of one action. Its tokens are empty at the end of the input.

@@ -5,7 +5,7 @@ use itertools::Itertools;
 use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, parse_process};
 use crate::protocol::{Message, MessageKind, ProcessId, Slot};
-use crate::sim::{Envelope, Machine, World, message_tokens};
+use crate::sim::{BallotNum, Envelope, Machine, World, message_tokens};
 
 /// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;
@@ -101,19 +101,19 @@ fn matching_envelopes<'a>(
     envelopes: impl Iterator<Item = &'a Envelope>,
     description: &str,
 ) -> Result<Vec<&'a Envelope>, ActionError> {
-    // Square brackets stay, because they enclose a list.
-    let description = &description.replace(['<', '>', '{', '}'], " ");
-    let typed: Vec<&str> = message_tokens(description).collect();
-    if let Some(&text) = typed.first()
-        && text.to_ascii_lowercase().parse::<MessageKind>().is_err()
-    {
-        let kinds = MessageKind::ALL.iter().map(|kind| kind.name());
-        return Err(ActionError::unknown_name("message", text, kinds));
+    let tokenize = |text: &str| -> Vec<String> { message_tokens(text).map(String::from).collect() };
+    let mut typed = tokenize(description);
+    if let Some(kind) = typed.first_mut() {
+        kind.make_ascii_lowercase();
+        if kind.parse::<MessageKind>().is_err() {
+            let kinds = MessageKind::ALL.iter().map(|kind| kind.name());
+            return Err(ActionError::unknown_name("message", kind, kinds));
+        }
     }
-    // Case carries no information here: kinds are lowercase and command letters are uppercase.
-    let tokenize =
-        |text: &str| -> Vec<String> { message_tokens(text).map(str::to_ascii_lowercase).collect() };
-    let typed = tokenize(description);
+    // The screen writes the first `ballot_num` as `none` in a reply.
+    if let Some(ballot) = typed.get_mut(1).filter(|it| *it == "none") {
+        *ballot = BallotNum(None).to_string();
+    }
     let mut exact_matches = Vec::new();
     let mut prefix_matches = Vec::new();
     // After an election, a link can hold a message for each of a thousand slots. A slot is always

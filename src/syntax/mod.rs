@@ -38,7 +38,7 @@ pub use page::{
     PageKind, PagePanel, PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
 };
 pub use predicate::format_predicate;
-pub use reach::{ReachQuestion, parse_reach, reach_example, resembles_reach};
+pub use reach::{parse_reach, reach_example, resembles_reach};
 pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
 pub use scenario::{
     Autosave, Branch, Caption, RunPosition, SavedExperiment, SavedFrame, Scenario, TimedLine,

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fmt, iter};
 
+use itertools::Itertools;
 use ron::ser::PrettyConfig;
 use ron::value::RawValue;
 use serde::de::Error as _;
@@ -14,8 +15,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, ser};
 use super::action::parse_workload_request;
 use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
 use super::ron_file::{FieldError, FieldPath, FormatVersion, parse_ron, ron_options};
-use crate::narration::ViewOptions;
-use crate::protocol::{Cluster, ProtocolOptions};
+use crate::protocol::{Cluster, CommandName, ProtocolOptions};
 use crate::sim::{ClientRequest, Setup, TimingSetting, World};
 
 /// A parsed scenario file.
@@ -40,9 +40,9 @@ pub struct Scenario {
     /// The requests that searches and random runs may submit, such as `C0 put k1 v1`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub workload: Vec<String>,
-    /// Display names for the commands A, B, C and so on. Actions always use the letters.
+    /// The names of the first commands that are not given one. Later commands get letters.
     #[serde(default, skip_serializing_if = "is_default")]
-    pub labels: Vec<String>,
+    pub names: Vec<CommandName>,
     /// The texts that are attached to steps, in the order in which they were written.
     #[serde(default, skip_serializing_if = "is_default")]
     pub captions: Vec<Caption>,
@@ -203,7 +203,7 @@ impl Scenario {
         }
     }
 
-    /// Returns the cluster, the options and the parsed workload.
+    /// Returns the cluster, the options, the parsed workload and the names.
     ///
     /// # Errors
     ///
@@ -213,15 +213,13 @@ impl Scenario {
             cluster: self.cluster,
             options: self.options.clone(),
             workload: parse_workload(&self.workload)?,
+            names: self.names.clone(),
         })
     }
 
     /// Removes unprintable characters, which [`parse_ron`] would reject, from what users wrote.
     fn sanitize_texts(&mut self) {
         strip_unprintable(&mut self.title);
-        for label in &mut self.labels {
-            strip_unprintable(label);
-        }
         for branch in &mut self.branches {
             strip_unprintable(&mut branch.title);
         }
@@ -231,11 +229,6 @@ impl Scenario {
         if let Some(autosave) = &mut self.autosave {
             strip_unprintable(&mut autosave.last_step);
         }
-    }
-
-    /// Returns the display settings for this scenario.
-    pub fn view_options(&self) -> ViewOptions {
-        ViewOptions::from_command_labels(self.labels.clone())
     }
 
     /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.
@@ -274,10 +267,14 @@ fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
     lines.iter().enumerate().map(parse_line).collect()
 }
 
-/// Checks that a run can start from `setup`, which a file's `cluster` and `options` fields describe.
+/// Checks that a run can start from `setup`, which the fields of a file describe.
 ///
 /// The options are blamed for an error only if the setup is valid with the default options.
 pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
+    if let Some(name) = setup.names.iter().duplicates().next() {
+        let message = format!("`{name}` is listed twice, but each command needs a name of its own");
+        return Err(FieldPath::ROOT.join_field("names").error(message));
+    }
     let Err(error) = World::new(setup) else {
         return Ok(());
     };

@@ -99,7 +99,7 @@ fn restore_timing(
 
 /// Returns the whole tree and the current position as a scenario, whose main line is the current
 /// branch.
-pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) -> Scenario {
+pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
     let branches = run.branches_with_current_first();
     let side_branches = branches[1..].iter().map(|branch| Branch {
         run: branch.parent,
@@ -122,7 +122,7 @@ pub fn scenario_from_run(run: &RunTree, title: &str, command_labels: &[String]) 
         cluster: run.setup().cluster,
         options: run.setup().options.clone(),
         workload: workload.collect(),
-        labels: command_labels.to_vec(),
+        names: run.setup().names.clone(),
         actions: branch_action_lines(run, &branches[0]),
         timetable: Vec::new(),
         branches: side_branches.collect(),

@@ -2,7 +2,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::app::Session as AppSession;
 use paxoscope::narration::{ViewOptions, VoteTable};
 use paxoscope::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
 use paxoscope::sim::rng::Rng;
@@ -369,11 +368,10 @@ fn partition_keeps_the_vote_grid_on_the_standard_screen() {
 #[test]
 fn long_command_name_does_not_cut_off_the_verdict_of_the_vote_grid() {
     let mut run = RunTree::new(Setup::default()).unwrap();
-    run.apply_line("elect L0; propose L0 1 put k v; deliver all")
+    run.apply_line("elect L0; propose L0 1 orange; deliver all")
         .unwrap();
-    let view = ViewOptions::from_command_labels(vec!["Put(x)".to_owned()]);
-    Session::of(AppSession::from_run("Sandbox", run, view))
-        .shows("0.0 Put(x) ✓")
+    Session::run(&run)
+        .shows("0.0 orange ✓")
         .shows("chosen in 0.0");
 }
 

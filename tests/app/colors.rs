@@ -1,7 +1,5 @@
 //! Contrast, and the monochrome, high-contrast and ASCII display options.
 
-use paxoscope::app::Session as AppSession;
-use paxoscope::narration::ViewOptions;
 use paxoscope::sim::Notation;
 use paxoscope::ui::{self, DisplayOptions};
 use ratatui::buffer::{Buffer, Cell};
@@ -185,20 +183,11 @@ fn broadcast_on_a_slide_is_brighter_than_the_titles() {
 
 #[test]
 fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen() {
-    let run = sandbox_after("propose L0 1 put k v; elect L0; deliver all")
-        .run_tree()
-        .clone();
     let mut colors = Vec::new();
-    for name in [
-        "Ж",
-        "L1 Ж",
-        "a, Ж",
-        "“Ж",
-        "买Ж",
-        "Ж with a name that is too long for a grid",
-    ] {
-        let view = ViewOptions::from_command_labels(vec![name.to_owned()]);
-        let mut session = Session::of(AppSession::from_run("T", run.clone(), view));
+    for name in ["Ж", "L1-Ж", "a'Ж", "1Ж", "买Ж", "Ж_is_too_long"] {
+        let mut session = sandbox_after(&format!(
+            "propose L0 1 {name}; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1"
+        ));
         let grid = ui::render_vote_table(&session.scene(), DisplayOptions::default()).unwrap();
         colors.push(
             grid.content

@@ -100,7 +100,7 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
                 }
             }
             if run.step_number().is_multiple_of(10) {
-                let reloaded = run_from_scenario(&scenario_from_run(&run, "", &[])).unwrap();
+                let reloaded = run_from_scenario(&scenario_from_run(&run, "")).unwrap();
                 assert_eq!(digits(&reloaded), after, "seed {seed}");
             }
             before = after;

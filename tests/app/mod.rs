@@ -3,6 +3,7 @@
 mod built_in_lessons;
 mod cluster_view;
 mod colors;
+mod command_names;
 mod counterexamples;
 mod digits;
 mod emphasis;

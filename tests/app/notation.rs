@@ -21,14 +21,12 @@ fn actions_take_whole_ballots_any_brackets_and_servers() {
         after(
             "elect S1 5; phase1 S1 S0 S1; propose S1 1 7; deliver S1>S2 p2a<5,1>; elect S0 (6, 0)"
         ),
-        after(
-            "elect L1 5.1; phase1 L1 A0 A1; propose L1 1 put k1 7; deliver L1>A2 p2a; elect L0 6.0"
-        )
+        after("elect L1 5.1; phase1 L1 A0 A1; propose L1 1 7; deliver L1>A2 p2a; elect L0 6.0")
     );
 }
 
 #[test]
-fn proposed_value_names_its_command_on_its_own_branch() {
+fn new_name_is_also_the_value_that_its_command_writes() {
     let mut session = sandbox_after("propose L0 1 7; propose L1 1 7; elect L0; deliver all");
     assert_eq!(session.world().context().commands.len(), 1);
     session
@@ -36,15 +34,13 @@ fn proposed_value_names_its_command_on_its_own_branch() {
         .shows("log: [7]")
         .press("i R 0 m")
         .shows("k1 = 7");
-    session.press("z").apply("put k 8; elect L0; deliver all");
-    session.press("esc").shows("log: [8]");
 }
 
 #[test]
 fn error_shows_a_line_that_works() {
     let mut servers = Session::sandbox(Cluster::new_colocated(3, 1));
     assert!(reply(&mut servers, "cut S0 S1").contains("`partition S0 | S1`"));
-    for line in ["cut L0 A0", "elect L1 5.0", "propose L0 1 red"] {
+    for line in ["cut L0 A0", "elect L1 5.0", "propose L0 42"] {
         let error = reply(&mut sandbox(), line);
         sandbox().apply(error.rsplit('`').nth(1).unwrap());
     }
@@ -59,35 +55,68 @@ fn five_acceptors() -> Session {
 }
 
 #[test]
-fn whole_ballots_go_to_leaders_that_need_no_restart() {
-    let answer = reply(&mut sandbox(), "reach A0 5 7, A1 5 7, A2 none");
-    assert!(
-        answer.contains("a higher ballot must propose 7"),
-        "{answer}"
+fn run_for_whole_ballots_keeps_their_numbers_and_needs_no_restart() {
+    let mut session = five_acceptors();
+    let answer = reply(
+        &mut session,
+        "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan",
     );
-    let answer = reply(&mut five_acceptors(), "reach A0 1 red, A1 5 red, A2 7 blue");
-    assert!(
-        answer.contains("1 is L0's 1.0, 5 is L0's 5.0, 7 is L1's 7.1"),
-        "{answer}"
-    );
+    let leaders = "1 is L0's 1.0, 5 is L0's 5.0, 7 is L2's 7.2 and 8 is L1's 8.1.";
+    assert!(answer.contains(leaders), "{answer}");
     assert!(answer.starts_with("Yes") && !answer.contains("restart"));
+    session.press("end").shows("7.2").press("q");
+    assert_eq!((session.depth(), session.step_number()), (1, 0));
 }
 
 #[test]
-fn whole_ballot_goes_to_the_leader_that_has_it_or_can_use_it() {
-    for actions in [
-        "elect L1 5",
-        "elect L0 9",
-        "crash L0",
-        "partition L0",
-        "partition L0 | A0",
-        "propose L0 1 8",
+fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
+    let questions = [
+        "A0 2 x, A1 3 y, A2 none",
+        "A0 1 x, A1 1 x, A2 2 y",
+        "A0 11 x, A1 12 x, A2 13 y",
+        "A0 1 x, A1 3 x, A2 4 y",
+    ];
+    for question in questions {
+        let expected = reply(&mut sandbox(), &format!("reach {question}"));
+        assert!(expected.contains("from a fresh start"), "{expected}");
+        assert_eq!(expected.contains("L0"), expected.starts_with("Yes"));
+        for actions in [
+            "partition L1 | A2",
+            "elect L0 9; crash L1; crash A0",
+            "propose L0 1 y; put k x",
+            "option garbage_collection true",
+            "reconfigure A0",
+        ] {
+            let answer = reply(&mut sandbox_after(actions), &format!("reach {question}"));
+            assert_eq!(answer, expected, "{actions}");
+        }
+        let rename = |text: &str| text.replace(" x", " zz").replace(" y,", " B,");
+        let mut servers = Session::sandbox(Cluster::new_colocated(3, 1));
+        let renamed = reply(&mut servers, &rename(&format!("reach {question},")));
+        assert_eq!(renamed.replace(" zz", " x").replace(" B", " y"), expected);
+    }
+}
+
+#[test]
+fn answer_from_a_fresh_start_says_that_it_ignores_the_votes_on_screen() {
+    let mut session = sandbox_after("propose L0 1 x; elect L0; deliver all");
+    let answer = reply(&mut session, "reach A0 1 y");
+    assert!(answer.starts_with("Yes") && answer.contains("ignores the votes on screen"));
+    assert!(reply(session.press("q"), "reach A0 1.0 y").starts_with("No. x is chosen"));
+}
+
+#[test]
+fn pair_is_a_ballot_only_if_a_command_follows_it() {
+    for (question, meaning) in [
+        ("A0 ((1,0),X), A1 ((1,1),Y)", "A0 1.0 X, A1 1.1 Y"),
+        ("A0 ((2,1),X), A1 none, A2 []", "A0 2.1 X, A1 none, A2 none"),
+        ("A0 (1, 1) 5, A1 <(2, L0), 1, Y>", "A0 1.1 5, A1 2.0 Y"),
+        ("A0 (1, 5), A1 [(2, 1)]", "A0 1 5, A1 2 1"),
+        ("{(A0, 1, 5), (A1 -> (2, 1, 6))}", "A0 1 5, A1 2 6"),
     ] {
-        let answer = reply(&mut sandbox_after(actions), "reach A0 5 7");
-        assert!(
-            answer.starts_with("Yes") && answer.contains("L1's 5.1"),
-            "{actions}: {answer}"
-        );
+        let mut session = sandbox();
+        session.enter(":", &format!("reach {question}"));
+        session.resize(120, 36).shows(&format!("Run to {meaning}"));
     }
 }
 
@@ -120,9 +149,9 @@ fn punctuation_of_a_question_does_not_matter() {
 
 #[test]
 fn question_about_another_cluster_is_answered_or_corrected() {
-    let answer = reply(&mut five_acceptors(), "reach A0 3.1 X, A4 4.5 Y");
-    assert!(answer.contains("4.5 is L0's 4.0"), "{answer}");
-    for line in ["reach A1 1 X, A2 2 Y, A3 none", "reach A0 4.1 X, A1 4.5 Y"] {
+    let answer = reply(&mut five_acceptors(), "reach A0 4.1 X, A4 4.5 Y");
+    assert!(answer.starts_with("Yes") && answer.contains("with 6 leaders"));
+    for line in ["reach A1 1 X, A2 2 Y, A3 none", "reach A1 4.1 X, A3 4.5 Y"] {
         let error = reply(&mut sandbox(), line);
         let (_, corrected) = error.rsplit_once(": ").unwrap();
         assert!(corrected.contains('Y'), "{error}");
@@ -134,51 +163,12 @@ fn question_about_another_cluster_is_answered_or_corrected() {
 }
 
 #[test]
-fn command_writes_the_value_that_it_is_named_after() {
-    let mut session = sandbox();
-    session.enter(":", "reach A0 1 v1, A1 2 other");
-    session.enter(":", "reach A0 0.0 v2, A1 0.1 v1, A2 0.1 v1");
-    session.press("end > > i R 0 m").shows("k1 = v1");
-}
-
-#[test]
-fn verdict_on_whole_ballots_claims_no_more_than_was_checked() {
-    for (actions, line, start) in [
-        (
-            "elect L0 9",
-            "reach A0 11 x, A1 12 x, A2 13 y",
-            "Inconclusive",
-        ),
-        (
-            "elect L0 3; crash L1",
-            "reach A0 2 x",
-            "If your ballot 2 is",
-        ),
-        (
-            "propose L0 1 7; elect L0 1; phase1 L0 A0 A1; phase2 L0 A0; elect L0 3",
-            "reach A1 1 8, A2 1 8",
-            "If your ballot 1 is L0's 1.0: No.",
-        ),
-    ] {
-        let answer = reply(&mut sandbox_after(actions), line);
-        assert!(answer.starts_with(start), "{line}: {answer}");
-    }
-}
-
-#[test]
-fn question_may_be_a_sentence_and_a_small_letter_is_a_value() {
+fn question_may_be_a_sentence() {
     let mut session = sandbox();
     let line = "reach A0 accepted (1, x), A1 (2, v2) and A2 has accepted nothing";
     assert_eq!(
         reply(&mut session, line),
         reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none")
-    );
-    let commands = &session.press("end").world().context().commands;
-    assert!(
-        commands
-            .iter()
-            .map(|it| it.op.value().unwrap())
-            .eq(["x", "v2"])
     );
 }
 
@@ -208,15 +198,11 @@ fn question_is_never_read_as_another() {
 }
 
 #[test]
-fn letters_and_values_that_differ_in_case_are_never_taken_for_each_other() {
+fn names_that_differ_in_case_are_never_taken_for_each_other() {
     for (actions, line, part) in [
         ("", "reach A0 1 B, A1 1 B, A2 2 b", "No."),
-        ("put k red; put k Red", "reach A0 1 red, A1 1 Red", "No."),
         ("", "reach A0 1 é, A1 1 É", "No."),
-        ("put k b; put k c", "reach A0 1 b, A1 1 c", "No."),
-        ("put k b; put k c", "reach A0 1 b, A1 1 A", "Yes"),
-        ("put k v1", "reach A0 1 a", "but there is A"),
-        ("put k v1", "reach A0 1 V1", "but there is v1"),
+        ("put k a", "reach A0 1.0 a, A1 1.0 A", "No."),
     ] {
         let answer = reply(&mut sandbox_after(actions), line);
         assert!(answer.contains(part), "{line}: {answer}");
@@ -241,8 +227,8 @@ fn pasted_line_leaves_the_value_before_it_alone() {
         session.app.paste(second);
         assert!(!session.press("enter").is_up("A0"));
         assert_eq!(
-            session.world().context().commands[0].op.value(),
-            Some("v:80:")
+            session.world().context().commands[0].op.to_string(),
+            "put k v:80:"
         );
     }
 }

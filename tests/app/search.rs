@@ -3,8 +3,7 @@
 use std::time::Duration;
 
 use itertools::Itertools;
-use paxoscope::app::{Key, Session as AppSession};
-use paxoscope::narration::ViewOptions;
+use paxoscope::app::Key;
 use paxoscope::protocol::{Cluster, CommandId, MessageKind, Slot};
 use paxoscope::sim::{Action, Setup};
 use paxoscope::syntax::Scenario;
@@ -316,6 +315,14 @@ fn verdicts_give_their_reasons() {
         (3, "wait", "A0 0.0 A, A1 none"),
         (3, "crash L1", "A0 0.0 A, A1 1.0 B, A2 1.0 B"),
         (3, "crash L1; crash A2", "A0 0.1 A"),
+        (3, "wait", "A0 1 x, A1 1 x, A2 2 y"),
+        (3, "wait", "A0 1 x, A1 2 x, A2 3 y"),
+        (3, voted, "A0 1 x, A1 3 x, A2 4 y"),
+        (5, "wait", "A0 1 x, A1 2 y, A2 3 z, A3 none, A4 none"),
+        (5, "wait", "A0 1 x, A1 3 x, A2 4 y, A3 5 z"),
+        (3, "option bugs +ignore_pvalues", "A0 1 x, A1 1 x, A2 2 y"),
+        (3, "option bugs +overwrite_proposal", "A0 5 x, A1 5 y"),
+        (3, "wait", "A0 1.1 X, A1 2.2 Y, A2 3.3 X"),
     ];
     let mut answers = cases.into_iter().map(|(acceptors, actions, question)| {
         let verdict = verdict(acceptors, actions, question);
@@ -364,38 +371,6 @@ fn highest_pvalues(session: &Session) -> Vec<String> {
     texts.collect()
 }
 
-/// Types `question` in a run whose commands have `labels`, and returns the whole reply.
-fn reach_with_labels(labels: &[&str], question: &str) -> String {
-    let run = run_of("propose L0 1 put k a; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1");
-    let view = ViewOptions::from_command_labels(labels.iter().map(|&it| it.into()).collect());
-    let mut session = Session::of(AppSession::from_run("Sandbox", run, view));
-    session.enter(":", &format!("reach {question}"));
-    session.app.notice().unwrap().to_owned()
-}
-
-#[test]
-fn question_may_name_a_command_by_its_label() {
-    for (label, typed) in [
-        ("Ann", "Ann"),
-        ("Ann", "ANN"),
-        ("Ann", "a"),
-        ("B", "B"),
-        ("V1", "v1"),
-        ("Émile pays", "émile pays"),
-    ] {
-        let reply = reach_with_labels(&[label, "Bob"], &format!("A0 0.0 {typed}, a2 NONE"));
-        assert_eq!(reply, "Yes, that is already the case.");
-        let reply = reach_with_labels(&[label, "Bob"], "A2 0.1 Bob");
-        assert!(
-            reply.contains(&format!("propose {label}, not Bob")),
-            "{reply}"
-        );
-    }
-    assert!(reach_with_labels(&["x", "X"], "A0 0.0 x").contains("already the case"));
-    let ambiguous = reach_with_labels(&["ann", "Ann"], "A0 0.0 ann");
-    assert!(ambiguous.starts_with("expected the name of only one command"));
-}
-
 #[test]
 fn question_may_use_the_notation_of_the_slides() {
     let ask = |question: &str| answer(sandbox().enter(":", &format!("reach {question}")));
@@ -406,9 +381,9 @@ fn question_may_use_the_notation_of_the_slides() {
 }
 
 #[test]
-fn value_with_a_digit_is_a_new_command_that_keeps_its_name() {
+fn unknown_word_is_a_new_command_that_keeps_its_name() {
     for (actions, question, expected) in [
-        ("wait", "A0 0.0 v1, A1 0.0 V1, A2 0.1 v2", "v1, not v2"),
+        ("wait", "A0 0.0 v1, A1 0.0 v1, A2 0.1 v2", "v1, not v2"),
         ("wait", "A0 0.0 v1, A1 0.0 v1, A2 0.1 A", "v1, not A"),
         (A_IS_CHOSEN, "A2 <0.1,1,42>", "A, not 42"),
     ] {
@@ -418,12 +393,6 @@ fn value_with_a_digit_is_a_new_command_that_keeps_its_name() {
     let mut session = sandbox();
     session.enter(":", "reach A0 0.0 v1, A1 0.1 v2");
     session.press("end").shows("1, v2⟩");
-}
-
-#[test]
-fn mistyped_label_is_not_taken_for_a_new_command() {
-    let reply = reach_with_labels(&["Ann", "Bob"], "A0 0.0 An, A1 0.0 Bob");
-    assert!(reply.starts_with("there is no command An"), "{reply}");
 }
 
 #[test]
@@ -458,10 +427,16 @@ fn invalid_question_gets_an_error_with_an_example() {
         ("A0 <0.0,2,A>", "expected slot 1, the only one"),
         ("A0 5 none", "but found `none`"),
         ("A0, A1 none", "expected a ballot"),
-        ("A0 A", "expected a ballot or `none`, but found `A`"),
-        ("A0 0.0", "expected the letter of a command"),
+        ("A0 A", "expected a ballot and a command, but found `A`"),
+        ("A0 0.0", "expected a ballot and a command"),
+        ("A0 1 get", "that word is reserved"),
+        ("A0 1 X, A1 2.1 Y", "mixes two kinds of ballot"),
+        ("A0 ((1, 0), X", "the brackets don't match"),
+        ("A0 (1, 5) (1, 6)", "expected a ballot and a command"),
+        ("A0 ((1, 0, 2), X)", "a ballot such as `(1, 0)`"),
+        ("A0 1.99 X", "the last leader is L98"),
         ("A0 0.0 A, A0 none", "with `propose`, `elect`, `phase1`"),
-        ("A0 4000000000.0 A", "is above 1000000"),
+        ("A0 4000000000.0 A", "the last round is 1000000"),
     ] {
         let mut session = sandbox();
         session.enter(":", &format!("reach {question}"));
@@ -597,15 +572,4 @@ fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
     session.redraw().press("down");
     assert_eq!(session.app.notice(), None);
     assert!(session.scene().picture.has_selection);
-}
-
-#[test]
-fn value_in_a_question_is_a_new_command_or_the_one_that_writes_it() {
-    let mut session = sandbox();
-    session.enter(":", "reach A0 0.0 Z, A1 0.1 v1");
-    session.shows("proposes Z").shows("proposes v1");
-
-    let mut session = sandbox();
-    session.apply("put k1 v1").enter(":", "reach A0 0.0 v1");
-    session.shows("proposes A");
 }

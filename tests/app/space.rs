@@ -66,7 +66,9 @@ fn commands_submitted_to_an_idle_cluster_are_performed_in_order() {
         let world = session.world();
         let mut logs = world.replicas().iter().map(|node| &node.state.log);
         let log = logs.find(|log| log.len() == count).unwrap();
-        let submitted: Vec<_> = (0..count).map(|index| CommandId(index as _)).collect();
+        let submitted: Vec<_> = (0..count)
+            .map(|index| CommandId::lettered(index as _))
+            .collect();
         assert_eq!(log.to_vec(), submitted);
     }
 }

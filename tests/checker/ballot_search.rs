@@ -5,7 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
-use paxoscope::checker::{Answer, BallotSearch, Goal, Inquiry, SearchOutcome, SortedRun};
+use paxoscope::checker::{
+    Answer, BallotSearch, Goal, Inquiry, ReachQuestion, SearchOutcome, SortedRun,
+};
 use paxoscope::protocol::{Ballot, Bug, CommandId, MessageKind, Op, Slot};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
@@ -35,7 +37,8 @@ pub(super) fn state_after(fields: &str, actions: &str) -> State {
 }
 
 pub(super) fn reach(start: &State, question: &str) -> Goal {
-    Goal::HighestPValues(parse_reach(question, &start.world, &[]).unwrap().wanted)
+    let votes = parse_reach(question, &start.world).unwrap();
+    Goal::HighestPValues(ReachQuestion::new(&votes, &start.world).wanted)
 }
 
 /// Searches, and checks that a run reaches the goal, but not without any one of its steps.
@@ -268,7 +271,7 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
             actions.extend(acceptors.map(|acceptor| Action::ResendP1a(leader, acceptor)));
         }
         if kind == ActionKind::Propose {
-            let known = (0..world.context().commands.len().min(2) as u16).map(CommandId);
+            let known = world.context().command_ids().take(2).map(CommandId::name);
             let commands = known.map(CommandArgument::Named);
             for command in commands.chain([CommandArgument::New(Op::Noop)]) {
                 let slot = Slot(1);
@@ -345,8 +348,8 @@ fn goals_reached_in(end: &State, start: &State) -> Vec<Goal> {
     for leader in world.cluster().leaders() {
         predicates.push(Predicate::Active(Pattern::Exact(leader)));
     }
-    let commands = start.world.context().commands.len() as u16;
-    for command in (0..commands).map(|id| Pattern::Exact(CommandId(id))) {
+    let commands = start.world.context().command_ids();
+    for command in commands.map(|id| Pattern::Exact(id.name())) {
         let chosen = |slot| Predicate::Chosen(Pattern::Exact(Slot(slot)), command.clone());
         predicates.extend([1, 2].map(chosen));
     }
@@ -363,7 +366,7 @@ fn variation(goal: &Goal, rng: &mut Rng) -> Goal {
     };
     let entries = Vec::from_iter(wanted.by_acceptor.clone());
     let (&(acceptor, _), &(_, other)) = (rng.pick(&entries).unwrap(), rng.pick(&entries).unwrap());
-    let command = CommandId(rng.next_below(3) as u16);
+    let command = CommandId::lettered(rng.next_below(3) as u16);
     match other {
         Some((ballot, _)) => wanted.by_acceptor.insert(acceptor, Some((ballot, command))),
         None => wanted.by_acceptor.remove(&acceptor),

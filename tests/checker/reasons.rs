@@ -89,7 +89,7 @@ fn random_question(start: &State, rng: &mut Rng) -> HighestPValues {
             seqnum: highest_round.saturating_sub(1) + rng.next_below(3) as u32,
             leader: LeaderId(rng.next_below(world.leaders().len()) as u8),
         };
-        commands.insert(ballot, CommandId(rng.next_below(3) as u16));
+        commands.insert(ballot, CommandId::lettered(rng.next_below(3) as u16));
     }
     let pvalues = Vec::from_iter(commands);
     let mut by_acceptor = BTreeMap::new();
@@ -97,7 +97,7 @@ fn random_question(start: &State, rng: &mut Rng) -> HighestPValues {
         let current = HighestPValues::of_acceptor(world, acceptor);
         let (ballot, command) = *rng.pick(&pvalues).unwrap();
         let wanted = match rng.next_below(30) {
-            0 => Some((ballot, CommandId(3))),
+            0 => Some((ballot, CommandId::lettered(3))),
             1 => None,
             2..=4 => continue,
             5..=7 => current,
@@ -708,6 +708,7 @@ fn next_proposal_is_what_each_quorum_makes_a_higher_ballot_propose() {
             let heard = cases.find(|(some, _)| quorum.iter().any(|&it| some.contains(it)));
             let claimed = heard.map(|it| it.1).or(claim.otherwise);
             let actual = proposal_after_election(&end, &quorum);
+            let [claimed, actual] = [claimed, actual].map(|it| it.map(CommandId::name));
             assert_eq!(claimed, actual, "{quorum:?}\n{}", case.description);
         }
         checked += 1;

@@ -15,7 +15,7 @@ const UNLIMITED_FAULTS: &str = "duplicate=*,crash=*,restart=*,resend=*";
 /// Returns the goals that are ruled out without a search, because their command has been performed.
 fn goals_with_performed_commands(state: &State) -> Vec<Goal> {
     let mut goals = Vec::new();
-    for command in (0..state.world.context().commands.len() as u16).map(CommandId) {
+    for command in state.world.context().command_ids().map(CommandId::name) {
         let chosen = |slot| Predicate::Chosen(Pattern::Exact(Slot(slot)), Pattern::Exact(command));
         goals.extend([1, 2, 3].map(chosen).map(Goal::Predicate));
     }

@@ -82,7 +82,7 @@ fn sequence_diagram_of_a_timed_run_shows_times() {
 }
 
 /// Five acceptors, with pvalues and messages of four ballots.
-const HOMEWORK: &str = r#"(format: 2, labels: ["x", "y"], cluster: (acceptors: 5), actions: [
+const HOMEWORK: &str = r#"(format: 2, names: ["x", "y"], cluster: (acceptors: 5), actions: [
     "propose L0 1 put k x; elect L0 18.0; phase1 L0 A0 A3 A4; phase2 L0 A4",
     "propose L1 1 put k y; elect L1 19.1; phase1 L1 A0 A1 A2; phase2 L1 A2",
     "elect L0 20.0; phase1 L0 A0 A3 A4; phase2 L0 A0 A3",

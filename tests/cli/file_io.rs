@@ -187,7 +187,7 @@ fn export_defaults_to_the_saved_step_or_else_the_last() {
 fn saved_run_is_listed_however_its_file_is_formatted() {
     for (fields, listed_as) in [
         ("title:\n\"Split vote\"", "Split vote"),
-        ("title: \"Split vote\", labels: [\n\"x\"]", "Split vote"),
+        ("title: \"Split vote\", names: [\n\"x\"]", "Split vote"),
         ("cluster: (acceptors: 5)", "5 acceptors"),
     ] {
         let dir = tempdir().unwrap();

@@ -214,7 +214,7 @@ fn assert_random_runs_make_valid_lessons(count: u64) {
     let dir = tempdir().unwrap();
     for seed in 0..count {
         let mut run = random_run(seed);
-        let output = make_lesson(dir.path(), &scenario_from_run(&run, "Random", &[]).to_ron());
+        let output = make_lesson(dir.path(), &scenario_from_run(&run, "Random").to_ron());
         let frames = lesson_frames(&parse(&output)).unwrap();
         let captioned: Vec<_> = run.captioned_nodes().collect();
         if captioned.is_empty() {

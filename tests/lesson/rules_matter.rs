@@ -33,7 +33,7 @@ fn assert_changes_outcome(id: &str, title: &str, option: &str, outcome: &str) {
 #[test]
 fn reported_command_replaces_one_that_the_leader_wanted() {
     for (id, title, outcome) in [
-        ("introduction", "A new leader asks first", "[(1, B)]"),
+        ("introduction", "A new leader asks first", "[(1, Bob)]"),
         ("preemption", "Try to get B chosen", "[(1, B)]"),
         ("preemption", "Conflicting pvalues", "[(1, A)]"),
         ("preemption", "Two reports against one", "[(1, A)]"),
@@ -102,7 +102,7 @@ fn one_acceptor_is_not_a_majority() {
         "introduction",
         "A new leader asks first",
         "bugs +scout_quorum1",
-        "[(1, B)]",
+        "[(1, Bob)]",
     );
     let title = "Leader: Handling Proposals – the first vote";
     assert_changes_outcome("slides", title, "bugs +commander_quorum1", "[]");

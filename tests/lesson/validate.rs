@@ -144,7 +144,7 @@ fn invalid_field_is_reported_at_its_position() {
         (task("goal: ^Chosen(1, _)"), "is not met"),
         (task("goal: Up(_), ends: ^Up(L5)"), "no L5"),
         (
-            task(r#"goal: Up(_), dead_ends: [(say: "", when: ^Up(L5))]"#),
+            task(r#"goal: Chosen(1, _), dead_ends: [(say: "", when: ^Up(L5))]"#),
             "no L5",
         ),
         (

@@ -8,33 +8,29 @@ use paxoscope::narration::{
     summarize_step,
 };
 use paxoscope::protocol::{
-    Ballot, CommandId, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Message, Phase,
-    ProcessId, ScoutBranch,
+    Ballot, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Message, Phase, ProcessId,
+    ScoutBranch,
 };
 use paxoscope::sim::{Action, Machine, Step, World, process_fields};
 use paxoscope::syntax::format_action;
 use paxoscope::wording::comma_separated;
 use unicode_width::UnicodeWidthStr;
 
-use super::{labeled, notation};
+use super::notation;
 
-/// Checks every text for `step`, with and without labels for the commands.
+/// Checks every text for `step`.
 pub(super) fn check(step: &Step) {
     let facts = facts(step);
-    for view in [notation(), labeled()] {
-        let narration = narrate_step(&view, step);
-        let actual = narration.split(" In correct Paxos: ").next().unwrap();
-        let checker = Checker {
-            step,
-            view: &view,
-            text: actual,
-        };
-        checker.check_names(&facts);
-        checker.check_tally();
-        checker.check_chosen();
-        checker.check_claims();
-        checker.check_leadership();
-    }
+    let narration = narrate_step(&notation(), step);
+    let checker = Checker {
+        step,
+        text: narration.split(" In correct Paxos: ").next().unwrap(),
+    };
+    checker.check_names(&facts);
+    checker.check_tally();
+    checker.check_chosen();
+    checker.check_claims();
+    checker.check_leadership();
     if let Some(correct_step) = step.replay_without_bugs() {
         check(&correct_step);
     }
@@ -49,7 +45,7 @@ fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
     assert!(is_option || !summary.ends_with('…'), "{summary}");
     let next = describe_action(view, &step.before.world, &step.action);
     for text in [&summary, &next] {
-        Checker { step, view, text }.check_names(facts);
+        Checker { step, text }.check_names(facts);
     }
     let world = &step.after.world;
     for leader in world.leaders().iter().filter(|leader| leader.state.active) {
@@ -89,7 +85,6 @@ const CLAIMS: [(&str, Claim); 8] = [
 
 struct Checker<'a> {
     step: &'a Step,
-    view: &'a ViewOptions,
     text: &'a str,
 }
 
@@ -103,7 +98,7 @@ impl Checker<'_> {
     /// Every process, ballot, slot and command that is named must take part in the step.
     fn check_names(&self, facts: &BTreeSet<String>) {
         let is_delivery = matches!(self.step.action, Action::Deliver(_));
-        for name in names(self.text, &self.view.command_labels) {
+        for name in names(self.text) {
             // The screen colors names word by word.
             self.require(!self.text.contains(&format!("{name}'s")), "possessive");
             let is_bystander = !is_delivery && name.parse::<Machine>().is_ok();
@@ -194,18 +189,16 @@ fn parse_count(token: &str) -> Option<usize> {
         .or(token.parse().ok())
 }
 
-/// Returns the processes, ballots, slots and commands in `text`, with labels turned into letters.
-fn names(text: &str, labels: &[String]) -> BTreeSet<String> {
+/// Returns the processes, ballots, slots and commands in `text`.
+fn names(text: &str) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     let mut previous = "";
     for token in tokens(text) {
         let is_slot = previous.eq_ignore_ascii_case("slot") && token.parse::<u32>().is_ok();
         let is_name = token.parse::<Machine>().is_ok()
             || token.parse::<Ballot>().is_ok()
-            || token.parse::<CommandId>().is_ok();
-        if let Some(index) = labels.iter().position(|label| label == token) {
-            names.insert(CommandId(index as u16).to_string());
-        } else if is_name || is_slot {
+            || token.chars().all(|char| char.is_ascii_uppercase());
+        if is_name || is_slot {
             names.insert(token.to_owned());
         }
         previous = token;
@@ -235,9 +228,13 @@ fn actor(action: &Action) -> Option<Machine> {
 /// Returns every name that occurs in the action, in the actor's state, or in what it sends.
 fn facts(step: &Step) -> BTreeSet<String> {
     let mut texts = vec![format_action(&step.action, &step.before.world)];
-    let new_commands =
-        step.before.world.context().commands.len()..step.after.world.context().commands.len();
-    texts.extend(new_commands.map(|index| CommandId(index as u16).to_string()));
+    let old_count = step.before.world.context().commands.len();
+    let commands = step.after.world.context().command_ids();
+    texts.extend(
+        commands
+            .filter(|id| id.index() >= old_count)
+            .map(|id| id.to_string()),
+    );
     for process in actor(&step.action).into_iter().flat_map(Machine::processes) {
         texts.push(process.to_string());
         for world in [&step.before.world, &step.after.world] {

@@ -22,11 +22,6 @@ fn notation() -> ViewOptions {
     ViewOptions::default()
 }
 
-/// A view that renames the first commands.
-fn labeled() -> ViewOptions {
-    ViewOptions::from_command_labels(["V1", "V2"].map(str::to_owned).to_vec())
-}
-
 /// A view that is restricted to `items`.
 fn showing(items: &[&str]) -> ViewOptions {
     ViewOptions {

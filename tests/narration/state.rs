@@ -7,10 +7,10 @@ use paxoscope::narration::{
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::{Detail, Invariant, ProcessField, process_fields};
 
-use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, labeled, notation, showing};
+use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, showing};
 
-const A: CommandId = CommandId(0);
-const B: CommandId = CommandId(1);
+const A: CommandId = CommandId::lettered(0);
+const B: CommandId = CommandId::lettered(1);
 
 /// Returns the tally of the leader `process` in words.
 fn status(run: &Run, view: &ViewOptions, process: &str) -> String {
@@ -123,8 +123,8 @@ fn safety_status_escalates_to_a_safety_violation() {
         SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen)
     );
     assert_eq!(
-        violation(&run, &labeled(), Invariant::LeadersKeepChosen),
-        "V1 is chosen for slot 1, but L1 proposes V2."
+        violation(&run, &notation(), Invariant::LeadersKeepChosen),
+        "A is chosen for slot 1, but L1 proposes B."
     );
     run.play("deliver L1>A0 p2a; deliver L1>A1 p2a");
     assert_eq!(
@@ -140,8 +140,8 @@ fn safety_status_escalates_to_a_safety_violation() {
         deliver L0>R0; deliver L1>R1",
     );
     assert_eq!(
-        violation(&run, &labeled(), Invariant::SameDecisions),
-        "Safety violation in slot 1: R0 has V1, but R1 has V2."
+        violation(&run, &notation(), Invariant::SameDecisions),
+        "Safety violation in slot 1: R0 has A, but R1 has B."
     );
 }
 
@@ -291,7 +291,7 @@ fn visible_fields_keep_the_newest_entries_and_mark_changes() {
 }
 
 #[test]
-fn command_names_replace_the_letters_in_nested_values() {
+fn commands_are_named_in_nested_values() {
     let run = two_slots_in_phase_2();
     let fields = process_fields(&run.state.world, "R0".parse().unwrap());
     let (_, proposals) = fields
@@ -299,8 +299,8 @@ fn command_names_replace_the_letters_in_nested_values() {
         .find(|(field, _)| *field == ProcessField::Proposals)
         .unwrap();
     assert_eq!(
-        labeled().notation(Detail::Exact).value(&proposals),
-        "[(1, V1), (2, V2)]"
+        notation().notation(Detail::Exact).value(&proposals),
+        "[(1, A), (2, B)]"
     );
 }
 

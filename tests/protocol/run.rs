@@ -99,6 +99,6 @@ impl Run {
     /// Returns `true` if the first client has a response for `command`.
     pub(super) fn is_answered(&self, command: &str) -> bool {
         let responses = &self.state.world.clients()[0].state.responses;
-        responses.contains_key(&command.parse::<paxoscope::protocol::CommandId>().unwrap())
+        responses.keys().any(|it| it.name().as_str() == command)
     }
 }

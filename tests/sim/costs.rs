@@ -98,7 +98,7 @@ fn messages_within_a_server_are_free() {
         deliver_all(&mut run);
         request(&mut run, 0);
         assert_eq!(
-            run.costs().commands[&CommandId(0)].messages,
+            run.costs().commands[&CommandId::lettered(0)].messages,
             expected_messages
         );
         assert_eq!(
@@ -141,8 +141,9 @@ const RESPONDED: [&str; 2] = ["deliver L0>R0 decision", "deliver R0>C0 response"
 /// command.
 #[test]
 fn waiting_counts_toward_message_delays() {
-    let delays =
-        |parts: &[&[&str]]| after(&parts.concat()).costs().commands[&CommandId(0)].message_delays;
+    let delays = |parts: &[&[&str]]| {
+        after(&parts.concat()).costs().commands[&CommandId::lettered(0)].message_delays
+    };
     assert_eq!(
         delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]),
         Some(6)
@@ -152,8 +153,9 @@ fn waiting_counts_toward_message_delays() {
         Some(8),
         "phase 1 adds two delays"
     );
-    let election_delays =
-        |parts: &[&[&str]]| after(&parts.concat()).costs().commands[&CommandId(0)].election_delays;
+    let election_delays = |parts: &[&[&str]]| {
+        after(&parts.concat()).costs().commands[&CommandId::lettered(0)].election_delays
+    };
     assert_eq!(
         election_delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]),
         2

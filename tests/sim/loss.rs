@@ -170,7 +170,7 @@ fn check_every_command_is_performed(seed: u64, is_timed: bool) -> usize {
     let submitted = run.world().context().commands.len() as u16;
     let is_done = |world: &World| {
         let replicas = || world.replicas().iter().filter(|node| node.up);
-        (0..submitted).map(CommandId).all(|command| {
+        (0..submitted).map(CommandId::lettered).all(|command| {
             let mut clients = world.clients().iter();
             clients.any(|client| client.state.responses.contains_key(&command))
                 && replicas().all(|replica| replica.state.results.contains_key(&command))

@@ -21,7 +21,7 @@ fn actions_round_trip_through_their_canonical_text() {
         ("elect L1", "elect L1"),
         ("ELECT l1", "elect L1"),
         (
-            "Deliver l0>a2 P2A(0.0, 1, a)",
+            "Deliver l0>a2 P2A(0.0, 1, A)",
             "deliver L0>A2 p2a(0.0, 1, A)",
         ),
         ("Crash a1", "crash A1"),

@@ -56,7 +56,7 @@ fn whitespace_comments_and_quotes_are_optional() {
 fn parse_errors_include_the_source_position() {
     let cases = [
         (
-            "Chosen(_, \"a\")",
+            "Chosen(_, \"a b\")",
             "Expected a command such as \"A\", or _ for any",
         ),
         ("Chosen(_, _", "Expected closing `)`"),
@@ -99,7 +99,7 @@ fn positions_are_relative_to_the_enclosing_file() {
     let parsed: File = parse_ron("f.ron", "(\n goal: // here\n  All([Chosen(1, _)]), )").unwrap();
     assert_eq!(format_predicate(&parsed.goal), "All([Chosen(1, _)])");
     let errors = [
-        ("(goal: Chosen(_, a))", "f.ron:1:"),
+        ("(goal: Chosen(_, noop))", "f.ron:1:"),
         ("(\n goal: Any([Up(_), Up(\"X\")]),\n)", "f.ron:2:"),
         (
             "(\n goal: Any([Chosn(1, _)]),\n)",
@@ -113,17 +113,21 @@ fn positions_are_relative_to_the_enclosing_file() {
 }
 
 #[test]
-fn predicates_may_only_name_existing_processes() {
+fn predicates_may_only_name_existing_processes_and_commands() {
     let world = busy_world();
     let check = |text| {
         parse_ron::<Predicate>("goal", text)
             .unwrap()
-            .check_processes_exist(&world)
+            .check_names_exist(&world)
             .map_err(|error| error.to_string())
     };
     assert_eq!(
-        check("All([Active(L1), Up(_), Accepted(A2, 7.1, 1, Z)])"),
+        check("All([Active(L1), Up(_), Accepted(A2, 7.1, 1, B)])"),
         Ok(())
+    );
+    assert_eq!(
+        check("Chosen(1, b)"),
+        Err("there is no command `b`: this run has A, B".to_owned())
     );
     assert_eq!(
         check("Not(Up(A3))"),

@@ -75,7 +75,6 @@ fn titles_in_any_script_round_trip() {
         };
         let run = Scenario {
             title: name.to_owned(),
-            labels: vec![name.to_owned()],
             branches: vec![branch],
             ..Scenario::default()
         };
@@ -87,14 +86,17 @@ fn titles_in_any_script_round_trip() {
 fn unprintable_characters_are_removed_from_names() {
     let title: String = (0..0x1_0000).filter_map(char::from_u32).collect();
     let run = Scenario {
-        labels: vec!["so\u{ad}ft\ttab\u{1b}".to_owned()],
+        branches: vec![Branch {
+            title: "so\u{ad}ft\ttab\u{1b}".to_owned(),
+            ..Branch::default()
+        }],
         title,
         ..Scenario::default()
     };
     let read = Scenario::parse("run", &run.to_ron()).unwrap();
     assert_eq!(
         (
-            read.labels[0].as_str(),
+            read.branches[0].title.as_str(),
             read.title.contains(['\u{1b}', '\u{202e}'])
         ),
         ("soft tab", false)

@@ -16,9 +16,9 @@ fn final_state(scenario: &Scenario) -> State {
     run.state().clone()
 }
 
-fn chosen_in_slot_1(state: &State) -> Vec<CommandId> {
+fn chosen_in_slot_1(state: &State) -> Vec<String> {
     let chosen = state.history().chosen_commands_in_slot(Slot(1));
-    chosen.map(|(command, _)| command).collect()
+    chosen.map(|(command, _)| command.to_string()).collect()
 }
 
 fn error(world: &World, script: &str) -> String {
@@ -28,19 +28,23 @@ fn error(world: &World, script: &str) -> String {
 #[test]
 fn five_acceptor_example_chooses_v2_although_a_majority_accepted_v1() {
     assert!(FIVE_ACCEPTORS.lines().count() <= 15);
-    let (v1, v2) = (CommandId(0), CommandId(1));
     let mut scenario = Scenario::parse("five_acceptors.ron", FIVE_ACCEPTORS).unwrap();
 
     let end = final_state(&scenario);
-    assert_eq!(chosen_in_slot_1(&end), [v2]);
+    assert_eq!(chosen_in_slot_1(&end), ["V2"]);
     assert!(end.monitor.ever_violated_invariants().is_empty());
 
     scenario.actions.pop();
     let before_last_ballot = final_state(&scenario);
     let acceptors = before_last_ballot.world.acceptors().iter();
-    let holders = acceptors.filter(|a| a.state.accepted.iter().any(|pvalue| pvalue.command == v1));
+    let holders = acceptors.filter(|a| {
+        a.state
+            .accepted
+            .iter()
+            .any(|pvalue| pvalue.command.to_string() == "V1")
+    });
     assert_eq!(holders.count(), 3);
-    assert_eq!(chosen_in_slot_1(&before_last_ballot), []);
+    assert!(chosen_in_slot_1(&before_last_ballot).is_empty());
 }
 
 #[test]
@@ -48,7 +52,7 @@ fn multi_step_lines_are_saved_as_single_steps_and_reload() {
     let scenario = Scenario::parse("five_acceptors.ron", FIVE_ACCEPTORS).unwrap();
     let mut run = run_from_scenario(&scenario).unwrap();
     run.jump_to_end();
-    let saved = scenario_from_run(&run, "saved", &scenario.labels);
+    let saved = scenario_from_run(&run, "saved");
     assert_eq!(saved.actions.len(), run.step_number() as usize);
     let reloaded = Scenario::parse("saved.ron", &saved.to_ron()).unwrap();
     assert_eq!(final_state(&reloaded).world, *run.world());
@@ -78,7 +82,10 @@ fn active_leader_starts_phase_2_for_a_direct_proposal() {
     let mut world = world_after(r#"(format: 2, actions: ["elect L0; phase1 L0 A0 A1 A2"])"#);
     apply(&mut world, "propose L0 1 Put k1 v1; deliver all");
     for replica in world.replicas() {
-        assert_eq!(replica.state.decisions.get(&Slot(1)), Some(&CommandId(0)));
+        assert_eq!(
+            replica.state.decisions.get(&Slot(1)),
+            Some(&CommandId::lettered(0))
+        );
     }
 }
 
@@ -88,7 +95,7 @@ fn invalid_proposals_are_rejected() {
     assert!(error(&world, "propose L1 1 Noop").contains("L1"));
     assert!(error(&world, "propose L0 0 Noop").contains("slot 0"));
     assert!(error(&world, "propose L0 4294967295 Noop").contains("slot 4294967295"));
-    assert!(error(&world, "propose L0 1 AA").contains("AA was never requested"));
+    assert!(error(&world, "propose L0 1 none").contains("reserved"));
 
     let reconfiguring = world_after(r#"(format: 2, actions: ["reconfigure A0"])"#);
     assert!(error(&reconfiguring, "propose L0 1 Noop").contains("reconfiguration"));

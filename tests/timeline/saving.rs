@@ -12,7 +12,7 @@ use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
 use crate::common::strategies::{cases, schedule_seed};
 
 fn save(run: &RunTree) -> Scenario {
-    scenario_from_run(run, "a tree", &[])
+    scenario_from_run(run, "a tree")
 }
 
 fn load(text: &str) -> RunTree {

@@ -22,9 +22,9 @@ fn group_is_undone_and_redone_as_a_whole() {
 
 #[test]
 fn groups_survive_saving() {
-    let saved = scenario_from_run(&run_with_group(), "", &[]);
+    let saved = scenario_from_run(&run_with_group(), "");
     let mut loaded = run_from_scenario(&saved).unwrap();
-    assert_eq!(scenario_from_run(&loaded, "", &[]), saved);
+    assert_eq!(scenario_from_run(&loaded, ""), saved);
     loaded.undo();
     assert_eq!(loaded.step_number(), 1);
 }

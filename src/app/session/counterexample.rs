@@ -1,6 +1,7 @@
 //! The stored run that shows how a bug breaks Paxos.
 
 use super::{FreePlay, Session};
+use crate::narration::ViewOptions;
 use crate::protocol::Bug;
 use crate::syntax::{FileError, Scenario};
 use crate::timeline::run_from_scenario;
@@ -12,7 +13,7 @@ impl Session {
         let scenario = Scenario::parse(file, text)?;
         let mut run = run_from_scenario(&scenario).map_err(|it| it.to_file_error(file, text))?;
         run.set_caption(run.current_node_id(), bug.help_text());
-        let play = FreePlay::answer(&title(bug), run, scenario.view_options());
+        let play = FreePlay::answer(&title(bug), run, ViewOptions::default());
         Ok(Self::from(play).saved_once_changed())
     }
 

@@ -9,6 +9,8 @@
 //! - **The numbers of ballots**, except those whose rounds are still to come. Handlers only compare
 //!   ballots, so their order is enough.
 //! - **The proposals of a leader whose round is over**, if it restarts before its next election.
+//! - **The order in which commands were created.** It breaks a tie between two pvalues of one ballot,
+//!   which only a bug can produce.
 //! - **The names of the acceptors**, unless the goal or a partition tells them apart.
 //!
 //! That leaves finitely many fingerprints. Of two runs with the same one, the run in the lower
@@ -21,7 +23,8 @@ use foldhash::quality::{FixedState, FoldHasher};
 
 use crate::checker::query::Goal;
 use crate::protocol::{
-    AcceptorId, AcceptorSet, Ballot, CommandId, Message, PValue, ProcessId, SharedSet, Slot,
+    AcceptorId, AcceptorSet, Ballot, CommandId, CommandName, Message, PValue, ProcessId, SharedSet,
+    Slot,
 };
 
 use super::sorted_run::{Mode, SortedRun};
@@ -197,8 +200,8 @@ impl<'a> Names<'a> {
         self.run.pass().slots.iter().position(|&it| it == slot)
     }
 
-    fn command(&self, command: CommandId) -> Option<CommandId> {
-        (Some(command) != self.run.scope.chosen_at_start).then_some(command)
+    fn command(&self, command: CommandId) -> Option<CommandName> {
+        (Some(command) != self.run.scope.chosen_at_start).then_some(command.name())
     }
 
     fn pvalue(&self, pvalue: &PValue) -> impl Hash + Copy + use<> {
