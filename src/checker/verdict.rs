@@ -10,7 +10,7 @@ use super::query::Goal;
 use super::reach::{Numbering, ReachQuestion, format_ballot};
 use super::reason::{Reason, Stretch};
 use super::summary::{BallotSummary, summarize_ballots};
-use crate::narration::{ViewOptions, join_with_and, join_with_or};
+use crate::narration::{join_with_and, join_with_or};
 use crate::protocol::{
     AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, Phase, Quorum,
 };
@@ -31,8 +31,6 @@ pub struct Wording<'a> {
     pub start: &'a State,
     /// The question as it was typed, unless the goal was picked from a list.
     pub typed: Option<&'a ReachQuestion>,
-    /// How to write the names of the commands.
-    pub view: &'a ViewOptions,
 }
 
 /// An [`Answer`] in words.
@@ -72,13 +70,10 @@ impl Wording<'_> {
         let next = NextProposal::after(self.start, self.goal)?;
         let mut cases = next.cases.iter().map(|&(acceptors, command)| {
             let acceptors = join_with_or(acceptors.iter());
-            format!("{} if it hears from {acceptors}", self.name(command))
+            format!("{command} if it hears from {acceptors}")
         });
         let (cases, quorum) = (cases.join(", otherwise "), self.quorum_noun());
-        let rule = match (
-            next.cases.is_empty(),
-            next.otherwise.map(|it| self.name(it)),
-        ) {
+        let rule = match (next.cases.is_empty(), next.otherwise) {
             (true, None) => "may propose any command".to_owned(),
             (true, Some(only)) => format!("must propose {only}, whichever {quorum} it hears from"),
             (false, None) => format!("must propose {cases}, and otherwise may propose any command"),
@@ -122,7 +117,7 @@ impl Wording<'_> {
             self.ballot(summary.pvalue.ballot),
             summary.pvalue.ballot.leader,
         );
-        let command = self.name(summary.pvalue.command);
+        let command = summary.pvalue.command;
         let verb = if summary.voters.count() == 1 {
             "votes"
         } else {
@@ -134,7 +129,7 @@ impl Wording<'_> {
         };
         let mut clauses = Vec::new();
         if let Some(forgotten) = origin.forgotten {
-            clauses.push(format!("restarts and forgets {}", self.name(forgotten)));
+            clauses.push(format!("restarts and forgets {forgotten}"));
         }
         if origin.heard.count() > 0 {
             clauses.push(format!("hears from {}", join_with_and(origin.heard.iter())));
@@ -282,8 +277,7 @@ impl Wording<'_> {
     fn reason(&self, reason: &Reason) -> String {
         match *reason {
             Reason::Performed(command) => format!(
-                "Every replica has performed {}, and answers a repeated request from its results.",
-                self.name(command)
+                "Every replica has performed {command}, and answers a repeated request from its results."
             ),
             Reason::Standby(acceptor) => {
                 format!("{acceptor} is a standby, so it has no vote in the first slot.")
@@ -291,14 +285,12 @@ impl Wording<'_> {
             Reason::TwoCommands([one, other]) => format!(
                 "A ballot has only one command, so {} can't have both {} and {}.",
                 self.ballot(one.ballot),
-                self.name(one.command),
-                self.name(other.command)
+                one.command,
+                other.command
             ),
             Reason::AlreadyProposed { proposed, asked } => format!(
-                "{} has already proposed {} in ballot {}, and a ballot has only one command.",
-                asked.ballot.leader,
-                self.name(proposed),
-                asked.ballot
+                "{} has already proposed {proposed} in ballot {}, and a ballot has only one command.",
+                asked.ballot.leader, asked.ballot
             ),
             Reason::AlreadyVoted { acceptor, ballot } => format!(
                 "{acceptor} has already voted in ballot {ballot}, and only a vote in a higher \
@@ -334,26 +326,25 @@ impl Wording<'_> {
             } => self.too_few_acceptors(stretch, unused, commands),
             Reason::NoQuorumLeft { refusers, asked } => self.no_quorum_left(refusers, asked),
             Reason::OwnProposal { proposal, asked } => format!(
-                "{} has already started ballot {} with {} as its proposal. In PMMC, a leader keeps \
+                "{} has already started ballot {} with {proposal} as its proposal. In PMMC, a leader keeps \
                  its proposal unless an acceptor reports a vote, and no lower ballot can have a \
                  vote for {other}.",
                 asked.ballot.leader,
                 asked.ballot,
-                self.name(proposal),
-                other = self.name(asked.command)
+                other = asked.command
             ),
         }
     }
 
     fn chosen(&self, chosen: PValue, voters: AcceptorSet, asked: PValue) -> String {
-        let (command, quorum) = (self.name(chosen.command), self.quorum_noun());
+        let (command, quorum) = (chosen.command, self.quorum_noun());
         let (all, any) = (join_with_and(voters.iter()), join_with_or(voters.iter()));
         format!(
             "{command} is chosen in ballot {} by {all}. Every {quorum} includes {any}, so ballot \
              {} must propose {command}, not {}.",
             self.ballot(chosen.ballot),
             self.ballot(asked.ballot),
-            self.name(asked.command)
+            asked.command
         )
     }
 
@@ -373,8 +364,8 @@ impl Wording<'_> {
 
     fn every_quorum_reports(&self, stretch: &Stretch, asked: PValue) -> String {
         let (quorum, voters) = (self.quorum_noun(), join_with_or(stretch.voters.iter()));
-        let (ballot, commands) = (self.ballot_in(stretch), self.names(&stretch.commands));
-        let (commands, other) = (join_with_or(commands), self.name(asked.command));
+        let (ballot, commands) = (self.ballot_in(stretch), &stretch.commands);
+        let (commands, other) = (join_with_or(commands), asked.command);
         let which = if stretch.voters.count() == 1 {
             "which"
         } else {
@@ -396,7 +387,7 @@ impl Wording<'_> {
         format!(
             "{COPIES_HIGHEST_VOTE}, so {} were each introduced in a ballot whose leader heard of \
              no vote. {}",
-            join_with_and(self.names(commands)),
+            join_with_and(commands),
             self.highest_origin_lacks_quorum(commands.len() - 1, AcceptorSet::default())
         )
     }
@@ -407,8 +398,7 @@ impl Wording<'_> {
         unused: &BTreeSet<Ballot>,
         commands: &BTreeSet<CommandId>,
     ) -> String {
-        let names = self.names(commands);
-        let (all, any) = (join_with_and(&names), join_with_or(&names));
+        let (all, any) = (join_with_and(commands), join_with_or(commands));
         let [first, last] = self.ends_of(stretch);
         let room = match unused.len() {
             0 if first == last => format!("That ballot can't also have {any}."),
@@ -487,14 +477,6 @@ impl Wording<'_> {
         } else {
             "phase 1 quorum"
         }
-    }
-
-    fn name(&self, command: CommandId) -> String {
-        self.view.command_name(command)
-    }
-
-    fn names(&self, commands: &BTreeSet<CommandId>) -> Vec<String> {
-        commands.iter().map(|&it| self.name(it)).collect()
     }
 
     fn numbering(&self) -> Option<Numbering> {

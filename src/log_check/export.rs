@@ -22,7 +22,7 @@ pub struct UnsupportedReconfiguration;
 
 /// Returns the log of `run` from its start to its current step.
 ///
-/// Commands are written as their letters, which are unique per request.
+/// Commands are written as their names, which are unique per request.
 ///
 /// # Errors
 ///

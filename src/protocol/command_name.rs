@@ -11,8 +11,8 @@ const MAX_BYTES: usize = 14;
 /// The word with which each [`Op`](super::Op) begins. None of them can name a command.
 pub const OPERATION_NAMES: [&str; 5] = ["put", "get", "append", "noop", "reconfigure"];
 
-/// The words that stand for the absence of a command.
-const NO_COMMAND: [&str; 2] = ["none", "nothing"];
+/// The words to which assertions and exam questions give a meaning of their own.
+const KEYWORDS: [&str; 7] = ["none", "nothing", "null", "nil", "accepted", "and", "has"];
 
 /// The name by which the screen, the action language and files refer to a command: one short word.
 /// Its case matters.
@@ -29,7 +29,7 @@ pub enum InvalidCommandName {
     /// It doesn't fit.
     #[error("a command's name can have at most {MAX_BYTES} bytes; use a short one, such as `v1`")]
     TooLong,
-    /// It would be read as an operation, or as the absence of a command.
+    /// It would be read as an operation, an acceptor, a server or a keyword.
     #[error("that word is reserved, so it can't name a command; use another, such as `v1`")]
     Reserved,
 }
@@ -61,8 +61,11 @@ impl CommandName {
 
 /// Returns `true` if `word` has a meaning of its own wherever a command's name can stand.
 pub(super) fn is_reserved(word: &str) -> bool {
-    let mut reserved = OPERATION_NAMES.iter().chain(&NO_COMMAND);
-    reserved.any(|it| it.eq_ignore_ascii_case(word))
+    let mut reserved = OPERATION_NAMES.iter().chain(&KEYWORDS);
+    let acceptor = word
+        .strip_prefix(['A', 'a', 'S', 's'])
+        .map(str::parse::<u8>);
+    reserved.any(|it| it.eq_ignore_ascii_case(word)) || matches!(acceptor, Some(Ok(_)))
 }
 
 impl FromStr for CommandName {
@@ -146,6 +149,7 @@ mod tests {
             "fifteen_letters",
             "GET",
             "None",
+            "a1",
         ] {
             assert!(word.parse::<CommandName>().is_err(), "{word}");
         }

@@ -104,7 +104,7 @@ impl Network {
     ) -> impl Iterator<Item = &Envelope> {
         // The message that sorts before all others.
         let message = Message::Request {
-            command: CommandId::lettered(0),
+            command: CommandId::MIN,
         };
         let rest = self.copy_counts.range(Envelope { from, to, message }..);
         rest.map(|(envelope, _)| envelope.as_ref())

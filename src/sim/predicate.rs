@@ -51,9 +51,10 @@ macro_rules! predicates {
             }
         }
 
-        impl Mentions for Predicate {
-            fn mentions(&self) -> Vec<Mention> {
-                match self { $(Self::$name($($parameter),+) => [$($parameter.mentions()),+].concat()),+ }
+        impl Names for Predicate {
+            fn check_exist(&self, world: &World) -> Result<(), SetupError> {
+                match self { $(Self::$name($($parameter),+) => { $($parameter.check_exist(world)?;)+ })+ }
+                Ok(())
             }
         }
     };
@@ -168,15 +169,9 @@ fn has_command_in_slot(
     entries.any(|entry| slot.matches(entry.0) && command.matches(&entry.1.name()))
 }
 
-impl Mentions for Vec<Predicate> {
-    fn mentions(&self) -> Vec<Mention> {
-        self.iter().flat_map(Mentions::mentions).collect()
-    }
-}
-
-impl Mentions for Box<Predicate> {
-    fn mentions(&self) -> Vec<Mention> {
-        self.as_ref().mentions()
+impl Names for Vec<Predicate> {
+    fn check_exist(&self, world: &World) -> Result<(), SetupError> {
+        self.iter().try_for_each(|it| it.check_exist(world))
     }
 }
 
@@ -187,10 +182,7 @@ impl Predicate {
     ///
     /// Returns a [`SetupError`] for the first one that does not.
     pub fn check_names_exist(&self, world: &World) -> Result<(), SetupError> {
-        self.mentions().into_iter().try_for_each(|it| match it {
-            Mention::Machine(machine) => world.check_exists(machine),
-            Mention::Command(name) => world.existing_command(name).map(drop),
-        })
+        self.check_exist(world)
     }
 
     /// Returns `true` if this predicate holds in `state`.
@@ -335,30 +327,20 @@ pub enum Pattern<T> {
     Exact(T),
 }
 
-/// A name in a predicate, which must exist in the run.
-#[derive(Clone, Copy, Debug)]
-pub enum Mention {
-    /// A process or a server.
-    Machine(Machine),
-    /// A command.
-    Command(CommandName),
-}
-
-/// An argument that may contain names.
-trait Mentions {
-    fn mentions(&self) -> Vec<Mention> {
-        Vec::new()
+/// An argument that may name machines or commands, which must exist in the run.
+trait Names {
+    fn check_exist(&self, _world: &World) -> Result<(), SetupError> {
+        Ok(())
     }
 }
 
-impl Mentions for u64 {}
+impl Names for u64 {}
 
-impl<T: PredicateArg> Mentions for Pattern<T> {
-    fn mentions(&self) -> Vec<Mention> {
-        if let Self::Exact(expected) = self {
-            expected.as_mention().into_iter().collect()
-        } else {
-            Vec::new()
+impl<T: PredicateArg> Names for Pattern<T> {
+    fn check_exist(&self, world: &World) -> Result<(), SetupError> {
+        match self {
+            Self::Any => Ok(()),
+            Self::Exact(expected) => expected.check_exists(world),
         }
     }
 }
@@ -381,9 +363,13 @@ pub trait PredicateArg: FromStr + fmt::Display {
     /// A description with an example, for error messages.
     const EXPECTED: &'static str;
 
-    /// Returns the machine or the command that this value names, if any.
-    fn as_mention(&self) -> Option<Mention> {
-        None
+    /// Checks that the machine or the command that this value names, if any, exists in `world`.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SetupError`] that lists the valid names.
+    fn check_exists(&self, _world: &World) -> Result<(), SetupError> {
+        Ok(())
     }
 
     /// Serializes this value, by default as a string.
@@ -401,9 +387,9 @@ macro_rules! arguments {
         $(impl PredicateArg for $type {
             const EXPECTED: &'static str = $expected;
 
-            $(fn as_mention(&self) -> Option<Mention> {
+            $(fn check_exists(&self, world: &World) -> Result<(), SetupError> {
                 let machine: fn(&Self) -> Machine = $machine;
-                Some(Mention::Machine(machine(self)))
+                world.check_exists(machine(self))
             })?
         })+
     };
@@ -425,8 +411,8 @@ arguments! {
 impl PredicateArg for CommandName {
     const EXPECTED: &'static str = "a command such as \"A\"";
 
-    fn as_mention(&self) -> Option<Mention> {
-        Some(Mention::Command(*self))
+    fn check_exists(&self, world: &World) -> Result<(), SetupError> {
+        world.existing_command(*self).map(drop)
     }
 }
 

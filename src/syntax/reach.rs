@@ -9,7 +9,7 @@ use itertools::Itertools;
 use super::action::parse_command_name;
 use super::error::ActionError;
 use super::lexer::{CLOSING_BRACKETS, OPENING_BRACKETS, parse_id, words};
-use crate::protocol::{AcceptorId, Ballot, Cluster, CommandId, CommandName, LeaderId, Slot};
+use crate::protocol::{AcceptorId, Ballot, Cluster, CommandName, LeaderId, Slot};
 use crate::sim::{AskedVotes, LastVotes, MAX_ROUND, World};
 use crate::wording::comma_separated;
 
@@ -18,6 +18,8 @@ const NO_VOTE: [&str; 8] = ["none", "nothing", "null", "nil", "-", "—", "⊥",
 
 /// Words that only connect the parts of a question: `A0 has accepted (3, red) and A1 nothing`.
 const FILLERS: [&str; 3] = ["accepted", "and", "has"];
+
+const EXPECTED_ACCEPTOR: &str = "an acceptor named A0, A1 and so on";
 
 /// A ballot as it was typed.
 #[derive(Clone, Copy, Debug)]
@@ -83,7 +85,7 @@ pub fn resembles_reach(text: &str) -> bool {
 pub fn reach_example(cluster: Cluster) -> String {
     let parts = (0..cluster.acceptors.min(3)).map(|index| {
         let (round, leader) = (index + 1, index % cluster.leaders);
-        let command = CommandId::lettered((index % 2).into());
+        let command = ["A", "B"][usize::from(index % 2)];
         format!("A{index} {round}.{leader} {command}")
     });
     format!("reach {}", comma_separated(parts))
@@ -96,8 +98,8 @@ fn with_example(error: &ActionError, world: &World) -> ActionError {
         .chain(std::iter::repeat("none"));
     let example = comma_separated(acceptors.zip(votes).map(|(id, it)| format!("{id} {it}")));
     ActionError::new(format!(
-        "{error}. List all acceptors from A0, each with the ballot and the value that it accepted \
-         last, and without its promise. Example: reach {example}"
+        "{error}. List each acceptor with the ballot and the command that it accepted last, and \
+         nothing else. Example: reach {example}"
     ))
 }
 
@@ -180,7 +182,7 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
     let statements = text.split(';');
     let mut starts = statements.filter_map(|it| words_without_fillers(it).next());
     if let Some(word) = starts.find(|it| !is_acceptor(it)) {
-        return Err(ActionError::unexpected(word, "an acceptor"));
+        return Err(ActionError::unexpected(word, EXPECTED_ACCEPTOR));
     }
     let text = text.trim_end_matches(['.', '?']);
     let text = text.replace("->", " ").replace("=>", " ").replace('→', " ");
@@ -197,7 +199,7 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
         }
     }
     if votes.is_empty() {
-        return Err(ActionError::unexpected("", "an acceptor"));
+        return Err(ActionError::unexpected("", EXPECTED_ACCEPTOR));
     }
     Ok(votes)
 }
@@ -227,22 +229,20 @@ fn parse_vote(
         Word(word) => parse_ballot(word)?,
         Tuple(pair) => parse_ballot_pair(pair)?,
     };
-    if is_no_vote(name) {
-        return Err(ActionError::unexpected(name, "the name of a command"));
-    }
     Ok(Some((ballot, parse_command_name(name)?)))
 }
 
 /// Parses the paper's `(1, 0)`, or `(1, L0)`.
 fn parse_ballot_pair(pair: &[Part<'_>]) -> Result<TypedBallot, ActionError> {
-    let [Part::Word(round), Part::Word(leader)] = pair else {
-        let found = format!("({})", comma_separated(pair));
-        return Err(ActionError::unexpected(&found, "a ballot such as `(1, 0)`"));
-    };
-    match parse_id(leader) {
-        Some(LeaderId(leader)) => parse_ballot(&format!("{round}.{leader}")),
-        None => parse_ballot(&format!("{round}.{leader}")),
+    if let [Part::Word(round), Part::Word(leader)] = pair
+        && let Ok(seqnum) = round.parse()
+        && let Some(leader) = leader.parse().map(LeaderId).ok().or(parse_id(leader))
+    {
+        return parse_ballot(&Ballot { seqnum, leader }.to_string());
     }
+    let found = format!("({})", comma_separated(pair));
+    let expected = "a round and the number of a leader, such as `(1, 0)`";
+    Err(ActionError::unexpected(&found, expected))
 }
 
 fn parse_ballot(word: &str) -> Result<TypedBallot, ActionError> {
@@ -269,7 +269,7 @@ fn check_acceptors(votes: &LastVotes<TypedBallot>, world: &World) -> Result<(), 
     let advice = if votes.len() > world.cluster().acceptors().count() {
         format!("Press Esc and o to get {} acceptors, and ask", votes.len())
     } else {
-        "To add more, press Esc, and then o. Otherwise ask".to_owned()
+        "If you count from 1, ask".to_owned()
     };
     let from_zero = (0..=u8::MAX).map(AcceptorId).zip(votes.values());
     let corrected = comma_separated(from_zero.map(|(acceptor, vote)| match vote {

@@ -133,9 +133,10 @@ fn goal_with_an_unknown_command_is_an_error_that_lists_the_names() {
 }
 
 #[test]
-fn lowest_pvalue_counts_whatever_its_name() {
+fn first_command_is_found_however_its_name_sorts() {
     for name in NAMES.iter().chain(&["-1", "0"]) {
-        let line = format!("propose L0 1 {name}; elect L0; deliver all");
+        let request = format!("submit C0 {name}; deliver C0>R0 request({name})");
+        let line = format!("propose L0 1 {name}; {request}; elect L0; deliver all");
         let answer = reply(&mut sandbox_after(&line), &format!("reach A0 0.0 {name}"));
         assert!(
             answer.starts_with("Yes, that is already the case"),

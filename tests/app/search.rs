@@ -425,7 +425,7 @@ fn invalid_question_gets_an_error_with_an_example() {
     for (question, problem) in [
         ("", "expected an acceptor"),
         ("A0 <0.0,2,A>", "expected slot 1, the only one"),
-        ("A0 5 none", "but found `none`"),
+        ("A0 5 none", "`none`: that word is reserved"),
         ("A0, A1 none", "expected a ballot"),
         ("A0 A", "expected a ballot and a command, but found `A`"),
         ("A0 0.0", "expected a ballot and a command"),
@@ -433,7 +433,10 @@ fn invalid_question_gets_an_error_with_an_example() {
         ("A0 1 X, A1 2.1 Y", "mixes two kinds of ballot"),
         ("A0 ((1, 0), X", "the brackets don't match"),
         ("A0 (1, 5) (1, 6)", "expected a ballot and a command"),
-        ("A0 ((1, 0, 2), X)", "a ballot such as `(1, 0)`"),
+        (
+            "A0 ((1, 0, 2), X)",
+            "such as `(1, 0)`, but found `(1, 0, 2)`",
+        ),
         ("A0 1.99 X", "the last leader is L98"),
         ("A0 0.0 A, A0 none", "with `propose`, `elect`, `phase1`"),
         ("A0 4000000000.0 A", "the last round is 1000000"),
