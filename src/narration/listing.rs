@@ -1,11 +1,13 @@
 //! The structure of a pseudocode listing, and the trace of the lines that a step runs.
 
+use std::cmp::Ordering;
 use std::{fmt, ptr};
 
 use super::phrases::format_ballot_num;
 use super::view_options::ViewOptions;
 use crate::protocol::{Ballot, CommandId, ProtocolContext, ProtocolOptions, Quorum, Slot};
 use crate::sim::Step;
+use crate::wording::comma_separated;
 
 /// The pseudocode of one role or timer.
 #[derive(Debug)]
@@ -83,7 +85,7 @@ pub(super) use listing;
 /// The values that an executed line compared or assigned.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ValueAnnotation {
-    /// The values as text: `0.1 > 0.0`.
+    /// A true statement about the values, whether or not the condition held: `0.1 > 0.0`.
     pub values: String,
     /// Whether the line's condition held, or `None` if the values are not a condition.
     pub holds: Option<bool>,
@@ -112,6 +114,7 @@ pub(super) enum BallotOperator {
 ///
 /// A condition is shown as the listing states it, with the values that the process really had and
 /// received, so a bug that bypasses it appears as a `no` whose body ran.
+#[derive(Clone)]
 pub(super) struct Trace<'a> {
     pub(super) view: &'a ViewOptions,
     pub(super) step: &'a Step,
@@ -186,10 +189,15 @@ impl<'a> Trace<'a> {
         right: impl Into<Option<Ballot>>,
     ) {
         let (left, right) = (left.into(), right.into());
-        let (holds, symbol) = match relation {
-            BallotOperator::Equal => (left == right, '='),
-            BallotOperator::Greater => (left > right, '>'),
-            BallotOperator::AtLeast => (left >= right, '≥'),
+        let holds = match relation {
+            BallotOperator::Equal => left == right,
+            BallotOperator::Greater => left > right,
+            BallotOperator::AtLeast => left >= right,
+        };
+        let symbol = match left.cmp(&right) {
+            Ordering::Less => '<',
+            Ordering::Equal => '=',
+            Ordering::Greater => '>',
         };
         let [left, right] = [left, right].map(format_ballot_num);
         self.record_condition(line, holds, format!("{left} {symbol} {right}"));
@@ -198,11 +206,11 @@ impl<'a> Trace<'a> {
     /// Records `line`, whose condition is `|waitfor| < n/2`, or `|waitfor| ≤ n - quorum` if the
     /// quorum is not a majority.
     pub(super) fn record_quorum_condition(&mut self, line: &'static CodeLine, quorum: Quorum) {
-        let (waiting, acceptors) = (quorum.waitfor().count(), quorum.members().count());
+        let waitfor = format!("waitfor = {{{}}}", comma_separated(quorum.waitfor().iter()));
         let values = if quorum.is_majority() {
-            format!("{waiting} < {}", acceptors as f64 / 2.0)
+            waitfor
         } else {
-            format!("{waiting} ≤ {acceptors} - {}", quorum.size())
+            format!("{waitfor}, quorum = {}", quorum.size())
         };
         self.record_condition(line, quorum.is_reached(), values);
     }

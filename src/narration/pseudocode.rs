@@ -123,23 +123,78 @@ static ELECTION_TIMEOUT: Listing = Listing {
 /// A loop over slots is annotated for this many iterations. An election may have thousands.
 const MAX_ITERATIONS: usize = 8;
 
-/// A line of pseudocode that was executed in a step.
+/// A line of a handler that runs in a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ExecutedLine {
     /// The line as it reads in the protocol variant in use.
     pub text: &'static str,
     /// Whether the line opens a handler or function.
     pub is_header: bool,
+    /// What the step does with the line.
+    pub status: LineStatus,
     /// Distinct values that the line compared or assigned. In a loop, only the first few are kept.
     pub annotations: Vec<ValueAnnotation>,
+}
+
+/// What a step does with a line of its handler.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LineStatus {
+    /// The line ran, or its condition was tested.
+    Ran,
+    /// The step did not get to the line.
+    Skipped,
+    /// The step has yet to be taken.
+    Pending,
 }
 
 /// Returns the lines that `step` executed: those of the timer that fired, if any, and then those of
 /// each listing, in the order in which the listings ran. If a bug changed the step, the lines also
 /// say what correct Paxos would have done.
 pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+    let mut lines = whole_handlers(view, step);
+    lines.retain(|line| line.status == LineStatus::Ran || !line.annotations.is_empty());
+    lines
+}
+
+/// Like [`executed_lines`], but with the lines that each handler skipped, and with the step's
+/// message beside the first line.
+pub fn executed_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+    with_message(view, step, whole_handlers(view, step))
+}
+
+/// Returns the first handler that `step` is going to run, without anything that tells how it turns out.
+pub fn upcoming_handler(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+    let lines = whole_handlers(view, step);
+    let first = lines.chunk_by(|_, next| !next.is_header).next();
+    let pending = first.into_iter().flatten().map(|line| ExecutedLine {
+        status: LineStatus::Pending,
+        annotations: Vec::new(),
+        ..*line
+    });
+    with_message(view, step, pending.collect())
+}
+
+fn with_message(
+    view: &ViewOptions,
+    step: &Step,
+    mut lines: Vec<ExecutedLine>,
+) -> Vec<ExecutedLine> {
+    if let (Some(header), Action::Deliver(envelope)) = (lines.first_mut(), &step.action) {
+        let message = view.message_notation(&envelope.message);
+        let values = format!("{message} from {}", envelope.from);
+        let annotation = ValueAnnotation {
+            values,
+            holds: None,
+        };
+        header.annotations.insert(0, annotation);
+    }
+    lines
+}
+
+fn whole_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let context = step.before.world.context();
-    let mut trace = trace_step(view, step);
+    let actual = trace_step(view, step);
+    let mut trace = actual.clone();
     if !view.conceals_bug(context)
         && let Some(correct) = step.replay_without_bugs()
     {
@@ -148,15 +203,24 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let first_execution = |line: &&CodeLine| trace.first_execution_index(line);
     let mut listings = LISTINGS;
     listings.sort_by_key(|listing| listing.lines.iter().filter_map(first_execution).min());
-    let handler_lines = listings.into_iter().flat_map(|listing| listing.lines);
+    let handlers = listings
+        .into_iter()
+        .flat_map(|listing| listing.lines.chunk_by(|_, next| !next.is_header))
+        .filter(|handler| handler.iter().any(|line| first_execution(line).is_some()));
+    let handler_lines = handlers.flatten().map(|line| {
+        let index = actual.first_execution_index(line);
+        (line, index.map_or(LineStatus::Skipped, |_| LineStatus::Ran))
+    });
     let timer_lines = fired_timer_listing(step)
         .into_iter()
         .flat_map(|timer| timer.lines);
     timer_lines
-        .chain(handler_lines.filter(|line| first_execution(line).is_some()))
-        .map(|line| ExecutedLine {
+        .map(|line| (line, LineStatus::Ran))
+        .chain(handler_lines)
+        .map(|(line, status)| ExecutedLine {
             text: line.text(&context.options),
             is_header: line.is_header,
+            status,
             annotations: trace.distinct_annotations(line),
         })
         .collect()

@@ -374,6 +374,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
         }
         ReplicaBranch::Propose { slot, command } => {
             trace.record_lines(&[&PROPOSE, &WINDOW_CHECK, &SEND_PROPOSAL, &NEXT_SLOT_IN]);
+            trace_skipped_slot(trace, before, after);
             trace.record_condition(&UNDECIDED_CHECK, true, trace.slot_entry(slot, None));
             trace.record_with_values(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
         }
@@ -382,31 +383,31 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
                 slot_in, slot_out, ..
             } = after;
             let window = trace.context.options.window;
-            let values = format!("{slot_in} < {slot_out} + {window}");
+            let values = format!("{slot_in} is not below {slot_out} + {window}");
+            trace.record_lines(&[&PROPOSE]);
             trace.record_condition(&WINDOW_CHECK, false, values);
+            trace_skipped_slot(trace, before, after);
         }
         ReplicaBranch::DecisionNew { slot, command } => {
             let values = format!("slot {slot} := {}", name(command));
-            trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
+            trace_decision(trace, before);
             trace.record_condition(&DECISION_CHECK, true, values);
         }
         ReplicaBranch::DecisionKnown { slot, .. } => {
             let known = before.decisions.get(&slot).copied();
-            trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
+            trace_decision(trace, before);
             trace.record_condition(&DECISION_CHECK, false, trace.slot_entry(slot, known));
         }
         ReplicaBranch::ProposalDisplaced { slot, proposed } => {
-            let decided = after.decisions[&slot];
-            let values = format!("slot {slot}: {} ≠ {}", name(proposed), name(decided));
             trace.record_lines(&[&PERFORM_LOOP, &REQUEUE]);
-            trace.record_condition(&DISPLACED_CHECK, true, values);
+            trace_displaced_check(trace, slot, proposed, after.decisions[&slot]);
         }
         ReplicaBranch::Perform { slot, command } => {
-            trace_perform_call(trace, after, slot, command);
+            trace_perform_call(trace, before, slot, command);
             trace.record_lines(&[&APPLY]);
         }
         ReplicaBranch::SkipDuplicate { slot, command } => {
-            trace_perform_call(trace, after, slot, command);
+            trace_perform_call(trace, before, slot, command);
         }
         ReplicaBranch::Reconfigure { configuration } => {
             let slot = configuration.first_slot();
@@ -431,10 +432,60 @@ fn trace_unanswered_request(trace: &mut Trace<'_>, command: CommandId, is_new: b
     trace.record_condition(&REQUEST_CHECK, holds, format!("{name} {state}"));
 }
 
-fn trace_perform_call(trace: &mut Trace<'_>, after: &Replica, slot: Slot, command: CommandId) {
-    trace.record_condition(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
-    trace.record_lines(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
-    if let Some(earlier) = after.earlier_slot_deciding(slot, command) {
-        trace.record_condition(&DUPLICATE_CHECK, true, format!("in slot {earlier}"));
+fn trace_decision(trace: &mut Trace<'_>, before: &Replica) {
+    trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
+    let slot = before.slot_out;
+    if trace.step.after.world.replica_state(before.id).slot_out == slot {
+        trace.record_condition(&PERFORM_LOOP, false, trace.slot_entry(slot, None));
     }
+}
+
+/// Records the first slot that `propose()` passes over because it is decided, if there is one.
+fn trace_skipped_slot(trace: &mut Trace<'_>, before: &Replica, after: &Replica) {
+    let mut passed = (before.slot_in.0..after.slot_in.0).map(Slot);
+    if let Some(slot) = passed.find(|slot| after.decisions.contains_key(slot)) {
+        let decided = after.decisions.get(&slot).copied();
+        trace.record_condition(&UNDECIDED_CHECK, false, trace.slot_entry(slot, decided));
+        trace.record_lines(&[&NEXT_SLOT_IN]);
+    }
+}
+
+fn trace_displaced_check(
+    trace: &mut Trace<'_>,
+    slot: Slot,
+    proposed: CommandId,
+    decided: CommandId,
+) {
+    let [proposed, decided] = [proposed, decided].map(|it| trace.view.command_name(it));
+    trace.record_condition(
+        &DISPLACED_CHECK,
+        true,
+        format!("slot {slot}: {proposed} ≠ {decided}"),
+    );
+}
+
+fn trace_perform_call(trace: &mut Trace<'_>, before: &Replica, slot: Slot, command: CommandId) {
+    trace.record_condition(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
+    let proposed = before.proposals.get(&slot).copied();
+    let after = trace.step.after.world.replica_state(before.id);
+    match proposed.filter(|&it| it != command) {
+        None => trace.record_condition(&DISPLACED_CHECK, false, trace.slot_entry(slot, proposed)),
+        // No branch reports a displaced command that is not queued again.
+        Some(lost)
+            if caches_results(&trace.context.options)
+                && after.decisions.first_slot_of(lost).is_some() =>
+        {
+            trace_displaced_check(trace, slot, lost, command);
+            trace.record_with_values(
+                &REQUEUE,
+                format!("{} is decided", trace.view.command_name(lost)),
+            );
+        }
+        Some(_) => {}
+    }
+    trace.record_lines(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
+    let earlier = after.earlier_slot_deciding(slot, command);
+    let name = trace.view.command_name(command);
+    let values = earlier.map_or(format!("{name} is new"), |slot| format!("in slot {slot}"));
+    trace.record_condition(&DUPLICATE_CHECK, earlier.is_some(), values);
 }

@@ -19,8 +19,10 @@ pub use screens::SourcePage;
 pub use status_lines::{StatusLine, StatusLineTopic};
 
 use crate::lesson::{LessonFrame, TimedPart};
+use crate::narration::pseudocode::ExecutedLine;
 use crate::narration::{SafetyStatus, VoteTable};
 use crate::sim::{Action, Progress};
+use crate::syntax::SlotStripSpec;
 
 /// Everything that one frame shows of a run.
 pub struct Scene<'a> {
@@ -28,6 +30,10 @@ pub struct Scene<'a> {
     pub picture: Picture<'a>,
     /// What takes the middle of the screen.
     pub illustration: Illustration<'a>,
+    /// The handlers that a page draws below the illustration. It is empty if no handler is running.
+    pub code: Option<Vec<ExecutedLine>>,
+    /// The strip of slots that a page draws above the illustration.
+    pub slot_strip: Option<SlotStripSpec>,
     /// Where a lesson's text goes, or `None` if the grids may have its room.
     pub text: Option<TextPlacement>,
     /// Whether it stretches to any size, and gives its spare room to the panel, unlike a slide.

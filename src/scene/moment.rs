@@ -12,6 +12,7 @@ use crate::timeline::RunTree;
 const MAX_LIST_ENTRIES: usize = 32;
 
 /// A state of a run, and what the user is doing with it.
+#[derive(Clone)]
 pub struct Moment<'a> {
     /// The run, at that state.
     pub run: &'a RunTree,

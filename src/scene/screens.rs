@@ -11,10 +11,11 @@ use super::status_lines::{Commentary, interactive_lines, page_lines};
 use super::{Illustration, NarrationStyle, Scene, TextPlacement};
 use crate::lesson::LessonFrame;
 use crate::narration::HideableConcept::Details;
+use crate::narration::pseudocode::{ExecutedLine, executed_handlers, upcoming_handler};
 use crate::narration::{SafetyStatus, ViewOptions};
 use crate::protocol::{Message, MessageKind, ProcessId, Slot};
 use crate::sim::{Action, Envelope, ProcessField, Progress, Step};
-use crate::syntax::{LessonTrack, PageKind};
+use crate::syntax::{LessonTrack, PageKind, PagePanel};
 
 /// The page of a lesson on which an experiment began.
 #[derive(Clone, Copy)]
@@ -53,6 +54,7 @@ impl<'a> Scene<'a> {
         if let Some(page) = kept {
             scene.picture.spacing = RowPriority::Compact;
             scene.illustration = illustration(moment, page.frame);
+            scene.add_panels(page.frame, step);
             scene.text = Some(scene.alone_or(TextPlacement::Blank));
         } else if scene.votes.is_some()
             && let Some(slot) = slot_at_stake(moment)
@@ -77,6 +79,7 @@ impl<'a> Scene<'a> {
         };
         let mut scene = Self::interactive(moment, step, is_simplified, commentary);
         scene.history.secret = (!has_had_help).then_some(Secret::Solution);
+        scene.add_panels(frame, step);
         scene.text = Some(scene.alone_or(TextPlacement::Below));
         scene
     }
@@ -85,8 +88,16 @@ impl<'a> Scene<'a> {
     pub fn page(moment: &Moment<'a>, frame: &'a LessonFrame) -> Self {
         // While a message is arriving, the step before it may belong to another page.
         let has_step = frame.narrates_last_step && !moment.is_before_arrival();
-        let step = moment.run.last_step().filter(|_| has_step);
-        let mut scene = Self::new(moment, page_picture(moment, step, frame.is_exercise()));
+        let mut step = moment.run.last_step().filter(|_| has_step);
+        // The code and the picture must be about the same message.
+        let mut pictured = moment.clone();
+        if frame.panels.contains(&PagePanel::Code) {
+            let is_before_actions = moment.run.step_number() < frame.first_step;
+            step = step.filter(|_| !is_before_actions || moment.next_action.is_none());
+            pictured.next_action = moment.next_action.filter(|_| step.is_none());
+        }
+        let mut scene = Self::new(moment, page_picture(&pictured, step, frame.is_exercise()));
+        scene.add_panels(frame, step);
         scene.history.secret = frame.is_exercise().then_some(Secret::Answer);
         scene.history.has_vote_grids = frame.shows_vote_table;
         scene.history.has_all_invariants = moment.view.shows_concept(Details);
@@ -131,6 +142,8 @@ impl<'a> Scene<'a> {
         let mut scene = Self::new(moment, picture);
         scene.history.secret = secret;
         scene.illustration = screen.illustration;
+        scene.code.clone_from(&screen.code);
+        scene.slot_strip = screen.slot_strip;
         scene
     }
 
@@ -175,6 +188,8 @@ impl<'a> Scene<'a> {
         Self {
             picture,
             illustration: Illustration::Cluster,
+            code: None,
+            slot_strip: None,
             text: None,
             fills_screen: false,
             votes: None,
@@ -186,6 +201,32 @@ impl<'a> Scene<'a> {
             next_action: moment.next_action,
             history,
         }
+    }
+
+    /// Adds the panels that `frame` draws with the cluster.
+    fn add_panels(&mut self, frame: &LessonFrame, step: Option<&Step>) {
+        for panel in &frame.panels {
+            match *panel {
+                PagePanel::Code => self.code = Some(self.code_of(step).unwrap_or_default()),
+                PagePanel::Log(spec) => self.slot_strip = Some(spec),
+                PagePanel::Sequence | PagePanel::Costs => {}
+            }
+        }
+    }
+
+    /// Returns the handlers that `step` ran or, without a step, the one that runs next.
+    fn code_of(&self, step: Option<&Step>) -> Option<Vec<ExecutedLine>> {
+        let view = &self.history.view.marking_commands();
+        if let Some(step) = step {
+            return Some(executed_handlers(view, step));
+        }
+        let next = self.history.run.state().step(self.next_action?.clone());
+        Some(upcoming_handler(view, &next.ok()?))
+    }
+
+    /// Returns `true` if a page draws its code or its strip of slots with the illustration.
+    pub const fn has_page_panels(&self) -> bool {
+        self.code.is_some() || self.slot_strip.is_some()
     }
 
     /// Shows the votes of the first of `slots` that has any, unless the view hides voting.
@@ -201,7 +242,7 @@ impl<'a> Scene<'a> {
     }
 
     const fn alone_or(&self, placement: TextPlacement) -> TextPlacement {
-        if self.picture.nodes.is_empty() {
+        if self.picture.nodes.is_empty() && !self.has_page_panels() {
             TextPlacement::Alone
         } else {
             placement
@@ -357,10 +398,11 @@ fn still_picture<'a>(moment: &Moment<'a>) -> Picture<'a> {
 }
 
 fn illustration<'a>(moment: &Moment<'_>, frame: &'a LessonFrame) -> Illustration<'a> {
+    let has_cluster = !frame.panels.iter().any(|it| it.replaces_cluster());
     match &frame.timed_part {
         Some(part) => Illustration::Plot(part),
         // The user has to see the cluster to pick from it.
-        None if frame.panels.is_empty() || moment.selection.is_some() => Illustration::Cluster,
+        None if has_cluster || moment.selection.is_some() => Illustration::Cluster,
         None => Illustration::Panels(frame),
     }
 }

@@ -35,7 +35,8 @@ pub use markdown::{
 pub use message_description::format_message;
 pub use page::{
     ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, NewRunSpec, Page,
-    PageKind, PagePanel, PageStart, QuestionSpec, TaskSpec, TimedPartSpec, TimedSpec,
+    PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,
+    TimedSpec,
 };
 pub use predicate::format_predicate;
 pub use reach::{parse_reach, reach_example, resembles_reach};

@@ -7,15 +7,108 @@ use ratatui::text::Line;
 use ratatui::widgets::Widget;
 
 use super::grids::log_grid;
-use super::panel::{LiveMetrics, draw_page_panels};
-use super::text::first_fitting_text;
+use super::panel::{LiveMetrics, draw_page_panels, handler_rows};
+use super::slot_strip::SlotStrip;
+use super::text::{draw_lines, first_fitting_text};
 use super::theme::BOLD;
 use super::throughput_plot::ThroughputPlot;
 use super::{ClickAreas, cluster};
 use crate::lesson::TimedPart;
 use crate::scene::{Illustration, Scene};
 
+/// The code keeps this many rows if it can, so that the boxes above it stay put.
+const STEADY_CODE_ROWS: u16 = 9;
+/// The rows that the messages get before the code takes more than its first handler needs.
+const SPARE_LANE_ROWS: u16 = 2;
+const MAX_PANEL_WIDTH: u16 = 90;
+
+/// The panels that a page draws with the cluster, as far as they fit in an area.
+pub(super) struct PagePanels {
+    strip: Vec<Line<'static>>,
+    code: Vec<Line<'static>>,
+    /// The areas of the strip, the illustration and the code.
+    areas: [Rect; 3],
+    /// Whether the strip, the boxes and the first handler are all whole.
+    pub(super) all_fit: bool,
+}
+
+impl PagePanels {
+    /// The strip gets its rows first, then the boxes and the first handler, and then further handlers.
+    pub(super) fn new(scene: &Scene<'_>, area: Rect) -> Self {
+        let width = area.width.saturating_sub(2).min(MAX_PANEL_WIDTH);
+        let strip = |spec| SlotStrip::new(&scene.history, spec, width).lines();
+        let strip = scene.slot_strip.map(strip).unwrap_or_default();
+        let strip_rows = strip.len() as u16;
+        let room = rows_beside_boxes(scene, area).and_then(|it| it.checked_sub(strip_rows));
+
+        let spare_rows = room.unwrap_or(0).saturating_sub(SPARE_LANE_ROWS);
+        let steady_rows = scene
+            .code
+            .as_ref()
+            .map_or(0, |_| STEADY_CODE_ROWS.min(spare_rows));
+        let handlers = scene.code.iter().flat_map(|code| handler_rows(code, width));
+        let mut code = Vec::new();
+        for handler in handlers {
+            if !code.is_empty() && code.len() + handler.len() > steady_rows.into() {
+                break;
+            }
+            code.extend(handler);
+        }
+        let code_rows = steady_rows.max(code.len() as u16);
+
+        let rows = Layout::vertical([Length(strip_rows), Fill(1), Length(code_rows)]);
+        let [above, middle, below] = rows.areas(area);
+        let centered = |area: Rect| area.centered_horizontally(Length(width));
+        Self {
+            strip,
+            code,
+            areas: [centered(above), middle, centered(below)],
+            all_fit: room.is_some_and(|room| code_rows <= room),
+        }
+    }
+
+    /// Returns the lines of the strip and the code, for a screen that can be of any height.
+    pub(super) fn lines(scene: &Scene<'_>, width: u16) -> Vec<Line<'static>> {
+        const ENOUGH_ROWS: u16 = 200;
+        if !scene.has_page_panels() {
+            return Vec::new();
+        }
+        let panels = Self::new(scene, Rect::new(0, 0, width, ENOUGH_ROWS));
+        [panels.strip, panels.code].concat()
+    }
+}
+
+/// Returns the rows of `area` that the boxes can do without, or `None` if it is too low for them.
+fn rows_beside_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
+    let picture = &scene.picture;
+    if picture.nodes.is_empty() || !matches!(scene.illustration, Illustration::Cluster) {
+        return Some(area.height);
+    }
+    let fits = |&height: &u16| cluster::fits_as_boxes(picture, Rect { height, ..area });
+    // A cluster that is too wide for boxes is drawn as tables.
+    let tables = || cluster::tables_height(picture, cluster::TableBorder::Rounded);
+    let needed = (0..=area.height).find(fits).unwrap_or_else(tables);
+    area.height.checked_sub(needed)
+}
+
+/// Draws the illustration, with a page's strip of slots above it and its code below it.
 pub(super) fn draw(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    if !scene.has_page_panels() {
+        return draw_without_panels(scene, area, buf, clicks);
+    }
+    let panels = PagePanels::new(scene, area);
+    let [above, middle, below] = panels.areas;
+    draw_lines(panels.strip, above, buf);
+    draw_without_panels(scene, middle, buf, clicks);
+    draw_lines(panels.code, below, buf);
+}
+
+pub(super) fn draw_without_panels(
+    scene: &Scene<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
     match scene.illustration {
         Illustration::Plot(part) => draw_timed_part(scene, part, area, buf, clicks),
         Illustration::Panels(frame) => draw_page_panels(&scene.history, frame, area, buf),

@@ -20,6 +20,7 @@ mod messages;
 mod motion;
 mod mouse;
 mod notation;
+mod page_panels;
 mod preemption;
 mod results;
 mod rival_commands;

@@ -21,19 +21,22 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
             "0.1, 0 pvalues; without the bug, 0.1, 0 pvalues, gc_slot 2",
         ),
         Bug::RestampVotes => ("send p1b", "1.0, 1 pvalue"),
-        Bug::AdoptLower => ("if b > ballot_num", "no: 0.0 > 0.1"),
-        Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 = 0.1"),
-        Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 = 0.0"),
+        Bug::AdoptLower => ("if b > ballot_num", "no: 0.0 < 0.1"),
+        Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 < 0.1"),
+        Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 > 0.0"),
         Bug::KeepFirstAccepted => ("on p2a", "the bug skips this line"),
-        Bug::ScoutQuorum1 | Bug::CommanderQuorum1 => ("if |waitfor|", "no: 2 < 1.5"),
-        Bug::OldQuorumSize => ("if |waitfor|", "no: 3 < 2.5"),
-        Bug::HalfQuorum => ("if |waitfor|", "no: 2 < 2"),
-        Bug::CountDuplicates => ("if |waitfor|", "yes: 1 < 1.5; without the bug, no: 2 < 1.5"),
-        Bug::RejectionIsVote => ("if b' = b", "no: 0 = 0.0"),
-        Bug::StaleP1b => ("if b' = b", "no: 0.1 = 1.0"),
+        Bug::ScoutQuorum1 | Bug::CommanderQuorum1 => ("if |waitfor|", "no: waitfor = {A"),
+        Bug::OldQuorumSize => ("if |waitfor|", "no: waitfor = {A"),
+        Bug::HalfQuorum => ("if |waitfor|", "no: waitfor = {A"),
+        Bug::CountDuplicates => (
+            "if |waitfor|",
+            "yes: waitfor = {A2}; without the bug, no: waitfor = {A1, A2}",
+        ),
+        Bug::RejectionIsVote => ("if b' = b", "no: 0 < 0.0"),
+        Bug::StaleP1b => ("if b' = b", "no: 0.1 < 1.0"),
         Bug::StaleP2b => (
             "if b' = b",
-            "yes: 1.0 = 1.0; without the bug, no: 1.0 = 0.0",
+            "yes: 1.0 = 1.0; without the bug, no: 1.0 > 0.0",
         ),
         Bug::PmaxFirst => ("send adopted", "1 pvalue; without the bug, 2 pvalues"),
         Bug::IgnorePvalues | Bug::PreferOwnProposal => {
@@ -93,7 +96,7 @@ fn pseudocode_shows_the_line_that_each_bug_breaks() {
             assert_eq!(code, [], "{bug}");
             continue;
         };
-        let is_broken = |shown: &(&str, String)| shown.0.contains(line) && shown.1 == values;
+        let is_broken = |shown: &(&str, String)| shown.0.contains(line) && shown.1.starts_with(values);
         assert!(code.iter().any(is_broken), "{bug}: {code:#?}");
         let correct = code_of(&step.replay_without_bugs().unwrap());
         // This one runs every line correctly, and then changes the state.

@@ -1,0 +1,144 @@
+//! The code and the strip of slots that a lesson's page draws with the cluster.
+
+use paxoscope::narration::ViewOptions;
+use paxoscope::narration::pseudocode::{ExecutedLine, LineStatus, executed_handlers};
+use paxoscope::scene::picture::Emphasis;
+use paxoscope::sim::{Setup, State};
+use paxoscope::ui::{self, Overflow, STANDARD_SCREEN_SIZE, plain_text};
+
+use crate::common::random_run::Schedule;
+use crate::common::screen::Session;
+use crate::rounds;
+
+const LATE_P1A: &str = r#"Page(
+    title: "T", shows: ["A0.ballot_num"], panels: [code],
+    setup: ["elect L0; elect L1; deliver L1>A0"],
+    kind: Question(
+        ask: "What now?", right: (text: "Reject", why: "W"), wrong: [(text: "Adopt", why: "W")],
+        position: 1, actions: ["deliver L0>A0"],
+    ),
+)"#;
+
+/// A and B are chosen, and A again. R0 knows only slot 2, and R1 knows all three.
+const GAP: &str = r#"setup: [
+    "elect L0; deliver all; propose L0 1 put k a; propose L0 2 put k b; propose L0 3 A",
+    "phase2 L0 A0 A1; deliver L0>R0 decision(2)",
+    "deliver L0>R1 decision(1); deliver L0>R1 decision(2); deliver L0>R1 decision(3)",
+]"#;
+
+fn strip_page(details: &str, rest: &str) -> Session {
+    Session::pages(&format!(
+        r#"Page(title: "T", say: "S", shows: ["chosen"], panels: [log({details})], {GAP}, {rest})"#
+    ))
+}
+
+#[test]
+fn open_question_shows_the_handler_but_not_its_outcome() {
+    let mut session = Session::pages(LATE_P1A);
+    session.shows("if b > ballot_num").shows("p1a(0.0) from L0");
+    session.does_not_show("▌").does_not_show("no:");
+    session.press("2").does_not_show("no:");
+    session.press("1").shows("▌").shows("no: 0.0 < 0.1");
+}
+
+#[test]
+fn code_and_picture_are_about_the_same_message() {
+    let mut session = Session::pages(
+        r#"Page(title: "T", say: "S", shows: ["acceptors.ballot_num"], panels: [code],
+        setup: ["elect L0; deliver L0>A2"],
+        kind: Walkthrough(actions: ["deliver L0>A0", "deliver L0>A1"]))"#,
+    );
+    for (key, receiver, has_run) in [("", "A0", false), ("space", "A0", true)] {
+        let scene = session.press(key).scene();
+        let subject = &scene.picture.messages[scene.picture.subject.unwrap()];
+        assert!([subject.envelope.from, subject.envelope.to].contains(&receiver.parse().unwrap()));
+        let mut filled = scene.picture.messages.iter();
+        assert!(
+            !filled.any(|it| it.emphasis == Emphasis::Filled && it.envelope != subject.envelope)
+        );
+        assert_eq!(scene.code.unwrap()[0].status == LineStatus::Ran, has_run);
+    }
+}
+
+#[test]
+fn code_follows_an_experiment_and_is_in_line_mode_and_on_a_phone() {
+    let mut session = Session::pages(LATE_P1A);
+    let has_code = |text: &str| text.contains("p1b(ballot_num");
+    assert!(has_code(&plain_text::body_lines(&session.app).join("\n")));
+    let (phone, _) = ui::narrow_layout::render_cluster_if_visible(&session.app, (40, 12)).unwrap();
+    assert!(has_code(&ui::buffer_to_string(&phone)));
+    session.press("1").enter(":", "deliver L1>A1");
+    assert!(session.shows("yes: 0.1 > 0").is_in_experiment());
+}
+
+/// Returns the depth of the indentation of `line`.
+fn depth(line: &ExecutedLine) -> usize {
+    line.text.len() - line.text.trim_start().len()
+}
+
+#[test]
+fn no_line_that_was_tested_looks_skipped() {
+    for seed in 0..rounds(40) {
+        let mut state = State::new(&Setup::default()).unwrap();
+        let mut schedule = Schedule::new(seed, Schedule::FAULTS);
+        for _ in 0..400 {
+            let step = state.step(schedule.next(&state.world).unwrap()).unwrap();
+            let code = executed_handlers(&ViewOptions::default(), &step);
+            for (above, line) in code.iter().zip(code.iter().skip(1)) {
+                // Only an `else` or a line within a condition can be skipped after one that ran.
+                let is_unconditional = depth(line) == depth(above)
+                    && !line.is_header
+                    && !line.text.trim_start().starts_with("else");
+                let is_tested_first = above.annotations.iter().any(|it| it.holds == Some(true))
+                    && depth(line) > depth(above);
+                if above.status == LineStatus::Ran && (is_unconditional || is_tested_first) {
+                    assert_eq!(line.status, LineStatus::Ran, "{code:#?}");
+                }
+            }
+            state = step.after;
+        }
+    }
+}
+
+#[test]
+fn strip_explains_only_the_marks_that_it_uses() {
+    let mut session = strip_page("", "");
+    session.shows("░░ = gap").shows("(B) = behind a gap");
+    session.shows("-A- = skipped").does_not_show("proposed");
+    session.does_not_show("window").does_not_show("slot_out");
+    let mut detailed = strip_page("counters: true, window: true, acceptors: true", "");
+    insta::assert_snapshot!(detailed.resize(80, 24).text());
+}
+
+#[test]
+fn open_question_hides_the_row_of_chosen_commands() {
+    let question = r#"kind: Question(ask: "Q", right: (text: "R", why: "W"),
+        wrong: [(text: "X", why: "W")], position: 1)"#;
+    let mut session = strip_page("", question);
+    session.does_not_show("chosen").press("1").shows("chosen");
+}
+
+#[test]
+fn panel_that_squeezes_out_the_boxes_is_reported() {
+    let overflow = |shows: &str| {
+        let session = Session::pages(&format!(
+            r#"Page(title: "T", say: "S", {shows} panels: [code], setup: ["elect L0; deliver L0>A0"],
+            kind: Demo(actions: ["deliver A0>L0"]))"#
+        ));
+        ui::lesson_frame_overflow(&session.app, STANDARD_SCREEN_SIZE)
+    };
+    assert_eq!(overflow(r#"shows: ["L0.ballot_num"],"#), None);
+    assert_eq!(overflow(""), Some(Overflow::Panel));
+}
+
+#[test]
+fn events_panel_does_not_name_a_concealed_bug() {
+    let page = |shows: &str| {
+        let mut session = Session::pages(&format!(
+            r#"Page(title: "T", say: "S", shows: [{shows}], setup: ["option bugs +amnesia"])"#
+        ));
+        session.press("tab").text()
+    };
+    assert!(page(r#""rules", "A0.accepted""#).contains("amnesia"));
+    assert!(!page(r#""A0.accepted""#).contains("amnesia"));
+}
