@@ -8,7 +8,7 @@ use std::sync::Arc;
 use serde::Deserialize;
 
 use super::error::{FileError, did_you_mean};
-use super::page::{LessonText, Page, PageStart};
+use super::page::{LessonText, Page, PageStart, QuestionSpec};
 use super::ron_file::{
     FieldError, FieldPath, FormatVersion, PathSegment, lesson_format, parse_ron, root_struct_name,
 };
@@ -84,6 +84,22 @@ pub struct Lesson {
 pub fn is_valid_lesson_id(id: &str) -> bool {
     let is_allowed = |char: char| char.is_ascii_lowercase() || char.is_ascii_digit() || char == '-';
     !id.is_empty() && id.len() <= MAX_ID_LEN && id.chars().all(is_allowed)
+}
+
+fn check_choices(question: &QuestionSpec, path: &FieldPath) -> Result<(), FieldError> {
+    if question.wrong.len() > MAX_WRONG_ANSWERS {
+        let message = format!("a question can have at most {MAX_WRONG_ANSWERS} wrong answers");
+        return Err(path.join_field("wrong").error(message));
+    }
+    let count = question.wrong.len() + 1;
+    if question
+        .position
+        .is_some_and(|it| !(1..=count).contains(&it))
+    {
+        let message = format!("expected a position from 1 to {count}, the number of answers");
+        return Err(path.join_field("position").error(message));
+    }
+    Ok(())
 }
 
 /// A group of lessons on the home screen.
@@ -178,13 +194,8 @@ impl Lesson {
     fn check_page_limits(&self) -> Result<(), FieldError> {
         for (index, page) in self.pages.iter().enumerate() {
             let path = Self::page_field_path(index);
-            if page
-                .question()
-                .is_some_and(|it| it.wrong.len() > MAX_WRONG_ANSWERS)
-            {
-                let message =
-                    format!("a question can have at most {MAX_WRONG_ANSWERS} wrong answers");
-                return Err(path.join_field("kind").join_field("wrong").error(message));
+            if let Some(question) = page.question() {
+                check_choices(question, &path.join_field("kind"))?;
             }
             if page.panels.len() > MAX_PANELS {
                 let message = format!("a page can have at most {MAX_PANELS} panels");
