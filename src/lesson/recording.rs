@@ -119,7 +119,7 @@ impl Recording<'_> {
         let actions = self.action_fields(steps, previous);
         let Some(question) = caption.and_then(first_question) else {
             let fields = shows_conclusions.into_iter().chain(actions);
-            return page(&self.describe(last), say, fields.collect());
+            return page(&Self::describe(last), say, fields.collect());
         };
         let question = truncate(question, MAX_QUESTION_TITLE_WIDTH);
         let fields = [
@@ -135,8 +135,8 @@ impl Recording<'_> {
         // A stage of the same page could say it too, but a walkthrough has no stages.
         let fields = shows_conclusions.into_iter().collect();
         let narration = narrate_step(&ViewOptions::default(), step);
-        let withheld = chain([narration], self.describe_chosen(step)).join(" ");
-        question_page + &page(&self.describe(last), &withheld, fields)
+        let withheld = chain([narration], Self::describe_chosen(step)).join(" ");
+        question_page + &page(&Self::describe(last), &withheld, fields)
     }
 
     /// Returns `true` if the caption after that of `node` is one step later, and asks nothing.
@@ -152,7 +152,7 @@ impl Recording<'_> {
     }
 
     /// Says what is chosen for the last slot that is in use after `step`, if any is.
-    fn describe_chosen(&self, step: &Step) -> Option<String> {
+    fn describe_chosen(step: &Step) -> Option<String> {
         let history = step.after.history();
         let slot = history.used_slots().next_back()?;
         let chosen = history.chosen_commands_in_slot(slot);
@@ -185,7 +185,7 @@ impl Recording<'_> {
     }
 
     /// Names a page after its last step.
-    fn describe(&self, last: Option<&Step>) -> String {
+    fn describe(last: Option<&Step>) -> String {
         match last.map(|step| (step, Milestone::of(step))) {
             Some((_, Some(milestone))) => milestone.describe(&ViewOptions::default()),
             Some((step, None)) => summarize_step(&ViewOptions::default(), step),

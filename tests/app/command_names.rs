@@ -216,7 +216,7 @@ fn assert_pvalues_parse_back(world: &World) {
     };
     for (id, acceptor) in world.cluster().acceptors().zip(world.acceptors()) {
         let first_slot = world.context().options.first_slot;
-        for &pvalue in acceptor.state.accepted.iter() {
+        for &pvalue in &acceptor.state.accepted {
             if pvalue.slot == first_slot {
                 let line = format!("{} {}", ProcessId::from(id), notation.pvalue(pvalue));
                 let by_acceptor = [(id, Some((pvalue.ballot, pvalue.command)))].into();
