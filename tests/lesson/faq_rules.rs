@@ -30,9 +30,11 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
     ("What if a p1b arrives late?", &[Bug::StaleP1b]),
     ("How are ballot numbers kept unique?", &[Bug::NoTiebreak]),
     ("How are ballots compared?", &[Bug::AdoptLower, Bug::NoTiebreak]),
+    ("Why is the round compared before the id?", &[]),
     ("What exactly does an acceptor promise?", &[Bug::AcceptLower, Bug::HideAccepted, Bug::PromiseForgets]),
     ("What happens when a leader is preempted?", &[Bug::RejectionIsVote]),
     ("Can two leaders be active at once?", &[Bug::AcceptLower]),
+    ("With one leader, why is Paxos needed?", &[Bug::IgnorePvalues, Bug::AcceptLower]),
     ("When is a command chosen?", &[Bug::CommanderQuorum1]),
     ("Why must a leader give up its own command?", &[Bug::PreferOwnProposal]),
     ("Why does pmax pick the highest ballot?", &[Bug::PmaxLowest, Bug::PmaxFirst]),
@@ -40,6 +42,7 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
     ("When may a leader propose its own command?", &[Bug::AcceptLower]),
     ("What if only a minority accepts a command?", &[Bug::IgnorePvalues]),
     ("Can an acceptor accept two commands?", &[Bug::KeepFirstAccepted]),
+    ("Can an acceptor accept A after B is chosen?", &[Bug::AcceptLower]),
     ("Do votes from different ballots add up?", &[Bug::PmaxLowest]),
     ("Why does an acceptor need two ballots?", &[Bug::RestampVotes]),
     ("Can an acceptor vote without a p1a?", &[Bug::AcceptNoRaise]),
@@ -79,6 +82,7 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
     ("Why are elections expensive with a long log?", &[Bug::HideAccepted]),
     ("How does Raft differ from Paxos?", &[Bug::IgnorePvalues]),
     ("Can a rejection be mistaken for a vote?", &[Bug::StaleP2b]),
+    ("May a server apply its own vote on commit?", &[]),
 ];
 
 #[test]
