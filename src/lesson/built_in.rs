@@ -54,11 +54,13 @@ pub fn built_in_sources() -> &'static [BuiltInLessonSource] {
         "leader-election",
         "proposals",
         "preemption",
+        "safety",
         "log-gaps",
         "dueling-leaders",
         "stable-storage",
         "costs",
         "reconfiguration",
+        "review",
         // For implementers.
         "pseudocode-tour",
         "lost-message",

@@ -302,7 +302,7 @@ impl LogRule {
                 "proposals"
             }
             Self::HighestReportedCommand => "preemption",
-            Self::ApplyOnce => "common-bugs",
+            Self::ApplyOnce => "lost-message",
             Self::ApplyChosen | Self::ApplyInOrder | Self::ResumeAfterChosen => "log-gaps",
         }
     }

@@ -289,7 +289,7 @@ fn narrow_box_shows_its_newest_pvalue() {
     session.press_until("page-down", 20, |session| {
         !session.world().acceptors()[0].state.accepted.is_empty()
     });
-    session.shows("⟨0.0, 1, A⟩]").does_not_show("[…]");
+    session.shows("cfg⟩]").does_not_show("[…]");
 }
 
 /// Opens a sandbox in which every acceptor has accepted a pvalue for each of `slots` slots.

@@ -162,7 +162,7 @@ fn refused_vote_stalls_the_log_and_is_not_asked_for_again() {
 #[test]
 fn experiment_on_an_open_question_does_not_explain_its_stall() {
     let mut session = Session::lesson(&lesson("dueling-leaders"));
-    session.enter("j", "6").apply("put k v").repeat(">", 8);
+    session.enter("j", "7").apply("put k v").repeat(">", 8);
     session
         .shows("Nothing is left to do")
         .does_not_show("cut off");

@@ -159,14 +159,14 @@ fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
             &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..],
         ),
         (
-            "costs/6",
+            "costs/4",
             "3",
-            &["Latency", "21 s: disk write 200 ms", "21 s: network heals"],
+            &["Latency", "6 s: A3 is slow", "12 s: A0 crashes"],
         ),
         (
-            "dueling-leaders/9",
-            "3",
-            &["0 s: timeout 4000 ms", "13 s: timeout 100 ms"],
+            "dueling-leaders/11",
+            "1",
+            &["0 s: timeout 100 ms", "7 s: adaptive back-off"],
         ),
         (
             "garbage-collection/7",

@@ -1,11 +1,12 @@
 //! Lints for the built-in lessons: long texts, unexplained terms, guessable answers, and tasks that
 //! need no thought or that hide a process.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
+use itertools::Itertools;
 use paxoscope::app::Session as AppSession;
 use paxoscope::lesson::{
-    FrameKind, LessonFrame, built_in_lessons, built_in_sources, lesson_frames,
+    FrameKind, LessonFrame, QuizChoice, built_in_lessons, built_in_sources, lesson_frames,
 };
 use paxoscope::protocol::{Ballot, ProcessId};
 use paxoscope::syntax::{Lesson, LessonTrack, strip_markdown};
@@ -47,36 +48,97 @@ fn no_duration_would_be_highlighted_as_a_ballot() {
     }
 }
 
-#[test]
-fn right_answers_are_spread_evenly_over_the_positions() {
-    // For each number of choices, how often each position has the right answer.
-    let mut totals = BTreeMap::new();
-    for lesson in built_in_lessons() {
-        let mut counts = BTreeMap::new();
-        for frame in lesson_frames(lesson).unwrap() {
-            let FrameKind::Question(choices) = frame.kind else {
-                continue;
-            };
-            let position = choices.iter().position(|it| it.is_correct).unwrap();
-            for table in [&mut counts, &mut totals] {
-                let row = table.entry(choices.len()).or_insert(vec![0; choices.len()]);
-                row[position] += 1;
-            }
+/// Returns the choices of every question, in teaching order.
+fn questions() -> Vec<(String, Vec<QuizChoice>)> {
+    let questions = course_frames().filter_map(|frame| match &frame.kind {
+        FrameKind::Question(choices) => {
+            Some((frame.page_spec().title.to_string(), choices.clone()))
         }
-        assert!(
-            largest_difference(&counts) <= 1,
-            "{}: {counts:?}",
-            lesson.id
-        );
-    }
-    assert!(totals[&3].iter().sum::<u32>() > 30, "{totals:?}");
-    assert!(largest_difference(&totals) <= 4, "{totals:?}");
+        _ => None,
+    });
+    questions.collect()
 }
 
-/// Returns the largest difference between two counts in one row of `table`.
-fn largest_difference(table: &BTreeMap<usize, Vec<u32>>) -> u32 {
-    let difference = |row: &Vec<u32>| row.iter().max().unwrap() - row.iter().min().unwrap();
-    table.values().map(difference).max().unwrap_or(0)
+/// Scores a choice, given its position, all the choices, and the positions of the earlier right answers.
+type Strategy = fn(usize, &[QuizChoice], &[usize]) -> i64;
+
+/// Ways to pick an answer without knowing any Paxos. Each picks a choice with the highest score.
+const STRATEGIES: [(&str, Strategy); 9] = [
+    ("the first", |index, _, _| -(index as i64)),
+    ("the second", |index, _, _| i64::from(index == 1)),
+    ("the last", |index, _, _| index as i64),
+    ("the longest", |index, all, _| all[index].text.len() as i64),
+    ("the shortest", |index, all, _| {
+        -(all[index].text.len() as i64)
+    }),
+    ("the previous position", |index, _, earlier| {
+        i64::from(earlier.last() == Some(&index))
+    }),
+    ("another position", |index, _, earlier| {
+        i64::from(earlier.last() != Some(&index))
+    }),
+    ("the position that is due", |index, _, earlier| {
+        let recent = earlier.iter().rev().take(3);
+        -(recent.filter(|&&it| it == index).count() as i64)
+    }),
+    ("the one most like the others", |index, all, _| {
+        let words: BTreeSet<_> = all[index].text.split(' ').collect();
+        let all_words = all.iter().flat_map(|it| it.text.split(' '));
+        let shared = all_words.filter(|it| words.contains(it)).count();
+        (100 * shared / words.len()) as i64
+    }),
+];
+
+#[test]
+fn no_simple_strategy_finds_the_right_answers() {
+    /// About two standard deviations of a random guesser's score.
+    const MARGIN: f64 = 0.1;
+    let questions = questions();
+    let mean = |sum: f64| sum / questions.len() as f64;
+    let chance = mean(questions.iter().map(|it| 1.0 / it.1.len() as f64).sum());
+    let mut winners = Vec::new();
+    for (name, strategy) in STRATEGIES {
+        let (mut earlier, mut points) = (Vec::new(), 0.0);
+        for (_, choices) in &questions {
+            let right = choices.iter().position(|it| it.is_correct).unwrap();
+            let picks = (0..choices.len()).max_set_by_key(|&it| strategy(it, choices, &earlier));
+            points += f64::from(picks.contains(&right)) / picks.len() as f64;
+            earlier.push(right);
+        }
+        if mean(points) > chance + MARGIN {
+            winners.push((name, mean(points)));
+        }
+    }
+    assert!(winners.is_empty(), "{winners:.2?} beat {chance:.2}");
+}
+
+#[test]
+fn yes_or_no_question_has_two_of_each() {
+    for (title, choices) in questions() {
+        let first_words = choices
+            .iter()
+            .filter_map(|it| it.text.split([',', '.', ':']).next());
+        let verdicts = first_words
+            .filter(|it| ["Yes", "No"].contains(it))
+            .collect_vec();
+        assert!(
+            verdicts.is_empty() || verdicts == ["Yes", "Yes", "No", "No"],
+            "{title}: {verdicts:?}"
+        );
+    }
+}
+
+#[test]
+fn main_course_and_tour_ask_for_something_every_ten_screens() {
+    let lessons = built_in_lessons().iter();
+    let is_strict =
+        |it: &Lesson| it.track == Some(LessonTrack::Course) || it.id == "pseudocode-tour";
+    for lesson in lessons.filter(|it| is_strict(it)) {
+        let frames = lesson_frames(lesson).unwrap();
+        for stretch in frames.split(LessonFrame::is_exercise) {
+            assert!(stretch.len() < 10, "{}/{}", lesson.id, stretch[0].page);
+        }
+    }
 }
 
 /// Returns the frames of the lessons that students read on their own, in teaching order.

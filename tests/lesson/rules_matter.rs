@@ -37,16 +37,12 @@ fn reported_command_replaces_one_that_the_leader_wanted() {
         ("preemption", "Try to get B chosen", "[(1, B)]"),
         ("preemption", "Conflicting pvalues", "[(1, A)]"),
         ("preemption", "Two reports against one", "[(1, A)]"),
-        (
-            "preemption",
-            "Safety, step 1: majorities overlap",
-            "[(1, C)]",
-        ),
-        (
-            "preemption",
-            "Safety, step 3: every higher ballot",
-            "[(1, B)]",
-        ),
+        ("preemption", "The code for adopted", "[(1, A)]"),
+        ("safety", "Make L2 propose anything but A", "[(1, C)]"),
+        ("safety", "Step 4: the induction", "[(1, B)]"),
+        ("review", "The next leader", "[(1, D)]"),
+        ("review", "Grade a proof", "[(1, B)]"),
+        ("pseudocode-tour", "Leader: adopted", "[(1, A)]"),
         ("slides", "Acceptors: invariants", "[(0, B)]"),
     ] {
         assert_changes_outcome(id, title, "bugs +prefer_own_proposal", outcome);
@@ -82,7 +78,18 @@ fn promise_rules_out_lower_ballots() {
             "[(0.0, 1, B), (0.1, 1, A)]",
         ),
         ("leader-election", "Quorum intersection", "A"),
-        ("preemption", "Safety, step 2: the promise", "A"),
+        ("safety", "Step 2: the promise", "A"),
+        (
+            "acceptors",
+            "The acceptor's code",
+            "[(0.0, 1, B), (0.1, 1, A)]",
+        ),
+        ("dueling-leaders", "Progress depends on timing", "A"),
+        (
+            "colocated-roles",
+            "Ask your own acceptor",
+            "[(0.0, 1, A), (0.1, 1, B)]",
+        ),
         (
             "slides",
             "Acceptors: rejecting a pvalue from an old ballot",
@@ -96,7 +103,7 @@ fn promise_rules_out_lower_ballots() {
 #[test]
 fn one_acceptor_is_not_a_majority() {
     for option in ["bugs +scout_quorum1", "bugs +count_duplicates"] {
-        assert_changes_outcome("leader-election", "The scout", option, "true");
+        assert_changes_outcome("leader-election", "A second p1b", option, "true");
     }
     assert_changes_outcome(
         "introduction",
@@ -114,7 +121,11 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
         ("Crash and recovery", "bugs +forget_accepted", "[]"),
         ("Crash and recovery", "bugs +forget_ballot", "0"),
         // These two pages show the failure, so the option restores the rule.
-        ("Losing a vote", "stable +acceptor.accepted", "A"),
+        (
+            "Losing a vote",
+            "stable +acceptor.accepted",
+            "[(0.0, 1, A)]",
+        ),
         (
             "A leader forgets its ballot",
             "stable +leader.ballot_num",
@@ -128,9 +139,37 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
 /// No bug skips this phase 1, but ignoring what it reports has the same effect on the proposal.
 #[test]
 fn phase_1_of_a_new_configuration_finds_a_chosen_command() {
-    let (title, outcome) = (
-        "The first slot of the new configuration",
-        "[(1, A), (2, B), (3, D)]",
-    );
+    let (title, outcome) = ("The second phase 1", "[(1, cfg), (2, X), (3, Y), (4, W)]");
     assert_changes_outcome("reconfiguration", title, "bugs +ignore_pvalues", outcome);
+}
+
+#[test]
+fn page_ends_differently_without_its_rule() {
+    #[rustfmt::skip]
+    let pages = [
+        ("safety", "Step 3: pmax", "bugs +pmax_lowest", "[(1, B)]"),
+        ("safety", "The base case", "bugs +overwrite_proposal", "[(1, B)]"),
+        ("proposals", "A second proposal for the slot", "bugs +overwrite_proposal", "[(1, B)]"),
+        ("proposals", "The commander's code", "bugs +commander_quorum1", "[]"),
+        ("log-gaps", "The window", "window 5", "[]"),
+        ("log-gaps", "The replica's code", "bugs +no_repropose", "[(4, D)]"),
+        ("log-gaps", "One command in two slots", "bugs +no_dedup", "[k = bacaa]"),
+        ("log-gaps", "Saving a slot", "duplicate_request propose", "[(4, D), (5, A)]"),
+        ("dueling-leaders", "A duel", "on_preempted wait", "0.0"),
+        ("dueling-leaders", "A false suspicion", "bugs +rejection_is_vote", "true"),
+        ("stable-storage", "A replica forgets its log", "bugs +overwrite_proposal", "[(1, C), (2, B)]"),
+        ("costs", "What an acceptor must keep", "state_reduction false", "[(0.0, 1, A), (0.0, 2, B), (0.1, 2, B)]"),
+        ("reconfiguration", "Growing from three to five", "bugs +old_quorum_size", "[]"),
+        ("review", "A replica catches up", "bugs +no_dedup", "[k = aba]"),
+        ("pseudocode-tour", "Scout: the next p1b", "bugs +count_duplicates", "[]"),
+        ("pseudocode-tour", "Acceptor: a p2a", "p2a at_least", "[(0.1, 1, B)]"),
+        ("pseudocode-tour", "Commander: a p2b", "lower_p2b exit", "[]"),
+        ("pseudocode-tour", "Replica: a decision", "bugs +no_repropose", "[]"),
+        ("pseudocode-tour", "Step 4, with the line fixed", "bugs +adopt_lower", "0.0"),
+        ("common-bugs", "A client waits forever", "bugs -no_repropose", "[(2, B)]"),
+        ("garbage-collection", "An empty list is ambiguous", "bugs +hide_gc_slot", "[(1, B)]"),
+    ];
+    for (id, title, option, outcome) in pages {
+        assert_changes_outcome(id, title, option, outcome);
+    }
 }

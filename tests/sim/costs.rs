@@ -251,6 +251,6 @@ fn costs_lesson_quotes_the_measured_numbers() {
         );
         elections.extend(costs.elections.values().map(|cost| cost.messages));
     }
-    assert!(commands.contains(&(20, Some(6))), "{commands:?}");
+    assert!(commands.contains(&(14, Some(6))), "{commands:?}");
     assert!(elections.contains(&10), "{elections:?}");
 }
