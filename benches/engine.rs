@@ -143,7 +143,7 @@ mod long_run {
     /// Asks the tree for everything that one frame of the sandbox shows.
     fn query_frame(run: &RunTree) {
         black_box((run.state(), run.last_step(), run.branch_length()));
-        black_box(run.most_important_mark_in(0..=run.branch_length()));
+        black_box(run.quorum_completing_votes().next());
         black_box((run.costs(), run.state().monitor.violations()));
         black_box(run.messages_in_flight().collect::<Vec<_>>());
         if let Some(slot) = run.history().last_slot() {

@@ -33,6 +33,5 @@ mod space;
 mod takeover;
 mod tasks;
 mod timed_mode;
-mod timeline_bar;
 mod verdicts;
 mod what_if;

@@ -1,7 +1,6 @@
 //! Moving around in the tree: branches, jumps, marks.
 
 use std::collections::BTreeMap;
-use std::ops::RangeInclusive;
 
 use paxoscope::protocol::{Bug, ClientId, LeaderId, ProtocolOptions};
 use paxoscope::sim::rng::Rng;
@@ -111,11 +110,6 @@ fn marks_follow_the_current_branch() {
     let first_branch = ["1 election 0.0", "10 chosen A", "11 crash A0"];
     run.jump_to_step(9);
     assert_eq!(marks(&run), first_branch);
-    let most_important = |steps| run.most_important_mark_in(steps).map(|mark| mark.step);
-    assert_eq!(
-        [2..=9, 2..=10, 1..=10, 1..=11, RangeInclusive::new(11, 10)].map(most_important),
-        [None, Some(10), Some(1), Some(11), None]
-    );
     assert_eq!(run.quorum_completing_votes().count(), 0);
     apply_all(&mut run, "partition L0 | A1");
     assert_eq!(marks(&run), ["1 election 0.0", "10 NetworkFault"]);
