@@ -16,7 +16,9 @@ use crate::wording::format_count;
 pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
     let (verdict, cause) = match progress {
         Progress::CanDecide => return ["can decide"; 2].map(String::from),
-        Progress::Duel(count) => ("duel", format!("{count} elections, nothing chosen")),
+        Progress::Duel(count, slot) => {
+            ("duel", format!("{count} elections, slot {slot} undecided"))
+        }
         Progress::AtRisk(blocker) if blocker.stalled_slot().is_some() => {
             ("stalled", summarize_blocker(world, blocker))
         }
@@ -174,7 +176,7 @@ pub fn timed_stall_hint(state: &State, clock: &Clock, now: Duration) -> Option<S
     if let Some(blocker) = progress.fault() {
         return Some(describe_blocker(world, blocker));
     }
-    if let Progress::Duel(_) = progress {
+    if let Progress::Duel(..) = progress {
         return Some("The leaders keep preempting each other.".to_owned());
     }
     let wait = clock.diagnose_stall(world, now)?;

@@ -73,7 +73,7 @@ fn duel_is_named_for_as_long_as_it_lasts() {
     let mut session = sandbox();
     session.press("D").shows("compete");
     session.press_until("space", 60, |it| {
-        it.text().contains("! duel: 3 elections, nothing chosen")
+        it.text().contains("! duel: 3 elections, slot 1 undecided")
     });
     for _ in 0..50 {
         session.press("space").shows("! duel");
@@ -205,4 +205,21 @@ fn what_if_keeps_a_picture_that_has_only_acceptors() {
             .shows("A4")
             .does_not_show("Leader");
     }
+}
+
+#[test]
+fn cluster_is_stuck_even_if_a_vote_in_flight_can_finish_an_old_slot() {
+    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k v");
+    session.apply("deliver L0>A0; crash A0; crash A1");
+    session.shows("stuck: 1 of 3 acceptors is up");
+    session.press_until("space", 20, |it| it.text().contains("log: [A]"));
+    session.shows("stuck: 1 of 3 acceptors is up");
+}
+
+#[test]
+fn duel_names_the_slot_that_is_still_open() {
+    let mut session = sandbox();
+    session.press("> > D");
+    session.press_until(">", 10, |it| it.text().contains("duel: "));
+    session.shows("elections, slot 2 undecided");
 }

@@ -266,7 +266,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let is_duel = |run: &Simulation| {
         matches!(
             Progress::of(run.state(), Some(run.clock())),
-            Progress::Duel(_)
+            Progress::Duel(..)
         )
     };
     if is_duel(&run) {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use itertools::Itertools;
-use paxoscope::protocol::{Bug, LocalDelivery, OnPreempted};
+use paxoscope::protocol::{Bug, LocalDelivery, OnPreempted, Op};
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{
     Action, ActionKind, BackOff, CommandSubmissionMode, Progress, Repair, Simulation, State,
@@ -79,6 +79,24 @@ fn decides(mut run: Simulation, seconds: u64) -> bool {
     })
 }
 
+/// Has each running client submit a command. Returns `true` if timed mode decides one of those, or
+/// a later one, within `seconds`.
+fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
+    let (world, now) = (run.state().world.clone(), run.clock().now());
+    let old_commands = world.context().commands.len();
+    for client in world.cluster().clients() {
+        if world.is_up(client.into()) {
+            run.apply_at(now, &Action::Submit(client, Op::Noop))
+                .unwrap();
+        }
+    }
+    run.run_before(now + Duration::from_secs(seconds)).unwrap();
+    let history = run.state().history();
+    let slots = history.used_slots();
+    let mut decided = slots.flat_map(|slot| history.decided_commands_in_slot(slot));
+    decided.any(|command| usize::from(command.0) >= old_commands)
+}
+
 /// Continues `run` in timed mode. An untimed run gets a timeout that even a slow leader meets.
 fn with_clock(run: &RunTree) -> Simulation {
     if let Some(clock) = run.clock() {
@@ -93,22 +111,23 @@ fn with_clock(run: &RunTree) -> Simulation {
 }
 
 #[test]
-fn can_decide_is_followed_by_a_decision_and_stuck_is_not() {
+fn can_decide_is_followed_by_a_decision_and_stuck_by_none_for_a_new_command() {
     let check = |seed| {
         let run = random_run(seed);
         let progress = Progress::of(run.state(), run.clock());
         match progress {
             Progress::CanDecide if decides(with_clock(&run), 120) => "can decide",
-            Progress::Stuck(_) if !decides(with_clock(&run), 20) => "stuck",
-            Progress::AtRisk(_) | Progress::Duel(_) => "open",
+            Progress::Stuck(_) if !decides_new_command(with_clock(&run), 20) => "stuck",
+            Progress::AtRisk(_) | Progress::Duel(..) => "open",
             Progress::CanDecide | Progress::Stuck(_) => {
                 println!("seed {seed}: {progress:?}");
                 "wrong"
             }
         }
     };
-    // These found a repeated reply that a bug counts, and leaders that only look idle.
-    let rare = [39_452, 47_257, 73_066];
+    // These found a repeated reply that a bug counts, leaders that only look idle, and a
+    // reconfiguration that the last votes finish.
+    let rare = [39_452, 47_257, 73_066, 424, 42_743, 54_442];
     let counts = (0..crate::rounds(2_000)).chain(rare).map(check).counts();
     println!("{counts:?}");
     assert_eq!(counts.get("wrong"), None);

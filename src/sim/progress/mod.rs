@@ -1,9 +1,9 @@
-//! The verdict on progress: whether the cluster will decide another slot if it is left alone.
+//! The verdict on progress: whether the cluster will decide a new command if it is left alone.
 //!
 //! "Left alone" means that the timers fire and the clients keep submitting, but nothing else fails
 //! and nothing is repaired. Two rules bound the answer. [`Blocker::find`] assumes the worst of every
-//! race, so if it finds nothing, the cluster can decide. [`Outlook::may_decide`] assumes the best, so
-//! if it sees no way, the cluster is stuck. In between, the verdict only names the risk.
+//! race, so if it finds nothing, the cluster can decide. [`Outlook::may_decide_new_command`] assumes
+//! the best, so if it sees no way, the cluster is stuck. In between, the verdict only names the risk.
 
 mod blocker;
 mod outlook;
@@ -12,18 +12,18 @@ pub use blocker::Blocker;
 use outlook::Outlook;
 
 use super::{Action, Clock, OptionChange, SetChange, State};
-use crate::protocol::Bug;
+use crate::protocol::{Bug, Slot};
 
-/// Whether a commander will send the first decision for another slot.
+/// Whether a command that is submitted from now on will be decided.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Progress {
-    /// It will, and new commands will be decided too.
+    /// It will.
     CanDecide,
-    /// Leaders have taken turns to start this many elections, and the waiting command is not chosen.
-    Duel(usize),
-    /// That depends on a race, or on commands that are already under way.
+    /// Leaders have taken turns to start this many elections, and this slot is still undecided.
+    Duel(usize, Slot),
+    /// That depends on a race.
     AtRisk(Blocker),
-    /// It won't without a repair.
+    /// It won't without a repair, although votes that are under way may still finish an old slot.
     Stuck(Blocker),
 }
 
@@ -34,26 +34,26 @@ impl Progress {
         let outlook = Outlook::new(state, clock);
         // In an ordinary takeover, each leader starts at most one election.
         let elections = state.monitor.elections_in_a_row();
-        let is_duel = elections > state.world.leaders().len() && outlook.is_command_waiting();
-        match Blocker::find(&outlook) {
-            Some(Blocker::Rivals(..)) if is_duel => Self::Duel(elections),
-            None => Self::CanDecide,
-            Some(blocker) if outlook.may_decide() => Self::AtRisk(blocker),
-            Some(blocker) => Self::Stuck(blocker),
+        let is_duel = elections > state.world.leaders().len();
+        match (Blocker::find(&outlook), outlook.first_open_slot()) {
+            (None, _) => Self::CanDecide,
+            (Some(Blocker::Rivals(..)), Some(slot)) if is_duel => Self::Duel(elections, slot),
+            (Some(blocker), _) if outlook.may_decide_new_command() => Self::AtRisk(blocker),
+            (Some(blocker), _) => Self::Stuck(blocker),
         }
     }
 
     /// Returns the blocker, unless it is only a matter of luck.
     pub fn fault(&self) -> Option<&Blocker> {
         match self {
-            Self::CanDecide | Self::Duel(_) => None,
+            Self::CanDecide | Self::Duel(..) => None,
             Self::AtRisk(blocker) | Self::Stuck(blocker) => {
                 Some(blocker).filter(|it| !it.is_matter_of_luck())
             }
         }
     }
 
-    /// Returns `true` if nothing will be decided without a repair.
+    /// Returns `true` if no new command will be decided without a repair.
     pub const fn is_stuck(&self) -> bool {
         matches!(self, Self::Stuck(_))
     }

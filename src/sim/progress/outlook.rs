@@ -4,7 +4,7 @@ use itertools::{Itertools, chain};
 
 use crate::protocol::{
     AcceptorId, Ballot, Bug, Configuration, Leader, LeaderId, Message, OnPreempted, PValue, Phase,
-    ProcessId, Quorum, Replica, Slot,
+    ProcessId, Quorum, Slot,
 };
 use crate::sim::{Clock, Envelope, History, State, World};
 
@@ -61,9 +61,11 @@ impl<'a> Outlook<'a> {
             .filter(|pvalue| self.is_open(pvalue.slot))
     }
 
-    pub(super) fn is_command_waiting(&self) -> bool {
-        self.running_leaders()
-            .any(|leader| self.open_proposals(leader).next().is_some())
+    /// Returns the first slot that a running leader has a proposal for, and that is not decided.
+    pub(super) fn first_open_slot(&self) -> Option<Slot> {
+        let leaders = self.running_leaders();
+        let firsts = leaders.filter_map(|leader| self.open_proposals(leader).next());
+        firsts.map(|pvalue| pvalue.slot).min()
     }
 
     /// Returns `true` if a scout or commander has exited, and `leader` has yet to hear why.
@@ -161,21 +163,26 @@ impl Outlook<'_> {
     }
 }
 
-// Whether anything can still be decided.
+// Whether a new command can still be decided.
 impl Outlook<'_> {
-    /// Returns `false` if no order of messages and timers leads to the decision of another slot.
-    pub(super) fn may_decide(&self) -> bool {
-        self.running_leaders().any(|leader| {
-            self.may_finish_commander(leader) || self.may_lead(leader) && self.may_get_work(leader)
-        })
+    /// Returns `false` if no order of messages and timers leads to the decision of a command that
+    /// is submitted from now on.
+    pub(super) fn may_decide_new_command(&self) -> bool {
+        let may_decide = |leader| {
+            self.may_lead(leader) && self.may_get_new_command(leader)
+                || self.may_reconfigure(leader)
+        };
+        self.loss_percent() < 100 && self.running_leaders().any(may_decide)
     }
 
-    fn may_finish_commander(&self, leader: &Leader) -> bool {
-        let commanders = leader.commanders.iter();
-        let mut open = commanders.filter(|(pvalue, _)| self.is_open(pvalue.slot));
-        open.any(|(pvalue, commander)| {
-            let quorum = commander.quorum(self.world.context());
-            self.may_complete(leader, quorum, pvalue.ballot, Some(pvalue.slot))
+    /// Returns `true` if the votes that are under way may still bring in other acceptors.
+    fn may_reconfigure(&self, leader: &Leader) -> bool {
+        let context = self.world.context();
+        leader.commanders.iter().any(|(pvalue, commander)| {
+            let quorum = commander.quorum(context);
+            context.reconfiguration_acceptors(pvalue.command).is_some()
+                && self.is_open(pvalue.slot)
+                && self.may_complete(leader, quorum, pvalue.ballot, Some(pvalue.slot))
         })
     }
 
@@ -194,16 +201,16 @@ impl Outlook<'_> {
         let silent = quorum.waitfor().filter(|acceptor| {
             !senders.contains(&acceptor.into()) && !self.world.can_reach(leader.id, acceptor)
         });
-        // The duplicates of any one reply then stand in for all the others.
-        let miscounts = self.world.context().options.has_bug(Bug::CountDuplicates);
         quorum.waiting_for(silent).is_reached()
-            || miscounts
-                && (!senders.is_empty() || self.acceptors_heard_by(leader).next().is_some())
     }
 
     /// Returns `true` if `leader` may be active at some time, with a quorum for phase 2.
     fn may_lead(&self, leader: &Leader) -> bool {
         let (world, ballot) = (self.world, leader.ballot_num);
+        // The duplicates of any one reply then stand in for all the others.
+        if world.context().options.has_bug(Bug::CountDuplicates) {
+            return self.acceptors_heard_by(leader).next().is_some();
+        }
         let reaches = |phase| {
             let mut configurations = self.configurations.iter();
             configurations.any(|&it| world.can_reach_quorum_of(leader.id, it, phase))
@@ -220,54 +227,31 @@ impl Outlook<'_> {
             || reaches(Phase::One) && (scout.is_some() || self.may_run(leader))
     }
 
-    /// Returns `true` if `leader` has or may get a proposal for a slot that has not been decided.
-    fn may_get_work(&self, leader: &Leader) -> bool {
-        if self.may_hear_proposal(leader) {
+    /// Returns `true` if a new command may get to `leader`, from a replica or in a promise.
+    fn may_get_new_command(&self, leader: &Leader) -> bool {
+        if self.hears_from_client(leader) {
             return true;
         }
         if leader.active && leader.scouts.is_empty() && self.stays_in_charge(leader) {
             return false;
         }
-        // Phase 1 reports the votes for the proposals of other leaders.
-        let used_slots = self.history.used_slots_in(self.slot_out..=Slot(u32::MAX));
-        used_slots
-            .into_iter()
-            .any(|it| self.is_open(it) && self.may_report_vote(leader, it))
-            || self
-                .running_leaders()
-                .any(|rival| self.shares_acceptor(leader, rival) && self.may_hear_proposal(rival))
-    }
-
-    fn may_report_vote(&self, leader: &Leader, slot: Slot) -> bool {
-        let mut messages = self
-            .acceptors_heard_by(leader)
-            .flat_map(|it| self.inbox(it));
-        let may_reply = |voter: AcceptorId| {
-            self.world.can_reach(leader.id, voter) || self.inbox(leader.id).next().is_some()
+        // Phase 1 reports the votes for a rival's command, which that rival may have learned likewise.
+        let rivals_of = |leader| {
+            let leaders = self.running_leaders();
+            leaders.filter(move |rival| self.shares_acceptor(leader, rival))
         };
-        let mut votes = self.history.votes_in_slot(slot);
-        votes.any(|(_, voters)| voters.iter().any(may_reply))
-            || messages.any(|it| it.message.slot() == Some(slot))
+        let mut sources = rivals_of(leader).flat_map(|rival| chain([rival], rivals_of(rival)));
+        sources.any(|source| self.hears_from_client(source))
     }
 
-    fn may_hear_proposal(&self, leader: &Leader) -> bool {
-        let is_proposal = |envelope: &Envelope| matches!(envelope.message, Message::Propose { slot, .. } if self.is_open(slot));
-        let running = self.world.replicas().iter().filter(|node| node.up);
-        let mut replicas = running.map(|node| &node.state);
-        self.open_proposals(leader).next().is_some()
-            || self.inbox(leader.id).any(is_proposal)
-            || replicas.any(|it| {
-                self.world.can_send(it.id.into(), leader.id.into()) && self.may_propose(it)
-            })
-    }
-
-    fn may_propose(&self, replica: &Replica) -> bool {
-        let mut clients = self.world.cluster().clients().map(ProcessId::from);
-        !replica.proposals.is_empty()
-            || !replica.requests.is_empty()
-            || self
-                .inbox(replica.id)
-                .any(|it| matches!(it.message, Message::Request { .. }))
-            || clients.any(|it| self.world.is_up(it) && self.world.can_send(it, replica.id.into()))
+    /// Returns `true` if a request can get from a client to a replica, and its proposal to `leader`.
+    fn hears_from_client(&self, leader: &Leader) -> bool {
+        let world = self.world;
+        let hears_client = |replica: ProcessId| {
+            let mut clients = world.cluster().clients().map(ProcessId::from);
+            clients.any(|client| world.is_up(client) && world.can_send(client, replica))
+        };
+        let mut replicas = world.cluster().replicas().map(ProcessId::from);
+        replicas.any(|replica| hears_client(replica) && world.can_send(replica, leader.id.into()))
     }
 }
