@@ -217,6 +217,7 @@ pub struct Monitor {
     /// The violations of step invariants by the last step.
     step_violations: Vec<Violation>,
     ever_violated_invariants: BTreeSet<Invariant>,
+    first_violated_invariant: Option<Invariant>,
     newly_chosen_pvalue: Option<PValue>,
     has_deviated: bool,
     /// The [elections in a row](Self::elections_in_a_row), and the leader of the last one.
@@ -233,6 +234,7 @@ impl Monitor {
             newly_violated: Vec::new(),
             step_violations: Vec::new(),
             ever_violated_invariants: BTreeSet::new(),
+            first_violated_invariant: None,
             newly_chosen_pvalue: None,
             has_deviated: world.start_deviates(),
             elections: (0, None),
@@ -260,6 +262,11 @@ impl Monitor {
     /// Returns the invariants that have been violated at any point of the run so far.
     pub fn ever_violated_invariants(&self) -> &BTreeSet<Invariant> {
         &self.ever_violated_invariants
+    }
+
+    /// Returns the invariant that the run violated first, if any.
+    pub fn first_violated_invariant(&self) -> Option<Invariant> {
+        self.first_violated_invariant
     }
 
     /// Returns one violation for each invariant that the current state or the last step violates,
@@ -372,6 +379,8 @@ impl Monitor {
                 self.state_violations.remove(&scope);
             }
         }
+        let lowest = self.ever_violated_invariants.first().copied();
+        self.first_violated_invariant = self.first_violated_invariant.or(lowest);
     }
 
     /// Returns the first violation of each invariant, preferring those of the last step.
