@@ -5,20 +5,29 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use itertools::{Itertools, chain};
 
 use super::ViewOptions;
 use super::description::{
     StepDescription, describe_reply_to_learn, first_fitting_narration, join_effect_and_cause,
 };
 use super::listing::{BallotOperator, Trace, header, line, listing};
-use super::phrases::{format_ballot_num, monitored_leader_names, spell_count_with_noun};
+use super::phrases::{
+    MAX_LISTED, NARRATION_WIDTH, first_that_fits, format_ballot_num, join_with_and,
+    monitored_leader_names, spell_count_with_noun,
+};
 use crate::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
     Leader, LeaderBranch, LeaderId, Message, MessageKind, OnPreempted, PValue, Phase, ProcessId,
     ProtocolContext, Quorum, ScoutBranch, SharedSet, Slot,
 };
-use crate::sim::{Action, Step};
+use crate::sim::{Action, ProcessRef, Step};
 use crate::wording::comma_separated;
+
+/// More free slots than this are not listed.
+const MAX_FREE_SLOTS: usize = 4;
 
 pub(super) fn describe_leader_step(
     view: &ViewOptions,
@@ -327,11 +336,16 @@ struct ForcedProposal {
     own: Option<CommandId>,
 }
 
-impl LeaderStepNarrator<'_> {
-    fn describe_becoming_active(self, ballot: Ballot) -> StepDescription {
-        let Self { step, id, .. } = self;
-        let mut proposals = Vec::new();
-        let mut obligations = Vec::new();
+/// What a leader proposes in the step in which its ballot is adopted, in the order of the slots.
+struct Takeover {
+    proposals: Vec<(Slot, CommandId)>,
+    /// Those of the proposals that phase 1 has reported.
+    forced: Vec<ForcedProposal>,
+}
+
+impl Takeover {
+    fn of(step: &Step) -> Self {
+        let (mut proposals, mut forced) = (Vec::new(), Vec::new());
         for branch in step.handler_branches() {
             match *branch {
                 HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => {
@@ -341,27 +355,152 @@ impl LeaderStepNarrator<'_> {
                 HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
                     if step.after.world.context().is_correct_paxos() =>
                 {
-                    obligations.push(ForcedProposal { accepted, own });
+                    forced.push(ForcedProposal { accepted, own });
                 }
                 _ => {}
             }
         }
         // A slot whose configuration has not adopted the ballot gets no commander yet.
         let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
-        obligations.retain(|obligation| slots.contains(&obligation.accepted.slot));
-        let is_wanted = |it: &ForcedProposal| it.own == Some(it.accepted.command);
-        let (wanted, obligations): (Vec<_>, Vec<_>) = obligations.into_iter().partition(is_wanted);
-        // Giving up a proposal is the news, however many old slots are repeated with it.
-        let replacement = obligations.iter().rfind(|it| it.own.is_some());
-        let text = match (&obligations[..], replacement) {
-            ([], _) if wanted.is_empty() => self.narrate_own_proposals(ballot, &proposals),
-            ([], _) => self.narrate_wanted_reports(&wanted),
-            (&[only], _) | (_, Some(&only)) => self.narrate_one_forced_proposal(ballot, only),
-            _ => self.narrate_forced_proposals(&obligations),
+        forced.retain(|it| slots.contains(&it.accepted.slot));
+        Self { proposals, forced }
+    }
+
+    /// Returns the forced proposals that the leader didn't have already.
+    fn unwanted(&self) -> impl Iterator<Item = ForcedProposal> + Clone {
+        let forced = self.forced.iter().copied();
+        forced.filter(|it| it.own != Some(it.accepted.command))
+    }
+
+    /// Returns the forced proposal that is the news, however many slots are repeated with it: one
+    /// that replaces the leader's own, or else the only one that is new to it.
+    fn news(&self) -> Option<ForcedProposal> {
+        let replacement = self.unwanted().filter(|it| it.own.is_some()).last();
+        replacement.or_else(|| self.unwanted().exactly_one().ok())
+    }
+
+    fn forced_slots_and_commands(&self) -> Vec<(Slot, CommandId)> {
+        let pvalues = self.forced.iter().map(|it| it.accepted);
+        pvalues.map(|it| (it.slot, it.command)).collect()
+    }
+}
+
+/// Returns what the narration of a takeover of several slots has no room for, if `step` is one:
+/// `In slot 4, B (1.1) beats C (0.0). Slots 1 and 3 are free.`
+pub fn takeover_remark(view: &ViewOptions, step: &Step) -> Option<String> {
+    let takeover = Takeover::of(step);
+    let ProcessId::Leader(id) = step.action.envelope()?.to else {
+        return None;
+    };
+    let (world, &(last_slot, _)) = (&step.after.world, takeover.proposals.last()?);
+    let first_slot = world
+        .leader_state(id)
+        .gc_slot
+        .max(world.context().options.first_slot);
+    if takeover.forced.is_empty() || last_slot == first_slot {
+        return None;
+    }
+
+    let vote = |it: PValue| format!("{} ({})", view.command_name(it.command), it.ballot);
+    let choices = takeover.forced.iter().filter_map(|it| {
+        let (winner, loser) = (vote(it.accepted), vote(beaten_vote(step, it.accepted)?));
+        Some(format!(
+            "In slot {}, {winner} beats {loser}.",
+            it.accepted.slot
+        ))
+    });
+    let mut sentences: Vec<_> = choices.take(MAX_LISTED).collect();
+    if let Some(news) = takeover.news().filter(|_| takeover.forced.len() > 1) {
+        let mut others = takeover.forced_slots_and_commands();
+        others.retain(|(slot, _)| *slot != news.accepted.slot);
+        let wordings = view.proposal_wordings(&others);
+        sentences.push(first_fitting_narration(
+            wordings.map(|it| format!("It must also propose {it}.")),
+        ));
+    }
+    // The slots of another configuration may have votes that are yet to be reported.
+    if !world.context().has_reconfiguration() {
+        sentences.extend(describe_free_slots(
+            view,
+            id,
+            &takeover,
+            first_slot..=last_slot,
+        ));
+    }
+    (!sentences.is_empty()).then(|| sentences.join(" "))
+}
+
+/// Names those of `slots` for which phase 1 has reported no vote, and what leader `id` puts there.
+fn describe_free_slots(
+    view: &ViewOptions,
+    id: LeaderId,
+    takeover: &Takeover,
+    slots: RangeInclusive<Slot>,
+) -> Option<String> {
+    let reported: BTreeSet<_> = takeover.forced.iter().map(|it| it.accepted.slot).collect();
+    let slots = (slots.start().0..=slots.end().0).map(Slot);
+    let free: Vec<_> = slots
+        .filter(|it| !reported.contains(it))
+        .take(MAX_FREE_SLOTS + 1)
+        .collect();
+    let mut own = takeover.proposals.clone();
+    own.retain(|(slot, _)| !reported.contains(slot));
+    let subject = match free[..] {
+        [] => return None,
+        [only] => format!("Slot {only} is"),
+        _ if free.len() > MAX_FREE_SLOTS => "All other slots are".to_owned(),
+        _ => format!("Slots {} are", join_with_and(&free)),
+    };
+    if own.is_empty() {
+        return Some(format!("{subject} free."));
+    }
+    Some(format!(
+        "{subject} free, so {id} proposes {}.",
+        view.proposal_list(&own)
+    ))
+}
+
+/// Returns the highest vote for another command in the slot of `winner`, among those that are
+/// reported to the leader whose phase 1 ends in `step`.
+pub(super) fn beaten_vote(step: &Step, winner: PValue) -> Option<PValue> {
+    let envelope = step.action.envelope()?;
+    let ProcessRef::Leader(leader) = step.before.world.process(envelope.to)? else {
+        return None;
+    };
+    let scout = leader.state.scouts.get(&leader.state.ballot_num);
+    let reports = chain(
+        scout.map(|it| &it.pvalues),
+        reported_pvalues(&envelope.message),
+    );
+    let in_slot = reports.flat_map(|pvalues| pvalues.range(PValue::range_for_slot(winner.slot)));
+    in_slot
+        .filter(|it| it.command != winner.command)
+        .max()
+        .copied()
+}
+
+/// Returns the pvalues in a `p1b` or an `adopted`.
+const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
+    match message {
+        Message::P1b { accepted, .. } => Some(accepted),
+        Message::Adopted { pvalues, .. } => Some(pvalues),
+        _ => None,
+    }
+}
+
+impl LeaderStepNarrator<'_> {
+    fn describe_becoming_active(self, ballot: Ballot) -> StepDescription {
+        let takeover = Takeover::of(self.step);
+        let text = match takeover.news() {
+            Some(news) => self.narrate_one_forced_proposal(ballot, news),
+            None if takeover.forced.is_empty() => {
+                self.narrate_own_proposals(ballot, &takeover.proposals)
+            }
+            None => self.narrate_forced_proposals(&takeover),
         };
         StepDescription {
             text,
-            summary: format!("{id} becomes active"),
+            summary: format!("{} becomes active", self.id),
         }
     }
 
@@ -387,22 +526,27 @@ impl LeaderStepNarrator<'_> {
         if proposals.is_empty() {
             return self.adopted_ballot_text(ballot, &format!("{id} is now active."));
         }
-        let proposals = self.view.proposal_list(proposals);
-        self.adopted_ballot_text(ballot, &format!("{id} proposes {proposals}."))
+        let sentence = |list| self.adopted_ballot_text(ballot, &format!("{id} proposes {list}."));
+        first_fitting_narration(self.view.proposal_wordings(proposals).map(sentence))
     }
 
-    /// Narrates a new leader whose own proposals agree with every report.
-    fn narrate_wanted_reports(self, reports: &[ForcedProposal]) -> String {
+    /// Narrates a new leader on which phase 1 forces several commands, or only what it wanted.
+    fn narrate_forced_proposals(self, takeover: &Takeover) -> String {
         let Self { view, id, .. } = self;
-        let commands = view.command_list(reports.iter().map(|it| it.accepted.command));
-        format!("{id} wins. Phase 1 reported {commands}, which it already meant to propose.")
-    }
-
-    /// Narrates a new leader on which phase 1 forces several commands.
-    fn narrate_forced_proposals(self, obligations: &[ForcedProposal]) -> String {
-        let Self { view, id, .. } = self;
-        let commands = view.command_list(obligations.iter().map(|it| it.accepted.command));
-        format!("{id} wins. It must propose {commands}, because acceptors reported them.")
+        if let [(_, command)] = takeover.proposals[..] {
+            let name = view.command_name(command);
+            return format!(
+                "{id} wins. Phase 1 reported {name}, which it already meant to propose."
+            );
+        }
+        let (verb, reason) = match takeover.unwanted().next() {
+            Some(_) => ("It must propose", ", as reported"),
+            None => ("Phase 1 reported", ", as it wanted"),
+        };
+        let wordings = view.proposal_wordings(&takeover.forced_slots_and_commands());
+        let sentences =
+            wordings.map(|list| [reason, ""].map(|end| format!("{id} wins. {verb} {list}{end}.")));
+        first_that_fits(NARRATION_WIDTH, sentences.concat())
     }
 
     /// Narrates a new leader on which phase 1 forces one command, and says which report does so.
@@ -414,7 +558,7 @@ impl LeaderStepNarrator<'_> {
             view.command_name(accepted.command)
         );
         let pvalue = view.pvalue_notation(accepted);
-        if self.has_losing_vote(accepted) {
+        if beaten_vote(self.step, accepted).is_some() {
             return format!("{must_propose}: the highest vote reported is {pvalue}.");
         }
         let not_own = own.map_or(String::new(), |own| {
@@ -444,28 +588,8 @@ impl LeaderStepNarrator<'_> {
             return candidates.iter().next();
         }
         let (last, _) = self.step.delivered_reply()?;
-        self.delivered_pvalues()?.contains(&pvalue).then_some(last)
-    }
-
-    /// Returns the pvalues in the `p1b` or `adopted` that this step delivers.
-    fn delivered_pvalues(&self) -> Option<&SharedSet<PValue>> {
-        match self.delivered_message()? {
-            Message::P1b { accepted, .. } => Some(accepted),
-            Message::Adopted { pvalues, .. } => Some(pvalues),
-            _ => None,
-        }
-    }
-
-    /// Returns `true` if a lower vote for another command was reported in the slot of `winner`.
-    fn has_losing_vote(self, winner: PValue) -> bool {
-        let collected = self.before.scouts.get(&self.before.ballot_num);
-        let collected = collected.map(|scout| &scout.pvalues);
-        let received = self.delivered_pvalues();
-        let mut lower_votes = collected.into_iter().chain(received).flat_map(|pvalues| {
-            let descending = pvalues.range(..winner).rev();
-            descending.take_while(move |vote| vote.slot == winner.slot)
-        });
-        lower_votes.any(|vote| vote.command != winner.command)
+        let reports = reported_pvalues(self.delivered_message()?)?;
+        reports.contains(&pvalue).then_some(last)
     }
 }
 

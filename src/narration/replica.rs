@@ -6,7 +6,6 @@ use super::description::{
     join_effect_and_cause,
 };
 use super::listing::{Trace, header, line, listing};
-use super::phrases::join_with_and;
 use crate::protocol::{
     CommandId, Configuration, HandlerBranch, OnDuplicateRequest, ProtocolOptions, Replica,
     ReplicaBranch, ReplicaId, Slot,
@@ -162,13 +161,6 @@ impl<'a> ReplicaStepNarrator<'a> {
         })
     }
 
-    /// Returns `A for slot 1 and B for slot 2`.
-    fn proposals_with_slots_phrase(&self) -> String {
-        let pair =
-            |&(slot, command)| format!("{} for slot {slot}", self.view.command_name(command));
-        join_with_and(self.proposed.iter().map(pair))
-    }
-
     fn describe_proposals(&self) -> StepDescription {
         let id = self.id;
         let proposals = self.view.proposal_list(&self.proposed);
@@ -288,7 +280,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         }
         let StepDescription { text, summary } = description;
         let lists = [
-            self.proposals_with_slots_phrase(),
+            self.view.commands_with_slots(&self.proposed),
             self.view.proposal_list(&self.proposed),
         ];
         let texts = lists.map(|list| format!("{text} It also proposes {list}."));

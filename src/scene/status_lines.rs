@@ -8,7 +8,7 @@ use super::moment::Moment;
 use crate::narration::{
     HideableConcept, describe_action, lagging_replica_remark, loss_remark, narrate_step,
     pending_configuration_remark, preview_action_narration, repair_advice, reproposal_remark,
-    stale_leader_remark, standstill_reason, timed_stall_hint,
+    stale_leader_remark, standstill_reason, takeover_remark, timed_stall_hint,
 };
 use crate::protocol::CommandId;
 use crate::sim::{Action, Step};
@@ -205,7 +205,16 @@ fn remark_on_last_step(moment: &Moment<'_>) -> Option<String> {
         return Some(MISSED_P1A_REMARK.to_owned());
     }
     let steps = moment.run.past_steps_newest_first().map(|(_, step)| step);
-    loss_remark(steps).or_else(|| reproposal_remark(&moment.view.marking_commands(), step))
+    let view = &moment.view.marking_commands();
+    let remarks = [
+        takeover_remark(view, step),
+        loss_remark(steps),
+        reproposal_remark(view, step),
+    ];
+    remarks
+        .into_iter()
+        .flatten()
+        .reduce(|text, next| format!("{text} {next}"))
 }
 
 fn caption_and_last_step(history: &RunHistory<'_>, step: Option<&Step>) -> Vec<StatusLine> {

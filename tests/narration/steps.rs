@@ -128,7 +128,7 @@ fn narration_names_the_commands_that_a_new_leader_must_repropose() {
     let fields = r#"actions: ["propose L0 1 put k a", "propose L0 2 put k b"]"#;
     let accepts = "deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a(0.0, 2, B)";
     for (own_proposal, obligation) in [
-        ("wait", "A and B, because acceptors reported them."),
+        ("wait", "A for slot 1 and B for slot 2, as reported."),
         (
             "propose L1 1 B",
             "A, not B, because A0 reported ⟨0.0, 1, A⟩.",
@@ -195,7 +195,7 @@ fn long_lists_are_summarized_as_a_count() {
             &notation(),
             "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"
         ),
-        "L0 wins. It must propose 12 commands, because acceptors reported them."
+        "L0 wins. It must propose 12 commands up to slot 12, as reported."
     );
 }
 
@@ -319,7 +319,7 @@ fn new_leader_must_propose_only_what_it_did_not_want_already() {
     for (own, expected) in [
         (
             "",
-            "L1 wins. It must propose A and B, because acceptors reported them.",
+            "L1 wins. It must propose A for slot 1 and B for slot 2, as reported.",
         ),
         (
             "propose L1 1 A;",
@@ -327,7 +327,7 @@ fn new_leader_must_propose_only_what_it_did_not_want_already() {
         ),
         (
             "propose L1 1 A; propose L1 2 B;",
-            "L1 wins. Phase 1 reported A and B, which it already meant to propose.",
+            "L1 wins. Phase 1 reported A for slot 1 and B for slot 2, as it wanted.",
         ),
     ] {
         let script = format!(
