@@ -34,14 +34,19 @@ fn first_loss<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> O
         return None;
     }
     let (world, kind) = (&last.after.world, message.kind());
-    let loss = if world.is_up(*to) {
-        format!("A cut link loses this {kind}.")
+    let (loss, repair) = if world.is_up(*to) {
+        (format!("A cut link loses this {kind}."), "a heal")
     } else {
-        format!("{to} is down, so this {kind} is lost.")
+        (
+            format!("{to} is down, so this {kind} is lost."),
+            "its restart",
+        )
     };
-    let is_any_held = world.network().all_copies().any(|it| world.is_held(it));
-    let verb = if is_any_held { "is" } else { "would be" };
-    Some(format!("{loss} An earlier message {verb} held."))
+    let mut in_flight = world.network().all_copies();
+    if in_flight.any(|it| it.to == *to && world.is_held(it)) {
+        return Some(format!("{loss} Older messages wait for {repair}."));
+    }
+    Some(loss)
 }
 
 fn missed_while_down<'a>(

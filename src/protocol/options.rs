@@ -51,7 +51,7 @@ choices! {
     OnPreempted {
         /// It stays passive until its next election, as in the slides and in section 3.
         Wait,
-        /// It starts another election at once, as in Figure 7.
+        /// It starts another election at once, as in the paper's Figure 7.
         Rescout,
     }
 
@@ -70,8 +70,8 @@ choices! {
     OnLowerP2b {
         /// It keeps waiting for votes.
         Ignore,
-        /// It reports a preemption and exits, as in Figure 6a. The leader ignores the lower ballot
-        /// and stays active, so the slot may never be decided.
+        /// It reports a preemption and exits, as in the paper's Figure 6a. The leader ignores the
+        /// lower ballot and stays active, so the slot may never be decided.
         Exit,
     }
 
@@ -79,7 +79,7 @@ choices! {
     LeaderStart {
         /// It waits for an elect or timeout action.
         Idle,
-        /// It starts an election, as in Figure 7.
+        /// It starts an election, as in the paper's Figure 7.
         Run,
     }
 
@@ -93,7 +93,8 @@ choices! {
 
     /// A replica's reaction to a request that it has already performed.
     OnDuplicateRequest {
-        /// It proposes the command again, as in Figure 1, but neither performs nor answers it twice.
+        /// It proposes the command again, as in the paper's Figure 1, but neither performs nor
+        /// answers it twice.
         Propose,
         /// It replies with the saved result, so that a client can recover from a lost response.
         /// It also ignores a repeated request while it is proposing the command, and does not

@@ -19,7 +19,7 @@ const FULL_RUN_ADVICE: &str =
     "This run is full. Press z to go on in a fresh run with the same settings.";
 
 const RETRY_AT_ONCE_REMARK: &str =
-    "Preempted leaders retry at once, as in Figure 7. D ends the duel.";
+    "Preempted leaders retry at once, as in the PMMC paper. D ends the duel.";
 
 const NEW_BRANCH_REMARK: &str =
     "This starts a new branch. The earlier one is in the jump list (j).";

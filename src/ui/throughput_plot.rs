@@ -12,7 +12,9 @@ use ratatui::widgets::{Sparkline, Widget};
 use super::text::{display_width, first_fitting_text, heading_line, nth_row};
 use super::theme;
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
+use crate::narration::summarize_option_change;
 use crate::sim::{Clock, PlotQuantity, TimeAxisMark, TimingSetting};
+use crate::wording::truncate;
 
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;
@@ -146,7 +148,7 @@ impl ThroughputPlot<'_> {
         let events = marks.filter_map(|(time, mark)| Some((time, describe_mark(mark)?)));
         let mut labels: Vec<Label> = Vec::new();
         for (time, event) in events.rev() {
-            let text = format!("{:.0} s: {event}", time.as_secs_f64());
+            let text = truncate(&format!("{:.0} s: {event}", time.as_secs_f64()), width);
             let length = display_width(&text);
             let mark = SCALE_WIDTH + self.column_of(time, width.saturating_sub(SCALE_WIDTH));
             let x = mark.min(width.saturating_sub(length));
@@ -190,7 +192,7 @@ fn describe_mark(mark: TimeAxisMark) -> Option<String> {
         TimeAxisMark::LinkCut => "partition".to_owned(),
         TimeAxisMark::Slowdown(machine) => format!("{machine} is slow"),
         TimeAxisMark::NetworkRepair => "network heals".to_owned(),
-        TimeAxisMark::Option(change) => change.to_string(),
+        TimeAxisMark::Option(change) => summarize_option_change(change).to_lowercase(),
         TimeAxisMark::Setting(setting) => describe_setting(setting),
     })
 }

@@ -17,7 +17,7 @@ fn log_length(session: &Session, replica: usize) -> usize {
 
 #[test]
 fn lost_message_is_drawn_for_one_step_and_explained_once() {
-    const EXPLANATION: &str = " An earlier message ";
+    const EXPLANATION: &str = "so this p1a is lost";
     let mut session = sandbox_after("crash A2");
     session
         .press("space")
@@ -155,9 +155,10 @@ fn crash_loses_no_message_of_its_own_in_timed_mode() {
 fn first_loss_names_the_message_and_claims_no_held_one_that_is_missing() {
     let mut session = Session::of(paxoscope::app::Session::default_sandbox());
     session.apply("crash A2; elect L0");
-    session.shows("A2 is down, so this p1a is lost. An earlier message would be held.");
+    session.shows("A2 is down, so this p1a is lost.");
+    session.does_not_show("Older messages");
 
     let mut session = Session::of(paxoscope::app::Session::default_sandbox());
     session.apply("elect L0; partition L0 | A2; resend L0");
-    session.shows("A cut link loses this p1a. An earlier message is held.");
+    session.shows("A cut link loses this p1a. Older messages wait for a heal.");
 }
