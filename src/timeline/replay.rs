@@ -105,6 +105,7 @@ impl Replay {
             },
             twins: Twins::new(original.setup().cluster, setup.cluster, &steps),
             shares_drops,
+            surplus_replies: Vec::new(),
             last_delivery: deliveries.collect(),
         };
         if past
@@ -128,6 +129,8 @@ struct Replayer {
     twins: Twins,
     /// Whether an added process loses a message if its twin does.
     shares_drops: bool,
+    /// The deliveries of the added acceptors' replies that the last step's quorum didn't need.
+    surplus_replies: Vec<Action>,
     /// The index of the last step of the original that delivers each message.
     last_delivery: BTreeMap<Leg, usize>,
 }
@@ -135,6 +138,9 @@ struct Replayer {
 impl Replayer {
     /// Takes `step` of the original, with the added steps that go before it.
     fn take(&mut self, step: &Step) -> ControlFlow<()> {
+        for delivery in std::mem::take(&mut self.surplus_replies) {
+            _ = self.apply(delivery);
+        }
         self.complete_quorum()?;
         let steps_before = self.replay.run.step_number();
         // The twins go first, so that the replay ends on a step that the user knows.
@@ -252,8 +258,16 @@ impl Replayer {
             }
             _ => Vec::new(),
         };
+        // The reply that completes a quorum in the original does so here too.
+        let round_trip = Leg::delivered_by(step).map(|leg| leg.round_trip);
+        let completed = round_trip.filter(|it| it.is_completed_by(step));
         for action in actions {
-            _ = self.apply(action);
+            let shortfall = completed.and_then(|it| it.shortfall_in(self.replay.run.world()));
+            if shortfall.is_some_and(|it| it.quorum.missing() == 1) {
+                self.surplus_replies.push(action);
+            } else {
+                _ = self.apply(action);
+            }
         }
     }
 

@@ -19,7 +19,7 @@ use ratatui::layout::{Margin, Position, Rect};
 
 use crate::STRIDE;
 use crate::common::random_run::Schedule;
-use crate::common::screen::Session;
+use crate::common::screen::{Session, lesson};
 
 /// A lesson with one page of each kind.
 const SAMPLE_LESSON: &str = r#"Lesson(
@@ -72,6 +72,15 @@ pub(super) fn sample_lesson() -> Arc<Lesson> {
 pub(super) fn sample_page(page: usize) -> Session {
     let mut session = Session::lesson(&sample_lesson());
     session.enter("j", &page.to_string());
+    session
+}
+
+/// Opens the slides at build `build` (from 1) of slide `page`.
+pub(super) fn slide(page: usize, build: usize) -> Session {
+    let mut slides = AppSession::lesson(&lesson("slides")).unwrap();
+    slides.go_to_page(page);
+    let mut session = Session::of(slides);
+    session.repeat("page-down", build - 1);
     session
 }
 
@@ -156,9 +165,18 @@ fn busy(cluster: Cluster, keys: &str) -> Session {
 }
 
 /// Plays the default sandbox at `size` with random faults, and calls `check` after each step.
-pub(super) fn play_at_random(seed: u64, size: (u16, u16), mut check: impl FnMut(&mut Session)) {
+pub(super) fn play_at_random(seed: u64, size: (u16, u16), check: impl FnMut(&mut Session)) {
     let mut session = Session::of(AppSession::default_sandbox());
     session.size = size;
+    play_on_at_random(session, seed, check);
+}
+
+/// Like [`play_at_random`], for any `session`.
+pub(super) fn play_on_at_random(
+    mut session: Session,
+    seed: u64,
+    mut check: impl FnMut(&mut Session),
+) {
     let mut rng = Rng::new(seed);
     let kinds = Schedule::FAULTS
         .into_iter()

@@ -1,7 +1,6 @@
 //! "What if there were five?": the options menu replays a run in another cluster.
 
 use itertools::Itertools;
-use paxoscope::app::Session as AppSession;
 use paxoscope::lesson::lesson_frames;
 use paxoscope::narration::{ViewOptions, join_with_and};
 use paxoscope::protocol::{Cluster, Phase, ProcessId, Slot};
@@ -9,20 +8,11 @@ use paxoscope::sim::Action;
 use paxoscope::timeline::RunTree;
 use paxoscope::wording::format_count;
 
-use super::fixtures::{TASK_PAGE, sample_page};
+use super::fixtures::{TASK_PAGE, sample_page, slide};
 use crate::common::screen::{Session, lesson};
 use crate::sample;
 
 const STOPS_EARLY: &str = "The replay stops early";
-
-/// Opens the slides at build `build` (from 1) of slide `page`.
-fn slide(page: usize, build: usize) -> Session {
-    let mut slides = AppSession::lesson(&lesson("slides")).unwrap();
-    slides.go_to_page(page);
-    let mut session = Session::of(slides);
-    session.repeat("page-down", build - 1);
-    session
-}
 
 fn set_acceptors(session: &mut Session, count: u8) -> &mut Session {
     let current = session.world().cluster().acceptors;
@@ -254,8 +244,12 @@ fn five_acceptors_reach_the_same_moment_on_every_slide_with_no_old_messages() {
         let original = frame.run.world().network();
         for (envelope, copies) in run.world().network().messages_with_copy_counts() {
             let mut old = original.messages_with_copy_counts();
+            // The quorum that the last step completes may not need the reply of a new acceptor.
+            let last = run.last_action().and_then(Action::envelope);
+            let is_surplus = last.is_some_and(|it| it.message == envelope.message);
             assert!(
-                old.any(|(it, count)| it.message == envelope.message && count == copies),
+                is_surplus
+                    || old.any(|(it, count)| it.message == envelope.message && count == copies),
                 "{envelope:?}"
             );
         }
@@ -336,7 +330,7 @@ fn five_acceptors_survive_the_two_crashes_that_stop_three() {
 fn late_promise_is_not_said_to_follow_a_majority_if_the_quorum_is_smaller() {
     let mut session = slide(28, 1);
     session
-        .press("o down left enter")
+        .press("o down left enter esc")
         .shows("L0 already has a quorum");
 }
 
@@ -513,4 +507,16 @@ fn two_faults_remain_two_with_five_acceptors() {
     let mut session = Session::sandbox(Cluster::default());
     session.apply("elect L0; deliver all; partition A2; crash A0");
     set_acceptors(&mut session, 5).shows("✓ can decide");
+}
+
+#[test]
+fn five_acceptors_stop_at_the_promise_that_wins_and_can_go_back_through_the_slide() {
+    let mut session = slide(23, 3);
+    set_acceptors(&mut session, 5)
+        .shows("B → A")
+        .shows("L0 wins");
+    session.press("page-up");
+    assert!(session.is_in_experiment() && !session.is_active(0));
+    session.press_until("page-up", 30, |it| !it.is_in_experiment());
+    assert_eq!(session.frame().page, 23);
 }

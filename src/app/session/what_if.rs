@@ -55,6 +55,13 @@ impl FreePlay {
     /// Returns free play at the end of `replay`, in this picture with the new processes added.
     fn continue_in(&self, replay: &Replay) -> Self {
         let mut origin = self.origin.clone();
+        // The page's own steps are different now, so the user can go back through them.
+        if let Some(frame) = self.origin.frame()
+            && frame.narrates_last_step
+            && self.is_at_experiment_start()
+        {
+            origin.start_at(frame.first_step.saturating_sub(1));
+        }
         origin.carry_over_to(replay);
         let (old, new) = (self.run.setup().cluster, replay.run.setup().cluster);
         let mut play = Self::new(&self.title, replay.run.clone(), self.view.clone(), origin);
