@@ -1,9 +1,9 @@
 //! The bug menu, and the key that shows how a bug breaks Paxos.
 
-use paxoscope::protocol::{Bug, BugGroup, Slot};
+use paxoscope::protocol::{Bug, BugGroup, Invariant, Slot};
 use paxoscope::syntax::Scenario;
 
-use super::fixtures::sandbox;
+use super::fixtures::{sandbox, slide};
 use crate::common::screen::{Session, lesson};
 
 fn enabled_bugs(session: &Session) -> Vec<Bug> {
@@ -111,4 +111,35 @@ fn menu_shows_the_title_name_and_harm_of_each_bug() {
             session.shows(&format!("{bug}:")).shows(last_word);
         }
     }
+}
+
+#[test]
+fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
+    let mut session = slide(28, 1);
+    session.press("o down left enter").shows("unsafe quorums");
+    session
+        .shows("[B]")
+        .shows("or o to change them")
+        .does_not_show("[F]");
+    session.press("F").shows("Press o");
+    session.press("B end").shows("Agreement is broken");
+    assert!(session.run_tree().state().violates_agreement());
+    assert_eq!(enabled_bugs(&session), []);
+    session.shows("[o] quorums").does_not_show("[F]");
+    session.press("o down right enter");
+    assert!(!session.run_tree().state().violates_agreement());
+}
+
+#[test]
+fn header_keeps_the_first_broken_rule() {
+    let mut session = slide(20, 1);
+    session.resize(120, 36).press("!").app.paste("lower");
+    session.press("down enter");
+    for _ in 0..2 {
+        session
+            .press("page-down")
+            .shows("\"accepts only promised\"");
+    }
+    let violations = session.run_tree().state().monitor.violations();
+    assert_eq!(violations[0].invariant(), Invariant::ChosenStaysChosen);
 }
