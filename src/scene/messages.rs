@@ -6,7 +6,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::history::{is_displayed, rejected_ballot};
 use super::moment::Moment;
-use super::picture::{Emphasis, MessageState, MessageView, Picture, Rank, Tag, WireRole, WireView};
+use super::picture::{
+    Emphasis, MessageState, MessageView, Picture, Rank, Tag, WireRole, WireView, waits_at,
+};
 use super::rows::rows_of_digits;
 use crate::narration::Milestone;
 use crate::protocol::ProcessId;
@@ -30,6 +32,14 @@ impl<'a> MessageView<'a> {
             emphasis: Emphasis::Plain,
             tag: None,
             time_to_arrival: None,
+        }
+    }
+
+    /// Returns the index of the message whose label stands for this one, which is at `own_index`.
+    const fn label_index(&self, own_index: usize) -> usize {
+        match self.emphasis {
+            Emphasis::MergedInto(index) => index,
+            Emphasis::Selected | Emphasis::Filled | Emphasis::Plain | Emphasis::Quiet => own_index,
         }
     }
 
@@ -195,6 +205,34 @@ impl Picture<'_> {
         }
     }
 
+    /// Keeps, of the labels at the acceptors, only those that the last step or the next is about,
+    /// and those that are alone in their column. The others become dots.
+    pub(super) fn fold_crowd(&mut self) {
+        // A step that delivers an acceptor's reply is about that, and not about what it sends.
+        let has_reply = self
+            .arrival
+            .is_some_and(|it| matches!(it.from, ProcessId::Acceptor(_)));
+        let news = self.messages.iter().enumerate();
+        let news = news.filter(|(_, it)| it.is_next || it.is_new && !has_reply);
+        let news: FxHashSet<_> = news.map(|(index, it)| it.label_index(index)).collect();
+        let waits_at_acceptor = |it: &MessageView<'_>| {
+            let is_waiting = it.has_label() && it.state == MessageState::Deliverable;
+            is_waiting && matches!(waits_at(it.envelope), ProcessId::Acceptor(_))
+        };
+        let waiting = self.messages.iter().positions(waits_at_acceptor);
+        let columns = waiting.into_group_map_by(|&it| waits_at(self.messages[it].envelope));
+        for column in columns.into_values() {
+            for &index in &column {
+                let message = &mut self.messages[index];
+                // The few labels that are left take the row that is clear of the dots and the wires.
+                message.kept_row = None;
+                if column.len() > 1 && !news.contains(&index) {
+                    message.emphasis = Emphasis::Quiet;
+                }
+            }
+        }
+    }
+
     /// Ranks what the last step has sent, lost or delivered above the older messages.
     pub(super) fn favor_news(&mut self) {
         for message in &mut self.messages {
@@ -275,9 +313,7 @@ impl Picture<'_> {
             }
         }
         for index in self.wires.iter_mut().flat_map(|wire| &mut wire.messages) {
-            if let Emphasis::MergedInto(label) = self.messages[*index].emphasis {
-                *index = label;
-            }
+            *index = self.messages[*index].label_index(*index);
         }
     }
 }

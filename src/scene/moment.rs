@@ -29,6 +29,8 @@ pub struct Moment<'a> {
     pub wants_outcome: bool,
     /// What the user is picking, with the arrow keys or in a prompt.
     pub selection: Option<Selection<'a>>,
+    /// Whether the user is choosing messages instead of watching them, and so needs all their labels.
+    pub wants_labels: bool,
     /// The animation, or `None` if the picture is still.
     pub motion: Option<Motion<'a>>,
 }
@@ -59,6 +61,7 @@ impl<'a> Moment<'a> {
             next_action: None,
             wants_outcome: false,
             selection: None,
+            wants_labels: false,
             motion: None,
         }
     }

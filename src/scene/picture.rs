@@ -107,6 +107,8 @@ pub enum NodeBadge {
     Slow,
     /// The leader believes that its ballot is adopted.
     Active,
+    /// The leader believes that too, although a quorum has adopted a higher ballot.
+    Outdated,
     /// The leader's scout is waiting for promises.
     Scouting,
     /// The leader has heard of a higher ballot, and is passive.
@@ -290,7 +292,7 @@ pub enum Emphasis {
     Filled,
     /// Written out where there is room.
     Plain,
-    /// Only a dot, unless the screen has rows to spare.
+    /// Only a dot or, if the screen has rows to spare, written in gray.
     Quiet,
     /// Not drawn, because the label of the message at this index stands for it too.
     MergedInto(usize),

@@ -4,7 +4,8 @@ use super::moment::{Moment, Selection};
 use super::picture::{ClientView, NameView, NodeBadge, NodeView, Picture, RowPriority, SideView};
 use crate::narration::HideableConcept::{Chosen, Clients, Details};
 use crate::narration::{
-    ProcessGroup, Tally, ViewOptions, VisibleField, process_status_wordings, visible_fields,
+    ProcessGroup, Tally, ViewOptions, VisibleField, outdated_leaders, process_status_wordings,
+    visible_fields,
 };
 use crate::protocol::{Ballot, ClientId, Phase, ProcessId};
 use crate::sim::{AcceptorStatus, Action, Detail, Machine, Notation, ProcessField, Step, World};
@@ -55,6 +56,21 @@ impl<'a> Picture<'a> {
             if let ProcessId::Leader(id) = node.name.process {
                 let leader = world.leader_state(id);
                 node.tally = Tally::new(moment.view, moment.run.state(), step, leader);
+            }
+        }
+    }
+
+    /// Takes the filled title from each leader that has been replaced and doesn't know it. Only an
+    /// observer can tell, so this is withheld wherever "chosen" is.
+    pub(super) fn mark_outdated_leaders(&mut self, moment: &Moment<'_>) {
+        if !moment.view.shows_concept(Chosen) {
+            return;
+        }
+        for leader in outdated_leaders(moment.run.world()) {
+            let mut nodes = self.nodes.iter_mut();
+            if let Some(node) = nodes.find(|it| it.name.process == leader.id.into()) {
+                node.title_ballot = None;
+                node.badge = Some(NodeBadge::Outdated);
             }
         }
     }

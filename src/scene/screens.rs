@@ -7,6 +7,7 @@ use itertools::chain;
 use super::history::{RunHistory, Secret};
 use super::moment::Moment;
 use super::picture::{Emphasis, Picture, RowPriority, Tag, WireRole};
+use super::rows::is_crowded;
 use super::status_lines::{Commentary, interactive_lines, page_lines};
 use super::{Illustration, NarrationStyle, Scene, TextPlacement};
 use crate::lesson::LessonFrame;
@@ -38,7 +39,7 @@ impl<'a> Scene<'a> {
             let is_same_step = run.last_action() == page.frame.run.last_action();
             page.is_at_start && is_same_step && !page.frame.narrates_last_step
         });
-        // "Stuck" could be the answer to the page's question.
+        // "Stuck", or who is in charge, could be the answer to the page's question.
         let judges_progress = !page.is_some_and(|page| page.frame.is_exercise());
 
         let step = run.last_step().filter(|_| !is_setup);
@@ -48,8 +49,15 @@ impl<'a> Scene<'a> {
             notes: !is_simplified,
         };
         let mut scene = Self::interactive(moment, step, is_simplified, commentary);
+        let is_watching = !moment.wants_labels && !moment.is_clock_running();
+        if is_watching && is_crowded(run) {
+            scene.picture.fold_crowd();
+        }
         scene.fills_screen = kept.is_none() && !is_simplified;
-        scene.progress = judges_progress.then(|| Progress::of(run.state(), run.clock()));
+        if judges_progress {
+            scene.progress = Some(Progress::of(run.state(), run.clock()));
+            scene.picture.mark_outdated_leaders(moment);
+        }
         if let Some(page) = kept {
             scene.picture.spacing = RowPriority::Compact;
             scene.illustration = illustration(moment, page.frame);
@@ -122,6 +130,7 @@ impl<'a> Scene<'a> {
         if secret.is_none() {
             picture.mark_rejections();
             picture.mark_quorums(moment, None);
+            picture.mark_outdated_leaders(moment);
         }
         emphasize_for_reader(&mut picture, moment, None, None);
         let on_screen = screen.picture.messages.iter();
@@ -308,6 +317,7 @@ fn page_picture<'a>(moment: &Moment<'a>, step: Option<&'a Step>, is_question: bo
     if !is_question {
         picture.mark_rejections();
         picture.mark_quorums(moment, step);
+        picture.mark_outdated_leaders(moment);
     }
     emphasize_for_reader(&mut picture, moment, step, next);
     picture

@@ -1,6 +1,6 @@
 //! The lines of narration below the cluster.
 
-use StatusLineTopic::{Caption, Chosen, Explanation, Last, Next, Note, Reminder, Violation};
+use StatusLineTopic::{Caption, Chosen, Explanation, Last, Next, Note, Violation};
 use itertools::{Itertools, chain};
 
 use super::history::RunHistory;
@@ -27,6 +27,9 @@ const NEW_BRANCH_REMARK: &str =
 const NEW_COMMAND_REMARK: &str =
     "The old leader needs a command to propose before it can be rejected.";
 
+const OUTDATED_LEADER_REMARK: &str =
+    "It finds out only when it proposes a command and is rejected.";
+
 const MISSED_P1A_REMARK: &str =
     "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";
 
@@ -52,8 +55,6 @@ pub enum StatusLineTopic {
     Next,
     /// A note about the state, such as the lack of a quorum.
     Note,
-    /// A note that has been on screen before, and is shown only if there is room.
-    Reminder,
     /// The caption of the current step.
     Caption,
     /// The explanation of an open menu or prompt, or of a stall. It is always shown in full.
@@ -73,7 +74,7 @@ impl StatusLineTopic {
         match self {
             Self::Last | Self::Chosen(_) | Self::Violation => "Last:",
             Self::Next => "Next:",
-            Self::Note | Self::Reminder => "Note:",
+            Self::Note => "Note:",
             Self::Caption | Self::Explanation | Self::Notice => "",
         }
     }
@@ -145,7 +146,7 @@ pub(super) fn interactive_lines(
     if let Some(explanation) = stall_explanation(moment).filter(|_| commentary.stalls) {
         lines.push(StatusLine::new(Explanation, explanation));
     } else if commentary.notes {
-        lines.extend(note_on_the_cluster(moment));
+        lines.extend(note_on_the_cluster(moment).map(|it| StatusLine::new(Note, it)));
     }
     if moment.run.has_just_branched() {
         lines.push(StatusLine::new(Note, NEW_BRANCH_REMARK));
@@ -164,7 +165,11 @@ fn stall_hint(moment: &Moment<'_>) -> Option<String> {
 
 /// Returns why the run has come to a halt, if it has, and what would help.
 fn stall_explanation(moment: &Moment<'_>) -> Option<String> {
-    let hint = stall_hint(moment)?;
+    let Some(hint) = stall_hint(moment) else {
+        let remark =
+            stale_leader_remark(moment.run.world()).filter(|_| moment.next_action.is_none())?;
+        return Some(format!("{remark} {OUTDATED_LEADER_REMARK}"));
+    };
     Some(
         chain(
             [hint],
@@ -174,26 +179,23 @@ fn stall_explanation(moment: &Moment<'_>) -> Option<String> {
     )
 }
 
-fn note_on_the_cluster(moment: &Moment<'_>) -> Option<StatusLine> {
-    let remark = remark_on_last_step(moment)
-        .or_else(|| {
-            pending_configuration_remark(&moment.view.marking_commands(), moment.run.world())
-        })
-        .or_else(|| lagging_replica_remark(moment.run.world()));
-    if let Some(remark) = remark {
-        return Some(StatusLine::new(Note, remark));
+fn note_on_the_cluster(moment: &Moment<'_>) -> Option<String> {
+    let (view, world) = (&moment.view.marking_commands(), moment.run.world());
+    remark_on_last_step(moment)
+        .or_else(|| pending_configuration_remark(view, world))
+        .or_else(|| lagging_replica_remark(world))
+        .or_else(|| remark_on_outdated_leader(moment.run.last_step()?))
+}
+
+/// After the `step` that makes a leader outdated, its box goes on saying so.
+fn remark_on_outdated_leader(step: &Step) -> Option<String> {
+    let remark = stale_leader_remark(&step.after.world)?;
+    if let Action::Submit(..) = step.action {
+        return Some(NEW_COMMAND_REMARK.to_owned());
     }
-    let remark = stale_leader_remark(moment.run.world())?;
-    if let Some(Action::Submit(..)) = moment.run.last_action() {
-        return Some(StatusLine::new(Note, NEW_COMMAND_REMARK));
-    }
-    let earlier = moment
-        .run
-        .last_step()
-        .and_then(|step| stale_leader_remark(&step.before.world));
-    let is_news = earlier.is_none() || moment.next_action.is_none();
-    let kind = if is_news { Note } else { Reminder };
-    Some(StatusLine::new(kind, remark))
+    stale_leader_remark(&step.before.world)
+        .is_none()
+        .then_some(remark)
 }
 
 fn remark_on_last_step(moment: &Moment<'_>) -> Option<String> {

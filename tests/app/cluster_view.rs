@@ -330,7 +330,7 @@ fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
     let a0 = AcceptorId(0).into();
     let mut session = sandbox_with_pvalues(3, 8);
     let frame = Frame::of(&session);
-    assert!(frame.box_contents(a0).contains("[…⟨0.0,6,F⟩"), "{frame}");
+    assert!(frame.box_contents(a0).contains("[…⟨0.0,4,D⟩"), "{frame}");
     assert!(!frame.to_string().contains("earlier"), "{frame}");
     assert_lists_shown(&frame, session.world());
 

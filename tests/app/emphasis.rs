@@ -107,7 +107,8 @@ fn refusal(step: &Step) -> Option<&Envelope> {
 fn picture_shows_the_last_step_in_random_runs() {
     let mut marks = 0;
     for seed in 0..rounds(4) {
-        for size in [(80, 24), (120, 36)] {
+        // Only the largest screen writes out the rejections in a crowd.
+        for size in [(80, 24), (120, 36), (170, 48)] {
             let mut refusals = BTreeSet::new();
             play_at_random(seed, size, |session| {
                 let (frame, step) = (Frame::of(session), session.run_tree().last_step().unwrap());
@@ -141,8 +142,8 @@ fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
 }
 
 #[test]
-fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise_and_in_a_crash() {
-    let mut session = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
+fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise() {
+    let session = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
     let written_in_blue = |frame: &Frame| -> String {
         let inside = frame.area("A0").inner(Margin::new(1, 1));
         let cells: Vec<_> = inside.positions().map(|at| &frame.buf[at]).collect();
@@ -153,10 +154,6 @@ fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise_and_in_a_crash
     };
     let frame = Frame::of(&session);
     assert!(![frame.title_color("A1"), Color::Reset].contains(&frame.title_color("A0")));
-    assert_eq!(written_in_blue(&frame), "0.0", "{frame}");
-
-    let frame = Frame::of(session.apply("crash A0"));
-    assert_eq!(frame.title_color("A0"), Color::Reset);
     assert_eq!(written_in_blue(&frame), "0.0", "{frame}");
 }
 

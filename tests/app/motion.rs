@@ -125,7 +125,7 @@ fn autoplay_and_slides_are_animated_too() {
 #[test]
 fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
     let mut session = super::takeover::takeover();
-    session.press("3 3");
+    session.resize(100, 30).press("3 3");
     let frames = film(animated(session).press("3"));
     let has_both = |shared: &str, single: &str| {
         frames

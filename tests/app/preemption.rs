@@ -93,7 +93,7 @@ fn idle_leader_believes_it_is_active_until_its_next_command() {
     let mut session = sandbox_after(L0_IS_ACTIVE);
     session.resize(100, 30).press("p 0");
     session.press_until("space", 10, |session| session.is_active(1));
-    session.shows("still thinks");
+    session.shows("thinks it's active");
     assert!(session.is_active(0));
     session.press_until("space", 40, |session| !session.is_active(0));
 }

@@ -7,7 +7,7 @@ use paxoscope::ui::{
     DisplayOptions, buffer_to_string, narrow_layout, render_cluster, render_cluster_to_fit,
 };
 
-use super::fixtures::{Frame, play_at_random, sandbox_after};
+use super::fixtures::{Frame, cluster, play_at_random, sandbox_after};
 use crate::common::screen::{Session, lesson};
 use crate::rounds;
 
@@ -31,7 +31,10 @@ fn last_slot(session: &Session) -> Option<Slot> {
 #[test]
 fn new_leader_has_one_label_per_acceptor_and_the_next_message_always_has_a_digit() {
     let mut session = takeover();
-    assert_eq!(session.text().matches("▾ L1 p2a(0.1) slots 1–4").count(), 3);
+    // The prompt writes out the crowd.
+    let text = session.resize(100, 30).press("d esc").text();
+    session.resize(80, 24);
+    assert_eq!(text.matches("p2a(0.1) slots 1–4").count(), 3, "{text}");
     for _ in 0..35 {
         let frame = Frame::of(&session);
         assert!(
@@ -163,14 +166,14 @@ fn next_message_leaves_a_label_whose_digit_would_deliver_another() {
     let mut session = takeover();
     session.apply("deliver L1>A0 p2a(0.1, 4, D)").press("left");
     let mut session = Session::run(session.run_tree());
-    let frame = Frame::of(session.shows("3▾ L1 p2a(0.1) slots 1–3"));
+    let frame = Frame::of(session.press("d esc").shows("3▾ L1 p2a(0.1) slots 1–3"));
     let label = frame.message_label(session.next_message().unwrap());
     assert!(label.unwrap().contains("D⟩"), "{frame}");
 }
 
 #[test]
 fn command_that_a_takeover_forces_is_written_out_on_screen_and_in_a_figure() {
-    let session = sandbox_after(
+    let mut session = sandbox_after(
         "elect L0; deliver all; propose L0 1 A; propose L0 2 B; propose L0 3 C; deliver all; \
          propose L1 3 D; elect L1; phase1 L1 A0 A1",
     );
@@ -179,7 +182,7 @@ fn command_that_a_takeover_forces_is_written_out_on_screen_and_in_a_figure() {
         DisplayOptions::default(),
         (80, 24),
     );
-    for text in [session.text(), buffer_to_string(&figure)] {
+    for text in [session.resize(100, 30).text(), buffer_to_string(&figure)] {
         assert_eq!(text.matches("p2a(⟨0.1, 3, C⟩)").count(), 3, "{text}");
         assert_eq!(text.matches("slots 1–2").count(), 3, "{text}");
     }
@@ -205,4 +208,44 @@ fn figure_has_no_rows_for_the_messages_behind_a_shared_label() {
         text.contains("slots 1–4") && !text.contains("\n\n\n\n"),
         "{text}"
     );
+}
+
+#[test]
+fn takeover_of_several_slots_names_their_commands_the_winning_ballot_and_the_free_slots() {
+    let mut session = Session::sandbox(cluster(3, 3, 2));
+    session.apply("propose L0 2 v1; propose L0 4 v3; elect L0; phase1 L0 A0 A1");
+    session.apply("phase2 L0 2 A0 A1; phase2 L0 4 A1; propose L1 4 v2; propose L1 5 v2");
+    session.apply("elect L1 1; phase1 L1 A0 A2 A1; phase2 L1 4 A0; phase2 L1 5 A1");
+    session.apply("elect L2 2; phase1 L2 A1 A0");
+    session.shows("It must propose v1 for slot 2, v2 for slot 4 and v2 for slot 5.");
+    session.shows("In slot 4, v2 (1.1) beats v3 (0.0). Slots 1 and 3 are free.");
+}
+
+#[test]
+fn takeover_that_replaces_a_command_names_the_other_slots_in_a_note() {
+    let mut session = sandbox_after("propose L0 1 v1; propose L0 2 v2; elect L0; deliver all");
+    session.resize(100, 30);
+    session.apply("propose L1 2 v3; propose L1 3 v4; elect L1; phase1 L1 A0 A1");
+    session.shows("It must propose v2, not v3, because A0 reported ⟨0.0, 2, v2⟩.");
+    session
+        .shows("It must also propose v1 for slot 1. Slot 3 is free, so L1 proposes v4 for slot 3.");
+}
+
+#[test]
+fn takeover_of_many_slots_counts_them() {
+    let commands = "put k v; deliver all; ".repeat(9);
+    let mut session = sandbox_after(&format!("elect L0; deliver all; {commands}elect L1"));
+    session
+        .apply("phase1 L1 A0 A1")
+        .shows("9 commands up to slot 9");
+}
+
+#[test]
+fn accepted_shows_five_pvalues_on_the_standard_screen() {
+    let session = sandbox_after(
+        "elect L0; deliver all; put k a; deliver all; put k b; deliver all; \
+         elect L1; deliver all; put k c; deliver all",
+    );
+    let contents = Frame::of(&session).box_contents("A0".parse().unwrap());
+    assert_eq!(contents.matches('⟨').count(), 5, "{contents}");
 }

@@ -1,5 +1,5 @@
-//! The messages of one column that have no label: `+●●` have no room, `▿●● held` can't be delivered,
-//! and `⊘⊘` have just been lost. Each dot has the color of its ballot.
+//! The messages of one column that have no label: `2● 5●` and `+●●` are waiting, `▿●● held` can't be
+//! delivered, and `⊘⊘` have just been lost. Each dot has the color of its ballot.
 
 use itertools::{Itertools, repeat_n};
 use ratatui::buffer::Buffer;
@@ -31,10 +31,12 @@ pub(super) struct DotRow<'a> {
 }
 
 /// The ways to write dots, from the longest to the shortest.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd)]
 pub(super) enum Form {
-    /// `+●● ▿● held`
+    /// `2● 5● ▿● held`
     Words,
+    /// `2● 5● ▿●`
+    Digits,
     /// `+●● ▿●`
     Marks,
     /// `+2 ▿●`
@@ -70,7 +72,7 @@ impl<'a> Dots<'a> {
 
     /// Returns the first form from `longest` on that fits in `width` columns, or else the total.
     pub(super) fn row(&self, longest: Form, width: u16) -> DotRow<'a> {
-        let forms = [Form::Words, Form::Marks, Form::Counts].into_iter();
+        let forms = [Form::Words, Form::Digits, Form::Marks, Form::Counts].into_iter();
         let forms = forms.skip_while(|form| *form != longest);
         let mut rows = forms.map(|form| self.row_in_form(form));
         let fitting = rows.find(|row| row.width() <= width);
@@ -96,7 +98,8 @@ impl<'a> Dots<'a> {
                 continue;
             }
             if !row.pieces.is_empty() {
-                row.push_text(" ");
+                // "held for L0 4●" would read as one phrase.
+                row.push_text(if form == Form::Words { "  " } else { " " });
             }
             match group {
                 Group::Waiting => row.push_waiting(&members, form),
@@ -122,11 +125,27 @@ impl<'a> DotRow<'a> {
         }
     }
 
+    /// The messages of a shared label follow its digit, and those without a digit come last.
     fn push_waiting(&mut self, labels: &[Label<'a>], form: Form) {
-        if !is_counted(labels.len(), form) {
-            self.push_text("+");
+        let digit_of = |label: &Label<'_>| label.digit().filter(|_| form <= Form::Digits);
+        let mut labels = labels.to_vec();
+        labels.sort_by_key(|label| digit_of(label).unwrap_or(u8::MAX));
+        let groups = labels.chunk_by(|first, second| digit_of(first) == digit_of(second));
+        for (index, group) in groups.enumerate() {
+            if index > 0 {
+                self.push_text(" ");
+            }
+            if let Some(digit) = digit_of(&group[0]) {
+                self.pieces.push((Span::raw(digit.to_string()), None));
+                self.push_dots(&group[..1], form);
+                self.push_dots(&group[1..], form);
+                continue;
+            }
+            if !is_counted(group.len(), form) {
+                self.push_text("+");
+            }
+            self.push_dots(group, form);
         }
-        self.push_dots(labels, form);
     }
 
     /// The arrowhead of a message that a wall holds goes on the side of that wall.
@@ -179,7 +198,7 @@ impl<'a> DotRow<'a> {
 
 const fn is_counted(count: usize, form: Form) -> bool {
     match form {
-        Form::Words | Form::Marks => count > MAX_DOTS,
+        Form::Words | Form::Digits | Form::Marks => count > MAX_DOTS,
         Form::Counts | Form::Total => count > 1,
     }
 }

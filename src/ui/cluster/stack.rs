@@ -108,8 +108,16 @@ impl<'a> Stack<'a> {
 
         let (written, unwritten) = pick_written(waiting, &free, is_spacious);
         let has_held = unwritten.iter().any(|cell| cell.label.message.is_held());
+        // The filled labels of a broadcast line up, as if the reserved row crossed all their columns.
+        let lines_up = |it: &Cell<'_>| it.label.is_filled() && it.spot.lane.intersects(reserved);
+        let rows = if written.iter().any(lines_up) {
+            usize::from(column.height) - 1
+        } else {
+            free.len()
+        };
+        let has_rows_for_wires = written.len() + 2 <= rows;
         let mut stack = Self {
-            cells: assign_rows(written, &mut free, has_held),
+            cells: assign_rows(written, &mut free, has_rows_for_wires, has_held),
             ..Self::default()
         };
         if let Some(first) = unwritten.first() {
@@ -147,7 +155,7 @@ impl<'a> Stack<'a> {
             cell.label.message.state == MessageState::JustLost && cell.area.y.abs_diff(row.y) <= 1
         });
         if is_lost_nearby {
-            Form::Marks
+            Form::Digits
         } else {
             Form::Words
         }
@@ -199,9 +207,9 @@ fn pick_written<'a>(
 fn assign_rows<'a>(
     cells: Vec<Cell<'a>>,
     free: &mut Vec<Rect>,
+    has_rows_for_wires: bool,
     has_held_dots: bool,
 ) -> Vec<Cell<'a>> {
-    let has_rows_for_wires = cells.len() + 2 <= free.len();
     let rows_of = |cell: &Cell<'_>| {
         let from_box = cell.spot.rows().into_iter().map(|row| row.y);
         if has_held_dots && cell.label.message.state == MessageState::JustLost {
