@@ -34,6 +34,8 @@ pub struct Scene<'a> {
     pub fills_screen: bool,
     /// The vote grid, if there is one.
     pub votes: Option<VoteTable>,
+    /// Whether the log grid goes beside the vote grid, in place of replicas that a page omits.
+    pub shows_log: bool,
     /// The verdict on safety.
     pub safety: SafetyStatus,
     /// The verdict on progress, unless it is withheld.
@@ -70,7 +72,7 @@ pub enum TextPlacement {
     Below,
     /// In the middle of a screen that has no cluster.
     Alone,
-    /// The rows below the illustration stay blank, so that no box moves when an experiment begins.
+    /// The rows below the illustration have only the grids, so that no box moves when an experiment begins.
     Blank,
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use itertools::chain;
+use itertools::{Itertools, chain};
 
 use super::history::{RunHistory, Secret};
 use super::moment::Moment;
@@ -13,7 +13,8 @@ use super::{Illustration, NarrationStyle, Scene, TextPlacement};
 use crate::lesson::LessonFrame;
 use crate::narration::HideableConcept::Details;
 use crate::narration::{SafetyStatus, ViewOptions};
-use crate::protocol::{Message, MessageKind, ProcessId, Slot};
+use crate::protocol::{Message, MessageKind, ProcessId, Replica, Slot};
+use crate::sim::ProcessField::{Decisions, Log};
 use crate::sim::{Action, Envelope, ProcessField, Progress, Step};
 use crate::syntax::{LessonTrack, PageKind};
 
@@ -62,6 +63,7 @@ impl<'a> Scene<'a> {
             scene.picture.spacing = RowPriority::Compact;
             scene.illustration = illustration(moment, page.frame);
             scene.text = Some(scene.alone_or(TextPlacement::Blank));
+            scene.shows_log = needs_log_grid(moment);
         } else if scene.votes.is_some()
             && let Some(slot) = slot_at_stake(moment)
         {
@@ -187,6 +189,7 @@ impl<'a> Scene<'a> {
             text: None,
             fills_screen: false,
             votes: None,
+            shows_log: false,
             safety: SafetyStatus::from_state(moment.run.state()),
             progress: None,
             headline: history.chosen_headline(),
@@ -285,6 +288,20 @@ fn interactive_picture<'a>(
         picture.add_arrival_times(moment);
     }
     picture
+}
+
+/// Returns `true` if the replicas have come into play, and the boxes don't show all their logs.
+fn needs_log_grid(moment: &Moment<'_>) -> bool {
+    let (view, world) = (moment.view, moment.run.world());
+    let shows_log = |id: ProcessId| view.shows_field(id, Log) || view.shows_field(id, Decisions);
+    let has_entries = |it: &Replica| !it.proposals.is_empty() || !it.decisions.is_empty();
+    let actions = chain(moment.run.last_action(), moment.next_action);
+    let mut named =
+        actions.flat_map(|it| chain(it.involved_processes(), it.envelope().map(|it| it.to)));
+    let is_in_play = world.replicas().iter().any(|node| has_entries(&node.state))
+        || named.any(|it| matches!(it, ProcessId::Replica(_)))
+        || world.partition().is_some();
+    is_in_play && !world.cluster().replicas().map_into().all(shows_log)
 }
 
 /// Returns `true` if `envelope` is a p2a for another command than its leader wanted before `step`.

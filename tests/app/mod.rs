@@ -8,6 +8,7 @@ mod crowds;
 mod digits;
 mod emphasis;
 mod every_frame;
+mod experiments;
 mod faq;
 mod faults;
 mod fixtures;

@@ -1,12 +1,14 @@
 //! Experiments: how they begin, and how much of a page's picture they keep.
 
+use itertools::{Itertools, chain};
+
 use super::FreePlay;
 use super::origin::Origin;
 use crate::app::InputError;
 use crate::lesson::LessonFrame;
 use crate::narration::{HideableConcept, ViewItem, ViewOptions};
-use crate::protocol::{LeaderStart, MessageKind, ProcessId};
-use crate::sim::{Action, ActionClass};
+use crate::protocol::{Cluster, LeaderStart, MessageKind, ProcessId};
+use crate::sim::{Action, Envelope, ProcessField};
 use crate::timeline::{BugFreeReplayPlan, Plan, Replay, RunTree};
 
 impl FreePlay {
@@ -63,6 +65,7 @@ impl FreePlay {
 
     pub(in crate::app) fn start_experiment_here(&mut self) {
         self.origin.start_at(self.run.step_number());
+        self.plan_next_step();
     }
 
     pub(super) const fn is_experiment(&self) -> bool {
@@ -75,37 +78,26 @@ impl FreePlay {
             .is_some_and(|start| self.run.step_number() <= start)
     }
 
-    /// Shows who takes part in `action`. A page's picture changes only for a process that changes
-    /// the outcome, and a plot needs no more boxes.
-    pub(super) fn reveal_participants(&mut self, action: &Action) {
-        use MessageKind::{P1a, P2a};
-        match (self.origin.picture(), action) {
-            (None, _) => self.view.reveal_participants(action),
-            (Some(frame), _) if frame.timed_part.is_some() => {}
-            // Promises and votes make the outcome. Other messages only carry it somewhere.
-            (Some(_), Action::Deliver(request)) if matches!(request.message.kind(), P1a | P2a) => {
-                self.view.reveal_like_peers(request.from);
-                self.view.reveal_like_peers(request.to);
+    /// Shows the processes that the narration of `action` names, and the field that it changes.
+    ///
+    /// A page's picture is given up for a role that it omits only once the step `is_taken`. A plot
+    /// needs no more boxes.
+    pub(super) fn reveal_participants(&mut self, action: &Action, is_taken: bool) {
+        let Some(frame) = self.origin.picture() else {
+            return self.view.reveal_participants(action);
+        };
+        if frame.timed_part.is_some() {
+            return;
+        }
+        for process in boxes_needed_for(action, self.run.world().cluster()) {
+            if is_taken {
+                self.reveal_process(process);
+            } else {
+                self.view.reveal_like_peers(process);
             }
-            (Some(_), Action::ResendP1a(..)) => {}
-            (Some(_), _) => match action.class() {
-                ActionClass::Initiative(_)
-                | ActionClass::Ping(_)
-                | ActionClass::Crash(_)
-                | ActionClass::Restart(_) => {
-                    for process in action.involved_processes() {
-                        self.reveal_process(process);
-                    }
-                }
-                ActionClass::Retransmission(_)
-                | ActionClass::Delivery(_)
-                | ActionClass::Loss(_)
-                | ActionClass::Duplication(_)
-                | ActionClass::LinkCut
-                | ActionClass::Slowdown(_)
-                | ActionClass::NetworkRepair
-                | ActionClass::Bookkeeping => {}
-            },
+        }
+        if let Some((process, field)) = field_changed_by(action) {
+            self.view.reveal_field(process, field);
         }
     }
 
@@ -126,6 +118,57 @@ impl FreePlay {
             self.view.reveal_everything();
         }
     }
+}
+
+/// Returns the processes that need a box for `action` to be followed. A replica's row of the log
+/// grid is enough, unless the replica itself fails.
+fn boxes_needed_for(action: &Action, cluster: Cluster) -> Vec<ProcessId> {
+    let leaders = cluster.leaders().map(ProcessId::from);
+    let acceptors = cluster.acceptors().map(ProcessId::from);
+    let mut processes = action.involved_processes().collect_vec();
+    match action {
+        Action::Crash(machine)
+        | Action::Restart(machine)
+        | Action::Wipe(machine)
+        | Action::Slow(machine) => {
+            return machine.processes().collect();
+        }
+        Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
+            processes.push(envelope.to)
+        }
+        Action::StartElection(_) | Action::StartElectionWith(_) | Action::ResendP1a(..) => {
+            processes.extend(acceptors)
+        }
+        Action::Ping(_) => processes.extend(leaders),
+        Action::Timeout(_) | Action::Partition(_) => processes.extend(chain(leaders, acceptors)),
+        Action::Submit(..)
+        | Action::Resubmit(..)
+        | Action::Propose(_)
+        | Action::Resend(_)
+        | Action::Heal
+        | Action::SetOption(_)
+        | Action::Wait => {}
+    }
+    processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
+    processes
+}
+
+/// Returns the variable of a leader or an acceptor in which `action` leaves a proposal, a promise
+/// or a vote.
+fn field_changed_by(action: &Action) -> Option<(ProcessId, ProcessField)> {
+    if let Action::Propose(proposal) = action {
+        return Some((proposal.leader.into(), ProcessField::Proposals));
+    }
+    let Action::Deliver(Envelope { to, message, .. }) = action else {
+        return None;
+    };
+    let field = match message.kind() {
+        MessageKind::Propose => ProcessField::Proposals,
+        MessageKind::P1a => ProcessField::BallotNum,
+        MessageKind::P2a => ProcessField::Accepted,
+        _ => return None,
+    };
+    Some((*to, field))
 }
 
 /// Replays `run` with a passive second leader. Returns `None` if it already has one, or if adding
