@@ -26,7 +26,7 @@ pub(super) fn rows_of_digits(run: &RunTree) -> [Option<usize>; 9] {
         is_crowded = is_crowd(digits, was_crowded);
         // The labels that a crowd leaves behind are in the first row already.
         if was_crowded && !is_crowded {
-            places = places.map(|place| place.filter(|(process, _)| !is_acceptor(process)));
+            places = places.map(|place| place.filter(|(process, _)| !is_acceptor(*process)));
         }
         let boxes = digits.holders().map(|holder| holder.map(waits_at));
         for (place, beside) in places.iter_mut().zip(boxes) {
@@ -52,10 +52,10 @@ pub(super) fn is_crowded(run: &RunTree) -> bool {
 fn is_crowd(digits: &Digits, was_crowded: bool) -> bool {
     let boxes = digits.holders().into_iter().flatten().map(waits_at);
     let is_too_many = boxes.clone().count() > MAX_UNCROWDED_LABELS;
-    is_too_many || was_crowded && !boxes.filter(is_acceptor).all_unique()
+    is_too_many || was_crowded && !boxes.filter(|it| is_acceptor(*it)).all_unique()
 }
 
-const fn is_acceptor(process: &ProcessId) -> bool {
+const fn is_acceptor(process: ProcessId) -> bool {
     matches!(process, ProcessId::Acceptor(_))
 }
 

@@ -1,6 +1,7 @@
 //! The stored run that shows how a bug, or quorums that don't overlap, break Paxos.
 
 use super::{FreePlay, Session};
+use crate::narration::ViewOptions;
 use crate::protocol::Bug;
 use crate::syntax::{FileError, Scenario};
 use crate::timeline::run_from_scenario;
@@ -40,7 +41,7 @@ impl Session {
         if let Flaw::Bug(bug) = flaw {
             run.set_caption(run.current_node_id(), bug.help_text());
         }
-        let play = FreePlay::answer(title, run, scenario.view_options());
+        let play = FreePlay::answer(title, run, ViewOptions::default());
         Ok(Self::from(play).saved_once_changed())
     }
 

@@ -134,10 +134,10 @@ fn boxes_needed_for(action: &Action, cluster: Cluster) -> Vec<ProcessId> {
             return machine.processes().collect();
         }
         Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
-            processes.push(envelope.to)
+            processes.push(envelope.to);
         }
         Action::StartElection(_) | Action::StartElectionWith(_) | Action::ResendP1a(..) => {
-            processes.extend(acceptors)
+            processes.extend(acceptors);
         }
         Action::Ping(_) => processes.extend(leaders),
         Action::Timeout(_) | Action::Partition(_) => processes.extend(chain(leaders, acceptors)),
