@@ -83,7 +83,6 @@ fn decides(mut run: Simulation, seconds: u64) -> bool {
 /// a later one, within `seconds`.
 fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
     let (world, now) = (run.state().world.clone(), run.clock().now());
-    let old_commands = world.context().commands.len();
     for client in world.cluster().clients() {
         if world.is_up(client.into()) {
             run.apply_at(now, &Action::Submit(client, Op::Noop))
@@ -94,7 +93,7 @@ fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
     let history = run.state().history();
     let slots = history.used_slots();
     let mut decided = slots.flat_map(|slot| history.decided_commands_in_slot(slot));
-    decided.any(|command| usize::from(command.0) >= old_commands)
+    decided.any(|command| world.context().command(command).is_none())
 }
 
 /// Continues `run` in timed mode. An untimed run gets a timeout that even a slow leader meets.
