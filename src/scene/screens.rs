@@ -2,18 +2,20 @@
 
 use std::collections::BTreeSet;
 
-use itertools::chain;
+use itertools::{Itertools, chain};
 
 use super::history::{RunHistory, Secret};
 use super::moment::Moment;
 use super::picture::{Emphasis, Picture, RowPriority, Tag, WireRole};
+use super::rows::is_crowded;
 use super::status_lines::{Commentary, interactive_lines, page_lines};
 use super::{Illustration, NarrationStyle, Scene, TextPlacement};
 use crate::lesson::LessonFrame;
 use crate::narration::HideableConcept::Details;
 use crate::narration::pseudocode::{ExecutedLine, executed_handlers, upcoming_handler};
 use crate::narration::{SafetyStatus, ViewOptions};
-use crate::protocol::{Message, MessageKind, ProcessId, Slot};
+use crate::protocol::{Message, MessageKind, ProcessId, Replica, Slot};
+use crate::sim::ProcessField::{Decisions, Log};
 use crate::sim::{Action, Envelope, ProcessField, Progress, Step};
 use crate::syntax::{LessonTrack, PageKind, PagePanel};
 
@@ -39,7 +41,7 @@ impl<'a> Scene<'a> {
             let is_same_step = run.last_action() == page.frame.run.last_action();
             page.is_at_start && is_same_step && !page.frame.narrates_last_step
         });
-        // "Stuck" could be the answer to the page's question.
+        // "Stuck", or who is in charge, could be the answer to the page's question.
         let judges_progress = !page.is_some_and(|page| page.frame.is_exercise());
 
         let step = run.last_step().filter(|_| !is_setup);
@@ -49,13 +51,21 @@ impl<'a> Scene<'a> {
             notes: !is_simplified,
         };
         let mut scene = Self::interactive(moment, step, is_simplified, commentary);
+        let is_watching = !moment.wants_labels && !moment.is_clock_running();
+        if is_watching && is_crowded(run) {
+            scene.picture.fold_crowd();
+        }
         scene.fills_screen = kept.is_none() && !is_simplified;
-        scene.progress = judges_progress.then(|| Progress::of(run.state(), run.clock()));
+        if judges_progress {
+            scene.progress = Some(Progress::of(run.state(), run.clock()));
+            scene.picture.mark_outdated_leaders(moment);
+        }
         if let Some(page) = kept {
             scene.picture.spacing = RowPriority::Compact;
             scene.illustration = illustration(moment, page.frame);
             scene.add_panels(page.frame, step);
             scene.text = Some(scene.alone_or(TextPlacement::Blank));
+            scene.shows_log = scene.slot_strip.is_none() && needs_log_grid(moment);
         } else if scene.votes.is_some()
             && let Some(slot) = slot_at_stake(moment)
         {
@@ -133,6 +143,7 @@ impl<'a> Scene<'a> {
         if secret.is_none() {
             picture.mark_rejections();
             picture.mark_quorums(moment, None);
+            picture.mark_outdated_leaders(moment);
         }
         emphasize_for_reader(&mut picture, moment, None, None);
         let on_screen = screen.picture.messages.iter();
@@ -193,6 +204,7 @@ impl<'a> Scene<'a> {
             text: None,
             fills_screen: false,
             votes: None,
+            shows_log: false,
             safety: SafetyStatus::from_state(moment.run.state()),
             progress: None,
             headline: history.chosen_headline(),
@@ -319,6 +331,20 @@ fn interactive_picture<'a>(
     picture
 }
 
+/// Returns `true` if the replicas have come into play, and the boxes don't show all their logs.
+fn needs_log_grid(moment: &Moment<'_>) -> bool {
+    let (view, world) = (moment.view, moment.run.world());
+    let shows_log = |id: ProcessId| view.shows_field(id, Log) || view.shows_field(id, Decisions);
+    let has_entries = |it: &Replica| !it.proposals.is_empty() || !it.decisions.is_empty();
+    let actions = chain(moment.run.last_action(), moment.next_action);
+    let mut named =
+        actions.flat_map(|it| chain(it.involved_processes(), it.envelope().map(|it| it.to)));
+    let is_in_play = world.replicas().iter().any(|node| has_entries(&node.state))
+        || named.any(|it| matches!(it, ProcessId::Replica(_)))
+        || world.partition().is_some();
+    is_in_play && !world.cluster().replicas().map_into().all(shows_log)
+}
+
 /// Returns `true` if `envelope` is a p2a for another command than its leader wanted before `step`.
 fn overrides_proposal(step: &Step, envelope: &Envelope) -> bool {
     let (ProcessId::Leader(id), Message::P2a { pvalue }) = (envelope.from, &envelope.message)
@@ -349,6 +375,7 @@ fn page_picture<'a>(moment: &Moment<'a>, step: Option<&'a Step>, is_question: bo
     if !is_question {
         picture.mark_rejections();
         picture.mark_quorums(moment, step);
+        picture.mark_outdated_leaders(moment);
     }
     emphasize_for_reader(&mut picture, moment, step, next);
     picture

@@ -96,7 +96,8 @@ fn pseudocode_shows_the_line_that_each_bug_breaks() {
             assert_eq!(code, [], "{bug}");
             continue;
         };
-        let is_broken = |shown: &(&str, String)| shown.0.contains(line) && shown.1.starts_with(values);
+        let is_broken =
+            |shown: &(&str, String)| shown.0.contains(line) && shown.1.starts_with(values);
         assert!(code.iter().any(is_broken), "{bug}: {code:#?}");
         let correct = code_of(&step.replay_without_bugs().unwrap());
         // This one runs every line correctly, and then changes the state.
