@@ -21,9 +21,10 @@ use super::plan::Plan;
 use super::run_tree::RunTree;
 use super::twins::Twins;
 use crate::protocol::{
-    AcceptorId, Ballot, Message, MessageKind, PhaseRequest, ProcessId, Quorum, Slot,
+    AcceptorId, Ballot, Cluster, CommandName, Message, MessageKind, PhaseRequest, ProcessId,
+    Quorum, Slot,
 };
-use crate::sim::{Action, Envelope, Setup, SetupError, Step, World};
+use crate::sim::{Action, CommandArgument, Envelope, Setup, SetupError, Step, World};
 
 /// The result of replaying a run up to its current step.
 #[derive(Clone)]
@@ -76,6 +77,10 @@ impl Replay {
     ///
     /// Returns a [`SetupError`] if `setup` is invalid.
     pub fn new(original: &RunTree, setup: &Setup) -> Result<Self, SetupError> {
+        let setup = &Setup {
+            names: first_names(original, setup.cluster),
+            ..setup.clone()
+        };
         let replay = Self::attempt(original, setup, true)?;
         if replay.reaches_step(original.branch_length()) {
             return Ok(replay);
@@ -120,6 +125,28 @@ impl Replay {
         }
         Ok(replayer.replay)
     }
+}
+
+/// Returns the names with which each command of `original` keeps its own in `cluster`, even if an
+/// earlier one is left out.
+fn first_names(original: &RunTree, cluster: Cluster) -> Vec<CommandName> {
+    let mut steps = original.steps_to_node(original.branch_end());
+    steps.retain(|step| match &step.action {
+        Action::Propose(proposal) => matches!(proposal.command, CommandArgument::New(_)),
+        action => matches!(action, Action::Submit(..)),
+    });
+    let carries_over = |step: &&Step| {
+        step.action
+            .actors()
+            .into_iter()
+            .all(|it| cluster.contains(it))
+    };
+    if steps.iter().all(carries_over) {
+        return original.setup().names.clone();
+    }
+    let kept = steps.into_iter().filter(carries_over);
+    kept.filter_map(|step| step.before.world.context().unused_names().next())
+        .collect()
 }
 
 /// A [`Replay`] in progress.
@@ -208,6 +235,12 @@ impl Replayer {
             action = partition
                 .extended_to(world.cluster(), twin_of)
                 .map_or(Action::Heal, Action::Partition);
+        }
+        if let Action::Resubmit(_, command) = &mut action {
+            *command = world
+                .context()
+                .command_named(command.name())
+                .unwrap_or(*command);
         }
         if action == Action::Heal && !world.has_network_fault() {
             return ControlFlow::Continue(());
@@ -330,7 +363,8 @@ impl Replayer {
 fn is_counterpart(one: &Message, other: &Message) -> bool {
     let outline = |it: &Message| (it.kind(), it.request_ballot(), it.slot());
     let is_about_votes = one.request_ballot().is_some() || one.kind() == MessageKind::Decision;
-    is_about_votes && outline(one) == outline(other)
+    // Where a command is left out, the later ones have other ids.
+    outline(one) == outline(other) && (is_about_votes || one.to_string() == other.to_string())
 }
 
 impl Leg {

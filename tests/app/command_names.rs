@@ -8,7 +8,7 @@ use paxoscope::protocol::{Cluster, Command, CommandId, Op, ProcessId, ProtocolCo
 use paxoscope::sim::rng::Rng;
 use paxoscope::sim::{Action, ActionKind, Detail, Envelope, HighestPValues, Notation, World};
 use paxoscope::syntax::{Lesson, Scenario, format_action, parse_action, parse_reach};
-use paxoscope::timeline::{RunTree, run_from_scenario};
+use paxoscope::timeline::{Replay, RunTree, run_from_scenario};
 use proptest::prelude::*;
 
 use super::fixtures::{sandbox, sandbox_after};
@@ -142,6 +142,20 @@ fn first_command_is_found_however_its_name_sorts() {
             answer.starts_with("Yes, that is already the case"),
             "{name}"
         );
+    }
+}
+
+#[test]
+fn command_keeps_its_name_if_a_what_if_leaves_out_an_earlier_one() {
+    for (first, second, name) in [("put a b", "put c d", "B"), ("x", "y", "y")] {
+        let proposals = format!("propose L1 1 {first}; propose L0 1 {second}");
+        let rest = format!("elect L0; deliver all; submit C0 {name}");
+        let original = sandbox_after(&format!("{proposals}; {rest}"));
+        let mut setup = original.run_tree().setup().clone();
+        setup.cluster.leaders = 1;
+        let replay = Replay::new(original.run_tree(), &setup).unwrap();
+        assert_eq!(replay.run.step_number(), original.step_number() - 1);
+        assert_eq!(names(&Session::run(&replay.run)), [name]);
     }
 }
 

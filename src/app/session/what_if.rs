@@ -148,6 +148,7 @@ fn describe_other_cost(
 /// Returns the cost of `command`, once it has had its response. The hidden rival that an experiment gives a
 /// lone leader is left out, as it is on the page.
 fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Option<u64> {
+    let command = run.world().context().command_named(command.name())?;
     let cost = run.costs().commands.remove(&command)?;
     let is_hidden_rival = |to| matches!(to, ProcessId::Leader(id) if !view.shows_process(to) && run.world().leader_state(id).is_idle());
     let sent = run
