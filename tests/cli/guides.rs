@@ -240,3 +240,16 @@ fn index_lists_every_page_of_the_guide() {
         );
     }
 }
+
+#[test]
+fn colocated_has_one_spelling() {
+    let mut paths = Vec::from(["README.md", "docs", "lessons", "src"].map(PathBuf::from));
+    while let Some(path) = paths.pop() {
+        if let Ok(entries) = fs::read_dir(&path) {
+            paths.extend(entries.map(|entry| entry.unwrap().path()));
+        } else if let Ok(text) = fs::read_to_string(&path) {
+            let has_hyphen = text.to_lowercase().contains("co-locat");
+            assert!(!has_hyphen, "{}", path.display());
+        }
+    }
+}

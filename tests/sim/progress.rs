@@ -114,7 +114,7 @@ fn rolling_restart_causes_no_gap_above_two_seconds() {
     }
 }
 
-/// Returns a setup with co-located servers, with standby acceptors, or with neither.
+/// Returns a setup with colocated servers, with standby acceptors, or with neither.
 pub(super) fn varied_setup(rng: &mut Rng) -> Setup {
     let mut setup = Setup::default();
     let size = [3, 3, 5][rng.next_below(3)];
