@@ -134,11 +134,6 @@ impl BreadthFirstSearch {
         self.visited.len()
     }
 
-    /// Returns the length, in actions, up to which every schedule has been checked.
-    pub fn completed_depth(&self) -> usize {
-        self.path.len() - 1
-    }
-
     fn current_node_id(&self) -> NodeId {
         self.path[self.path.len() - 1].0
     }

@@ -63,27 +63,21 @@ fn naive_search(case: &Case) -> NaiveOutcome {
 }
 
 fn assert_checker_agrees(case: &Case, expected: NaiveOutcome) {
-    let max_depth = match expected {
-        NaiveOutcome::Found { length: depth } | NaiveOutcome::GaveUp { depth } => Some(depth),
-        NaiveOutcome::Exhausted => None,
-    };
+    // The checker prunes, so the same number of states takes it at least as deep.
+    let has_given_up = matches!(expected, NaiveOutcome::GaveUp { .. });
     let query = Query {
         goal: case.goal.clone(),
         budget: parse_budget(&case.budget),
-        max_states: None,
+        max_states: has_given_up.then_some(MAX_NAIVE_STATES + 1),
     };
-    let mut search = BreadthFirstSearch::new(&case.state, query);
-    let actual = loop {
-        if let Some(outcome) = search.advance(1) {
-            break outcome.clone();
-        }
-        if Some(search.completed_depth()) == max_depth {
-            break SearchOutcome::LimitReached;
-        }
-    };
+    let actual = BreadthFirstSearch::new(&case.state, query).run_to_completion();
     match (expected, &actual) {
         (NaiveOutcome::Found { length }, SearchOutcome::Found { actions }) => {
             assert_eq!(actions.len(), length);
+            assert_schedule_is_valid(case, actions);
+        }
+        (NaiveOutcome::GaveUp { depth }, SearchOutcome::Found { actions }) => {
+            assert!(actions.len() > depth);
             assert_schedule_is_valid(case, actions);
         }
         (NaiveOutcome::Exhausted | NaiveOutcome::GaveUp { .. }, SearchOutcome::Exhausted)

@@ -283,16 +283,6 @@ fn search_gives_up_at_its_state_limit() {
     assert_eq!(search.state_count(), 1000);
 }
 
-#[test]
-fn search_visits_the_states_level_by_level() {
-    let start = final_state(LARGE);
-    let mut search = BreadthFirstSearch::new(&start, unbounded_query(unreachable_goal(), ""));
-    while search.completed_depth() < 5 {
-        assert_eq!(search.advance(1), None);
-    }
-    assert_eq!(search.state_count(), 1 + 6 + 24 + 68 + 153 + 285);
-}
-
 /// One acceptor has accepted A, and B is chosen. The next leader picks A, whose ballot is lower.
 #[test]
 fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
@@ -316,15 +306,4 @@ fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
         no_more_elections.run_to_completion(),
         SearchOutcome::Exhausted
     );
-}
-
-#[test]
-fn completed_depth_counts_only_fully_checked_levels() {
-    let start = final_state(LARGE);
-    let mut query = unbounded_query(unreachable_goal(), "");
-    // Levels 0 to 2 have 1 + 6 + 24 states, so this stops partway through level 3.
-    query.max_states = Some(40);
-    let mut search = BreadthFirstSearch::new(&start, query);
-    search.run_to_completion();
-    assert_eq!(search.completed_depth(), 2);
 }
