@@ -88,6 +88,14 @@ fn counterexample_starts_over_instead_of_stacking() {
 }
 
 #[test]
+fn run_that_only_has_the_title_of_a_counterexample_is_not_one() {
+    let mut session = sandbox();
+    session.enter("!", "amnesia");
+    session.enter("S", "Counterexample: amnesia").shows("[B]");
+    assert_eq!(session.press("B").depth(), 2);
+}
+
+#[test]
 fn counterexample_is_withheld_in_a_task_and_in_an_experiment_on_it() {
     let mut session = Session::lesson(&lesson("common-bugs"));
     session.press_until(">", 10, Session::is_in_task);

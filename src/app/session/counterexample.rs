@@ -7,7 +7,7 @@ use crate::syntax::{FileError, Scenario};
 use crate::timeline::run_from_scenario;
 
 /// A departure from correct Paxos that has a stored counterexample.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, PartialEq, Eq)]
 pub(in crate::app) enum Flaw {
     Bug(Bug),
     UnsafeQuorums,
@@ -42,13 +42,10 @@ impl Session {
             run.set_caption(run.current_node_id(), bug.help_text());
         }
         let play = FreePlay::answer(title, run, ViewOptions::default());
-        Ok(Self::from(play).saved_once_changed())
-    }
-
-    /// Goes by the title, which survives saving. A run that the user has renamed is their own.
-    pub(in crate::app) fn is_counterexample_of(&self, flaw: Flaw) -> bool {
-        self.free_play()
-            .is_some_and(|play| play.title == flaw.title())
+        Ok(Self {
+            counterexample_of: Some(flaw),
+            ..Self::from(play).saved_once_changed()
+        })
     }
 
     /// Returns the flaw of the run that `B` demonstrates. A bug comes before the quorums.
