@@ -200,7 +200,7 @@ impl<'a> SlotStrip<'a> {
 fn configuration_style(configuration: Configuration) -> Style {
     match configuration {
         Configuration::Initial => PLAIN,
-        Configuration::Installed { command, .. } => theme::command_style(command),
+        Configuration::Installed { command, .. } => theme::command_colors(command).as_text(),
     }
 }
 
