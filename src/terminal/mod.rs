@@ -2,10 +2,10 @@
 //!
 //! The terminal is restored however the program ends: by quitting, an error, a signal or a panic.
 //!
-//! Known limitation: if a dropped connection loses the end of a bracketed paste, crossterm waits
-//! for it indefinitely and reports no keys, not even ctrl-c. Letting the terminal handle ctrl-c
-//! instead would allow pasted text to end the program. The user has to close the window, which
-//! loses no work.
+//! Known limitation: if a dropped connection loses the end of a bracketed paste, or of some other
+//! escape sequences, crossterm waits for it indefinitely and reports no keys, not even ctrl-c.
+//! Letting the terminal handle ctrl-c instead would allow pasted text to end the program. The user
+//! has to close the window, which loses no work.
 
 mod event_loop;
 mod input;
@@ -38,6 +38,9 @@ const PANIC_MESSAGE: &str = concat!(
     " crashed because of a bug. Please send the lines below, and the keys\n\
      you last pressed, to your instructor or to the project you got Paxoscope from."
 );
+
+/// A terminal can claim any size, and the cells of the largest would not fit in memory.
+const MAX_SCREEN: Rect = Rect::new(0, 0, 1_000, 500);
 
 /// Ratatui's terminal, never dropped: its destructor panics if the terminal has been closed.
 type CrosstermTerminal = ManuallyDrop<DefaultTerminal>;
@@ -129,7 +132,7 @@ fn screen_area() -> io::Result<Rect> {
         (0, _) | (_, 0) => STANDARD_SCREEN_SIZE,
         size => size,
     };
-    Ok(Rect::new(0, 0, columns, rows))
+    Ok(Rect::new(0, 0, columns, rows).intersection(MAX_SCREEN))
 }
 
 /// Undoes [`init_terminal`], if necessary. Errors are ignored, since the terminal may be closed.

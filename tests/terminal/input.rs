@@ -1,11 +1,15 @@
-//! Input as terminals deliver it: in pieces, in bursts, and without a usable size.
+//! Input as terminals deliver it: in pieces, in bursts, malformed, and without a usable size.
 
+use std::io::Write;
 use std::thread;
 use std::time::Duration;
 
+use itertools::iproduct;
+use paxoscope::sim::rng::Rng;
 use tempfile::{TempDir, tempdir};
 
 use crate::common::pty::Terminal;
+use crate::rounds;
 
 fn start(args: &[&str], ready: &str) -> (TempDir, Terminal) {
     let data = tempdir().unwrap();
@@ -84,4 +88,71 @@ fn q_quits_in_a_window_that_is_too_small() {
     terminal.wait_for("Enlarge the window");
     terminal.type_keys("q");
     assert_eq!(terminal.wait_for_end(), 0);
+}
+
+#[test]
+fn terminal_may_claim_the_largest_size() {
+    let data = tempdir().unwrap();
+    let line = "stty rows 65535 cols 65535; exec \"$0\"";
+    let mut terminal = Terminal::shell(data.path(), line);
+    terminal.wait_for("quit");
+    terminal.type_keys("q");
+    assert_eq!(terminal.wait_for_end(), 0);
+}
+
+/// Sends `bytes` to a sandbox, and asserts that the program still responds and exits normally.
+fn assert_survives(mut bytes: Vec<u8>) {
+    const QUESTION: &str = "still there?";
+    let (_data, mut terminal) = start(&["--mouse", "sandbox"], "[Space] step");
+    // These end any unfinished sequence, close whatever is open, and search the FAQ.
+    bytes.extend(format!("mu\x0c{}", "\x1b[27u".repeat(3)).bytes());
+    bytes.extend(format!("\x1b[200~/{QUESTION}\x1b[201~").bytes());
+    // If the program crashes, nobody reads the rest, and the write never returns.
+    let mut keyboard = terminal.take_keyboard();
+    let typist = thread::spawn(move || keyboard.write_all(&bytes).map(|()| keyboard));
+    terminal.wait_until("an answer or a crash", |terminal| {
+        let screen = terminal.contents();
+        screen.contains(QUESTION) || screen.contains("panicked")
+    });
+    assert!(!terminal.is_restored(), "{}", terminal.contents());
+    assert!(terminal.contents().contains(QUESTION));
+    let mut keyboard = typist.join().unwrap().unwrap();
+    keyboard.write_all(b"\x03").unwrap();
+    assert_eq!(terminal.ends(0), "");
+}
+
+#[test]
+fn malformed_escape_sequences_do_not_crash() {
+    // Reports of the cursor, the mouse and the terminal's features, and keys by number.
+    let kinds = [("", "RM~uA"), ("<", "Mm"), ("?", "uc")];
+    let parameters = "0 0;0 0;0;0 32;0;0 0;65535;65535 ;; 1;0 1;255:255 7 155 769 55296 \
+        1114111 99999999999999999999 1;-1";
+    let mut sequences = b"\x1b[M\0\0\0\x1b[M   \x1b[M\xff\xff\xff\x1bO\0\x1b[[\0".to_vec();
+    sequences.extend(b"\x1b[201~\x1b[200~\x1b[201~\x1b[200~\xff\0\x1b\x1b[201~");
+    for ((prefix, endings), parameters) in iproduct!(kinds, parameters.split(' ')) {
+        for ending in endings.chars() {
+            sequences.extend(format!("\x1b[{prefix}{parameters}{ending}").bytes());
+        }
+    }
+    // Once as keys, and once as the text of a caption.
+    assert_survives([&sequences[..], b"\x1b[27uC", &sequences, b"\r"].concat());
+}
+
+#[test]
+fn random_bytes_do_not_crash() {
+    // The others would quit, suspend, or save to a random path.
+    let mut alphabet: Vec<u8> = (0..=u8::MAX).collect();
+    alphabet.retain(|byte| !b"\x03\x1aqS".contains(byte));
+    for seed in 0..rounds(10) {
+        let mut rng = Rng::new(seed);
+        let mut bytes = Vec::new();
+        for _ in 0..2_000 {
+            match rng.next_below(20) {
+                0 => bytes.extend(b"\x1b["),
+                1 => bytes.extend(b"\x1b[0;"),
+                _ => bytes.extend(rng.pick(&alphabet)),
+            }
+        }
+        assert_survives(bytes);
+    }
 }
