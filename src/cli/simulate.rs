@@ -1,8 +1,10 @@
 //! `paxoscope simulate`: a timed run without a screen.
 
+use std::fmt;
 use std::ops::Range;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
@@ -13,13 +15,13 @@ use strum::VariantNames;
 
 use super::check::warn_of_unsafe_quorums;
 use super::file_io;
-use super::file_io::{CliError, FileKind, ProgressLine};
+use super::file_io::{CliError, FileKind};
 use super::flags::ClusterArgs;
 use crate::protocol::OnDuplicateRequest;
 use crate::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
 use crate::syntax::{FieldError, FieldPath, Scenario, TimedLine};
 use crate::timeline::{
-    MAX_TIMETABLE_TIME, TimedRun, TimetableError, run_from_scenario, scenario_from_run,
+    MAX_TIMETABLE_TIME, RunTree, TimedRun, TimetableError, run_from_scenario, scenario_from_run,
 };
 
 const DEFAULT_LENGTH: Duration = Duration::from_secs(30);
@@ -166,6 +168,25 @@ impl Source {
 
 /// Runs the simulation and prints its metrics. The exit code is 1 if an invariant was violated.
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
+    let position = Position::default();
+    let (report, run) = file_io::with_progress(&position, || simulate(args, &position))?;
+    if args.json {
+        let json = serde_json::to_string_pretty(&report).expect("all keys are strings");
+        file_io::print(&format!("{json}\n"))?;
+    } else {
+        file_io::print(&report.format_table())?;
+    }
+    if let Some(path) = &args.save {
+        file_io::write_new_file(path, &scenario_from_run(&run, "Simulation").to_ron())?;
+    }
+    if !report.invariants_hold {
+        return Ok(ExitCode::FAILURE);
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Returns the metrics, and the run. That has the steps of the timetable only if it is to be saved.
+fn simulate(args: &Args, position: &Position) -> Result<(Report, RunTree), CliError> {
     let (mut scenario, source) = args.scenario()?;
     let lines = args.lines_to_play(std::mem::take(&mut scenario.timetable));
     let mut run = run_from_scenario(&scenario).map_err(|error| source.locate(&error))?;
@@ -183,31 +204,36 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     }
     let mut simulation = Simulation::resume(run.state().clone(), clock);
     if args.save.is_some() {
-        play(&mut run, &lines).map_err(|error| source.locate(&error))?;
+        play(&mut run, &lines, position).map_err(|error| source.locate(&error))?;
     }
-    play(&mut simulation, &lines).map_err(|error| source.locate(&error))?;
-
-    let report = Report::new(&simulation, &lines);
-    if args.json {
-        let json = serde_json::to_string_pretty(&report).expect("all keys are strings");
-        file_io::print(&format!("{json}\n"))?;
-    } else {
-        file_io::print(&report.format_table())?;
-    }
-    if let Some(path) = &args.save {
-        file_io::write_new_file(path, &scenario_from_run(&run, "Simulation").to_ron())?;
-    }
-    if !report.invariants_hold {
-        return Ok(ExitCode::FAILURE);
-    }
-    Ok(ExitCode::SUCCESS)
+    play(&mut simulation, &lines, position).map_err(|error| source.locate(&error))?;
+    Ok((Report::new(&simulation, &lines), run))
 }
 
-/// Plays `lines` in slices, and reports the progress. The first slices are short, because in a huge
-/// cluster even one second takes minutes.
-fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> {
-    let mut progress = ProgressLine::new();
-    let mut now = Duration::ZERO;
+/// How far the simulation has come. In a huge cluster, only the number of steps moves visibly.
+#[derive(Default)]
+struct Position {
+    milliseconds: AtomicU64,
+    steps: AtomicU64,
+}
+
+impl fmt::Display for Position {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let time = Duration::from_millis(self.milliseconds.load(Ordering::Relaxed));
+        match self.steps.load(Ordering::Relaxed) {
+            0 => write!(f, "Loading the run"),
+            step => write!(f, "Simulated {:.3} s, step {step}", time.as_secs_f64()),
+        }
+    }
+}
+
+/// Plays `lines`, and keeps `position` up to date.
+fn play(
+    run: &mut impl TimedRun,
+    lines: &[TimedLine],
+    position: &Position,
+) -> Result<(), FieldError> {
+    let mut steps = 0;
     for (index, line) in lines.iter().enumerate() {
         let path = FieldPath::ROOT.join_field("timetable").join_index(index);
         let locate = |error| match error {
@@ -216,11 +242,13 @@ fn play(run: &mut impl TimedRun, lines: &[TimedLine]) -> Result<(), FieldError> 
             }
             _ => path.error(error),
         };
-        while line.time <= MAX_TIMETABLE_TIME && now < line.time {
-            let slice = (now / 4).clamp(Duration::from_millis(1), Duration::from_secs(1));
-            now = line.time.min(now + slice);
-            run.run_before(now).map_err(locate)?;
-            progress.update(format_args!("Simulated {:.3} s", now.as_secs_f64()));
+        while line.time <= MAX_TIMETABLE_TIME
+            && let Some(time) = run.step_before(line.time).map_err(locate)?
+        {
+            steps += 1;
+            let milliseconds = time.as_millis() as u64;
+            position.milliseconds.store(milliseconds, Ordering::Relaxed);
+            position.steps.store(steps, Ordering::Relaxed);
         }
         run.play_line(line).map_err(locate)?;
     }
@@ -301,7 +329,7 @@ impl Report {
         let mut rows: Vec<_> = self.whole_run.cells().map(format_row).collect();
         for part in &self.parts {
             for (row, (_, value)) in rows.iter_mut().zip(part.cells()) {
-                *row = format!("{row}{value:>11}");
+                *row += &format!("{value:>11}");
             }
         }
         let invariants = if self.invariants_hold {

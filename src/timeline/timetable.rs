@@ -59,19 +59,29 @@ pub trait TimedRun {
     /// Returns [`NotEnabled`] if `action` is not enabled or the run is full.
     fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled>;
 
+    /// Takes the next step if it is due before `end`, and returns its time.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`TimetableError::TooLong`] if the run is full.
+    fn step_before(&mut self, end: Duration) -> Result<Option<Duration>, TimetableError> {
+        let (world, clock) = self.world_and_clock();
+        let next = clock.and_then(|clock| clock.next_action(world));
+        let Some((time, action)) = next.filter(|(time, _)| *time < end) else {
+            return Ok(None);
+        };
+        self.take_step(time, action)
+            .map_err(|reason| TimetableError::TooLong { time, reason })?;
+        Ok(Some(time))
+    }
+
     /// Takes every step that is due before `end`.
     ///
     /// # Errors
     ///
     /// Returns [`TimetableError::TooLong`] if the run is full.
     fn run_before(&mut self, end: Duration) -> Result<(), TimetableError> {
-        while let (world, Some(clock)) = self.world_and_clock()
-            && let Some((time, action)) = clock.next_action(world)
-            && time < end
-        {
-            self.take_step(time, action)
-                .map_err(|reason| TimetableError::TooLong { time, reason })?;
-        }
+        while self.step_before(end)?.is_some() {}
         Ok(())
     }
 

@@ -3,3 +3,4 @@
 mod input;
 mod lifecycle;
 mod saving;
+mod simulate;
