@@ -73,6 +73,17 @@ const NAMED_KEYS: [(Key, &str, &str); 17] = [
 impl Key {
     /// The space bar.
     pub const SPACE: Self = Self::Char(' ');
+
+    /// Returns the key that does what `word` does at the prompt of a shell or an editor.
+    pub fn for_habitual_word(word: &str) -> Option<Self> {
+        match word.to_lowercase().as_str() {
+            "help" | "h" | "?" => Some(Self::Char('?')),
+            "quit" | "exit" | "q" | "q!" | "wq" => Some(Self::Char('q')),
+            "undo" | "u" => Some(Self::Left),
+            "redo" => Some(Self::Right),
+            _ => None,
+        }
+    }
 }
 
 impl fmt::Display for Key {

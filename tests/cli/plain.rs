@@ -210,3 +210,15 @@ fn model_checker_answers_one_question_after_another() {
         ],
     );
 }
+
+#[test]
+fn habitual_words_work_on_any_screen_but_are_text_in_a_search() {
+    for arguments in [&[][..], &["sandbox"]] {
+        for line in ["help\n", ":help\n"] {
+            assert_in_order(&run_plain(arguments, line), &["leave the screen"]);
+        }
+    }
+    assert_eq!(run_plain(&[], ":q\nhelp\n"), run_plain(&[], ""));
+    let output = run_plain(&["sandbox"], "space\nundo\n/\nundo\n");
+    assert_in_order(&output, &["step 1", "step 0", "How do I undo a step?"]);
+}
