@@ -51,6 +51,8 @@ pub struct PanelState {
     pub scroll: isize,
     /// Whether the two grids are drawn above the panel, so that the Log tab would repeat them.
     pub is_below_grids: bool,
+    /// Whether the screen has the panel even at [`PanelSize::Automatic`].
+    pub is_shown_by_default: bool,
 }
 
 impl PanelState {
@@ -62,10 +64,30 @@ impl PanelState {
         }
     }
 
-    /// Opens the neighboring tab, wrapping around.
+    /// Goes one place on in a cycle of the tabs and, unless that has a panel too, the default screen.
     pub(super) fn cycle_tab(&mut self, direction: CycleDirection) {
         let tabs = self.tabs();
+        let (first, last) = (tabs[0], tabs[tabs.len() - 1]);
+        let is_hidden = self.size == PanelSize::Automatic && !self.is_shown_by_default;
+        let end = match direction {
+            CycleDirection::Next if is_hidden => return self.open_tab(self.tab),
+            CycleDirection::Next => last,
+            CycleDirection::Previous => first,
+        };
+        if self.tab == end && self.can_close() {
+            self.tab = first;
+            return self.reset_size_and_scroll();
+        }
         self.open_tab(tabs[direction.neighbor_index(self.tab as usize, tabs.len())]);
+    }
+
+    /// Returns `true` if the panel takes room that the default screen gives to the cluster.
+    pub const fn can_close(&self) -> bool {
+        match self.size {
+            PanelSize::Automatic => false,
+            PanelSize::Open => !self.is_shown_by_default,
+            PanelSize::Maximized => true,
+        }
     }
 
     /// Returns the tabs that are on offer.

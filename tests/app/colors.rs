@@ -39,6 +39,7 @@ fn gallery() -> Vec<Session> {
         "tab left",
         "tab tab",
         "tab tab tab",
+        "tab tab tab tab",
         "? tab",
         "? tab tab",
     ] {

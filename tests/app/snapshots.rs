@@ -33,7 +33,7 @@ fn sandbox_120x36() {
 
 #[test]
 fn sandbox_170x48() {
-    assert_snapshot!(second_command().resize(170, 48).press("tab").text());
+    assert_snapshot!(second_command().resize(170, 48).press("tab tab").text());
 }
 
 #[test]

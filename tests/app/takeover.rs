@@ -145,6 +145,7 @@ fn side_panels_cut_no_message_and_no_tuple() {
     let mut session = takeover();
     session
         .resize(120, 36)
+        .redraw()
         .press("3 tab")
         .shows("p2a⟨0.1,1,A⟩")
         .shows("propose(4, D)");
