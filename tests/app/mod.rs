@@ -39,4 +39,5 @@ mod takeover;
 mod tasks;
 mod timed_mode;
 mod verdicts;
+mod ways_out;
 mod what_if;

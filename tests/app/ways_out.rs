@@ -1,0 +1,160 @@
+//! Every screen shows the way back and the way out, and what people try out of habit works.
+
+use paxoscope::app::{Overlay, PanelSize, PanelTab};
+
+use super::fixtures::{EVERY_SCREEN, sample_page, sandbox, sandbox_after, slide};
+use crate::common::screen::Session;
+
+fn is_help_open(session: &Session) -> bool {
+    matches!(session.app.overlay(), Some(Overlay::Help(_)))
+}
+
+fn has_text_field(session: &Session) -> bool {
+    let overlay = session.app.overlay();
+    overlay.and_then(Overlay::text_input).is_some()
+}
+
+#[test]
+fn every_screen_shows_its_exit_key() {
+    for (name, open) in EVERY_SCREEN {
+        let session = open();
+        let way_out = match session.app.overlay() {
+            Some(_) => "[Esc]",
+            None => "[q]",
+        };
+        let text = session.text();
+        assert!(text.contains(way_out), "{name}:\n{text}");
+    }
+}
+
+#[test]
+fn help_is_offered_outside_text_fields_and_returns_to_the_same_screen() {
+    for (name, open) in EVERY_SCREEN {
+        let mut session = open();
+        // Any key ends a notice.
+        let has_notice = session.app.notice().is_some();
+        let text = session.text();
+        let offers_help = !has_text_field(&session) && !is_help_open(&session);
+        assert_eq!(text.contains("[?] help"), offers_help, "{name}:\n{text}");
+        if offers_help && !has_notice {
+            assert!(is_help_open(session.press("? tab")), "{name}");
+            assert_eq!(session.press("esc").text(), text, "{name}");
+        }
+    }
+}
+
+#[test]
+fn help_keeps_the_options_that_are_not_yet_applied() {
+    let mut session = sandbox();
+    session.press("o right right ? page-down enter");
+    assert_eq!(session.world().cluster().acceptors().count(), 5);
+}
+
+/// Presses `key` once for each tab, and returns the tabs that it has shown.
+fn visit_tabs(session: &mut Session, key: &str) -> Vec<PanelTab> {
+    let count = session.redraw().app.panel_state().tabs().len();
+    let mut tabs = Vec::new();
+    for _ in 0..count {
+        tabs.push(session.press(key).redraw().app.panel_state().tab);
+    }
+    tabs
+}
+
+#[test]
+fn tab_visits_every_panel_and_returns_to_the_boxes() {
+    let mut wide_slide = slide(20, 1);
+    wide_slide.resize(120, 36);
+    for mut session in [sandbox_after("elect L0"), sample_page(2), wide_slide] {
+        let boxes = session.redraw().text();
+        let mut tabs = session.app.panel_state().tabs();
+        for key in ["tab", "shift-tab"] {
+            assert_eq!(visit_tabs(&mut session, key), tabs);
+            session.shows("[Esc] close");
+            assert_eq!(session.press(key).text(), boxes);
+            tabs.reverse();
+        }
+    }
+}
+
+#[test]
+fn panel_that_is_always_shown_wraps_around_unless_it_is_maximized() {
+    let mut session = sandbox_after("elect L0");
+    session.resize(120, 36);
+    let tabs = visit_tabs(&mut session, "tab");
+    assert_eq!(tabs[3..], [PanelTab::Costs, PanelTab::Events]);
+    session.does_not_show("[Esc]").press("m").redraw();
+    session.does_not_show("Acceptor A0").shows("[Esc] close");
+    session.repeat("tab", 6).shows("Acceptor A0");
+    assert_eq!(session.app.panel_state().size, PanelSize::Automatic);
+}
+
+#[test]
+fn panel_names_only_the_keys_that_work_now() {
+    let mut session = sandbox();
+    session.press("v end tab tab tab").shows("[m] maximize");
+    session.press("m").shows("more lines").shows("[↑↓] scroll");
+    session.does_not_show("maximize");
+    session.press("c").does_not_show("[Esc] close");
+}
+
+#[test]
+fn list_beside_the_cluster_widens_for_its_titles() {
+    let mut session = slide(20, 1);
+    session.resize(160, 45).press("j").does_not_show("…");
+    session.shows("Acceptor A0").shows("39 Questions");
+}
+
+#[test]
+fn command_line_takes_the_words_of_shells_and_editors() {
+    for word in ["q", "quit", "exit", ":q!", "wq"] {
+        assert_eq!(sandbox().enter(":", word).depth(), 0, "{word}");
+    }
+    for word in ["help", "HELP", "h", "?"] {
+        assert!(is_help_open(sandbox().enter(":", word)), "{word}");
+    }
+    let mut session = sandbox_after("crash A0");
+    assert!(session.enter(":", "undo").is_up("A0"));
+    assert!(!session.enter(":", "redo").is_up("A0"));
+}
+
+#[test]
+fn caption_may_be_one_of_those_words() {
+    sandbox().enter("C", "quit").has_caption("quit");
+}
+
+#[test]
+fn unknown_action_is_shown_with_the_words_that_are_not_actions() {
+    let mut session = sandbox();
+    session.enter(":", "frobnicate").shows("unknown action");
+    session.shows("reach, preempt, save, help or quit");
+}
+
+#[test]
+fn guesses_for_undo_and_help_name_the_right_key() {
+    for key in ["u", "backspace"] {
+        let mut session = sandbox_after("elect L0");
+        let notice = session.press(key).app.notice().unwrap();
+        assert!(notice.contains("To undo a step, press ←"), "{notice}");
+    }
+    sandbox().press("h").shows("Press ? for help");
+}
+
+#[test]
+fn search_for_a_feature_names_its_key() {
+    for (query, key) in [
+        ("undo", "`←`"),
+        ("save", "`S`"),
+        ("quit", "`q`"),
+        ("help", "`?`"),
+        ("autoplay", "`g`"),
+        ("timed mode", "`t`"),
+    ] {
+        let mut session = sandbox();
+        session.press("/").app.paste(query);
+        let Some(Overlay::Picker(faq)) = session.app.overlay() else {
+            panic!("the FAQ is not open");
+        };
+        let answer = faq.selected_detail();
+        assert!(answer.contains(key), "{query}: {answer}");
+    }
+}
