@@ -411,7 +411,8 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
                 .world()
                 .cluster()
                 .acceptors()
-                .filter(|id| question.view.shows_process((*id).into()))
+                .filter(|&id| frame.nodes().any(|(it, _)| it == id.into()))
+                .filter(|id| session.world().is_up((*id).into()))
             {
                 let is_hidden = !question
                     .view

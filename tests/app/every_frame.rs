@@ -138,8 +138,17 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
             .entries()
             .iter()
             .filter(|entry| !before.entries().contains(entry));
+        let is_in_strip = scene.slot_strip.is_some()
+            && matches!(
+                (process, field),
+                (
+                    ProcessId::Replica(_),
+                    ProcessField::Proposals | ProcessField::Decisions
+                )
+            );
         if let Some(entry) = new_entries.next_back()
             && has_line
+            && !is_in_strip
             && scene.history.view.shows_process(process)
         {
             let notation = scene.history.view.notation(Detail::Compact);

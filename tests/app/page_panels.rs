@@ -11,7 +11,7 @@ use crate::common::screen::Session;
 use crate::rounds;
 
 const LATE_P1A: &str = r#"Page(
-    title: "T", shows: ["A0.ballot_num"], panels: [code],
+    title: "T", shows: ["leaders.ballot_num", "A0.ballot_num"], panels: [code],
     setup: ["elect L0; elect L1; deliver L1>A0"],
     kind: Question(
         ask: "What now?", right: (text: "Reject", why: "W"), wrong: [(text: "Adopt", why: "W")],
@@ -67,8 +67,8 @@ fn code_follows_an_experiment_and_is_in_line_mode_and_on_a_phone() {
     assert!(has_code(&plain_text::body_lines(&session.app).join("\n")));
     let (phone, _) = ui::narrow_layout::render_cluster_if_visible(&session.app, (40, 12)).unwrap();
     assert!(has_code(&ui::buffer_to_string(&phone)));
-    session.press("1").enter(":", "deliver L1>A1");
-    assert!(session.shows("yes: 0.1 > 0").is_in_experiment());
+    session.enter(":", "duplicate L0>A0; deliver L0>A0");
+    assert!(session.shows("no: 0.0 < 0.1").is_in_experiment());
 }
 
 /// Returns the depth of the indentation of `line`.

@@ -30,7 +30,7 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
         Bug::HalfQuorum => ("if |waitfor|", "no: waitfor = {A"),
         Bug::CountDuplicates => (
             "if |waitfor|",
-            "yes: waitfor = {A2}; without the bug, no: waitfor = {A1, A2}",
+            "yes: waitfor = {A2}; without the bug, no: waitfor = {A0, A2}",
         ),
         Bug::RejectionIsVote => ("if b' = b", "no: 0 < 0.0"),
         Bug::StaleP1b => ("if b' = b", "no: 0.1 < 1.0"),
