@@ -53,12 +53,12 @@ impl StepDescription {
 }
 
 /// Returns the first of `candidates` that fits the narration line, or else the last.
-pub(super) fn first_fitting_narration<const N: usize>(candidates: [String; N]) -> String {
+pub(super) fn first_fitting_narration(candidates: impl IntoIterator<Item = String>) -> String {
     first_that_fits(NARRATION_WIDTH, candidates)
 }
 
 /// Returns the first of `candidates` that fits the event list, or else the last.
-pub(super) fn first_fitting_summary<const N: usize>(candidates: [String; N]) -> String {
+pub(super) fn first_fitting_summary(candidates: impl IntoIterator<Item = String>) -> String {
     first_that_fits(SUMMARY_WIDTH, candidates)
 }
 

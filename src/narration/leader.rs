@@ -15,8 +15,7 @@ use super::description::{
 };
 use super::listing::{BallotOperator, Trace, header, line, listing};
 use super::phrases::{
-    MAX_LISTED, NARRATION_WIDTH, first_that_fits, format_ballot_num, join_with_and,
-    monitored_leader_names, spell_count_with_noun,
+    MAX_LISTED, format_ballot_num, join_with_and, monitored_leader_names, spell_count_with_noun,
 };
 use crate::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
@@ -25,9 +24,6 @@ use crate::protocol::{
 };
 use crate::sim::{Action, ProcessRef, Step};
 use crate::wording::comma_separated;
-
-/// More free slots than this are not listed.
-const MAX_FREE_SLOTS: usize = 4;
 
 pub(super) fn describe_leader_step(
     view: &ViewOptions,
@@ -386,7 +382,8 @@ impl Takeover {
 }
 
 /// Returns what the narration of a takeover of several slots has no room for, if `step` is one:
-/// `In slot 4, B (1.1) beats C (0.0). Slots 1 and 3 are free.`
+/// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).` A note has only one row, so the
+/// sentences that no box can replace come first.
 pub fn takeover_remark(view: &ViewOptions, step: &Step) -> Option<String> {
     let takeover = Takeover::of(step);
     let ProcessId::Leader(id) = step.action.envelope()?.to else {
@@ -401,63 +398,37 @@ pub fn takeover_remark(view: &ViewOptions, step: &Step) -> Option<String> {
         return None;
     }
 
+    // The slots of another configuration may have votes that are yet to be reported.
+    let free = describe_free_slots(&takeover, first_slot..=last_slot)
+        .filter(|_| !world.context().has_reconfiguration());
     let vote = |it: PValue| format!("{} ({})", view.command_name(it.command), it.ballot);
     let choices = takeover.forced.iter().filter_map(|it| {
         let (winner, loser) = (vote(it.accepted), vote(beaten_vote(step, it.accepted)?));
-        Some(format!(
-            "In slot {}, {winner} beats {loser}.",
-            it.accepted.slot
-        ))
+        let slot = it.accepted.slot;
+        Some(format!("In slot {slot}, {winner} beats {loser}."))
     });
-    let mut sentences: Vec<_> = choices.take(MAX_LISTED).collect();
-    if let Some(news) = takeover.news().filter(|_| takeover.forced.len() > 1) {
-        let mut others = takeover.forced_slots_and_commands();
-        others.retain(|(slot, _)| *slot != news.accepted.slot);
-        let wordings = view.proposal_wordings(&others);
-        sentences.push(first_fitting_narration(
-            wordings.map(|it| format!("It must also propose {it}.")),
-        ));
-    }
-    // The slots of another configuration may have votes that are yet to be reported.
-    if !world.context().has_reconfiguration() {
-        sentences.extend(describe_free_slots(
-            view,
-            id,
-            &takeover,
-            first_slot..=last_slot,
-        ));
-    }
-    (!sentences.is_empty()).then(|| sentences.join(" "))
+    let sentences = chain(free, choices.take(MAX_LISTED)).collect_vec();
+    let Some(news) = takeover.news().filter(|_| takeover.forced.len() > 1) else {
+        return (!sentences.is_empty()).then(|| sentences.join(" "));
+    };
+    let mut others = takeover.forced_slots_and_commands();
+    others.retain(|(slot, _)| *slot != news.accepted.slot);
+    let note = |list| chain(&sentences, [&format!("{id} must also propose {list}.")]).join(" ");
+    let notes = view.proposal_wordings(&others).map(note);
+    Some(first_fitting_narration(notes))
 }
 
-/// Names those of `slots` for which phase 1 has reported no vote, and what leader `id` puts there.
-fn describe_free_slots(
-    view: &ViewOptions,
-    id: LeaderId,
-    takeover: &Takeover,
-    slots: RangeInclusive<Slot>,
-) -> Option<String> {
+/// Names those of `slots` for which phase 1 has reported no vote.
+fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
     let reported: BTreeSet<_> = takeover.forced.iter().map(|it| it.accepted.slot).collect();
     let slots = (slots.start().0..=slots.end().0).map(Slot);
-    let free: Vec<_> = slots
-        .filter(|it| !reported.contains(it))
-        .take(MAX_FREE_SLOTS + 1)
-        .collect();
-    let mut own = takeover.proposals.clone();
-    own.retain(|(slot, _)| !reported.contains(slot));
-    let subject = match free[..] {
+    let free = slots.filter(|it| !reported.contains(it));
+    Some(match &free.take(MAX_LISTED + 1).collect_vec()[..] {
         [] => return None,
-        [only] => format!("Slot {only} is"),
-        _ if free.len() > MAX_FREE_SLOTS => "All other slots are".to_owned(),
-        _ => format!("Slots {} are", join_with_and(&free)),
-    };
-    if own.is_empty() {
-        return Some(format!("{subject} free."));
-    }
-    Some(format!(
-        "{subject} free, so {id} proposes {}.",
-        view.proposal_list(&own)
-    ))
+        [only] => format!("Slot {only} is free."),
+        many if many.len() > MAX_LISTED => "All unreported slots are free.".to_owned(),
+        few => format!("Slots {} are free.", join_with_and(few)),
+    })
 }
 
 /// Returns the highest vote for another command in the slot of `winner`, among those that are
@@ -544,9 +515,9 @@ impl LeaderStepNarrator<'_> {
             None => ("Phase 1 reported", ", as it wanted"),
         };
         let wordings = view.proposal_wordings(&takeover.forced_slots_and_commands());
-        let sentences =
-            wordings.map(|list| [reason, ""].map(|end| format!("{id} wins. {verb} {list}{end}.")));
-        first_that_fits(NARRATION_WIDTH, sentences.concat())
+        let sentences = wordings
+            .flat_map(|list| [reason, ""].map(|end| format!("{id} wins. {verb} {list}{end}.")));
+        first_fitting_narration(sentences)
     }
 
     /// Narrates a new leader on which phase 1 forces one command, and says which report does so.

@@ -163,14 +163,12 @@ impl<'a> ReplicaStepNarrator<'a> {
 
     fn describe_proposals(&self) -> StepDescription {
         let id = self.id;
-        let proposals = self.view.proposal_list(&self.proposed);
+        let lists = || self.view.proposal_wordings(&self.proposed);
         let count = format_count(self.proposed.len(), "command", "commands");
+        let summaries = lists().chain([count]);
         StepDescription {
-            text: format!("{id} proposes {proposals}."),
-            summary: first_fitting_summary([
-                format!("{id} proposes {proposals}"),
-                format!("{id} proposes {count}"),
-            ]),
+            text: first_fitting_narration(lists().map(|it| format!("{id} proposes {it}."))),
+            summary: first_fitting_summary(summaries.map(|it| format!("{id} proposes {it}"))),
         }
     }
 
@@ -279,10 +277,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             return description;
         }
         let StepDescription { text, summary } = description;
-        let lists = [
-            self.view.commands_with_slots(&self.proposed),
-            self.view.proposal_list(&self.proposed),
-        ];
+        let lists = self.view.proposal_wordings(&self.proposed);
         let texts = lists.map(|list| format!("{text} It also proposes {list}."));
         let text = first_fitting_narration(texts);
         StepDescription { text, summary }

@@ -134,6 +134,8 @@ impl Picture<'_> {
     pub(super) fn mark_rejections(&mut self) {
         for message in &mut self.messages {
             message.rejects = rejected_ballot(message.envelope);
+            // "rejects 0.1 delivered" would sound like both a failure and a success.
+            message.tag.take_if(|_| message.rejects.is_some());
         }
     }
 
@@ -208,12 +210,8 @@ impl Picture<'_> {
     /// Keeps, of the labels at the acceptors, only those that the last step or the next is about,
     /// and those that are alone in their column. The others become dots.
     pub(super) fn fold_crowd(&mut self) {
-        // A step that delivers an acceptor's reply is about that, and not about what it sends.
-        let has_reply = self
-            .arrival
-            .is_some_and(|it| matches!(it.from, ProcessId::Acceptor(_)));
         let news = self.messages.iter().enumerate();
-        let news = news.filter(|(_, it)| it.is_next || it.is_new && !has_reply);
+        let news = news.filter(|(_, it)| it.is_next || it.is_new);
         let news: FxHashSet<_> = news.map(|(index, it)| it.label_index(index)).collect();
         let waits_at_acceptor = |it: &MessageView<'_>| {
             let is_waiting = it.has_label() && it.state == MessageState::Deliverable;

@@ -78,7 +78,8 @@ pub enum TextPlacement {
     Below,
     /// In the middle of a screen that has no cluster.
     Alone,
-    /// The rows below the illustration have only the grids, so that no box moves when an experiment begins.
+    /// The rows below the illustration have only the grids, so that no box moves when an experiment
+    /// begins.
     Blank,
 }
 

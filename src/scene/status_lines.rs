@@ -7,8 +7,8 @@ use super::history::RunHistory;
 use super::moment::Moment;
 use crate::narration::{
     HideableConcept, describe_action, lagging_replica_remark, loss_remark, narrate_step,
-    pending_configuration_remark, preview_action_narration, repair_advice, reproposal_remark,
-    stale_leader_remark, standstill_reason, takeover_remark, timed_stall_hint,
+    outdated_leaders, pending_configuration_remark, preview_action_narration, repair_advice,
+    reproposal_remark, standstill_reason, takeover_remark, timed_stall_hint,
 };
 use crate::protocol::CommandId;
 use crate::sim::{Action, Step};
@@ -26,9 +26,6 @@ const NEW_BRANCH_REMARK: &str =
 
 const NEW_COMMAND_REMARK: &str =
     "The old leader needs a command to propose before it can be rejected.";
-
-const OUTDATED_LEADER_REMARK: &str =
-    "It finds out only when it proposes a command and is rejected.";
 
 const MISSED_P1A_REMARK: &str =
     "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";
@@ -94,7 +91,7 @@ impl StatusLine {
 pub(super) struct Commentary {
     /// What the next step will lead to.
     pub(super) outcome: bool,
-    /// Why the run has come to a halt.
+    /// Why the run has come to a halt, and who is no longer in charge.
     pub(super) stalls: bool,
     /// Remarks on the cluster.
     pub(super) notes: bool,
@@ -146,7 +143,9 @@ pub(super) fn interactive_lines(
     if let Some(explanation) = stall_explanation(moment).filter(|_| commentary.stalls) {
         lines.push(StatusLine::new(Explanation, explanation));
     } else if commentary.notes {
-        lines.extend(note_on_the_cluster(moment).map(|it| StatusLine::new(Note, it)));
+        let note = note_on_the_cluster(moment)
+            .or_else(|| remark_on_outdated_leader(moment).filter(|_| commentary.stalls));
+        lines.extend(note.map(|it| StatusLine::new(Note, it)));
     }
     if moment.run.has_just_branched() {
         lines.push(StatusLine::new(Note, NEW_BRANCH_REMARK));
@@ -166,9 +165,11 @@ fn stall_hint(moment: &Moment<'_>) -> Option<String> {
 /// Returns why the run has come to a halt, if it has, and what would help.
 fn stall_explanation(moment: &Moment<'_>) -> Option<String> {
     let Some(hint) = stall_hint(moment) else {
-        let remark =
-            stale_leader_remark(moment.run.world()).filter(|_| moment.next_action.is_none())?;
-        return Some(format!("{remark} {OUTDATED_LEADER_REMARK}"));
+        let mut outdated = outdated_leaders(moment.run.world());
+        let id = outdated.next().filter(|_| moment.next_action.is_none())?.id;
+        return Some(format!(
+            "{id} still thinks it is active. Only a rejected p2a will tell it otherwise."
+        ));
     };
     Some(
         chain(
@@ -184,18 +185,12 @@ fn note_on_the_cluster(moment: &Moment<'_>) -> Option<String> {
     remark_on_last_step(moment)
         .or_else(|| pending_configuration_remark(view, world))
         .or_else(|| lagging_replica_remark(world))
-        .or_else(|| remark_on_outdated_leader(moment.run.last_step()?))
 }
 
-/// After the `step` that makes a leader outdated, its box goes on saying so.
-fn remark_on_outdated_leader(step: &Step) -> Option<String> {
-    let remark = stale_leader_remark(&step.after.world)?;
-    if let Action::Submit(..) = step.action {
-        return Some(NEW_COMMAND_REMARK.to_owned());
-    }
-    stale_leader_remark(&step.before.world)
-        .is_none()
-        .then_some(remark)
+fn remark_on_outdated_leader(moment: &Moment<'_>) -> Option<String> {
+    outdated_leaders(moment.run.world()).next()?;
+    let is_new_command = matches!(moment.run.last_action()?, Action::Submit(..));
+    is_new_command.then(|| NEW_COMMAND_REMARK.to_owned())
 }
 
 fn remark_on_last_step(moment: &Moment<'_>) -> Option<String> {

@@ -148,7 +148,8 @@ impl ThroughputPlot<'_> {
         let events = marks.filter_map(|(time, mark)| Some((time, describe_mark(mark)?)));
         let mut labels: Vec<Label> = Vec::new();
         for (time, event) in events.rev() {
-            let text = truncate(&format!("{:.0} s: {event}", time.as_secs_f64()), width);
+            let seconds = (time.as_secs_f64() * 10.0).round() / 10.0;
+            let text = truncate(&format!("{seconds} s: {event}"), width);
             let length = display_width(&text);
             let mark = SCALE_WIDTH + self.column_of(time, width.saturating_sub(SCALE_WIDTH));
             let x = mark.min(width.saturating_sub(length));

@@ -432,3 +432,25 @@ fn vote_grid_follows_the_slot_at_stake_and_has_no_empty_row() {
     let scene = session.scene();
     assert_eq!(scene.votes.unwrap().rows.len(), 1);
 }
+
+#[test]
+fn box_is_below_the_heading_of_its_server_even_if_its_peers_are_hidden() {
+    let mut session = Session::pages(
+        r#"Page(title: "T", say: "Look.", start: NewRun(cluster: (servers: 3, clients: 1)),
+            shows: ["L0.ballot_num", "L2.ballot_num", "acceptors.ballot_num"])"#,
+    );
+    let frame = Frame::of(
+        session
+            .shows("Server S0")
+            .shows("Server S1")
+            .shows("Server S2"),
+    );
+    for pair in [["L0", "A0"], ["L2", "A2"]] {
+        let [leader, acceptor] = pair.map(|it| frame.node_area(it.parse().unwrap()));
+        assert_eq!(
+            (leader.x, leader.width),
+            (acceptor.x, acceptor.width),
+            "{frame}"
+        );
+    }
+}

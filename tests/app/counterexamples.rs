@@ -122,12 +122,22 @@ fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
         .shows("or o to change them")
         .does_not_show("[F]");
     session.press("F").shows("Press o");
-    session.press("B end").shows("Agreement is broken");
+    session.press("B").shows(" Counterexample  ");
+    session.press("end").shows("Agreement is broken");
     assert!(session.run_tree().state().violates_agreement());
     assert_eq!(enabled_bugs(&session), []);
-    session.shows("[o] quorums").does_not_show("[F]");
+    session.does_not_show("[F]");
     session.press("o down right enter");
     assert!(!session.run_tree().state().violates_agreement());
+}
+
+#[test]
+fn replay_of_a_bug_asks_for_safe_quorums_without_blaming_them() {
+    let mut session = slide(28, 1);
+    session.press("o down left enter !").app.paste("lower");
+    session.press("down enter F");
+    session.shows("A replay in correct Paxos needs quorums that overlap. Press o");
+    session.press("B").shows("bug enabled");
 }
 
 #[test]

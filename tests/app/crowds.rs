@@ -55,6 +55,27 @@ fn labels_stay_from_the_choice_of_a_message_until_the_program_picks_a_step() {
 }
 
 #[test]
+fn choice_of_a_message_ends_with_its_session() {
+    let mut session = crowd();
+    assert!(!is_folded(session.press("down esc")));
+    _ = session
+        .app
+        .open(AppSession::from_run("Other", crowd().run_tree().clone()));
+    assert!(is_folded(&session));
+}
+
+#[test]
+fn new_leader_keeps_the_labels_of_the_p2a_messages_that_it_has_just_sent() {
+    let mut session = sandbox();
+    session.press("> v >").shows("It must propose");
+    let frame = Frame::of(&session);
+    assert!(is_folded(&session), "{frame}");
+    for envelope in session.run_tree().last_step().unwrap().sent_messages() {
+        assert!(frame.message_label(envelope).is_some(), "{frame}");
+    }
+}
+
+#[test]
 fn dots_keep_their_digits_beside_a_lost_message() {
     let mut session = crowd();
     session.apply("drop L1>A2").shows("lost").shows("3● 9●");
@@ -84,12 +105,15 @@ fn only_messages_that_share_an_acceptor_fold_and_a_crowd_ends_only_once() {
 }
 
 #[test]
-fn rejection_in_a_duel_stands_beside_no_label_but_the_next() {
+fn rejection_in_a_duel_stands_beside_no_labels_but_the_new_and_the_next() {
     let mut session = slide(31, 1);
     session.press("D").repeat(">", 5);
     session.press_until("space", 40, |it| it.text().contains("L0 is preempted"));
-    let frame = Frame::of(session.shows("rejects"));
-    assert_eq!(frame.messages().count(), 1, "{frame}");
+    let frame = Frame::of(session.shows("rejects").does_not_show("delivered"));
+    let sent = session.run_tree().last_step().unwrap().sent_messages();
+    let expected = sent.chain(session.next_message()).sorted();
+    let labeled = frame.messages().map(|(envelope, _)| envelope).sorted();
+    assert!(labeled.eq(expected), "{frame}");
 }
 
 /// Asserts that each message that waits at an acceptor has a label or a dot in its column, or is

@@ -143,12 +143,16 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
                 (process, field),
                 (
                     ProcessId::Replica(_),
-                    ProcessField::Proposals | ProcessField::Decisions
+                    ProcessField::Proposals | ProcessField::Decisions | ProcessField::Log
                 )
             );
+        let is_listed = scene.history.view.shows_in_box(process, field);
+        // The highlighted line of code stands in for a field that the page leaves out.
+        let is_in_code = scene.code.is_some() && !is_listed;
         if let Some(entry) = new_entries.next_back()
             && has_line
             && !is_in_strip
+            && !is_in_code
             && scene.history.view.shows_process(process)
         {
             let notation = scene.history.view.notation(Detail::Compact);
@@ -156,7 +160,6 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
             if let FieldValue::InSlot(_, command) = entry {
                 texts.push(format!("→{}⟩", notation.command(*command)));
             }
-            let is_listed = scene.history.view.shows_in_box(process, field);
             changes.push(Change {
                 process,
                 field,

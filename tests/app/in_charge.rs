@@ -1,7 +1,7 @@
 //! The boxes show who is down and who is in charge.
 
 use paxoscope::ui::{self, DisplayOptions};
-use ratatui::style::Color;
+use ratatui::style::{Color, Modifier};
 
 use super::fixtures::{Frame, cluster, sandbox, sandbox_after, slide};
 use crate::common::screen::Session;
@@ -33,6 +33,26 @@ fn crashed_node_is_filled_as_a_box_and_in_a_table_with_or_without_high_contrast(
 }
 
 #[test]
+fn crashed_node_is_dim_without_color() {
+    for acceptors in [3, 9] {
+        let mut session = Session::sandbox(cluster(acceptors, 2, 2));
+        session.apply("elect L0; deliver all; crash L1");
+        let display = DisplayOptions {
+            is_monochrome: true,
+            ..DisplayOptions::default()
+        };
+        let buf = ui::render_screen(&session.app, display, session.size);
+        let is_dim = |name: &str| {
+            let area = Frame::of(&session).node_area(name.parse().unwrap());
+            let mut cells = area.positions().map(|at| &buf[at]);
+            let name = cells.find(|cell| cell.symbol() == "L").unwrap();
+            name.modifier.contains(Modifier::DIM)
+        };
+        assert!(is_dim("L1") && !is_dim("L0"), "{}", session.text());
+    }
+}
+
+#[test]
 fn leader_loses_its_bar_once_a_quorum_has_adopted_a_higher_ballot() {
     let mut session = sandbox_after("elect L0; deliver all; elect L1; deliver L1>A0");
     assert!(has_filled_title(&session, "L0"));
@@ -58,8 +78,10 @@ fn run_that_ends_with_two_active_leaders_says_how_the_old_one_finds_out() {
         .press("e L 1 > >")
         .shows("L0 still thinks it is active");
     session
-        .shows("is rejected")
+        .shows("will tell it otherwise.")
         .does_not_show("Nothing is left");
+    session.press("c A 0").shows("Last: A0 crashes");
+    session.shows("will tell it otherwise.");
     session.press("s enter");
     session.press_until("space", 30, |it| !it.is_active(0));
 }
@@ -82,5 +104,9 @@ fn open_question_or_task_and_an_experiment_on_it_do_not_say_who_is_in_charge() {
         assert!(has_filled_title(&session, "L0"), "{}", session.text());
         assert!(session.press("c R 0").is_in_experiment());
         assert!(has_filled_title(&session, "L0"), "{}", session.text());
+        for keys in ["s enter", "> > > >", "e L 0", ">", ">", ">"] {
+            session.press(keys);
+            session.does_not_show("thinks").does_not_show("old leader");
+        }
     }
 }

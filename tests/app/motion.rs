@@ -136,3 +136,18 @@ fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
     assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"), "{}", frames[2]);
     assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"));
 }
+
+#[test]
+fn no_dot_of_a_crowd_turns_into_a_label_while_another_message_travels() {
+    let mut session = sandbox();
+    session.press("> v >");
+    let mut session = animated(session);
+    for _ in 0..8 {
+        let before = Frame::of(&session);
+        let during = Frame::of(session.press("space"));
+        for (dot, _) in before.dots() {
+            assert_eq!(during.message_label(dot), None, "{before}\n{during}");
+        }
+        film(&mut session);
+    }
+}

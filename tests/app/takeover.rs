@@ -218,17 +218,32 @@ fn takeover_of_several_slots_names_their_commands_the_winning_ballot_and_the_fre
     session.apply("elect L1 1; phase1 L1 A0 A2 A1; phase2 L1 4 A0; phase2 L1 5 A1");
     session.apply("elect L2 2; phase1 L2 A1 A0");
     session.shows("It must propose v1 for slot 2, v2 for slot 4 and v2 for slot 5.");
-    session.shows("In slot 4, v2 (1.1) beats v3 (0.0). Slots 1 and 3 are free.");
+    session.shows("Slots 1 and 3 are free. In slot 4, v2 (1.1) beats v3 (0.0).");
 }
 
 #[test]
 fn takeover_that_replaces_a_command_names_the_other_slots_in_a_note() {
     let mut session = sandbox_after("propose L0 1 v1; propose L0 2 v2; elect L0; deliver all");
-    session.resize(100, 30);
     session.apply("propose L1 2 v3; propose L1 3 v4; elect L1; phase1 L1 A0 A1");
     session.shows("It must propose v2, not v3, because A0 reported ⟨0.0, 2, v2⟩.");
+    session.shows("Slot 3 is free. L1 must also propose v1 for slot 1.");
+}
+
+#[test]
+fn takeover_note_shortens_its_list_to_fit_one_row() {
+    let mut session = sandbox_after("propose L0 1 v1; propose L0 2 v2; propose L0 3 v3");
+    session.apply("propose L0 5 v4; elect L0; deliver all");
+    session.apply("propose L1 5 v5; elect L1; phase1 L1 A0 A1");
+    session.shows("Slot 4 is free. L1 must also propose ⟨1, v1⟩, ⟨2, v2⟩ and ⟨3, v3⟩.");
+}
+
+#[test]
+fn command_that_is_proposed_for_two_free_slots_is_not_listed_twice() {
+    let mut session = sandbox_after("propose L0 1 v1; elect L0; deliver all");
+    session.apply("propose L1 2 v3; propose L1 3 v3; elect L1; phase1 L1 A0 A1");
     session
-        .shows("It must also propose v1 for slot 1. Slot 3 is free, so L1 proposes v4 for slot 3.");
+        .shows("Slots 2 and 3 are free.")
+        .does_not_show("v3 and v3");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! The screen says what came of a fault, and an experiment stays on its question.
 
+use paxoscope::protocol::{Cluster, Slot};
 use paxoscope::sim::ActionKind;
 
 use super::fixtures::{sandbox, sandbox_after};
@@ -222,4 +223,54 @@ fn duel_names_the_slot_that_is_still_open() {
     session.press("> > D");
     session.press_until(">", 10, |it| it.text().contains("duel: "));
     session.shows("elections, slot 2 undecided");
+}
+
+fn has_decided_slot_1(session: &Session) -> bool {
+    let history = session.run_tree().history();
+    history.decided_commands_in_slot(Slot(1)).next().is_some()
+}
+
+#[test]
+fn stuck_cluster_finishes_its_open_slot_and_then_stops() {
+    let without_client = || {
+        let mut session = Session::sandbox(Cluster {
+            clients: 0,
+            ..Cluster::default()
+        });
+        session.apply("propose L0 1 put k a; propose L1 1 A");
+        session
+    };
+    let after_crash = || {
+        let mut session = slide("32");
+        session.press("c C 0 c L 0");
+        session
+    };
+    let with_only_a_vote = || {
+        sandbox_after(
+            "propose L0 1 put k a; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0; \
+             crash L0; crash R0; crash R1",
+        )
+    };
+    let with_lost_p2a = || {
+        sandbox_after(
+            "propose L0 1 put k a; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0; \
+             drop L0>A2; crash A0; crash A1",
+        )
+    };
+    for open in [without_client, after_crash, with_only_a_vote, with_lost_p2a] {
+        for (mode, key) in [("", "space"), ("t", ">")] {
+            let mut session = open();
+            session.press(mode).shows("stuck");
+            for _ in 0..30 {
+                if has_decided_slot_1(&session) {
+                    break;
+                }
+                let is_rejected = session.press(key).app.was_input_rejected();
+                assert!(!is_rejected, "{}", session.text());
+            }
+            assert!(has_decided_slot_1(session.shows("stuck")));
+            session.press_until(">", 10, |it| it.app.was_input_rejected());
+            session.does_not_show("No milestone");
+        }
+    }
 }

@@ -2,7 +2,7 @@
 
 use paxoscope::narration::{
     LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteTable, describe_violation,
-    process_status_wordings, stale_leader_remark, visible_fields,
+    outdated_leaders, process_status_wordings, visible_fields,
 };
 use paxoscope::protocol::{CommandId, Slot};
 use paxoscope::sim::{Detail, Invariant, ProcessField, process_fields};
@@ -96,17 +96,14 @@ fn status_shows_preemption_and_pending_slots() {
 }
 
 #[test]
-fn leader_is_reported_as_stale_once_a_quorum_has_a_higher_ballot() {
-    let remark = |run: &Run| stale_leader_remark(&run.state.world);
+fn leader_is_outdated_once_a_quorum_has_a_higher_ballot() {
+    let outdated = |run: &Run| Some(outdated_leaders(&run.state.world).next()?.id.to_string());
     let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; elect L1; deliver L1>A0"));
-    assert_eq!(remark(&run), None);
+    assert_eq!(outdated(&run), None);
     run.play("deliver L1>A1");
-    assert_eq!(
-        remark(&run).unwrap(),
-        "L0 still thinks it is active, but a majority has adopted ballot 0.1."
-    );
+    assert_eq!(outdated(&run).unwrap(), "L0");
     run.play("deliver L0>A0; deliver A0>L0");
-    assert_eq!(remark(&run), None);
+    assert_eq!(outdated(&run), None);
 }
 
 #[test]

@@ -25,9 +25,9 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
         Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 < 0.1"),
         Bug::AcceptNoRaise => ("if b = ballot_num", "no: 0.1 > 0.0"),
         Bug::KeepFirstAccepted => ("on p2a", "the bug skips this line"),
-        Bug::ScoutQuorum1 | Bug::CommanderQuorum1 => ("if |waitfor|", "no: waitfor = {A"),
-        Bug::OldQuorumSize => ("if |waitfor|", "no: waitfor = {A"),
-        Bug::HalfQuorum => ("if |waitfor|", "no: waitfor = {A"),
+        Bug::ScoutQuorum1 | Bug::CommanderQuorum1 | Bug::OldQuorumSize | Bug::HalfQuorum => {
+            ("if |waitfor|", "no: waitfor = {A")
+        }
         Bug::CountDuplicates => (
             "if |waitfor|",
             "yes: waitfor = {A2}; without the bug, no: waitfor = {A0, A2}",

@@ -89,11 +89,13 @@ fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
                 .unwrap();
         }
     }
-    run.run_before(now + Duration::from_secs(seconds)).unwrap();
-    let history = run.state().history();
-    let slots = history.used_slots();
-    let mut decided = slots.flat_map(|slot| history.decided_commands_in_slot(slot));
-    decided.any(|command| world.context().command(command).is_none())
+    (1..=seconds).any(|second| {
+        run.run_before(now + Duration::from_secs(second)).unwrap();
+        let history = run.state().history();
+        let slots = history.used_slots();
+        let mut decided = slots.flat_map(|slot| history.decided_commands_in_slot(slot));
+        decided.any(|command| world.context().command(command).is_none())
+    })
 }
 
 /// Continues `run` in timed mode. An untimed run gets a timeout that even a slow leader meets.
@@ -110,12 +112,12 @@ fn with_clock(run: &RunTree) -> Simulation {
 }
 
 #[test]
-fn can_decide_is_followed_by_a_decision_and_stuck_by_none_for_a_new_command() {
+fn new_command_is_decided_after_can_decide_and_never_after_stuck() {
     let check = |seed| {
         let run = random_run(seed);
         let progress = Progress::of(run.state(), run.clock());
         match progress {
-            Progress::CanDecide if decides(with_clock(&run), 120) => "can decide",
+            Progress::CanDecide if decides_new_command(with_clock(&run), 120) => "can decide",
             Progress::Stuck(_) if !decides_new_command(with_clock(&run), 20) => "stuck",
             Progress::AtRisk(_) | Progress::Duel(..) => "open",
             Progress::CanDecide | Progress::Stuck(_) => {
@@ -135,7 +137,7 @@ fn can_decide_is_followed_by_a_decision_and_stuck_by_none_for_a_new_command() {
 }
 
 #[test]
-fn stuck_cluster_only_delivers_and_decides_again_after_its_repair() {
+fn stuck_cluster_comes_to_a_halt_and_decides_again_after_its_repair() {
     let mut repaired = 0;
     for seed in 0..crate::rounds(500) {
         let mut run = random_run(seed);
@@ -148,9 +150,15 @@ fn stuck_cluster_only_delivers_and_decides_again_after_its_repair() {
         while let Some(action) = suggested_action(&run, CommandSubmissionMode::Continuous)
             && run.step_number() < 500
         {
-            assert_eq!(action.kind(), ActionKind::Deliver, "seed {seed}");
+            let may_finish = Progress::may_finish_open_slot(run.state(), None);
+            assert!(
+                action.kind() == ActionKind::Deliver || may_finish,
+                "seed {seed}"
+            );
             run.apply(action).unwrap();
         }
+        let is_duel = run.world().context().options.on_preempted == OnPreempted::Rescout;
+        assert!(run.step_number() < 500 || is_duel, "seed {seed}");
         let repairs = match Repair::find(run.state(), None).unwrap_or_else(|| panic!("seed {seed}"))
         {
             Repair::AnyOf(actions) => actions.into_iter().map(|it| vec![it]).collect(),

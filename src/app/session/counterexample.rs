@@ -17,7 +17,8 @@ impl Flaw {
     fn title(self) -> String {
         match self {
             Self::Bug(bug) => format!("Counterexample: {bug}"),
-            Self::UnsafeQuorums => "Counterexample: quorums".to_owned(),
+            // The header says "unsafe quorums" beside it.
+            Self::UnsafeQuorums => "Counterexample".to_owned(),
         }
     }
 

@@ -23,7 +23,7 @@ pub enum Progress {
     Duel(usize, Slot),
     /// That depends on a race.
     AtRisk(Blocker),
-    /// It won't without a repair, although votes that are under way may still finish an old slot.
+    /// It won't without a repair, although a slot that is already open may still be finished.
     Stuck(Blocker),
 }
 
@@ -41,6 +41,12 @@ impl Progress {
             (Some(blocker), _) if outlook.may_decide_new_command() => Self::AtRisk(blocker),
             (Some(blocker), _) => Self::Stuck(blocker),
         }
+    }
+
+    /// Returns `true` if a leader may still decide a slot for which a process holds a proposal or a
+    /// vote. That can happen even in a cluster that is stuck.
+    pub fn may_finish_open_slot(state: &State, clock: Option<&Clock>) -> bool {
+        Outlook::new(state, clock).may_finish_open_slot()
     }
 
     /// Returns the blocker, unless it is only a matter of luck.

@@ -163,27 +163,51 @@ impl Outlook<'_> {
     }
 }
 
-// Whether a new command can still be decided.
-impl Outlook<'_> {
+// What can still be decided.
+impl<'a> Outlook<'a> {
     /// Returns `false` if no order of messages and timers leads to the decision of a command that
     /// is submitted from now on.
     pub(super) fn may_decide_new_command(&self) -> bool {
+        // The votes that are under way may still bring in other acceptors.
+        let context = self.world.context();
+        let reconfigures = |it: &PValue| context.reconfiguration_acceptors(it.command).is_some();
         let may_decide = |leader| {
             self.may_lead(leader) && self.may_get_new_command(leader)
-                || self.may_reconfigure(leader)
+                || self.finishable_pvalues(leader).any(reconfigures)
         };
         self.loss_percent() < 100 && self.running_leaders().any(may_decide)
     }
 
-    /// Returns `true` if the votes that are under way may still bring in other acceptors.
-    fn may_reconfigure(&self, leader: &Leader) -> bool {
-        let context = self.world.context();
-        leader.commanders.iter().any(|(pvalue, commander)| {
-            let quorum = commander.quorum(context);
-            context.reconfiguration_acceptors(pvalue.command).is_some()
-                && self.is_open(pvalue.slot)
-                && self.may_complete(leader, quorum, pvalue.ballot, Some(pvalue.slot))
+    pub(super) fn may_finish_open_slot(&self) -> bool {
+        let may_finish = |leader| {
+            self.may_lead(leader) && self.may_get_open_slot(leader)
+                || self.finishable_pvalues(leader).next().is_some()
+        };
+        self.loss_percent() < 100 && self.running_leaders().any(may_finish)
+    }
+
+    /// Returns the pvalues for open slots whose commanders at `leader` may reach their quorums.
+    fn finishable_pvalues(&self, leader: &'a Leader) -> impl Iterator<Item = &'a PValue> {
+        leader.commanders.iter().filter_map(|(pvalue, commander)| {
+            let quorum = commander.quorum(self.world.context());
+            let may_finish = self.is_open(pvalue.slot)
+                && self.may_complete(leader, quorum, pvalue.ballot, Some(pvalue.slot));
+            may_finish.then_some(pvalue)
         })
+    }
+
+    /// Returns `true` if `leader` has a proposal for an open slot, or may get one from a replica or
+    /// in a promise.
+    fn may_get_open_slot(&self, leader: &Leader) -> bool {
+        let replicas = self.world.replicas().iter().map(|node| &node.state);
+        let heard = replicas.filter(|it| self.world.can_reach(it.id, leader.id));
+        let mut slots = heard
+            .flat_map(|it| it.proposals.keys().copied())
+            .collect_vec();
+        if !(leader.active && self.stays_in_charge(leader)) {
+            slots.extend(self.history.used_slots_in(self.slot_out..=Slot(u32::MAX)));
+        }
+        self.open_proposals(leader).next().is_some() || slots.iter().any(|it| self.is_open(*it))
     }
 
     /// Returns `true` if the scout for `ballot`, or its commander for `slot`, may reach `quorum`.
