@@ -14,6 +14,7 @@ mod signals;
 use std::io::{IsTerminal, Write};
 use std::mem::ManuallyDrop;
 use std::process::ExitCode;
+use std::time::Duration;
 use std::{io, panic};
 
 use crossterm::style::{ResetColor, force_color_output};
@@ -112,6 +113,8 @@ fn init_terminal(mouse_enabled: bool) -> io::Result<CrosstermTerminal> {
     if mouse_enabled {
         execute!(io::stdout(), event::EnableMouseCapture)?;
     }
+    // Crossterm misses any resize before its first poll.
+    event::poll(Duration::ZERO)?;
     // A full-screen viewport would take whatever size the terminal reports.
     let viewport = Viewport::Fixed(screen_area()?);
     let backend = CrosstermBackend::new(io::stdout());
