@@ -313,7 +313,7 @@ listing!(
     PROPOSE = header("propose():"),
     WINDOW_CHECK = line("  while requests and slot_in < slot_out + WINDOW:"),
     UNDECIDED_CHECK = line("    if slot_in not in decisions:"),
-    ASSIGN_SLOT = line("      proposals[slot_in] := pop(requests)"),
+    ASSIGN_SLOT = line("      c := pop(requests); proposals[slot_in] := c"),
     SEND_PROPOSAL = line("      send propose(slot_in, c) to all leaders"),
     NEXT_SLOT_IN = line("    slot_in += 1"),
     ON_LEARN = header("on learn(s): if s in decisions: reply with decision"),
