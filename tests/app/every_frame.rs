@@ -36,6 +36,8 @@ struct Change {
     texts: Vec<String>,
     /// Whether the page lists the field.
     is_listed: bool,
+    /// Whether the page's strip of slots or its code shows the change instead.
+    is_in_panel: bool,
 }
 
 impl Expected {
@@ -86,7 +88,7 @@ impl Expected {
             .chunk_by(|left, right| left.process == right.process)
         {
             // A page may leave out fields, but not all that the step changed.
-            let lists_none = changes.iter().all(|change| !change.is_listed);
+            let lists_none = changes.iter().all(|it| !it.is_listed && !it.is_in_panel);
             let missing = changes
                 .iter()
                 .filter(|change| lists_none || change.is_listed && !shows(change));
@@ -147,12 +149,8 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
                 )
             );
         let is_listed = scene.history.view.shows_in_box(process, field);
-        // The highlighted line of code stands in for a field that the page leaves out.
-        let is_in_code = scene.code.is_some() && !is_listed;
         if let Some(entry) = new_entries.next_back()
             && has_line
-            && !is_in_strip
-            && !is_in_code
             && scene.history.view.shows_process(process)
         {
             let notation = scene.history.view.notation(Detail::Compact);
@@ -165,6 +163,7 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
                 field,
                 texts,
                 is_listed,
+                is_in_panel: is_in_strip || scene.code.is_some(),
             });
         }
     }
