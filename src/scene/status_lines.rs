@@ -13,16 +13,17 @@ use crate::narration::{
 use crate::protocol::CommandId;
 use crate::sim::{Action, Step};
 
-const FIRST_STEP_ADVICE: &str = "The cluster has just started. Press Space to take a step.";
+const FIRST_STEP_ADVICE: &str =
+    "The cluster has just started. Press <kbd>Space</kbd> to take a step.";
 
 const FULL_RUN_ADVICE: &str =
-    "This run is full. Press z to go on in a fresh run with the same settings.";
+    "This run is full. Press <kbd>z</kbd> to go on in a fresh run with the same settings.";
 
 const RETRY_AT_ONCE_REMARK: &str =
-    "Preempted leaders retry at once, as in the PMMC paper. D ends the duel.";
+    "Preempted leaders retry at once, as in the PMMC paper. <kbd>D</kbd> ends the duel.";
 
 const NEW_BRANCH_REMARK: &str =
-    "This starts a new branch. The earlier one is in the jump list (j).";
+    "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
 
 const NEW_COMMAND_REMARK: &str =
     "The old leader needs a command to propose before it can be rejected.";
@@ -35,7 +36,7 @@ const MISSED_P1A_REMARK: &str =
 pub struct StatusLine {
     /// The kind of line, which determines its label and style.
     pub kind: StatusLineTopic,
-    /// The text, without its label.
+    /// The text, without its label. A scene writes a key as `<kbd>g</kbd>`, for the app to name.
     pub text: String,
 }
 

@@ -267,7 +267,10 @@ fn check_acceptors(votes: &LastVotes<TypedBallot>, world: &World) -> Result<(), 
         return Ok(());
     };
     let advice = if votes.len() > world.cluster().acceptors().count() {
-        format!("Press Esc and o to get {} acceptors, and ask", votes.len())
+        format!(
+            "Press <kbd>Esc</kbd> and <kbd>o</kbd> to get {} acceptors, and ask",
+            votes.len()
+        )
     } else {
         "If you count from 1, ask".to_owned()
     };
