@@ -2,7 +2,7 @@
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Constraint::{Fill, Length, Max};
-use ratatui::layout::{Layout, Margin, Rect};
+use ratatui::layout::{Layout, Margin, Rect, Size};
 use ratatui::text::Line;
 use ratatui::widgets::Widget;
 
@@ -65,6 +65,12 @@ impl PagePanels {
             areas: [centered(above), middle, centered(below)],
             all_fit: room.is_some_and(|room| code_rows <= room),
         }
+    }
+
+    /// Returns the rows that the panels need together with a cluster that fits in `size`.
+    pub(super) fn height_with_boxes(scene: &Scene<'_>, size: Size) -> u16 {
+        let box_rows = size.height - rows_beside_boxes(scene, size.into()).unwrap_or(0);
+        box_rows + SPARE_LANE_ROWS + Self::lines(scene, size.width).len() as u16
     }
 
     /// Returns the lines of the strip and the code, for a screen that can be of any height.

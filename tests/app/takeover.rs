@@ -78,7 +78,7 @@ fn pair_keeps_its_commands_and_a_duplicate_stays_apart() {
 
 #[test]
 fn phone_says_how_many_messages_a_digit_stands_for() {
-    let list = narrow_layout::message_list_section(&takeover().scene());
+    let list = narrow_layout::render_targets(&takeover().app).unwrap();
     assert_eq!(
         buffer_to_string(&list.rows)
             .matches(", then 3 more")

@@ -123,7 +123,24 @@ fn line(row: &[Cell], has_columns: bool) -> String {
     let is_text = |cell: &Cell| !is_blank(cell) && !is_rule(cell);
     let start = row.iter().position(is_text).unwrap_or(0);
     let end = row.iter().rposition(is_text).map_or(0, |last| last + 1);
-    format!("<{tag}>{}</{tag}>", spans(&row[start..end]))
+    let indent = row[..start].iter().take_while(|it| is_blank(it)).count();
+    let text = spans(&with_unbreakable_pvalues(&row[start..end]));
+    format!(r#"<{tag} style="--indent:{indent}">{text}</{tag}>"#)
+}
+
+/// Replaces the spaces between angle brackets with no-break spaces.
+fn with_unbreakable_pvalues(cells: &[Cell]) -> Vec<Cell> {
+    let mut cells = cells.to_vec();
+    let mut is_in_pvalue = false;
+    for cell in &mut cells {
+        match cell.symbol() {
+            "⟨" => is_in_pvalue = true,
+            "⟩" => is_in_pvalue = false,
+            " " if is_in_pvalue => _ = cell.set_char('\u{a0}'),
+            _ => {}
+        }
+    }
+    cells
 }
 
 fn button(rows: &[&[Cell]], has_columns: bool, target: usize) -> String {
@@ -169,6 +186,17 @@ mod tests {
         let html = spans(&Buffer::with_lines(["日本a"]).content);
         let span = |cells, text| format!(r#"<span class="" style="--cells:{cells}">{text}</span>"#);
         assert_eq!(html, span(2, "日") + &span(2, "本") + &span(1, "a"));
+    }
+
+    #[test]
+    fn paragraph_keeps_its_indentation_and_does_not_wrap_inside_a_pvalue() {
+        let html = line(
+            &Buffer::with_lines(["    send ⟨b, s⟩ to all"]).content,
+            false,
+        );
+        assert!(html.contains("--indent:4"), "{html}");
+        assert_eq!(html.matches('\u{a0}').count(), 1, "{html}");
+        assert!(html.contains(" to all"), "{html}");
     }
 
     #[test]

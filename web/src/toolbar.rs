@@ -1,71 +1,120 @@
 //! The buttons that stand in for the keyboard on a touch screen.
 
-use paxoscope::app::{
-    App, Command, KeyAvailability, KeyGroup, KeyHint, Menu, Move, PanelSize, Session,
-};
+use paxoscope::app::{App, Command, KeyAvailability, KeyHint, Menu, Move, Overlay, PanelSize};
+
+/// What the user is doing, which decides the buttons that must be in sight.
+#[derive(Clone, Copy)]
+enum Activity {
+    /// Using a menu, a prompt or the home screen.
+    Menu,
+    Reading,
+    Question,
+    Task,
+    Sandbox,
+    /// Playing a run that was opened from another one, or from a page.
+    Detour,
+}
+
+impl Activity {
+    fn of(app: &App) -> Self {
+        let Some(session) = app.session().filter(|_| app.overlay().is_none()) else {
+            return Self::Menu;
+        };
+        match session.frame() {
+            Some(frame) if frame.task().is_some() => Self::Task,
+            Some(frame) if frame.is_awaiting_answer() => Self::Question,
+            Some(_) => Self::Reading,
+            None if app.sessions().len() > 1 => Self::Detour,
+            None => Self::Sandbox,
+        }
+    }
+
+    /// Returns `true` if `command` belongs on the toolbar rather than in its overflow menu.
+    fn needs(self, command: &Command) -> bool {
+        use Command::{Autoplay, Move as Go, Open, Quit};
+        match self {
+            Self::Menu => matches!(command, Go(Move::Back | Move::Forward)),
+            Self::Reading | Self::Question => *command == Go(Move::Confirm),
+            Self::Task => matches!(command, Open(Menu::Target(_)) | Go(Move::Hint)),
+            Self::Sandbox => matches!(command, Open(Menu::Faults) | Autoplay),
+            Self::Detour => matches!(command, Open(Menu::Faults) | Quit),
+        }
+    }
+}
 
 /// Returns the buttons of the toolbar and those of its overflow menu.
 ///
 /// The toolbar always begins with "back" and ends with the primary action.
 pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
-    let mut hints = hints(app);
-    let primary = take(&mut hints, &[Move::Step.into(), Move::Confirm.into()])
-        .or_else(|| take(&mut hints, &[Command::Cancel]));
+    let activity = Activity::of(app);
+    let mut hints = hints(app, activity);
+    let primary = take_primary_button(&mut hints, activity);
     let mut toolbar = vec![back_button(app)];
-    let is_interactive = app.session().is_some_and(Session::is_interactive);
-    if is_interactive {
-        let frequent = [Command::Autoplay, Menu::Faults.into(), Move::Hint.into()];
-        while let Some(hint) = take(&mut hints, &frequent) {
-            toolbar.push(button(&hint, ""));
+    let mut menu = Vec::new();
+    // Messages and rows are tapped directly.
+    for hint in hints.iter().filter(|it| it.key_sent_on_click().is_some()) {
+        if activity.needs(&hint.command) {
+            toolbar.push(button(hint, ""));
+        } else {
+            menu.push(button(hint, ""));
         }
     }
-    let placeholder = |label| format!(r#"<button class="primary" disabled>{label}</button>"#);
-    toolbar.push(match primary {
-        Some(hint) => button(&hint, "primary"),
-        None if is_interactive => placeholder("tap a message"),
-        None => placeholder("tap an answer"),
-    });
-    let menu = hints.iter().map(|hint| button(hint, "")).collect();
+    toolbar.extend(primary);
     (toolbar, menu)
 }
 
-/// Returns a hint for each key that needs a button of its own.
-fn hints(app: &App) -> Vec<KeyHint> {
+/// Returns the hints of the key bar, and those that a keyboard can do without.
+fn hints(app: &App, activity: Activity) -> Vec<KeyHint> {
     let mut hints = app.key_hints();
-    // Messages and rows are tapped directly.
-    hints.retain(|hint| {
-        hint.key_sent_on_click().is_some() && hint.availability != KeyAvailability::Irrelevant
-    });
+    hints.retain(|hint| hint.availability != KeyAvailability::Irrelevant);
     // The toolbar has a back button of its own.
-    take(&mut hints, &[Move::Back.into()]);
-    if take(&mut hints, &[Command::Faster]).is_some() {
+    hints.retain(|hint| hint.command != Move::Back.into());
+    if take(&mut hints, |it| it.command == Command::Faster).is_some() {
         hints.extend([Command::Faster, Command::Slower].map(KeyHint::new));
     }
-    let is_free_play = app
-        .session()
-        .is_some_and(|session| session.guide().is_none());
-    if is_free_play && app.overlay().is_none() {
-        // The fault menu lists these.
-        hints.retain(|hint| {
-            hint.command
-                .binding()
-                .is_none_or(|binding| !KeyGroup::FAULTS.contains(&binding.group))
-        });
-        for command in [Menu::Faults.into(), Command::NextPanel] {
-            if hints.iter().all(|hint| hint.command != command) {
-                hints.push(KeyHint::new(command));
-            }
-        }
+    if let Some(Overlay::Options(_)) = app.overlay() {
+        hints.retain(|hint| hint.command != Move::Forward.into());
+        hints.push(KeyHint::labeled(Move::Back, "◂"));
+        hints.push(KeyHint::labeled(Move::Forward, "▸"));
+    }
+    if let Activity::Sandbox | Activity::Detour = activity {
+        hints.push(KeyHint::new(Move::Last));
+        hints.push(KeyHint::new(Command::NextPanel));
     }
     hints
 }
 
-/// Removes and returns the first hint for any of `commands`.
-fn take(hints: &mut Vec<KeyHint>, commands: &[Command]) -> Option<KeyHint> {
-    let index = hints
-        .iter()
-        .position(|hint| commands.contains(&hint.command));
-    index.map(|index| hints.remove(index))
+/// Returns the button that makes progress. Where it is the learner's turn to choose, it only says
+/// what to tap, so that one tap too many on "next" doesn't count as asking for help.
+fn take_primary_button(hints: &mut Vec<KeyHint>, activity: Activity) -> Option<String> {
+    let is_available = |hint: &KeyHint| hint.availability == KeyAvailability::Available;
+    let instruction = |text| format!(r#"<button class="primary" disabled>{text}</button>"#);
+    if let Some(step) = take(hints, |it| {
+        it.command == Move::Step.into() && is_available(it)
+    }) {
+        return Some(button(&step, "primary"));
+    }
+    let mut available = hints.iter().filter(|it| is_available(it));
+    let has_messages = available.any(|it| it.command == Move::Digit(1).into());
+    let hint = match activity {
+        Activity::Question => return Some(instruction("tap an answer")),
+        Activity::Task if has_messages => return Some(instruction("tap a message")),
+        Activity::Reading => take(hints, |it| it.command == Command::Quit),
+        Activity::Menu | Activity::Task | Activity::Sandbox | Activity::Detour => {
+            take(hints, |it| {
+                is_available(it)
+                    && it.key_sent_on_click().is_some()
+                    && it.command != Menu::Help.into()
+            })
+        }
+    };
+    hint.map(|hint| button(&hint, "primary"))
+}
+
+/// Removes and returns the first hint that `is_wanted`.
+fn take(hints: &mut Vec<KeyHint>, is_wanted: impl Fn(&KeyHint) -> bool) -> Option<KeyHint> {
+    let index = hints.iter().position(is_wanted)?;
+    Some(hints.remove(index))
 }
 
 /// Returns the button that closes a menu or panel if one is open, and otherwise steps back.

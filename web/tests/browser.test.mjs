@@ -15,6 +15,7 @@ const MAX_CLICKS = 300
 const DESKTOP = { viewport: { width: 1440, height: 800 } }
 const touchScreen = (width, height) => ({ viewport: { width, height }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 })
 const PHONE = touchScreen(390, 664)
+const TALL_PHONE = touchScreen(390, 844)
 const PHONE_LANDSCAPE = touchScreen(844, 390)
 const TABLET = touchScreen(820, 1100)
 
@@ -357,6 +358,63 @@ test("phone: every task's instruction is visible when the task opens", async () 
     assert(instruction.y + instruction.height <= visibleBottom, fragment)
   }
 })
+
+// Returns the actions of the only solution in the page's storage, or undefined if there is none.
+async function storedSolution(page) {
+  const stored = await page.evaluate(() => Object.values(localStorage).join())
+  const actions = stored.match(/solutions: \{\s*".*": (\[[^}]*),\s*\],\s*\}/)?.[1]
+  return actions && JSON.parse(`${actions}]`)
+}
+
+// Returns the actions with which the lesson itself solves the task at `fragment`.
+async function shownSolution(fragment) {
+  const page = await open(fragment)
+  for (let clicks = 0; !await storedSolution(page); clicks++) {
+    assert(clicks < MAX_CLICKS, `no solution of ${fragment} is stored`)
+    await press(page, "PageDown")
+  }
+  return storedSolution(page)
+}
+
+// Unlike Playwright's own tap, this one doesn't scroll to its target.
+async function tapInSight(locator) {
+  const position = await locator.evaluate(element => {
+    const { x, y, width, height } = element.getBoundingClientRect()
+    const center = [x + width / 2, y + height / 2]
+    return element.contains(document.elementFromPoint(...center)) && center
+  })
+  assert(position, `"${await locator.innerText()}" is out of sight`)
+  await locator.page().touchscreen.tap(...position)
+}
+
+// Takes an action such as `crash A1` or `deliver L0>A1 p1a(0.0)`.
+async function tapAction(page, action) {
+  const [, verb, target] = action.match(/(\w+) (.*)/)
+  if (verb !== "deliver") await tapInSight(page.locator("#toolbar button", { hasText: verb }))
+  // A button says `p2b(none, 1) rejects 0.0` for `p2b(0, 1, to 0.0)`.
+  const words = text => text.replace("none", "0").replace("rejects", "to").match(/[\w.]+/g).join(" ")
+  const buttons = page.locator("#messages button")
+  const labels = await buttons.allInnerTexts()
+  const index = labels.findIndex(label => words(label).includes(words(target)))
+  assert(index >= 0, `no button for "${action}" among ${labels.join(" | ")}`)
+  await tapInSight(buttons.nth(index))
+}
+
+for (const { fragment, ending } of builtInTasks()) {
+  test(`phone: ${fragment} is solved by tapping only what is in sight`, async () => {
+    const solution = await shownSolution(fragment)
+    const page = await open(fragment, { ...TALL_PHONE, reducedMotion: "reduce" })
+    const instruction = page.locator("#text p", { hasText: ending }).last()
+    const { y } = await instruction.boundingBox()
+    for (const action of solution) {
+      assert.equal((await instruction.boundingBox()).y, y, `the instruction moved before ${action}`)
+      const hasMessage = await page.locator("#messages button").count() > 0
+      assert(hasMessage || await page.isEnabled("#toolbar .primary"), "there is no message to tap")
+      await tapAction(page, action)
+    }
+    assert.deepEqual(await storedSolution(page), solution)
+  })
+}
 
 test("phone: the fault menu crashes the node that is tapped", async () => {
   const page = await open("#sandbox", PHONE)
