@@ -131,10 +131,7 @@ impl Replay {
 /// earlier one is left out.
 fn first_names(original: &RunTree, cluster: Cluster) -> Vec<CommandName> {
     let mut steps = original.steps_to_node(original.branch_end());
-    steps.retain(|step| match &step.action {
-        Action::Propose(proposal) => matches!(proposal.command, CommandArgument::New(_)),
-        action => matches!(action, Action::Submit(..)),
-    });
+    steps.retain(|step| matches!(step.action, Action::Propose(_) | Action::Submit(..)));
     let carries_over = |step: &&Step| {
         step.action
             .actors()
@@ -144,9 +141,20 @@ fn first_names(original: &RunTree, cluster: Cluster) -> Vec<CommandName> {
     if steps.iter().all(carries_over) {
         return original.setup().names.clone();
     }
+    steps.retain(|step| proposed_name(&step.action).is_none());
     let kept = steps.into_iter().filter(carries_over);
     kept.filter_map(|step| step.before.world.context().unused_names().next())
         .collect()
+}
+
+/// Returns the name by which `action` hands a leader a command, if it does.
+const fn proposed_name(action: &Action) -> Option<CommandName> {
+    if let Action::Propose(proposal) = action
+        && let CommandArgument::Named(name) = proposal.command
+    {
+        return Some(name);
+    }
+    None
 }
 
 /// A [`Replay`] in progress.
@@ -236,11 +244,18 @@ impl Replayer {
                 .extended_to(world.cluster(), twin_of)
                 .map_or(Action::Heal, Action::Partition);
         }
+        // A step can't use a command whose creation was left out.
         if let Action::Resubmit(_, command) = &mut action {
-            *command = world
-                .context()
-                .command_named(command.name())
-                .unwrap_or(*command);
+            let Some(id) = world.context().command_named(command.name()) else {
+                return ControlFlow::Break(());
+            };
+            *command = id;
+        }
+        if let Some(name) = proposed_name(&action)
+            && step.before.world.context().command_named(name).is_some()
+            && world.context().command_named(name).is_none()
+        {
+            return ControlFlow::Break(());
         }
         if action == Action::Heal && !world.has_network_fault() {
             return ControlFlow::Continue(());

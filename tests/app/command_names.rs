@@ -159,6 +159,37 @@ fn command_keeps_its_name_if_a_what_if_leaves_out_an_earlier_one() {
     }
 }
 
+/// Returns the replay of `actions` without L1, and whether it got to their end.
+fn replay_with_one_leader(actions: &str) -> (Session, bool) {
+    let original = sandbox_after(actions);
+    let mut setup = original.run_tree().setup().clone();
+    setup.cluster.leaders = 1;
+    let replay = Replay::new(original.run_tree(), &setup).unwrap();
+    (
+        Session::run(&replay.run),
+        replay.reaches_step(original.step_number()),
+    )
+}
+
+#[test]
+fn what_if_does_not_reuse_the_letter_of_a_command_that_it_leaves_out() {
+    let (replay, is_whole) =
+        replay_with_one_leader("propose L1 1 A; put k v; elect L0; deliver all");
+    assert!(is_whole);
+    assert_eq!(names(&replay), ["B"]);
+}
+
+#[test]
+fn what_if_stops_at_a_step_whose_command_it_has_left_out() {
+    for actions in [
+        "propose L1 1 x; put k v; submit C0 x",
+        "propose L1 1 put k v; propose L0 1 A",
+    ] {
+        let (_, is_whole) = replay_with_one_leader(actions);
+        assert!(!is_whole, "{actions}");
+    }
+}
+
 #[test]
 fn proposal_without_a_slot_says_so() {
     for line in ["propose L0 42", "propose L0 red", "propose L0"] {
