@@ -17,7 +17,7 @@ use crate::protocol::{Ballot, Cluster, LeaderId, LeaderStart, ProtocolContext, P
 use crate::sim::{Action, AskedVotes, HighestPValues, LastVotes, Setup, State, World};
 
 /// Each further leader slows a search down, and takes room on the screen.
-const MAX_RIVALS: u8 = 6;
+const MAX_RIVALS: u8 = 9;
 
 /// Lamport's way to share the whole numbers: among `k` leaders, ballot `n` is round `n / k` of
 /// leader `n mod k`.

@@ -283,7 +283,7 @@ impl Wording<'_> {
                 format!("{acceptor} is a standby, so it has no vote in the first slot.")
             }
             Reason::TwoCommands([one, other]) => format!(
-                "A ballot has only one command, so {} can't have both {} and {}.",
+                "A ballot has only one command, so ballot {} can't have both {} and {}.",
                 self.ballot(one.ballot),
                 one.command,
                 other.command

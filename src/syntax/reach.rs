@@ -98,8 +98,8 @@ fn with_example(error: &ActionError, world: &World) -> ActionError {
         .chain(std::iter::repeat("none"));
     let example = comma_separated(acceptors.zip(votes).map(|(id, it)| format!("{id} {it}")));
     ActionError::new(format!(
-        "{error}. List each acceptor with the ballot and the command that it accepted last, and \
-         nothing else. Example: reach {example}"
+        "{error}. List each acceptor with the ballot and the command that it accepted last. \
+         Promises can't be asked about. Example: reach {example}"
     ))
 }
 
@@ -143,7 +143,7 @@ fn is_no_vote(word: &str) -> bool {
 }
 
 fn words_without_fillers(text: &str) -> impl Iterator<Item = &str> {
-    words(text).filter(|word| !FILLERS.contains(word))
+    words(text).filter(|word| !FILLERS.contains(&word.to_lowercase().as_str()))
 }
 
 /// Splits `text` into parts. Brackets around one part or around an acceptor form no tuple, and empty
@@ -185,6 +185,8 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
         return Err(ActionError::unexpected(word, EXPECTED_ACCEPTOR));
     }
     let text = text.trim_end_matches(['.', '?']);
+    // The end of `<-, ->` is not an arrow.
+    let text = text.replace(", ->", ",->").replace(",->", ",- >");
     let text = text.replace("->", " ").replace("=>", " ").replace('→', " ");
     let mut parts = parse_parts(&text)?.into_iter().peekable();
     let mut votes = BTreeMap::new();

@@ -232,3 +232,22 @@ fn pasted_line_leaves_the_value_before_it_alone() {
         );
     }
 }
+
+#[test]
+fn question_may_have_round_numbers_dashes_and_capitals() {
+    for question in [
+        "A0 10 x, A1 20 x, A2 40 y",
+        "A0 <1,x>, A1 <-,->",
+        "A0 1 x AND A1 2 y",
+    ] {
+        let mut session = sandbox_after("option bugs +hide_accepted");
+        let answer = reply(&mut session, &format!("reach {question}"));
+        assert!(answer.starts_with("Yes"), "{question}: {answer}");
+    }
+}
+
+#[test]
+fn question_about_promises_is_refused_with_the_reason() {
+    let answer = reply(&mut sandbox(), "reach A0 promised 2 accepted (1, v)");
+    assert!(answer.contains("Promises can't be asked about"), "{answer}");
+}
