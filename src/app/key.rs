@@ -79,6 +79,7 @@ impl Key {
         match word.to_lowercase().as_str() {
             "help" | "h" | "?" => Some(Self::Char('?')),
             "quit" | "exit" | "q" | "q!" | "wq" => Some(Self::Char('q')),
+            "w" => Some(Self::Char('S')),
             "undo" | "u" => Some(Self::Left),
             "redo" => Some(Self::Right),
             _ => None,

@@ -158,3 +158,14 @@ fn search_for_a_feature_names_its_key() {
         assert!(answer.contains(key), "{query}: {answer}");
     }
 }
+
+#[test]
+fn timed_mode_shows_the_key_that_ends_it() {
+    sandbox().press("t").shows("[t] untimed");
+}
+
+#[test]
+fn digit_after_a_guess_at_undo_is_not_swallowed() {
+    sandbox().press("space u 1").shows("step 2");
+    sandbox().press("space f u enter").shows("×2");
+}
