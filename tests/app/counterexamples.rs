@@ -161,3 +161,17 @@ fn header_keeps_the_first_broken_rule() {
     let violations = session.run_tree().state().monitor.violations();
     assert_eq!(violations[0].invariant(), Invariant::ChosenStaysChosen);
 }
+
+#[test]
+fn header_does_not_blame_a_new_violation_on_one_that_is_over() {
+    let mut session = sandbox();
+    session
+        .resize(120, 36)
+        .apply("option bugs +forget_ballot; elect L0; deliver all; restart A0")
+        .apply("option bugs -forget_ballot; elect L0; deliver all; put k a; deliver all")
+        .shows("ballot never decreases")
+        .apply("option bugs +ignore_pvalues; restart L1; propose L1 1 z")
+        .apply("elect L1 9; phase1 L1 A0 A1")
+        .shows("violated")
+        .does_not_show("ballot never decreases");
+}

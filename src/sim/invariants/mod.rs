@@ -240,6 +240,7 @@ impl Monitor {
             elections: (0, None),
         };
         monitor.recheck_all_invariants(world);
+        monitor.first_violated_invariant = monitor.ever_violated_invariants.first().copied();
         monitor
     }
 
@@ -264,7 +265,7 @@ impl Monitor {
         &self.ever_violated_invariants
     }
 
-    /// Returns the invariant that the run violated first, if any.
+    /// Returns the invariant with which the latest unbroken series of violations began, if any.
     pub fn first_violated_invariant(&self) -> Option<Invariant> {
         self.first_violated_invariant
     }
@@ -304,6 +305,7 @@ impl Monitor {
 
         self.count_election(action, events);
 
+        let was_safe = self.step_violations.is_empty() && self.state_violations.is_empty();
         self.step_violations = check_step(before, after, events);
         let stale_read = self
             .preceding_writes
@@ -315,15 +317,18 @@ impl Monitor {
         self.newly_violated.clear();
         if matches!(action, Action::SetOption(_)) || !self.step_violations.is_empty() {
             self.recheck_all_invariants(after);
-            return;
+        } else {
+            let transition = Transition {
+                before: InvariantCheck::new(before, &old_history),
+                after: InvariantCheck::new(after, &self.history),
+                events,
+            };
+            let scopes = transition.scopes_to_recheck(&self.state_violations);
+            self.check_scopes(after, scopes);
         }
-        let transition = Transition {
-            before: InvariantCheck::new(before, &old_history),
-            after: InvariantCheck::new(after, &self.history),
-            events,
-        };
-        let scopes = transition.scopes_to_recheck(&self.state_violations);
-        self.check_scopes(after, scopes);
+        if was_safe && let Some(violation) = self.violations().first() {
+            self.first_violated_invariant = Some(violation.invariant());
+        }
     }
 
     /// Returns the number of elections since a command was last chosen, or since the last crash, partition,
@@ -379,8 +384,6 @@ impl Monitor {
                 self.state_violations.remove(&scope);
             }
         }
-        let lowest = self.ever_violated_invariants.first().copied();
-        self.first_violated_invariant = self.first_violated_invariant.or(lowest);
     }
 
     /// Returns the first violation of each invariant, preferring those of the last step.
