@@ -1,9 +1,11 @@
 //! An experiment on a slide draws whatever its narration names.
 
+use std::collections::BTreeMap;
+
 use itertools::Itertools;
 use paxoscope::lesson::lesson_frames;
 use paxoscope::narration::ProcessGroup;
-use paxoscope::protocol::{ProcessId, Slot};
+use paxoscope::protocol::{Cluster, ProcessId, Slot};
 use paxoscope::scene::{Illustration, StatusLineTopic};
 use paxoscope::sim::Notation;
 
@@ -68,7 +70,7 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
     // A plot leaves out its messages and their narration.
     let untimed = frames.iter().positions(|it| it.timed_part.is_none());
     let mut session = slide(1, 1);
-    let mut names = 0;
+    let mut names = BTreeMap::from(FAULTS.map(|keys| (keys, 0)));
     for (index, keys) in sample(untimed.cartesian_product(FAULTS)) {
         session.app.seek(index);
         let (key, target) = keys.split_at(1);
@@ -77,7 +79,7 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
             continue;
         }
         for _ in 0..MAX_STEPS {
-            names += assert_named_processes_are_drawn(&session);
+            *names.entry(keys).or_default() += assert_named_processes_are_drawn(&session);
             if session.scene().next_action.is_none() {
                 break;
             }
@@ -85,7 +87,7 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
         }
         session.press("q");
     }
-    assert!(names > 1000, "{names}");
+    assert!(names.values().all(|&count| count > 50), "{names:?}");
 }
 
 #[test]
@@ -130,4 +132,32 @@ fn duel_is_about_the_command_that_is_under_way() {
         );
         assert_eq!(session.run_tree().history().last_slot(), Some(Slot(1)));
     }
+}
+
+#[test]
+fn duel_takes_no_command_from_behind_a_partition() {
+    let cut = "partition C0 R0 | L0 L1 R1 A0 A1 A2 C1";
+    let mut session = Session::sandbox(Cluster {
+        clients: 2,
+        ..Cluster::default()
+    });
+    session.apply(&format!(
+        "elect L0; deliver all; {cut}; put k a; deliver all"
+    ));
+    let leaders = session.press("D").world().leaders();
+    assert!(leaders.iter().all(|it| it.state.proposals.is_empty()));
+}
+
+#[test]
+fn leader_that_joins_the_picture_has_the_fields_of_its_peer() {
+    let mut session = slide(20, 1);
+    let contents = Frame::of(session.press("s enter space")).box_contents("L1".parse().unwrap());
+    assert!(contents.contains("ballot_num"), "{contents}");
+}
+
+#[test]
+fn log_stays_when_a_panel_opens() {
+    let mut session = slide(32, 1);
+    session.press("c L 0").repeat("space", 13);
+    assert!(assert_named_processes_are_drawn(session.press("tab")) > 0);
 }
