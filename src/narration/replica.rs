@@ -409,14 +409,17 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
 }
 
 fn trace_unanswered_request(trace: &mut Trace<'_>, command: CommandId, is_new: bool) {
-    let (holds, state) = match (caches_results(&trace.context.options), is_new) {
-        (true, _) => (false, "not performed"),
-        (false, true) => (true, "is new"),
-        (false, false) => (false, "is queued"),
-    };
     let name = trace.view.command_name(command);
-    trace.record_lines(&[&ON_REQUEST, &QUEUE_REQUEST]);
-    trace.record_condition(&REQUEST_CHECK, holds, format!("{name} {state}"));
+    trace.record_lines(&[&ON_REQUEST]);
+    if caches_results(&trace.context.options) {
+        let state = if is_new { "new" } else { "pending" };
+        trace.record_condition(&REQUEST_CHECK, false, format!("{name} not performed"));
+        trace.record_condition(&QUEUE_REQUEST, is_new, format!("{name} is {state}"));
+    } else {
+        let state = if is_new { "new" } else { "queued" };
+        trace.record_condition(&REQUEST_CHECK, is_new, format!("{name} is {state}"));
+        trace.record_lines(&[&QUEUE_REQUEST]);
+    }
 }
 
 fn trace_decision(trace: &mut Trace<'_>, before: &Replica) {

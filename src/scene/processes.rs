@@ -231,6 +231,8 @@ fn badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
         }
         ProcessId::Acceptor(id) => match world.acceptor_status(id) {
             AcceptorStatus::Member => None,
+            // It can serve its first slots before the earlier ones are decided.
+            AcceptorStatus::Standby if world.promised_ballot(id).is_some() => None,
             AcceptorStatus::Standby => Some(NodeBadge::Standby),
             AcceptorStatus::Retired => Some(NodeBadge::Retired),
         },

@@ -41,7 +41,10 @@ impl<'a> SlotStrip<'a> {
             .max(MAX_CELL_WIDTH);
         let needed = u16::try_from(last.0 - first.0 + 1).unwrap_or(u16::MAX);
         let count = needed.clamp(room / MAX_CELL_WIDTH, room / MIN_CELL_WIDTH);
-        let start = Slot((last.0 + 1).saturating_sub(count.into())).max(first);
+        let start = Slot((last.0 + 1).saturating_sub(count.into()));
+        // The end of a wide window must not push the log itself out of sight.
+        let slot_out = history.world().most_advanced_replica().slot_out;
+        let start = start.min(Slot(slot_out.0.saturating_sub(1))).max(first);
         Self {
             history,
             spec,
@@ -74,7 +77,8 @@ impl<'a> SlotStrip<'a> {
         }
         legend.extend(self.spec.window.then(|| ("[ ]".to_owned(), "window")));
         let legend = legend.into_iter().unique_by(|&(_, meaning)| meaning);
-        let mut legend = legend.map(|(mark, meaning)| format!("{mark} = {meaning}"));
+        let mut legend =
+            legend.map(|(mark, meaning)| format!("{mark} = {meaning}").replace(' ', "\u{a0}"));
         let legend = Line::styled(legend.join(",  "), DIM);
         lines.extend(wrap_line(&legend, self.width));
         lines
@@ -169,7 +173,12 @@ impl<'a> SlotStrip<'a> {
         if !replica.requests.is_empty() {
             let view = self.history.view.marking_commands();
             let names = comma_separated(replica.requests.iter().map(|&it| view.command_name(it)));
-            line.extend(highlight_notation(&format!("requests: [{names}]"), PLAIN));
+            let wordings = [format!("requests: [{names}]"), format!("{names} queued")];
+            let room = self.width.saturating_sub(line.width() as u16);
+            line.extend(highlight_notation(
+                &first_fitting_text(wordings, room),
+                PLAIN,
+            ));
         }
         line
     }

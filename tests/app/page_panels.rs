@@ -142,3 +142,24 @@ fn events_panel_does_not_name_a_concealed_bug() {
     assert!(page(r#""rules", "A0.accepted""#).contains("amnesia"));
     assert!(!page(r#""A0.accepted""#).contains("amnesia"));
 }
+
+#[test]
+fn wide_window_does_not_push_the_log_out_of_the_strip() {
+    let widen = r#"kind: Demo(actions: ["option window 30"])"#;
+    strip_page("window: true", widen).shows("-A-");
+}
+
+#[test]
+fn page_without_actions_draws_the_diagram_of_its_setup() {
+    let page =
+        r#"Page(title: "T", say: "S", panels: [sequence], setup: ["elect L0; deliver all"])"#;
+    Session::pages(page).shows("p1a(0.0)");
+}
+
+#[test]
+fn code_says_why_a_pending_request_is_not_queued_again() {
+    let page = r#"Page(title: "T", say: "S", shows: ["R0.proposals"], panels: [code],
+        setup: ["option duplicate_request answer; put k v; duplicate C0>R0; deliver C0>R0"],
+        kind: Demo(actions: ["deliver C0>R0"]))"#;
+    Session::pages(page).shows("no: A is pending");
+}
