@@ -113,6 +113,20 @@ fn no_simple_strategy_finds_the_right_answers() {
 }
 
 #[test]
+fn neither_is_sometimes_the_right_answer() {
+    let choices = questions().into_iter().flat_map(|(_, choices)| choices);
+    let offers = choices.filter(|it| it.text.starts_with("Neither") || it.text.starts_with("None"));
+    let (right, wrong): (Vec<_>, Vec<_>) = offers.partition(|it| it.is_correct);
+    // Among four choices, chance makes it wrong three times as often as right.
+    assert!(
+        wrong.len() <= 6 * right.len(),
+        "{} to {}",
+        wrong.len(),
+        right.len()
+    );
+}
+
+#[test]
 fn yes_or_no_question_has_two_of_each() {
     for (title, choices) in questions() {
         let first_words = choices

@@ -164,7 +164,7 @@ fn page_ends_differently_without_its_rule() {
         ("pseudocode-tour", "Acceptor: a p2a", "p2a at_least", "[(0.1, 1, B)]"),
         ("pseudocode-tour", "Commander: a p2b", "lower_p2b exit", "[]"),
         ("pseudocode-tour", "Replica: a decision", "bugs +no_repropose", "[]"),
-        ("pseudocode-tour", "Step 4, with the line fixed", "bugs +adopt_lower", "0.0"),
+        ("pseudocode-tour", "The same step, with the line fixed", "bugs +adopt_lower", "0.0"),
         ("common-bugs", "A client waits forever", "bugs -no_repropose", "[(2, B)]"),
         ("garbage-collection", "An empty list is ambiguous", "bugs +hide_gc_slot", "[(1, B)]"),
     ];
