@@ -163,3 +163,13 @@ fn code_says_why_a_pending_request_is_not_queued_again() {
         kind: Demo(actions: ["deliver C0>R0"]))"#;
     Session::pages(page).shows("no: A is pending");
 }
+
+#[test]
+fn line_mode_lists_the_messages_of_a_diagram_that_it_does_not_narrate() {
+    let session = Session::pages(
+        r#"Page(title: "T", say: "S", panels: [sequence], hides_last_step: true,
+        setup: ["elect L0; deliver all"])"#,
+    );
+    let text = plain_text::body_lines(&session.app).join("\n");
+    assert!(text.contains("A2 receives p1a(0.0) from L0"), "{text}");
+}
