@@ -175,3 +175,13 @@ fn header_does_not_blame_a_new_violation_on_one_that_is_over() {
         .shows("violated")
         .does_not_show("ballot never decreases");
 }
+
+#[test]
+fn header_blames_the_acceptor_that_hid_a_vote_and_not_the_leader_that_it_misled() {
+    let mut session = sandbox();
+    session.resize(120, 36).apply("option bugs +hide_accepted");
+    session
+        .press("B end")
+        .repeat("left", 5)
+        .shows("promise reports votes");
+}

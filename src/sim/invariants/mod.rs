@@ -265,9 +265,11 @@ impl Monitor {
         &self.ever_violated_invariants
     }
 
-    /// Returns the invariant with which the latest unbroken series of violations began, if any.
+    /// Returns the invariant that the run violated first, if any. A violation that was over when an
+    /// option changed counts only until the next one.
     pub fn first_violated_invariant(&self) -> Option<Invariant> {
-        self.first_violated_invariant
+        let earlier = self.ever_violated_invariants.first().copied();
+        self.first_violated_invariant.or(earlier)
     }
 
     /// Returns one violation for each invariant that the current state or the last step violates,
@@ -305,7 +307,10 @@ impl Monitor {
 
         self.count_election(action, events);
 
-        let was_safe = self.step_violations.is_empty() && self.state_violations.is_empty();
+        // Under other rules, a new violation need not follow from one that is over.
+        if matches!(action, Action::SetOption(_)) && self.state_violations.is_empty() {
+            self.first_violated_invariant = None;
+        }
         self.step_violations = check_step(before, after, events);
         let stale_read = self
             .preceding_writes
@@ -326,7 +331,9 @@ impl Monitor {
             let scopes = transition.scopes_to_recheck(&self.state_violations);
             self.check_scopes(after, scopes);
         }
-        if was_safe && let Some(violation) = self.violations().first() {
+        if self.first_violated_invariant.is_none()
+            && let Some(violation) = self.violations().first()
+        {
             self.first_violated_invariant = Some(violation.invariant());
         }
     }
