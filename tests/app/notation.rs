@@ -150,7 +150,7 @@ fn punctuation_of_a_question_does_not_matter() {
 #[test]
 fn question_about_another_cluster_is_answered_or_corrected() {
     let answer = reply(&mut five_acceptors(), "reach A0 4.1 X, A4 4.5 Y");
-    assert!(answer.starts_with("Yes") && answer.contains("has no leader L5"));
+    assert!(answer.starts_with("Yes") && answer.contains("names L5"));
     for line in ["reach A1 1 X, A2 2 Y, A3 none", "reach A1 4.1 X, A3 4.5 Y"] {
         let error = reply(&mut sandbox(), line);
         let (_, corrected) = error.rsplit_once(": ").unwrap();

@@ -161,7 +161,9 @@ fn search_for_a_feature_names_its_key() {
 
 #[test]
 fn timed_mode_shows_the_key_that_ends_it() {
-    sandbox().press("t").shows("[t] untimed");
+    for keys in ["t", "t c L 0"] {
+        sandbox().press(keys).shows("[t] untimed");
+    }
 }
 
 #[test]
