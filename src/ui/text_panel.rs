@@ -1,5 +1,6 @@
 //! The text of a lesson or a task, with its choices and the vote grid beside it.
 
+use itertools::izip;
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
 use ratatui::text::{Line, Span};
@@ -151,17 +152,18 @@ pub(super) fn draw_text_and_choices(
     let heights = choices.map(|choice| Constraint::Length(choice_height(choice, area.width)));
     let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
     draw_prose(&text.markdown, areas[0], 0, buf);
-    let mut digits = '1'..='9';
-    for (choice, area) in text.choices.iter().zip(&areas[1..]) {
+    for (number, choice, area) in izip!(1..=u8::MAX, &text.choices, &areas[1..]) {
         let [digit_area, text_area] =
             Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)])
                 .areas(*area);
         let rows = wrap_line(&choice_paragraph(choice), text_area.width);
         draw_lines(rows, text_area, buf);
         // The arrow keys reach the choices after the ninth.
-        if let Some(digit) = digits.next() {
+        if let Some(digit) = char::from_digit(number.into(), 10) {
             Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
             clicks.push((*area, ClickTarget::Key(Key::Char(digit))));
+        } else {
+            clicks.push((*area, ClickTarget::Choice(number)));
         }
     }
     text_and_choices_height(text, area.width) <= area.height

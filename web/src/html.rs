@@ -27,6 +27,7 @@ const SIDE_CLASSES: [(Borders, &str); 4] = [
 ];
 /// The character that fills the row of a heading.
 const RULE: &str = "─";
+const EM_SPACE: char = '\u{2003}';
 
 /// Adds `target` to `targets`, and returns the number by which the page refers to it.
 pub(crate) fn register(target: ClickTarget, targets: &mut Vec<ClickTarget>) -> usize {
@@ -124,12 +125,13 @@ fn line(row: &[Cell], has_columns: bool) -> String {
     let start = row.iter().position(is_text).unwrap_or(0);
     let end = row.iter().rposition(is_text).map_or(0, |last| last + 1);
     let indent = row[..start].iter().take_while(|it| is_blank(it)).count();
-    let text = spans(&with_unbreakable_pvalues(&row[start..end]));
+    let text = spans(&with_browser_spaces(&row[start..end]));
     format!(r#"<{tag} style="--indent:{indent}">{text}</{tag}>"#)
 }
 
-/// Replaces the spaces between angle brackets with no-break spaces.
-fn with_unbreakable_pvalues(cells: &[Cell]) -> Vec<Cell> {
+/// Replaces the spaces between angle brackets with no-break spaces, and keeps the gap between two
+/// columns, which the browser would collapse into one space.
+fn with_browser_spaces(cells: &[Cell]) -> Vec<Cell> {
     let mut cells = cells.to_vec();
     let mut is_in_pvalue = false;
     for cell in &mut cells {
@@ -138,6 +140,11 @@ fn with_unbreakable_pvalues(cells: &[Cell]) -> Vec<Cell> {
             "⟩" => is_in_pvalue = false,
             " " if is_in_pvalue => _ = cell.set_char('\u{a0}'),
             _ => {}
+        }
+    }
+    for run in cells.chunk_by_mut(|cell, next| is_blank(cell) && is_blank(next)) {
+        if let [first, _, ..] = run {
+            first.set_char(EM_SPACE);
         }
     }
     cells

@@ -1,11 +1,16 @@
 //! The buttons that stand in for the keyboard on a touch screen.
 
-use paxoscope::app::{App, Command, KeyAvailability, KeyHint, Menu, Move, Overlay, PanelSize};
+use paxoscope::app::{
+    App, Command, KeyAvailability, KeyHint, Menu, Move, Overlay, PanelSize, Session,
+};
+use paxoscope::sim::{Action, Repair};
 
 /// What the user is doing, which decides the buttons that must be in sight.
 #[derive(Clone, Copy)]
 enum Activity {
-    /// Using a menu, a prompt or the home screen.
+    /// Picking a row of a list.
+    List,
+    /// Using any other menu, a prompt or the home screen.
     Menu,
     Reading,
     Question,
@@ -17,6 +22,9 @@ enum Activity {
 
 impl Activity {
     fn of(app: &App) -> Self {
+        if let Some(Overlay::Picker(_) | Overlay::FaultMenu(_)) = app.overlay() {
+            return Self::List;
+        }
         let Some(session) = app.session().filter(|_| app.overlay().is_none()) else {
             return Self::Menu;
         };
@@ -33,11 +41,12 @@ impl Activity {
     fn needs(self, command: &Command) -> bool {
         use Command::{Autoplay, Move as Go, Open, Quit};
         match self {
+            Self::List => false,
             Self::Menu => matches!(command, Go(Move::Back | Move::Forward)),
             Self::Reading | Self::Question => *command == Go(Move::Confirm),
             Self::Task => matches!(command, Open(Menu::Target(_)) | Go(Move::Hint)),
             Self::Sandbox => matches!(command, Open(Menu::Faults) | Autoplay),
-            Self::Detour => matches!(command, Open(Menu::Faults) | Quit),
+            Self::Detour => matches!(command, Open(Menu::Faults) | Autoplay | Quit),
         }
     }
 }
@@ -48,7 +57,9 @@ impl Activity {
 pub(crate) fn buttons(app: &App) -> (Vec<String>, Vec<String>) {
     let activity = Activity::of(app);
     let mut hints = hints(app, activity);
-    let primary = take_primary_button(&mut hints, activity);
+    let primary = take_primary_button(app, &mut hints, activity);
+    // "Pause" then appears under the finger that has tapped "autoplay".
+    hints.sort_by_key(|hint| hint.command == Command::Autoplay);
     let mut toolbar = vec![back_button(app)];
     let mut menu = Vec::new();
     // Messages and rows are tapped directly.
@@ -86,7 +97,7 @@ fn hints(app: &App, activity: Activity) -> Vec<KeyHint> {
 
 /// Returns the button that makes progress. Where it is the learner's turn to choose, it only says
 /// what to tap, so that one tap too many on "next" doesn't count as asking for help.
-fn take_primary_button(hints: &mut Vec<KeyHint>, activity: Activity) -> Option<String> {
+fn take_primary_button(app: &App, hints: &mut Vec<KeyHint>, activity: Activity) -> Option<String> {
     let is_available = |hint: &KeyHint| hint.availability == KeyAvailability::Available;
     let instruction = |text| format!(r#"<button class="primary" disabled>{text}</button>"#);
     if let Some(step) = take(hints, |it| {
@@ -96,19 +107,41 @@ fn take_primary_button(hints: &mut Vec<KeyHint>, activity: Activity) -> Option<S
     }
     let mut available = hints.iter().filter(|it| is_available(it));
     let has_messages = available.any(|it| it.command == Move::Digit(1).into());
+    let has_faults = hints
+        .iter()
+        .any(|it| matches!(it.command, Command::Open(Menu::Target(_))));
     let hint = match activity {
         Activity::Question => return Some(instruction("tap an answer")),
+        Activity::Task if has_messages && has_faults => return Some(instruction("your move")),
         Activity::Task if has_messages => return Some(instruction("tap a message")),
+        Activity::List => take(hints, |it| it.command == Command::Cancel),
         Activity::Reading => take(hints, |it| it.command == Command::Quit),
+        Activity::Sandbox | Activity::Detour if needs_healing(app) => {
+            take(hints, |it| it.command == Command::Heal)
+        }
         Activity::Menu | Activity::Task | Activity::Sandbox | Activity::Detour => {
-            take(hints, |it| {
-                is_available(it)
-                    && it.key_sent_on_click().is_some()
-                    && it.command != Menu::Help.into()
-            })
+            take(hints, |it| is_available(it) && leads_on(it))
         }
     };
     hint.map(|hint| button(&hint, "primary"))
+}
+
+fn leads_on(hint: &KeyHint) -> bool {
+    let is_aside = matches!(
+        hint.command,
+        Command::Open(Menu::Help) | Command::Counterexample
+    );
+    hint.key_sent_on_click().is_some() && !is_aside
+}
+
+/// Returns `true` if the run has no next step, and the screen advises healing the network.
+fn needs_healing(app: &App) -> bool {
+    let moment = app.session().map(Session::moment);
+    let stopped = moment.filter(|it| it.next_action.is_none());
+    match stopped.and_then(|it| Repair::find(it.run.state(), it.run.clock())) {
+        Some(Repair::AnyOf(actions) | Repair::AllOf(actions)) => actions.contains(&Action::Heal),
+        None => false,
+    }
 }
 
 /// Removes and returns the first hint that `is_wanted`.
