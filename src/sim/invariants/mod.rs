@@ -265,8 +265,8 @@ impl Monitor {
         &self.ever_violated_invariants
     }
 
-    /// Returns the invariant that the run violated first, if any. A violation that was over when an
-    /// option changed counts only until the next one.
+    /// Returns the invariant that the run violated first. An option that changes while all of them
+    /// hold starts the count anew. Until the next violation, this is then any one that was violated.
     pub fn first_violated_invariant(&self) -> Option<Invariant> {
         let earlier = self.ever_violated_invariants.first().copied();
         self.first_violated_invariant.or(earlier)
