@@ -471,7 +471,7 @@ fn trace_perform_call(trace: &mut Trace<'_>, before: &Replica, slot: Slot, comma
                 format!("{} is decided", trace.view.command_name(lost)),
             );
         }
-        Some(_) => {}
+        Some(_) => trace.record_lines(&[&DISPLACED_CHECK]),
     }
     trace.record_lines(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
     let earlier = after.earlier_slot_deciding(slot, command);
