@@ -118,7 +118,9 @@ impl Case {
     fn cost(&self, run: &[Action]) -> (usize, usize) {
         let end = end_of(&self.start, run);
         let voted = end.history().votes_in_slot(SLOT);
-        let unnamed = voted.filter(|&(&pvalue, _)| !self.is_asked(pvalue));
+        // The ids of the commands depend on the order in which the run creates them.
+        let named = self.wanted.by_acceptor.values().flatten();
+        let unnamed = voted.filter(|(pvalue, _)| named.clone().all(|it| it.0 != pvalue.ballot));
         (unnamed.count(), restart_count(run))
     }
 

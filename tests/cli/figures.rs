@@ -171,7 +171,7 @@ fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
         (
             "garbage-collection/7",
             "3",
-            &["14 s: garbage_collection true"],
+            &["14 s: set garbage_collection true"],
         ),
     ]) {
         for view in ["cluster", "screen"] {
