@@ -82,7 +82,7 @@ fn solve(session: &mut Session, solution: &[Action]) {
         assert!(session.is_in_task(), "{}", session.text());
         let line = format_action(action, session.world());
         _ = session.app.handle_key(Key::Char(':'));
-        session.app.paste(&line);
+        session.paste(&line);
         _ = session.app.handle_key(Key::Enter);
     }
     assert!(

@@ -112,7 +112,7 @@ fn menu_shows_the_title_name_and_harm_of_each_bug() {
         let is_safe = bug.violated_invariants().is_empty();
         assert_eq!(bug.group() == BugGroup::Progress, is_safe, "{bug}");
         let mut session = sandbox();
-        session.press("!").app.paste(bug.name());
+        session.press("!").paste(bug.name());
         let last_word = bug.group().harm().rsplit(' ').next().unwrap();
         for (width, height) in [(80, 24), (120, 36)] {
             session.resize(width, height).shows(bug.title());
@@ -142,7 +142,7 @@ fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
 #[test]
 fn replay_of_a_bug_asks_for_safe_quorums_without_blaming_them() {
     let mut session = slide(28, 1);
-    session.press("o down left enter !").app.paste("lower");
+    session.press("o down left enter !").paste("lower");
     session.press("down enter F");
     session.shows("A replay in correct Paxos needs quorums that overlap. Press o");
     session.press("B").shows("bug enabled");
@@ -151,7 +151,7 @@ fn replay_of_a_bug_asks_for_safe_quorums_without_blaming_them() {
 #[test]
 fn header_keeps_the_first_broken_rule() {
     let mut session = slide(20, 1);
-    session.resize(120, 36).press("!").app.paste("lower");
+    session.resize(120, 36).press("!").paste("lower");
     session.press("down enter");
     for _ in 0..2 {
         session

@@ -85,7 +85,7 @@ fn send(session: &mut Session, input: &Input) {
         }
         Input::Line(line) => {
             _ = session.app.handle_key(Key::Char(':'));
-            session.app.paste(line);
+            session.paste(line);
             _ = session.app.handle_key(Key::Enter);
         }
         Input::Resize(width, height) => session.size = (*width, *height),
@@ -123,7 +123,7 @@ proptest! {
         inputs in proptest::collection::vec(input(), 1..50),
     ) {
         let mut session = open();
-        session.app.settings.no_animation = false;
+        session.app.set_animation(true);
         for input in &inputs {
             send(&mut session, input);
             session.draw();

@@ -13,7 +13,7 @@ use super::fixtures::{Frame, sandbox, sandbox_after};
 const FRAME_MILLISECONDS: u64 = 40;
 
 fn animated(mut session: Session) -> Session {
-    session.app.settings.no_animation = false;
+    session.app.set_animation(true);
     session
 }
 

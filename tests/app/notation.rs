@@ -175,11 +175,11 @@ fn question_may_be_a_sentence() {
 #[test]
 fn paste_runs_into_no_earlier_paste_and_closes_no_menu() {
     let mut session = sandbox();
-    session.app.paste(":crash A0\n");
-    session.app.paste(":crash A1\n");
+    session.paste(":crash A0\n");
+    session.paste(":crash A1\n");
     session.press("enter");
     assert!(!session.is_up("A0") && !session.is_up("A1"));
-    session.press("o right").app.paste("elect L0");
+    session.press("o right").paste("elect L0");
     session.shows("◂ 4 ▸").press("esc");
     assert!(reply(&mut session, "restart A0\n:reach A0 1 x").contains("only by itself"));
     assert!(reply(session.press("esc"), ":save a\n  :elect L0").contains("only by itself"));
@@ -222,9 +222,9 @@ fn action_after_a_question_is_not_a_value() {
 fn pasted_line_leaves_the_value_before_it_alone() {
     for second in [":crash A0", " :crash A0", "\ncrash A0"] {
         let mut session = sandbox();
-        session.app.paste(":put k v");
-        session.app.paste(":80:");
-        session.app.paste(second);
+        session.paste(":put k v");
+        session.paste(":80:");
+        session.paste(second);
         assert!(!session.press("enter").is_up("A0"));
         assert_eq!(
             session.world().context().commands[0].op.to_string(),

@@ -415,7 +415,7 @@ fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
     session.shows("no A7").shows(": reach A0 0.0 A, A7 0.1 B");
     for text in ["reach consensus", "A0 crashes"] {
         let mut session = sandbox();
-        session.press("/").app.paste(text);
+        session.press("/").paste(text);
         session.redraw().does_not_show("asks the model checker");
     }
 }
@@ -521,10 +521,7 @@ fn conclusion_does_not_claim_that_merely_decided_commands_are_chosen() {
 #[test]
 fn escape_cancels_a_running_search() {
     let mut session = sandbox_after(A_IS_CHOSEN);
-    session
-        .press("/")
-        .app
-        .paste("Can it happen that two commands");
+    session.press("/").paste("Can it happen that two commands");
     _ = session.app.handle_key(Key::Enter);
     session.shows("Searching").press("esc");
     assert!(!session.app.needs_frequent_ticks());
@@ -534,7 +531,7 @@ fn escape_cancels_a_running_search() {
 #[test]
 fn running_search_shows_its_progress() {
     let mut session = sandbox_after("option bugs +no_dedup");
-    session.press("/").app.paste("Can it happen that two");
+    session.press("/").paste("Can it happen that two");
     _ = session.app.handle_key(Key::Enter);
     let before = session.app.status_lines(None);
     _ = session.app.tick(Duration::ZERO);

@@ -316,7 +316,7 @@ fn plot_outline(session: &Session) -> String {
 #[test]
 fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     let mut session = slides();
-    session.app.settings.no_animation = false;
+    session.app.set_animation(true);
     session.enter("j", "29");
     session.press_until("page-down", 20, |it| it.frame().timed_part.is_some());
     assert_eq!(plot_outline(&session), "#");

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use std::{env, fs};
 
 use crate::common::pty::{PROGRAM, Terminal};
-use paxoscope::app::{App, DEFAULT_RUN_TITLE, Effect, Session};
+use paxoscope::app::{App, ContentLibrary, DEFAULT_RUN_TITLE, Effect, LaunchSettings, Session};
 use paxoscope::sim::rng::Rng;
 use paxoscope::syntax::Scenario;
 use paxoscope::ui::DisplayOptions;
@@ -139,8 +139,12 @@ fn error_is_printed_after_restoring_the_terminal() {
 fn sandbox_that_fails(fail: fn()) -> (TempDir, Terminal) {
     const IS_COPY: &str = "IS_COPY_OF_TEST";
     if env::var_os(IS_COPY).is_some() {
-        let mut app = App::showing(Session::default_sandbox());
-        app.settings.mouse_enabled = true;
+        let settings = LaunchSettings {
+            mouse_enabled: true,
+            ..LaunchSettings::default()
+        };
+        let mut app = App::new(ContentLibrary::default(), settings);
+        _ = app.open(Session::default_sandbox());
         let outcome = paxoscope::terminal::run(&mut app, DisplayOptions::default(), |_, effect| {
             if let Effect::Save(_) = effect {
                 fail();

@@ -43,13 +43,13 @@ impl TextInput {
         true
     }
 
-    pub(in crate::app) fn set_text(&mut self, text: &str) {
+    pub(super) fn set_text(&mut self, text: &str) {
         self.0.reset();
         self.insert(text);
     }
 
     /// Inserts `text` at the cursor. Line breaks become semicolons, and tabs become spaces.
-    pub(in crate::app) fn insert(&mut self, text: &str) {
+    pub(super) fn insert(&mut self, text: &str) {
         let lines: Vec<&str> = text
             .split(['\n', '\r'])
             .filter(|line| !line.is_empty())
