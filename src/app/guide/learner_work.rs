@@ -12,10 +12,12 @@ use crate::lesson::{
 use crate::timeline::RunTree;
 
 /// The learner's answers, attempts and solutions in one lesson. Frames are identified by index.
+///
+/// The first answer to a question is the one that counts. Work that no longer fits the lesson is set
+/// aside, and never dropped.
 #[derive(Default)]
 pub(super) struct LearnerWork {
-    /// The frames as the author wrote them.
-    pub(super) frames: Vec<LessonFrame>,
+    frames: Vec<LessonFrame>,
     /// The learner's run in each task, keyed by the task's frame.
     attempts: BTreeMap<usize, RunTree>,
     /// The frames that show the learner's solution to each task, keyed by the task's frame.
@@ -28,7 +30,7 @@ pub(super) struct LearnerWork {
     help: BTreeMap<String, Help>,
     outdated: BTreeSet<OutdatedAttempt>,
     /// The titles of the pages whose work was set aside when the lesson was opened.
-    pub(super) newly_outdated_pages: BTreeSet<String>,
+    newly_outdated_pages: BTreeSet<String>,
 }
 
 impl LearnerWork {
@@ -37,6 +39,15 @@ impl LearnerWork {
             frames,
             ..Self::default()
         }
+    }
+
+    /// Returns the frames as the author wrote them.
+    pub(super) fn frames(&self) -> &[LessonFrame] {
+        &self.frames
+    }
+
+    pub(super) const fn newly_outdated_pages(&self) -> &BTreeSet<String> {
+        &self.newly_outdated_pages
     }
 
     pub(super) fn clear(&mut self) {
@@ -150,6 +161,11 @@ impl LearnerWork {
         self.attempts
             .get(&index)
             .unwrap_or_else(|| self.frame(index).shown_run())
+    }
+
+    /// Returns `true` if the learner has taken steps in the task on frame `index`.
+    pub(super) fn has_steps_in_task(&self, index: usize) -> bool {
+        self.run_for_frame(index).step_number() > self.frame(index).shown_run().step_number()
     }
 
     /// Records an answer to the question on frame `index`, unless it has had one before.
