@@ -3,9 +3,7 @@
 use super::picker::PickerPosition;
 use super::reachability_search::SearchAnswer;
 use super::{CommandLine, LinePurpose, Overlay, Picker};
-use crate::app::InputError;
-use crate::app::command::{AppCommand, ClickTarget};
-use crate::app::key::Key;
+use crate::app::input::{AppCommand, ClickTarget, InputError, Key};
 use crate::sim::World;
 
 /// The open overlay, if there is one.

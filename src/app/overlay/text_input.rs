@@ -2,7 +2,7 @@
 
 use tui_input::{Input, InputRequest};
 
-use crate::app::key::Key;
+use crate::app::input::Key;
 
 /// Maximum input length in bytes, so that a huge paste cannot slow the program down.
 const MAX_INPUT_LEN: usize = 4_000;

@@ -1,0 +1,21 @@
+//! What the user can ask for, and by which key.
+//!
+//! An [`AppCommand`] is the meaning of a key or a click, and `keymap` is the table that binds the
+//! keys. Nothing here runs a command or holds any of the app's state, apart from the [`TypoGuard`].
+
+mod command;
+mod error;
+pub(super) mod faults;
+mod key;
+mod keymap;
+mod option_values;
+mod typos;
+
+pub(super) use command::Targets;
+pub use command::{AppCommand, ClickTarget, DescribedGoal, Fault, Menu, Move};
+pub(super) use error::InputError;
+pub use key::{Key, KeyGroup, KeyScope, ParseKeyError};
+pub(super) use keymap::replace_keys;
+pub use keymap::{BINDINGS, InputDevice, KeyAvailability, KeyBinding, KeyHint, described_keys};
+pub use option_values::OptionsMenuValues;
+pub(super) use typos::{TypoGuard, check_key_scope, explain_unbound_key};

@@ -1,0 +1,78 @@
+//! Forgives keys that were pressed by mistake: says what the user probably meant, and keeps the rest
+//! of a mistyped sequence from changing the run.
+
+use super::command::AppCommand;
+use super::error::InputError;
+use super::key::{Key, KeyScope};
+use super::keymap::KeyHint;
+
+/// A key to ignore, because it would only finish what the user typed before.
+///
+/// It guards against the very next input, and no later one.
+#[derive(Clone, Copy, Default)]
+pub(crate) enum TypoGuard {
+    #[default]
+    Off,
+    /// The user probably typed the `A` of `A1` with no prompt open. The `1` would deliver a message.
+    AgainstDigit,
+    /// The user typed a target such as `A1`, which needs no Enter. An Enter would take a step.
+    AgainstEnter,
+}
+
+impl TypoGuard {
+    /// Returns the guard as it is once the input has been refused with `error`.
+    pub(crate) const fn after_error(self, error: &InputError) -> Self {
+        match error {
+            InputError::NodeWithoutAction | InputError::KeyNeedsFaultMenu(_) => Self::AgainstDigit,
+            _ => self,
+        }
+    }
+
+    pub(crate) const fn ignores(self, key: Key) -> bool {
+        matches!(
+            (self, key),
+            (Self::AgainstDigit, Key::Char('0'..='9')) | (Self::AgainstEnter, Key::Enter)
+        )
+    }
+}
+
+/// Returns the error for a `key` that is bound to nothing, with a guess at what was meant.
+pub(crate) fn explain_unbound_key(key: Key, has_run: bool) -> InputError {
+    let is_bound = |letter| AppCommand::from_key(Key::Char(letter)).is_some();
+    match key {
+        Key::Char('A' | 'a' | 'L' | 'R') if has_run => InputError::NodeWithoutAction,
+        Key::Char(letter) if is_bound(letter.to_ascii_lowercase()) => {
+            InputError::UnboundCapital(key)
+        }
+        Key::Char(letter) if letter.is_alphabetic() && !letter.is_ascii() => {
+            InputError::UnboundNonLatinLetter(key)
+        }
+        Key::Backspace if has_run => InputError::GuessedUndo,
+        _ => InputError::UnboundKey(key),
+    }
+}
+
+/// Checks that the key of `command` works outside the fault menu. One such as `w`, which wipes a
+/// disk, does so only while `key_bar` offers it.
+pub(crate) fn check_key_scope(
+    command: &AppCommand,
+    has_run: bool,
+    key_bar: impl FnOnce() -> Vec<KeyHint>,
+) -> Result<(), InputError> {
+    let Some(binding) = command
+        .binding()
+        .filter(|binding| binding.scope == KeyScope::FaultMenu)
+    else {
+        return Ok(());
+    };
+    if !has_run {
+        Err(InputError::NoRun)
+    } else if key_bar().iter().any(|hint| hint.command == *command) {
+        Ok(())
+    } else if binding.key == Key::Char('u') {
+        // It duplicates a message, but is also a common guess for undo.
+        Err(InputError::GuessedUndoOrFault(binding))
+    } else {
+        Err(InputError::KeyNeedsFaultMenu(binding))
+    }
+}
