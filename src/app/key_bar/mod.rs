@@ -1,21 +1,23 @@
-//! The key bar of a session, with the most important keys first.
+//! The keys that the bottom row offers in a session. The most important come first, because a narrow
+//! screen drops the last ones. An overlay and the home menu list their own.
 
+mod free_play;
 mod lesson;
 
+use free_play::{free_play_hints, repairs};
+use lesson::lesson_hints;
+
 use super::availability::{check_available, counterexample_on_offer};
-use super::input::faults::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
 use super::input::{AppCommand, KeyAvailability, KeyHint, Menu, Move};
-use super::session::free_play::FreePlay;
 use super::session::{Mode, Session};
 use super::workspace::Workspace;
 use crate::syntax::LessonTrack;
-use lesson::lesson_hints;
 
 /// Returns the keys for `session`, which is the one on top of `workspace`.
 pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec<KeyHint> {
     let input = &session.scene_input();
     let mut hints = match session.mode() {
-        Mode::FreePlay(play) => [playback_hints(play), other_hints(play)].concat(),
+        Mode::FreePlay(play) => free_play_hints(play),
         Mode::Guided(guide) => lesson_hints(guide, input),
     };
     if counterexample_on_offer(workspace).is_none() {
@@ -45,75 +47,6 @@ fn quit_label(workspace: &Workspace) -> &'static str {
         Some(_) => "back to lesson",
         None => "return",
     }
-}
-
-/// Returns the keys that move through the run.
-fn playback_hints(play: &FreePlay) -> Vec<KeyHint> {
-    if play.is_playing() {
-        let speed = KeyHint::labeled(AppCommand::Faster, "speed").with_keys("+/-");
-        return vec![KeyHint::labeled(AppCommand::Autoplay, "pause"), speed];
-    }
-    if play.is_finished_experiment() {
-        let leave = KeyHint::labeled(Move::ClickerNext, "leave");
-        return vec![leave, KeyHint::new(Move::Back)];
-    }
-    let has_next = play.next_action().is_some();
-    let step = if play.run().is_full() && play.run().steps_ahead() == 0 {
-        KeyHint::labeled(Move::Reset, "fresh run")
-    } else {
-        KeyHint::new(Move::Step).available_if(has_next)
-    };
-    // In timed mode, running the clock is the usual way forward.
-    let faster = if play.is_timed() {
-        KeyHint::new(AppCommand::Autoplay)
-    } else {
-        KeyHint::labeled(Move::NextMilestone, "milestone").available_if(has_next)
-    };
-    let back = KeyHint::new(Move::Back).available_if(play.run().step_number() > 0);
-    vec![step, faster, back]
-}
-
-fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
-    let mut hints = vec![KeyHint::new(AppCommand::Counterexample)];
-    hints.extend(repairs().map(KeyHint::new));
-    if is_duel_on(play.run().world()) {
-        hints.push(KeyHint::labeled(AppCommand::Duel, "end duel"));
-    }
-    if play.is_timed() {
-        hints.push(KeyHint::labeled(AppCommand::Timed, "untimed"));
-    }
-    hints.push(KeyHint::new(Menu::Faults));
-    let faults = [&CRASH, &PREEMPT, &ELECT].map(Menu::Target);
-    hints.extend(faults.map(KeyHint::new));
-    if play.is_timed() {
-        hints.push(KeyHint::labeled(Move::NextMilestone, "milestone"));
-    }
-    hints.push(KeyHint::new(Move::Digit(1)));
-    hints.extend([Menu::Faq, Menu::Bugs].map(KeyHint::new));
-    if !play.is_timed() {
-        hints.extend((!play.is_playing()).then(|| KeyHint::new(AppCommand::Autoplay)));
-        hints.push(KeyHint::new(AppCommand::Timed));
-    }
-    hints.push(KeyHint::new(Move::Reset));
-    let menus = [
-        Menu::Submit,
-        Menu::Options,
-        Menu::Caption,
-        Menu::Save,
-        Menu::Jump,
-        Menu::CommandLine,
-    ];
-    hints.extend(menus.map(KeyHint::new));
-    hints
-}
-
-/// Returns the commands that undo a fault.
-fn repairs() -> [AppCommand; 3] {
-    [
-        Menu::Target(&RESTART).into(),
-        AppCommand::Heal,
-        AppCommand::ReplayWithoutBug,
-    ]
 }
 
 /// Returns how to show a key that has nothing to act on. "Restart" and the other repairs are

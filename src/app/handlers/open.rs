@@ -1,0 +1,79 @@
+//! The commands that open another session: a lesson, a fresh run, or a run that the program has made.
+
+use std::sync::Arc;
+
+use crate::app::availability::{counterexample_on_offer, flaw_to_demonstrate};
+use crate::app::effect::{Outcome, Reply};
+use crate::app::input::InputError;
+use crate::app::overlay::SearchAnswer;
+use crate::app::session::Session;
+use crate::app::session::free_play::{experiment, options};
+use crate::app::workspace::Workspace;
+use crate::scene::SceneInput;
+use crate::sim::Setup;
+use crate::syntax::Lesson;
+
+/// Resumes `lesson`, and lets `open` put it on the stack.
+pub(crate) fn resumed_lesson(
+    workspace: &mut Workspace,
+    lesson: &Arc<Lesson>,
+    open: fn(&mut Workspace, Session),
+) -> Outcome {
+    let session = Session::resume_lesson(lesson, workspace.library())?;
+    let notice = session.outdated_work_notice();
+    open(workspace, session);
+    Ok(notice.into())
+}
+
+pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -> Outcome {
+    let reply = resumed_lesson(workspace, lesson, Workspace::push)?;
+    workspace.session_mut()?.seek(0);
+    Ok(reply)
+}
+
+pub(crate) fn fresh_run(workspace: &mut Workspace) -> Outcome {
+    let fresh = workspace.change_run_or_fork(|play| {
+        let context = play.run().world().context();
+        options::fresh_sandbox(play, Setup::new(context.cluster, context.options.clone()))
+    })?;
+    workspace.replace(fresh.into());
+    Ok(Reply::notice(
+        "Started over with the same settings. The earlier run is among the saved runs.",
+    ))
+}
+
+/// Opens the counterexample on top or, if it is on screen already, starts it over.
+pub(crate) fn counterexample(workspace: &mut Workspace) -> Outcome {
+    let counterexample = experiment::counterexample(flaw_to_demonstrate(workspace)?)?;
+    match counterexample_on_offer(workspace) {
+        Some(_) => workspace.push(counterexample.into()),
+        None => workspace.replace(counterexample.into()),
+    }
+    Ok(Reply::notice(
+        "<kbd>Space</kbd> takes a step, <kbd>></kbd> goes to the next milestone, and <kbd>End</kbd> shows the harm.",
+    ))
+}
+
+pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputError> {
+    let SceneInput { run, view, .. } = workspace.session()?.scene_input();
+    let replay = experiment::replay_without_bug(run, view)?;
+    workspace.push(replay.into());
+    Ok(())
+}
+
+/// Shows the verdict of the model checker, and opens the run that it has found, if any.
+pub(crate) fn search_answer(workspace: &mut Workspace, answer: SearchAnswer) -> Outcome {
+    match answer {
+        SearchAnswer::Run {
+            verdict,
+            title,
+            run,
+            view,
+            plan,
+        } => {
+            workspace.push(experiment::generated(&title, *run, view, &plan)?.into());
+            Ok(Reply::Notice(verdict))
+        }
+        SearchAnswer::Text(verdict) => Ok(Reply::Notice(verdict)),
+    }
+}

@@ -1,0 +1,78 @@
+//! The key bar of the sandbox and of experiments, with the most important keys first.
+
+use crate::app::input::faults::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
+use crate::app::input::{AppCommand, KeyHint, Menu, Move};
+use crate::app::session::free_play::FreePlay;
+
+pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
+    [playback_hints(play), other_hints(play)].concat()
+}
+
+/// Returns the keys that move through the run.
+fn playback_hints(play: &FreePlay) -> Vec<KeyHint> {
+    if play.is_playing() {
+        let speed = KeyHint::labeled(AppCommand::Faster, "speed").with_keys("+/-");
+        return vec![KeyHint::labeled(AppCommand::Autoplay, "pause"), speed];
+    }
+    if play.is_finished_experiment() {
+        let leave = KeyHint::labeled(Move::ClickerNext, "leave");
+        return vec![leave, KeyHint::new(Move::Back)];
+    }
+    let has_next = play.next_action().is_some();
+    let step = if play.run().is_full() && play.run().steps_ahead() == 0 {
+        KeyHint::labeled(Move::Reset, "fresh run")
+    } else {
+        KeyHint::new(Move::Step).available_if(has_next)
+    };
+    // In timed mode, running the clock is the usual way forward.
+    let faster = if play.is_timed() {
+        KeyHint::new(AppCommand::Autoplay)
+    } else {
+        KeyHint::labeled(Move::NextMilestone, "milestone").available_if(has_next)
+    };
+    let back = KeyHint::new(Move::Back).available_if(play.run().step_number() > 0);
+    vec![step, faster, back]
+}
+
+fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
+    let mut hints = vec![KeyHint::new(AppCommand::Counterexample)];
+    hints.extend(repairs().map(KeyHint::new));
+    if is_duel_on(play.run().world()) {
+        hints.push(KeyHint::labeled(AppCommand::Duel, "end duel"));
+    }
+    if play.is_timed() {
+        hints.push(KeyHint::labeled(AppCommand::Timed, "untimed"));
+    }
+    hints.push(KeyHint::new(Menu::Faults));
+    let faults = [&CRASH, &PREEMPT, &ELECT].map(Menu::Target);
+    hints.extend(faults.map(KeyHint::new));
+    if play.is_timed() {
+        hints.push(KeyHint::labeled(Move::NextMilestone, "milestone"));
+    }
+    hints.push(KeyHint::new(Move::Digit(1)));
+    hints.extend([Menu::Faq, Menu::Bugs].map(KeyHint::new));
+    if !play.is_timed() {
+        hints.extend((!play.is_playing()).then(|| KeyHint::new(AppCommand::Autoplay)));
+        hints.push(KeyHint::new(AppCommand::Timed));
+    }
+    hints.push(KeyHint::new(Move::Reset));
+    let menus = [
+        Menu::Submit,
+        Menu::Options,
+        Menu::Caption,
+        Menu::Save,
+        Menu::Jump,
+        Menu::CommandLine,
+    ];
+    hints.extend(menus.map(KeyHint::new));
+    hints
+}
+
+/// Returns the commands that undo a fault.
+pub(super) fn repairs() -> [AppCommand; 3] {
+    [
+        Menu::Target(&RESTART).into(),
+        AppCommand::Heal,
+        AppCommand::ReplayWithoutBug,
+    ]
+}
