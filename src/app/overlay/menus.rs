@@ -1,4 +1,4 @@
-//! Builds the menu or prompt that a command opens.
+//! Builds the [`Overlay`] that a command opens, from the state of the workspace.
 
 use super::lists::faq::faq_picker;
 use super::lists::jump::jump_picker;

@@ -1,4 +1,5 @@
-//! Pickers for lessons, saved runs, bugs and pseudocode lines.
+//! The entries of every [`Picker`]. This file has the lessons, the saved runs, the bugs, the
+//! pseudocode and the yes-or-no questions.
 
 pub(super) mod faq;
 pub(super) mod jump;
