@@ -15,7 +15,6 @@ use crate::timeline::Plan;
 /// Delivers the message that the user has picked. On a page without a task, that forks an experiment.
 pub(crate) fn deliver(workspace: &mut Workspace, envelope: Envelope) -> Result<(), InputError> {
     let session = workspace.session_mut()?;
-    session.set_choosing_messages(true);
     let delivery = Action::Deliver(envelope);
     if session.has_open_task() {
         return session.play_in_task(vec![delivery]);
@@ -23,7 +22,9 @@ pub(crate) fn deliver(workspace: &mut Workspace, envelope: Envelope) -> Result<(
     workspace.change_run_or_fork(|play| {
         play.pause();
         play.take_step(&delivery)
-    })
+    })?;
+    workspace.session_mut()?.set_choosing_messages(true);
+    Ok(())
 }
 
 /// Applies `actions` to the run. In a lesson, that forks an experiment, unless they are a move that

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::app::availability::{counterexample_on_offer, flaw_to_demonstrate};
+use crate::app::availability::flaw_to_demonstrate;
 use crate::app::effect::{Outcome, Reply};
 use crate::app::input::InputError;
 use crate::app::overlay::SearchAnswer;
@@ -31,8 +31,9 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
     Ok(reply)
 }
 
+/// Replaces a run that is too long to be reset with a sandbox that has the same settings.
 pub(crate) fn fresh_run(workspace: &mut Workspace) -> Outcome {
-    let fresh = workspace.change_run_or_fork(|play| {
+    let fresh = workspace.session()?.with_free_play(|play| {
         let context = play.run().world().context();
         options::fresh_sandbox(play, Setup::new(context.cluster, context.options.clone()))
     })?;
@@ -44,10 +45,13 @@ pub(crate) fn fresh_run(workspace: &mut Workspace) -> Outcome {
 
 /// Opens the counterexample on top or, if it is on screen already, starts it over.
 pub(crate) fn counterexample(workspace: &mut Workspace) -> Outcome {
-    let counterexample = experiment::counterexample(flaw_to_demonstrate(workspace)?)?;
-    match counterexample_on_offer(workspace) {
-        Some(_) => workspace.push(counterexample.into()),
-        None => workspace.replace(counterexample.into()),
+    let flaw = flaw_to_demonstrate(workspace)?;
+    let counterexample = experiment::counterexample(flaw)?.into();
+    let on_screen = workspace.session()?.free_play();
+    if on_screen.is_some_and(|play| play.is_counterexample_of(flaw)) {
+        workspace.replace(counterexample);
+    } else {
+        workspace.push(counterexample);
     }
     Ok(Reply::notice(
         "<kbd>Space</kbd> takes a step, <kbd>></kbd> goes to the next milestone, and <kbd>End</kbd> shows the harm.",

@@ -2,8 +2,8 @@
 
 use crate::app::availability::{current_options, flaw_to_demonstrate};
 use crate::app::effect::{Outcome, Reply};
-use crate::app::input::{InputError, OptionsMenuValues};
-use crate::app::session::free_play::{Flaw, FreePlay, options, what_if};
+use crate::app::input::OptionsMenuValues;
+use crate::app::session::free_play::{Flaw, options, what_if};
 use crate::app::workspace::Workspace;
 
 /// Applies the options to the run. A different cluster or quorum size replaces the session.
@@ -13,7 +13,8 @@ pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Ou
         workspace.change_run_or_fork(|play| options::apply(play, values))?;
         return Ok(Reply::Done);
     }
-    replace_with_what_if(workspace, values)?;
+    let replay = workspace.change_run_or_fork(|play| what_if::replay(play, values))?;
+    workspace.replace_with_what_if(replay.into());
     if current.is_timed {
         return Ok(Reply::notice(
             "A timed run can't be replayed in another cluster, so this one starts afresh.",
@@ -23,25 +24,4 @@ pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Ou
     let notice =
         "Press <kbd>B</kbd> to see how such quorums break Paxos, or <kbd>o</kbd> to change them.";
     Ok(Reply::notice_if(is_unsafe, notice))
-}
-
-fn replace_with_what_if(
-    workspace: &mut Workspace,
-    values: &OptionsMenuValues,
-) -> Result<(), InputError> {
-    let other = workspace.change_run_or_fork(|play| what_if::replay(play, values))?;
-    let has_steps = other.run().step_count() > 0;
-    // A generated run, such as a search result, has no file or page to be opened from again.
-    if workspace
-        .session()?
-        .free_play()
-        .is_some_and(FreePlay::is_generated)
-    {
-        workspace.mark_unsaved();
-    }
-    workspace.replace(other.into());
-    if has_steps {
-        workspace.mark_unsaved();
-    }
-    Ok(())
 }

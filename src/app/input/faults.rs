@@ -134,7 +134,7 @@ pub(crate) const PREEMPT: Fault = Fault {
     question: "Preempt which leader?",
     targets: Targets::Nodes(NodeTargets {
         are_whole_machines: false,
-        is_eligible: |world, machine| leader_in_charge(world, machine).is_some(),
+        is_eligible: |world, machine| active_or_scouting_leader(world, machine).is_some(),
         if_none: "No leader is active or in phase 1. Press <kbd>e</kbd> to start an election.",
         command: |_, machine| Ok(AppCommand::Preempt(leader_on(machine)?)),
     }),
@@ -263,8 +263,8 @@ impl Fault {
             nodes.retain(|node| (targets.is_eligible)(world, *node));
         }
         nodes.sort_by_key(|&node| {
-            let rank =
-                leader_in_charge(world, node).map(|leader| (leader.active, leader.ballot_num));
+            let rank = active_or_scouting_leader(world, node)
+                .map(|leader| (leader.active, leader.ballot_num));
             // An election is most interesting for a leader that is not in charge.
             let is_pointless = *self == ELECT && rank.is_some();
             (
@@ -435,7 +435,7 @@ fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, FaultError>
 }
 
 /// Returns the leader on `machine` if it is active or in phase 1.
-fn leader_in_charge(world: &World, machine: Machine) -> Option<&Leader> {
+fn active_or_scouting_leader(world: &World, machine: Machine) -> Option<&Leader> {
     let leader = &world.leader(leader_on(machine).ok()?)?.state;
     (leader.active || leader.is_scouting()).then_some(leader)
 }

@@ -1,4 +1,5 @@
-//! The key binding table, shared by key handling, the key bar, the fault menu and the help.
+//! The table of key bindings. The help and the fault menu list its rows. The key bar picks its keys
+//! by hand, in `key_bar`, and takes only their labels from here.
 
 use std::sync::LazyLock;
 
@@ -17,7 +18,7 @@ pub struct KeyBinding {
     pub command: AppCommand,
     /// Where the key works.
     pub scope: KeyScope,
-    /// Its heading in the help.
+    /// Its heading in the help. One of the [`KeyGroup::FAULTS`] also puts it in the fault menu.
     pub group: KeyGroup,
     /// The short label shown in the key bar.
     pub label: &'static str,

@@ -3,9 +3,20 @@
 use crate::app::input::faults::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
 use crate::app::input::{AppCommand, KeyHint, Menu, Move};
 use crate::app::session::free_play::FreePlay;
+use crate::sim::Progress;
 
 pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
-    [playback_hints(play), other_hints(play)].concat()
+    let mut hints = playback_hints(play);
+    hints.push(KeyHint::new(AppCommand::Counterexample));
+    hints.extend(repairs().map(KeyHint::new));
+    if play.is_finished_experiment() && !play.is_playing() {
+        // If the cluster is stuck, the repairs come first. On a phone, one of them is the main button.
+        let is_stuck = Progress::of(play.run().state(), play.run().clock()).is_stuck();
+        let place = if is_stuck { hints.len() } else { 0 };
+        hints.insert(place, KeyHint::labeled(Move::ClickerNext, "leave"));
+    }
+    hints.extend(other_hints(play));
+    hints
 }
 
 /// Returns the keys that move through the run.
@@ -15,8 +26,7 @@ fn playback_hints(play: &FreePlay) -> Vec<KeyHint> {
         return vec![KeyHint::labeled(AppCommand::Autoplay, "pause"), speed];
     }
     if play.is_finished_experiment() {
-        let leave = KeyHint::labeled(Move::ClickerNext, "leave");
-        return vec![leave, KeyHint::new(Move::Back)];
+        return vec![KeyHint::new(Move::Back)];
     }
     let has_next = play.next_action().is_some();
     let step = if play.run().is_full() && play.run().steps_ahead() == 0 {
@@ -35,8 +45,7 @@ fn playback_hints(play: &FreePlay) -> Vec<KeyHint> {
 }
 
 fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
-    let mut hints = vec![KeyHint::new(AppCommand::Counterexample)];
-    hints.extend(repairs().map(KeyHint::new));
+    let mut hints = Vec::new();
     if is_duel_on(play.run().world()) {
         hints.push(KeyHint::labeled(AppCommand::Duel, "end duel"));
     }

@@ -49,8 +49,8 @@ fn quit_label(workspace: &Workspace) -> &'static str {
     }
 }
 
-/// Returns how to show a key that has nothing to act on. "Restart" and the other repairs are
-/// hidden until there is a fault. Any other key is grayed out, so that its neighbors stay in place.
+/// Returns how to show a key that has nothing to act on. "Restart" and the other repairs are the
+/// first to go if room is short. Any other key keeps its place, so that its neighbors don't shift.
 fn availability_without_target(command: &AppCommand) -> KeyAvailability {
     if repairs().contains(command) {
         KeyAvailability::Irrelevant

@@ -4,7 +4,8 @@ use super::lists::faq::faq_picker;
 use super::lists::jump::jump_picker;
 use super::lists::{bug_picker, lesson_picker, pseudocode_line_picker, saved_run_picker};
 use super::{
-    CommandLine, FaultMenu, LinePurpose, OptionsMenu, Overlay, ReachabilitySearch, TargetPrompt,
+    CommandLine, FaultMenu, HelpScreen, LinePurpose, OptionsMenu, Overlay, ReachabilitySearch,
+    TargetPrompt,
 };
 use crate::app::availability::{check_available, current_options};
 use crate::app::help::HelpPage;
@@ -29,10 +30,10 @@ pub(crate) fn overlay_for(
     let session = || workspace.session();
     let line = |purpose| command_line(purpose, workspace, history);
     Ok(match menu {
-        Menu::Help => Overlay::help(match input_device {
-            InputDevice::Keyboard => HelpPage::Keys,
-            InputDevice::Touch => HelpPage::Legend,
-        }),
+        Menu::Help => match input_device {
+            InputDevice::Keyboard => HelpScreen::new(HelpPage::Keys).into(),
+            InputDevice::Touch => HelpScreen::new(HelpPage::Legend).into(),
+        },
         Menu::Faq => faq_overlay(workspace),
         Menu::Jump => jump_picker(session()?, library, unix_time).into(),
         Menu::Lessons => lesson_picker(library).into(),

@@ -14,6 +14,7 @@ use crate::syntax::Scenario;
 /// a second.
 const SAVE_INTERVAL: Duration = Duration::from_millis(500);
 
+/// Knows the one revision that needs no saving. Any other revision of the session on screen does.
 #[derive(Default)]
 pub(crate) struct Autosaver {
     /// The prefix of this window's run files, and their number.

@@ -120,6 +120,20 @@ impl Workspace {
         self.push(session);
     }
 
+    /// Replaces the run on screen with its replay in another cluster, so that both can be opened again.
+    pub(super) fn replace_with_what_if(&mut self, replay: Session) {
+        // A generated run, such as a search result, is in no file or page, even if it is unchanged.
+        let original = self.sessions.last().and_then(Session::free_play);
+        if original.is_some_and(FreePlay::is_generated) {
+            self.autosaver.mark_unsaved();
+        }
+        let has_steps = replay.run().step_count() > 0;
+        self.replace(replay);
+        if has_steps {
+            self.autosaver.mark_unsaved();
+        }
+    }
+
     pub(super) fn close_all(&mut self) {
         self.save_if_changed();
         self.sessions.clear();
@@ -146,7 +160,7 @@ impl Workspace {
         session.stop_choosing_messages();
         self.push(experiment);
         if has_changed {
-            self.mark_unsaved();
+            self.autosaver.mark_unsaved();
         }
         Ok(result)
     }
@@ -233,11 +247,6 @@ impl Workspace {
                 self.mark_saved();
             }
         }
-    }
-
-    /// Has the session on screen saved even if it doesn't change.
-    pub(super) fn mark_unsaved(&mut self) {
-        self.autosaver.mark_unsaved();
     }
 
     fn mark_saved(&mut self) {

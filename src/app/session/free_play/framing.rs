@@ -82,12 +82,8 @@ impl Framing {
     }
 
     pub(super) fn switch_to_sandbox_layout(&mut self) {
-        if let Origin::Page {
-            keeps_page_layout, ..
-        } = &mut self.origin
-            && *keeps_page_layout
-        {
-            *keeps_page_layout = false;
+        if self.origin.keeps_page_layout() {
+            self.origin.leave_page_layout();
             self.view.reveal_everything();
         }
     }

@@ -150,9 +150,12 @@ impl FreePlay {
 
     /// Takes the immediate steps of `plan` and queues the others. A plan with captions pauses autoplay.
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
-        self.stepper
-            .apply_plan(plan, self.virtual_time(), self.framing.view())?;
+        let result = self
+            .stepper
+            .apply_plan(plan, self.virtual_time(), self.framing.view());
+        // If an action fails, the steps before it have been taken.
         self.follow_run(chain(&plan.immediate, &plan.queued));
+        result?;
         if !plan.captions.is_empty() {
             self.pause();
         }
