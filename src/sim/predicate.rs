@@ -185,6 +185,18 @@ impl Predicate {
         self.check_exist(world)
     }
 
+    /// Returns the first slot in which this predicate asks for a proposal, a vote or a decision.
+    pub fn slot(&self) -> Option<Slot> {
+        match self {
+            Self::Chosen(Pattern::Exact(slot), _)
+            | Self::Decided(_, Pattern::Exact(slot), _)
+            | Self::Accepted(_, _, Pattern::Exact(slot), _)
+            | Self::Proposal(_, Pattern::Exact(slot), _) => Some(*slot),
+            Self::All(parts) | Self::Any(parts) => parts.iter().find_map(Self::slot),
+            _ => None,
+        }
+    }
+
     /// Returns `true` if this predicate holds in `state`.
     pub fn holds(&self, state: &State) -> bool {
         self.holds_in(&state.world, state.history())

@@ -451,7 +451,10 @@ fn large_window_centers_a_slide_and_opens_the_sequence_diagram() {
 }
 
 #[test]
-fn tally_in_a_narrow_box_still_names_the_ballot_that_it_counts() {
-    sandbox_after("elect L0; deliver L0>A1; elect L0; partition L0 L1 A1; deliver A1>L0")
-        .shows("for 0.0 ");
+fn promise_that_the_leader_ignores_fills_no_tally() {
+    let mut session =
+        sandbox_after("elect L0; deliver L0>A0; deliver L0>A1; elect L0; deliver A0>L0");
+    session.shows("promises ○ ○ ○ 2 to go");
+    session.apply("deliver A1>L0").shows("L0 ignores");
+    session.shows("promises ○ ○ ○ 2 to go");
 }

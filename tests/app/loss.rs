@@ -162,3 +162,19 @@ fn first_loss_names_the_message_and_claims_no_held_one_that_is_missing() {
     session.apply("elect L0; partition L0 | A2; resend L0");
     session.shows("A cut link loses this p1a. Older messages wait for a heal.");
 }
+
+#[test]
+fn lost_message_is_never_a_bare_mark_beside_another() {
+    let mut count = 0;
+    for seed in 0..crate::rounds(10) {
+        super::fixtures::play_at_random(seed, (80, 24), |session| {
+            let screen = session.text();
+            for (_, rest) in screen.lines().filter_map(|line| line.split_once('⊘')) {
+                let is_label = rest.chars().take(3).any(char::is_alphabetic);
+                assert!(is_label, "{screen}");
+                count += 1;
+            }
+        });
+    }
+    assert!(count > 0);
+}

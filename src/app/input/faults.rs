@@ -339,7 +339,7 @@ pub(crate) fn toggle_duel(state: &State) -> Result<Plan, FaultError> {
 
 /// Returns the deliveries of the p1a messages that `leader` has in flight after `actions`.
 fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec<Action> {
-    // An action that fails here fails again, with its reason, when the plan is installed.
+    // An action that fails here fails again, with its reason, when the plan is applied.
     _ = actions.iter().try_for_each(|it| world.apply(it).map(drop));
     let ballot = world.leader_state(leader).ballot_num;
     let p1as = world

@@ -1,93 +1,39 @@
-//! The passes that add the processes to a [`Picture`]: their boxes, and their sides of a partition.
+//! The processes of a picture: their boxes, and their sides of a partition.
 
 use std::time::Duration;
 
 use super::input::{SceneInput, Selection};
-use super::picture::{ClientView, NameView, NodeBadge, NodeView, Picture, SideView};
-use crate::narration::HideableConcept::{Chosen, Clients, Details};
+use super::picture::{ClientView, NameView, NodeBadge, NodeView, SideView};
+use super::story::Story;
+use crate::narration::HideableConcept::{Chosen, Clients};
 use crate::narration::{
     ProcessGroup, Tally, ViewOptions, VisibleField, outdated_leaders, process_status_wordings,
     visible_fields,
 };
 use crate::protocol::{Ballot, ClientId, LeaderId, Phase, ProcessId};
-use crate::sim::{
-    AcceptorStatus, Action, Detail, FailureDetector, Machine, Notation, ProcessField, Step, World,
-};
+use crate::sim::{AcceptorStatus, Action, FailureDetector, Machine, ProcessField, Step, World};
 
 /// No box on screen has room for more entries of a list, and on paper they would fill a page.
 const MAX_LIST_ENTRIES: usize = 32;
 
-impl<'a> Picture<'a> {
-    /// Returns a picture without messages or verdicts, whose boxes mark the changes of `step`.
-    pub(super) fn of_boxes(input: &SceneInput<'a>, step: Option<&Step>) -> Self {
-        let (view, world) = (input.view, input.run.world());
-        let has_box = |process: &ProcessId| !is_client(*process) && view.shows_process(*process);
-        let nodes = world.cluster().processes().filter(has_box);
-        let clients = world
-            .cluster()
-            .clients()
-            .filter(|_| view.shows_concept(Clients));
-        Self {
-            cluster: world.cluster(),
-            notation: Notation {
-                marks_commands: true,
-                ..view.notation(Detail::Full)
-            },
-            nodes: nodes
-                .map(|process| node_view(input, step, process))
-                .collect(),
-            clients: clients.filter_map(|id| client_view(input, id)).collect(),
-            sides: side_views(view, world),
-            cut_links: world.partition().map(ToString::to_string),
-            messages: Vec::new(),
-            shows_digits: false,
-            is_interactive: false,
-            shows_broadcast: false,
-            motion: input.motion,
-            has_selection: input.selection.is_some(),
-            has_flexible_boxes: view.shows_concept(Details),
-        }
-    }
-
-    /// Marks whether each side of a partition has a quorum, and adds the reply that `step` delivered
-    /// to its leader's tally.
-    pub(super) fn mark_quorums(&mut self, input: &SceneInput<'_>, step: Option<&Step>) {
-        let world = input.run.world();
-        for side in &mut self.sides {
-            let is_here = |process| side.processes.contains(&process) && world.is_up(process);
-            let quorum = world.current_quorum(Phase::Two);
-            side.quorum = Some(quorum.with_replies_where(|id| is_here(id.into())));
-        }
-        for node in &mut self.nodes {
-            if let ProcessId::Leader(id) = node.name.process {
-                let leader = world.leader_state(id);
-                node.tally = Tally::new(input.view, input.run.state(), step, leader);
-            }
-        }
-    }
-
-    /// Marks each leader that has been replaced and doesn't know it yet. Like "chosen", this is
-    /// something that no process can see, so the same view setting hides both.
-    pub(super) fn mark_outdated_leaders(&mut self, input: &SceneInput<'_>) {
-        if !input.view.shows_concept(Chosen) {
-            return;
-        }
-        for leader in outdated_leaders(input.run.world()) {
-            let process = ProcessId::Leader(leader.id);
-            if let Some(node) = self
-                .nodes
-                .iter_mut()
-                .find(|node| node.name.process == process)
-            {
-                node.title_ballot = None;
-                node.badge = Some(NodeBadge::Outdated);
-            }
-        }
-    }
+/// Returns the box of each replica, leader and acceptor that the view shows.
+pub(super) fn node_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<NodeView> {
+    let processes = input.run.world().cluster().processes();
+    let shown =
+        processes.filter(|&process| !is_client(process) && input.view.shows_process(process));
+    shown
+        .map(|process| node_view(input, story, process))
+        .collect()
 }
 
-fn node_view(input: &SceneInput<'_>, step: Option<&Step>, process: ProcessId) -> NodeView {
-    let (run, world) = (input.run, input.run.world());
+pub(super) fn client_views<'a>(input: &SceneInput<'a>) -> Vec<ClientView<'a>> {
+    let clients = input.run.world().cluster().clients();
+    let shown = clients.filter(|_| input.view.shows_concept(Clients));
+    shown.filter_map(|id| client_view(input, id)).collect()
+}
+
+fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> NodeView {
+    let (run, world, step) = (input.run, input.run.world(), story.step);
     let view = &input.view.marking_commands();
     let is_up = world.is_up(process);
     let world_before = step.map(|step| &step.before.world);
@@ -111,8 +57,19 @@ fn node_view(input: &SceneInput<'_>, step: Option<&Step>, process: ProcessId) ->
     match process {
         ProcessId::Leader(id) => {
             let leader = world.leader_state(id);
-            node.title_ballot = (is_up && leader.active).then_some(leader.ballot_num);
-            node.tally = Tally::new(view, run.state(), None, leader);
+            // Like "chosen", "outdated" is something that no process can see, so one setting hides both.
+            let may_be_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
+            if may_be_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
+                node.badge = Some(NodeBadge::Outdated);
+            } else if is_up && leader.active {
+                node.title_ballot = Some(leader.ballot_num);
+            }
+            node.tally = Tally::new(
+                view,
+                run.state(),
+                step.filter(|_| story.gives_verdicts),
+                leader,
+            );
             node.countdown = countdown(input, id);
         }
         ProcessId::Acceptor(id) => {
@@ -199,11 +156,18 @@ fn name_view(input: &SceneInput<'_>, process: ProcessId) -> NameView {
 
 /// Returns the sides of the partition from left to right. They are sorted by their first acceptor,
 /// so that A0, A1, A2 stay in order where possible.
-fn side_views(view: &ViewOptions, world: &World) -> Vec<SideView> {
-    let side = |(index, processes)| SideView {
-        processes,
-        is_largest: index == 0,
-        quorum: None,
+pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideView> {
+    let (view, world) = (input.view, input.run.world());
+    let side = |(index, processes): (usize, Vec<ProcessId>)| {
+        let is_here = |process| processes.contains(&process) && world.is_up(process);
+        let quorum = world
+            .current_quorum(Phase::Two)
+            .with_replies_where(|id| is_here(id.into()));
+        SideView {
+            processes,
+            is_largest: index == 0,
+            quorum: story.gives_verdicts.then_some(quorum),
+        }
     };
     let by_size = partition_sides(view, world).into_iter().enumerate();
     let mut sides: Vec<_> = by_size.map(side).collect();
