@@ -52,12 +52,10 @@ impl Expected {
         if paragraphs.is_empty() {
             paragraphs.push(strip_markdown(&panel.markdown));
         }
-        paragraphs.extend(
-            panel
-                .choices
-                .iter()
-                .map(|choice| strip_markdown(&choice.text)),
-        );
+        // The choices that an explanation isn't about may give way.
+        let choices = panel.choices.iter();
+        let kept = choices.filter(|choice| choice.verdict.is_some() || !panel.explains_answer());
+        paragraphs.extend(kept.map(|choice| strip_markdown(&choice.text)));
         Self {
             name: format!("{}/{}", frame.lesson.id, frame.page),
             title: frame.page_spec().title.to_string(),

@@ -69,8 +69,9 @@ fn question_hints(choice: Choice, choice_count: usize) -> Vec<KeyHint> {
             KeyHint::new(Move::Up),
         ],
         Choice::Picked(_) => vec![
-            KeyHint::labeled(Move::Step, "show the answer"),
+            KeyHint::labeled(Move::Step, "the answer"),
             KeyHint::for_digit_range(choice_count, "try again"),
+            KeyHint::labeled(Move::Up, "choices"),
         ],
     }
 }

@@ -4,7 +4,10 @@
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice};
 
 /// An answer to pick from.
+#[derive(Clone)]
 pub struct ChoiceRow {
+    /// Its number, from 1.
+    pub number: usize,
     /// The text, in Markdown.
     pub text: String,
     /// Whether it is highlighted.
@@ -13,14 +16,18 @@ pub struct ChoiceRow {
     pub verdict: Option<Verdict>,
 }
 
-/// Whether an answer is right. It is displayed as `correct` or `wrong`.
+/// How the learner did. It is displayed as `right`, `wrong`, `solved` or `done`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum Verdict {
     /// The correct answer.
-    Correct,
+    Right,
     /// Any other answer.
     Wrong,
+    /// A task whose goal is reached.
+    Solved,
+    /// A task that has shown its goal to be out of reach, as it was meant to.
+    Done,
 }
 
 /// The learner's choice, by index.
@@ -47,6 +54,7 @@ impl Choice {
     /// Returns the rows for `texts`, which are the choices on `frame`.
     pub(super) fn rows(self, frame: &LessonFrame, texts: Vec<String>) -> Vec<ChoiceRow> {
         let row = |(index, text)| ChoiceRow {
+            number: index + 1,
             text,
             is_selected: self.selected(frame) == Some(index),
             verdict: self.verdict(frame, index),
@@ -54,31 +62,35 @@ impl Choice {
         texts.into_iter().enumerate().map(row).collect()
     }
 
-    /// Returns the explanation of the selected choice, once it has been picked or the answer is out.
-    pub(super) fn feedback(self, frame: &LessonFrame) -> Option<String> {
+    /// Returns the question and the explanation of the selected choice, once that has been picked or
+    /// the answer is out.
+    pub(super) fn explanation(self, frame: &LessonFrame) -> Option<String> {
         let index = self.selected(frame)?;
+        let opening = match self.verdict(frame, index)? {
+            Verdict::Right if self.is_picked() => "Right.".to_owned(),
+            Verdict::Right => format!("The answer is choice {}.", index + 1),
+            _ => "Wrong.".to_owned(),
+        };
+        let question = &frame.page_spec().question()?.ask;
         let reason = &quiz_choices(frame).get(index)?.feedback;
-        match revealed_choice(frame) {
-            Some(correct) if correct == index && self.is_picked() => {
-                Some(format!("Correct. {reason}"))
-            }
-            Some(correct) if correct == index => {
-                Some(format!("The answer is choice {}. {reason}", index + 1))
-            }
-            Some(_) => Some(format!("**Wrong.** {reason}")),
-            // The learner tries again, and needs the question for that.
-            None if self.is_picked() => {
-                let question = &frame.page_spec().question()?.ask;
-                Some(format!("{question}\n**Wrong.** {reason}"))
-            }
-            None => None,
+        Some(format!("{question}\n**{opening}** {reason}"))
+    }
+
+    /// Returns the verdict on the selected choice. An answer that was only revealed earns none.
+    pub(super) fn own_verdict(self, frame: &LessonFrame) -> Option<Verdict> {
+        match self {
+            Self::Untouched => None,
+            Self::Highlighted(index) => self
+                .verdict(frame, index)
+                .filter(|&verdict| verdict == Verdict::Wrong),
+            Self::Picked(index) => self.verdict(frame, index),
         }
     }
 
     fn verdict(self, frame: &LessonFrame, index: usize) -> Option<Verdict> {
         let revealed = revealed_choice(frame);
         if revealed == Some(index) {
-            return Some(Verdict::Correct);
+            return Some(Verdict::Right);
         }
         let is_judged = revealed.is_some() || self.is_picked();
         (is_judged && self.selected(frame) == Some(index)).then_some(Verdict::Wrong)

@@ -17,4 +17,4 @@ pub use choice::{ChoiceRow, Verdict};
 pub(crate) use state::Ending;
 pub use state::Guide;
 pub use text::TextPanel;
-pub(crate) use text::{position_label, text_panel};
+pub(crate) use text::{page_texts, position_label, text_panel};

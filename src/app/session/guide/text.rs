@@ -1,53 +1,106 @@
 //! The words around a lesson's picture: the text below it, and the position in the header.
 
-use itertools::{Itertools, chain};
+use itertools::{Itertools, chain, iproduct};
 
-use super::choice::{Choice, ChoiceRow, Verdict};
+use super::choice::{Choice, ChoiceRow, Verdict, quiz_choices};
 use super::state::{Ending, Guide};
-use crate::lesson::FrameKind;
+use crate::lesson::{FrameKind, LessonFrame};
+use crate::narration::VoteTable;
+use crate::scene::{SceneInput, vote_grid};
 
 /// The text of a frame, and the answers to pick from.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct TextPanel {
     /// The text, in the Markdown subset of lessons.
     pub markdown: String,
     /// The numbered choices.
     pub choices: Vec<ChoiceRow>,
-    /// Whether the text also explains a wrong answer or a mistake in a task, and needs more room.
-    pub explains_mistake: bool,
-    /// Whether the text follows a solved task. It takes the row of "Next:", so that no box moves.
-    pub concludes_task: bool,
+    /// How the learner has just done, if they have answered a question or finished a task.
+    pub verdict: Option<Verdict>,
+    /// Whether the text poses a task, whose narration has one row more, for "Next:".
+    pub is_task: bool,
+}
+
+impl TextPanel {
+    /// Returns `true` if the text explains an answer. Only the choices with a verdict matter then.
+    pub fn explains_answer(&self) -> bool {
+        self.choices.iter().any(|choice| choice.verdict.is_some())
+    }
 }
 
 /// Returns the text of the current frame, with its choices.
 pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
     let frame = guide.frame();
-    let markdown = match frame.kind {
-        FrameKind::Result => guide.progress().result_summary(&frame.lesson),
-        FrameKind::Task(_) => task_text(guide),
-        FrameKind::Question(_) | FrameKind::Answer(_) => guide
-            .choice()
-            .feedback(frame)
-            .unwrap_or_else(|| frame.text.clone()),
-        FrameKind::Read | FrameKind::TaskSolved => frame.text.clone(),
-    };
-    let choices = guide.choice().rows(frame, guide.choice_texts());
-    let is_wrong = |choice: &ChoiceRow| choice.verdict == Some(Verdict::Wrong);
-    TextPanel {
-        markdown,
-        explains_mistake: guide.mistake().is_some() || choices.iter().any(is_wrong),
-        concludes_task: frame.concludes_task(),
-        choices,
+    let panel = panel_of(frame, guide.choice());
+    match frame.kind {
+        FrameKind::Result => TextPanel {
+            markdown: guide.progress().result_summary(&frame.lesson),
+            choices: guide.choice().rows(frame, guide.choice_texts()),
+            ..panel
+        },
+        FrameKind::Task(_) => TextPanel {
+            markdown: task_text(guide),
+            ..panel
+        },
+        FrameKind::Read | FrameKind::Question(_) | FrameKind::Answer(_) | FrameKind::TaskSolved => {
+            panel
+        }
     }
 }
 
-/// Returns the instructions, preceded by the learner's mistake and the latest hint.
+/// Returns every text that the page shows below the current boxes, each with the vote grid beside
+/// it. If the panel has room for them all, no answer or solution moves a box.
+pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteTable>)> {
+    let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
+    let mut texts = Vec::new();
+    for frame in page
+        .iter()
+        .filter(|frame| frame.has_same_boxes_as(guide.frame()))
+    {
+        let runs = match frame.kind {
+            FrameKind::Task(_) => &frame.page_runs,
+            _ => std::slice::from_ref(&frame.run),
+        };
+        let wrong = quiz_choices(frame)
+            .iter()
+            .positions(|choice| !choice.is_correct && frame.is_awaiting_answer());
+        let picks = wrong.map(Choice::Picked);
+        for (run, choice) in iproduct!(runs, chain([Choice::Untouched], picks)) {
+            let votes = vote_grid(&SceneInput::for_page(run, frame));
+            texts.push((panel_of(frame, choice), votes));
+        }
+    }
+    texts
+}
+
+/// Returns the author's text of `frame`, or the explanation of `choice`.
+fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
+    let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
+    let verdict = match frame.page_spec().task() {
+        Some(task) if frame.concludes_task() && task.goal.holds(frame.run.state()) => {
+            Some(Verdict::Solved)
+        }
+        Some(_) if frame.concludes_task() => Some(Verdict::Done),
+        _ => choice.own_verdict(frame),
+    };
+    TextPanel {
+        markdown: choice
+            .explanation(frame)
+            .unwrap_or_else(|| frame.text.clone()),
+        choices: choice.rows(frame, texts.collect()),
+        verdict,
+        is_task: frame.task().is_some(),
+    }
+}
+
+/// Returns the latest hint and the instructions. A mistake takes the place of the instructions,
+/// which can't be followed until it is undone.
 fn task_text(guide: &Guide) -> String {
-    let mistake = guide
-        .mistake()
-        .map(|reason| format!("**✗ Mistake:** {reason}"));
     let hint = guide.latest_hint().map(|hint| format!("**Hint:** {hint}"));
-    chain!(mistake, hint, [guide.frame().text.clone()]).join("\n")
+    match guide.mistake() {
+        Some(reason) => chain([format!("**✗ Mistake:** {reason}")], hint).join("\n"),
+        None => chain(hint, [guide.frame().text.clone()]).join("\n"),
+    }
 }
 
 /// Returns the page number and the build, as in `23 of 39 (2/4)`, or the deliveries that a task
