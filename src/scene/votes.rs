@@ -32,7 +32,10 @@ pub(super) fn latest_votes(input: &SceneInput<'_>) -> Option<VoteTable> {
 /// Returns the grid of `slot`, if it has a vote and the view shows voting.
 fn votes_in(input: &SceneInput<'_>, slot: Slot) -> Option<VoteTable> {
     let mut acceptors = input.run.world().cluster().acceptors();
-    let shows_voting = !input.view.hidden_messages.contains(&MessageKind::P2a)
+    // A page that hides p2a is about phase 1, so it has a grid only if it asks for the promises in it.
+    let is_about_votes = !input.view.hidden_messages.contains(&MessageKind::P2a)
+        || input.view.shows_concept(HideableConcept::Promises);
+    let shows_voting = is_about_votes
         && acceptors.any(|id| input.view.shows_field(id.into(), ProcessField::Accepted));
     let votes = RunHistory::new(input).votes(slot)?;
     (shows_voting && !votes.rows.is_empty()).then_some(votes)

@@ -51,8 +51,8 @@ fn answer_that_is_only_revealed_is_not_called_right() {
 
 #[test]
 fn task_whose_goal_is_out_of_reach_is_done_and_not_solved() {
-    let mut session = Session::lesson(&lesson("preemption"));
-    session.enter("j", "Try to get B chosen");
+    let mut session = Session::lesson(&lesson("safety"));
+    session.enter("j", "Make L2 propose anything but A");
     session.press_until("page-down", 20, |session| !session.is_in_task());
     session.shows("✓ DONE").does_not_show("SOLVED");
     let lines = plain_text::body_lines(&session.app);
@@ -96,8 +96,35 @@ fn explanation_keeps_the_question_its_choice_and_the_vote_grid() {
 
 #[test]
 fn choices_that_gave_way_come_back_with_an_arrow_key() {
-    let reason = "Look again. ".repeat(20);
+    let reason = "Look again. ".repeat(45);
     let mut session = Session::pages(&QUESTION.replace("Look again.", &reason));
     session.press("2").shows("[2] No").does_not_show("[1] Yes");
     session.shows("[↑↓] choices").press("up").shows("[1] Yes");
+}
+
+#[test]
+fn browsing_the_other_choices_is_not_a_wrong_answer() {
+    let mut session = Session::pages(QUESTION);
+    session.press("1").shows("✓ RIGHT");
+    session
+        .press("down")
+        .shows("Look again.")
+        .does_not_show("WRONG");
+}
+
+#[test]
+fn task_that_was_skipped_is_not_called_solved() {
+    let mut session = Session::lesson(&lesson("introduction"));
+    session.enter("j", "Sell the seat twice, without majorities");
+    session.press("> left");
+    assert!(session.frame().concludes_task());
+    session.does_not_show("SOLVED");
+}
+
+#[test]
+fn wrong_answer_keeps_the_other_choices_if_the_picture_has_rows_to_spare() {
+    let mut session = Session::lesson(&lesson("acceptors"));
+    session.enter("j", "p1a with a lower ballot");
+    session.press("1").shows("✗ WRONG");
+    session.shows("[2] A p1b").shows("[4] Nothing at all.");
 }

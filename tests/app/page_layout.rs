@@ -64,7 +64,7 @@ fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
 fn mistake_moves_no_box() {
     let mut session = page("safety", "Make L2 propose B");
     let before = boxes(&session);
-    session.press("1").shows("✗ Mistake");
+    session.press("1").shows("✗ MISTAKE");
     assert_eq!(boxes(&session), before);
 }
 
@@ -150,4 +150,26 @@ fn prompt_for_a_message_offers_the_one_that_is_highlighted() {
             session.press("esc");
         }
     });
+}
+
+#[test]
+fn room_for_an_explanation_never_turns_the_boxes_into_tables() {
+    let mut session = page("safety", "Step 2: the promise");
+    session.resize(80, 22).shows("╭ A0 ");
+}
+
+#[test]
+fn response_in_an_experiment_moves_no_box() {
+    let mut session = Session::lesson(&lesson("lost-message"));
+    let before = boxes(session.press("c A 2"));
+    for _ in 0..8 {
+        assert_eq!(boxes(session.press("space")), before, "{}", session.text());
+    }
+}
+
+#[test]
+fn hint_about_the_dots_is_also_shown_above_a_bottom_panel() {
+    let mut session = sandbox();
+    session.resize(100, 50).repeat(">", 3).repeat("space", 6);
+    session.press("p L 0 end space").shows("[↓] unfold ●");
 }

@@ -114,6 +114,19 @@ fn votes_figure_does_not_say_whether_a_command_is_chosen() {
 }
 
 #[test]
+fn votes_figure_of_a_task_is_about_the_slot_of_the_task() {
+    let directory = tempfile::tempdir().unwrap();
+    let arguments = ["export", "roles/9", "--view=votes", "--format=text"];
+    let output = with_stdin(directory.path(), &arguments, b"");
+    assert!(
+        output.out.contains("Slot 2"),
+        "{}{}",
+        output.out,
+        output.err
+    );
+}
+
+#[test]
 fn cluster_figure_shows_every_message_and_pvalue_in_full() {
     let proposals: String = (1..=12)
         .map(|slot| format!("propose L0 {slot} noop; "))

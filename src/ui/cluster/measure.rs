@@ -19,12 +19,11 @@ type Needs = BTreeMap<ProcessGroup, NodeRows>;
 
 /// Returns the rows that each role needs for every picture of the page.
 pub(super) fn needs_on_screen(draft: &ClusterLayout<'_>) -> Needs {
-    let pictures = &draft.picture.page_pictures;
-    let mut needs = needs_of(draft, pictures);
+    let mut needs = needs_of(draft, &draft.picture.page_pictures);
     for place in &draft.nodes {
-        // A learner or an experiment may send a message where the page has none.
+        // In a task, the learner may send a message through a lane that the solution doesn't use.
         let is_in_lane = |cell: LabelCell<'_>| cell.column.lane.y == place.lane.y;
-        let is_lane_used = pictures.is_empty() || LabelCell::all(draft).any(is_in_lane);
+        let is_lane_used = draft.picture.is_open_ended || LabelCell::all(draft).any(is_in_lane);
         if let Some(role) = ProcessGroup::of_process(place.process) {
             let need = needs.entry(role).or_default();
             need.lane = need.lane.clamp(is_lane_used.into(), MAX_NEEDED_LANE_ROWS);

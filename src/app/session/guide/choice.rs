@@ -16,7 +16,7 @@ pub struct ChoiceRow {
     pub verdict: Option<Verdict>,
 }
 
-/// How the learner did. It is displayed as `right`, `wrong`, `solved` or `done`.
+/// How the learner did. It is displayed as its name, in lower case.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum Verdict {
@@ -24,6 +24,8 @@ pub enum Verdict {
     Right,
     /// Any other answer.
     Wrong,
+    /// A move in a task that has put the goal out of reach.
+    Mistake,
     /// A task whose goal is reached.
     Solved,
     /// A task that has shown its goal to be out of reach, as it was meant to.
@@ -76,13 +78,11 @@ impl Choice {
         Some(format!("{question}\n**{opening}** {reason}"))
     }
 
-    /// Returns the verdict on the selected choice. An answer that was only revealed earns none.
+    /// Returns the verdict on the choice that the learner gave as their answer. Revealing the answer
+    /// earns none, and neither does browsing through the other choices.
     pub(super) fn own_verdict(self, frame: &LessonFrame) -> Option<Verdict> {
         match self {
-            Self::Untouched => None,
-            Self::Highlighted(index) => self
-                .verdict(frame, index)
-                .filter(|&verdict| verdict == Verdict::Wrong),
+            Self::Untouched | Self::Highlighted(_) => None,
             Self::Picked(index) => self.verdict(frame, index),
         }
     }

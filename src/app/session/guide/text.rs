@@ -40,16 +40,20 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
         },
         FrameKind::Task(_) => TextPanel {
             markdown: task_text(guide),
+            verdict: guide.mistake().map(|_| Verdict::Mistake),
             ..panel
         },
         FrameKind::Read | FrameKind::Question(_) | FrameKind::Answer(_) | FrameKind::TaskSolved => {
-            panel
+            TextPanel {
+                verdict: task_verdict(guide).or(panel.verdict),
+                ..panel
+            }
         }
     }
 }
 
-/// Returns every text that the page shows below the current boxes, each with the vote grid beside
-/// it. If the panel has room for them all, no answer or solution moves a box.
+/// Returns the page's texts and explanations that go with the current boxes, each with its vote grid.
+/// If the panel has room for them all, no answer or solution moves a box. A hint may still do so.
 pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteTable>)> {
     let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
     let mut texts = Vec::new();
@@ -63,7 +67,7 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteTable>)> {
         };
         let wrong = quiz_choices(frame)
             .iter()
-            .positions(|choice| !choice.is_correct && frame.is_awaiting_answer());
+            .positions(|choice| !choice.is_correct);
         let picks = wrong.map(Choice::Picked);
         for (run, choice) in iproduct!(runs, chain([Choice::Untouched], picks)) {
             let votes = vote_grid(&SceneInput::for_page(run, frame));
@@ -76,20 +80,28 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteTable>)> {
 /// Returns the author's text of `frame`, or the explanation of `choice`.
 fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
     let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
-    let verdict = match frame.page_spec().task() {
-        Some(task) if frame.concludes_task() && task.goal.holds(frame.run.state()) => {
-            Some(Verdict::Solved)
-        }
-        Some(_) if frame.concludes_task() => Some(Verdict::Done),
-        _ => choice.own_verdict(frame),
-    };
     TextPanel {
         markdown: choice
             .explanation(frame)
             .unwrap_or_else(|| frame.text.clone()),
         choices: choice.rows(frame, texts.collect()),
-        verdict,
+        verdict: choice.own_verdict(frame),
         is_task: frame.task().is_some(),
+    }
+}
+
+/// Returns the verdict on the task that the current frame concludes, unless the learner skipped it.
+fn task_verdict(guide: &Guide) -> Option<Verdict> {
+    let frame = guide.frame();
+    let task = frame
+        .page_spec()
+        .task()
+        .filter(|_| frame.concludes_task())?;
+    guide.work().solution(guide.frame_index().checked_sub(1)?)?;
+    if task.goal.holds(frame.run.state()) {
+        Some(Verdict::Solved)
+    } else {
+        Some(Verdict::Done)
     }
 }
 
@@ -98,7 +110,7 @@ fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
 fn task_text(guide: &Guide) -> String {
     let hint = guide.latest_hint().map(|hint| format!("**Hint:** {hint}"));
     match guide.mistake() {
-        Some(reason) => chain([format!("**✗ Mistake:** {reason}")], hint).join("\n"),
+        Some(reason) => chain([format!("**Mistake:** {reason}")], hint).join("\n"),
         None => chain(hint, [guide.frame().text.clone()]).join("\n"),
     }
 }
