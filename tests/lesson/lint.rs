@@ -11,9 +11,11 @@ use paxoscope::lesson::{
 use paxoscope::protocol::{Ballot, ProcessId};
 use paxoscope::syntax::{Lesson, LessonTrack, strip_markdown};
 
-use crate::common::screen::Session;
+use crate::common::screen::{Session, lesson};
 
 const MAX_WORDS_PER_PAGE: usize = 55;
+/// A text with no picture below it has the whole screen, which the steps of a proof need.
+const MAX_WORDS_WITHOUT_PICTURE: usize = 130;
 const MAX_WORDS_PER_SENTENCE: usize = 28;
 const MAX_REPEATED_PRESSES: usize = 30;
 
@@ -155,6 +157,40 @@ fn main_course_and_tour_ask_for_something_every_ten_screens() {
     }
 }
 
+#[test]
+fn proof_has_the_same_steps_wherever_they_are_listed() {
+    let frames = lesson_frames(&lesson("safety")).unwrap();
+    let all_texts = frames
+        .iter()
+        .flat_map(texts)
+        .map(|text| strip_markdown(&text))
+        .join("\n");
+    for step in ["Overlap: ", "Promise: ", "pmax: ", "Induction: "] {
+        let wordings = all_texts
+            .lines()
+            .filter_map(|line| Some(line.split_once(step)?.1))
+            .collect_vec();
+        assert!(
+            wordings.len() > 1 && wordings.iter().all_equal(),
+            "{wordings:#?}"
+        );
+    }
+}
+
+#[test]
+fn no_text_stays_unchanged_for_several_screens() {
+    let frames = course_frames().collect_vec();
+    for (first, _, third) in frames.iter().tuple_windows() {
+        let is_same_page = first.lesson.id == third.lesson.id && first.page == third.page;
+        assert!(
+            !is_same_page || first.text != third.text,
+            "{}/{}",
+            first.lesson.id,
+            first.page
+        );
+    }
+}
+
 /// Returns the frames of the lessons that students read on their own, in teaching order.
 fn course_frames() -> impl Iterator<Item = LessonFrame> {
     let lessons = built_in_lessons().iter();
@@ -217,12 +253,17 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
                 frame.page_spec().title
             ));
         };
+        let max_words = if frame.view.visible.is_empty() {
+            MAX_WORDS_WITHOUT_PICTURE
+        } else {
+            MAX_WORDS_PER_PAGE
+        };
         for text in texts(frame) {
             let text = strip_markdown(&text);
             let count = text.split_whitespace().count();
-            if count > MAX_WORDS_PER_PAGE {
+            if count > max_words {
                 report(format!(
-                    "page has {count} words, limit is {MAX_WORDS_PER_PAGE}: \"{text}\""
+                    "page has {count} words, limit is {max_words}: \"{text}\""
                 ));
             }
             for sentence in sentences(&text).filter(|words| words.len() > MAX_WORDS_PER_SENTENCE) {
