@@ -1,7 +1,9 @@
 //! A page that teaches a rule would end differently without that rule.
 
-use paxoscope::lesson::validate_lesson;
+use paxoscope::lesson::{lesson_frames, validate_lesson};
+use paxoscope::protocol::Slot;
 use paxoscope::syntax::Lesson;
+use paxoscope::timeline::RunTree;
 
 use crate::common::screen::lesson;
 
@@ -34,7 +36,7 @@ fn assert_changes_outcome(id: &str, title: &str, option: &str, outcome: &str) {
 fn reported_command_replaces_one_that_the_leader_wanted() {
     for (id, title, outcome) in [
         ("introduction", "A new leader asks first", "[(1, Bob)]"),
-        ("preemption", "Try to get B chosen", "[(1, B)]"),
+        ("preemption", "The next leader finds A", "[(1, B)]"),
         ("preemption", "Conflicting pvalues", "[(1, A)]"),
         ("preemption", "Two reports against one", "[(1, B)]"),
         ("preemption", "The code for adopted", "[(1, A)]"),
@@ -148,7 +150,7 @@ fn page_ends_differently_without_its_rule() {
     #[rustfmt::skip]
     let pages = [
         ("safety", "Step 3: pmax", "bugs +pmax_lowest", "[(1, B)]"),
-        ("safety", "The base case", "bugs +overwrite_proposal", "[(1, B)]"),
+        ("safety", "Step 4: where the induction starts", "bugs +overwrite_proposal", "[(1, B)]"),
         ("proposals", "A second proposal for the slot", "bugs +overwrite_proposal", "[(1, B)]"),
         ("proposals", "The commander's code", "bugs +commander_quorum1", "[]"),
         ("log-gaps", "The window", "window 5", "[]"),
@@ -171,4 +173,33 @@ fn page_ends_differently_without_its_rule() {
     for (id, title, option, outcome) in pages {
         assert_changes_outcome(id, title, option, outcome);
     }
+}
+
+/// Returns the run at the start of the page of lesson `id` that has `title`.
+fn run_of(id: &str, title: &str) -> RunTree {
+    let mut frames = lesson_frames(&lesson(id)).unwrap().into_iter();
+    frames
+        .find(|frame| frame.page_spec().title.as_str() == title)
+        .unwrap()
+        .run
+}
+
+#[test]
+fn replacing_a_command_that_is_not_chosen_yet_gets_two_chosen() {
+    let mut run = run_of("preemption", "Conflicting pvalues");
+    assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 0);
+    run.apply_line("option bugs +prefer_own_proposal; deliver A0>L0 p1b; deliver A2>L0 p1b")
+        .unwrap();
+    run.apply_line("phase2 L0 A0 A2; resend L1; deliver L1>A1 p2a")
+        .unwrap();
+    assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 2);
+}
+
+#[test]
+fn vote_need_not_raise_ballot_num_if_no_lower_vote_replaces_it() {
+    let mut run = run_of("common-bugs", "Make A1 lose its vote for B");
+    run.apply_line("option state_reduction false").unwrap();
+    run.apply_line("deliver L1>A1 p2a; deliver L0>A1 p2a; phase1 L0 A1")
+        .unwrap();
+    run.apply_line("deliver L0>A0 p2a(1.0, 1, B)").unwrap();
 }
