@@ -2,8 +2,8 @@
 
 use paxoscope::lesson::FrameKind;
 use paxoscope::syntax::strip_markdown;
-use paxoscope::ui::plain_text;
-use ratatui::style::Color;
+use paxoscope::ui::{self, DisplayOptions, plain_text};
+use ratatui::style::{Color, Modifier};
 
 use super::fixtures::lessons_to_page_through;
 use crate::common::screen::{Session, lesson};
@@ -127,4 +127,21 @@ fn wrong_answer_keeps_the_other_choices_if_the_picture_has_rows_to_spare() {
     session.enter("j", "p1a with a lower ballot");
     session.press("1").shows("✗ WRONG");
     session.shows("[2] A p1b").shows("[4] Nothing at all.");
+}
+
+#[test]
+fn verdict_is_a_bar_without_color_too() {
+    let mut session = Session::pages(QUESTION);
+    let screen = session.press("1").text();
+    let y = screen
+        .lines()
+        .position(|line| line.contains("RIGHT"))
+        .unwrap();
+    let display = DisplayOptions {
+        is_monochrome: true,
+        ..DisplayOptions::default()
+    };
+    let (mut buf, _) = session.draw();
+    _ = ui::draw(&session.app, display, buf.area, &mut buf);
+    assert!(buf[(20, y as u16)].modifier.contains(Modifier::REVERSED));
 }

@@ -112,6 +112,7 @@ fn grid_and_header_are_about_the_slot_of_the_task() {
 
     // Its goal names no slot, but its solution does.
     page("costs", "Get B performed in five deliveries").shows("Slot 2: accepted by");
+    page("lost-message", "Get A performed twice").shows("no votes yet");
 }
 
 #[test]
