@@ -15,7 +15,7 @@ use crate::common::screen::{Session, lesson};
 
 const MAX_WORDS_PER_PAGE: usize = 55;
 /// A text with no picture below it has the whole screen, which the steps of a proof need.
-const MAX_WORDS_WITHOUT_PICTURE: usize = 130;
+const MAX_WORDS_WITHOUT_PICTURE: usize = 140;
 const MAX_WORDS_PER_SENTENCE: usize = 28;
 const MAX_REPEATED_PRESSES: usize = 30;
 

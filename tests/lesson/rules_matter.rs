@@ -150,7 +150,7 @@ fn page_ends_differently_without_its_rule() {
     #[rustfmt::skip]
     let pages = [
         ("safety", "Step 3: pmax", "bugs +pmax_lowest", "[(1, B)]"),
-        ("safety", "Step 4: where the induction starts", "bugs +overwrite_proposal", "[(1, B)]"),
+        ("safety", "The base case", "bugs +overwrite_proposal", "[(1, B)]"),
         ("proposals", "A second proposal for the slot", "bugs +overwrite_proposal", "[(1, B)]"),
         ("proposals", "The commander's code", "bugs +commander_quorum1", "[]"),
         ("log-gaps", "The window", "window 5", "[]"),
