@@ -152,14 +152,7 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
     let template = Arc::new(Lesson::parse("template.ron", template).unwrap());
     for lesson in built_in_lessons().iter().chain([&template]) {
         let mut session = Session::lesson(lesson);
-        let frames = session
-            .app
-            .session()
-            .unwrap()
-            .guide()
-            .unwrap()
-            .frames()
-            .to_vec();
+        let frames = session.lesson_frames();
         for (index, task) in frames
             .iter()
             .enumerate()

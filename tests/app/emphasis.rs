@@ -384,14 +384,7 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
     let mut questions = 0;
     for lesson in built_in_lessons() {
         let mut session = Session::of(AppSession::lesson(lesson).unwrap());
-        let frames = session
-            .app
-            .session()
-            .unwrap()
-            .guide()
-            .unwrap()
-            .frames()
-            .to_vec();
+        let frames = session.lesson_frames();
         for (index, question) in frames
             .iter()
             .enumerate()

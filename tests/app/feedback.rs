@@ -63,14 +63,7 @@ fn task_whose_goal_is_out_of_reach_is_done_and_not_solved() {
 fn explanation_keeps_the_question_its_choice_and_the_vote_grid() {
     for lesson in lessons_to_page_through() {
         let mut session = Session::lesson(&lesson);
-        let frames = session
-            .app
-            .session()
-            .unwrap()
-            .guide()
-            .unwrap()
-            .frames()
-            .to_vec();
+        let frames = session.lesson_frames();
         for (index, frame) in frames.iter().enumerate() {
             let FrameKind::Question(choices) = &frame.kind else {
                 continue;

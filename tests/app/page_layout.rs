@@ -25,14 +25,7 @@ fn boxes(session: &Session) -> Vec<(ProcessId, Rect)> {
 fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
     for lesson in lessons_to_page_through() {
         let mut session = Session::lesson(&lesson);
-        let frames = session
-            .app
-            .session()
-            .unwrap()
-            .guide()
-            .unwrap()
-            .frames()
-            .to_vec();
+        let frames = session.lesson_frames();
         for (index, frame) in frames.iter().enumerate() {
             let name = format!("{}/{}", lesson.id, frame.page);
             session.app.seek(index);
