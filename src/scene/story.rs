@@ -30,6 +30,8 @@ pub(super) struct Story<'a> {
     pub(super) is_broadcast: bool,
     /// Whether the user picks the steps, as in the sandbox or a task.
     pub(super) is_interactive: bool,
+    /// Whether the run may go anywhere, as in free play, instead of following a page or a task.
+    pub(super) is_open_ended: bool,
     /// Whether the user also picks each message, and so has to read all their labels.
     pub(super) is_choosing: bool,
     /// Whether rejections and quorums are marked. They could answer a lesson's question.
@@ -81,6 +83,7 @@ impl<'a> Story<'a> {
             lost: lost_messages(input, 1),
             is_broadcast: is_broadcast(input),
             is_interactive: true,
+            is_open_ended: matches!(input.screen, ScreenKind::FreePlay(_)),
             is_choosing: is_choosing || input.is_picking_message(),
             gives_verdicts: true,
             marks_outdated_leaders: Disclosure::of(input).shows_progress,
