@@ -57,6 +57,10 @@ pub(crate) enum InputError {
     // Moving through a run.
     #[error("This is the start of the run.")]
     AtFirstStep,
+    #[error("This is the latest step. Press <kbd>></kbd> to go on to the next milestone.")]
+    AtLatestStep,
+    #[error("This is the latest step, and no other follows on its own.")]
+    AtFinalStep,
     #[error("There is no step {step}: this branch ends at step {last}.")]
     NoSuchStep { step: u32, last: u32 },
     #[error("{0}")]

@@ -279,7 +279,9 @@ impl Guide {
             Move::NextMilestone => self.advance_to(self.next_page_start()),
             Move::PreviousMilestone => self.go_to_start_of_page(self.previous_frame_index()?),
             Move::Reset => self.go_to_start_of_page(self.frame_index),
+            Move::First if self.frame_index == 0 => Err(InputError::AtFirstPage),
             Move::First => self.go_to_start_of_page(0),
+            Move::Last if !self.has_next_page() => Err(InputError::AtLastPage),
             Move::Last => match self.result_index() {
                 Some(result) => self.advance_to(result),
                 None => self.go_to_start_of_page(self.frames().len() - 1),
