@@ -13,7 +13,9 @@ use crate::common::screen::Session;
 use crate::rounds;
 use crate::timeline::link;
 
-use super::fixtures::{Frame, for_each_lesson_frame, play_at_random, sample_page, sandbox_after};
+use super::fixtures::{
+    Frame, for_each_lesson_frame, play_at_random, sample_page, sandbox_after, slide,
+};
 
 fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
     let messages = run.messages_in_flight().map(|message| message.envelope);
@@ -202,4 +204,44 @@ fn prompt_for_a_message_shows_the_digits_on_a_page_too() {
         session.run_tree().last_action(),
         Some(&Action::Drop(envelope))
     );
+}
+
+#[test]
+fn first_digit_on_a_slide_shows_the_digits_and_the_second_delivers() {
+    let mut session = slide(31, 1);
+    let page = session.text();
+    let digits = Frame::of(session.press("3")).digits();
+    let delivered = session
+        .press("3")
+        .run_tree()
+        .last_action()
+        .and_then(Action::envelope);
+    assert_eq!(digits[delivered.unwrap()], '3');
+    assert_eq!(session.press("q").text(), page);
+}
+
+#[test]
+fn digit_on_any_page_shows_the_digits_or_says_why_not() {
+    let mut experiments = 0;
+    for_each_lesson_frame(|session| {
+        if session.frame().is_exercise() || session.frame().is_result() {
+            return;
+        }
+        let last_action = session.run_tree().last_action().cloned();
+        if !session.press("9").is_in_experiment() {
+            let notice = session.app.notice().unwrap();
+            assert!(
+                notice.contains("no message") || notice.contains("No choice"),
+                "{notice}"
+            );
+            return;
+        }
+        assert_eq!(session.run_tree().last_action(), last_action.as_ref());
+        let frame = Frame::of(session);
+        let has_numbered_dot = (1..=9).any(|digit| session.text().contains(&format!("{digit}●")));
+        assert!(has_numbered_dot || !frame.digits().is_empty(), "{frame}");
+        assert!(!session.press("left").is_in_experiment());
+        experiments += 1;
+    });
+    assert!(experiments > 100);
 }

@@ -9,6 +9,7 @@ use crate::app::input::faults::{self, is_duel_on, plan_rival_commands};
 use crate::app::session::free_play::FreePlay;
 use crate::app::workspace::Workspace;
 use crate::protocol::LeaderId;
+use crate::scene::displayed_messages;
 use crate::sim::{Action, Envelope, Machine, plan_preemption};
 use crate::timeline::Plan;
 
@@ -25,6 +26,23 @@ pub(crate) fn deliver(workspace: &mut Workspace, envelope: Envelope) -> Result<(
     })?;
     workspace.session_mut()?.set_choosing_messages(true);
     Ok(())
+}
+
+/// Forks an experiment in which the user can pick a message. It delivers none, because the page has
+/// not shown which digit is whose.
+pub(crate) fn show_digits(workspace: &mut Workspace) -> Outcome {
+    workspace.change_run_or_fork(|play| {
+        let world = play.run().world();
+        if displayed_messages(play.run(), play.view()).all(|envelope| world.is_held(envelope)) {
+            return Err(InputError::NothingToDeliver);
+        }
+        play.reveal_digits();
+        Ok(())
+    })?;
+    workspace.session_mut()?.set_choosing_messages(true);
+    Ok(Reply::notice(
+        "Now press a message's number to deliver it, or select it with ↑ and ↓.",
+    ))
 }
 
 /// Applies `actions` to the run. In a lesson, that forks an experiment, unless they are a move that

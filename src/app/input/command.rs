@@ -38,6 +38,8 @@ pub enum AppCommand {
     Isolate(BTreeSet<Machine>),
     /// Deliver this message.
     Deliver(Envelope),
+    /// Open an experiment on the page, in which the messages show their digits.
+    ShowDigits,
     /// Restore all links.
     Heal,
     /// Apply the settings of the options menu.

@@ -119,6 +119,10 @@ pub(crate) enum InputError {
     AtLastPage,
     #[error("Type the number of your answer, or press PgDn to see the correct one.")]
     NoAnswerSelected,
+    #[error("No choice is numbered {0}.")]
+    NoSuchChoice(u8),
+    #[error("This page shows no message that could be delivered.")]
+    NothingToDeliver,
     #[error("Pick a message first: type its digit, or select it with the arrows.")]
     NoMessageSelected,
     #[error("The rules are fixed during this task.")]

@@ -11,7 +11,10 @@ use super::origin::Origin;
 use super::stepper::Stepper;
 use crate::app::input::InputError;
 use crate::narration::ViewOptions;
-use crate::scene::{SceneInput, ScreenKind, SourcePage, explain_stall, reports_new_violation};
+use crate::scene::{
+    Illustration, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
+    illustration, reports_new_violation,
+};
 use crate::sim::{Action, CommandSubmissionMode, TimingSettings};
 use crate::timeline::{Plan, RunTree};
 
@@ -188,6 +191,21 @@ impl FreePlay {
     pub(crate) fn start_experiment_here(&mut self) {
         self.framing.set_experiment_start(self.run().step_number());
         self.follow_run([]);
+    }
+
+    /// Makes the messages and their digits visible in an experiment that has just been forked.
+    pub(crate) fn reveal_digits(&mut self) {
+        if !matches!(illustration(&self.scene_input()), Illustration::Cluster) {
+            self.framing.switch_to_sandbox_layout();
+        }
+        // The page gave no digits to the messages that it hid, which the experiment shows.
+        let (run, view) = (self.stepper.run(), self.framing.view());
+        let lacks_digit =
+            |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
+        if displayed_messages(run, view).any(lacks_digit) {
+            self.stepper
+                .go(|run| run.renumber_messages(|envelope| view.shows_message(envelope)));
+        }
     }
 
     /// Captions the current step, and pauses autoplay.

@@ -238,6 +238,7 @@ impl Guide {
             (Move::Step | Move::Confirm, Some(lesson)) => {
                 Some(AppCommand::NextLesson(Arc::clone(lesson)))
             }
+            (Move::Digit(_), _) if self.choice_texts().is_empty() => Some(AppCommand::ShowDigits),
             (Move::Reset, _) if frame.is_result() => Some(AppCommand::AskToStartOver),
             _ if self.is_closed_by(movement) => Some(AppCommand::Quit),
             _ => None,
@@ -356,7 +357,7 @@ impl Guide {
     fn choose_digit(&mut self, digit: u8) -> Result<(), InputError> {
         let index = usize::from(digit) - 1;
         if index >= self.choice_texts().len() {
-            return Err(InputError::Unsupported(Move::Digit(digit).into()));
+            return Err(InputError::NoSuchChoice(digit));
         }
         match revealed_choice(self.frame()) {
             Some(_) => self.choice = Choice::Highlighted(index),
