@@ -53,8 +53,18 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.push(KeyHint::labeled(AppCommand::Timed, "untimed"));
     }
     hints.push(KeyHint::new(Menu::Faults));
-    let faults = [&CRASH, &PREEMPT, &ELECT].map(Menu::Target);
-    hints.extend(faults.map(KeyHint::new));
+    // At 80 columns, only the first of these fits.
+    let leaders = play.run().world().leaders();
+    let can_preempt = leaders.len() > 1
+        && leaders
+            .iter()
+            .any(|leader| leader.up && leader.state.active);
+    let faults = if can_preempt {
+        [&PREEMPT, &CRASH, &ELECT]
+    } else {
+        [&CRASH, &PREEMPT, &ELECT]
+    };
+    hints.extend(faults.map(Menu::Target).map(KeyHint::new));
     if play.is_timed() {
         hints.push(KeyHint::labeled(Move::NextMilestone, "milestone"));
     }
