@@ -140,11 +140,11 @@ fn ends_with_word(text: &str) -> bool {
 }
 
 fn key_of_escape_sequence(parameters: &str, last: char) -> Option<Key> {
-    const ALT: &str = "3";
+    const ALT_OR_CTRL: [&str; 2] = ["3", "5"];
     let (number, modifier) = parameters.split_once(';').unwrap_or((parameters, ""));
     Some(match (number, last) {
-        (_, 'C') if modifier == ALT => Key::WordRight,
-        (_, 'D') if modifier == ALT => Key::WordLeft,
+        (_, 'C') if ALT_OR_CTRL.contains(&modifier) => Key::WordRight,
+        (_, 'D') if ALT_OR_CTRL.contains(&modifier) => Key::WordLeft,
         (_, 'A') => Key::Up,
         (_, 'B') => Key::Down,
         (_, 'C') => Key::Right,
@@ -171,6 +171,10 @@ fn translate_key(key: &KeyEvent) -> Option<Key> {
     Some(match key.code {
         KeyCode::Left | KeyCode::Char('b' | 'B') if is_alt => Key::WordLeft,
         KeyCode::Right | KeyCode::Char('f' | 'F') if is_alt => Key::WordRight,
+        KeyCode::Left if is_ctrl => Key::WordLeft,
+        KeyCode::Right if is_ctrl => Key::WordRight,
+        // Ctrl-W deletes a word.
+        KeyCode::Backspace if is_alt || is_ctrl => Key::Ctrl('w'),
         KeyCode::Char(_) if is_alt => return None,
         // Some terminals send Ctrl-H for Backspace.
         KeyCode::Char('h') if is_ctrl => Key::Backspace,

@@ -38,13 +38,16 @@ fn escape_sequence_in_pieces_is_one_key() {
 }
 
 #[test]
-fn alt_moves_by_a_word_and_types_nothing() {
+fn alt_and_ctrl_act_on_a_word_and_type_nothing() {
     let (_data, mut terminal) = start_sandbox();
     terminal.type_keys(":one two three");
     terminal.wait_for(": one two three");
     // Alt-B, Alt-Left, Alt-Left, Alt-X, Alt-F and Alt-Right.
     terminal.type_keys("\x1bb\x1b[1;3D\x1b[1;3D\x1bx\x1bf\x1b[1;3C+");
     terminal.wait_for(": one two +three");
+    // End, Ctrl-Left twice, Ctrl-Right and Alt-Backspace.
+    terminal.type_keys("\x1b[F\x1b[1;5D\x1b[1;5D\x1b[1;5C\x1b\x7f");
+    terminal.wait_for(": one three");
     terminal.kill();
 }
 

@@ -30,9 +30,9 @@ pub enum Key {
     Left,
     /// The right arrow.
     Right,
-    /// Alt-Left or Alt-B.
+    /// Ctrl-Left, Alt-Left or Alt-B.
     WordLeft,
-    /// Alt-Right or Alt-F.
+    /// Ctrl-Right, Alt-Right or Alt-F.
     WordRight,
     /// Home.
     Home,

@@ -114,9 +114,13 @@ const OTHER_BINDINGS: &[KeyBinding] = {
 impl AppCommand {
     /// Returns the command that `key` is bound to, or `None` if it is unbound.
     pub fn from_key(key: Key) -> Option<Self> {
-        if let Key::Char(digit @ '1'..='9') = key {
-            return Some(Move::Digit(digit as u8 - b'0').into());
-        }
+        let key = match key {
+            Key::Char(digit @ '1'..='9') => return Some(Move::Digit(digit as u8 - b'0').into()),
+            // Only a text field has words to move by.
+            Key::WordLeft => Key::Left,
+            Key::WordRight => Key::Right,
+            other => other,
+        };
         let binding = BINDINGS.iter().find(|binding| binding.key == key)?;
         Some(binding.command.clone())
     }
