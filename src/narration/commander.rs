@@ -105,7 +105,10 @@ listing!(
     ON_P2B = header("on p2b(b', s, to b) from a:"),
     VOTE_CHECK = line("  if b' = b:"),
     COUNT_VOTE = line("    waitfor -= a"),
-    QUORUM_CHECK = line("    if |waitfor| < n/2:"),
+    QUORUM_CHECK = line("    if |waitfor| < n/2:").with_variant_text(
+        |options| options.phase2_quorum.is_some(),
+        "    if n - |waitfor| >= quorum:",
+    ),
     SEND_DECISION = line("      send decision(s, c) to all replicas; exit"),
     HIGHER_CHECK = line("  else if b' > b:"),
     SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),

@@ -203,7 +203,7 @@ impl<'a> Trace<'a> {
         self.record_condition(line, holds, format!("{left} {symbol} {right}"));
     }
 
-    /// Records `line`, whose condition is `|waitfor| < n/2`, or `|waitfor| ≤ n - quorum` if the
+    /// Records `line`, whose condition is `|waitfor| < n/2`, or `n - |waitfor| >= quorum` if the
     /// quorum is not a majority.
     pub(super) fn record_quorum_condition(&mut self, line: &'static CodeLine, quorum: Quorum) {
         let waitfor = format!("waitfor = {{{}}}", comma_separated(quorum.waitfor().iter()));

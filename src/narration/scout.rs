@@ -92,7 +92,10 @@ listing!(
     ON_P1B = header("on p1b(b', r, to b) from a:"),
     PROMISE_CHECK = line("  if b' = b:"),
     COUNT_PROMISE = line("    pvalues += r; waitfor -= a"),
-    QUORUM_CHECK = line("    if |waitfor| < n/2:"),
+    QUORUM_CHECK = line("    if |waitfor| < n/2:").with_variant_text(
+        |options| options.phase1_quorum.is_some(),
+        "    if n - |waitfor| >= quorum:",
+    ),
     SEND_ADOPTED = line("      send adopted(b, pvalues) to leader; exit"),
     HIGHER_CHECK = line("  else if b' > b:"),
     SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),
