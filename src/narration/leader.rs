@@ -507,16 +507,16 @@ impl LeaderStepNarrator<'_> {
         if let [(_, command)] = takeover.proposals[..] {
             let name = view.command_name(command);
             return format!(
-                "{id} wins. Phase 1 reported {name}, which it already meant to propose."
+                "{id} wins. Phase 1 reported {name}, which {id} already meant to propose."
             );
         }
         let (verb, reason) = match takeover.unwanted().next() {
-            Some(_) => ("It must propose", ", as reported"),
-            None => ("Phase 1 reported", ", as it wanted"),
+            Some(_) => ("It must propose", ", as reported".to_owned()),
+            None => ("Phase 1 reported", format!(", as {id} wanted")),
         };
         let wordings = view.proposal_wordings(&takeover.forced_slots_and_commands());
         let sentences = wordings
-            .flat_map(|list| [reason, ""].map(|end| format!("{id} wins. {verb} {list}{end}.")));
+            .flat_map(|list| [&reason, ""].map(|end| format!("{id} wins. {verb} {list}{end}.")));
         first_fitting_narration(sentences)
     }
 

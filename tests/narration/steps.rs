@@ -327,7 +327,7 @@ fn new_leader_must_propose_only_what_it_did_not_want_already() {
         ),
         (
             "propose L1 1 A; propose L1 2 B;",
-            "L1 wins. Phase 1 reported A for slot 1 and B for slot 2, as it wanted.",
+            "L1 wins. Phase 1 reported A for slot 1 and B for slot 2, as L1 wanted.",
         ),
     ] {
         let script = format!(
