@@ -282,3 +282,20 @@ fn bug_is_found_by_any_word_of_its_name_and_no_match_injects_nothing() {
     let bugs = &session.world().context().options.bugs;
     assert_eq!(bugs.first().map(|bug| bug.name()), Some("no_tiebreak"));
 }
+
+#[test]
+fn missing_server_is_called_by_its_own_name() {
+    for line in [
+        "elect S3 2.3",
+        "propose S3 1 A",
+        "phase1 S0 S3",
+        "reach S3 1 A",
+        "preempt S3",
+    ] {
+        let mut session = Session::sandbox(Cluster::new_colocated(3, 1));
+        session
+            .apply("elect S0")
+            .enter(":", line)
+            .shows("here is no S3");
+    }
+}
