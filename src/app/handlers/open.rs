@@ -37,10 +37,9 @@ pub(crate) fn fresh_run(workspace: &mut Workspace) -> Outcome {
         let context = play.run().world().context();
         options::fresh_sandbox(play, Setup::new(context.cluster, context.options.clone()))
     })?;
+    let notice = options::reset_notice(&fresh, "among the saved runs");
     workspace.replace(fresh.into());
-    Ok(Reply::notice(
-        "Started over with the same settings. The earlier run is among the saved runs.",
-    ))
+    Ok(Reply::Notice(notice))
 }
 
 /// Opens the counterexample on top or, if it is on screen already, starts it over.

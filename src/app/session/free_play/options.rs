@@ -1,8 +1,11 @@
 //! Changing the settings of a run in mid-run: timed mode and the protocol's options.
 
+use itertools::{Itertools, chain};
+
 use super::FreePlay;
 use crate::app::input::{InputError, OptionsMenuValues};
 use crate::app::library::DEFAULT_RUN_TITLE;
+use crate::narration::join_with_and;
 use crate::protocol::ProtocolOptions;
 use crate::sim::{Action, OptionChange, Setup, next_client_request};
 use crate::timeline::{Plan, RunTree};
@@ -50,6 +53,42 @@ pub(crate) fn fresh_sandbox(play: &FreePlay, setup: Setup) -> Result<FreePlay, I
     let mut sandbox = FreePlay::sandbox(DEFAULT_RUN_TITLE, RunTree::new(setup)?);
     sandbox.set_timing(play.timing().clone(), play.is_timed())?;
     Ok(sandbox)
+}
+
+/// Returns a sentence for each setting that breaks Paxos, with the key that repairs it. Settings
+/// outlast a reset and a restart, by which time the user may have forgotten them.
+pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
+    let context = play.run().world().context();
+    if context.is_correct_paxos() || play.view().conceals_bug(context) {
+        return None;
+    }
+    let mut sentences = Vec::new();
+    let bugs = join_with_and(&context.options.bugs);
+    match context.options.bugs.len() {
+        0 => {}
+        1 => sentences.push(format!(
+            "The bug {bugs} is still on: <kbd>!</kbd> turns it off."
+        )),
+        _ => sentences.push(format!(
+            "The bugs {bugs} are still on: <kbd>!</kbd> turns them off."
+        )),
+    }
+    let lost = join_with_and(context.options.missing_stable_fields());
+    if !lost.is_empty() {
+        sentences.push(format!(
+            "A crash still loses {lost}: <kbd>o</kbd> changes that."
+        ));
+    }
+    if !context.quorums_intersect() {
+        sentences.push("The quorums are still unsafe: <kbd>o</kbd> changes them.".to_owned());
+    }
+    Some(sentences.join(" "))
+}
+
+/// Returns the notice after a reset, which says where to find the `earlier_run`.
+pub(crate) fn reset_notice(play: &FreePlay, earlier_run: &str) -> String {
+    let notice = format!("Started over with the same settings. The earlier run is {earlier_run}.");
+    chain([notice], unsafe_settings_reminder(play)).join(" ")
 }
 
 /// Returns the actions that change the protocol options of `play` to `options`.
