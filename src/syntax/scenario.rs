@@ -86,6 +86,9 @@ pub struct Autosave {
     /// The step of the main run at which the intervention begins that was undone last.
     #[serde(skip_serializing_if = "is_default")]
     pub undone_step: Option<u32>,
+    /// Whether [`Scenario::names`] comes from a what-if that left out a command, so that a reset drops it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub skips_names: bool,
     /// `None` for a sandbox.
     #[serde(skip_serializing_if = "is_default")]
     pub experiment: Option<SavedExperiment>,

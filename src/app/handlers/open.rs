@@ -31,7 +31,7 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
     Ok(reply)
 }
 
-/// Replaces a run that is too long to be reset with a sandbox that has the same settings.
+/// Replaces a run that can't be reset in place with a sandbox that has the same settings.
 pub(crate) fn fresh_run(workspace: &mut Workspace) -> Outcome {
     let fresh = workspace.session()?.with_free_play(|play| {
         let context = play.run().world().context();

@@ -17,6 +17,7 @@ pub(crate) fn capture(play: &FreePlay) -> Autosave {
         last_step: last_step.unwrap_or_default(),
         steps: play.run().step_count(),
         undone_step: play.undone_step(),
+        skips_names: play.skips_names(),
         experiment: play
             .origin()
             .experiment_start()
@@ -56,7 +57,10 @@ pub(crate) fn restore(
     saved: &Autosave,
     library: &ContentLibrary,
 ) -> FreePlay {
-    let (mut view, mut origin) = (ViewOptions::default(), Origin::Sandbox);
+    let mut view = ViewOptions::default();
+    let mut origin = Origin::Sandbox {
+        skips_names: saved.skips_names,
+    };
     if let Some(experiment) = &saved.experiment {
         view.visible = experiment
             .shows

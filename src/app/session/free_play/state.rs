@@ -39,7 +39,7 @@ impl FreePlay {
     pub(super) fn new(title: &str, run: RunTree, framing: Framing) -> Self {
         // The sandbox's clients submit commands forever. An experiment should come to an end.
         let workload = match framing.origin() {
-            Origin::Sandbox => CommandSubmissionMode::Continuous,
+            Origin::Sandbox { .. } => CommandSubmissionMode::Continuous,
             Origin::Page { .. } | Origin::Generated { .. } => CommandSubmissionMode::Manual,
         };
         Self {
@@ -55,7 +55,10 @@ impl FreePlay {
         Self::new(
             title,
             run,
-            Framing::new(ViewOptions::default(), Origin::Sandbox),
+            Framing::new(
+                ViewOptions::default(),
+                Origin::Sandbox { skips_names: false },
+            ),
         )
     }
 
@@ -113,6 +116,10 @@ impl FreePlay {
 
     pub(crate) const fn is_experiment(&self) -> bool {
         self.origin().experiment_start().is_some()
+    }
+
+    pub(super) const fn skips_names(&self) -> bool {
+        matches!(self.origin(), Origin::Sandbox { skips_names: true })
     }
 
     pub(crate) const fn is_generated(&self) -> bool {

@@ -2,6 +2,7 @@
 //! with the new ones. That is called a *what-if*.
 
 use super::framing::Framing;
+use super::origin::Origin;
 use super::{FreePlay, options, what_if_caption};
 use crate::app::input::{InputError, OptionsMenuValues};
 use crate::narration::describe_action;
@@ -71,6 +72,9 @@ fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
         origin.set_experiment_start(frame.first_step.saturating_sub(1));
     }
     origin.renumber_steps_for(replay);
+    if let Origin::Sandbox { skips_names } = &mut origin {
+        *skips_names |= replay.run.setup().names != play.run().setup().names;
+    }
 
     let mut framing = Framing::new(play.view().clone(), origin);
     let old_cluster = play.run().setup().cluster;
