@@ -84,5 +84,11 @@ fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
             framing.reveal_process(process);
         }
     }
-    FreePlay::new(play.title(), replay.run.clone(), framing)
+    // A title such as "Run to A0 1 X" promises an outcome that the replay may not have.
+    let title = if play.is_generated() {
+        "What-if"
+    } else {
+        play.title()
+    };
+    FreePlay::new(title, replay.run.clone(), framing)
 }
