@@ -107,6 +107,9 @@ pub struct SavedExperiment {
     /// The frame of a lesson on which the experiment began, if any.
     #[serde(default, skip_serializing_if = "is_default")]
     pub origin: Option<SavedFrame>,
+    /// The model checker's "Yes" that the run demonstrates, if any.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub verdict: Option<String>,
 }
 
 /// Identifies a frame of a lesson.

@@ -74,7 +74,9 @@ pub(crate) fn search_answer(workspace: &mut Workspace, answer: SearchAnswer) -> 
             view,
             plan,
         } => {
-            workspace.push(experiment::generated(&title, *run, view, &plan)?.into());
+            workspace.push(
+                experiment::generated(&title, *run, view, &plan, Some(verdict.clone()))?.into(),
+            );
             Ok(Reply::Notice(verdict))
         }
         SearchAnswer::Text(verdict) => Ok(Reply::Notice(verdict)),

@@ -30,6 +30,7 @@ fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
     let hidden = play.view().hidden_messages.iter();
     SavedExperiment {
         start,
+        verdict: play.origin().verdict().map(str::to_owned),
         shows: play
             .view()
             .visible
@@ -77,7 +78,11 @@ pub(crate) fn restore(
             .origin
             .as_ref()
             .and_then(|frame| find_page(frame, start, library));
-        origin = page.unwrap_or(Origin::Generated { start, flaw: None });
+        origin = page.unwrap_or(Origin::Generated {
+            start,
+            flaw: None,
+            verdict: experiment.verdict.clone(),
+        });
     }
     let mut play = FreePlay::new(title, run, Framing::new(view, origin));
     play.restore_undone_step(saved.undone_step);

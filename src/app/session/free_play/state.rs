@@ -130,6 +130,13 @@ impl FreePlay {
         self.is_experiment() && self.run().step_number() <= self.first_step()
     }
 
+    /// Returns the model checker's "Yes", if it has found this run and the user is at its start.
+    pub(crate) fn verdict_at_start(&self) -> Option<&str> {
+        self.origin()
+            .verdict()
+            .filter(|_| self.is_at_experiment_start())
+    }
+
     pub(crate) fn is_counterexample_of(&self, flaw: Flaw) -> bool {
         matches!(self.origin(), Origin::Generated { flaw: Some(own), .. } if *own == flaw)
     }
