@@ -13,7 +13,9 @@ use itertools::Itertools;
 use super::ballot_search::BallotSearch;
 use super::plan::replayed_run;
 use super::summary::summarize_ballots;
-use crate::protocol::{Ballot, Cluster, LeaderId, LeaderStart, ProtocolContext, ProtocolOptions};
+use crate::protocol::{
+    Ballot, Bug, Cluster, LeaderId, LeaderStart, ProtocolContext, ProtocolOptions,
+};
 use crate::sim::{Action, AskedVotes, HighestPValues, LastVotes, Setup, State, World};
 
 /// Each further leader slows a search down, and takes room on the screen.
@@ -89,7 +91,12 @@ impl ReachQuestion {
         let is_correct = start.is_ok_and(|it| BallotSearch::can_rule_out(&it));
         // Many bugs show only between rivals, and the search doesn't restart a leader for them.
         let leaders = if is_correct { 1 } else { rival_count(votes) };
-        let numbering = Numbering::among(leaders);
+        // Without the leader's id, a ballot is just its round.
+        let numbering = if world.context().options.has_bug(Bug::NoTiebreak) {
+            Numbering::BY_ROUND
+        } else {
+            Numbering::among(leaders)
+        };
         let to_dotted = |(number, name)| (numbering.ballot(number), name);
         let votes = votes.iter().map(|(&id, vote)| (id, vote.map(to_dotted)));
         let setup = fresh_setup(world, leaders);

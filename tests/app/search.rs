@@ -586,3 +586,16 @@ fn start_of_the_found_run_shows_the_verdict_again() {
         .press("o right enter space home")
         .does_not_show("Yes");
 }
+
+#[test]
+fn no_run_uses_a_ballot_that_the_bug_rules_out() {
+    for (question, expected) in [
+        ("A0 0.0 X, A1 0.1 Y, A2 none", "Inconclusive"),
+        ("A0 0.0 X, A1 0.0 Y, A2 none", "Yes"),
+        ("A0 1 X, A1 2 Y, A2 none", "Yes"),
+        ("A0 5 X, A1 5 Y, A2 none", "Yes"),
+    ] {
+        let verdict = verdict(3, "option bugs +no_tiebreak", question);
+        assert!(verdict.starts_with(expected), "{question}: {verdict}");
+    }
+}

@@ -12,8 +12,6 @@ pub(super) enum Extra {
     Duplicate,
     /// Two slots are searched together.
     SecondSlot,
-    /// A leader takes part in the round of another leader's ballot.
-    SharedBallots,
 }
 
 impl Extra {
@@ -27,7 +25,6 @@ const fn extra_for(bug: Bug) -> Option<Extra> {
     match bug {
         Bug::CountDuplicates => Some(Extra::Duplicate),
         Bug::NewestLog => Some(Extra::SecondSlot),
-        Bug::NoTiebreak => Some(Extra::SharedBallots),
         Bug::Amnesia
         | Bug::ForgetAccepted
         | Bug::ForgetBallot
@@ -46,6 +43,7 @@ const fn extra_for(bug: Bug) -> Option<Extra> {
         | Bug::AcceptNoRaise
         | Bug::KeepFirstAccepted
         | Bug::RejectionIsVote
+        | Bug::NoTiebreak
         | Bug::ReuseBallot
         | Bug::OverwriteProposal
         | Bug::StaleP1b
