@@ -83,7 +83,10 @@ impl Wording<'_> {
     }
 
     fn yes(&self, actions: &[Action]) -> WordedAnswer {
-        let steps = format_count(actions.len(), "step", "steps");
+        let mut steps = format_count(actions.len(), "step", "steps");
+        if self.start.world.context().options.has_any_bug() {
+            steps += ", with a bug on";
+        }
         let mut ballot_lines = Vec::new();
         let mut summary = match self.goal {
             // Such a question is too long to repeat.
@@ -264,6 +267,8 @@ impl Wording<'_> {
         let states = format_count(state_count, "state", "states");
         let reason = if BallotSearch::can_rule_out(self.start) {
             "There are too many states to try them all."
+        } else if self.start.world.context().options.has_any_bug() {
+            "While a bug is on, the search often misses runs, so the state may still be reachable."
         } else {
             "It can cover every run only in correct Paxos, without a wiped disk, garbage \
              collection or reconfiguration."

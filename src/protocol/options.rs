@@ -109,6 +109,11 @@ impl ProtocolOptions {
         self.bugs.contains(&bug)
     }
 
+    /// Returns `true` if a bug is enabled, or a field that Paxos needs is missing from stable storage.
+    pub fn has_any_bug(&self) -> bool {
+        !self.bugs.is_empty() || self.missing_stable_fields().next().is_some()
+    }
+
     /// Returns `true` if `field` survives a crash: it is in stable storage, and no bug loses it.
     pub fn survives_crash(&self, field: StableField) -> bool {
         let loses_field = |bug: &Bug| bug.volatile_fields().contains(&field);

@@ -213,7 +213,8 @@ fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
 #[test]
 fn search_with_a_bug_never_says_no() {
     let run = run_of("option bugs +no_dedup; crash A1; crash A2; crash L1");
-    assert_answer(&run, "L0 becomes active", "Inconclusive");
+    let answer = ask(&mut Session::run(&run), "L0 becomes active");
+    assert!(answer.starts_with("Inconclusive") && answer.contains("often misses runs"));
 }
 
 fn three_leaders() -> Session {
