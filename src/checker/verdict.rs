@@ -6,7 +6,7 @@ use itertools::{Itertools, chain};
 
 use super::ballot_search::BallotSearch;
 use super::inquiry::{Answer, NextProposal, Outage};
-use super::query::Goal;
+use super::query::{Goal, SearchState};
 use super::reach::{Numbering, ReachQuestion, format_ballot};
 use super::reason::{Reason, Stretch};
 use super::summary::{BallotSummary, summarize_ballots};
@@ -14,7 +14,7 @@ use crate::narration::{join_with_and, join_with_or};
 use crate::protocol::{
     AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, Phase, Quorum,
 };
-use crate::sim::{Action, ActionKind, Pattern, Predicate, State};
+use crate::sim::{Action, ActionKind, HighestPValues, History, Pattern, Predicate, State};
 use crate::wording::format_count;
 
 const NO_WIPED_DISK: &str = "This assumes that no disk is wiped.";
@@ -40,8 +40,9 @@ pub struct WordedAnswer {
     pub summary: String,
     /// For a run, one line per ballot, each with the index of the step that completes it.
     pub ballot_lines: Vec<(usize, String)>,
-    /// What a higher ballot proposes after that run, unless the question leaves that open.
-    pub next_proposal: Option<String>,
+    /// For a question about votes, one sentence on what is chosen after that run, and one on what a
+    /// higher ballot then proposes, unless the question leaves that open.
+    pub conclusions: Vec<String>,
 }
 
 impl Wording<'_> {
@@ -50,7 +51,7 @@ impl Wording<'_> {
         let summary = match answer {
             Answer::Yes(actions) if actions.is_empty() => {
                 let yes = "Yes, that is already the case.".to_owned();
-                chain([yes], self.next_proposal()).join(" ")
+                chain([yes], self.conclusions(actions)).join(" ")
             }
             Answer::Yes(actions) => return self.yes(actions),
             Answer::No(reason) => self.no(reason.as_ref()),
@@ -64,6 +65,51 @@ impl Wording<'_> {
         }
     }
 
+    fn conclusions(&self, actions: &[Action]) -> Vec<String> {
+        let Goal::HighestPValues(wanted) = self.goal else {
+            return Vec::new();
+        };
+        let mut end = SearchState::from(self.start);
+        for action in actions {
+            _ = end.apply(action);
+        }
+        chain(
+            [self.what_is_chosen(wanted, &end.history)],
+            self.next_proposal(),
+        )
+        .collect()
+    }
+
+    /// Says what is chosen at the `end` of a run to the `wanted` votes, and whether those votes prove it.
+    fn what_is_chosen(&self, wanted: &HighestPValues, end: &History) -> String {
+        let slot = self.start.world.context().options.first_slot;
+        let chosen = end
+            .chosen_commands_in_slot(slot)
+            .map(|(command, _)| command.name())
+            .collect_vec();
+        let (quorum, votes) = (end.quorum_for_slot(slot), wanted.votes(slot));
+        let shared = votes
+            .chunk_by(|(one, _), (other, _)| one == other)
+            .find(|same| same.len() >= quorum.size());
+        let commands = match (&chosen[..], shared) {
+            ([only], Some([(vote, _), ..])) if *only == vote.command.name() => {
+                let (quorum, ballot) = (quorum.noun(), self.ballot(vote.ballot));
+                return format!(
+                    "{only} is chosen, because a {quorum} voted for it in ballot {ballot}."
+                );
+            }
+            ([_, _, ..], _) => {
+                return format!(
+                    "This run chooses {}, which breaks agreement.",
+                    join_with_and(chosen)
+                );
+            }
+            ([only], _) => only.as_str(),
+            ([], _) => "nothing",
+        };
+        format!("This run chooses {commands}, but highest votes alone may not show what is chosen.")
+    }
+
     /// Returns the sentence that says what the next leader proposes, or `None` if the question
     /// leaves that open.
     fn next_proposal(&self) -> Option<String> {
@@ -73,13 +119,23 @@ impl Wording<'_> {
             format!("{command} if it hears from {acceptors}")
         });
         let (cases, quorum) = (cases.join(", otherwise "), self.quorum_noun());
+        let names_all = next.quorum == self.phase1();
         let rule = match (next.cases.is_empty(), next.otherwise) {
             (true, None) => "may propose any command".to_owned(),
-            (true, Some(only)) => format!("must propose {only}, whichever {quorum} it hears from"),
+            (true, Some(only)) if names_all => {
+                format!("must propose {only}, whichever {quorum} it hears from")
+            }
+            (true, Some(only)) => format!("must propose {only}"),
             (false, None) => format!("must propose {cases}, and otherwise may propose any command"),
             (false, Some(last)) => format!("must propose {cases}, and otherwise {last}"),
         };
-        Some(format!("In that state, a higher ballot {rule}."))
+        if names_all {
+            return Some(format!("In that state, a higher ballot {rule}."));
+        }
+        let named = join_with_and(next.quorum.members().iter());
+        Some(format!(
+            "A higher ballot that hears only from {named} {rule}."
+        ))
     }
 
     fn yes(&self, actions: &[Action]) -> WordedAnswer {
@@ -110,7 +166,7 @@ impl Wording<'_> {
         WordedAnswer {
             summary,
             ballot_lines,
-            next_proposal: self.next_proposal(),
+            conclusions: self.conclusions(actions),
         }
     }
 

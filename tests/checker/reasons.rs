@@ -5,8 +5,8 @@ use std::ops::{Range, RangeInclusive};
 
 use itertools::Itertools;
 use paxoscope::checker::{
-    Answer, BallotSearch, BallotSummary, Goal, Inquiry, NextProposal, Outage, ProposalOrigin,
-    Reason, SearchOutcome, Stretch, summarize_ballots,
+    Answer, BallotSearch, BallotSummary, Goal, Inquiry, Outage, ProposalOrigin, Reason,
+    SearchOutcome, Stretch, Wording, summarize_ballots,
 };
 use paxoscope::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, Message, PValue, Phase,
@@ -18,7 +18,7 @@ use paxoscope::syntax::parse_actions;
 
 use super::ballot_search::{begin_outage, end_outages, reach, state_after, wander};
 use super::env_or;
-use crate::{all_rounds, rounds, scaled};
+use crate::{all_rounds, rounds};
 
 const SLOT: Slot = Slot(1);
 
@@ -694,26 +694,112 @@ fn proposal_after_election(state: &State, quorum: &[AcceptorId]) -> Option<Comma
     leader.proposals.get(&SLOT).copied()
 }
 
+/// Returns the acceptors that `text` mentions.
+fn acceptors_in(text: &str) -> Vec<AcceptorId> {
+    text.split([' ', ',', '.'])
+        .filter_map(|word| word.parse().ok())
+        .collect()
+}
+
+/// Reads from `sentence` what a leader must propose if it hears from `quorum`.
+fn claimed_proposal<'a>(sentence: &'a str, quorum: &[AcceptorId]) -> Option<&'a str> {
+    let (_, cases) = sentence.split_once("must propose ")?;
+    let applies = |case: &&str| {
+        !case.contains(" if ")
+            || acceptors_in(case)
+                .iter()
+                .any(|acceptor| quorum.contains(acceptor))
+    };
+    let case = cases.split("otherwise ").find(applies).unwrap();
+    case.split([' ', ',', '.'])
+        .next()
+        .filter(|word| *word != "may")
+}
+
+impl Case {
+    /// Checks the `sentence` about what is chosen against the `end` of the run, and returns its kind.
+    fn check_what_is_chosen(&self, sentence: &str, end: &State) -> &'static str {
+        let size = end
+            .world
+            .context()
+            .quorum(Phase::Two, Configuration::Initial)
+            .size();
+        let votes = end.history().votes_in_slot(SLOT);
+        let chosen = votes
+            .filter(|(_, voters)| voters.count() >= size)
+            .map(|(vote, _)| vote.command.to_string());
+        let chosen = chosen.unique().collect_vec();
+        let counts = self.wanted.by_acceptor.values().flatten().counts();
+        let is_shared = counts.values().any(|&count| count >= size);
+        let (kind, expected) = match &chosen[..] {
+            [] => ("nothing", "This run chooses nothing, but".to_owned()),
+            [only] if is_shared => ("shared", format!("{only} is chosen, because")),
+            [only] => ("overwritten", format!("This run chooses {only}, but")),
+            _ => ("several", "breaks agreement".to_owned()),
+        };
+        assert!(
+            sentence.contains(&expected),
+            "{sentence}\n{}",
+            self.description
+        );
+        assert!(chosen.iter().all(|command| sentence.contains(command)));
+        kind
+    }
+
+    /// Checks the `sentence` about a higher ballot by electing one with each quorum of the named acceptors.
+    fn check_next_proposal(&self, sentence: Option<&String>, end: &State) -> &'static str {
+        let named = self.wanted.by_acceptor.keys().copied().collect_vec();
+        let mut quorums = phase1_quorums(end);
+        quorums.retain(|quorum| quorum.iter().all(|acceptor| named.contains(acceptor)));
+        let Some(sentence) = sentence else {
+            assert!(
+                quorums.is_empty() || !self.is_initial,
+                "{}",
+                self.description
+            );
+            return "no claim";
+        };
+        assert!(!quorums.is_empty(), "{sentence}");
+        for quorum in quorums {
+            let actual = proposal_after_election(end, &quorum).map(|command| command.to_string());
+            assert_eq!(
+                claimed_proposal(sentence, &quorum),
+                actual.as_deref(),
+                "{sentence}\n{}",
+                self.description
+            );
+        }
+        if named.len() == end.world.acceptors().len() {
+            return "all acceptors";
+        }
+        assert!(sentence.contains("hears only from") && acceptors_in(sentence).starts_with(&named));
+        "some acceptors"
+    }
+}
+
 #[test]
-fn next_proposal_is_what_each_quorum_makes_a_higher_ballot_propose() {
-    let mut checked = 0;
-    for seed in 0..rounds(100) {
-        let case = random_case(2 * seed, 3..=5);
+fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
+    let mut kinds = Vec::new();
+    for seed in 0..all_rounds(700) {
+        let case = random_case(seed, 3..=5);
         let (start, goal) = (&case.start, &case.goal());
-        let Some((run, claim)) = planned_run(start, goal).zip(NextProposal::after(start, goal))
-        else {
+        let Some(run) = planned_run(start, goal).filter(|run| !run.is_empty()) else {
             continue;
         };
         let end = end_of(start, &run);
-        for quorum in phase1_quorums(start) {
-            let mut cases = claim.cases.iter();
-            let heard = cases.find(|(some, _)| quorum.iter().any(|&it| some.contains(it)));
-            let claimed = heard.map(|it| it.1).or(claim.otherwise);
-            let actual = proposal_after_election(&end, &quorum);
-            let [claimed, actual] = [claimed, actual].map(|it| it.map(CommandId::name));
-            assert_eq!(claimed, actual, "{quorum:?}\n{}", case.description);
-        }
-        checked += 1;
+        let wording = Wording {
+            goal,
+            clause: "",
+            start,
+            typed: None,
+        };
+        let sentences = wording.verdict(&Answer::Yes(run)).conclusions;
+        kinds.push([
+            case.check_what_is_chosen(&sentences[0], &end),
+            case.check_next_proposal(sentences.get(1), &end),
+        ]);
     }
-    assert!(checked > scaled(20));
+    assert!(kinds.len() > 300, "{}", kinds.len());
+    let counts = kinds.iter().flatten().counts();
+    assert_eq!(counts.len(), 7, "{counts:?}");
 }
