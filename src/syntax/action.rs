@@ -230,6 +230,24 @@ pub(super) fn parse_command_name(word: &str) -> Result<CommandName, ActionError>
     word.parse().map_err(explain)
 }
 
+/// Fails if no command of `world` has this `name`, but one has it in another case.
+pub(super) fn check_case_of_name(name: CommandName, world: &World) -> Result<(), ActionError> {
+    if world.context().command_named(name).is_some() {
+        return Ok(());
+    }
+    let lowercase = name.as_str().to_lowercase();
+    let similar = world
+        .context()
+        .command_ids()
+        .find(|command| command.name().as_str().to_lowercase() == lowercase);
+    match similar {
+        Some(similar) => Err(ActionError::new(format!(
+            "there is no command `{name}`. Did you mean `{similar}`? A new name must differ in more than case"
+        ))),
+        None => Ok(()),
+    }
+}
+
 fn is_operation_name(token: &str) -> bool {
     OPERATION_NAMES.contains(&token.to_ascii_lowercase().as_str())
 }

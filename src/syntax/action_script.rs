@@ -4,7 +4,7 @@
 //! The meaning of a statement depends on the ones before it, so each action is tried on a copy of
 //! the world as soon as it is parsed.
 
-use super::action::{EXPECTED_LEADER, format_action, parse_action};
+use super::action::{EXPECTED_LEADER, check_case_of_name, format_action, parse_action};
 use super::error::{ActionError, quote_user_input};
 use super::lexer::{Lexer, parse_process};
 use crate::protocol::{AcceptorId, LeaderId, Message, ProcessId, Slot};
@@ -44,6 +44,24 @@ pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionErr
         })?;
     }
     Ok(dry_run.actions)
+}
+
+/// Like [`parse_actions`], for a line that the user has just typed.
+///
+/// # Errors
+///
+/// Also fails if `propose` would create a command `a` beside an existing `A`. A file may do that,
+/// because a saved run must load whatever its commands are called.
+pub fn parse_typed_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
+    let actions = parse_actions(text, world)?;
+    let mut world = world.clone();
+    for action in &actions {
+        if let Some(name) = action.proposed_name() {
+            check_case_of_name(name, &world)?;
+        }
+        world.apply(action).map_err(ActionError::new)?;
+    }
+    Ok(actions)
 }
 
 /// The requests that a round trip delivers.

@@ -22,7 +22,7 @@ mod ron_file;
 mod scenario;
 
 pub use action::{format_action, parse_action};
-pub use action_script::{format_steps, parse_actions};
+pub use action_script::{format_steps, parse_actions, parse_typed_actions};
 pub(crate) use error::quote_user_input;
 pub use error::{
     ActionError, FileError, Position, did_you_mean, escape_unprintable, is_unprintable,

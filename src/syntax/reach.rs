@@ -6,11 +6,11 @@ use std::{fmt, mem};
 
 use itertools::Itertools;
 
-use super::action::parse_command_name;
+use super::action::{check_case_of_name, parse_command_name};
 use super::error::ActionError;
 use super::lexer::{CLOSING_BRACKETS, OPENING_BRACKETS, parse_id, words};
 use crate::protocol::{AcceptorId, Ballot, Cluster, CommandName, LeaderId, Slot};
-use crate::sim::{AskedVotes, LastVotes, MAX_ROUND, World};
+use crate::sim::{AskedVotes, LastVotes, MAX_ROUND, State, World};
 use crate::wording::comma_separated;
 
 /// The ways to say that an acceptor has not voted.
@@ -20,6 +20,9 @@ const NO_VOTE: [&str; 8] = ["none", "nothing", "null", "nil", "-", "—", "⊥",
 const FILLERS: [&str; 3] = ["accepted", "and", "has"];
 
 const EXPECTED_ACCEPTOR: &str = "an acceptor named A0, A1 and so on";
+
+const HOW_TO_START_AFRESH: &str = "To ask about a fresh start, write the ballots as whole numbers, or \
+    first reset the sandbox with <kbd>Esc</kbd> and <kbd>z</kbd>.";
 
 /// A ballot as it was typed.
 #[derive(Clone, Copy, Debug)]
@@ -41,8 +44,10 @@ enum Part<'a> {
 ///
 /// Returns an [`ActionError`] that ends with a corrected question or an example if `text` is
 /// malformed, mixes whole and dotted ballots, lists an acceptor twice, or names a later slot or an
-/// acceptor that `world` lacks.
-pub fn parse_reach(text: &str, world: &World) -> Result<AskedVotes, ActionError> {
+/// acceptor that `state` lacks. A question with dotted ballots is also rejected if a likely typo would
+/// change its meaning: a missing leader once the run has votes, or a name in the wrong case.
+pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError> {
+    let world = &state.world;
     let first_slot = world.context().options.first_slot;
     let votes = parse_votes(text, first_slot).map_err(|error| with_example(&error, world))?;
     check_acceptors(&votes, world)?;
@@ -62,6 +67,8 @@ pub fn parse_reach(text: &str, world: &World) -> Result<AskedVotes, ActionError>
         }
     }
     if dotted.len() == votes.len() {
+        check_fits_run(&dotted, state)
+            .map_err(|error| ActionError::new(format!("{error}. {HOW_TO_START_AFRESH}")))?;
         return Ok(AskedVotes::Dotted(dotted));
     }
     if whole.len() == votes.len() {
@@ -70,6 +77,22 @@ pub fn parse_reach(text: &str, world: &World) -> Result<AskedVotes, ActionError>
     let problem = "the question mixes two kinds of ballot. Write all of them as whole numbers to ask \
         about a fresh start, or all of them as round.leader to ask about this run";
     Err(with_example(&ActionError::new(problem), world))
+}
+
+/// Fails if a typo would silently turn `votes` into another question than one about the run in `state`.
+fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), ActionError> {
+    let has_votes = state.history().last_voted_slot().is_some();
+    for &(ballot, name) in votes.values().flatten() {
+        // A missing leader takes a fresh start, which would ignore the votes.
+        if has_votes {
+            state
+                .world
+                .check_exists(ballot.leader)
+                .map_err(ActionError::new)?;
+        }
+        check_case_of_name(name, &state.world)?;
+    }
+    Ok(())
 }
 
 /// Returns `true` if `text` begins with `reach` and an acceptor, or with an acceptor and its vote.
@@ -188,7 +211,18 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
     // The end of `<-, ->` is not an arrow.
     let text = text.replace(", ->", ",->").replace(",->", ",- >");
     let text = text.replace("->", " ").replace("=>", " ").replace('→', " ");
-    let mut parts = parse_parts(&text)?.into_iter().peekable();
+    let parts = parse_parts(&text)?;
+    // In `A0 (1, a1)`, the command reads as an acceptor that lacks a vote.
+    for entry in parts.chunk_by(|_, next| next.as_acceptor().is_none()) {
+        if let [name] = entry
+            && name.as_acceptor().is_some()
+        {
+            return Err(ActionError::new(format!(
+                "expected a ballot or `none` after `{name}`, which is a node's name and can't name a command"
+            )));
+        }
+    }
+    let mut parts = parts.into_iter().peekable();
     let mut votes = BTreeMap::new();
     while let Some(acceptor) = parts.next().and_then(|it| it.as_acceptor()) {
         let fields = parts.peeking_take_while(|it| it.as_acceptor().is_none());
@@ -212,7 +246,6 @@ fn parse_vote(
 ) -> Result<Option<(TypedBallot, CommandName)>, ActionError> {
     use Part::{Tuple, Word};
     let (ballot, name) = match fields {
-        [] => return Err(ActionError::unexpected("", "a ballot or `none`")),
         [Tuple(fields)] => return parse_vote(fields, first_slot),
         _ if fields.iter().all(Part::is_no_vote) => return Ok(None),
         [Word("0" | "-1"), value] if value.is_no_vote() => return Ok(None),

@@ -50,7 +50,7 @@ fn name_that_resembles_another_is_a_new_command() {
     session.enter(":", "reach A0 1 foo, A1 2 bar, A2 none");
     for line in [
         "reach A0 1 foo, A1 2 bar, A2 3 baz",
-        "reach A0 1.0 foo, A1 1.0 Foo",
+        "reach A0 1.0 foo, A1 1.0 fooo",
     ] {
         assert!(reply(session.press("end"), line).starts_with("No."));
     }
@@ -254,7 +254,8 @@ fn assert_messages_parse_back(world: &World) {
     }
 }
 
-fn assert_pvalues_parse_back(world: &World) {
+fn assert_pvalues_parse_back(run: &RunTree) {
+    let world = run.world();
     let notation = Notation {
         detail: Detail::Full,
         marks_commands: false,
@@ -265,7 +266,8 @@ fn assert_pvalues_parse_back(world: &World) {
             if pvalue.slot == first_slot {
                 let line = format!("{} {}", ProcessId::from(id), notation.pvalue(pvalue));
                 let by_acceptor = [(id, Some((pvalue.ballot, pvalue.command)))].into();
-                let asked = ReachQuestion::new(&parse_reach(&line, world).unwrap(), world).wanted;
+                let asked =
+                    ReachQuestion::new(&parse_reach(&line, run.state()).unwrap(), world).wanted;
                 assert_eq!(asked, HighestPValues { by_acceptor });
             }
         }
@@ -290,7 +292,7 @@ proptest! {
             }
             assert_names_are_unique_and_stay(session.run_tree());
             assert_messages_parse_back(session.world());
-            assert_pvalues_parse_back(session.world());
+            assert_pvalues_parse_back(session.run_tree());
         }
     }
 }

@@ -202,7 +202,7 @@ fn names_that_differ_in_case_are_never_taken_for_each_other() {
     for (actions, line, part) in [
         ("", "reach A0 1 B, A1 1 B, A2 2 b", "No."),
         ("", "reach A0 1 é, A1 1 É", "No."),
-        ("put k a", "reach A0 1.0 a, A1 1.0 A", "No."),
+        ("put k a", "reach A0 1.0 a, A1 1.0 A", "Did you mean `A`?"),
     ] {
         let answer = reply(&mut sandbox_after(actions), line);
         assert!(answer.contains(part), "{line}: {answer}");

@@ -430,6 +430,8 @@ fn invalid_question_gets_an_error_with_an_example() {
         ("A0, A1 none", "expected a ballot"),
         ("A0 A", "expected a ballot and a command, but found `A`"),
         ("A0 0.0", "expected a ballot and a command"),
+        ("A0 (1, a1), A1 (2, a2)", "`a1`, which is a node's name"),
+        ("A0 <0.0, 1, s1>", "`s1`, which is a node's name"),
         ("A0 1 get", "that word is reserved"),
         ("A0 1 X, A1 2.1 Y", "mixes two kinds of ballot"),
         ("A0 ((1, 0), X", "the brackets don't match"),
@@ -599,4 +601,31 @@ fn no_run_uses_a_ballot_that_the_bug_rules_out() {
         let verdict = verdict(3, "option bugs +no_tiebreak", question);
         assert!(verdict.starts_with(expected), "{question}: {verdict}");
     }
+}
+
+#[test]
+fn typo_does_not_change_a_question_about_the_run() {
+    for (line, problem) in [
+        ("reach a0 0.0 a", "Did you mean `A`?"),
+        ("reach A0 1.2 B, A1 1.2 B", "there is no L2"),
+        ("propose L0 2 a", "Did you mean `A`?"),
+        ("propose L0 2 red; propose L0 3 Red", "Did you mean `red`?"),
+    ] {
+        let mut session = sandbox_after("put k1 v1; elect l0; deliver all");
+        let error = answer(session.enter(":", line));
+        assert!(error.contains(problem), "{error}");
+        assert_eq!(error.contains("fresh start"), line.starts_with("reach"));
+        assert!(session.app.overlay().is_some(), "the line can be corrected");
+    }
+}
+
+#[test]
+fn question_in_whole_numbers_may_use_any_names_and_its_run_loads_again() {
+    let mut session = sandbox_after("put k1 v1; elect l0; deliver all");
+    let saved = session
+        .enter(":", "reach A0 1 a, A1 2 A")
+        .press("end")
+        .saved();
+    let run = run_from_scenario(&Scenario::parse("saved", &saved).unwrap()).unwrap();
+    assert_eq!(highest_pvalues(&Session::run(&run)), ["1.0 a", "2.1 A"]);
 }

@@ -37,7 +37,7 @@ pub(super) fn state_after(fields: &str, actions: &str) -> State {
 }
 
 pub(super) fn reach(start: &State, question: &str) -> Goal {
-    let votes = parse_reach(question, &start.world).unwrap();
+    let votes = parse_reach(question, start).unwrap();
     Goal::HighestPValues(ReachQuestion::new(&votes, &start.world).wanted)
 }
 

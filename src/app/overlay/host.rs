@@ -4,7 +4,7 @@ use super::picker::PickerPosition;
 use super::reachability_search::SearchAnswer;
 use super::{CommandLine, LinePurpose, Overlay, Picker};
 use crate::app::input::{AppCommand, ClickTarget, InputError, Key};
-use crate::sim::World;
+use crate::sim::State;
 
 /// The open overlay, if there is one.
 ///
@@ -83,10 +83,10 @@ impl OverlayHost {
     pub(crate) fn enter_reach_question(
         &mut self,
         text: &str,
-        world: &World,
+        state: &State,
     ) -> Result<Option<AppCommand>, InputError> {
         let purpose = LinePurpose::Reach(text.to_owned());
-        self.open(CommandLine::new(purpose, world, &self.command_history));
+        self.open(CommandLine::new(purpose, state, &self.command_history));
         self.set_input_text(text);
         self.handle_key(Key::Enter)
     }

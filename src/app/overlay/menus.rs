@@ -81,8 +81,8 @@ fn command_line(
     workspace: &Workspace,
     history: &[String],
 ) -> Result<Overlay, InputError> {
-    let world = workspace.session()?.run().world();
-    Ok(CommandLine::new(purpose, world, history).into())
+    let state = workspace.session()?.run().state();
+    Ok(CommandLine::new(purpose, state, history).into())
 }
 
 fn bug_overlay(session: &Session) -> Result<Overlay, InputError> {
