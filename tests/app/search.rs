@@ -581,7 +581,13 @@ fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
 fn start_of_the_found_run_shows_the_verdict_again() {
     let mut session = sandbox();
     let verdict = answer(session.enter(":", "reach A0 1 X, A1 2 Y, A2 none"));
-    for keys in ["space left", "end home", "space <", "q q 5 enter"] {
+    for keys in [
+        "space left",
+        "end home",
+        "esc home",
+        "space <",
+        "q q 5 enter",
+    ] {
         assert_eq!(answer(session.press(keys)), verdict, "{keys}");
     }
     session.press("esc").does_not_show("Yes");
