@@ -3,7 +3,7 @@
 use crate::app::input::faults::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
 use crate::app::input::{AppCommand, KeyHint, Menu, Move};
 use crate::app::session::free_play::FreePlay;
-use crate::sim::Progress;
+use crate::sim::{Progress, pick_rival};
 
 pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
     let mut hints = playback_hints(play);
@@ -54,11 +54,10 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
     }
     hints.push(KeyHint::new(Menu::Faults));
     // At 80 columns, only the first of these fits.
-    let leaders = play.run().world().leaders();
-    let can_preempt = leaders.len() > 1
-        && leaders
-            .iter()
-            .any(|leader| leader.up && leader.state.active);
+    let world = play.run().world();
+    let can_preempt = world.leaders().iter().any(|leader| {
+        leader.up && leader.state.active && pick_rival(world, leader.state.id).is_ok()
+    });
     let faults = if can_preempt {
         [&PREEMPT, &CRASH, &ELECT]
     } else {
