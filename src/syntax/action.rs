@@ -14,7 +14,7 @@ use super::lexer::{Lexer, parse_id, words};
 use super::message_description::{format_envelope, parse_in_flight_envelope};
 use crate::protocol::{
     AcceptorId, Ballot, Bug, ClientId, CommandName, LeaderId, OPERATION_NAMES, Op, ProcessId,
-    ProtocolOption, Slot, StableField,
+    ProtocolContext, ProtocolOption, Slot, StableField,
 };
 use crate::sim::{
     Action, ActionKind, ClientRequest, CommandArgument, DirectProposal, Machine, OptionChange,
@@ -230,14 +230,16 @@ pub(super) fn parse_command_name(word: &str) -> Result<CommandName, ActionError>
     word.parse().map_err(explain)
 }
 
-/// Fails if no command of `world` has this `name`, but one has it in another case.
-pub(super) fn check_case_of_name(name: CommandName, world: &World) -> Result<(), ActionError> {
-    if world.context().command_named(name).is_some() {
+/// Fails if no command of `context` has this `name`, but one has it in another case.
+pub(super) fn check_case_of_name(
+    name: CommandName,
+    context: &ProtocolContext,
+) -> Result<(), ActionError> {
+    if context.command_named(name).is_some() {
         return Ok(());
     }
     let lowercase = name.as_str().to_lowercase();
-    let similar = world
-        .context()
+    let similar = context
         .command_ids()
         .find(|command| command.name().as_str().to_lowercase() == lowercase);
     match similar {

@@ -57,7 +57,7 @@ pub fn parse_typed_actions(text: &str, world: &World) -> Result<Vec<Action>, Act
     let mut world = world.clone();
     for action in &actions {
         if let Some(name) = action.proposed_name() {
-            check_case_of_name(name, &world)?;
+            check_case_of_name(name, world.context())?;
         }
         world.apply(action).map_err(ActionError::new)?;
     }

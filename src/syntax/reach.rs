@@ -21,8 +21,8 @@ const FILLERS: [&str; 3] = ["accepted", "and", "has"];
 
 const EXPECTED_ACCEPTOR: &str = "an acceptor named A0, A1 and so on";
 
-const HOW_TO_START_AFRESH: &str = "To ask about a fresh start, write the ballots as whole numbers, or \
-    first reset the sandbox with <kbd>Esc</kbd> and <kbd>z</kbd>.";
+const HOW_TO_START_AFRESH: &str =
+    "To ask about a fresh start, write the ballots as whole numbers, or open a new sandbox.";
 
 /// A ballot as it was typed.
 #[derive(Clone, Copy, Debug)]
@@ -82,6 +82,7 @@ pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError>
 /// Fails if a typo would silently turn `votes` into another question than one about the run in `state`.
 fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), ActionError> {
     let has_votes = state.history().last_voted_slot().is_some();
+    let mut context = state.world.context().clone();
     for &(ballot, name) in votes.values().flatten() {
         // A missing leader takes a fresh start, which would ignore the votes.
         if has_votes {
@@ -90,7 +91,14 @@ fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), Action
                 .check_exists(ballot.leader)
                 .map_err(ActionError::new)?;
         }
-        check_case_of_name(name, &state.world)?;
+        let effective = context.effective_ballot(ballot);
+        if effective != ballot && state.history().scout_count_for_ballot(ballot) == 0 {
+            return Err(ActionError::new(format!(
+                "with this bug, there is no ballot {ballot}: every leader uses {effective}"
+            )));
+        }
+        check_case_of_name(name, &context)?;
+        context.find_or_add_command(name);
     }
     Ok(())
 }
@@ -149,6 +157,13 @@ impl Part<'_> {
         match self {
             Self::Word(word) => parse_id(word),
             Self::Tuple(_) => None,
+        }
+    }
+
+    fn to_ballot(&self) -> Result<TypedBallot, ActionError> {
+        match self {
+            Self::Word(word) => parse_ballot(word),
+            Self::Tuple(pair) => parse_ballot_pair(pair),
         }
     }
 
@@ -212,16 +227,7 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
     let text = text.replace(", ->", ",->").replace(",->", ",- >");
     let text = text.replace("->", " ").replace("=>", " ").replace('→', " ");
     let parts = parse_parts(&text)?;
-    // In `A0 (1, a1)`, the command reads as an acceptor that lacks a vote.
-    for entry in parts.chunk_by(|_, next| next.as_acceptor().is_none()) {
-        if let [name] = entry
-            && name.as_acceptor().is_some()
-        {
-            return Err(ActionError::new(format!(
-                "expected a ballot or `none` after `{name}`, which is a node's name and can't name a command"
-            )));
-        }
-    }
+    check_no_node_as_command(&parts)?;
     let mut parts = parts.into_iter().peekable();
     let mut votes = BTreeMap::new();
     while let Some(acceptor) = parts.next().and_then(|it| it.as_acceptor()) {
@@ -240,12 +246,28 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
     Ok(votes)
 }
 
+/// Fails on the `a1` of `A0 (1, a1)`: an acceptor's name that follows a ballot and has no vote of its own.
+fn check_no_node_as_command(parts: &[Part<'_>]) -> Result<(), ActionError> {
+    let entries = parts.chunk_by(|_, next| next.as_acceptor().is_none());
+    for pair in entries.tuple_windows() {
+        if let ([.., before], [name]) = pair
+            && before.to_ballot().is_ok()
+        {
+            return Err(ActionError::new(format!(
+                "`{name}` is a node's name, so it can't name a command"
+            )));
+        }
+    }
+    Ok(())
+}
+
 fn parse_vote(
     fields: &[Part<'_>],
     first_slot: Slot,
 ) -> Result<Option<(TypedBallot, CommandName)>, ActionError> {
     use Part::{Tuple, Word};
     let (ballot, name) = match fields {
+        [] => return Err(ActionError::unexpected("", "a ballot or `none`")),
         [Tuple(fields)] => return parse_vote(fields, first_slot),
         _ if fields.iter().all(Part::is_no_vote) => return Ok(None),
         [Word("0" | "-1"), value] if value.is_no_vote() => return Ok(None),
@@ -260,11 +282,7 @@ fn parse_vote(
             return Err(ActionError::unexpected(&found, "a ballot and a command"));
         }
     };
-    let ballot = match ballot {
-        Word(word) => parse_ballot(word)?,
-        Tuple(pair) => parse_ballot_pair(pair)?,
-    };
-    Ok(Some((ballot, parse_command_name(name)?)))
+    Ok(Some((ballot.to_ballot()?, parse_command_name(name)?)))
 }
 
 /// Parses the paper's `(1, 0)`, or `(1, L0)`.

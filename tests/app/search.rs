@@ -427,11 +427,12 @@ fn invalid_question_gets_an_error_with_an_example() {
         ("", "expected an acceptor"),
         ("A0 <0.0,2,A>", "expected slot 1, the only one"),
         ("A0 5 none", "`none`: that word is reserved"),
+        ("A0 1 X, A1", "expected a ballot or `none`"),
         ("A0, A1 none", "expected a ballot"),
         ("A0 A", "expected a ballot and a command, but found `A`"),
         ("A0 0.0", "expected a ballot and a command"),
-        ("A0 (1, a1), A1 (2, a2)", "`a1`, which is a node's name"),
-        ("A0 <0.0, 1, s1>", "`s1`, which is a node's name"),
+        ("A0 (1, a1), A1 (2, a2)", "`a1` is a node's name"),
+        ("A0 <0.0, 1, s1>", "`s1` is a node's name"),
         ("A0 1 get", "that word is reserved"),
         ("A0 1 X, A1 2.1 Y", "mixes two kinds of ballot"),
         ("A0 ((1, 0), X", "the brackets don't match"),
@@ -599,7 +600,10 @@ fn start_of_the_found_run_shows_the_verdict_again() {
 #[test]
 fn no_run_uses_a_ballot_that_the_bug_rules_out() {
     for (question, expected) in [
-        ("A0 0.0 X, A1 0.1 Y, A2 none", "Inconclusive"),
+        (
+            "A0 0.0 X, A1 0.1 Y, A2 none",
+            "with this bug, there is no ballot 0.1",
+        ),
         ("A0 0.0 X, A1 0.0 Y, A2 none", "Yes"),
         ("A0 1 X, A1 2 Y, A2 none", "Yes"),
         ("A0 5 X, A1 5 Y, A2 none", "Yes"),
@@ -612,6 +616,7 @@ fn no_run_uses_a_ballot_that_the_bug_rules_out() {
 #[test]
 fn typo_does_not_change_a_question_about_the_run() {
     for (line, problem) in [
+        ("reach A0 1.0 x, A1 1.0 X", "Did you mean `x`?"),
         ("reach a0 0.0 a", "Did you mean `A`?"),
         ("reach A0 1.2 B, A1 1.2 B", "there is no L2"),
         ("propose L0 2 a", "Did you mean `A`?"),
@@ -634,4 +639,12 @@ fn question_in_whole_numbers_may_use_any_names_and_its_run_loads_again() {
         .saved();
     let run = run_from_scenario(&Scenario::parse("saved", &saved).unwrap()).unwrap();
     assert_eq!(highest_pvalues(&Session::run(&run)), ["1.0 a", "2.1 A"]);
+}
+
+#[test]
+fn ballot_that_is_picked_by_hand_is_subject_to_the_bug() {
+    let mut session = sandbox_after("option bugs +no_tiebreak; elect L1 2.1");
+    session
+        .enter(":", "elect L1 2.1")
+        .shows("L1 needs one higher than 2.0");
 }

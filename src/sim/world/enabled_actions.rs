@@ -161,8 +161,10 @@ pub enum NotEnabled {
     #[error("{0} is not monitoring another leader")]
     NoRival(LeaderId),
     /// A leader may not go back to a lower ballot or use one twice.
-    #[error("can't use ballot {ballot}: {} needs one higher than {current}", .ballot.leader)]
+    #[error("can't use ballot {ballot}: {leader} needs one higher than {current}")]
     BallotTooLow {
+        /// The leader that was to use it.
+        leader: LeaderId,
         /// The ballot that was asked for.
         ballot: Ballot,
         /// The leader's `ballot_num`.
