@@ -50,7 +50,7 @@ impl Wording<'_> {
     pub fn verdict(&self, answer: &Answer) -> WordedAnswer {
         let summary = match answer {
             Answer::Yes(actions) if actions.is_empty() => {
-                let yes = "Yes, that is already the case.".to_owned();
+                let yes = format!("Yes, that is already the case{}.", self.bug_clause());
                 chain([yes], self.conclusions(actions)).join(" ")
             }
             Answer::Yes(actions) => return self.yes(actions),
@@ -62,6 +62,14 @@ impl Wording<'_> {
         WordedAnswer {
             summary,
             ..WordedAnswer::default()
+        }
+    }
+
+    fn bug_clause(&self) -> &'static str {
+        if self.start.world.context().options.has_any_bug() {
+            ", with a bug on"
+        } else {
+            ""
         }
     }
 
@@ -87,12 +95,16 @@ impl Wording<'_> {
             .chosen_commands_in_slot(slot)
             .map(|(command, _)| command.name())
             .collect_vec();
-        let (quorum, votes) = (end.quorum_for_slot(slot), wanted.votes(slot));
-        let shared = votes
-            .chunk_by(|(one, _), (other, _)| one == other)
-            .find(|same| same.len() >= quorum.size());
-        let commands = match (&chosen[..], shared) {
-            ([only], Some([(vote, _), ..])) if *only == vote.command.name() => {
+        let quorum = end.quorum_for_slot(slot);
+        let may_have_voted = |acceptor| wanted.by_acceptor.get(&acceptor) != Some(&None);
+        // A bug or a wiped disk can erase votes, and then `none` proves nothing.
+        if BallotSearch::can_rule_out(self.start)
+            && !quorum.with_replies_where(may_have_voted).is_reached()
+        {
+            return format!("Nothing is chosen, because no {} has voted.", quorum.noun());
+        }
+        let commands = match (&chosen[..], wanted.vote_shared_by(quorum, slot)) {
+            ([only], Some(vote)) if *only == vote.command.name() => {
                 let (quorum, ballot) = (quorum.noun(), self.ballot(vote.ballot));
                 return format!(
                     "{only} is chosen, because a {quorum} voted for it in ballot {ballot}."
@@ -119,17 +131,17 @@ impl Wording<'_> {
             format!("{command} if it hears from {acceptors}")
         });
         let (cases, quorum) = (cases.join(", otherwise "), self.quorum_noun());
-        let names_all = next.quorum == self.phase1();
+        let covers_every_quorum = next.quorum == self.phase1();
         let rule = match (next.cases.is_empty(), next.otherwise) {
             (true, None) => "may propose any command".to_owned(),
-            (true, Some(only)) if names_all => {
+            (true, Some(only)) if covers_every_quorum => {
                 format!("must propose {only}, whichever {quorum} it hears from")
             }
             (true, Some(only)) => format!("must propose {only}"),
             (false, None) => format!("must propose {cases}, and otherwise may propose any command"),
             (false, Some(last)) => format!("must propose {cases}, and otherwise {last}"),
         };
-        if names_all {
+        if covers_every_quorum {
             return Some(format!("In that state, a higher ballot {rule}."));
         }
         let named = join_with_and(next.quorum.members().iter());
@@ -139,10 +151,7 @@ impl Wording<'_> {
     }
 
     fn yes(&self, actions: &[Action]) -> WordedAnswer {
-        let mut steps = format_count(actions.len(), "step", "steps");
-        if self.start.world.context().options.has_any_bug() {
-            steps += ", with a bug on";
-        }
+        let steps = format_count(actions.len(), "step", "steps") + self.bug_clause();
         let mut ballot_lines = Vec::new();
         let mut summary = match self.goal {
             // Such a question is too long to repeat.

@@ -12,7 +12,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use super::{BallotNum, History, Machine, ParseNameError, SetupError, State, World};
 use crate::protocol::{
     AcceptorId, Ballot, CommandId, CommandName, LeaderId, Message, MessageKind, PValue, ProcessId,
-    ReplicaId, SharedMap, Slot,
+    Quorum, ReplicaId, SharedMap, Slot,
 };
 
 /// The name and parameters of a kind of predicate, for help texts.
@@ -264,6 +264,15 @@ impl HighestPValues {
             Some((pvalue, acceptor))
         });
         votes.sorted().collect()
+    }
+
+    /// Returns a vote that a whole `quorum` of the acceptors is to hold. `slot` is the first slot.
+    pub(crate) fn vote_shared_by(&self, quorum: Quorum, slot: Slot) -> Option<PValue> {
+        let votes = self.votes(slot).into_iter().map(|(vote, _)| vote);
+        votes
+            .dedup_with_count()
+            .find(|&(count, _)| count >= quorum.size())
+            .map(|(_, vote)| vote)
     }
 
     /// Returns the commands that the acceptors are to hold.

@@ -314,6 +314,8 @@ fn verdicts_give_their_reasons() {
         (3, "wait", "A0 0.0 A, A1 0.1 A, A2 none"),
         (3, "wait", "A0 0.0 A, A1 none, A2 none"),
         (3, "wait", "A0 0.0 A, A1 none"),
+        (3, "wait", "A0 0.0 A, A1 0.0 A"),
+        (5, "wait", "A1 7 red, A2 3 blue, A4 none"),
         (3, "crash L1", "A0 0.0 A, A1 1.0 B, A2 1.0 B"),
         (3, "crash L1; crash A2", "A0 0.1 A"),
         (3, "wait", "A0 1 x, A1 1 x, A2 2 y"),

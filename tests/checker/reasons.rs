@@ -731,7 +731,16 @@ impl Case {
         let chosen = chosen.unique().collect_vec();
         let counts = self.wanted.by_acceptor.values().flatten().counts();
         let is_shared = counts.values().any(|&count| count >= size);
+        let without_vote = self
+            .wanted
+            .by_acceptor
+            .values()
+            .filter(|vote| vote.is_none())
+            .count();
+        let has_too_few_voters =
+            end.world.acceptors().len() - without_vote < size && !self.start.monitor.has_deviated();
         let (kind, expected) = match &chosen[..] {
+            [] if has_too_few_voters => ("too few voters", "Nothing is chosen".to_owned()),
             [] => ("nothing", "This run chooses nothing, but".to_owned()),
             [only] if is_shared => ("shared", format!("{only} is chosen, because")),
             [only] => ("overwritten", format!("This run chooses {only}, but")),
@@ -760,6 +769,10 @@ impl Case {
             return "no claim";
         };
         assert!(!quorums.is_empty(), "{sentence}");
+        let is_about_all = !sentence.contains("hears only from");
+        if is_about_all {
+            quorums = phase1_quorums(end);
+        }
         for quorum in quorums {
             let actual = proposal_after_election(end, &quorum).map(|command| command.to_string());
             assert_eq!(
@@ -769,10 +782,10 @@ impl Case {
                 self.description
             );
         }
-        if named.len() == end.world.acceptors().len() {
+        if is_about_all {
             return "all acceptors";
         }
-        assert!(sentence.contains("hears only from") && acceptors_in(sentence).starts_with(&named));
+        assert!(acceptors_in(sentence).starts_with(&named));
         "some acceptors"
     }
 }
@@ -801,5 +814,5 @@ fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
     }
     assert!(kinds.len() > 300, "{}", kinds.len());
     let counts = kinds.iter().flatten().counts();
-    assert_eq!(counts.len(), 7, "{counts:?}");
+    assert_eq!(counts.len(), 8, "{counts:?}");
 }
