@@ -99,6 +99,7 @@ impl DisplayFlags {
         LaunchSettings {
             no_animation: self.no_animation,
             mouse_enabled: self.mouse,
+            is_in_browser: false,
             window_id,
             working_dir: env::current_dir().unwrap_or_default(),
         }
