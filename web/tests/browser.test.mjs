@@ -416,6 +416,17 @@ for (const { fragment, ending } of builtInTasks()) {
   })
 }
 
+test("phone: a message's button stays in its place while others come and go", async () => {
+  const page = await open("#introduction/7", PHONE)
+  const second = page.locator("#messages button", { hasText: /^2/ })
+  const place = await second.boundingBox()
+  for (const label of ["p1b", "p2a"]) {
+    await tapInSight(second)
+    await waitForText(page, label, "#messages")
+    assert.deepEqual(await second.boundingBox(), place)
+  }
+})
+
 test("phone: the fault menu crashes the node that is tapped", async () => {
   const page = await open("#sandbox", PHONE)
   await tap(page, "faults")
