@@ -344,18 +344,35 @@ function builtInTasks() {
   })
 }
 
+// Asserts that all of `paragraph` can be read without scrolling.
+async function assertReadable(paragraph) {
+  const isReadable = await paragraph.evaluate(element => {
+    const text = element.closest("#text")
+    const scrollHint = text.classList.contains("has-more") ? getComputedStyle(text, "::after").height : 0
+    const [inner, outer] = [element.getBoundingClientRect(), text.getBoundingClientRect()]
+    return inner.top >= outer.top && inner.bottom <= outer.bottom - parseFloat(scrollHint)
+  })
+  assert(isReadable, `"${await paragraph.innerText()}" is cut off`)
+}
+
+test("phone: a task shows what is new, be it a step, a hint or a mistake", async () => {
+  const page = await open("#introduction/7", PHONE)
+  for (const [label, news] of [
+    ["L1 → A1", "A1 adopts"], ["hint", "Hint:"], ["A1 → L1", "has a quorum"], ["L1 → A2: p1a", "Mistake:"],
+  ]) {
+    await tap(page, label)
+    await waitUntilStill(page)
+    await assertReadable(page.locator("#text p", { hasText: news }))
+  }
+})
+
 test("phone: every task's instruction is visible when the task opens", async () => {
   const page = await open("", PHONE)
   const tasks = builtInTasks()
   assert(tasks.length >= 40)
   for (const { fragment, ending } of tasks) {
     await page.goto(site.url + fragment)
-    const instruction = await page.locator("#text p", { hasText: ending }).last().boundingBox()
-    const visibleBottom = await page.locator("#text").evaluate(text => {
-      const scrollHint = text.classList.contains("has-more") ? getComputedStyle(text, "::after").height : 0
-      return text.getBoundingClientRect().bottom - parseFloat(scrollHint)
-    })
-    assert(instruction.y + instruction.height <= visibleBottom, fragment)
+    await assertReadable(page.locator("#text p", { hasText: ending }).last())
   }
 })
 
@@ -405,9 +422,8 @@ for (const { fragment, ending } of builtInTasks()) {
     const solution = await shownSolution(fragment)
     const page = await open(fragment, { ...TALL_PHONE, reducedMotion: "reduce" })
     const instruction = page.locator("#text p", { hasText: ending }).last()
-    const { y } = await instruction.boundingBox()
     for (const action of solution) {
-      assert.equal((await instruction.boundingBox()).y, y, `the instruction moved before ${action}`)
+      await assertReadable(instruction)
       const hasMessage = await page.locator("#messages button").count() > 0
       assert(hasMessage || await page.isEnabled("#toolbar .primary"), "there is no message to tap")
       await tapAction(page, action)
