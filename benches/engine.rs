@@ -16,10 +16,7 @@ fn main() {
 }
 
 fn put() -> Action {
-    let op = Op::Put {
-        key: "k1".into(),
-        value: "v1".into(),
-    };
+    let op = Op::Put { key: "k1".into(), value: "v1".into() };
     Action::Submit(ClientId(0), op)
 }
 
@@ -34,19 +31,12 @@ mod short_run {
         let mut world = start.world.clone();
         let mut schedule = Vec::new();
         let requests = std::iter::repeat_with(put).take(REQUESTS);
-        for first in [Action::StartElection(LeaderId(0))]
-            .into_iter()
-            .chain(requests)
-        {
+        for first in [Action::StartElection(LeaderId(0))].into_iter().chain(requests) {
             let mut next = Some(first);
             while let Some(action) = next {
                 world.apply(&action).unwrap();
                 schedule.push(action);
-                next = world
-                    .deliverable_messages()
-                    .next()
-                    .cloned()
-                    .map(Action::Deliver);
+                next = world.deliverable_messages().next().cloned().map(Action::Deliver);
             }
         }
         schedule
@@ -112,19 +102,14 @@ mod long_run {
     const LENGTHS: [u32; 4] = [100, 1_000, 10_000, 20_000];
 
     /// The steps at which another leader takes over and proposes every earlier slot again.
-    const ELECTIONS: [(u32, LeaderId); 3] = [
-        (500, LeaderId(1)),
-        (3_000, LeaderId(0)),
-        (12_000, LeaderId(1)),
-    ];
+    const ELECTIONS: [(u32, LeaderId); 3] =
+        [(500, LeaderId(1)), (3_000, LeaderId(0)), (12_000, LeaderId(1))];
 
     /// Steps differ in cost, so each sample takes enough of them to complete several commands.
     const STEPS_PER_SAMPLE: u32 = 60;
 
     fn take_step(run: &mut RunTree) {
-        let election = ELECTIONS
-            .iter()
-            .find(|(step, _)| *step == run.step_number());
+        let election = ELECTIONS.iter().find(|(step, _)| *step == run.step_number());
         let action = match election {
             Some(&(_, leader)) => Action::StartElection(leader),
             None => suggested_action(run, CommandSubmissionMode::Continuous).unwrap(),
@@ -147,11 +132,7 @@ mod long_run {
         black_box((run.costs(), run.state().monitor.violations()));
         black_box(run.messages_in_flight().collect::<Vec<_>>());
         if let Some(slot) = run.history().last_slot() {
-            black_box(
-                run.history()
-                    .chosen_commands_in_slot(slot)
-                    .collect::<Vec<_>>(),
-            );
+            black_box(run.history().chosen_commands_in_slot(slot).collect::<Vec<_>>());
             black_box(run.history().votes_in_slot(slot).collect::<Vec<_>>());
         }
     }

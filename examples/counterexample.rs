@@ -32,10 +32,7 @@ fn main() -> Result<(), Box<dyn Error>> {
         return Err("the search found no run that violates agreement".into());
     };
 
-    println!(
-        "Found a counterexample after {} states:",
-        search.state_count()
-    );
+    println!("Found a counterexample after {} states:", search.state_count());
     for (action, number) in actions.iter().zip(1..) {
         println!("{number:>3}. {}", format_action(action, &state.world));
         state.apply(action)?;

@@ -16,10 +16,7 @@ const STAGES: [(&str, &str); 5] = [
         "L0 gets a command, and only A0 accepts it",
         "Put k1 v1; deliver C0>R0; deliver R0>L0; phase2 L0 A0",
     ),
-    (
-        "L1 is elected with a higher ballot and learns of A0's vote",
-        "elect L1; phase1 L1 A0 A1",
-    ),
+    ("L1 is elected with a higher ballot and learns of A0's vote", "elect L1; phase1 L1 A0 A1"),
     ("A1 rejects L0's p2a, which preempts L0", "phase2 L0 A1"),
     ("L1 gets L0's command chosen", "phase2 L1 A0 A1"),
 ];

@@ -28,17 +28,11 @@ pub struct SvgTheme {
 }
 
 /// Light text on a dark background, like most terminals.
-pub const DARK: SvgTheme = SvgTheme {
-    foreground: "#e6e6e6",
-    dim: "#969696",
-    background: "#1e1e1e",
-};
+pub const DARK: SvgTheme =
+    SvgTheme { foreground: "#e6e6e6", dim: "#969696", background: "#1e1e1e" };
 /// Dark text on white, for slides and print.
-pub const LIGHT: SvgTheme = SvgTheme {
-    foreground: "#1e1e1e",
-    dim: "#787878",
-    background: "#ffffff",
-};
+pub const LIGHT: SvgTheme =
+    SvgTheme { foreground: "#1e1e1e", dim: "#787878", background: "#ffffff" };
 
 const FONT_GROUP: &str = "<g font-family=\"ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"15\">\n";
 
@@ -61,11 +55,7 @@ pub fn render(screens: &[Buffer], arrows: &[Arrow], title: &str, theme: SvgTheme
     }
     for (index, screen) in screens.iter().enumerate() {
         let is_last = index + 1 == screens.len();
-        out.push_str(if is_last {
-            "<g>\n"
-        } else {
-            "<g visibility=\"hidden\">\n"
-        });
+        out.push_str(if is_last { "<g>\n" } else { "<g visibility=\"hidden\">\n" });
         out.push_str(&screen_elements(screen, theme));
         out.push_str("</g>\n");
     }
@@ -179,15 +169,8 @@ fn border_segments(sides: Borders, area: CellRunBounds) -> impl Iterator<Item = 
         (Borders::LEFT, Axis::Horizontal, y, left, x),
         (Borders::RIGHT, Axis::Horizontal, y, x, left + width),
     ];
-    let connected = all
-        .into_iter()
-        .filter(move |(side, ..)| sides.contains(*side));
-    connected.map(|(_, axis, position, start, end)| BorderSegment {
-        axis,
-        position,
-        start,
-        end,
-    })
+    let connected = all.into_iter().filter(move |(side, ..)| sides.contains(*side));
+    connected.map(|(_, axis, position, start, end)| BorderSegment { axis, position, start, end })
 }
 
 /// Returns SVG path data for `segments`, joining those that continue each other.
@@ -220,11 +203,8 @@ fn arrow_element(arrow: Arrow, theme: SvgTheme) -> String {
     let length = (head_x - x).hypot(head_y - y) - GAP;
     let degrees = (head_y - y).atan2(head_x - x).to_degrees();
     let color = css_color(arrow.color).unwrap_or_else(|| theme.foreground.to_owned());
-    let (head, dashes) = if arrow.is_lost {
-        ("", " stroke-dasharray=\"4 3\"")
-    } else {
-        ("l-8 -3v6l8 -3", "")
-    };
+    let (head, dashes) =
+        if arrow.is_lost { ("", " stroke-dasharray=\"4 3\"") } else { ("l-8 -3v6l8 -3", "") };
     format!(
         "<path d=\"M{GAP} 0H{length:.1}{head}\" transform=\"translate({x} {y}) rotate({degrees:.2})\" \
          stroke=\"{color}\" fill=\"{color}\"{dashes}/>\n"
@@ -264,11 +244,7 @@ fn text_element(cells: &[Cell], area: CellRunBounds, color: &str) -> String {
     let is_bold = cells[0].modifier.contains(Modifier::BOLD);
     let bold = if is_bold { " font-weight=\"bold\"" } else { "" };
     let is_underlined = cells[0].modifier.contains(Modifier::UNDERLINED);
-    let underline = if is_underlined {
-        " text-decoration=\"underline\""
-    } else {
-        ""
-    };
+    let underline = if is_underlined { " text-decoration=\"underline\"" } else { "" };
     // Some viewers collapse consecutive spaces.
     let content = escape_xml(trimmed).replace(' ', "\u{a0}");
     format!(

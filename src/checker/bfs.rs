@@ -72,10 +72,7 @@ impl BreadthFirstSearch {
         if !goal_observes_network {
             budget = budget.with_limit(ActionKind::Drop, Some(0));
         }
-        let root = SearchNode {
-            state: start.into(),
-            budget,
-        };
+        let root = SearchNode { state: start.into(), budget };
         let is_already_reached = query.goal.is_reached_in(start);
         let mut search = Self {
             query,
@@ -86,13 +83,9 @@ impl BreadthFirstSearch {
             tree: SearchTree::default(),
             path: vec![(NodeId::ROOT, root)],
             untried_actions: Vec::new(),
-            outcome: is_already_reached.then(|| SearchOutcome::Found {
-                actions: Vec::new(),
-            }),
+            outcome: is_already_reached.then(|| SearchOutcome::Found { actions: Vec::new() }),
         };
-        search
-            .visited
-            .insert(search.fingerprint(search.current_node()));
+        search.visited.insert(search.fingerprint(search.current_node()));
         search
     }
 
@@ -237,9 +230,7 @@ impl BreadthFirstSearch {
 
     /// Returns `true` if a step from the current node put nothing in flight and changed no process.
     fn step_had_no_effect(&self, events: &[Event], after: &SearchState) -> bool {
-        let has_sent = events
-            .iter()
-            .any(|event| event.message_in_flight().is_some());
+        let has_sent = events.iter().any(|event| event.message_in_flight().is_some());
         let before = &self.current_node().state;
         !has_sent && after.world.processes().eq(before.world.processes())
     }
@@ -262,18 +253,13 @@ impl BreadthFirstSearch {
         } = &node.state.world;
         let processes = (clients, replicas, leaders, acceptors);
         let environment = (network, partition, requests_issued);
-        let history = node
-            .state
-            .history
-            .state_dedup_key(self.goal_counts_messages);
+        let history = node.state.history.state_dedup_key(self.goal_counts_messages);
         FixedState::default().hash_one((processes, environment, history, node.budget))
     }
 
     fn schedule_to_current(&self) -> Vec<Action> {
         let steps = self.path[1..].iter();
-        steps
-            .map(|(id, _)| self.tree.incoming_action(*id).clone())
-            .collect()
+        steps.map(|(id, _)| self.tree.incoming_action(*id).clone()).collect()
     }
 }
 
@@ -309,10 +295,7 @@ struct SearchTree {
 impl SearchTree {
     fn add_child(&mut self, parent: NodeId, action: Action) {
         let (action_index, _) = self.actions.insert_full(action);
-        self.edges.push(Edge {
-            parent,
-            action_index,
-        });
+        self.edges.push(Edge { parent, action_index });
     }
 
     /// Returns the oldest node that this method has not yet returned.

@@ -57,11 +57,7 @@ impl Goal {
     /// reach a leader. A [`BallotSearch`](super::BallotSearch) can't tell this either.
     pub(super) fn lacks_replica(&self, start: &State) -> bool {
         let world = &start.world;
-        if world
-            .cluster()
-            .leaders()
-            .any(|it| world.hears_a_replica(it))
-        {
+        if world.cluster().leaders().any(|it| world.hears_a_replica(it)) {
             return false;
         }
         match self {
@@ -195,9 +191,7 @@ impl Budget {
     /// Returns the budget that is left after one action of `kind`.
     #[must_use]
     pub(super) fn after_spending(self, kind: ActionKind) -> Self {
-        let remaining = self
-            .remaining_of_kind(kind)
-            .map(|count| count.saturating_sub(1));
+        let remaining = self.remaining_of_kind(kind).map(|count| count.saturating_sub(1));
         self.with_limit(kind, remaining)
     }
 }
@@ -236,10 +230,7 @@ pub(super) struct SearchState {
 
 impl From<&State> for SearchState {
     fn from(state: &State) -> Self {
-        Self {
-            world: state.world.clone(),
-            history: state.history().clone(),
-        }
+        Self { world: state.world.clone(), history: state.history().clone() }
     }
 }
 

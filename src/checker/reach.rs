@@ -33,16 +33,11 @@ impl Numbering {
     const BY_ROUND: Self = Self::among(1);
 
     pub(super) const fn among(leaders: u8) -> Self {
-        Self {
-            leaders: leaders as u32,
-        }
+        Self { leaders: leaders as u32 }
     }
 
     pub(super) const fn ballot(self, number: u32) -> Ballot {
-        Ballot {
-            seqnum: number / self.leaders,
-            leader: LeaderId((number % self.leaders) as u8),
-        }
+        Ballot { seqnum: number / self.leaders, leader: LeaderId((number % self.leaders) as u8) }
     }
 
     pub(super) const fn number(self, ballot: Ballot) -> u32 {
@@ -109,11 +104,7 @@ impl ReachQuestion {
         numbering: Option<Numbering>,
     ) -> Self {
         let context = ProtocolContext::new(setup.cluster, setup.options.clone());
-        Self {
-            wanted: with_command_ids(votes, context),
-            fresh_start: Some(setup),
-            numbering,
-        }
+        Self { wanted: with_command_ids(votes, context), fresh_start: Some(setup), numbering }
     }
 
     /// Retells `actions`, a run that answers a question in whole numbers, so that it is easier to
@@ -142,11 +133,8 @@ impl ReachQuestion {
         }
         setup.cluster.leaders = Cluster::default().leaders.max(commands.len() as u8);
         let actions = replayed_run(&World::new(&setup).ok()?, &ballots, &wanted)?;
-        let question = Self {
-            wanted,
-            fresh_start: Some(setup),
-            numbering: Some(Numbering::BY_ROUND),
-        };
+        let question =
+            Self { wanted, fresh_start: Some(setup), numbering: Some(Numbering::BY_ROUND) };
         Some((question, actions))
     }
 }

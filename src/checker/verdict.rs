@@ -59,18 +59,11 @@ impl Wording<'_> {
             Answer::NeedsReplica(leader) => Self::needs_replica(*leader),
             Answer::Inconclusive(state_count) => self.inconclusive(*state_count),
         };
-        WordedAnswer {
-            summary,
-            ..WordedAnswer::default()
-        }
+        WordedAnswer { summary, ..WordedAnswer::default() }
     }
 
     fn bug_clause(&self) -> &'static str {
-        if self.start.world.context().options.has_any_bug() {
-            ", with a bug on"
-        } else {
-            ""
-        }
+        if self.start.world.context().options.has_any_bug() { ", with a bug on" } else { "" }
     }
 
     fn conclusions(&self, actions: &[Action]) -> Vec<String> {
@@ -81,20 +74,14 @@ impl Wording<'_> {
         for action in actions {
             _ = end.apply(action);
         }
-        chain(
-            [self.what_is_chosen(wanted, &end.history)],
-            self.next_proposal(),
-        )
-        .collect()
+        chain([self.what_is_chosen(wanted, &end.history)], self.next_proposal()).collect()
     }
 
     /// Says what is chosen at the `end` of a run to the `wanted` votes, and whether those votes prove it.
     fn what_is_chosen(&self, wanted: &HighestPValues, end: &History) -> String {
         let slot = self.start.world.context().options.first_slot;
-        let chosen = end
-            .chosen_commands_in_slot(slot)
-            .map(|(command, _)| command.name())
-            .collect_vec();
+        let chosen =
+            end.chosen_commands_in_slot(slot).map(|(command, _)| command.name()).collect_vec();
         let quorum = end.quorum_for_slot(slot);
         let may_have_voted = |acceptor| wanted.by_acceptor.get(&acceptor) != Some(&None);
         // A bug or a wiped disk can erase votes, and then `none` proves nothing.
@@ -145,9 +132,7 @@ impl Wording<'_> {
             return Some(format!("In that state, a higher ballot {rule}."));
         }
         let named = join_with_and(next.quorum.members().iter());
-        Some(format!(
-            "A higher ballot that hears only from {named} {rule}."
-        ))
+        Some(format!("A higher ballot that hears only from {named} {rule}."))
     }
 
     fn yes(&self, actions: &[Action]) -> WordedAnswer {
@@ -172,25 +157,14 @@ impl Wording<'_> {
         if ballot_lines.is_empty() {
             summary += &self.remarks_on_shortcuts(actions);
         }
-        WordedAnswer {
-            summary,
-            ballot_lines,
-            conclusions: self.conclusions(actions),
-        }
+        WordedAnswer { summary, ballot_lines, conclusions: self.conclusions(actions) }
     }
 
     /// Returns `1.0: L0 hears from A0 and A1, proposes A; A0 votes.`
     fn ballot_line(&self, summary: &BallotSummary) -> String {
-        let (ballot, leader) = (
-            self.ballot(summary.pvalue.ballot),
-            summary.pvalue.ballot.leader,
-        );
+        let (ballot, leader) = (self.ballot(summary.pvalue.ballot), summary.pvalue.ballot.leader);
         let command = summary.pvalue.command;
-        let verb = if summary.voters.count() == 1 {
-            "votes"
-        } else {
-            "vote"
-        };
+        let verb = if summary.voters.count() == 1 { "votes" } else { "vote" };
         let votes = format!("{} {verb}", join_with_and(summary.voters.iter()));
         let Some(origin) = summary.origin else {
             return format!("{ballot}: {leader} has already proposed {command}; {votes}.");
@@ -221,9 +195,7 @@ impl Wording<'_> {
         let unnamed = self.ballots(used.difference(&named).copied());
         let remark = format!(" This run also uses {noun} {unnamed}, which you didn't name.");
         let cluster = self.start.world.cluster();
-        let numbering = self
-            .numbering()
-            .unwrap_or(Numbering::among(cluster.leaders));
+        let numbering = self.numbering().unwrap_or(Numbering::among(cluster.leaders));
         let numbers = named.iter().map(|&it| numbering.number(it)).collect_vec();
         let lowest = numbers.first().copied().unwrap_or_default();
         let consecutive = (lowest..).take(numbers.len()).collect_vec();
@@ -311,10 +283,9 @@ impl Wording<'_> {
             Goal::Predicate(Predicate::Chosen(slot, _)) if *slot == first_slot => {
                 (state.as_str(), NO_WIPED_DISK)
             }
-            Goal::Predicate(_) | Goal::AgreementViolated => (
-                state.as_str(),
-                "This assumes that no disk is wiped and no acceptor is replaced.",
-            ),
+            Goal::Predicate(_) | Goal::AgreementViolated => {
+                (state.as_str(), "This assumes that no disk is wiped and no acceptor is replaced.")
+            }
         };
         let is_fresh = self.typed.is_some_and(|it| it.fresh_start.is_some());
         let leads = if is_fresh { "leads" } else { "leads from here" };
@@ -366,11 +337,7 @@ impl Wording<'_> {
                 "{acceptor} has already voted in ballot {ballot}, and only a vote in a higher \
                  ballot can replace that as its highest pvalue."
             ),
-            Reason::AlreadyAdopted {
-                acceptor,
-                adopted,
-                asked,
-            } => format!(
+            Reason::AlreadyAdopted { acceptor, adopted, asked } => format!(
                 "{acceptor} has already adopted ballot {adopted}, so it refuses to vote in {}.",
                 asked.ballot
             ),
@@ -380,20 +347,14 @@ impl Wording<'_> {
                  way to {acceptor}, so {acceptor} can't vote in that ballot.",
                 asked.ballot.leader, asked.slot, asked.ballot
             ),
-            Reason::Chosen {
-                chosen,
-                voters,
-                asked,
-            } => self.chosen(chosen, voters, asked),
+            Reason::Chosen { chosen, voters, asked } => self.chosen(chosen, voters, asked),
             Reason::EveryQuorumReports { ref stretch, asked } => {
                 self.every_quorum_reports(stretch, asked)
             }
             Reason::TooManyCommands(ref commands) => self.too_many_commands(commands),
-            Reason::TooFewAcceptors {
-                ref stretch,
-                ref unused,
-                ref commands,
-            } => self.too_few_acceptors(stretch, unused, commands),
+            Reason::TooFewAcceptors { ref stretch, ref unused, ref commands } => {
+                self.too_few_acceptors(stretch, unused, commands)
+            }
             Reason::NoQuorumLeft { refusers, asked } => self.no_quorum_left(refusers, asked),
             Reason::OwnProposal { proposal, asked } => format!(
                 "{} has already started ballot {} with {proposal} as its proposal. In PMMC, a leader keeps \
@@ -436,11 +397,7 @@ impl Wording<'_> {
         let (quorum, voters) = (self.quorum_noun(), join_with_or(stretch.voters.iter()));
         let (ballot, commands) = (self.ballot_in(stretch), &stretch.commands);
         let (commands, other) = (join_with_or(commands), asked.command);
-        let which = if stretch.voters.count() == 1 {
-            "which"
-        } else {
-            "each of which"
-        };
+        let which = if stretch.voters.count() == 1 { "which" } else { "each of which" };
         let no_gap = if stretch.ballots.start() == stretch.ballots.end() {
             String::new()
         } else {
@@ -483,11 +440,7 @@ impl Wording<'_> {
         } else {
             format!("at least one of {all} was introduced")
         };
-        let each = if stretch.voters.count() == 1 {
-            ""
-        } else {
-            " each"
-        };
+        let each = if stretch.voters.count() == 1 { "" } else { " each" };
         format!(
             "{}{each} last voted in {}. {room} {COPIES_HIGHEST_VOTE}, so {introduced} in a ballot \
              above {last}, whose leader heard of no vote in ballot {first} or higher. {}",
@@ -542,11 +495,7 @@ impl Wording<'_> {
     }
 
     fn quorum_noun(&self) -> &'static str {
-        if self.phase1().is_majority() {
-            "majority"
-        } else {
-            "phase 1 quorum"
-        }
+        if self.phase1().is_majority() { "majority" } else { "phase 1 quorum" }
     }
 
     fn numbering(&self) -> Option<Numbering> {

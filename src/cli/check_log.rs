@@ -54,10 +54,7 @@ fn check_and_print(path: &Path) -> Result<Verdict, CliError> {
         }
         Err(LogError::Unusable(diagnostic)) => {
             // Standard input and pipes can't be read a second time.
-            let text = path
-                .is_file()
-                .then(|| file_io::read_text(path).ok())
-                .flatten();
+            let text = path.is_file().then(|| file_io::read_text(path).ok()).flatten();
             match file_io::check_kind(path, &text.unwrap_or_default(), &[FileKind::Log]) {
                 Ok(()) => print_to_stderr(&diagnostic.render(&name)),
                 Err(error) => print_error(&error.to_string()),

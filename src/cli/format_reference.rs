@@ -13,12 +13,8 @@ const WIDTH: usize = 100;
 
 /// Returns the reference for scenario files, the action language, options and predicates.
 pub(super) fn file_formats_help() -> String {
-    let messages = MessageKind::ALL
-        .iter()
-        .map(|kind| (kind.name().to_owned(), kind.help_text()));
-    let bugs = Bug::ALL
-        .iter()
-        .map(|bug| (bug.name().to_owned(), describe_bug(*bug)));
+    let messages = MessageKind::ALL.iter().map(|kind| (kind.name().to_owned(), kind.help_text()));
+    let bugs = Bug::ALL.iter().map(|bug| (bug.name().to_owned(), describe_bug(*bug)));
     let predicates = Predicate::FORMS.iter().map(|predicate| {
         let signature = format!("{}({})", predicate.name, predicate.parameters.join(", "));
         (signature, predicate.description.trim())

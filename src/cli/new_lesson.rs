@@ -36,10 +36,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let id = new_lesson_id(&name);
     let text = match &args.from {
         None => with_id(TEMPLATE, DEFAULT_NAME, &id),
-        Some(from) => match built_in_sources()
-            .iter()
-            .find(|source| from == Path::new(source.id))
-        {
+        Some(from) => match built_in_sources().iter().find(|source| from == Path::new(source.id)) {
             Some(source) => with_id(source.text, source.id, &id),
             None => lesson_from_run(from, &id, &name)?,
         },
@@ -48,9 +45,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     if !file_io::is_stdio(&args.file) {
         let name = file_io::display_path(&args.file);
         let argument = file_io::quote_path_for_shell(&args.file);
-        print_to_stderr(&format!(
-            "Created {name}. Present it with `paxoscope slides {argument}`."
-        ));
+        print_to_stderr(&format!("Created {name}. Present it with `paxoscope slides {argument}`."));
     }
     Ok(ExitCode::SUCCESS)
 }
@@ -81,9 +76,7 @@ fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String,
     }
     let text = file_io::read_text_as(path, &[FileKind::Lesson, FileKind::Run])?;
     if is_lesson_source(&text) {
-        return Err(refuse(
-            "it is a lesson already, so you can simply copy the file",
-        ));
+        return Err(refuse("it is a lesson already, so you can simply copy the file"));
     }
     let scenario = Scenario::parse(&name, &text)?;
     let run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(&name, &text))?;
@@ -91,12 +84,7 @@ fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String,
         "" | DEFAULT_RUN_TITLE => default_title,
         title => title,
     };
-    let source = Recording {
-        id,
-        title,
-        run: &run,
-    }
-    .to_lesson_source();
+    let source = Recording { id, title, run: &run }.to_lesson_source();
     let (lesson, _) =
         parse_and_validate("the lesson", &source).map_err(|errors| refuse(&errors[0].message))?;
     if let Err(error) = check_fits_screen(lesson) {

@@ -81,9 +81,7 @@ fn parse_seconds(text: &str) -> Result<Duration, String> {
         Ok(seconds) if (0.0..=max).contains(&seconds) => {
             Ok(Duration::from_millis((seconds * 1_000.0).round() as u64))
         }
-        _ => Err(format!(
-            "expected seconds from 0 to {max}, such as 10 or 2.5"
-        )),
+        _ => Err(format!("expected seconds from 0 to {max}, such as 10 or 2.5")),
     }
 }
 
@@ -136,16 +134,9 @@ impl Args {
         let last = timetable.iter().map(|line| line.time).max();
         let end = self.seconds.or(last.filter(|time| !time.is_zero()));
         let time = end.unwrap_or(DEFAULT_LENGTH);
-        let played = timetable
-            .iter()
-            .take_while(|line| line.time <= time)
-            .count();
+        let played = timetable.iter().take_while(|line| line.time <= time).count();
         timetable.truncate(played);
-        timetable.push(TimedLine {
-            time,
-            settings: Vec::new(),
-            actions: String::new(),
-        });
+        timetable.push(TimedLine { time, settings: Vec::new(), actions: String::new() });
         timetable
     }
 }
@@ -285,10 +276,7 @@ impl Figures {
     /// Returns the name and the value of each row of the table.
     fn cells(&self) -> impl Iterator<Item = (&'static str, String)> {
         let time = format!("{}-{} s", self.from_seconds, self.to_seconds);
-        let figures = self
-            .values
-            .iter()
-            .map(|figure| (figure.name, figure.to_string()));
+        let figures = self.values.iter().map(|figure| (figure.name, figure.to_string()));
         [("Virtual time", time)].into_iter().chain(figures)
     }
 }
@@ -315,9 +303,7 @@ impl Report {
         let monitor = &simulation.state().monitor;
         Self {
             whole_run: Figures::new(clock, Duration::ZERO..clock.now()),
-            parts: parts
-                .map(|part| Figures::new(clock, part[0]..part[1]))
-                .collect(),
+            parts: parts.map(|part| Figures::new(clock, part[0]..part[1])).collect(),
             steps: clock.step_count(),
             invariants_hold: monitor.ever_violated_invariants().is_empty(),
         }
@@ -332,11 +318,7 @@ impl Report {
                 *row += &format!("{value:>11}");
             }
         }
-        let invariants = if self.invariants_hold {
-            "hold"
-        } else {
-            "VIOLATED"
-        };
+        let invariants = if self.invariants_hold { "hold" } else { "VIOLATED" };
         rows.push(format_row(("Steps", self.steps.to_string())));
         rows.push(format_row(("Invariants", invariants.to_owned())));
         rows.join("\n") + "\n"

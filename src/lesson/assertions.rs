@@ -29,19 +29,11 @@ pub(super) enum AssertionError {
     #[error(transparent)]
     NoSuchProcess(SetupError),
     #[error("{process} has no field `{field}`{suggestion}")]
-    NoSuchField {
-        process: ProcessId,
-        field: String,
-        suggestion: String,
-    },
+    NoSuchField { process: ProcessId, field: String, suggestion: String },
     #[error("expected {message} in flight: {cause}")]
     NotInFlight { message: String, cause: ActionError },
     #[error("expected {subject} to be {expected}, but it is {actual}")]
-    Mismatch {
-        subject: String,
-        expected: String,
-        actual: String,
-    },
+    Mismatch { subject: String, expected: String, actual: String },
 }
 
 /// Checks `assertion` against the current state of `run`.
@@ -82,11 +74,7 @@ pub(super) fn check_timed_assertion(
         return check_assertion(assertion, run);
     }
     let Some(Figure { value: actual, .. }) = asserted_figure(assertion, figures) else {
-        let names: Vec<_> = figures
-            .figures()
-            .iter()
-            .map(|it| it.name.to_lowercase())
-            .collect();
+        let names: Vec<_> = figures.figures().iter().map(|it| it.name.to_lowercase()).collect();
         let suggestion = suggestion_suffix(subject, names.iter().map(String::as_str));
         return Err(AssertionError::NoSuchFigure(subject.to_owned(), suggestion));
     };
@@ -115,10 +103,7 @@ fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {
     // Parsing a delivery succeeds exactly if it identifies a message in flight.
     match parse_action(&format!("deliver {message}"), world) {
         Ok(_) => Ok(()),
-        Err(cause) => Err(AssertionError::NotInFlight {
-            message: message.to_owned(),
-            cause,
-        }),
+        Err(cause) => Err(AssertionError::NotInFlight { message: message.to_owned(), cause }),
     }
 }
 
@@ -143,9 +128,7 @@ fn process_field_value(subject: &str, world: &World) -> Result<String, Assertion
     let Ok(process) = process.parse::<ProcessId>() else {
         return Err(AssertionError::InvalidProcess(process.to_owned()));
     };
-    world
-        .check_exists(process)
-        .map_err(AssertionError::NoSuchProcess)?;
+    world.check_exists(process).map_err(AssertionError::NoSuchProcess)?;
     let fields = process_fields(world, process);
     if let Some((_, value)) = fields.iter().find(|(known, _)| known.name() == field) {
         return Ok(value.to_string());
@@ -159,7 +142,5 @@ fn process_field_value(subject: &str, world: &World) -> Result<String, Assertion
 
 /// Removes differences in brackets and spacing, so that `⟨0.1,1,A⟩` equals `(0.1, 1, A)`.
 fn normalize_notation(text: &str) -> String {
-    text.replace('⟨', "(")
-        .replace('⟩', ")")
-        .replace(char::is_whitespace, "")
+    text.replace('⟨', "(").replace('⟩', ")").replace(char::is_whitespace, "")
 }

@@ -101,17 +101,11 @@ pub fn pseudocode_with_lesson_links(options: &ProtocolOptions) -> Vec<LinkedCode
     let mut lines = Vec::new();
     for listing in LISTINGS {
         let Some(title) = listing.title else { continue };
-        lines.push(LinkedCodeLine {
-            text: title,
-            page: None,
-        });
+        lines.push(LinkedCodeLine { text: title, page: None });
         let mut page = None;
         for line in listing.lines {
             page = page_that_explains(listing, line).or(page);
-            lines.push(LinkedCodeLine {
-                text: line.text(options),
-                page,
-            });
+            lines.push(LinkedCodeLine { text: line.text(options), page });
         }
     }
     lines

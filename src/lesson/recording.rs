@@ -122,10 +122,7 @@ impl Recording<'_> {
             return page(&Self::describe(last), say, fields.collect());
         };
         let question = truncate(question, MAX_QUESTION_TITLE_WIDTH);
-        let fields = [
-            format!("shows: [{items}]"),
-            "hides_last_step: true".to_owned(),
-        ];
+        let fields = [format!("shows: [{items}]"), "hides_last_step: true".to_owned()];
         let question_page = page(&question, say, chain(fields, actions).collect());
         // Only the lecturer knows the answer, but what the page has hidden may be part of it.
         let unanswered = last.filter(|_| !self.is_answered_by_next_step(node));
@@ -141,11 +138,7 @@ impl Recording<'_> {
 
     /// Returns `true` if the caption after that of `node` is one step later, and asks nothing.
     fn is_answered_by_next_step(&self, node: NodeId) -> bool {
-        let next = self
-            .run
-            .captioned_nodes()
-            .skip_while(|&it| it != node)
-            .nth(1);
+        let next = self.run.captioned_nodes().skip_while(|&it| it != node).nth(1);
         next.filter(|&it| self.run.step_number_of(it) == self.run.step_number_of(node) + 1)
             .and_then(|it| self.run.caption_at_node(it))
             .is_some_and(|caption| first_question(caption).is_none())
@@ -167,9 +160,7 @@ impl Recording<'_> {
     /// Returns the fields that take a page to the end of `steps`, from the end of `previous`.
     fn action_fields(&self, steps: &[&Step], previous: &[&Step]) -> Vec<String> {
         let pairs = steps.iter().zip(previous);
-        let shared = pairs
-            .take_while(|(step, other)| step.action == other.action)
-            .count();
+        let shared = pairs.take_while(|(step, other)| step.action == other.action).count();
         let mut fields = Vec::new();
         if shared < previous.len() {
             // The page is on another branch, so it starts over from where the two part.
@@ -195,9 +186,7 @@ impl Recording<'_> {
 }
 
 fn page_source(fields: impl Iterator<Item = String>) -> String {
-    let lines: String = fields
-        .map(|field| format!("            {field},\n"))
-        .collect();
+    let lines: String = fields.map(|field| format!("            {field},\n")).collect();
     format!("        Page(\n{lines}        ),\n")
 }
 
@@ -226,8 +215,6 @@ fn involves_replica(step: &Step) -> bool {
 
 fn action_list(steps: &[&Step]) -> String {
     let lines = format_steps(steps).into_iter();
-    let lines: String = lines
-        .map(|line| format!("                {line:?},\n"))
-        .collect();
+    let lines: String = lines.map(|line| format!("                {line:?},\n")).collect();
     format!("[\n{lines}            ]")
 }

@@ -53,10 +53,7 @@ impl Task {
 
     /// Returns `true` if the goal has held at any point since the start of the task.
     pub fn is_solved(&self, run: &RunTree) -> bool {
-        let earlier = self
-            .steps_in_attempt(run)
-            .into_iter()
-            .map(|step| &step.before);
+        let earlier = self.steps_in_attempt(run).into_iter().map(|step| &step.before);
         let mut states = earlier.chain([run.state()]);
         states.any(|state| self.spec.end_condition().holds(state))
     }
@@ -81,9 +78,7 @@ impl Task {
 
     /// Returns the number of deliveries left and the limit, or `None` if there is no limit.
     pub fn deliveries_left_and_limit(&self, run: &RunTree) -> Option<(usize, usize)> {
-        let left = self
-            .spec
-            .uses_left(ActionKind::Deliver, &self.used_kinds(run));
+        let left = self.spec.uses_left(ActionKind::Deliver, &self.used_kinds(run));
         left.zip(self.spec.limit(ActionKind::Deliver))
     }
 
@@ -96,10 +91,7 @@ impl Task {
             let limit = self.search_limit_for_kind(kind, run);
             budget = budget.with_limit(kind, limit.and_then(|times| times.try_into().ok()));
         }
-        let start = run
-            .state()
-            .clone()
-            .with_workload(self.unissued_solution_requests(run));
+        let start = run.state().clone().with_workload(self.unissued_solution_requests(run));
         new_goal_search(&start, self.spec.end_condition(), budget)
             .with_blocked_message_kinds(self.hidden_messages.clone())
     }
@@ -138,10 +130,7 @@ impl Task {
         if taken.eq(self.solution.iter().take(steps.len())) {
             return self.solution.get(steps.len()).cloned();
         }
-        match self
-            .new_solution_search(run)
-            .advance(MAX_HINT_SEARCH_STEPS)?
-        {
+        match self.new_solution_search(run).advance(MAX_HINT_SEARCH_STEPS)? {
             SearchOutcome::Found { actions } => actions.first().cloned(),
             SearchOutcome::Exhausted | SearchOutcome::LimitReached => None,
         }

@@ -74,9 +74,7 @@ impl TaskSpec {
         }
         let kind = action.kind();
         if !self.allow.contains(&kind) {
-            return Err(ActionNotAllowed::NotAmong(
-                self.allow.iter().copied().collect(),
-            ));
+            return Err(ActionNotAllowed::NotAmong(self.allow.iter().copied().collect()));
         }
         match (self.limit(kind), self.uses_left(kind, used)) {
             (Some(limit), Some(0)) => Err(ActionNotAllowed::LimitReached { kind, limit }),
@@ -99,8 +97,7 @@ pub(super) fn replay_solution(
     let goal_error = |problem: &str| {
         let field = if task.ends.is_some() { "ends" } else { "goal" };
         let goal = format_predicate(goal);
-        path.join_field(field)
-            .error(format!("the goal {goal} {problem}"))
+        path.join_field(field).error(format!("the goal {goal} {problem}"))
     };
     let mut run = start.clone();
     let mut used = Vec::new();
@@ -136,21 +133,14 @@ pub(super) fn replay_solution(
 /// Checks that the predicates of `task`, which is at `path`, name only processes and commands of `world`.
 fn check_names_exist(path: &FieldPath, task: &TaskSpec, world: &World) -> Result<(), FieldError> {
     let check = |path: FieldPath, predicate: &Predicate| {
-        predicate
-            .check_names_exist(world)
-            .map_err(|error| path.error(error))
+        predicate.check_names_exist(world).map_err(|error| path.error(error))
     };
     check(path.join_field("goal"), &task.goal)?;
     if let Some(ends) = &task.ends {
         check(path.join_field("ends"), ends)?;
     }
     for (index, dead_end) in task.dead_ends.iter().enumerate() {
-        check(
-            path.join_field("dead_ends")
-                .join_index(index)
-                .join_field("when"),
-            &dead_end.when,
-        )?;
+        check(path.join_field("dead_ends").join_index(index).join_field("when"), &dead_end.when)?;
     }
     Ok(())
 }
@@ -161,10 +151,7 @@ pub(super) fn new_goal_search(
     goal: &Predicate,
     budget: Budget,
 ) -> BreadthFirstSearch {
-    let query = Query {
-        goal: Goal::Predicate(goal.clone()),
-        budget,
-        max_states: Some(MAX_SEARCH_STATES),
-    };
+    let query =
+        Query { goal: Goal::Predicate(goal.clone()), budget, max_states: Some(MAX_SEARCH_STATES) };
     BreadthFirstSearch::new(start, query)
 }

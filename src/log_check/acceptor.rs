@@ -51,9 +51,7 @@ impl AcceptorRecord {
 
     fn vote_in_ballot_and_slot(&self, ballot: LogBallot, slot: LogSlot) -> Option<&Vote> {
         let votes = self.votes_in(slot);
-        let index = votes
-            .binary_search_by_key(&ballot, |vote| vote.ballot)
-            .ok()?;
+        let index = votes.binary_search_by_key(&ballot, |vote| vote.ballot).ok()?;
         votes.get(index)
     }
 
@@ -83,17 +81,8 @@ impl AcceptorRecord {
         self.check_reports_only_chosen(report, chosen, line)?;
         self.check_reports_highest_votes(report, chosen, line)?;
         // The leader may have received any of the repeated promises, so keep the widest.
-        if self
-            .promise_for_ballot(ballot)
-            .is_none_or(|earlier| from_slot < earlier.from_slot)
-        {
-            self.promises.insert(
-                ballot,
-                PromiseCoverage {
-                    from_slot,
-                    line: line.clone(),
-                },
-            );
+        if self.promise_for_ballot(ballot).is_none_or(|earlier| from_slot < earlier.from_slot) {
+            self.promises.insert(ballot, PromiseCoverage { from_slot, line: line.clone() });
         }
         Ok(())
     }
@@ -109,11 +98,7 @@ impl AcceptorRecord {
         if self.vote_in_ballot_and_slot(ballot, slot).is_some() {
             return Ok(false);
         }
-        let vote = Vote {
-            ballot,
-            command: Arc::clone(&event.command),
-            line: line.clone(),
-        };
+        let vote = Vote { ballot, command: Arc::clone(&event.command), line: line.clone() };
         // Most slots get one vote, and the default capacity is four.
         let votes = self.votes.entry(slot);
         votes.or_insert_with(|| Vec::with_capacity(1)).push(vote);
@@ -158,11 +143,7 @@ impl AcceptorRecord {
             let vote = self.vote_in_ballot_and_slot(*ballot, *slot);
             vote.is_some_and(|vote| vote.command == *command)
         };
-        let Some(index) = report
-            .accepted
-            .iter()
-            .position(|pvalue| !is_own_vote(pvalue))
-        else {
+        let Some(index) = report.accepted.iter().position(|pvalue| !is_own_vote(pvalue)) else {
             return Ok(());
         };
         let LogPValue(ballot, slot, command) = &report.accepted[index];
@@ -209,9 +190,8 @@ impl AcceptorRecord {
         line: &LogLine,
     ) -> CheckResult {
         let accepted = report.accepted.iter();
-        let reported: BTreeSet<_> = accepted
-            .map(|LogPValue(ballot, slot, _)| (*slot, *ballot))
-            .collect();
+        let reported: BTreeSet<_> =
+            accepted.map(|LogPValue(ballot, slot, _)| (*slot, *ballot)).collect();
         let learned: BTreeSet<_> = report.chosen.iter().map(|(slot, _)| slot).collect();
         let omitted = self
             .votes
@@ -279,8 +259,7 @@ impl ChosenCommands {
         if self.by_slot.contains_key(&slot) {
             return;
         }
-        self.by_slot
-            .insert(slot, (Arc::clone(command), vote.clone()));
+        self.by_slot.insert(slot, (Arc::clone(command), vote.clone()));
         if &**command == NOOP {
             self.mark_skippable(slot);
             return;

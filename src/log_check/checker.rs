@@ -87,12 +87,10 @@ impl Checker {
             LogEvent::Vote(vote) => self.check_and_record_vote(vote, line),
             LogEvent::Decide(decision) => self.check_decision(decision, line),
             LogEvent::Apply(apply) => {
-                self.replicas
-                    .check_and_record_apply(apply, &self.chosen, line)
+                self.replicas.check_and_record_apply(apply, &self.chosen, line)
             }
             LogEvent::Resume { node, slot } => {
-                self.replicas
-                    .check_and_record_resume(node, *slot, &self.chosen, line)
+                self.replicas.check_and_record_resume(node, *slot, &self.chosen, line)
             }
         }
     }
@@ -104,13 +102,9 @@ impl Checker {
             return check_one_command_per_ballot(event, earlier, line);
         }
         let is_chosen = self.chosen.get(slot) == Some(&event.command);
-        self.quorum_checker(self.cluster.phase1_quorum)
-            .check_proposal(event, is_chosen, line)?;
-        let proposal = Proposal {
-            command: Arc::clone(&event.command),
-            votes: 0,
-            line: line.clone(),
-        };
+        self.quorum_checker(self.cluster.phase1_quorum).check_proposal(event, is_chosen, line)?;
+        let proposal =
+            Proposal { command: Arc::clone(&event.command), votes: 0, line: line.clone() };
         self.proposals.insert((slot, ballot), proposal);
         Ok(())
     }
@@ -122,10 +116,8 @@ impl Checker {
         ballot: LogBallot,
         line: &LogLine,
     ) -> CheckResult {
-        let (leader, first) = self
-            .leaders
-            .entry(ballot)
-            .or_insert_with(|| (node.to_owned(), line.clone()));
+        let (leader, first) =
+            self.leaders.entry(ballot).or_insert_with(|| (node.to_owned(), line.clone()));
         if leader == node {
             return Ok(());
         }
@@ -133,18 +125,13 @@ impl Checker {
         let message = format!("{node} and {leader} both propose in ballot {ballot}");
         Err(LogError::violation(LogRule::OneLeaderPerBallot, message)
             .with_span(line.field_span("ballot"))
-            .with_evidence(
-                first.field_span("ballot"),
-                format!("{leader} used it first"),
-            ))
+            .with_evidence(first.field_span("ballot"), format!("{leader} used it first")))
     }
 
     fn check_and_record_vote(&mut self, vote: &PValueEvent, line: &LogLine) -> CheckResult {
         let node = &vote.node;
         let Some(acceptor) = self.acceptors.get_mut(node) else {
-            return Err(self
-                .cluster
-                .unknown_acceptor_error(node, EventKind::Vote, line));
+            return Err(self.cluster.unknown_acceptor_error(node, EventKind::Vote, line));
         };
         let is_new = acceptor.check_and_record_vote(vote, line)?;
         let proposal = match self.proposals.get_mut(&(vote.slot, vote.ballot)) {
@@ -162,17 +149,13 @@ impl Checker {
         if self.chosen.get(decision.slot) == Some(&decision.command) {
             return Ok(());
         }
-        let error = self
-            .quorum_checker(self.cluster.phase2_quorum)
-            .too_few_votes_error(decision, line);
+        let error =
+            self.quorum_checker(self.cluster.phase2_quorum).too_few_votes_error(decision, line);
         Err(self.chosen.add_evidence_to_error(decision.slot, error))
     }
 
     fn quorum_checker(&self, quorum: usize) -> QuorumCheck<'_> {
-        QuorumCheck {
-            acceptors: &self.acceptors,
-            quorum,
-        }
+        QuorumCheck { acceptors: &self.acceptors, quorum }
     }
 }
 

@@ -20,19 +20,10 @@ impl ClusterConfig {
             return Err(invalid_field_error(&line, "acceptors", &message));
         }
         if cluster.acceptors.is_empty() {
-            return Err(invalid_field_error(
-                &line,
-                "acceptors",
-                "the cluster has no acceptors",
-            ));
+            return Err(invalid_field_error(&line, "acceptors", "the cluster has no acceptors"));
         }
         let (phase1_quorum, phase2_quorum) = validated_quorum_sizes(cluster, &line)?;
-        Ok(Self {
-            first_slot: cluster.first_slot.unwrap_or(1),
-            phase1_quorum,
-            phase2_quorum,
-            line,
-        })
+        Ok(Self { first_slot: cluster.first_slot.unwrap_or(1), phase1_quorum, phase2_quorum, line })
     }
 
     pub(super) fn validate_slot(&self, slot: LogSlot, line: &LogLine) -> CheckResult {
@@ -45,9 +36,7 @@ impl ClusterConfig {
         } else {
             return Ok(());
         };
-        Err(error
-            .with_span(line.field_span("slot"))
-            .with_example_event(EventKind::Cluster))
+        Err(error.with_span(line.field_span("slot")).with_example_event(EventKind::Cluster))
     }
 
     /// Returns the error for a promise or vote from `node`, which is not an acceptor.
@@ -57,13 +46,10 @@ impl ClusterConfig {
         kind: EventKind,
         line: &LogLine,
     ) -> LogError {
-        LogError::unusable(format!(
-            "{} logs a {kind}, but is not an acceptor",
-            quote_command(node)
-        ))
-        .with_span(line.field_span("node"))
-        .with_evidence(self.line.field_span("acceptors"), "the acceptors")
-        .with_example_event(kind)
+        LogError::unusable(format!("{} logs a {kind}, but is not an acceptor", quote_command(node)))
+            .with_span(line.field_span("node"))
+            .with_evidence(self.line.field_span("acceptors"), "the acceptors")
+            .with_example_event(kind)
     }
 
     /// Returns the error for another `cluster` event.
@@ -71,10 +57,7 @@ impl ClusterConfig {
         LogError::unusable("the log has a second `cluster` event")
             .with_span(line.field_span("event"))
             .with_evidence(self.line.field_span("event"), "the first one")
-            .with_note(
-                NoteKind::Help,
-                "log `cluster` once, and start a new file for each run",
-            )
+            .with_note(NoteKind::Help, "log `cluster` once, and start a new file for each run")
             .with_example_event(EventKind::Cluster)
     }
 }

@@ -74,18 +74,13 @@ impl LogDiagnostic {
         }
         group = group.element(Level::NOTE.with_name("see").message(&self.reference));
         // Excerpts are already short enough; the renderer must not cut them again.
-        Renderer::plain()
-            .term_width(usize::from(u16::MAX))
-            .render(&[group])
+        Renderer::plain().term_width(usize::from(u16::MAX)).render(&[group])
     }
 
     /// Places the excerpts at their line numbers in one source text, whose gaps the renderer folds.
     fn snippet<'a>(&'a self, offending: &'a Excerpt) -> Snippet<'a, Annotation<'a>> {
         let first_line = self.evidence.first().unwrap_or(offending).line_number;
-        let evidence = self
-            .evidence
-            .iter()
-            .map(|excerpt| (excerpt, AnnotationKind::Context));
+        let evidence = self.evidence.iter().map(|excerpt| (excerpt, AnnotationKind::Context));
         let mut source = String::new();
         let mut next_line = first_line;
         let mut annotations = Vec::new();
@@ -102,9 +97,7 @@ impl LogDiagnostic {
             source.push('\n');
             next_line = excerpt.line_number + 1;
         }
-        Snippet::source(source)
-            .line_start(first_line)
-            .annotations(annotations)
+        Snippet::source(source).line_start(first_line).annotations(annotations)
     }
 }
 

@@ -172,11 +172,7 @@ pub(super) struct Span<'a> {
 
 impl LogLine {
     pub(super) fn byte_range_span(&self, Range { start, end }: Range<usize>) -> Span<'_> {
-        Span {
-            line: self,
-            start,
-            end,
-        }
+        Span { line: self, start, end }
     }
 
     pub(super) fn full_span(&self) -> Span<'_> {
@@ -187,17 +183,12 @@ impl LogLine {
     pub(super) fn field_names_and_value_spans(&self) -> Vec<(String, Span<'_>)> {
         let children = self.full_span().json_children();
         let pairs = children.chunks_exact(2);
-        pairs
-            .filter_map(|pair| Some((pair[0].parse_json()?, pair[1])))
-            .collect()
+        pairs.filter_map(|pair| Some((pair[0].parse_json()?, pair[1]))).collect()
     }
 
     /// Returns the value of field `name`, or the whole line if there is none.
     pub(super) fn field_span(&self, name: &str) -> Span<'_> {
-        let field = self
-            .field_names_and_value_spans()
-            .into_iter()
-            .find(|(key, _)| key == name);
+        let field = self.field_names_and_value_spans().into_iter().find(|(key, _)| key == name);
         field.map_or(self.full_span(), |(_, value)| value)
     }
 
@@ -212,8 +203,7 @@ impl LogLine {
     pub(super) fn reported_pvalue_span(&self, ballot: LogBallot, slot: LogSlot) -> Span<'_> {
         let accepted = self.field_span("accepted");
         let is_match = |span: &Span<'_>| {
-            span.parse_json()
-                .is_some_and(|LogPValue(b, s, _)| (b, s) == (ballot, slot))
+            span.parse_json().is_some_and(|LogPValue(b, s, _)| (b, s) == (ballot, slot))
         };
         let pvalue = accepted.json_children().into_iter().find(is_match);
         pvalue.unwrap_or(accepted)
@@ -240,10 +230,7 @@ impl Span<'_> {
                 return children;
             };
             let start = self.end - rest.len();
-            children.push(
-                self.line
-                    .byte_range_span(start..start + values.byte_offset()),
-            );
+            children.push(self.line.byte_range_span(start..start + values.byte_offset()));
             rest = &rest[values.byte_offset()..];
         }
     }
@@ -259,10 +246,7 @@ mod tests {
     fn every_example_is_a_valid_event_of_its_kind() {
         for kind in EventKind::VARIANTS {
             let event: LogEvent = serde_json::from_str(kind.example()).unwrap();
-            assert_eq!(
-                serde_json::to_value(event).unwrap()["event"],
-                kind.to_string()
-            );
+            assert_eq!(serde_json::to_value(event).unwrap()["event"], kind.to_string());
         }
     }
 }

@@ -41,11 +41,8 @@ pub fn export_log(run: &RunTree) -> Result<String, UnsupportedReconfiguration> {
 /// Describes the cluster, leaving out the fields that have their default values.
 fn to_log_cluster(world: &World) -> LogCluster {
     let context = world.context();
-    let acceptors: Vec<String> = world
-        .current_acceptors()
-        .iter()
-        .map(|id| id.to_string())
-        .collect();
+    let acceptors: Vec<String> =
+        world.current_acceptors().iter().map(|id| id.to_string()).collect();
     let quorum = |phase| {
         let quorum = world.current_quorum(phase);
         (!quorum.is_majority()).then_some(quorum.size())
@@ -102,18 +99,15 @@ fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Optio
 fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
     let node = envelope.from.to_string();
     Some(match &envelope.message {
-        Message::P1b {
-            ballot_num,
-            accepted,
-            gc_slot,
-            to,
-        } if *ballot_num == Some(*to) => LogEvent::Promise(LogPromise {
-            node,
-            ballot: log_ballot(*to),
-            accepted: accepted.iter().map(log_pvalue).collect(),
-            chosen: Vec::new(),
-            from_slot: Some(gc_slot.0.into()).filter(|slot| *slot > 0),
-        }),
+        Message::P1b { ballot_num, accepted, gc_slot, to } if *ballot_num == Some(*to) => {
+            LogEvent::Promise(LogPromise {
+                node,
+                ballot: log_ballot(*to),
+                accepted: accepted.iter().map(log_pvalue).collect(),
+                chosen: Vec::new(),
+                from_slot: Some(gc_slot.0.into()).filter(|slot| *slot > 0),
+            })
+        }
         Message::P2a { pvalue } => LogEvent::Propose(pvalue_event(node, pvalue)),
         // A replica that passes a decision on has not decided anything.
         Message::Decision { slot, command } if matches!(envelope.from, ProcessId::Leader(_)) => {
@@ -125,20 +119,11 @@ fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
 
 fn pvalue_event(node: String, pvalue: &PValue) -> PValueEvent {
     let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
-    PValueEvent {
-        node,
-        ballot,
-        slot,
-        command,
-    }
+    PValueEvent { node, ballot, slot, command }
 }
 
 fn slot_event(node: String, slot: Slot, command: CommandId) -> SlotEvent {
-    SlotEvent {
-        node,
-        slot: slot.0.into(),
-        command: command.to_string().into(),
-    }
+    SlotEvent { node, slot: slot.0.into(), command: command.to_string().into() }
 }
 
 fn log_ballot(ballot: Ballot) -> LogBallot {

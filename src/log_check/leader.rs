@@ -78,10 +78,8 @@ impl QuorumCheck<'_> {
     ) -> CheckResult {
         let (slot, command) = (proposal.slot, &proposal.command);
         let votes = || reports.iter().filter_map(|report| report.vote);
-        let supporting = votes()
-            .filter(|vote| vote.command == *command)
-            .map(|vote| vote.ballot)
-            .max();
+        let supporting =
+            votes().filter(|vote| vote.command == *command).map(|vote| vote.ballot).max();
         let conflicting = || votes().filter(|vote| Some(vote.ballot) > supporting);
         let has_quorum = reports.len() - conflicting().count() >= self.quorum;
         let highest = match conflicting().max_by_key(|vote| vote.ballot) {
@@ -141,10 +139,8 @@ impl QuorumCheck<'_> {
                 by_ballot.entry(vote.ballot).or_default().push((node, vote));
             }
         }
-        let best = by_ballot
-            .values()
-            .max_by_key(|votes| votes.len())
-            .map_or(&[][..], Vec::as_slice);
+        let best =
+            by_ballot.values().max_by_key(|votes| votes.len()).map_or(&[][..], Vec::as_slice);
         let (count, quorum) = (best.len(), self.quorum);
         let (decider, command) = (sanitize_node_name(leader), quote_command(command));
         let message = format!(
@@ -154,11 +150,7 @@ impl QuorumCheck<'_> {
         let mut error = LogError::violation(LogRule::QuorumOfVotes, message)
             .with_span(line.field_span("command"));
         for (node, vote) in by_ballot.values().rev().flatten() {
-            let label = format!(
-                "{} voted in ballot {}",
-                sanitize_node_name(node),
-                vote.ballot
-            );
+            let label = format!("{} voted in ballot {}", sanitize_node_name(node), vote.ballot);
             error = error.with_evidence(vote.line.field_span("ballot"), label);
         }
         let has_voted = best.iter().any(|(node, _)| *node == leader);

@@ -22,12 +22,7 @@ pub(super) struct LogReader<R> {
 
 impl<R: BufRead> LogReader<R> {
     pub(super) fn new(input: R) -> Self {
-        Self {
-            input,
-            buffer: Vec::new(),
-            line_number: 0,
-            first_skipped_event: None,
-        }
+        Self { input, buffer: Vec::new(), line_number: 0, first_skipped_event: None }
     }
 
     /// Returns the event on the next line that starts with `{`, or `None` at the end of the input.
@@ -35,10 +30,8 @@ impl<R: BufRead> LogReader<R> {
         while self.read_line_into_buffer()? {
             let bytes = self.buffer.trim_ascii_end();
             let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
-            let line = LogLine {
-                number: self.line_number,
-                text: String::from_utf8_lossy(bytes).into(),
-            };
+            let line =
+                LogLine { number: self.line_number, text: String::from_utf8_lossy(bytes).into() };
             if line.text.starts_with('{') {
                 // Parsing the bytes rejects invalid UTF-8, which could make two commands equal.
                 return match serde_json::from_slice(bytes) {
@@ -89,10 +82,7 @@ fn looks_like_event(text: &str) -> bool {
 
 /// Explains why `line` is not an event.
 fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError {
-    let kind = line
-        .field_span("event")
-        .parse_json()
-        .unwrap_or(EventKind::Vote);
+    let kind = line.field_span("event").parse_json().unwrap_or(EventKind::Vote);
     // Serde stops at the first problem, so a data error can hide a syntax error further on.
     let explanation = match serde_json::from_str::<IgnoredAny>(&line.text) {
         Err(syntax_error) => invalid_json_error(line, &syntax_error),
@@ -104,9 +94,7 @@ fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError 
 
 fn invalid_json_error(line: &LogLine, error: &serde_json::Error) -> LogError {
     let characters = line.text.char_indices();
-    let offending = characters
-        .take_while(|(start, _)| *start < error.column())
-        .last();
+    let offending = characters.take_while(|(start, _)| *start < error.column()).last();
     let span = offending.map_or(line.full_span(), |(start, character)| {
         line.byte_range_span(start..start + character.len_utf8())
     });
@@ -135,14 +123,8 @@ fn invalid_event_error(line: &LogLine, error: &serde_json::Error) -> LogError {
 fn expected_type_if_mismatched(name: &str, value: Span<'_>) -> Option<&'static str> {
     let (is_valid, expected) = match name {
         "event" | "node" | "command" => (value.parse_json::<String>().is_some(), "a string"),
-        "ballot" => (
-            value.parse_json::<LogBallot>().is_some(),
-            "a pair of integers",
-        ),
-        "acceptors" => (
-            value.parse_json::<Vec<String>>().is_some(),
-            "a list of strings",
-        ),
+        "ballot" => (value.parse_json::<LogBallot>().is_some(), "a pair of integers"),
+        "acceptors" => (value.parse_json::<Vec<String>>().is_some(), "a list of strings"),
         "accepted" => (
             value.parse_json::<Vec<LogPValue>>().is_some(),
             "a list of [ballot, slot, command] triples",
@@ -151,10 +133,9 @@ fn expected_type_if_mismatched(name: &str, value: Span<'_>) -> Option<&'static s
             value.parse_json::<Vec<(LogSlot, String)>>().is_some(),
             "a list of [slot, command] pairs",
         ),
-        "slot" | "from_slot" | "first_slot" | "phase1_quorum" | "phase2_quorum" => (
-            value.parse_json::<LogSlot>().is_some(),
-            "a non-negative integer",
-        ),
+        "slot" | "from_slot" | "first_slot" | "phase1_quorum" | "phase2_quorum" => {
+            (value.parse_json::<LogSlot>().is_some(), "a non-negative integer")
+        }
         _ => return None,
     };
     (!is_valid).then_some(expected)

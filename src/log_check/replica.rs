@@ -19,11 +19,7 @@ pub(super) struct ReplicaNextSlots {
 
 impl ReplicaNextSlots {
     pub(super) fn new(first_slot: LogSlot) -> Self {
-        Self {
-            first_slot,
-            chosen_below: first_slot,
-            next_slot: BTreeMap::new(),
-        }
+        Self { first_slot, chosen_below: first_slot, next_slot: BTreeMap::new() }
     }
 
     fn set_next_slot(&mut self, node: &str, slot: LogSlot, line: &LogLine) {
@@ -85,22 +81,16 @@ impl ReplicaNextSlots {
             LogError::violation(LogRule::ApplyInOrder, message).with_span(line.field_span("slot"))
         };
         let mut error = if slot < next {
-            violation(format!(
-                "{name} applies slot {slot}, but its next slot is {next}"
-            ))
+            violation(format!("{name} applies slot {slot}, but its next slot is {next}"))
         } else {
             chosen.add_evidence_to_error(
                 unskippable,
-                violation(format!(
-                    "{name} applies slot {slot} before slot {unskippable}"
-                )),
+                violation(format!("{name} applies slot {slot} before slot {unskippable}")),
             )
         };
         if let Some((_, earlier)) = position {
-            error = error.with_evidence(
-                earlier.field_span("slot"),
-                format!("{name}'s previous event"),
-            );
+            error =
+                error.with_evidence(earlier.field_span("slot"), format!("{name}'s previous event"));
         }
         Err(error.with_note(
             NoteKind::Help,
@@ -127,10 +117,7 @@ fn check_applied_is_chosen(
 
 fn check_not_duplicate(apply: &SlotEvent, chosen: &ChosenCommands, line: &LogLine) -> CheckResult {
     let (node, slot, command) = (&apply.node, apply.slot, &apply.command);
-    let Some(lowest) = chosen
-        .lowest_slot_of(command)
-        .filter(|lowest| *lowest < slot)
-    else {
+    let Some(lowest) = chosen.lowest_slot_of(command).filter(|lowest| *lowest < slot) else {
         return Ok(());
     };
     let (name, command) = (sanitize_node_name(node), quote_command(command));

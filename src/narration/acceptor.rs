@@ -119,23 +119,17 @@ impl AcceptorStepNarrator<'_> {
         } else {
             format!("{id} accepts {triple}.")
         };
-        StepDescription {
-            text,
-            summary: format!("{id} accepts {triple}"),
-        }
+        StepDescription { text, summary: format!("{id} accepts {triple}") }
     }
 
     /// Adds the pvalue that state reduction discards, if there is one and the line has room.
     fn append_discarded_pvalue(self, description: StepDescription) -> StepDescription {
-        let discarded = self
-            .step
-            .handler_branches()
-            .find_map(|branch| match *branch {
-                HandlerBranch::Acceptor(AcceptorBranch::PValueDiscarded { pvalue }) => {
-                    Some(self.view.pvalue_notation(pvalue))
-                }
-                _ => None,
-            });
+        let discarded = self.step.handler_branches().find_map(|branch| match *branch {
+            HandlerBranch::Acceptor(AcceptorBranch::PValueDiscarded { pvalue }) => {
+                Some(self.view.pvalue_notation(pvalue))
+            }
+            _ => None,
+        });
         let Some(discarded) = discarded else {
             return description;
         };
@@ -210,10 +204,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Acceptor, branch: Acc
 fn reply_values(trace: &Trace<'_>) -> String {
     let reply = trace.step.sent_messages().next().map(|sent| &sent.message);
     let ballot_num = format_ballot_num(reply.and_then(Message::ballot));
-    let Some(Message::P1b {
-        accepted, gc_slot, ..
-    }) = reply
-    else {
+    let Some(Message::P1b { accepted, gc_slot, .. }) = reply else {
         return ballot_num;
     };
     let pvalues = format_count(accepted.len(), "pvalue", "pvalues");

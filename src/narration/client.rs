@@ -40,10 +40,7 @@ fn describe_submission(
     let name = view.command_name(command);
     match &step.action {
         Action::Submit(_, op) => StepDescription {
-            text: format!(
-                "{id} submits command {name}: {}.",
-                view.notation(Detail::Full).op(op)
-            ),
+            text: format!("{id} submits command {name}: {}.", view.notation(Detail::Full).op(op)),
             summary: format!("{id} submits {name}"),
         },
         _ => {

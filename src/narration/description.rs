@@ -64,8 +64,5 @@ pub(super) fn first_fitting_summary(candidates: impl IntoIterator<Item = String>
 
 /// Joins two clauses into a sentence, with "because" if the line has room and a colon otherwise.
 pub(super) fn join_effect_and_cause(effect: &str, cause: &str) -> String {
-    first_fitting_narration([
-        format!("{effect} because {cause}."),
-        format!("{effect}: {cause}."),
-    ])
+    first_fitting_narration([format!("{effect} because {cause}."), format!("{effect}: {cause}.")])
 }

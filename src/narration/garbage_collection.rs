@@ -18,10 +18,9 @@ pub(super) fn revise_description(
 ) -> StepDescription {
     let branches = || {
         step.events.iter().filter_map(|event| match *event {
-            Event::Executed {
-                process,
-                branch: HandlerBranch::Collection(branch),
-            } => Some((branch, process)),
+            Event::Executed { process, branch: HandlerBranch::Collection(branch) } => {
+                Some((branch, process))
+            }
             Event::Executed { .. } | Event::Sent(_) | Event::Lost(_) => None,
         })
     };
@@ -76,10 +75,7 @@ fn describe_progress(
             Some(_) => format!("{collects} and sends collect({gc_slot}) to the acceptors."),
             None => format!("{collects}, which a majority of replicas has performed."),
         };
-        return StepDescription {
-            text,
-            summary: format!("{id} collects slots below {gc_slot}"),
-        };
+        return StepDescription { text, summary: format!("{id} collects slots below {gc_slot}") };
     }
     let slot_out = reported_slot_out(after, from);
     let notes = format!("{id} notes that {from} has reached slot {slot_out}");
@@ -91,10 +87,7 @@ fn describe_progress(
     } else {
         format!("{notes}. It has nothing new to collect.")
     };
-    StepDescription {
-        text,
-        summary: format!("{id} notes the progress of {from}"),
-    }
+    StepDescription { text, summary: format!("{id} notes the progress of {from}") }
 }
 
 fn reported_slot_out(leader: &Leader, replica: ReplicaId) -> Slot {

@@ -30,12 +30,7 @@ pub(super) fn describe_leader_step(
     step: &Step,
     id: LeaderId,
 ) -> StepDescription {
-    let leader = LeaderStepNarrator {
-        view,
-        step,
-        id,
-        before: step.before.world.leader_state(id),
-    };
+    let leader = LeaderStepNarrator { view, step, id, before: step.before.world.leader_state(id) };
     let description = main_branch(step, leader.before).and_then(|branch| match branch {
         HandlerBranch::Leader(branch) => leader.describe_leader_branch(branch),
         HandlerBranch::Scout(branch) => leader.describe_scout_branch(branch),
@@ -92,10 +87,9 @@ impl<'a> LeaderStepNarrator<'a> {
                 self.describe_deferred_proposal(slot, command)
             }
             LeaderBranch::ProposalResumed { slot } => self.describe_deferred_phase2_start(slot),
-            LeaderBranch::ScoutConfiguration {
-                ballot,
-                configuration,
-            } => self.describe_new_configuration_scout(ballot, configuration),
+            LeaderBranch::ScoutConfiguration { ballot, configuration } => {
+                self.describe_new_configuration_scout(ballot, configuration)
+            }
 
             LeaderBranch::Learn { slot, known } => {
                 describe_reply_to_learn(self.view, self.id.into(), slot, known)
@@ -113,9 +107,7 @@ impl<'a> LeaderStepNarrator<'a> {
     }
 
     fn is_monitoring_ballot(self, ballot: Ballot) -> bool {
-        self.before
-            .monitored_ballots(self.context())
-            .contains(&ballot)
+        self.before.monitored_ballots(self.context()).contains(&ballot)
     }
 
     pub(super) fn context(self) -> &'a ProtocolContext {
@@ -123,10 +115,7 @@ impl<'a> LeaderStepNarrator<'a> {
     }
 
     pub(super) fn delivered_message(self) -> Option<&'a Message> {
-        self.step
-            .action
-            .envelope()
-            .map(|envelope| &envelope.message)
+        self.step.action.envelope().map(|envelope| &envelope.message)
     }
 
     /// Names the acceptors to which the leader sends a message in this step: `all acceptors`,
@@ -143,9 +132,7 @@ impl<'a> LeaderStepNarrator<'a> {
 
     pub(super) fn describe_ignored_reply(self, reason: &str) -> StepDescription {
         let id = self.id;
-        let kind = self
-            .delivered_message()
-            .map_or("reply", |reply| reply.kind().name());
+        let kind = self.delivered_message().map_or("reply", |reply| reply.kind().name());
         StepDescription {
             text: join_effect_and_cause(&format!("{id} ignores the {kind}"), reason),
             summary: format!("{id} ignores a late {kind}"),
@@ -181,10 +168,7 @@ impl<'a> LeaderStepNarrator<'a> {
     pub(super) fn describe_duplicate_reply(self, from: AcceptorId, noun: &str) -> StepDescription {
         let id = self.id;
         let sentence = format!("{id} has already counted this {noun} from {from}.");
-        StepDescription {
-            text: sentence,
-            summary: format!("{id} has already counted {from}"),
-        }
+        StepDescription { text: sentence, summary: format!("{id} has already counted {from}") }
     }
 
     fn describe_timeout(self, ballot: Ballot) -> StepDescription {
@@ -224,11 +208,7 @@ impl<'a> LeaderStepNarrator<'a> {
     fn describe_phase2_start(self, slot: Slot, command: CommandId) -> StepDescription {
         let Self { view, id, .. } = self;
         let ballot = self.before.ballot_num;
-        let pvalue = view.pvalue_notation(PValue {
-            slot,
-            ballot,
-            command,
-        });
+        let pvalue = view.pvalue_notation(PValue { slot, ballot, command });
         StepDescription {
             text: format!(
                 "{id} starts phase 2 by sending p2a({pvalue}) to {}.",
@@ -390,10 +370,7 @@ pub fn takeover_remark(view: &ViewOptions, step: &Step) -> Option<String> {
         return None;
     };
     let (world, &(last_slot, _)) = (&step.after.world, takeover.proposals.last()?);
-    let first_slot = world
-        .leader_state(id)
-        .gc_slot
-        .max(world.context().options.first_slot);
+    let first_slot = world.leader_state(id).gc_slot.max(world.context().options.first_slot);
     if takeover.forced.is_empty() || last_slot == first_slot {
         return None;
     }
@@ -439,15 +416,9 @@ pub(super) fn beaten_vote(step: &Step, winner: PValue) -> Option<PValue> {
         return None;
     };
     let scout = leader.state.scouts.get(&leader.state.ballot_num);
-    let reports = chain(
-        scout.map(|it| &it.pvalues),
-        reported_pvalues(&envelope.message),
-    );
+    let reports = chain(scout.map(|it| &it.pvalues), reported_pvalues(&envelope.message));
     let in_slot = reports.flat_map(|pvalues| pvalues.range(PValue::range_for_slot(winner.slot)));
-    in_slot
-        .filter(|it| it.command != winner.command)
-        .max()
-        .copied()
+    in_slot.filter(|it| it.command != winner.command).max().copied()
 }
 
 /// Returns the pvalues in a `p1b` or an `adopted`.
@@ -469,10 +440,7 @@ impl LeaderStepNarrator<'_> {
             }
             None => self.narrate_forced_proposals(&takeover),
         };
-        StepDescription {
-            text,
-            summary: format!("{} becomes active", self.id),
-        }
+        StepDescription { text, summary: format!("{} becomes active", self.id) }
     }
 
     /// Says that `ballot` is adopted, followed by the sentence `outcome`.
@@ -524,17 +492,13 @@ impl LeaderStepNarrator<'_> {
     fn narrate_one_forced_proposal(self, ballot: Ballot, obligation: ForcedProposal) -> String {
         let Self { view, id, .. } = self;
         let ForcedProposal { accepted, own } = obligation;
-        let must_propose = format!(
-            "{id} wins. It must propose {}",
-            view.command_name(accepted.command)
-        );
+        let must_propose =
+            format!("{id} wins. It must propose {}", view.command_name(accepted.command));
         let pvalue = view.pvalue_notation(accepted);
         if beaten_vote(self.step, accepted).is_some() {
             return format!("{must_propose}: the highest vote reported is {pvalue}.");
         }
-        let not_own = own.map_or(String::new(), |own| {
-            format!(", not {}", view.command_name(own))
-        });
+        let not_own = own.map_or(String::new(), |own| format!(", not {}", view.command_name(own)));
         let reporter = self
             .reporter_of(ballot, accepted)
             .map_or("an acceptor".to_owned(), |id| id.to_string());

@@ -55,19 +55,12 @@ impl CodeLine {
 
 /// Returns a line in the body of a handler.
 pub(super) const fn line(text: &'static str) -> CodeLine {
-    CodeLine {
-        text,
-        variant: None,
-        is_header: false,
-    }
+    CodeLine { text, variant: None, is_header: false }
 }
 
 /// Returns the line that opens a handler or function.
 pub(super) const fn header(text: &'static str) -> CodeLine {
-    CodeLine {
-        is_header: true,
-        ..line(text)
-    }
+    CodeLine { is_header: true, ..line(text) }
 }
 
 /// Defines a [`Listing`], and a static for each of its lines so that a trace can refer to them.
@@ -124,12 +117,7 @@ pub(super) struct Trace<'a> {
 
 impl<'a> Trace<'a> {
     pub(super) fn new(view: &'a ViewOptions, step: &'a Step) -> Self {
-        Self {
-            view,
-            step,
-            context: step.before.world.context(),
-            executions: Vec::new(),
-        }
+        Self { view, step, context: step.before.world.context(), executions: Vec::new() }
     }
 
     /// Returns the `b'` of the `p1b` or `p2b` that the step delivers.
@@ -157,8 +145,7 @@ impl<'a> Trace<'a> {
 
     /// Records `lines`, which have no values to show.
     pub(super) fn record_lines(&mut self, lines: &[&'static CodeLine]) {
-        self.executions
-            .extend(lines.iter().map(|&line| (line, None)));
+        self.executions.extend(lines.iter().map(|&line| (line, None)));
     }
 
     /// Records `line` with the `values` that it used.

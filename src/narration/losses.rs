@@ -37,10 +37,7 @@ fn first_loss<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> O
     let (loss, repair) = if world.is_up(*to) {
         (format!("A cut link loses this {kind}."), "a heal")
     } else {
-        (
-            format!("{to} is down, so this {kind} is lost."),
-            "its restart",
-        )
+        (format!("{to} is down, so this {kind} is lost."), "its restart")
     };
     let mut in_flight = world.network().all_copies();
     if in_flight.any(|it| it.to == *to && world.is_held(it)) {
@@ -55,17 +52,13 @@ fn missed_while_down<'a>(
 ) -> Option<String> {
     let outage = earlier.take_while(|step| !step.after.world.is_machine_up(machine));
     let lost = outage.flat_map(Step::lost_messages);
-    let kinds = lost
-        .filter(|it| machine.hosts(it.to))
-        .map(|it| it.message.kind());
+    let kinds = lost.filter(|it| machine.hosts(it.to)).map(|it| it.message.kind());
     let counts = kinds.sorted().dedup_with_count().collect_vec();
     let missed = match counts[..] {
         [] => return None,
-        [(count, kind)] => format_count(
-            count,
-            &format!("{kind} message"),
-            &format!("{kind} messages"),
-        ),
+        [(count, kind)] => {
+            format_count(count, &format!("{kind} message"), &format!("{kind} messages"))
+        }
         _ => {
             let total: usize = counts.iter().map(|(count, _)| count).sum();
             let parts = counts.iter().map(|(count, kind)| format!("{count} {kind}"));
@@ -86,7 +79,5 @@ fn lost_in_partition<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option<Stri
         1 => "1 message was".to_owned(),
         count => format!("{count} messages were"),
     };
-    Some(format!(
-        "{lost} lost on cut links. Timers resend what is needed."
-    ))
+    Some(format!("{lost} lost on cut links. Timers resend what is needed."))
 }

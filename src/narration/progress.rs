@@ -35,11 +35,7 @@ fn summarize_blocker(world: &World, blocker: &Blocker) -> String {
         Blocker::NoQuorum(_, phase, quorum) => {
             let running = quorum.with_replies_where(|it| world.is_up(it.into()));
             let is_current = quorum.members() == world.current_acceptors();
-            let acceptors = if is_current {
-                "acceptors"
-            } else {
-                "new acceptors"
-            };
+            let acceptors = if is_current { "acceptors" } else { "new acceptors" };
             match (phase, running.replies().count(), quorum.members().count()) {
                 (Phase::One, ..) => format!("an election needs {} {acceptors}", quorum.size()),
                 _ if running.is_reached() => "no leader has a quorum".to_owned(),
@@ -65,10 +61,7 @@ fn summarize_blocker(world: &World, blocker: &Blocker) -> String {
 
 fn describe_blocker(world: &World, blocker: &Blocker) -> String {
     let needs = |process: ProcessId, role: &str, peers: Vec<ProcessId>| {
-        format!(
-            "{process} needs {role}, but {}.",
-            describe_unreachable(world, process, &peers)
-        )
+        format!("{process} needs {role}, but {}.", describe_unreachable(world, process, &peers))
     };
     let cluster = world.cluster();
     match *blocker {
@@ -78,16 +71,12 @@ fn describe_blocker(world: &World, blocker: &Blocker) -> String {
         Blocker::NoQuorum(leader, phase, quorum) => {
             describe_missing_quorum(world, leader, phase, quorum)
         }
-        Blocker::NoReplica(leader) => needs(
-            leader.into(),
-            "a replica",
-            cluster.replicas().map_into().collect(),
-        ),
-        Blocker::NoClient(replica) => needs(
-            replica.into(),
-            "a client",
-            cluster.clients().map_into().collect(),
-        ),
+        Blocker::NoReplica(leader) => {
+            needs(leader.into(), "a replica", cluster.replicas().map_into().collect())
+        }
+        Blocker::NoClient(replica) => {
+            needs(replica.into(), "a client", cluster.clients().map_into().collect())
+        }
         Blocker::ReplicaBehind(replica) => {
             format!("{replica} has missed old decisions, and reaches no replica that has them.")
         }
@@ -130,15 +119,9 @@ pub fn repair_advice(state: &State, clock: Option<&Clock>) -> Option<String> {
         Repair::AnyOf(actions) => (actions, join_with_or),
         Repair::AllOf(actions) => (actions, join_with_and),
     };
-    let by_verb = actions
-        .iter()
-        .filter_map(verb_and_object)
-        .chunk_by(|(verb, _)| *verb);
+    let by_verb = actions.iter().filter_map(verb_and_object).chunk_by(|(verb, _)| *verb);
     let clauses = by_verb.into_iter().map(|(verb, repairs)| {
-        format!(
-            "{verb} {}",
-            join(repairs.map(|(_, object)| object).collect())
-        )
+        format!("{verb} {}", join(repairs.map(|(_, object)| object).collect()))
     });
     Some(format!("To go on, {}.", join(clauses.collect())))
 }

@@ -28,9 +28,8 @@ pub(super) fn describe_replica_step(
     // A reconfiguration matters more than the decision that brought it.
     let reconfigurations =
         branches().filter(|branch| matches!(branch, ReplicaBranch::Reconfigure { .. }));
-    let description = reconfigurations
-        .chain(branches())
-        .find_map(|branch| replica.describe_branch(branch));
+    let description =
+        reconfigurations.chain(branches()).find_map(|branch| replica.describe_branch(branch));
     description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
 }
 
@@ -59,14 +58,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             }
         }
 
-        Self {
-            view,
-            step,
-            id,
-            proposed,
-            performed,
-            after: step.after.world.replica_state(id),
-        }
+        Self { view, step, id, proposed, performed, after: step.after.world.replica_state(id) }
     }
 
     /// Returns `None` for a branch that is narrated as part of another.
@@ -138,21 +130,13 @@ impl<'a> ReplicaStepNarrator<'a> {
         &self,
         configuration: Configuration,
     ) -> Option<StepDescription> {
-        let Configuration::Installed {
-            first_slot,
-            command,
-        } = configuration
-        else {
+        let Configuration::Installed { first_slot, command } = configuration else {
             return None;
         };
         let id = self.id;
         let name = self.view.command_name(command);
         let members = self.step.after.world.context().acceptors_of(configuration);
-        let take = if members.count() == 1 {
-            "takes"
-        } else {
-            "take"
-        };
+        let take = if members.count() == 1 { "takes" } else { "take" };
         let members = self.view.acceptor_list(members.iter());
         let handover = format!("{members} {take} over at slot {first_slot}");
         Some(StepDescription {
@@ -217,16 +201,14 @@ impl<'a> ReplicaStepNarrator<'a> {
 
     /// Returns the earlier slot with the same command, if the replica skipped `slot`.
     fn earlier_slot_of_duplicate(&self, skipped: Slot) -> Option<Slot> {
-        self.step
-            .handler_branches()
-            .find_map(|branch| match *branch {
-                HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, command })
-                    if slot == skipped =>
-                {
-                    self.after.earlier_slot_deciding(slot, command)
-                }
-                _ => None,
-            })
+        self.step.handler_branches().find_map(|branch| match *branch {
+            HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, command })
+                if slot == skipped =>
+            {
+                self.after.earlier_slot_deciding(slot, command)
+            }
+            _ => None,
+        })
     }
 
     fn describe_known_decision(
@@ -252,9 +234,9 @@ impl<'a> ReplicaStepNarrator<'a> {
     fn format_performed_commands(&self) -> String {
         let commands = self.performed.iter().map(|(_, command)| *command);
         match self.performed[..] {
-            [(_, first), (_, second)] => [first, second]
-                .map(|command| self.view.command_name(command))
-                .join(", then "),
+            [(_, first), (_, second)] => {
+                [first, second].map(|command| self.view.command_name(command)).join(", then ")
+            }
             _ => self.view.command_list(commands),
         }
     }
@@ -288,22 +270,16 @@ listing!(
     LISTING,
     Some("Replica (we add learn and cached responses)"),
     ON_REQUEST = header("on request(c):"),
-    REQUEST_CHECK = line("  if c not in requests: requests += c").with_variant_text(
-        caches_results,
-        "  if c was performed: resend its response; return",
-    ),
-    QUEUE_REQUEST = line("  propose()").with_variant_text(
-        caches_results,
-        "  if c is not pending: requests += c; propose()",
-    ),
+    REQUEST_CHECK = line("  if c not in requests: requests += c")
+        .with_variant_text(caches_results, "  if c was performed: resend its response; return",),
+    QUEUE_REQUEST = line("  propose()")
+        .with_variant_text(caches_results, "  if c is not pending: requests += c; propose()",),
     ON_DECISION = header("on decision(s, c):"),
     DECISION_CHECK = line("  if s not in decisions: decisions[s] := c"),
     PERFORM_LOOP = line("  while slot_out in decisions:"),
     DISPLACED_CHECK = line("    if proposals[slot_out] is another command:"),
-    REQUEUE = line("      requests += that command").with_variant_text(
-        caches_results,
-        "      requests += that command, unless decided"
-    ),
+    REQUEUE = line("      requests += that command")
+        .with_variant_text(caches_results, "      requests += that command, unless decided"),
     CALL_PERFORM = line("    perform(decisions[slot_out])"),
     CALL_PROPOSE = line("  propose()"),
     PERFORM = header("perform(c):"),
@@ -366,9 +342,7 @@ pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
             trace.record_with_values(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
         }
         ReplicaBranch::WindowFull { .. } => {
-            let Replica {
-                slot_in, slot_out, ..
-            } = after;
+            let Replica { slot_in, slot_out, .. } = after;
             let window = trace.context.options.window;
             let values = format!("{slot_in} is not below {slot_out} + {window}");
             trace.record_lines(&[&PROPOSE]);
@@ -447,11 +421,7 @@ fn trace_displaced_check(
     decided: CommandId,
 ) {
     let [proposed, decided] = [proposed, decided].map(|it| trace.view.command_name(it));
-    trace.record_condition(
-        &DISPLACED_CHECK,
-        true,
-        format!("slot {slot}: {proposed} ≠ {decided}"),
-    );
+    trace.record_condition(&DISPLACED_CHECK, true, format!("slot {slot}: {proposed} ≠ {decided}"));
 }
 
 fn trace_perform_call(trace: &mut Trace<'_>, before: &Replica, slot: Slot, command: CommandId) {

@@ -19,15 +19,9 @@ pub struct CommandId {
 
 impl CommandId {
     /// Sorts before the id of every command.
-    pub(crate) const MIN: Self = Self {
-        index: 0,
-        name: CommandName::MIN,
-    };
+    pub(crate) const MIN: Self = Self { index: 0, name: CommandName::MIN };
     /// Sorts after the id of every command.
-    pub(crate) const MAX: Self = Self {
-        index: u16::MAX,
-        name: CommandName::MIN,
-    };
+    pub(crate) const MAX: Self = Self { index: u16::MAX, name: CommandName::MIN };
 
     /// Returns the id that command number `index` has in a run that only uses the default names:
     /// A for 0, B for 1, and so on.
@@ -178,14 +172,8 @@ mod tests {
     fn operations_return_the_value_of_their_key() {
         let mut app = KeyValueStore::new();
         let get = Op::Get { key: "k".into() };
-        let put = Op::Put {
-            key: "k".into(),
-            value: "v".into(),
-        };
-        let append = Op::Append {
-            key: "k".into(),
-            value: "w".into(),
-        };
+        let put = Op::Put { key: "k".into(), value: "v".into() };
+        let append = Op::Append { key: "k".into(), value: "w".into() };
         assert_eq!(get.perform(&mut app), OpResult::Absent);
         assert_eq!(put.perform(&mut app), OpResult::Value("v".into()));
         assert_eq!(append.perform(&mut app), OpResult::Value("vw".into()));
@@ -197,10 +185,7 @@ mod tests {
     fn append_beyond_the_limit_fails_and_changes_nothing() {
         let mut app = KeyValueStore::new();
         let value = "v".repeat(MAX_STORED_BYTES);
-        let append = Op::Append {
-            key: "k".into(),
-            value: value.clone(),
-        };
+        let append = Op::Append { key: "k".into(), value: value.clone() };
         append.perform(&mut app);
         assert_eq!(append.perform(&mut app), OpResult::TooLong);
         assert_eq!(app["k"], value);

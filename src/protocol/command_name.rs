@@ -62,9 +62,7 @@ impl CommandName {
 /// Returns `true` if `word` has a meaning of its own wherever a command's name can stand.
 pub(super) fn is_reserved(word: &str) -> bool {
     let mut reserved = OPERATION_NAMES.iter().chain(&KEYWORDS);
-    let acceptor = word
-        .strip_prefix(['A', 'a', 'S', 's'])
-        .map(str::parse::<u8>);
+    let acceptor = word.strip_prefix(['A', 'a', 'S', 's']).map(str::parse::<u8>);
     reserved.any(|it| it.eq_ignore_ascii_case(word)) || matches!(acceptor, Some(Ok(_)))
 }
 
@@ -140,17 +138,7 @@ mod tests {
         for word in ["a", "42", "v'", "-1", "красный", "fourteen_bytes"] {
             assert_eq!(word.parse::<CommandName>().unwrap().as_str(), word);
         }
-        for word in [
-            "",
-            "_",
-            "a b",
-            "1.0",
-            "a\0",
-            "fifteen_letters",
-            "GET",
-            "None",
-            "a1",
-        ] {
+        for word in ["", "_", "a b", "1.0", "a\0", "fifteen_letters", "GET", "None", "a1"] {
             assert!(word.parse::<CommandName>().is_err(), "{word}");
         }
     }

@@ -248,10 +248,7 @@ impl ProtocolOption {
 
     /// Returns the values that the option can take, or none if it is a number or a set.
     pub fn values(&'static self) -> impl Iterator<Item = OptionValue> {
-        (0..self.value_names.len()).map(move |index| OptionValue {
-            option: self,
-            index,
-        })
+        (0..self.value_names.len()).map(move |index| OptionValue { option: self, index })
     }
 
     /// Returns the option's value in `options`, or `None` if it is a number or a set.

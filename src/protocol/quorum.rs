@@ -75,11 +75,7 @@ pub struct Quorum {
 impl Quorum {
     /// Creates a quorum of any `size` of the `members`, none of which has replied.
     pub const fn new(members: AcceptorSet, size: usize) -> Self {
-        Self {
-            members,
-            size,
-            replies: AcceptorSet(0),
-        }
+        Self { members, size, replies: AcceptorSet(0) }
     }
 
     /// Creates a quorum of more than half of the `members`, none of which has replied.
@@ -149,11 +145,7 @@ impl Quorum {
 
     /// Returns `majority`, or `quorum` if it has another size.
     pub const fn noun(self) -> &'static str {
-        if self.is_majority() {
-            "majority"
-        } else {
-            "quorum"
-        }
+        if self.is_majority() { "majority" } else { "quorum" }
     }
 }
 

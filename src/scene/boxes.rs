@@ -21,9 +21,7 @@ pub(super) fn node_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<NodeV
     let processes = input.run.world().cluster().processes();
     let shown =
         processes.filter(|&process| !is_client(process) && input.view.shows_process(process));
-    shown
-        .map(|process| node_view(input, story, process))
-        .collect()
+    shown.map(|process| node_view(input, story, process)).collect()
 }
 
 pub(super) fn client_views<'a>(input: &SceneInput<'a>) -> Vec<ClientView<'a>> {
@@ -64,20 +62,15 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
             } else if is_up && leader.active {
                 node.title_ballot = Some(leader.ballot_num);
             }
-            node.tally = Tally::new(
-                view,
-                run.state(),
-                step.filter(|_| story.gives_verdicts),
-                leader,
-            );
+            node.tally =
+                Tally::new(view, run.state(), step.filter(|_| story.gives_verdicts), leader);
             node.countdown = countdown(input, id);
         }
         ProcessId::Acceptor(id) => {
             if is_up && view.shows_field(process, ProcessField::BallotNum) {
                 node.adopted_ballot = world.promised_ballot(id);
-                node.title_ballot = node
-                    .adopted_ballot
-                    .filter(|&ballot| !is_abandoned(view, world, ballot));
+                node.title_ballot =
+                    node.adopted_ballot.filter(|&ballot| !is_abandoned(view, world, ballot));
             }
             if view.shows_concept(Chosen)
                 && let Some(step) = step
@@ -102,9 +95,7 @@ fn countdown(input: &SceneInput<'_>, leader: LeaderId) -> Option<(FailureDetecto
 fn changed_fields(fields: &[VisibleField]) -> Vec<ProcessField> {
     use ProcessField::{Accepted, Active, App, BallotNum, Decisions, GcSlot, Log, Proposals};
     // A leader's border already shows `active`, and a replica's state follows from its log.
-    let mut changed = vec![
-        Accepted, Log, Decisions, Proposals, BallotNum, Active, GcSlot, App,
-    ];
+    let mut changed = vec![Accepted, Log, Decisions, Proposals, BallotNum, Active, GcSlot, App];
     changed.retain(|wanted| {
         let mut fields = fields.iter();
         fields.any(|field| field.field == *wanted && field.last_changed_value().is_some())
@@ -138,20 +129,12 @@ fn name_view(input: &SceneInput<'_>, process: ProcessId) -> NameView {
     let machine = Machine::hosting(process, input.run.world().cluster());
     let includes_process = |target: &Machine| [machine, process.into()].contains(target);
     let (is_candidate, is_selected) = match &input.selection {
-        Some(Selection::Machines {
-            candidates,
-            selected,
-        }) => (
-            candidates.iter().any(includes_process),
-            selected.iter().any(includes_process),
-        ),
+        Some(Selection::Machines { candidates, selected }) => {
+            (candidates.iter().any(includes_process), selected.iter().any(includes_process))
+        }
         Some(Selection::Message(_)) | None => (false, false),
     };
-    NameView {
-        process,
-        is_candidate,
-        is_selected,
-    }
+    NameView { process, is_candidate, is_selected }
 }
 
 /// Returns the sides of the partition from left to right. They are sorted by their first acceptor,
@@ -160,9 +143,7 @@ pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideV
     let (view, world) = (input.view, input.run.world());
     let side = |(index, processes): (usize, Vec<ProcessId>)| {
         let is_here = |process| processes.contains(&process) && world.is_up(process);
-        let quorum = world
-            .current_quorum(Phase::Two)
-            .with_replies_where(|id| is_here(id.into()));
+        let quorum = world.current_quorum(Phase::Two).with_replies_where(|id| is_here(id.into()));
         SideView {
             processes,
             is_largest: index == 0,
@@ -182,10 +163,7 @@ pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideV
 /// reach everyone are on the first side.
 fn partition_sides(view: &ViewOptions, world: &World) -> Vec<Vec<ProcessId>> {
     let cluster = world.cluster();
-    let groups = world
-        .partition()
-        .map(|cut| cut.groups_by_size())
-        .unwrap_or_default();
+    let groups = world.partition().map(|cut| cut.groups_by_size()).unwrap_or_default();
     let mut sides = vec![Vec::new(); groups.len().max(1)];
     for process in cluster.processes() {
         let machine = Machine::hosting(process, cluster);

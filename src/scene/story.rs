@@ -168,9 +168,7 @@ fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     if is_from_acceptor(delivered) && !input.view.shows_process(delivered.from) {
         return None;
     }
-    let reply = new_messages(input)
-        .into_iter()
-        .find(|sent| is_from_acceptor(sent));
+    let reply = new_messages(input).into_iter().find(|sent| is_from_acceptor(sent));
     Some(reply.map_or(Subject::Delivered(delivered), Subject::InFlight))
 }
 

@@ -54,9 +54,7 @@ pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
     let slot = task_slot.or_else(|| Some(input.run.quorum_completing_votes().next()?.slot))?;
     let view = input.view.marking_commands();
     let chosen = input.run.history().chosen_commands_in_slot(slot);
-    let names: Vec<_> = chosen
-        .map(|(command, _)| view.command_name(command))
-        .collect();
+    let names: Vec<_> = chosen.map(|(command, _)| view.command_name(command)).collect();
     let verb = if names.len() > 1 { "are" } else { "is" };
     (!names.is_empty()).then(|| format!("slot {slot}: {} {verb} chosen", join_with_and(&names)))
 }
@@ -67,11 +65,7 @@ fn slots_by_relevance(input: &SceneInput<'_>) -> impl Iterator<Item = Slot> {
     let last_message = input.run.last_action().and_then(Action::envelope);
     let message_slots = chain(last_message, input.next_message()).filter_map(slot_of);
     let history = input.run.history();
-    chain!(
-        message_slots,
-        history.last_slot(),
-        history.last_voted_slot()
-    )
+    chain!(message_slots, history.last_slot(), history.last_voted_slot())
 }
 
 /// Returns the slot that the cluster is working on.
@@ -86,14 +80,10 @@ fn current_slot(input: &SceneInput<'_>) -> Option<Slot> {
     }
     // A request has no slot yet. Its replica will propose it for `slot_in`.
     let world = input.run.world();
-    world
-        .deliverable_messages()
-        .find_map(|envelope| match (envelope.message.kind(), envelope.to) {
-            (MessageKind::Request, ProcessId::Replica(id)) => {
-                Some(world.replica(id)?.state.slot_in)
-            }
-            _ => None,
-        })
+    world.deliverable_messages().find_map(|envelope| match (envelope.message.kind(), envelope.to) {
+        (MessageKind::Request, ProcessId::Replica(id)) => Some(world.replica(id)?.state.slot_in),
+        _ => None,
+    })
 }
 
 fn slot_of(envelope: &Envelope) -> Option<Slot> {

@@ -83,8 +83,7 @@ impl RunCosts {
             match event {
                 Event::Sent(envelope) => {
                     let arrival = self.record_sent(envelope, step, now);
-                    self.arrival_times
-                        .insert(Arc::new(envelope.clone()), arrival);
+                    self.arrival_times.insert(Arc::new(envelope.clone()), arrival);
                 }
                 Event::Lost(envelope) => _ = self.record_sent(envelope, step, now),
                 Event::Executed { branch, .. } => self.record_start_or_finish(branch, step, now),
@@ -136,15 +135,12 @@ impl RunCosts {
                 self.command_cost_mut(command).record_finish_time(now);
             }
             HandlerBranch::Leader(LeaderBranch::ProposeNew { command, .. }) => {
-                self.command_cost_mut(command)
-                    .proposed_at
-                    .get_or_insert(now);
+                self.command_cost_mut(command).proposed_at.get_or_insert(now);
             }
             HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
                 if step.handler_branches().any(is_adoption) =>
             {
-                self.command_cost_mut(pvalue.command)
-                    .record_adoption_time(now);
+                self.command_cost_mut(pvalue.command).record_adoption_time(now);
             }
             HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
                 self.election_cost_mut(ballot).record_start_time(now);

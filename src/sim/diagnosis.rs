@@ -104,11 +104,7 @@ impl Wait {
         let commands = pending_commands(world).into_iter();
         let of_clients =
             commands.flat_map(|(command, client)| follow_client(world, client, command));
-        most_promising(
-            of_clients
-                .map(|(_, wait)| wait)
-                .chain(follow_servers(world)),
-        )
+        most_promising(of_clients.map(|(_, wait)| wait).chain(follow_servers(world)))
     }
 
     /// Returns `true` if no timer can help over links that work both ways, so that the schedule
@@ -129,11 +125,7 @@ impl Wait {
     }
 
     fn new(waiter: impl Into<ProcessId>, awaited: AwaitedReply, cause: WaitCause) -> Self {
-        Self {
-            waiter: waiter.into(),
-            awaited,
-            cause,
-        }
+        Self { waiter: waiter.into(), awaited, cause }
     }
 }
 
@@ -179,9 +171,7 @@ pub(super) fn follow_client(
         }
     };
     let replicas = replicas.into_iter();
-    replicas
-        .map(|it| (Some(it.slot_out), through(it)))
-        .collect()
+    replicas.map(|it| (Some(it.slot_out), through(it))).collect()
 }
 
 /// Follows the waits that no client may depend on: those of leaders in their current ballot, and
@@ -192,9 +182,8 @@ pub(super) fn follow_client(
 fn follow_servers(world: &World) -> impl Iterator<Item = Wait> {
     let current = world.current_configuration();
     let leaders = world.leaders().iter().map(|node| &node.state);
-    let of_leaders = leaders
-        .filter(|leader| leader.is_active_or_campaigning())
-        .flat_map(move |leader| {
+    let of_leaders =
+        leaders.filter(|leader| leader.is_active_or_campaigning()).flat_map(move |leader| {
             let commanders = leader.commanders.iter();
             let votes = commanders
                 .filter(move |(_, commander)| commander.configuration >= current)
@@ -225,9 +214,7 @@ fn follow_replica(world: &World, replica: &Replica) -> Wait {
     if !replica.proposals.contains_key(&slot) || near.iter().any(is_collected) {
         return wait(WaitCause::Unreachable(informed));
     }
-    let configuration = replica
-        .configuration_of(world.context(), slot)
-        .unwrap_or_default();
+    let configuration = replica.configuration_of(world.context(), slot).unwrap_or_default();
     let can_decide = |leader| world.can_reach_quorum_of(leader, configuration, Phase::Two);
     near.sort_by_key(|&leader| !can_decide(leader));
     let through = |&id: &LeaderId| {
@@ -265,16 +252,9 @@ fn follow_leader(world: &World, leader: &Leader, slot: Slot) -> Option<Wait> {
 }
 
 fn follow_scout(world: &World, leader: &Leader) -> Option<Wait> {
-    let quorum = leader
-        .scouts
-        .get(&leader.ballot_num)?
-        .quorum(world.context());
+    let quorum = leader.scouts.get(&leader.ballot_num)?.quorum(world.context());
     let cause = cause_of_missing_replies(world, leader.id, quorum);
-    Some(Wait::new(
-        leader.id,
-        AwaitedReply::Promises(leader.ballot_num),
-        cause,
-    ))
+    Some(Wait::new(leader.id, AwaitedReply::Promises(leader.ballot_num), cause))
 }
 
 /// Returns `None` for the commander of an earlier ballot, on which nothing depends.

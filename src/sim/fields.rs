@@ -25,10 +25,8 @@ pub fn recent_process_fields(
     process: ProcessId,
     max_entries: usize,
 ) -> Vec<(ProcessField, FieldValue)> {
-    let reader = FieldReader {
-        max_entries,
-        collects_garbage: world.context().options.garbage_collection,
-    };
+    let reader =
+        FieldReader { max_entries, collects_garbage: world.context().options.garbage_collection };
     let role_fields = match world.process(process) {
         None => return Vec::new(),
         Some(ProcessRef::Client(process)) => reader.client_fields(&process.state),
@@ -51,10 +49,7 @@ impl FieldReader {
     fn acceptor_fields(self, state: &Acceptor) -> Vec<(ProcessField, FieldValue)> {
         let accepted = state.accepted.iter().copied().map(FieldValue::PValue);
         let mut fields = vec![
-            (
-                ProcessField::BallotNum,
-                FieldValue::Ballot(state.ballot_num),
-            ),
+            (ProcessField::BallotNum, FieldValue::Ballot(state.ballot_num)),
             (ProcessField::Accepted, self.list(accepted)),
         ];
         if self.has_gc_fields(state.gc_slot) {
@@ -64,27 +59,18 @@ impl FieldReader {
     }
 
     fn leader_fields(self, state: &Leader) -> Vec<(ProcessField, FieldValue)> {
-        let scouts = state
-            .scouts
-            .iter()
-            .map(|(ballot, scout)| FieldValue::Thread {
-                request: Box::new(FieldValue::Ballot(Some(*ballot))),
-                waitfor: scout.waitfor.iter().collect(),
-            });
-        let commanders = state
-            .commanders
-            .iter()
-            .map(|(pvalue, commander)| FieldValue::Thread {
-                request: Box::new(FieldValue::PValue(*pvalue)),
-                waitfor: commander.waitfor.iter().collect(),
-            });
+        let scouts = state.scouts.iter().map(|(ballot, scout)| FieldValue::Thread {
+            request: Box::new(FieldValue::Ballot(Some(*ballot))),
+            waitfor: scout.waitfor.iter().collect(),
+        });
+        let commanders = state.commanders.iter().map(|(pvalue, commander)| FieldValue::Thread {
+            request: Box::new(FieldValue::PValue(*pvalue)),
+            waitfor: commander.waitfor.iter().collect(),
+        });
         let rival = state.preempted_by.map_or(text(&"none"), |by| text(&by));
         let mut fields = vec![
             (ProcessField::Active, text(&state.active)),
-            (
-                ProcessField::BallotNum,
-                FieldValue::Ballot(Some(state.ballot_num)),
-            ),
+            (ProcessField::BallotNum, FieldValue::Ballot(Some(state.ballot_num))),
             (ProcessField::Ran, text(&state.has_scouted)),
             (ProcessField::Rival, rival),
             (ProcessField::Proposals, self.slots(&state.proposals)),
@@ -108,10 +94,8 @@ impl FieldReader {
     fn replica_fields(self, state: &Replica) -> Vec<(ProcessField, FieldValue)> {
         let requests = state.requests.iter().copied().map(FieldValue::Command);
         let log = state.log.iter().copied().map(FieldValue::Command);
-        let pairs = state
-            .app
-            .iter()
-            .map(|(key, value)| FieldValue::KeyValue(key.clone(), value.clone()));
+        let pairs =
+            state.app.iter().map(|(key, value)| FieldValue::KeyValue(key.clone(), value.clone()));
         vec![
             (ProcessField::SlotIn, text(&state.slot_in)),
             (ProcessField::SlotOut, text(&state.slot_out)),
@@ -136,11 +120,7 @@ impl FieldReader {
     }
 
     fn slots(self, commands: &SharedMap<Slot, CommandId>) -> FieldValue {
-        self.list(
-            commands
-                .iter()
-                .map(|(slot, command)| FieldValue::InSlot(*slot, *command)),
-        )
+        self.list(commands.iter().map(|(slot, command)| FieldValue::InSlot(*slot, *command)))
     }
 
     fn list(
@@ -267,11 +247,7 @@ pub enum FieldValue {
 impl FieldValue {
     /// Returns the entries of a list, or any other value as a single entry.
     pub fn entries(&self) -> &[Self] {
-        if let Self::List { entries, .. } = self {
-            entries
-        } else {
-            std::slice::from_ref(self)
-        }
+        if let Self::List { entries, .. } = self { entries } else { std::slice::from_ref(self) }
     }
 }
 

@@ -93,8 +93,7 @@ impl Network {
         to: impl Into<ProcessId>,
         matches: impl Fn(&Message) -> bool,
     ) -> Option<&Envelope> {
-        self.messages_on_link(from.into(), to.into())
-            .find(|envelope| matches(&envelope.message))
+        self.messages_on_link(from.into(), to.into()).find(|envelope| matches(&envelope.message))
     }
 
     fn iter_starting_at_link(
@@ -103,9 +102,7 @@ impl Network {
         to: ProcessId,
     ) -> impl Iterator<Item = &Envelope> {
         // The message that sorts before all others.
-        let message = Message::Request {
-            command: CommandId::MIN,
-        };
+        let message = Message::Request { command: CommandId::MIN };
         let rest = self.copy_counts.range(Envelope { from, to, message }..);
         rest.map(|(envelope, _)| envelope.as_ref())
     }

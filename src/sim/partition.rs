@@ -91,18 +91,13 @@ impl Partition {
         let machines = Machine::all(cluster).collect();
         let links = links_between(&machines, &machines);
         Self::from_links(
-            links
-                .filter(|&(from, to)| self.cut_links.contains(&(like(from), like(to))))
-                .collect(),
+            links.filter(|&(from, to)| self.cut_links.contains(&(like(from), like(to)))).collect(),
         )
     }
 
     /// Returns the machines that have at least one cut link.
     pub(crate) fn machines_with_cut_links(&self) -> BTreeSet<Machine> {
-        self.cut_links
-            .iter()
-            .flat_map(|(left, right)| [*left, *right])
-            .collect()
+        self.cut_links.iter().flat_map(|(left, right)| [*left, *right]).collect()
     }
 
     fn unreachable_from(&self, machine: Machine) -> BTreeSet<Machine> {
@@ -134,8 +129,7 @@ impl Partition {
             }
         }
         let cuts = senders_by_receivers.into_iter();
-        cuts.map(|(receivers, senders)| [senders, receivers])
-            .collect()
+        cuts.map(|(receivers, senders)| [senders, receivers]).collect()
     }
 
     /// Returns groupings that together cover the links that are cut in both directions.
@@ -178,9 +172,7 @@ impl Partition {
                 .collect();
             vec![group, others]
         });
-        pairs
-            .max_by_key(|pair: &PartitionGroups| pair[0].len() * pair[1].len())
-            .unwrap_or_default()
+        pairs.max_by_key(|pair: &PartitionGroups| pair[0].len() * pair[1].len()).unwrap_or_default()
     }
 }
 
@@ -212,12 +204,8 @@ mod tests {
     use super::*;
 
     fn cut(groups: &str) -> Partition {
-        let machines = |group: &str| {
-            group
-                .split_whitespace()
-                .map(|name| name.parse().unwrap())
-                .collect()
-        };
+        let machines =
+            |group: &str| group.split_whitespace().map(|name| name.parse().unwrap()).collect();
         Partition::new(groups.split('|').map(machines)).unwrap()
     }
 
@@ -232,10 +220,7 @@ mod tests {
 
     #[test]
     fn cut_links_that_form_groups_are_shown_as_one_partition() {
-        assert_eq!(
-            cut("L0 | A0").union(&cut("L0 | A1")).two_way_cuts().len(),
-            1
-        );
+        assert_eq!(cut("L0 | A0").union(&cut("L0 | A1")).two_way_cuts().len(), 1);
         assert_eq!(cut("R0 | R1 | C0").to_string(), "C0 | R0 | R1");
         let island = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));
         assert_eq!(island.two_way_cuts().len(), 2);

@@ -256,11 +256,7 @@ impl HighestPValues {
     pub(crate) fn votes(&self, slot: Slot) -> Vec<(PValue, AcceptorId)> {
         let votes = self.by_acceptor.iter().filter_map(|(&acceptor, &wanted)| {
             let (ballot, command) = wanted?;
-            let pvalue = PValue {
-                slot,
-                ballot,
-                command,
-            };
+            let pvalue = PValue { slot, ballot, command };
             Some((pvalue, acceptor))
         });
         votes.sorted().collect()
@@ -269,10 +265,7 @@ impl HighestPValues {
     /// Returns a vote that a whole `quorum` of the acceptors is to hold. `slot` is the first slot.
     pub(crate) fn vote_shared_by(&self, quorum: Quorum, slot: Slot) -> Option<PValue> {
         let votes = self.votes(slot).into_iter().map(|(vote, _)| vote);
-        votes
-            .dedup_with_count()
-            .find(|&(count, _)| count >= quorum.size())
-            .map(|(_, vote)| vote)
+        votes.dedup_with_count().find(|&(count, _)| count >= quorum.size()).map(|(_, vote)| vote)
     }
 
     /// Returns the commands that the acceptors are to hold.
@@ -316,18 +309,13 @@ impl FromStr for MessagePattern {
     type Err = ParseNameError;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let error = ParseNameError {
-            example: "p1a(0.0)",
-        };
+        let error = ParseNameError { example: "p1a(0.0)" };
         let name = match text.split_once('(') {
             None => text,
             Some((name, fields)) if fields.trim_end().ends_with(')') => name,
             Some(_) => return Err(error),
         };
-        Ok(Self {
-            kind: name.trim().parse().map_err(|_| error)?,
-            text: text.to_owned(),
-        })
+        Ok(Self { kind: name.trim().parse().map_err(|_| error)?, text: text.to_owned() })
     }
 }
 
@@ -476,27 +464,13 @@ mod tests {
 
     #[test]
     fn matching_ignores_spacing_and_brackets() {
-        let ballot = Ballot {
-            seqnum: 0,
-            leader: LeaderId(1),
-        };
+        let ballot = Ballot { seqnum: 0, leader: LeaderId(1) };
         let message = Message::P2a {
-            pvalue: PValue {
-                ballot,
-                slot: Slot(1),
-                command: CommandId::lettered(0),
-            },
+            pvalue: PValue { ballot, slot: Slot(1), command: CommandId::lettered(0) },
         };
-        let matches = |text: &str| {
-            text.parse::<MessagePattern>()
-                .map(|pattern| pattern.matches(&message))
-        };
-        for equivalent in [
-            "p2a",
-            "p2a(0.1, 1, A)",
-            "p2a(⟨0.1,1,A⟩)",
-            " p2a ( 0.1 , 1, A ) ",
-        ] {
+        let matches =
+            |text: &str| text.parse::<MessagePattern>().map(|pattern| pattern.matches(&message));
+        for equivalent in ["p2a", "p2a(0.1, 1, A)", "p2a(⟨0.1,1,A⟩)", " p2a ( 0.1 , 1, A ) "] {
             assert_eq!(matches(equivalent), Ok(true), "{equivalent}");
         }
         for other in ["p2b", "p2a(0.1, 1, B)", "p2a(0.1)"] {

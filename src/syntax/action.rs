@@ -37,11 +37,7 @@ pub fn format_action(action: &Action, world: &World) -> String {
             format!("{verb} {leader}")
         }
         Action::StartElectionWith(ballot) => format!("{verb} {} {ballot}", ballot.leader),
-        Action::Propose(DirectProposal {
-            leader,
-            slot,
-            command,
-        }) => match command {
+        Action::Propose(DirectProposal { leader, slot, command }) => match command {
             CommandArgument::New(op) => format!("{verb} {leader} {slot} {op}"),
             CommandArgument::Named(name) => format!("{verb} {leader} {slot} {name}"),
         },
@@ -87,11 +83,7 @@ fn parse_action_kind(lexer: &mut Lexer<'_>, world: &World) -> Result<ActionKind,
     let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
     // The key bar uses these words for what the language calls a partition.
     if matches!(verb.to_ascii_lowercase().as_str(), "cut" | "isolate") {
-        let (from, to) = if world.cluster().is_colocated {
-            ("S0", "S1")
-        } else {
-            ("L0", "A0")
-        };
+        let (from, to) = if world.cluster().is_colocated { ("S0", "S1") } else { ("L0", "A0") };
         return Err(ActionError::new(format!(
             "to cut a link, type `partition {from} | {to}`, or for one direction, `partition {from} > {to}`"
         )));
@@ -139,17 +131,12 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
     let whole = number.parse().map(|seqnum| Ballot { seqnum, leader });
     let Ok(ballot) = whole.or_else(|_| number.parse()) else {
         let example = Ballot { seqnum: 5, leader };
-        return Err(ActionError::unexpected(
-            token,
-            &format!("a ballot, such as `{example}`"),
-        ));
+        return Err(ActionError::unexpected(token, &format!("a ballot, such as `{example}`")));
     };
     if ballot.leader != leader {
         let own = Ballot { leader, ..ballot };
-        let message = format!(
-            "ballot {ballot} belongs to {}; try `elect {leader} {own}`",
-            ballot.leader
-        );
+        let message =
+            format!("ballot {ballot} belongs to {}; try `elect {leader} {own}`", ballot.leader);
         return Err(ActionError::new(message));
     }
     Ok(Action::StartElectionWith(ballot))
@@ -209,11 +196,7 @@ fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, Act
             "expected a slot and then a command, as in `propose {leader} 1 v1`"
         )));
     };
-    Ok(DirectProposal {
-        leader,
-        slot,
-        command: parse_command_argument(lexer)?,
-    })
+    Ok(DirectProposal { leader, slot, command: parse_command_argument(lexer)? })
 }
 
 /// Parses the rest of the line: a new operation, or a single word that names a command.
@@ -239,9 +222,8 @@ pub(super) fn check_case_of_name(
         return Ok(());
     }
     let lowercase = name.as_str().to_lowercase();
-    let similar = context
-        .command_ids()
-        .find(|command| command.name().as_str().to_lowercase() == lowercase);
+    let similar =
+        context.command_ids().find(|command| command.name().as_str().to_lowercase() == lowercase);
     match similar {
         Some(similar) => Err(ActionError::new(format!(
             "there is no command `{name}`. Did you mean `{similar}`? A new name must differ in more than case"
@@ -262,9 +244,7 @@ fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
             key: argument("a key, as in `Put k1 v1`")?,
             value: argument("a value, as in `Put k1 v1`")?,
         },
-        "get" => Op::Get {
-            key: argument("a key, as in `Get k1`")?,
-        },
+        "get" => Op::Get { key: argument("a key, as in `Get k1`")? },
         "append" => Op::Append {
             key: argument("a key, as in `Append k1 v1`")?,
             value: argument("a value, as in `Append k1 v1`")?,
@@ -272,11 +252,7 @@ fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
         "noop" => Op::Noop,
         "reconfigure" => Op::Reconfigure(parse_acceptors(lexer)?),
         _ => {
-            return Err(ActionError::unknown_name(
-                "operation",
-                name,
-                OPERATION_NAMES,
-            ));
+            return Err(ActionError::unknown_name("operation", name, OPERATION_NAMES));
         }
     })
 }
@@ -339,11 +315,7 @@ fn parse_partition_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partit
         groups.push(others.collect());
     }
     Partition::new(groups).ok_or_else(|| {
-        let example = if world.cluster().is_colocated {
-            "S0 | S1 S2"
-        } else {
-            "A0 L0 | A1 A2 L1"
-        };
+        let example = if world.cluster().is_colocated { "S0 | S1 S2" } else { "A0 L0 | A1 A2 L1" };
         let message = format!("a partition needs non-empty groups, as in `partition {example}`");
         ActionError::new(message)
     })
@@ -423,9 +395,5 @@ fn parse_one_of<T: Display>(
         }
         names.push(name);
     }
-    Err(ActionError::unknown_name(
-        "value",
-        token,
-        names.iter().map(String::as_str),
-    ))
+    Err(ActionError::unknown_name("value", token, names.iter().map(String::as_str)))
 }

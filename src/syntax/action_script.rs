@@ -31,10 +31,7 @@ pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionErr
     if statements.is_empty() {
         return parse_action("", world).map(|action| vec![action]);
     }
-    let mut dry_run = DryRun {
-        world: world.clone(),
-        actions: Vec::new(),
-    };
+    let mut dry_run = DryRun { world: world.clone(), actions: Vec::new() };
     for statement in &statements {
         dry_run.run_statement(statement).map_err(|mut error| {
             if statements.len() > 1 {
@@ -234,9 +231,7 @@ fn shorthand_candidates(steps: &[&Step]) -> Vec<String> {
     let Some((verb, leader, _)) = delivered_request(steps[0]) else {
         return candidates;
     };
-    let deliveries = steps
-        .iter()
-        .take_while(|step| matches!(step.action, Action::Deliver(_)));
+    let deliveries = steps.iter().take_while(|step| matches!(step.action, Action::Deliver(_)));
     let mut acceptors = Vec::new();
     let mut line = format!("{verb} {leader}");
     for (other_verb, other_leader, acceptor) in

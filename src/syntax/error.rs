@@ -168,11 +168,7 @@ pub(super) fn unknown_name_message<'a>(
     typed: &str,
     names: impl IntoIterator<Item = &'a str>,
 ) -> String {
-    format!(
-        "unknown {kind} {}{}",
-        quote_user_input(typed),
-        suggestion_suffix(typed, names)
-    )
+    format!("unknown {kind} {}{}", quote_user_input(typed), suggestion_suffix(typed, names))
 }
 
 /// A position in a text. Lines and columns start at 1, and columns count characters.
@@ -189,19 +185,13 @@ impl Position {
     pub fn from_byte_offset(text: &str, offset: usize) -> Self {
         let before = text.get(..offset).unwrap_or(text);
         let last_line = before.rsplit('\n').next().unwrap_or_default();
-        Self {
-            line: before.matches('\n').count() + 1,
-            column: last_line.chars().count() + 1,
-        }
+        Self { line: before.matches('\n').count() + 1, column: last_line.chars().count() + 1 }
     }
 }
 
 impl From<ron::error::Position> for Position {
     fn from(position: ron::error::Position) -> Self {
-        Self {
-            line: position.line,
-            column: position.col,
-        }
+        Self { line: position.line, column: position.col }
     }
 }
 
@@ -226,12 +216,7 @@ pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -
             typed.len() > MIN_PREFIX_LEN
                 || lowercase_and_truncate(name).chars().next() == typed.chars().next()
         })
-        .map(|name| {
-            (
-                strsim::osa_distance(&typed, &lowercase_and_truncate(name)),
-                *name,
-            )
-        })
+        .map(|name| (strsim::osa_distance(&typed, &lowercase_and_truncate(name)), *name))
         .filter(|(edits, _)| *edits <= max_edits)
         .min_by_key(|(edits, _)| *edits);
     if let Some((_, name)) = closest {
@@ -240,9 +225,7 @@ pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -
     if typed.len() < MIN_PREFIX_LEN {
         return None;
     }
-    names
-        .into_iter()
-        .find(|name| lowercase_and_truncate(name).starts_with(&typed))
+    names.into_iter().find(|name| lowercase_and_truncate(name).starts_with(&typed))
 }
 
 fn lowercase_and_truncate(text: &str) -> String {

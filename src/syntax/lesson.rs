@@ -92,10 +92,7 @@ fn check_choices(question: &QuestionSpec, path: &FieldPath) -> Result<(), FieldE
         return Err(path.join_field("wrong").error(message));
     }
     let count = question.wrong.len() + 1;
-    if question
-        .position
-        .is_some_and(|it| !(1..=count).contains(&it))
-    {
+    if question.position.is_some_and(|it| !(1..=count).contains(&it)) {
         let message = format!("expected a position from 1 to {count}, the number of answers");
         return Err(path.join_field("position").error(message));
     }
@@ -142,9 +139,7 @@ impl Lesson {
         let mut lesson: Self = parse_ron(file, text)?;
         file.clone_into(&mut lesson.file);
         lesson.source = text.into();
-        lesson
-            .check_structure()
-            .map_err(|error| lesson.to_file_error(error))?;
+        lesson.check_structure().map_err(|error| lesson.to_file_error(error))?;
         Ok(lesson)
     }
 
@@ -227,10 +222,7 @@ impl Lesson {
 
     /// Returns the cluster, options and names from which the lesson's initial state is built.
     pub fn initial_setup(&self) -> Setup {
-        Setup {
-            names: self.names.clone(),
-            ..Setup::new(self.cluster, self.options.clone())
-        }
+        Setup { names: self.names.clone(), ..Setup::new(self.cluster, self.options.clone()) }
     }
 
     /// Returns the pages that are not [hidden](Page::hidden), each with its number (from 1).

@@ -119,8 +119,6 @@ impl<'a> Lexer<'a> {
             return Ok(());
         }
         let rest = quote_user_input(self.rest());
-        Err(ActionError::new(format!(
-            "unexpected {rest} after the action"
-        )))
+        Err(ActionError::new(format!("unexpected {rest} after the action")))
     }
 }

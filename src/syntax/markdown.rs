@@ -42,10 +42,7 @@ pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
     let parse_line = |line: &str| {
         let item = line.strip_prefix(LIST_MARKER);
         let (spans, _) = parse_spans_and_final_emphasis(item.unwrap_or(line));
-        Paragraph {
-            is_list_item: item.is_some(),
-            spans,
-        }
+        Paragraph { is_list_item: item.is_some(), spans }
     };
     text.lines().map(parse_line).collect()
 }
@@ -99,13 +96,13 @@ pub(super) fn join_wrapped_lines(text: &str) -> String {
 /// Describes the first delimiter that is still open at the end of its line, if there is one.
 pub(super) fn unclosed_delimiter_name(text: &str) -> Option<&'static str> {
     // This runs for every text of every lesson at start-up, and most lines have no delimiter.
-    text.lines()
-        .filter(|line| line.contains('*') || line.contains('`'))
-        .find_map(|line| match parse_spans_and_final_emphasis(line).1 {
+    text.lines().filter(|line| line.contains('*') || line.contains('`')).find_map(|line| {
+        match parse_spans_and_final_emphasis(line).1 {
             SpanStyle::Plain => None,
             SpanStyle::Bold => Some("`**`"),
             SpanStyle::Code => Some("a backtick"),
-        })
+        }
+    })
 }
 
 /// Splits `line` into spans, and also returns the style in effect at its end.
@@ -123,10 +120,7 @@ fn parse_spans_and_final_emphasis(line: &str) -> (Vec<StyledSpan>, SpanStyle) {
             ('*', SpanStyle::Bold) if chars.next_if_eq(&'*').is_some() => style = SpanStyle::Plain,
             _ => match spans.last_mut() {
                 Some(span) if span.style == style => span.text.push(escaped.unwrap_or(char)),
-                _ => spans.push(StyledSpan {
-                    text: escaped.unwrap_or(char).to_string(),
-                    style,
-                }),
+                _ => spans.push(StyledSpan { text: escaped.unwrap_or(char).to_string(), style }),
             },
         }
     }
@@ -155,10 +149,7 @@ mod tests {
 
     #[test]
     fn parsing_finds_list_items_and_styles() {
-        let span = |text: &str, style| StyledSpan {
-            text: text.to_owned(),
-            style,
-        };
+        let span = |text: &str, style| StyledSpan { text: text.to_owned(), style };
         let paragraphs = parse_markdown(UNWRAPPED);
         let is_item: Vec<bool> = paragraphs.iter().map(|line| line.is_list_item).collect();
         assert_eq!(is_item, [false, true, true, false]);

@@ -63,9 +63,8 @@ pub(super) fn parse_in_flight_envelope(
         return Err(not_in_flight_error(world, from, to, description));
     };
     let first_text = format_message_unambiguously(first);
-    let is_unique = candidates
-        .iter()
-        .all(|other| format_message_unambiguously(other) == first_text);
+    let is_unique =
+        candidates.iter().all(|other| format_message_unambiguously(other) == first_text);
     if is_unique {
         return Ok(first.clone());
     }
@@ -80,8 +79,7 @@ pub(super) fn parse_in_flight_envelope(
 
 /// Returns every pair of a process on `from` and a process on `to`.
 fn links(from: Machine, to: Machine) -> impl Iterator<Item = (ProcessId, ProcessId)> {
-    from.processes()
-        .flat_map(move |sender| to.processes().map(move |receiver| (sender, receiver)))
+    from.processes().flat_map(move |sender| to.processes().map(move |receiver| (sender, receiver)))
 }
 
 fn parse_sender_or_receiver(

@@ -86,10 +86,7 @@ fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), Action
     for &(ballot, name) in votes.values().flatten() {
         // A missing leader takes a fresh start, which would ignore the votes.
         if has_votes {
-            state
-                .world
-                .check_exists(ballot.leader)
-                .map_err(ActionError::new)?;
+            state.world.check_exists(ballot.leader).map_err(ActionError::new)?;
         }
         let effective = context.effective_ballot(ballot);
         if effective != ballot && state.history().scout_count_for_ballot(ballot) == 0 {
@@ -124,9 +121,7 @@ pub fn reach_example(cluster: Cluster) -> String {
 
 fn with_example(error: &ActionError, world: &World) -> ActionError {
     let acceptors = (0..world.cluster().acceptors).map(AcceptorId);
-    let votes = ["1 v1", "5 v2"]
-        .into_iter()
-        .chain(std::iter::repeat("none"));
+    let votes = ["1 v1", "5 v2"].into_iter().chain(std::iter::repeat("none"));
     let example = comma_separated(acceptors.zip(votes).map(|(id, it)| format!("{id} {it}")));
     ActionError::new(format!(
         "{error}. List each acceptor with the ballot and the command that it accepted last. \
@@ -320,10 +315,7 @@ fn check_acceptors(votes: &LastVotes<TypedBallot>, world: &World) -> Result<(), 
         return Ok(());
     };
     let advice = if votes.len() > world.cluster().acceptors().count() {
-        format!(
-            "Press <kbd>Esc</kbd> and <kbd>o</kbd> to get {} acceptors, and ask",
-            votes.len()
-        )
+        format!("Press <kbd>Esc</kbd> and <kbd>o</kbd> to get {} acceptors, and ask", votes.len())
     } else {
         "If you count from 1, ask".to_owned()
     };

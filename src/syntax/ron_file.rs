@@ -49,27 +49,19 @@ fn to_file_error(file: &str, text: &str, error: SpannedError) -> FileError {
         (end, format!("expected {what}, but found {found}"))
     };
     let (position, message) = match error.code {
-        Error::NoSuchStructField {
-            found,
-            expected,
-            outer: Some(outer),
-        } if outer == "Page" && did_you_mean(&found, expected.iter().copied()).is_none() => {
+        Error::NoSuchStructField { found, expected, outer: Some(outer) }
+            if outer == "Page" && did_you_mean(&found, expected.iter().copied()).is_none() =>
+        {
             let message = unknown_name_message("field", &found, expected.iter().copied());
             let hint = "what happens on the page goes in `kind`, as in `kind: Demo(actions: [])`";
             (start, format!("{message}; {hint}"))
         }
-        Error::NoSuchStructField {
-            found, expected, ..
-        } => (
-            start,
-            unknown_name_message("field", &found, expected.iter().copied()),
-        ),
-        Error::NoSuchEnumVariant {
-            found, expected, ..
-        } => (
-            start,
-            unknown_name_message("name", &found, expected.iter().copied()),
-        ),
+        Error::NoSuchStructField { found, expected, .. } => {
+            (start, unknown_name_message("field", &found, expected.iter().copied()))
+        }
+        Error::NoSuchEnumVariant { found, expected, .. } => {
+            (start, unknown_name_message("name", &found, expected.iter().copied()))
+        }
         Error::ExpectedDifferentStructName { found, expected } => {
             (start, unknown_name_message("name", &found, [expected]))
         }
@@ -98,9 +90,7 @@ fn describe_text_at(text: &str, position: Position) -> String {
 /// Returns the name of the top-level struct in `text`, such as `Lesson`, if it has one.
 pub(super) fn root_struct_name(text: &str) -> Option<&str> {
     // A new deserializer has already skipped the leading comments.
-    let value = ron::Deserializer::from_str(strip_bom(text))
-        .ok()?
-        .remainder();
+    let value = ron::Deserializer::from_str(strip_bom(text)).ok()?.remainder();
     let name = value.split(|char: char| !char.is_alphanumeric()).next()?;
     (!name.is_empty()).then_some(name)
 }
@@ -193,10 +183,7 @@ impl FieldPath {
 
     /// Returns an error about the value at this path.
     pub fn error(&self, message: impl fmt::Display) -> FieldError {
-        FieldError {
-            path: self.clone(),
-            message: message.to_string(),
-        }
+        FieldError { path: self.clone(), message: message.to_string() }
     }
 
     /// Returns the position of this path's value in the valid RON document `text`.

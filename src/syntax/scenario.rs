@@ -238,36 +238,26 @@ impl Scenario {
     }
 
     /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.
-    #[expect(
-        clippy::expect_used,
-        clippy::missing_panics_doc,
-        reason = "serialization cannot fail"
-    )]
+    #[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "serialization cannot fail")]
     pub fn to_ron(&self) -> String {
         let mut scenario = self.clone();
         scenario.sanitize_texts();
 
         let pretty = PrettyConfig::new().new_line("\n");
         let text = ron_options().to_string_pretty(&scenario, pretty);
-        format!(
-            "Scenario{}\n",
-            text.expect("a scenario has only strings, numbers and lists")
-        )
+        format!("Scenario{}\n", text.expect("a scenario has only strings, numbers and lists"))
     }
 }
 
 fn strip_unprintable(name: &mut String) {
-    *name = name
-        .replace(char::is_whitespace, " ")
-        .replace(is_unprintable, "");
+    *name = name.replace(char::is_whitespace, " ").replace(is_unprintable, "");
 }
 
 fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
     let path = FieldPath::ROOT.join_field("workload");
     let parse_line = |(index, line): (usize, &String)| {
         parse_workload_request(line).map_err(|error| {
-            path.join_index(index)
-                .error(format!("{}: {error}", quote_user_input(line)))
+            path.join_index(index).error(format!("{}: {error}", quote_user_input(line)))
         })
     };
     lines.iter().enumerate().map(parse_line).collect()
@@ -284,10 +274,7 @@ pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
     let Err(error) = World::new(setup) else {
         return Ok(());
     };
-    let with_default_options = Setup {
-        options: ProtocolOptions::default(),
-        ..setup.clone()
-    };
+    let with_default_options = Setup { options: ProtocolOptions::default(), ..setup.clone() };
     let field = match World::new(&with_default_options) {
         Ok(_) => "options",
         Err(_) => "cluster",
@@ -362,11 +349,7 @@ impl Serialize for Cluster {
 }
 
 /// Returns the `cluster` and `options` fields of a file that describes `setup`, on one line.
-#[expect(
-    clippy::expect_used,
-    clippy::missing_panics_doc,
-    reason = "serialization cannot fail"
-)]
+#[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "serialization cannot fail")]
 pub fn format_cluster_and_options(setup: &Setup) -> String {
     let one_line = PrettyConfig::new().depth_limit(0);
     let cluster = ron_options().to_string_pretty(&setup.cluster, one_line);
@@ -395,9 +378,7 @@ fn format_changed_options(options: &ProtocolOptions) -> ron::Result<Box<RawValue
         .filter(|(field, default)| field != default)
         .map(|(field, _)| field.trim_matches([' ', ',']))
         .collect();
-    Ok(RawValue::from_boxed_ron(
-        format!("({})", changed.join(", ")).into(),
-    )?)
+    Ok(RawValue::from_boxed_ron(format!("({})", changed.join(", ")).into())?)
 }
 
 // A line with a virtual time: a step of a saved timed run, or an event of a timetable.
@@ -446,10 +427,7 @@ impl FromStr for TimedLine {
         };
         Ok(Self {
             time: parse_time(time.trim()).ok_or_else(malformed)?,
-            settings: settings
-                .split_whitespace()
-                .map(parse_setting)
-                .collect::<Result<_, _>>()?,
+            settings: settings.split_whitespace().map(parse_setting).collect::<Result<_, _>>()?,
             actions: actions.trim().to_owned(),
         })
     }

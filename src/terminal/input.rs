@@ -62,10 +62,7 @@ impl InputReader {
     /// Returns the key that has begun with an Esc, or `None` if we have no use for it. Crossterm
     /// takes an Esc for a key of its own unless more input has arrived already.
     fn finish_escape_sequence(&mut self) -> io::Result<Option<Key>> {
-        if self
-            .next_char_if(LINK_DELAY, |char| "[O".contains(char))?
-            .is_none()
-        {
+        if self.next_char_if(LINK_DELAY, |char| "[O".contains(char))?.is_none() {
             return Ok(Some(Key::Esc));
         }
         let mut parameters = String::new();
@@ -208,10 +205,7 @@ mod tests {
     fn altgr_characters_are_typed_rather_than_taken_for_control_keys() {
         let translate =
             |symbol, modifiers| translate_key(&KeyEvent::new(KeyCode::Char(symbol), modifiers));
-        assert_eq!(
-            translate('|', KeyModifiers::CONTROL | KeyModifiers::ALT),
-            Some(Key::Char('|'))
-        );
+        assert_eq!(translate('|', KeyModifiers::CONTROL | KeyModifiers::ALT), Some(Key::Char('|')));
         assert_eq!(translate('c', KeyModifiers::CONTROL), Some(Key::Ctrl('c')));
     }
 

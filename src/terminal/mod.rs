@@ -55,9 +55,7 @@ pub fn ensure_terminal() -> io::Result<()> {
     if io::stdin().is_terminal() && io::stdout().is_terminal() {
         return Ok(());
     }
-    Err(io::Error::other(
-        "input or output is redirected; use `--plain` in pipes and scripts",
-    ))
+    Err(io::Error::other("input or output is redirected; use `--plain` in pipes and scripts"))
 }
 
 /// Runs `app` full screen until the user quits or a signal terminates the program, and returns the
@@ -104,12 +102,7 @@ fn install_panic_hook() {
 fn init_terminal(mouse_enabled: bool) -> io::Result<CrosstermTerminal> {
     restore_terminal();
     enable_raw_mode()?;
-    execute!(
-        io::stdout(),
-        EnterAlternateScreen,
-        event::EnableBracketedPaste,
-        cursor::Hide
-    )?;
+    execute!(io::stdout(), EnterAlternateScreen, event::EnableBracketedPaste, cursor::Hide)?;
     if mouse_enabled {
         execute!(io::stdout(), event::EnableMouseCapture)?;
     }

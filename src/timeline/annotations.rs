@@ -180,10 +180,7 @@ impl RunTree {
     /// Moves forward over the next step or group. Returns `false` at the end of the branch.
     pub fn redo(&mut self) -> bool {
         let has_moved = self.forward();
-        while self
-            .redo_node()
-            .is_some_and(|next| self.continues_undo_group(next))
-        {
+        while self.redo_node().is_some_and(|next| self.continues_undo_group(next)) {
             self.forward();
         }
         has_moved

@@ -45,11 +45,7 @@ impl BugFreeReplayPlan {
             // Only a restart shows what survived the crash.
             actions.push(Action::Restart(machine));
         }
-        Some(Self {
-            run,
-            actions,
-            restored_rule: rule_broken_by_bug(faulty_step)?,
-        })
+        Some(Self { run, actions, restored_rule: rule_broken_by_bug(faulty_step)? })
     }
 }
 

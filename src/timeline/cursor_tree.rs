@@ -36,13 +36,7 @@ pub(super) struct Tree<T: Clone> {
 
 impl<T> Entry<T> {
     fn leaf(value: T, parent: NodeId, depth: u32) -> Self {
-        Self {
-            value,
-            parent,
-            children: Vec::new(),
-            redo_child: None,
-            depth,
-        }
+        Self { value, parent, children: Vec::new(), redo_child: None, depth }
     }
 }
 

@@ -92,9 +92,8 @@ impl Digits {
         let is_sibling = |it| Bundle::of(gone).is_some() && Bundle::of(it) == Bundle::of(gone);
         let is_reply = |it: &Envelope| (it.from, it.to) == (gone.to, gone.from);
         // The rest of the bundle is older than the reply, and so comes first.
-        let mut heirs = messages
-            .iter()
-            .filter(|(it, is_new)| is_sibling(it) || *is_new && is_reply(it));
+        let mut heirs =
+            messages.iter().filter(|(it, is_new)| is_sibling(it) || *is_new && is_reply(it));
         let (heir, _) = heirs.find(|(it, _)| self.of(it).is_none())?;
         Some(Arc::clone(heir))
     }

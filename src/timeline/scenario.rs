@@ -45,10 +45,7 @@ pub fn run_from_scenario_until_error(
     let mut ends = vec![run.current_node_id()];
     for (index, branch) in scenario.branches.iter().enumerate() {
         let path = root.join_field("branches").join_index(index);
-        let fork = RunPosition {
-            run: branch.run,
-            step: branch.after,
-        };
+        let fork = RunPosition { run: branch.run, step: branch.after };
         run.jump(find_node_at_saved_position(&run, &path, &ends, fork)?);
         let start = run.nodes.next_id();
         if let Err(error) = replay_saved_lines(&mut run, &path, &branch.actions) {
@@ -61,10 +58,7 @@ pub fn run_from_scenario_until_error(
     }
     for (index, caption) in scenario.captions.iter().enumerate() {
         let path = root.join_field("captions").join_index(index);
-        let position = RunPosition {
-            run: caption.run,
-            step: caption.step,
-        };
+        let position = RunPosition { run: caption.run, step: caption.step };
         let node = find_node_at_saved_position(&run, &path, &ends, position)?;
         run.set_caption(node, &caption.text);
     }
@@ -104,16 +98,10 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
     let side_branches = branches[1..].iter().map(|branch| Branch {
         run: branch.parent,
         after: branch.fork_step,
-        title: run
-            .name_of_branch_containing(branch.start)
-            .unwrap_or_default()
-            .to_owned(),
+        title: run.name_of_branch_containing(branch.start).unwrap_or_default().to_owned(),
         actions: branch_action_lines(run, branch),
     });
-    let settings = run
-        .clock()
-        .into_iter()
-        .flat_map(|clock| clock.settings().all());
+    let settings = run.clock().into_iter().flat_map(|clock| clock.settings().all());
     let requests = run.setup().workload.iter();
     let workload = requests.map(|ClientRequest { client, op }| format!("{client} {op}"));
     Scenario {
@@ -128,10 +116,7 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
         branches: side_branches.collect(),
         captions: saved_captions(run, &branches),
         interventions: saved_interventions(run, &branches),
-        at: Some(RunPosition {
-            run: 0,
-            step: run.step_number(),
-        }),
+        at: Some(RunPosition { run: 0, step: run.step_number() }),
         timing: Some(settings.map(|setting| setting.to_string()).collect()),
         autosave: None,
     }
@@ -158,11 +143,7 @@ fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
         let index = branches.iter().position(|branch| {
             step <= branch.length && run.nodes.ancestor_at(branch.end, step) == node
         })?;
-        Some(Caption {
-            run: index,
-            step,
-            text: text.clone(),
-        })
+        Some(Caption { run: index, step, text: text.clone() })
     };
     run.captions.iter().filter_map(place).collect()
 }
@@ -197,10 +178,7 @@ fn replay_saved_lines(
 }
 
 fn branch_action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
-    let path = run
-        .nodes
-        .path_below_depth(branch.fork_step, branch.end)
-        .into_iter();
+    let path = run.nodes.path_below_depth(branch.fork_step, branch.end).into_iter();
     path.map(|node| run.saved_line(node)).collect()
 }
 

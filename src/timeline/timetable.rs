@@ -70,8 +70,7 @@ pub trait TimedRun {
         let Some((time, action)) = next.filter(|(time, _)| *time < end) else {
             return Ok(None);
         };
-        self.take_step(time, action)
-            .map_err(|reason| TimetableError::TooLong { time, reason })?;
+        self.take_step(time, action).map_err(|reason| TimetableError::TooLong { time, reason })?;
         Ok(Some(time))
     }
 

@@ -227,11 +227,7 @@ impl<'a> Canvas<'a> {
             }
             cells.push(row);
         }
-        Self {
-            lifelines,
-            lanes: vec![vec![Borders::NONE; lifelines.width()]; cells.len()],
-            cells,
-        }
+        Self { lifelines, lanes: vec![vec![Borders::NONE; lifelines.width()]; cells.len()], cells }
     }
 
     /// Marks the receiver of each message that is lost in the step that sends it.
@@ -280,11 +276,7 @@ impl<'a> Canvas<'a> {
     fn draw_lane(&mut self, column: usize, start: Option<usize>, end: usize) {
         for row in start.unwrap_or(0)..=end {
             let sides = &mut self.lanes[row][column];
-            sides.insert(if Some(row) == start {
-                Borders::LEFT
-            } else {
-                Borders::TOP
-            });
+            sides.insert(if Some(row) == start { Borders::LEFT } else { Borders::TOP });
             if row < end {
                 sides.insert(Borders::BOTTOM);
             }
@@ -304,11 +296,7 @@ impl<'a> Canvas<'a> {
             return;
         };
         let style = arrow_style(self.lifelines.history, envelope);
-        let shaft = if delivers_late_reply(step) {
-            "─"
-        } else {
-            "━"
-        };
+        let shaft = if delivers_late_reply(step) { "─" } else { "━" };
         self.draw_shaft(row, (from, to), (shaft, style));
         self.draw_head(row, (from, to), step, style);
     }
@@ -359,31 +347,21 @@ impl<'a> Canvas<'a> {
             self.cells[row][from] = ("●", style);
             return;
         }
-        let direction = if from < end {
-            Borders::RIGHT
-        } else {
-            Borders::LEFT
-        };
+        let direction = if from < end { Borders::RIGHT } else { Borders::LEFT };
         self.fill_between(row, (lane, end), shaft);
         self.cells[row][lane] = (junction_symbol(sides | direction), style);
     }
 
     /// Draws an arrowhead beside the lifeline in column `to`, or on it if a lane is in the way.
     fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
-        let (head, mut column) = if from < to {
-            ("▶", to - 1)
-        } else {
-            ("◀", to + 1)
-        };
+        let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
         // The arrow makes the mark of a receipt redundant, but not that of a loss or a rejection.
         if is_plain_receipt(self.lifelines.history, step) {
             self.cells[row][to] = LIFELINE;
             let lane = self.lanes[row][column];
             if !lane.is_empty() {
-                self.cells[row][column] = (
-                    junction_symbol(lane | Borders::LEFT | Borders::RIGHT),
-                    style,
-                );
+                self.cells[row][column] =
+                    (junction_symbol(lane | Borders::LEFT | Borders::RIGHT), style);
                 column = to;
             }
         }

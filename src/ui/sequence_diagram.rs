@@ -39,17 +39,12 @@ pub(super) fn sequence_diagram_lines(
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
     }
-    let lifelines = Lifelines {
-        history,
-        pitch: pitch_beside_captions(processes.len(), width),
-        processes,
-    };
+    let lifelines =
+        Lifelines { history, pitch: pitch_beside_captions(processes.len(), width), processes };
     let caption_width = width.saturating_sub(lifelines.width()) as u16;
 
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
-    let steps = numbers
-        .clone()
-        .map_while(|number| history.run.step_at(number));
+    let steps = numbers.clone().map_while(|number| history.run.step_at(number));
     let entries: Vec<_> = steps.map(Entry::Step).collect();
     for ((number, entry), row) in numbers.zip(&entries).zip(lifelines.rows(&entries)) {
         let mut line = Line::from(step_number_span(history.run, number));
@@ -77,12 +72,7 @@ pub(super) fn shown_processes(history: &RunHistory<'_>) -> Vec<ProcessId> {
     let is_shown = |process: &ProcessId| {
         history.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
     };
-    history
-        .world()
-        .cluster()
-        .processes()
-        .filter(is_shown)
-        .collect()
+    history.world().cluster().processes().filter(is_shown).collect()
 }
 
 /// Returns `true` if `process` acts, or its message is handled, in one of the steps in `numbers`.
@@ -94,11 +84,7 @@ pub(super) fn takes_part(run: &RunTree, numbers: RangeInclusive<u32>, process: P
 /// Returns `number`, right-aligned, and highlighted if it is the current step.
 pub(super) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
     let width = step_number_width(run);
-    let style = if number == run.step_number() {
-        NEUTRAL_FILL
-    } else {
-        DIM
-    };
+    let style = if number == run.step_number() { NEUTRAL_FILL } else { DIM };
     Span::styled(format!("{number:>width$}"), style)
 }
 

@@ -36,9 +36,7 @@ impl<'a> SlotStrip<'a> {
         let first = history.world().context().options.first_slot;
         let last = last_slot_in_play(history, spec).max(first);
         // The last column is for the bracket that ends a window.
-        let room = width
-            .saturating_sub(LOG_LABEL_WIDTH + 1)
-            .max(MAX_CELL_WIDTH);
+        let room = width.saturating_sub(LOG_LABEL_WIDTH + 1).max(MAX_CELL_WIDTH);
         let needed = u16::try_from(last.0 - first.0 + 1).unwrap_or(u16::MAX);
         let count = needed.clamp(room / MAX_CELL_WIDTH, room / MIN_CELL_WIDTH);
         let start = Slot((last.0 + 1).saturating_sub(count.into()));
@@ -175,10 +173,7 @@ impl<'a> SlotStrip<'a> {
             let names = comma_separated(replica.requests.iter().map(|&it| view.command_name(it)));
             let wordings = [format!("requests: [{names}]"), format!("{names} queued")];
             let room = self.width.saturating_sub(line.width() as u16);
-            line.extend(highlight_notation(
-                &first_fitting_text(wordings, room),
-                PLAIN,
-            ));
+            line.extend(highlight_notation(&first_fitting_text(wordings, room), PLAIN));
         }
         line
     }
@@ -219,10 +214,7 @@ fn is_gap(replica: &Replica, slot: Slot) -> bool {
 }
 
 fn window_of(history: &RunHistory<'_>, replica: &Replica) -> Range<Slot> {
-    replica.slot_out
-        ..replica
-            .slot_out
-            .plus(history.world().context().options.window)
+    replica.slot_out..replica.slot_out.plus(history.world().context().options.window)
 }
 
 /// Returns the highest slot for which the strip has something to show.
@@ -230,10 +222,7 @@ fn last_slot_in_play(history: &RunHistory<'_>, spec: SlotStripSpec) -> Slot {
     let last_of = |replica: &Replica| {
         let window_end = Slot(window_of(history, replica).end.0 - 1);
         let has_window = spec.window || spec.acceptors;
-        chain(
-            [replica.slot_in, replica.slot_out],
-            has_window.then_some(window_end),
-        )
+        chain([replica.slot_in, replica.slot_out], has_window.then_some(window_end))
     };
     let replicas = history.world().replicas().iter();
     let of_replicas = replicas.flat_map(|node| last_of(&node.state));

@@ -49,9 +49,7 @@ impl Widget for ThroughputPlot<'_> {
         let split = |row| {
             Layout::horizontal([Constraint::Length(SCALE_WIDTH), Constraint::Fill(1)]).areas(row)
         };
-        let spare_rows = area
-            .height
-            .saturating_sub(MIN_ROWS_BESIDE_LABELS + election_rows);
+        let spare_rows = area.height.saturating_sub(MIN_ROWS_BESIDE_LABELS + election_rows);
         let labels = self.place_labels(area.width, spare_rows);
         let needed_rows = labels.iter().map(|label| label.area.bottom()).max();
         let [title, bars, axis, times, label_rows] = Layout::vertical([
@@ -69,9 +67,7 @@ impl Widget for ThroughputPlot<'_> {
         heading_line("", axis.width).render(axis, buf);
         let [start, elections] = split(times);
         let seconds = format!("{:.0} s ", self.span.start.as_secs_f64());
-        Line::styled(seconds, DIM)
-            .right_aligned()
-            .render(start, buf);
+        Line::styled(seconds, DIM).right_aligned().render(start, buf);
         let elections = if election_rows > 0 { elections } else { axis };
         self.draw_marks(axis, elections, buf);
         for Label { text, area } in labels {
@@ -92,9 +88,7 @@ impl ThroughputPlot<'_> {
         let title = first_fitting_text(titles.map(str::to_owned), area.width);
         Span::styled(title, BOLD).render(area, buf);
         if area.width >= MIN_WIDTH_FOR_LEGEND {
-            Span::styled("▴ election", DIM)
-                .into_right_aligned_line()
-                .render(area, buf);
+            Span::styled("▴ election", DIM).into_right_aligned_line().render(area, buf);
         }
     }
 
@@ -110,9 +104,7 @@ impl ThroughputPlot<'_> {
         for row in scale.rows() {
             Line::styled("│", DIM).right_aligned().render(row, buf);
         }
-        Line::styled(format!("{top} ┤"), DIM)
-            .right_aligned()
-            .render(nth_row(scale, 0), buf);
+        Line::styled(format!("{top} ┤"), DIM).right_aligned().render(nth_row(scale, 0), buf);
         // Rounding up keeps a low bar from looking like an outage.
         let levels = area.height * LEVELS_PER_ROW;
         let level_of = |height: f64| (height * f64::from(levels) / top).ceil() as u64;
@@ -163,9 +155,7 @@ impl ThroughputPlot<'_> {
     }
 
     fn column_of(&self, time: Duration, width: u16) -> u16 {
-        let fraction = time
-            .saturating_sub(self.span.start)
-            .div_duration_f64(self.length());
+        let fraction = time.saturating_sub(self.span.start).div_duration_f64(self.length());
         ((fraction * f64::from(width)) as u16).min(width.saturating_sub(1))
     }
 
@@ -178,9 +168,7 @@ impl ThroughputPlot<'_> {
 fn round_up_scale(peak: f64) -> f64 {
     let peak = peak.max(2.0);
     let unit = 10_f64.powf(peak.log10().floor());
-    let mut tops = [1.5, 2.0, 3.0, 4.0, 6.0]
-        .into_iter()
-        .map(|factor| factor * unit);
+    let mut tops = [1.5, 2.0, 3.0, 4.0, 6.0].into_iter().map(|factor| factor * unit);
     tops.find(|&top| peak <= top).unwrap_or(10.0 * unit)
 }
 

@@ -58,13 +58,9 @@ fn every_question_and_task_can_be_solved() {
 
 /// Tries every wrong answer and then the correct one.
 fn answer(session: &mut Session) {
-    let FrameKind::Question(choices) = session.frame().kind.clone() else {
-        unreachable!()
-    };
-    let (correct, wrong): (Vec<_>, Vec<_>) = choices
-        .iter()
-        .zip(1..)
-        .partition(|(choice, _)| choice.is_correct);
+    let FrameKind::Question(choices) = session.frame().kind.clone() else { unreachable!() };
+    let (correct, wrong): (Vec<_>, Vec<_>) =
+        choices.iter().zip(1..).partition(|(choice, _)| choice.is_correct);
 
     assert_eq!(correct.len(), 1, "{}", session.text());
     for (_, digit) in wrong {
@@ -85,11 +81,7 @@ fn solve(session: &mut Session, solution: &[Action]) {
         session.paste(&line);
         _ = session.app.handle_key(Key::Enter);
     }
-    assert!(
-        matches!(session.frame().kind, FrameKind::TaskSolved),
-        "{}",
-        session.text()
-    );
+    assert!(matches!(session.frame().kind, FrameKind::TaskSolved), "{}", session.text());
 }
 
 #[test]
@@ -106,11 +98,7 @@ fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
             let key = if world.is_up(process) { "c" } else { "r" };
             let name = process.to_string();
             session.press(&format!("{key} {} {}", &name[..1], &name[1..]));
-            assert_ne!(
-                session.is_up(&name),
-                world.is_up(process),
-                "{name}:\n{page}"
-            );
+            assert_ne!(session.is_up(&name), world.is_up(process), "{name}:\n{page}");
             session.press("q");
             crashes += 1;
         }
@@ -124,8 +112,5 @@ fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
         }
         assert_eq!(session.text(), page);
     });
-    assert!(
-        crashes > 50 && preemptions > 5,
-        "{crashes} and {preemptions}"
-    );
+    assert!(crashes > 50 && preemptions > 5, "{crashes} and {preemptions}");
 }

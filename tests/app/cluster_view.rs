@@ -48,21 +48,15 @@ fn is_node_shown(
         return false;
     }
     if area.height > 1 {
-        let contents = frame
-            .current_values(process)
-            .replace("ballot:", "ballot_num:");
+        let contents = frame.current_values(process).replace("ballot:", "ballot_num:");
         return ballot.is_none_or(|ballot| contents.contains(&format!("ballot_num:{ballot}")))
             && is_active.is_none_or(|is_active| contents.contains(&format!("active:{is_active}")));
     }
     // In a table, a mark after the name stands for `active`, and the ballot comes next.
     let rest_of_row = frame.text_in(Rect::new(area.right(), area.y, 12, 1));
     let has_mark = text.contains('●') || text.contains("ACTIVE");
-    ballot.is_none_or(|ballot| {
-        rest_of_row
-            .split_whitespace()
-            .take(3)
-            .any(|word| word == ballot)
-    }) && is_active.is_none_or(|is_active| is_active == has_mark)
+    ballot.is_none_or(|ballot| rest_of_row.split_whitespace().take(3).any(|word| word == ballot))
+        && is_active.is_none_or(|is_active| is_active == has_mark)
 }
 
 fn acceptor_ballot(world: &World, id: AcceptorId) -> String {
@@ -83,12 +77,9 @@ fn every_node_is_on_the_standard_screen_for_up_to_9_acceptors_5_leaders_and_5_re
 
 #[test]
 fn every_node_stays_on_screen_under_menus_and_panels() {
-    for cluster in [
-        cluster(3, 2, 2),
-        cluster(5, 3, 2),
-        cluster(9, 5, 5),
-        Cluster::new_colocated(5, 1),
-    ] {
+    for cluster in
+        [cluster(3, 2, 2), cluster(5, 3, 2), cluster(9, 5, 5), Cluster::new_colocated(5, 1)]
+    {
         let mut session = Session::sandbox(cluster);
         session.apply("elect L0; deliver all");
         for keys in ["f", "o", "j", "c", ":", "tab"] {
@@ -117,14 +108,7 @@ fn boxes_never_move_during_a_run() {
             names.map(|name| frame.node_area(name.parse().unwrap()))
         };
         let initial = areas(&session);
-        for keys in [
-            "space space space space space",
-            "c A 2",
-            "p enter",
-            "r enter",
-        ]
-        .repeat(4)
-        {
+        for keys in ["space space space space space", "c A 2", "p enter", "r enter"].repeat(4) {
             assert_eq!(areas(session.press(keys)), initial, "{}", session.text());
         }
     }
@@ -133,10 +117,8 @@ fn boxes_never_move_during_a_run() {
 #[test]
 fn oversized_cluster_is_drawn_on_the_smallest_screen() {
     for (others, acceptors) in [(1, 1), (1, 62), (9, 9), (99, 99)] {
-        let mut session = Session::sandbox(Cluster {
-            clients: others,
-            ..cluster(acceptors, others, others)
-        });
+        let mut session =
+            Session::sandbox(Cluster { clients: others, ..cluster(acceptors, others, others) });
         session.size = ui::MIN_SCREEN_SIZE;
         session.apply("put k a-value-that-is-much-too-long-for-any-column-of-any-panel");
         session.apply("deliver C0>R0; elect L0; deliver L0>A0 p1a");
@@ -203,12 +185,7 @@ fn assert_lists_shown(frame: &Frame, world: &World) {
     for node in world.leaders().iter().filter(|node| node.up) {
         let proposals = node.state.proposals.iter();
         let entries = proposals.map(|(slot, command)| format!("⟨{slot},{}⟩", name(*command)));
-        assert_list_shown(
-            frame,
-            node.state.id.into(),
-            "proposals",
-            &entries.collect::<Vec<_>>(),
-        );
+        assert_list_shown(frame, node.state.id.into(), "proposals", &entries.collect::<Vec<_>>());
     }
 }
 
@@ -216,14 +193,8 @@ fn assert_lists_shown(frame: &Frame, world: &World) {
 fn assert_labels_correct(frame: &Frame, world: &World) {
     for (envelope, area) in frame.messages() {
         let padded = area.outer(Margin::new(1, 0));
-        let neighbors = frame
-            .messages()
-            .filter(|(_, other)| other.intersects(padded));
-        assert_eq!(
-            neighbors.count(),
-            1,
-            "{envelope:?} touches another label:\n{frame}"
-        );
+        let neighbors = frame.messages().filter(|(_, other)| other.intersects(padded));
+        assert_eq!(neighbors.count(), 1, "{envelope:?} touches another label:\n{frame}");
 
         let label = frame.text_in(area);
         let is_held =
@@ -237,11 +208,7 @@ fn assert_header_correct(frame: &Frame, run: &RunTree) {
     let header = frame.text_in(frame.buf.area.rows().next().unwrap());
     let has_violation = !run.state().monitor.ever_violated_invariants().is_empty();
     assert_eq!(header.contains("✓ safe"), !has_violation, "{frame}");
-    let Some(vote) = run
-        .quorum_completing_votes()
-        .next()
-        .filter(|_| !has_violation)
-    else {
+    let Some(vote) = run.quorum_completing_votes().next().filter(|_| !has_violation) else {
         return;
     };
     let name = ViewOptions::default().command_name(vote.command);
@@ -304,23 +271,16 @@ fn sandbox_with_pvalues(acceptors: u8, slots: usize) -> Session {
 
 #[test]
 fn acceptors_have_room_for_their_pvalues() {
-    for (acceptors, pvalues, (width, height)) in [
-        (3, 3, (80, 24)),
-        (3, 7, (100, 30)),
-        (3, 7, (120, 36)),
-        (5, 3, (100, 30)),
-    ] {
+    for (acceptors, pvalues, (width, height)) in
+        [(3, 3, (80, 24)), (3, 7, (100, 30)), (3, 7, (120, 36)), (5, 3, (100, 30))]
+    {
         let mut session = sandbox_with_pvalues(acceptors, pvalues);
         let frame = Frame::of(session.resize(width, height));
         for id in session.world().cluster().acceptors() {
             let shown = frame.box_contents(id.into()).matches('⟩').count();
             assert_eq!(shown, pvalues, "{id}:\n{frame}");
         }
-        assert_eq!(
-            frame.to_string().contains("Events"),
-            width == 120,
-            "{frame}"
-        );
+        assert_eq!(frame.to_string().contains("Events"), width == 120, "{frame}");
     }
 }
 
@@ -343,11 +303,7 @@ fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
 fn partition_keeps_the_clients_and_the_log_grid() {
     let mut session = sandbox();
     session.resize(100, 30).repeat("space", 31);
-    session
-        .press("n L 0 enter")
-        .shows("no quorum")
-        .shows("Client C0")
-        .shows("Log ");
+    session.press("n L 0 enter").shows("no quorum").shows("Client C0").shows("Log ");
 }
 
 #[test]
@@ -368,25 +324,16 @@ fn partition_keeps_the_vote_grid_on_the_standard_screen() {
 #[test]
 fn long_command_name_does_not_cut_off_the_verdict_of_the_vote_grid() {
     let mut run = RunTree::new(Setup::default()).unwrap();
-    run.apply_line("elect L0; propose L0 1 orange; deliver all")
-        .unwrap();
-    Session::run(&run)
-        .shows("0.0 orange ✓")
-        .shows("chosen in 0.0");
+    run.apply_line("elect L0; propose L0 1 orange; deliver all").unwrap();
+    Session::run(&run).shows("0.0 orange ✓").shows("chosen in 0.0");
 }
 
 #[test]
 fn narrow_table_shows_the_last_pvalue_beside_a_message() {
-    let mut session = Session::sandbox(Cluster {
-        standby: 3,
-        ..cluster(9, 5, 5)
-    });
+    let mut session = Session::sandbox(Cluster { standby: 3, ..cluster(9, 5, 5) });
     session.apply("elect L0; propose L0 1 put k v; deliver all");
     session.apply("propose L0 2 put k w; deliver L0>A8");
-    session
-        .shows("⟨0.0,1,A⟩]")
-        .shows("⟨0.0,2,B⟩]")
-        .does_not_show("[…]");
+    session.shows("⟨0.0,1,A⟩]").shows("⟨0.0,2,B⟩]").does_not_show("[…]");
 }
 
 fn cluster_text(session: &Session, size: (u16, u16)) -> String {
@@ -411,16 +358,9 @@ fn short_table_does_not_count_a_partition_wall_as_a_node() {
 
 #[test]
 fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
-    let mut session = Session::sandbox(Cluster {
-        standby: 2,
-        ..Cluster::default()
-    });
+    let mut session = Session::sandbox(Cluster { standby: 2, ..Cluster::default() });
     session.apply("option window 1; elect L0; deliver all; reconfigure A2 A3 A4; deliver all");
-    session
-        .apply("put k a; deliver all")
-        .shows(" A0 ")
-        .shows(" A1 ")
-        .shows("replaced");
+    session.apply("put k a; deliver all").shows(" A0 ").shows(" A1 ").shows("replaced");
 }
 
 #[test]
@@ -439,18 +379,9 @@ fn box_is_below_the_heading_of_its_server_even_if_its_peers_are_hidden() {
         r#"Page(title: "T", say: "Look.", start: NewRun(cluster: (servers: 3, clients: 1)),
             shows: ["L0.ballot_num", "L2.ballot_num", "acceptors.ballot_num"])"#,
     );
-    let frame = Frame::of(
-        session
-            .shows("Server S0")
-            .shows("Server S1")
-            .shows("Server S2"),
-    );
+    let frame = Frame::of(session.shows("Server S0").shows("Server S1").shows("Server S2"));
     for pair in [["L0", "A0"], ["L2", "A2"]] {
         let [leader, acceptor] = pair.map(|it| frame.node_area(it.parse().unwrap()));
-        assert_eq!(
-            (leader.x, leader.width),
-            (acceptor.x, acceptor.width),
-            "{frame}"
-        );
+        assert_eq!((leader.x, leader.width), (acceptor.x, acceptor.width), "{frame}");
     }
 }

@@ -19,11 +19,7 @@ const MIN_CONTRAST: f64 = 3.0;
 
 /// The teal of command B falls just short on white. Any darker one is gray on a dark background.
 fn min_contrast(cell: &Cell) -> f64 {
-    if cell.fg == Color::Indexed(37) {
-        2.7
-    } else {
-        MIN_CONTRAST
-    }
+    if cell.fg == Color::Indexed(37) { 2.7 } else { MIN_CONTRAST }
 }
 
 /// Returns sessions that together use every style.
@@ -34,15 +30,8 @@ fn gallery() -> Vec<Session> {
     let violation = "option bugs +ignore_pvalues; elect L0; phase1 L0 A0 A1; propose L0 1 put k a; \
         phase2 L0 A0 A1; propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2";
     sessions.push(timed);
-    for keys in [
-        "",
-        "tab left",
-        "tab tab",
-        "tab tab tab",
-        "tab tab tab tab",
-        "? tab",
-        "? tab tab",
-    ] {
+    for keys in ["", "tab left", "tab tab", "tab tab tab", "tab tab tab tab", "? tab", "? tab tab"]
+    {
         let mut session = sandbox_after(violation);
         session.resize(120, 36).press(keys);
         sessions.push(session);
@@ -90,28 +79,17 @@ fn every_style_is_readable_on_dark_and_light_backgrounds() {
             examples.entry(cell.style()).or_insert_with(|| cell.clone());
         }
     }
-    assert!(
-        examples.len() > 20,
-        "the gallery has only {} styles",
-        examples.len()
-    );
+    assert!(examples.len() > 20, "the gallery has only {} styles", examples.len());
     let unreadable: Vec<&Cell> = examples
         .values()
-        .filter(|cell| {
-            PALETTES
-                .iter()
-                .any(|palette| contrast(cell, *palette) < min_contrast(cell))
-        })
+        .filter(|cell| PALETTES.iter().any(|palette| contrast(cell, *palette) < min_contrast(cell)))
         .collect();
     assert!(unreadable.is_empty(), "{unreadable:?}");
 }
 
 #[test]
 fn high_contrast_lowers_the_contrast_on_no_background() {
-    let high_contrast = DisplayOptions {
-        is_high_contrast: true,
-        ..DisplayOptions::default()
-    };
+    let high_contrast = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
     let mut changes = rustc_hash::FxHashMap::default();
     for session in gallery() {
         let before = render(&session, DisplayOptions::default()).content;
@@ -130,18 +108,10 @@ fn high_contrast_lowers_the_contrast_on_no_background() {
 
 #[test]
 fn display_options_apply_to_every_cell() {
-    let restricted = DisplayOptions {
-        is_monochrome: true,
-        is_high_contrast: true,
-        is_ascii: true,
-    };
+    let restricted = DisplayOptions { is_monochrome: true, is_high_contrast: true, is_ascii: true };
     for session in gallery() {
         let original = render(&session, DisplayOptions::default());
-        for (cell, original) in render(&session, restricted)
-            .content
-            .iter()
-            .zip(&original.content)
-        {
+        for (cell, original) in render(&session, restricted).content.iter().zip(&original.content) {
             assert_eq!((cell.fg, cell.bg), (Color::Reset, Color::Reset));
             assert!(!cell.modifier.contains(Modifier::DIM));
             assert!(cell.symbol().is_ascii());
@@ -156,18 +126,14 @@ fn cells_of(session: &Session, text: &str) -> Vec<Cell> {
     let (buf, _) = session.draw();
     let mut windows = buf.content.windows(text.chars().count());
     let found = windows.find(|cells| ui::cells_to_string(cells) == text);
-    found
-        .unwrap_or_else(|| panic!("{}", session.text()))
-        .to_vec()
+    found.unwrap_or_else(|| panic!("{}", session.text())).to_vec()
 }
 
 #[test]
 fn only_commands_have_the_color_of_a_command() {
     let mut session =
         sandbox_after("elect L0; deliver all; put k a; put k b; put k c; put k d; deliver all");
-    session
-        .press("D")
-        .press_until("space", 200, |it| it.text().contains("D ends the duel"));
+    session.press("D").press_until("space", 200, |it| it.text().contains("D ends the duel"));
     assert_eq!(cells_of(&session, "D ends the duel")[0].fg, Color::Reset);
     let session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
     let cells = cells_of(&session, "accepts ⟨0.0, 1, A");
@@ -190,19 +156,10 @@ fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen(
             "propose L0 1 {name}; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1"
         ));
         let grid = ui::render_vote_table(&session.scene(), DisplayOptions::default()).unwrap();
-        colors.push(
-            grid.content
-                .iter()
-                .find(|it| it.symbol() == "Ж")
-                .unwrap()
-                .fg,
-        );
+        colors.push(grid.content.iter().find(|it| it.symbol() == "Ж").unwrap().fg);
         // The steps ahead are dimmed, and so are not highlighted.
         let text = session.resize(120, 36).press("home").text();
-        assert!(
-            text.contains('Ж') && !text.contains(Notation::is_mark),
-            "{text}"
-        );
+        assert!(text.contains('Ж') && !text.contains(Notation::is_mark), "{text}");
     }
     assert_eq!(colors, [Color::Indexed(136); 6]);
 }

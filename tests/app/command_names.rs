@@ -16,9 +16,7 @@ use crate::common::random_run::Schedule;
 use crate::common::screen::Session;
 
 /// Names that look like a letter, a value, a slot, a node, or a word within a message.
-const NAMES: [&str; 12] = [
-    "A", "B", "b", "X", "v1", "V1", "1", "42", "C0", "to", "for", "é",
-];
+const NAMES: [&str; 12] = ["A", "B", "b", "X", "v1", "V1", "1", "42", "C0", "to", "for", "é"];
 
 fn names(session: &Session) -> Vec<String> {
     let ids = session.world().context().command_ids().sorted();
@@ -48,10 +46,7 @@ fn question_creates_only_the_commands_that_it_names() {
 fn name_that_resembles_another_is_a_new_command() {
     let mut session = sandbox();
     session.enter(":", "reach A0 1 foo, A1 2 bar, A2 none");
-    for line in [
-        "reach A0 1 foo, A1 2 bar, A2 3 baz",
-        "reach A0 1.0 foo, A1 1.0 fooo",
-    ] {
+    for line in ["reach A0 1 foo, A1 2 bar, A2 3 baz", "reach A0 1.0 foo, A1 1.0 fooo"] {
         assert!(reply(session.press("end"), line).starts_with("No."));
     }
 }
@@ -62,9 +57,7 @@ fn message_is_delivered_by_the_name_on_screen() {
     session.enter(":", "reach A0 1 red, A1 2 blue, A2 none");
     let error = reply(session.press("end"), "deliver L1>A2 p2a(2.1, 1, Blue)");
     assert!(error.contains("L1>A2 p2a(2.1, 1, blue)"), "{error}");
-    session
-        .press("esc")
-        .apply("deliver L1>A2 p2a(2.1, 1, blue)");
+    session.press("esc").apply("deliver L1>A2 p2a(2.1, 1, blue)");
 }
 
 #[test]
@@ -91,10 +84,7 @@ fn new_command_gets_the_first_letter_that_is_not_in_use() {
 #[test]
 fn every_letter_that_a_long_run_gives_out_can_be_typed() {
     let mut context = ProtocolContext::new(Cluster::default(), <_>::default());
-    let noop = Command {
-        client: None,
-        op: Op::Noop,
-    };
+    let noop = Command { client: None, op: Op::Noop };
     // The letters pass GET on the way.
     for _ in 0..5_000 {
         let name = context.add_command(noop.clone()).name();
@@ -112,9 +102,7 @@ fn file_and_command_line_give_the_same_name() {
 #[test]
 fn names_of_a_file_go_to_its_first_unnamed_commands() {
     let actions = r#"["noop; propose L0 1 B; noop; noop; submit C0 Ann"]"#;
-    let run = run_of(&format!(
-        r#"(format: 2, names: ["Ann", "B", "Cy"], actions: {actions})"#
-    ));
+    let run = run_of(&format!(r#"(format: 2, names: ["Ann", "B", "Cy"], actions: {actions})"#));
     assert_eq!(names(&Session::run(&run)), ["Ann", "B", "Cy", "A"]);
     for (names, problem) in [(r#""x", "x""#, "listed twice"), (r#""a b""#, "one word")] {
         let error = Scenario::parse("test.ron", &format!("(format: 2, names: [{names}])"));
@@ -138,10 +126,7 @@ fn first_command_is_found_however_its_name_sorts() {
         let request = format!("submit C0 {name}; deliver C0>R0 request({name})");
         let line = format!("propose L0 1 {name}; {request}; elect L0; deliver all");
         let answer = reply(&mut sandbox_after(&line), &format!("reach A0 0.0 {name}"));
-        assert!(
-            answer.starts_with("Yes, that is already the case"),
-            "{name}"
-        );
+        assert!(answer.starts_with("Yes, that is already the case"), "{name}");
     }
 }
 
@@ -165,10 +150,7 @@ fn replay_with_one_leader(actions: &str) -> (Session, bool) {
     let mut setup = original.run_tree().setup().clone();
     setup.cluster.leaders = 1;
     let replay = Replay::new(original.run_tree(), &setup).unwrap();
-    (
-        Session::run(&replay.run),
-        replay.reaches_step(original.step_number()),
-    )
+    (Session::run(&replay.run), replay.reaches_step(original.step_number()))
 }
 
 #[test]
@@ -181,10 +163,8 @@ fn what_if_does_not_reuse_the_letter_of_a_command_that_it_leaves_out() {
 
 #[test]
 fn what_if_stops_at_a_step_whose_command_it_has_left_out() {
-    for actions in [
-        "propose L1 1 x; put k v; submit C0 x",
-        "propose L1 1 put k v; propose L0 1 A",
-    ] {
+    for actions in ["propose L1 1 x; put k v; submit C0 x", "propose L1 1 put k v; propose L0 1 A"]
+    {
         let (_, is_whole) = replay_with_one_leader(actions);
         assert!(!is_whole, "{actions}");
     }
@@ -236,10 +216,7 @@ fn assert_names_are_unique_and_stay(run: &RunTree) {
 /// label must select one of them, or ask which is meant.
 fn assert_messages_parse_back(world: &World) {
     for detail in [Detail::Full, Detail::Compact] {
-        let notation = Notation {
-            detail,
-            marks_commands: false,
-        };
+        let notation = Notation { detail, marks_commands: false };
         let written = |it: &Envelope| {
             let message = notation.message_listing(&it.message, usize::MAX);
             format!("deliver {}→{} {message}", it.from, it.to)
@@ -256,10 +233,7 @@ fn assert_messages_parse_back(world: &World) {
 
 fn assert_pvalues_parse_back(run: &RunTree) {
     let world = run.world();
-    let notation = Notation {
-        detail: Detail::Full,
-        marks_commands: false,
-    };
+    let notation = Notation { detail: Detail::Full, marks_commands: false };
     for (id, acceptor) in world.cluster().acceptors().zip(world.acceptors()) {
         let first_slot = world.context().options.first_slot;
         for &pvalue in &acceptor.state.accepted {

@@ -14,9 +14,8 @@ fn enabled_bugs(session: &Session) -> Vec<Bug> {
 fn assert_shows_harm(session: &mut Session, bug: Bug) {
     let state = session.run_tree().state();
     let violations = state.monitor.violations();
-    let is_violated = violations
-        .iter()
-        .any(|it| bug.violated_invariants().contains(&it.invariant()));
+    let is_violated =
+        violations.iter().any(|it| bug.violated_invariants().contains(&it.invariant()));
     let is_idle = violations.is_empty() && state.world.deliverable_messages().next().is_none();
     let is_chosen = state.history().chosen_commands_in_slot(Slot(1)).count() > 0;
     let is_waiting = !state.world.clients()[0].state.pending.is_empty();
@@ -55,9 +54,7 @@ fn captions_fit_in_a_row_and_blame_the_first_faulty_step() {
         }
         let mut session = sandbox();
         session.enter("!", bug.name()).press("B");
-        session.press_until("right", 50, |it| {
-            it.run_tree().state().monitor.has_deviated()
-        });
+        session.press_until("right", 50, |it| it.run_tree().state().monitor.has_deviated());
         session.shows("The bug: ");
     }
 }
@@ -67,9 +64,7 @@ fn counterexample_is_of_the_latest_bug_that_is_still_on() {
     let mut session = sandbox();
     session.does_not_show("[B]").press("B").shows("Press !");
     for bug in ["amnesia", "local_reads", "pmax_first", "no_dedup"] {
-        session
-            .enter(":", &format!("option bugs +{bug}"))
-            .shows("Press B");
+        session.enter(":", &format!("option bugs +{bug}")).shows("Press B");
     }
     session.enter("!", "no_dedup").does_not_show("Press B");
     assert_eq!(enabled_bugs(session.press("B")), [Bug::PmaxFirst]);
@@ -79,10 +74,7 @@ fn counterexample_is_of_the_latest_bug_that_is_still_on() {
 #[test]
 fn counterexample_starts_over_instead_of_stacking() {
     let mut session = sandbox();
-    session
-        .enter("!", "amnesia")
-        .press("B end")
-        .does_not_show("[B]");
+    session.enter("!", "amnesia").press("B end").does_not_show("[B]");
     session.press("B");
     assert_eq!((session.depth(), session.step_number()), (2, 0));
 }
@@ -125,10 +117,7 @@ fn menu_shows_the_title_name_and_harm_of_each_bug() {
 fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
     let mut session = slide(28, 1);
     session.press("o down left enter").shows("unsafe quorums");
-    session
-        .shows("[B]")
-        .shows("or o to change them")
-        .does_not_show("[F]");
+    session.shows("[B]").shows("or o to change them").does_not_show("[F]");
     session.press("F").shows("Press o");
     session.press("B").shows(" Counterexample  ");
     session.press("end").shows("Agreement is broken");
@@ -154,9 +143,7 @@ fn header_keeps_the_first_broken_rule() {
     session.resize(120, 36).press("!").paste("lower");
     session.press("down enter");
     for _ in 0..2 {
-        session
-            .press("page-down")
-            .shows("\"accepts only promised\"");
+        session.press("page-down").shows("\"accepts only promised\"");
     }
     let violations = session.run_tree().state().monitor.violations();
     assert_eq!(violations[0].invariant(), Invariant::ChosenStaysChosen);
@@ -180,8 +167,5 @@ fn header_does_not_blame_a_new_violation_on_one_that_is_over() {
 fn header_blames_the_acceptor_that_hid_a_vote_and_not_the_leader_that_it_misled() {
     let mut session = sandbox();
     session.resize(120, 36).apply("option bugs +hide_accepted");
-    session
-        .press("B end")
-        .repeat("left", 5)
-        .shows("promise reports votes");
+    session.press("B end").repeat("left", 5).shows("promise reports votes");
 }

@@ -19,9 +19,7 @@ use super::fixtures::{
 
 fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
     let messages = run.messages_in_flight().map(|message| message.envelope);
-    messages
-        .filter_map(|envelope| Some((envelope.clone(), run.digits().of(envelope)?)))
-        .collect()
+    messages.filter_map(|envelope| Some((envelope.clone(), run.digits().of(envelope)?))).collect()
 }
 
 /// Returns the link of each digit after `actions`.
@@ -35,18 +33,12 @@ fn digits_after(actions: &str) -> String {
 
 #[test]
 fn new_message_gets_the_lowest_free_digit() {
-    assert_eq!(
-        digits_after("elect L0; elect L1"),
-        "L0>A0 L0>A1 L0>A2 L1>A0 L1>A1 L1>A2 - - -"
-    );
+    assert_eq!(digits_after("elect L0; elect L1"), "L0>A0 L0>A1 L0>A2 L1>A0 L1>A1 L1>A2 - - -");
 }
 
 #[test]
 fn reply_takes_over_the_digit_of_its_request_although_a_lower_one_is_free() {
-    assert_eq!(
-        digits_after("elect L0; drop L0>A0; deliver L0>A2"),
-        "- L0>A1 A2>L0 - - - - - -"
-    );
+    assert_eq!(digits_after("elect L0; drop L0>A0; deliver L0>A2"), "- L0>A1 A2>L0 - - - - - -");
 }
 
 #[test]
@@ -62,10 +54,7 @@ fn held_message_gives_up_its_digit_until_it_can_be_delivered() {
 #[test]
 fn next_message_waits_for_a_free_digit_and_space_delivers_it() {
     let all_in_use = "elect L0; elect L0; elect L0; slow L0; put k v";
-    assert_eq!(
-        digits_after(all_in_use),
-        "L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2"
-    );
+    assert_eq!(digits_after(all_in_use), "L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2");
     let mut session = sandbox_after(all_in_use);
     let delivered = session.press("space").run_tree().last_action();
     assert_eq!(link(delivered.unwrap().envelope().unwrap()), "C0>R0");
@@ -116,10 +105,7 @@ fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
     let mut before = (String::new(), BTreeMap::new());
     for_each_lesson_frame(|session| {
         let frame = session.frame();
-        let (page, after) = (
-            format!("{}/{}", frame.lesson.id, frame.page),
-            digits(&frame.run),
-        );
+        let (page, after) = (format!("{}/{}", frame.lesson.id, frame.page), digits(&frame.run));
         if frame.task().is_some() {
             let mut shown: Vec<_> = after.values().copied().collect();
             shown.sort_unstable();
@@ -141,10 +127,7 @@ fn digit_delivers_a_message_that_is_only_a_dot() {
     let (envelope, _) = frame.dots().next().unwrap();
     let digit = digits(session.run_tree())[envelope];
     session.press(&digit.to_string());
-    assert_eq!(
-        session.run_tree().last_action(),
-        Some(&Action::Deliver(envelope.clone()))
-    );
+    assert_eq!(session.run_tree().last_action(), Some(&Action::Deliver(envelope.clone())));
 }
 
 #[test]
@@ -155,16 +138,10 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
     for lesson in built_in_lessons().iter().chain([&template]) {
         let mut session = Session::lesson(lesson);
         let frames = session.lesson_frames();
-        for (index, task) in frames
-            .iter()
-            .enumerate()
-            .filter(|(_, frame)| frame.task().is_some())
-        {
+        for (index, task) in frames.iter().enumerate().filter(|(_, frame)| frame.task().is_some()) {
             session.app.seek(index);
-            let solution = frames[index + 1]
-                .run
-                .actions()
-                .split_off(task.run.step_number() as usize);
+            let solution =
+                frames[index + 1].run.actions().split_off(task.run.step_number() as usize);
             for action in solution {
                 if !session.is_in_task() {
                     break;
@@ -176,10 +153,7 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
                     continue;
                 };
                 let Some(digit) = frame.digits().get(envelope).copied() else {
-                    problems.push(format!(
-                        "{}/{}: {envelope:?}\n{frame}",
-                        lesson.id, task.page
-                    ));
+                    problems.push(format!("{}/{}: {envelope:?}\n{frame}", lesson.id, task.page));
                     break;
                 };
                 // `press` would wait for the dead-end search.
@@ -200,10 +174,7 @@ fn prompt_for_a_message_shows_the_digits_on_a_page_too() {
     let digits = Frame::of(session.press("d")).digits();
     let (envelope, digit) = digits.into_iter().next_back().unwrap();
     session.press(&digit.to_string());
-    assert_eq!(
-        session.run_tree().last_action(),
-        Some(&Action::Drop(envelope))
-    );
+    assert_eq!(session.run_tree().last_action(), Some(&Action::Drop(envelope)));
 }
 
 #[test]
@@ -211,11 +182,7 @@ fn first_digit_on_a_slide_shows_the_digits_and_the_second_delivers() {
     let mut session = slide(31, 1);
     let page = session.text();
     let digits = Frame::of(session.press("3")).digits();
-    let delivered = session
-        .press("3")
-        .run_tree()
-        .last_action()
-        .and_then(Action::envelope);
+    let delivered = session.press("3").run_tree().last_action().and_then(Action::envelope);
     assert_eq!(digits[delivered.unwrap()], '3');
     assert_eq!(session.press("q").text(), page);
 }
@@ -230,10 +197,7 @@ fn digit_on_any_page_shows_the_digits_or_says_why_not() {
         let last_action = session.run_tree().last_action().cloned();
         if !session.press("9").is_in_experiment() {
             let notice = session.app.notice().unwrap();
-            assert!(
-                notice.contains("no message") || notice.contains("No choice"),
-                "{notice}"
-            );
+            assert!(notice.contains("no message") || notice.contains("No choice"), "{notice}");
             return;
         }
         assert_eq!(session.run_tree().last_action(), last_action.as_ref());

@@ -26,16 +26,11 @@ impl Frame {
 
     fn reversed_cells(&self) -> Vec<Position> {
         let cells = self.buf.area.positions();
-        cells
-            .filter(|at| self.buf[*at].modifier.contains(Modifier::REVERSED))
-            .collect()
+        cells.filter(|at| self.buf[*at].modifier.contains(Modifier::REVERSED)).collect()
     }
 
     fn reversed_text(&self) -> String {
-        self.reversed_cells()
-            .into_iter()
-            .map(|at| self.buf[at].symbol())
-            .collect()
+        self.reversed_cells().into_iter().map(|at| self.buf[at].symbol()).collect()
     }
 
     fn title_color(&self, process: &str) -> Color {
@@ -55,26 +50,13 @@ fn actors(step: &Step) -> Vec<ProcessId> {
 /// Reverse video is in the box of the process that acted, or else on the votes that chose a command.
 fn assert_emphasis_belongs_to_actor(frame: &Frame, step: &Step) {
     let owners: Vec<ProcessId> = match step.after.monitor.newly_chosen_pvalue() {
-        Some(chosen) => step
-            .after
-            .history()
-            .voters(&chosen)
-            .iter()
-            .map(Into::into)
-            .collect(),
+        Some(chosen) => step.after.history().voters(&chosen).iter().map(Into::into).collect(),
         None => actors(step),
     };
-    let boxes = owners
-        .into_iter()
-        .filter(|owner| !matches!(owner, ProcessId::Client(_)));
+    let boxes = owners.into_iter().filter(|owner| !matches!(owner, ProcessId::Client(_)));
     let boxes: Vec<Rect> = boxes.map(|owner| frame.node_area(owner)).collect();
     let reversed = frame.reversed_cells();
-    assert!(
-        reversed
-            .iter()
-            .all(|at| boxes.iter().any(|area| area.contains(*at))),
-        "{frame}"
-    );
+    assert!(reversed.iter().all(|at| boxes.iter().any(|area| area.contains(*at))), "{frame}");
     let rows: BTreeSet<_> = reversed.iter().map(|at| at.y).collect();
     assert!(rows.len() <= boxes.len(), "{frame}");
 
@@ -89,17 +71,15 @@ fn assert_emphasis_belongs_to_actor(frame: &Frame, step: &Step) {
 /// Returns the reply of `step` if its acceptor took a branch that refuses the request.
 fn refusal(step: &Step) -> Option<&Envelope> {
     let reply = step.sent_messages().next()?;
-    let has_refused = step
-        .handler_branches()
-        .any(|branch| match (branch, reply.from) {
-            (HandlerBranch::Acceptor(AcceptorBranch::P2aReject { .. }), _) => true,
-            // A repeated p1a takes the same branch, but gets the same promise again.
-            (
-                HandlerBranch::Acceptor(AcceptorBranch::P1aReject { ballot }),
-                ProcessId::Acceptor(id),
-            ) => step.before.world.acceptor(id).unwrap().state.ballot_num != Some(*ballot),
-            _ => false,
-        });
+    let has_refused = step.handler_branches().any(|branch| match (branch, reply.from) {
+        (HandlerBranch::Acceptor(AcceptorBranch::P2aReject { .. }), _) => true,
+        // A repeated p1a takes the same branch, but gets the same promise again.
+        (
+            HandlerBranch::Acceptor(AcceptorBranch::P1aReject { ballot }),
+            ProcessId::Acceptor(id),
+        ) => step.before.world.acceptor(id).unwrap().state.ballot_num != Some(*ballot),
+        _ => false,
+    });
     has_refused.then_some(reply)
 }
 
@@ -115,11 +95,7 @@ fn picture_shows_the_last_step_in_random_runs() {
                 refusals.extend(refusal(step).cloned());
                 for (envelope, area) in frame.messages() {
                     let is_marked = frame.text_in(area).contains('✗');
-                    assert_eq!(
-                        is_marked,
-                        refusals.contains(envelope),
-                        "{envelope:?}\n{frame}"
-                    );
+                    assert_eq!(is_marked, refusals.contains(envelope), "{envelope:?}\n{frame}");
                     marks += usize::from(is_marked);
                 }
                 let is_table = frame.node_area(AcceptorId(0).into()).height == 1;
@@ -134,9 +110,7 @@ fn picture_shows_the_last_step_in_random_runs() {
 
 #[test]
 fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
-    let frame = Frame::of(&sandbox_after(
-        "elect L0; deliver L0>A0; elect L1; deliver L1>A1",
-    ));
+    let frame = Frame::of(&sandbox_after("elect L0; deliver L0>A0; elect L1; deliver L1>A1"));
     let colors = ["A0", "A1", "A2"].map(|acceptor| ui::color_to_rgb(frame.title_color(acceptor)));
     assert_eq!(colors, [Some([0, 95, 215]), Some([255, 135, 0]), None]);
 }
@@ -181,17 +155,14 @@ fn message_of_a_crashed_node_has_no_fill_and_no_wire() {
 fn new_leader_shows_the_report_that_loses() {
     let mut session = Session::lesson(&lesson("slides"));
     session.enter("j", "23");
-    session
-        .repeat("space", 2)
-        .shows("⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩");
+    session.repeat("space", 2).shows("⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩");
 }
 
 #[test]
 fn header_shortens_a_verdict_instead_of_cutting_it_off() {
-    let text = sandbox_after(&format!(
-        "{DECIDED}; crash L0; crash L1; option bugs +amnesia; wipe A1"
-    ))
-    .text();
+    let text =
+        sandbox_after(&format!("{DECIDED}; crash L0; crash L1; option bugs +amnesia; wipe A1"))
+            .text();
     let header = text.lines().next().unwrap();
     assert!(header.ends_with("never decreases\"  ✗ stuck"), "{text}");
 }
@@ -216,10 +187,7 @@ fn title_is_filled_for_an_active_leader_and_not_for_an_abandoned_ballot() {
 fn selection_takes_the_reverse_video_from_the_changed_value() {
     let mut session = sandbox_after("elect L0; deliver L0>A0");
     assert_eq!(Frame::of(&session).reversed_text(), "ballot_num: 0 → 0.0");
-    assert_eq!(
-        Frame::of(session.press("down")).reversed_text(),
-        "2▾ L0 p1a(0.0)"
-    );
+    assert_eq!(Frame::of(session.press("down")).reversed_text(), "2▾ L0 p1a(0.0)");
 }
 
 #[test]
@@ -260,12 +228,10 @@ fn note_says_why_a_chosen_slot_is_proposed_again() {
 #[test]
 fn leader_that_was_told_nothing_does_not_propose_again() {
     let minority = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; propose L1 1 A";
-    sandbox_after(&format!(
-        "{minority}; elect L1; phase1 L1 A1 A2; phase2 L1 A1"
-    ))
-    .resize(120, 36)
-    .shows("slot 1: L1 heard ○ ● ○ 1 to go")
-    .does_not_show("again");
+    sandbox_after(&format!("{minority}; elect L1; phase1 L1 A1 A2; phase2 L1 A1"))
+        .resize(120, 36)
+        .shows("slot 1: L1 heard ○ ● ○ 1 to go")
+        .does_not_show("again");
 }
 
 #[test]
@@ -287,27 +253,17 @@ fn only_the_step_that_chooses_a_command_marks_its_votes() {
     let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
     let frame = Frame::of(session.apply("deliver L0>A2"));
     assert_eq!(frame.reversed_text(), "⟨0.0,1,A⟩⟨0.0,1,A⟩");
-    assert!(
-        frame
-            .reversed_cells()
-            .iter()
-            .all(|at| !frame.area("A1").contains(*at))
-    );
-    assert_eq!(
-        Frame::of(session.apply("deliver L0>A1")).reversed_text(),
-        "⟨0.0,1,A⟩"
-    );
+    assert!(frame.reversed_cells().iter().all(|at| !frame.area("A1").contains(*at)));
+    assert_eq!(Frame::of(session.apply("deliver L0>A1")).reversed_text(), "⟨0.0,1,A⟩");
 }
 
 #[test]
 fn new_leader_names_the_report_that_binds_it() {
     let votes = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; deliver L0>A2";
-    sandbox_after(&format!(
-        "{votes}; propose L1 1 put k b; elect L1; phase1 L1 A1 A2"
-    ))
-    .shows("It must propose A, not B, because A2 reported ⟨0.0, 1, A⟩.")
-    .shows("reported: ⟨0.0, 1, A⟩")
-    .shows("⟨1, B → A⟩");
+    sandbox_after(&format!("{votes}; propose L1 1 put k b; elect L1; phase1 L1 A1 A2"))
+        .shows("It must propose A, not B, because A2 reported ⟨0.0, 1, A⟩.")
+        .shows("reported: ⟨0.0, 1, A⟩")
+        .shows("⟨1, B → A⟩");
 }
 
 #[test]
@@ -327,10 +283,7 @@ fn table_shows_the_colors_and_the_changed_value() {
     let frame = Frame::of(session.apply("elect L1; deliver L1>A4"));
     assert_eq!(frame.reversed_text(), "0.1");
     let name = frame.area("A4");
-    assert_eq!(
-        ui::color_to_rgb(frame.buf[name.as_position()].bg),
-        Some([255, 135, 0])
-    );
+    assert_eq!(ui::color_to_rgb(frame.buf[name.as_position()].bg), Some([255, 135, 0]));
 }
 
 #[test]
@@ -363,20 +316,12 @@ fn crashed_box_does_not_suggest_that_a_hidden_field_is_lost() {
 #[test]
 fn high_contrast_keeps_the_colors_of_the_leaders() {
     let session = sandbox_after("elect L0; elect L1");
-    let display = DisplayOptions {
-        is_high_contrast: true,
-        ..DisplayOptions::default()
-    };
-    let (frame, buf) = (
-        Frame::of(&session),
-        ui::render_screen(&session.app, display, session.size),
-    );
+    let display = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
+    let (frame, buf) =
+        (Frame::of(&session), ui::render_screen(&session.app, display, session.size));
     let [blue, orange] = ["L0", "L1"]
         .map(|leader| ui::color_to_rgb(buf[frame.area(leader).as_position()].fg).unwrap());
-    assert!(
-        blue[2] > blue[0] && orange[0] > orange[2],
-        "{blue:?} {orange:?}"
-    );
+    assert!(blue[2] > blue[0] && orange[0] > orange[2], "{blue:?} {orange:?}");
 }
 
 #[test]
@@ -385,19 +330,14 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
     for lesson in built_in_lessons() {
         let mut session = Session::of(AppSession::lesson(lesson).unwrap());
         let frames = session.lesson_frames();
-        for (index, question) in frames
-            .iter()
-            .enumerate()
-            .filter(|(_, it)| it.is_awaiting_answer())
+        for (index, question) in frames.iter().enumerate().filter(|(_, it)| it.is_awaiting_answer())
         {
             session.app.seek(index);
             let frame = Frame::of(&session);
             let is_marked = |(_, area)| frame.text_in(area).contains('✗');
             assert!(!frame.messages().any(is_marked), "{frame}");
             assert!(
-                !frame
-                    .text_in(frame.buf.area.rows().next().unwrap())
-                    .contains(": A is chosen"),
+                !frame.text_in(frame.buf.area.rows().next().unwrap()).contains(": A is chosen"),
                 "{frame}"
             );
             for id in session
@@ -407,19 +347,15 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
                 .filter(|&id| frame.nodes().any(|(it, _)| it == id.into()))
                 .filter(|id| session.world().is_up((*id).into()))
             {
-                let is_hidden = !question
-                    .view
-                    .shows_field(id.into(), paxoscope::sim::ProcessField::BallotNum);
+                let is_hidden =
+                    !question.view.shows_field(id.into(), paxoscope::sim::ProcessField::BallotNum);
                 assert!(
                     !is_hidden || frame.title_color(&id.to_string()) == Color::Reset,
                     "{frame}"
                 );
             }
             let is_choosing_vote = |at: &Position| frame.buf[*at].bg != Color::Reset;
-            assert!(
-                !frame.reversed_cells().iter().any(is_choosing_vote),
-                "{frame}"
-            );
+            assert!(!frame.reversed_cells().iter().any(is_choosing_vote), "{frame}");
             questions += 1;
         }
     }
@@ -431,16 +367,10 @@ fn large_window_centers_a_slide_and_opens_the_sequence_diagram() {
     let mut slides = Session::lesson(&lesson("slides"));
     let text = slides.resize(200, 50).enter("j", "32").text();
     let rows = text.lines().skip_while(|line| line.is_empty()).count();
-    assert!(
-        rows <= 30 && text.lines().all(|line| line.chars().count() <= 150),
-        "{text}"
-    );
+    assert!(rows <= 30 && text.lines().all(|line| line.chars().count() <= 150), "{text}");
 
     let mut session = sandbox_after("elect L0; phase1 L0 A0 A1");
-    session
-        .resize(200, 50)
-        .shows("# L0        A0        A1")
-        .does_not_show("Costs  Log");
+    session.resize(200, 50).shows("# L0        A0        A1").does_not_show("Costs  Log");
 }
 
 #[test]

@@ -43,10 +43,8 @@ struct Change {
 impl Expected {
     fn of(session: &Session) -> Self {
         let frame = session.frame();
-        let mut paragraphs: Vec<String> = strip_markdown(&frame.text)
-            .lines()
-            .map(str::to_owned)
-            .collect();
+        let mut paragraphs: Vec<String> =
+            strip_markdown(&frame.text).lines().map(str::to_owned).collect();
         // An answer has no text of its own.
         let panel = session.app.text_panel().unwrap();
         if paragraphs.is_empty() {
@@ -81,20 +79,13 @@ impl Expected {
             };
             rest = after;
         }
-        for changes in self
-            .changes
-            .chunk_by(|left, right| left.process == right.process)
-        {
+        for changes in self.changes.chunk_by(|left, right| left.process == right.process) {
             // A page may leave out fields, but not all that the step changed.
             let lists_none = changes.iter().all(|it| !it.is_listed && !it.is_in_panel);
-            let missing = changes
-                .iter()
-                .filter(|change| lists_none || change.is_listed && !shows(change));
+            let missing =
+                changes.iter().filter(|change| lists_none || change.is_listed && !shows(change));
             problems.extend(missing.map(|change| {
-                format!(
-                    "{}.{} doesn't show {}",
-                    change.process, change.field, change.texts[0]
-                )
+                format!("{}.{} doesn't show {}", change.process, change.field, change.texts[0])
             }));
         }
         problems
@@ -114,10 +105,7 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
     let step = scene.history.run.last_step().filter(|_| is_narrated);
     // What a crash erases is named as lost instead.
     let Some(step) = step.filter(|step| {
-        !matches!(
-            step.action,
-            Action::Crash(_) | Action::Restart(_) | Action::Wipe(_)
-        )
+        !matches!(step.action, Action::Crash(_) | Action::Restart(_) | Action::Wipe(_))
     }) else {
         return Vec::new();
     };
@@ -125,19 +113,14 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
     let fields = step.after.world.cluster().processes().flat_map(|process| {
         let [before, after] =
             [&step.before, &step.after].map(|it| process_fields(&it.world, process));
-        before
-            .into_iter()
-            .zip(after)
-            .map(move |pair| (process, pair))
+        before.into_iter().zip(after).map(move |pair| (process, pair))
     });
     for (process, ((field, before), (_, after))) in fields {
         let has_line = ProcessGroup::of_process(process)
             .is_some_and(|group| group.fields().contains(&field))
             && !matches!(field, ProcessField::Scouts | ProcessField::Commanders);
-        let mut new_entries = after
-            .entries()
-            .iter()
-            .filter(|entry| !before.entries().contains(entry));
+        let mut new_entries =
+            after.entries().iter().filter(|entry| !before.entries().contains(entry));
         let is_in_strip = scene.slot_strip.is_some()
             && matches!(
                 (process, field),
@@ -173,9 +156,7 @@ impl Change {
     /// room for the name, the entry may be anywhere.
     fn is_in(&self, text: &str) -> bool {
         let text = squeeze(text);
-        let rest = text
-            .split_once(self.field.name())
-            .map_or(text.as_str(), |(_, rest)| rest);
+        let rest = text.split_once(self.field.name()).map_or(text.as_str(), |(_, rest)| rest);
         self.texts.iter().any(|entry| rest.contains(entry))
     }
 
@@ -185,10 +166,7 @@ impl Change {
             return self.is_in(&frame.box_contents(self.process));
         }
         // In a table, a badge stands for `active`.
-        let row = frame.text_in(Rect {
-            width: frame.buf.area.width,
-            ..area
-        });
+        let row = frame.text_in(Rect { width: frame.buf.area.width, ..area });
         self.field == ProcessField::Active || self.is_in(&row)
     }
 }
@@ -211,11 +189,7 @@ fn screen_problems(
         for process in &nodes {
             frame.node_area(*process);
         }
-        let next = scene
-            .picture
-            .messages
-            .iter()
-            .find(|message| message.is_next);
+        let next = scene.picture.messages.iter().find(|message| message.is_next);
         if let Some(next) = next
             && nodes.contains(&next.envelope.to)
             && frame.message_label(next.envelope).is_none()
@@ -223,11 +197,8 @@ fn screen_problems(
             found.push("the next message is not drawn".to_owned());
         }
         let name = &expected.name;
-        problems.extend(
-            found
-                .iter()
-                .map(|problem| format!("{name} at {width}x{height}: {problem}")),
-        );
+        problems
+            .extend(found.iter().map(|problem| format!("{name} at {width}x{height}: {problem}")));
     }
     problems
 }
@@ -236,18 +207,13 @@ fn screen_problems(
 fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
     let directory = tempfile::tempdir().unwrap();
     let keys = "page-down\n".repeat(frames.len() - 1);
-    let output = with_stdin(
-        directory.path(),
-        &["--plain", "lesson", &lesson.id],
-        keys.as_bytes(),
-    )
-    .out;
+    let output =
+        with_stdin(directory.path(), &["--plain", "lesson", &lesson.id], keys.as_bytes()).out;
     let mut rest = output.as_str();
     let mut problems = Vec::new();
     for (index, expected) in frames.iter().enumerate() {
-        let next_prompt = frames
-            .get(index + 1)
-            .and_then(|next| rest.find(&format!("\n> {}", next.title)));
+        let next_prompt =
+            frames.get(index + 1).and_then(|next| rest.find(&format!("\n> {}", next.title)));
         let (text, after) = rest.split_at(next_prompt.map_or(rest.len(), |end| end + 1));
         rest = after;
         // A process is printed only when it differs from what was printed last.
@@ -258,11 +224,7 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
             latest.is_some_and(|line| change.is_in(line))
         });
         let name = &expected.name;
-        problems.extend(
-            found
-                .iter()
-                .map(|problem| format!("{name} in line mode: {problem}")),
-        );
+        problems.extend(found.iter().map(|problem| format!("{name} in line mode: {problem}")));
     }
     problems
 }
@@ -272,10 +234,7 @@ fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
     let mut session = Session::lesson(lesson);
     let (mut frames, mut problems) = (Vec::new(), Vec::new());
     let is_finished = |session: &Session| {
-        session
-            .app
-            .notice()
-            .is_some_and(|notice| notice.starts_with("This is the last page."))
+        session.app.notice().is_some_and(|notice| notice.starts_with("This is the last page."))
     };
     while !is_finished(&session) && !session.frame().is_result() {
         assert!(frames.len() < MAX_PRESSES, "{}", session.text());
@@ -293,9 +252,8 @@ fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
 }
 
 fn check_every_frame(sizes: &[(u16, u16)]) {
-    let problems: Vec<String> = lessons_to_page_through()
-        .flat_map(|lesson| lesson_problems(&lesson, sizes))
-        .collect();
+    let problems: Vec<String> =
+        lessons_to_page_through().flat_map(|lesson| lesson_problems(&lesson, sizes)).collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 

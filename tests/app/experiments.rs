@@ -24,15 +24,10 @@ fn named_processes(
 ) -> Vec<ProcessId> {
     let lines = session.scene().narration.into_iter();
     let lines = lines.filter(|it| is_topic(it.kind));
-    let text = lines
-        .map(|it| it.text)
-        .join(" ")
-        .replace(Notation::is_mark, "");
+    let text = lines.map(|it| it.text).join(" ").replace(Notation::is_mark, "");
     let words = text.split(|symbol: char| !symbol.is_alphanumeric());
     let processes = words.filter_map(|word| word.parse().ok());
-    processes
-        .filter(|it| !matches!(it, ProcessId::Client(_)))
-        .collect()
+    processes.filter(|it| !matches!(it, ProcessId::Client(_))).collect()
 }
 
 /// Returns the number of names that it has checked.
@@ -42,11 +37,7 @@ fn assert_named_processes_are_drawn(session: &Session) -> usize {
     let has_diagram = matches!(session.scene().illustration, Illustration::Panels(_));
     let mut named = named_processes(session, |it| it == StatusLineTopic::Next);
     // A slide gives up its picture for a role that it omits only once the step is taken.
-    let roles = session
-        .nodes()
-        .into_iter()
-        .map(ProcessGroup::of_process)
-        .collect_vec();
+    let roles = session.nodes().into_iter().map(ProcessGroup::of_process).collect_vec();
     named.retain(|&it| {
         matches!(it, ProcessId::Replica(_)) || roles.contains(&ProcessGroup::of_process(it))
     });
@@ -54,9 +45,7 @@ fn assert_named_processes_are_drawn(session: &Session) -> usize {
     for &process in &named {
         let name = process.to_string();
         let has_box = frame.nodes().any(|(it, _)| it == process);
-        let has_log_row = text
-            .lines()
-            .any(|it| it.starts_with(&format!(" {name}     ")));
+        let has_log_row = text.lines().any(|it| it.starts_with(&format!(" {name}     ")));
         // The slides about the flow of messages keep their diagram, whose lifelines begin with boxes.
         let has_lifeline = has_diagram && text.lines().nth(1).unwrap().contains(&name);
         assert!(has_box || has_log_row || has_lifeline, "{name}\n{text}");
@@ -104,10 +93,7 @@ fn log_survives_the_crash_of_its_leader_and_moves_no_box() {
 #[test]
 fn log_is_left_out_until_a_replica_takes_part() {
     let mut session = slide(28, 1);
-    session
-        .press("c L 0")
-        .shows("Leader L1")
-        .does_not_show("Log");
+    session.press("c L 0").shows("Leader L1").does_not_show("Log");
     session.press("s enter").shows("Log");
 }
 
@@ -125,11 +111,7 @@ fn duel_is_about_the_command_that_is_under_way() {
         let mut session = slide(page, 1);
         let commands = session.world().context().commands.len();
         session.press("D").repeat(">", 10).shows("slot 1 undecided");
-        assert_eq!(
-            session.world().context().commands.len(),
-            commands,
-            "slide {page}"
-        );
+        assert_eq!(session.world().context().commands.len(), commands, "slide {page}");
         assert_eq!(session.run_tree().history().last_slot(), Some(Slot(1)));
     }
 }
@@ -137,13 +119,8 @@ fn duel_is_about_the_command_that_is_under_way() {
 #[test]
 fn duel_takes_no_command_from_behind_a_partition() {
     let cut = "partition C0 R0 | L0 L1 R1 A0 A1 A2 C1";
-    let mut session = Session::sandbox(Cluster {
-        clients: 2,
-        ..Cluster::default()
-    });
-    session.apply(&format!(
-        "elect L0; deliver all; {cut}; put k a; deliver all"
-    ));
+    let mut session = Session::sandbox(Cluster { clients: 2, ..Cluster::default() });
+    session.apply(&format!("elect L0; deliver all; {cut}; put k a; deliver all"));
     let leaders = session.press("D").world().leaders();
     assert!(leaders.iter().all(|it| it.state.proposals.is_empty()));
 }

@@ -30,10 +30,7 @@ fn crashed_acceptor_shows_its_disk_and_recovers_from_it() {
 fn crashed_leader_lists_the_fields_it_lost() {
     let mut session = sandbox_after("elect L0; deliver all");
     session.press("c enter").shows("active: lost");
-    assert!(
-        !session.is_up("L0"),
-        "the active leader is the default target"
-    );
+    assert!(!session.is_up("L0"), "the active leader is the default target");
 }
 
 #[test]
@@ -93,17 +90,14 @@ fn dropped_message_is_marked_and_can_be_resent() {
 
 #[test]
 fn duplicated_message_shows_its_count() {
-    sandbox_after("elect L0")
-        .press("f u 2")
-        .shows("p1a(0.0) ×2");
+    sandbox_after("elect L0").press("f u 2").shows("p1a(0.0) ×2");
 }
 
 #[test]
 fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
-    for (fault, reason) in [
-        ("crash A1", "A1 is down"),
-        ("partition A1", "a partition separates L0 from A1"),
-    ] {
+    for (fault, reason) in
+        [("crash A1", "A1 is down"), ("partition A1", "a partition separates L0 from A1")]
+    {
         let mut session = sandbox_after(&format!("elect L0; {fault}"));
         let scene = session.scene();
         let held = scene
@@ -123,10 +117,7 @@ fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
 fn partition_shows_which_side_has_a_quorum_until_it_heals() {
     let mut session = sandbox();
     session.press("n L 0 space A 0 enter");
-    session
-        .shows("║")
-        .shows("no quorum: 1 of 3")
-        .shows("quorum: 2 of 3");
+    session.shows("║").shows("no quorum: 1 of 3").shows("quorum: 2 of 3");
     assert_eq!(reachable_from_l0(&session), ["A0"]);
     session.press("h").does_not_show("quorum:");
     assert_eq!(reachable_from_l0(&session), ["A0", "A1", "A2"]);
@@ -167,15 +158,11 @@ fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
     let has_promised =
         |session: &Session| session.world().acceptors()[0].state.ballot_num.is_some();
     let before = session.step_number();
-    session
-        .press("f w A 0")
-        .shows("violated: \"ballot never decreases\"");
+    session.press("f w A 0").shows("violated: \"ballot never decreases\"");
     assert_eq!(session.step_number(), before + 1);
     assert!(session.is_up("A0") && !has_promised(&session));
 
-    session
-        .press("F end")
-        .shows("an acceptor's state survives a crash");
+    session.press("F end").shows("an acceptor's state survives a crash");
     assert!(has_promised(&session));
 }
 
@@ -185,37 +172,13 @@ fn bug_violates_agreement_and_its_replay_does_not() {
     session.enter("!", "ignore_pvalues").shows("bug enabled");
     session.apply("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; phase2 L0 A0 A1");
     session.apply("propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2");
-    assert_eq!(
-        session
-            .run_tree()
-            .history()
-            .chosen_commands_in_slot(Slot(1))
-            .count(),
-        2
-    );
+    assert_eq!(session.run_tree().history().chosen_commands_in_slot(Slot(1)).count(), 2);
     session.does_not_show("invariants hold");
 
     session.press("F").shows("Replay without the bug");
-    session
-        .press("end")
-        .shows("rule that prevents this failure");
-    assert!(
-        session
-            .run_tree()
-            .state()
-            .monitor
-            .ever_violated_invariants()
-            .is_empty()
-    );
-    assert_eq!(
-        session
-            .press("q")
-            .run_tree()
-            .history()
-            .chosen_commands_in_slot(Slot(1))
-            .count(),
-        2
-    );
+    session.press("end").shows("rule that prevents this failure");
+    assert!(session.run_tree().state().monitor.ever_violated_invariants().is_empty());
+    assert_eq!(session.press("q").run_tree().history().chosen_commands_in_slot(Slot(1)).count(), 2);
 }
 
 #[test]
@@ -223,14 +186,7 @@ fn autoplay_stops_at_a_violation() {
     let mut session = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a");
     session.apply("phase2 L0 A0 A1; propose L1 1 put k b; option bugs +ignore_pvalues; elect L1");
     session.press("g").wait(60_000);
-    assert!(
-        !session
-            .run_tree()
-            .state()
-            .monitor
-            .new_violations()
-            .is_empty()
-    );
+    assert!(!session.run_tree().state().monitor.new_violations().is_empty());
     assert!(!session.app.needs_frequent_ticks());
 }
 
@@ -238,21 +194,14 @@ fn autoplay_stops_at_a_violation() {
 fn state_tab_tags_replica_proposals_only_if_they_survive_a_crash() {
     let mut session = sandbox();
     session.resize(170, 48).press("i R 0");
-    session
-        .shows("log (disk)")
-        .does_not_show("proposals (disk)");
-    session
-        .apply("option stable +replica.proposals")
-        .shows("proposals (disk)");
+    session.shows("log (disk)").does_not_show("proposals (disk)");
+    session.apply("option stable +replica.proposals").shows("proposals (disk)");
 }
 
 #[test]
 fn slow_node_is_marked_and_served_last_until_the_network_heals() {
     let mut session = sandbox();
-    session
-        .press("f l A 0")
-        .shows("A0 becomes slow")
-        .shows("SLOW");
+    session.press("f l A 0").shows("A0 becomes slow").shows("SLOW");
     session.press_until("space", 12, |session| session.is_active(0));
     let ballots = session.world().acceptors().iter();
     let has_promised: Vec<_> = ballots.map(|it| it.state.ballot_num.is_some()).collect();
@@ -285,17 +234,8 @@ fn bug_is_found_by_any_word_of_its_name_and_no_match_injects_nothing() {
 
 #[test]
 fn missing_server_is_called_by_its_own_name() {
-    for line in [
-        "elect S3 2.3",
-        "propose S3 1 A",
-        "phase1 S0 S3",
-        "reach S3 1 A",
-        "preempt S3",
-    ] {
+    for line in ["elect S3 2.3", "propose S3 1 A", "phase1 S0 S3", "reach S3 1 A", "preempt S3"] {
         let mut session = Session::sandbox(Cluster::new_colocated(3, 1));
-        session
-            .apply("elect S0")
-            .enter(":", line)
-            .shows("here is no S3");
+        session.apply("elect S0").enter(":", line).shows("here is no S3");
     }
 }

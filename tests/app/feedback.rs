@@ -14,24 +14,16 @@ const QUESTION: &str = r#"Page(title: "T", say: "S.", setup: ["elect L0"], kind:
 /// Returns the background of the row that begins with `verdict`, which fills most of the screen's width.
 fn banner_color(session: &Session, verdict: &str) -> Color {
     let screen = session.text();
-    let row = screen
-        .lines()
-        .position(|line| line.trim_start().starts_with(verdict));
+    let row = screen.lines().position(|line| line.trim_start().starts_with(verdict));
     let y = row.unwrap_or_else(|| panic!("no {verdict}:\n{screen}")) as u16;
     let (buf, _) = session.draw();
-    assert!(
-        (5..40).all(|x| buf[(x, y)].bg == buf[(5, y)].bg),
-        "{screen}"
-    );
+    assert!((5..40).all(|x| buf[(x, y)].bg == buf[(5, y)].bg), "{screen}");
     buf[(5, y)].bg
 }
 
 #[test]
 fn right_and_wrong_have_a_word_and_a_color_each() {
-    for page in [
-        QUESTION,
-        &QUESTION.replace(r#"setup: ["elect L0"]"#, "shows: []"),
-    ] {
+    for page in [QUESTION, &QUESTION.replace(r#"setup: ["elect L0"]"#, "shows: []")] {
         let mut session = Session::pages(page);
         let wrong = banner_color(session.press("2"), "✗ WRONG");
         let right = banner_color(session.press("1"), "✓ RIGHT");
@@ -43,10 +35,7 @@ fn right_and_wrong_have_a_word_and_a_color_each() {
 fn answer_that_is_only_revealed_is_not_called_right() {
     let mut session = Session::pages(QUESTION);
     session.press("page-down").shows("The answer is choice 1");
-    session
-        .does_not_show("RIGHT")
-        .press("1")
-        .does_not_show("RIGHT");
+    session.does_not_show("RIGHT").press("1").does_not_show("RIGHT");
 }
 
 #[test]
@@ -71,15 +60,9 @@ fn explanation_keeps_the_question_its_choice_and_the_vote_grid() {
             let ask = strip_markdown(&frame.page_spec().question().unwrap().ask);
             for digit in 1..=choices.len() {
                 session.app.seek(index);
-                session
-                    .press(&digit.to_string())
-                    .shows(&format!("[{digit}] "));
+                session.press(&digit.to_string()).shows(&format!("[{digit}] "));
                 session.shows(ask.split(' ').next_back().unwrap());
-                if let Some(votes) = session
-                    .scene()
-                    .votes
-                    .filter(|_| !session.nodes().is_empty())
-                {
+                if let Some(votes) = session.scene().votes.filter(|_| !session.nodes().is_empty()) {
                     session.shows(&format!("Slot {}: accepted by", votes.slot));
                 }
             }
@@ -99,10 +82,7 @@ fn choices_that_gave_way_come_back_with_an_arrow_key() {
 fn browsing_the_other_choices_is_not_a_wrong_answer() {
     let mut session = Session::pages(QUESTION);
     session.press("1").shows("✓ RIGHT");
-    session
-        .press("down")
-        .shows("Look again.")
-        .does_not_show("WRONG");
+    session.press("down").shows("Look again.").does_not_show("WRONG");
 }
 
 #[test]
@@ -126,14 +106,8 @@ fn wrong_answer_keeps_the_other_choices_if_the_picture_has_rows_to_spare() {
 fn verdict_is_a_bar_without_color_too() {
     let mut session = Session::pages(QUESTION);
     let screen = session.press("1").text();
-    let y = screen
-        .lines()
-        .position(|line| line.contains("RIGHT"))
-        .unwrap();
-    let display = DisplayOptions {
-        is_monochrome: true,
-        ..DisplayOptions::default()
-    };
+    let y = screen.lines().position(|line| line.contains("RIGHT")).unwrap();
+    let display = DisplayOptions { is_monochrome: true, ..DisplayOptions::default() };
     let (mut buf, _) = session.draw();
     _ = ui::draw(&session.app, display, buf.area, &mut buf);
     assert!(buf[(20, y as u16)].modifier.contains(Modifier::REVERSED));

@@ -98,12 +98,7 @@ pub(super) fn sandbox_after(actions: &str) -> Session {
 }
 
 pub(super) fn cluster(acceptors: u8, leaders: u8, replicas: u8) -> Cluster {
-    Cluster {
-        acceptors,
-        leaders,
-        replicas,
-        ..Cluster::default()
-    }
+    Cluster { acceptors, leaders, replicas, ..Cluster::default() }
 }
 
 /// Creates a session in a particular state.
@@ -178,9 +173,7 @@ pub(super) fn play_on_at_random(
     mut check: impl FnMut(&mut Session),
 ) {
     let mut rng = Rng::new(seed);
-    let kinds = Schedule::FAULTS
-        .into_iter()
-        .chain([ActionKind::Partition, ActionKind::Heal]);
+    let kinds = Schedule::FAULTS.into_iter().chain([ActionKind::Partition, ActionKind::Heal]);
     let mut schedule = Schedule::new(seed, kinds);
     for _ in 0..60 {
         let has_next = session.scene().next_action.is_some();
@@ -249,12 +242,10 @@ impl Frame {
 
     /// Returns the boxes, or the names in a table.
     pub(super) fn nodes(&self) -> impl Iterator<Item = (ProcessId, Rect)> {
-        self.clicks
-            .iter()
-            .filter_map(|(area, target)| match target {
-                ClickTarget::Node(process) => Some((*process, *area)),
-                _ => None,
-            })
+        self.clicks.iter().filter_map(|(area, target)| match target {
+            ClickTarget::Node(process) => Some((*process, *area)),
+            _ => None,
+        })
     }
 
     /// Returns the cells of the cluster, outside its boxes, that show one of `symbols`.
@@ -307,10 +298,7 @@ impl Frame {
     pub(super) fn digits(&self) -> BTreeMap<Envelope, char> {
         let first =
             |(envelope, area): (&Envelope, Rect)| (envelope.clone(), self.text_in(area).remove(0));
-        self.messages()
-            .map(first)
-            .filter(|(_, digit)| digit.is_ascii_digit())
-            .collect()
+        self.messages().map(first).filter(|(_, digit)| digit.is_ascii_digit()).collect()
     }
 
     /// Returns every message in flight that is written out, with the area of its label.
@@ -324,12 +312,10 @@ impl Frame {
     }
 
     fn labels_and_dots(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
-        self.clicks
-            .iter()
-            .filter_map(|(area, target)| match target {
-                ClickTarget::Message(envelope) => Some((envelope, *area)),
-                _ => None,
-            })
+        self.clicks.iter().filter_map(|(area, target)| match target {
+            ClickTarget::Message(envelope) => Some((envelope, *area)),
+            _ => None,
+        })
     }
 
     fn area_of(&self, wanted: &ClickTarget) -> Option<Rect> {

@@ -41,19 +41,10 @@ fn input() -> impl Strategy<Value = Input> {
     let bound = select(keys);
     let other = prop_oneof![
         any::<char>().prop_map(Key::Char),
-        select(vec![
-            Key::Backspace,
-            Key::Delete,
-            Key::Ctrl('u'),
-            Key::Ctrl('w')
-        ]),
+        select(vec![Key::Backspace, Key::Delete, Key::Ctrl('u'), Key::Ctrl('w')]),
     ];
     let digit = proptest::char::range('0', '4');
-    let fault = (
-        select(vec!['c', 'r', 'p', 'e', 'n', 'i']),
-        select(vec!['A', 'L', 'R']),
-        digit,
-    );
+    let fault = (select(vec!['c', 'r', 'p', 'e', 'n', 'i']), select(vec!['A', 'L', 'R']), digit);
     prop_oneof![
         8 => bound.prop_map(|key| Input::Keys(vec![key])),
         1 => other.prop_map(|key| Input::Keys(vec![key])),
@@ -104,11 +95,7 @@ fn press_offered_key(session: &mut Session, index: Index) {
     _ = session.app.handle_key(hint.key);
     // A digit stands for a range, and not every digit of it is in use.
     let is_checked = is_answerable && !is_ignorable && hint.key_sent_on_click().is_some();
-    assert!(
-        !is_checked || !session.app.was_input_rejected(),
-        "{hint:?}:\n{}",
-        session.text()
-    );
+    assert!(!is_checked || !session.app.was_input_rejected(), "{hint:?}:\n{}", session.text());
 }
 
 proptest! {

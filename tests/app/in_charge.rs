@@ -19,10 +19,7 @@ fn crashed_node_is_filled_as_a_box_and_in_a_table_with_or_without_high_contrast(
     for (acceptors, is_high_contrast) in [(3, false), (3, true), (9, false)] {
         let mut session = Session::sandbox(cluster(acceptors, 2, 2));
         session.apply("elect L0; deliver all; crash L0");
-        let display = DisplayOptions {
-            is_high_contrast,
-            ..DisplayOptions::default()
-        };
+        let display = DisplayOptions { is_high_contrast, ..DisplayOptions::default() };
         let buf = ui::render_screen(&session.app, display, session.size);
         let is_filled = |name: &str| {
             let area = Frame::of(&session).node_area(name.parse().unwrap());
@@ -37,10 +34,7 @@ fn crashed_node_is_dim_without_color() {
     for acceptors in [3, 9] {
         let mut session = Session::sandbox(cluster(acceptors, 2, 2));
         session.apply("elect L0; deliver all; crash L1");
-        let display = DisplayOptions {
-            is_monochrome: true,
-            ..DisplayOptions::default()
-        };
+        let display = DisplayOptions { is_monochrome: true, ..DisplayOptions::default() };
         let buf = ui::render_screen(&session.app, display, session.size);
         let is_dim = |name: &str| {
             let area = Frame::of(&session).node_area(name.parse().unwrap());
@@ -74,12 +68,8 @@ fn only_the_new_leader_has_a_bar_during_and_after_a_partition() {
 #[test]
 fn run_that_ends_with_two_active_leaders_says_how_the_old_one_finds_out() {
     let mut session = slide(28, 1);
-    session
-        .press("e L 1 > >")
-        .shows("L0 still thinks it is active");
-    session
-        .shows("will tell it otherwise.")
-        .does_not_show("Nothing is left");
+    session.press("e L 1 > >").shows("L0 still thinks it is active");
+    session.shows("will tell it otherwise.").does_not_show("Nothing is left");
     session.press("c A 0").shows("Last: A0 crashes");
     session.shows("will tell it otherwise.");
     session.press("s enter");
@@ -90,16 +80,10 @@ fn run_that_ends_with_two_active_leaders_says_how_the_old_one_finds_out() {
 fn open_question_or_task_and_an_experiment_on_it_do_not_say_who_is_in_charge() {
     let question = r#"Question(ask: "Who?", right: (text: "L1", why: "So."), wrong: [(text: "L0", why: "No.")])"#;
     let task = r#"Task(goal: BallotNum("A2", "0.1"), allow: [deliver], hints: ["Go."], solution: ["deliver L1>A2 p1a"])"#;
-    let page = |rest: &str| {
-        Session::pages(&format!(
-            r#"Page(title: "T", setup: ["{TAKEOVER}"], {rest})"#
-        ))
-    };
+    let page =
+        |rest: &str| Session::pages(&format!(r#"Page(title: "T", setup: ["{TAKEOVER}"], {rest})"#));
     assert!(!has_filled_title(&page(r#"say: "Look.""#), "L0"));
-    for rest in [
-        format!("kind: {question}"),
-        format!(r#"say: "Go.", kind: {task}"#),
-    ] {
+    for rest in [format!("kind: {question}"), format!(r#"say: "Go.", kind: {task}"#)] {
         let mut session = page(&rest);
         assert!(has_filled_title(&session, "L0"), "{}", session.text());
         assert!(session.press("c R 0").is_in_experiment());

@@ -19,10 +19,7 @@ fn log_length(session: &Session, replica: usize) -> usize {
 fn lost_message_is_drawn_for_one_step_and_explained_once() {
     const EXPLANATION: &str = "so this p1a is lost";
     let mut session = sandbox_after("crash A2");
-    session
-        .press("space")
-        .shows("p1a(0.0) lost")
-        .shows(EXPLANATION);
+    session.press("space").shows("p1a(0.0) lost").shows(EXPLANATION);
     session.press("space").does_not_show("lost");
     session.press_until("space", 20, |it| it.text().contains("⊘"));
     session.does_not_show(EXPLANATION);
@@ -31,9 +28,7 @@ fn lost_message_is_drawn_for_one_step_and_explained_once() {
 #[test]
 fn restart_says_what_the_node_has_missed() {
     let mut session = sandbox_after("crash A2; elect L0; put k a; put k b; deliver all");
-    session
-        .press("r A 2")
-        .shows("While it was down, A2 missed 3 messages: 1 p1a and 2 p2a.");
+    session.press("r A 2").shows("While it was down, A2 missed 3 messages: 1 p1a and 2 p2a.");
     session.press("c A 2 r A 2").does_not_show("missed");
 }
 
@@ -98,10 +93,7 @@ fn no_fault_on_the_slides_about_proposals_gets_a_command_proposed_twice() {
         session.repeat(">", 8);
         for leader in session.world().leaders() {
             let mut commands = leader.state.proposals.values();
-            assert!(
-                itertools::Itertools::all_unique(&mut commands),
-                "slide {slide}, {fault}"
-            );
+            assert!(itertools::Itertools::all_unique(&mut commands), "slide {slide}, {fault}");
         }
     }
 }
@@ -124,9 +116,7 @@ fn replica_needs_no_disk() {
     let fields = ["decisions", "app", "slot_out", "results"];
     let options = fields.map(|field| format!("option stable -replica.{field}; "));
     let actions = options.concat() + "elect L0; put k a; deliver all; restart R1";
-    sandbox_after(&actions)
-        .shows("with an empty log")
-        .does_not_show("In correct Paxos");
+    sandbox_after(&actions).shows("with an empty log").does_not_show("In correct Paxos");
     sandbox_after(&format!("option garbage_collection true; {actions}"))
         .does_not_show("learn again");
 }

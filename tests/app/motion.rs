@@ -41,26 +41,13 @@ fn reply_travels_to_its_leader_before_the_leader_or_the_sentence_changes() {
     let arrival = frames.iter().position(|it| label_on(it, "A2>L0").is_none());
     let (before, after) = frames.split_at(arrival.unwrap());
 
-    let places: Vec<Rect> = before
-        .iter()
-        .filter_map(|it| label_on(it, "A2>L0"))
-        .collect();
-    assert!(
-        places
-            .windows(2)
-            .all(|it| it[1].x <= it[0].x && it[1].y <= it[0].y)
-    );
+    let places: Vec<Rect> = before.iter().filter_map(|it| label_on(it, "A2>L0")).collect();
+    assert!(places.windows(2).all(|it| it[1].x <= it[0].x && it[1].y <= it[0].y));
     assert!(places[places.len() - 1].x + 30 < places[0].x, "{places:?}");
     for frame in before {
         let text = frame.to_string();
-        assert!(
-            text.contains("1 to go") && text.contains("Last: A2 adopts"),
-            "{frame}"
-        );
-        assert!(
-            !text.contains("ACTIVE") && !text.contains("delivered"),
-            "{frame}"
-        );
+        assert!(text.contains("1 to go") && text.contains("Last: A2 adopts"), "{frame}");
+        assert!(!text.contains("ACTIVE") && !text.contains("delivered"), "{frame}");
     }
 
     assert!(after.iter().all(|it| it.to_string().contains("ACTIVE")));
@@ -77,10 +64,7 @@ fn moving_labels_stay_off_the_boxes_and_end_in_the_still_picture() {
         let frames = film(moving.press("space"));
         for frame in &frames {
             for (_, label) in frame.messages() {
-                assert!(
-                    frame.nodes().all(|(_, area)| !area.intersects(label)),
-                    "{frame}"
-                );
+                assert!(frame.nodes().all(|(_, area)| !area.intersects(label)), "{frame}");
             }
         }
         assert_eq!(moving.text(), still.press("space").text());
@@ -91,10 +75,7 @@ fn moving_labels_stay_off_the_boxes_and_end_in_the_still_picture() {
 fn key_skips_the_motion_and_does_its_own_job() {
     let mut session = animated(sandbox_after("elect L0"));
     session.press("space").does_not_show("A0 adopts");
-    session
-        .press("c")
-        .shows("ballot_num: 0 → 0.0")
-        .shows("[A0]");
+    session.press("c").shows("ballot_num: 0 → 0.0").shows("[A0]");
     assert!(!session.app.needs_frequent_ticks());
 }
 
@@ -128,10 +109,7 @@ fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
     session.resize(100, 30).press("3 3");
     let frames = film(animated(session).press("3"));
     let has_both = |shared: &str, single: &str| {
-        frames
-            .iter()
-            .map(Frame::to_string)
-            .any(|it| it.contains(shared) && it.contains(single))
+        frames.iter().map(Frame::to_string).any(|it| it.contains(shared) && it.contains(single))
     };
     assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"), "{}", frames[2]);
     assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"));

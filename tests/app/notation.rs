@@ -11,12 +11,8 @@ fn reply(session: &mut Session, line: &str) -> String {
 
 #[test]
 fn actions_take_whole_ballots_any_brackets_and_servers() {
-    let after = |actions| {
-        Session::sandbox(Cluster::new_colocated(3, 1))
-            .apply(actions)
-            .world()
-            .clone()
-    };
+    let after =
+        |actions| Session::sandbox(Cluster::new_colocated(3, 1)).apply(actions).world().clone();
     assert_eq!(
         after(
             "elect S1 5; phase1 S1 S0 S1; propose S1 1 7; deliver S1>S2 p2a<5,1>; elect S0 (6, 0)"
@@ -29,11 +25,7 @@ fn actions_take_whole_ballots_any_brackets_and_servers() {
 fn new_name_is_also_the_value_that_its_command_writes() {
     let mut session = sandbox_after("propose L0 1 7; propose L1 1 7; elect L0; deliver all");
     assert_eq!(session.world().context().commands.len(), 1);
-    session
-        .press("q space")
-        .shows("log: [7]")
-        .press("i R 0 m")
-        .shows("k1 = 7");
+    session.press("q space").shows("log: [7]").press("i R 0 m").shows("k1 = 7");
 }
 
 #[test]
@@ -47,20 +39,13 @@ fn error_shows_a_line_that_works() {
 }
 
 fn five_acceptors() -> Session {
-    Session::sandbox(Cluster {
-        acceptors: 5,
-        leaders: 2,
-        ..Cluster::default()
-    })
+    Session::sandbox(Cluster { acceptors: 5, leaders: 2, ..Cluster::default() })
 }
 
 #[test]
 fn run_for_whole_ballots_keeps_their_numbers_and_needs_no_restart() {
     let mut session = five_acceptors();
-    let answer = reply(
-        &mut session,
-        "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan",
-    );
+    let answer = reply(&mut session, "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan");
     let leaders = "1 is L0's 1.0, 5 is L0's 5.0, 7 is L2's 7.2 and 8 is L1's 8.1.";
     assert!(answer.contains(leaders), "{answer}");
     assert!(answer.starts_with("Yes") && !answer.contains("restart"));
@@ -122,10 +107,9 @@ fn pair_is_a_ballot_only_if_a_command_follows_it() {
 
 #[test]
 fn no_ballot_lies_between_consecutive_whole_numbers() {
-    for (line, verdict) in [
-        ("reach A0 1 X, A1 2 X, A2 3 Y", "No."),
-        ("reach A0 1 X, A1 3 X, A2 4 Y", "Yes"),
-    ] {
+    for (line, verdict) in
+        [("reach A0 1 X, A1 2 X, A2 3 Y", "No."), ("reach A0 1 X, A1 3 X, A2 4 Y", "Yes")]
+    {
         for keys in ["", "space"] {
             let answer = reply(sandbox().press(keys), line);
             assert!(answer.contains(verdict), "{line}: {answer}");
@@ -155,10 +139,7 @@ fn question_about_another_cluster_is_answered_or_corrected() {
         let error = reply(&mut sandbox(), line);
         let (_, corrected) = error.rsplit_once(": ").unwrap();
         assert!(corrected.contains('Y'), "{error}");
-        assert!(
-            reply(&mut sandbox(), corrected).starts_with("Yes"),
-            "{error}"
-        );
+        assert!(reply(&mut sandbox(), corrected).starts_with("Yes"), "{error}");
     }
 }
 
@@ -166,10 +147,7 @@ fn question_about_another_cluster_is_answered_or_corrected() {
 fn question_may_be_a_sentence() {
     let mut session = sandbox();
     let line = "reach A0 accepted (1, x), A1 (2, v2) and A2 has accepted nothing";
-    assert_eq!(
-        reply(&mut session, line),
-        reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none")
-    );
+    assert_eq!(reply(&mut session, line), reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none"));
 }
 
 #[test]
@@ -190,10 +168,7 @@ fn question_is_never_read_as_another() {
     let error = reply(&mut sandbox(), "reach A0 accepted value 7 with ballot 1");
     assert!(error.contains("Example"), "{error}");
     let mut session = sandbox();
-    session
-        .enter(":", "reach A0 1 b")
-        .press("end")
-        .apply("propose L1 1 put k 2");
+    session.enter(":", "reach A0 1 b").press("end").apply("propose L1 1 put k 2");
     assert!(reply(&mut session, "reach A0 1 b, A1 1 b, A2 2 B").contains("No."));
 }
 
@@ -212,10 +187,7 @@ fn names_that_differ_in_case_are_never_taken_for_each_other() {
 #[test]
 fn action_after_a_question_is_not_a_value() {
     let error = reply(&mut sandbox(), "reach A0 1 1; A1 1 1; heal");
-    assert!(
-        error.contains("an acceptor") && error.contains("heal"),
-        "{error}"
-    );
+    assert!(error.contains("an acceptor") && error.contains("heal"), "{error}");
 }
 
 #[test]
@@ -226,20 +198,13 @@ fn pasted_line_leaves_the_value_before_it_alone() {
         session.paste(":80:");
         session.paste(second);
         assert!(!session.press("enter").is_up("A0"));
-        assert_eq!(
-            session.world().context().commands[0].op.to_string(),
-            "put k v:80:"
-        );
+        assert_eq!(session.world().context().commands[0].op.to_string(), "put k v:80:");
     }
 }
 
 #[test]
 fn question_may_have_round_numbers_dashes_and_capitals() {
-    for question in [
-        "A0 10 x, A1 20 x, A2 40 y",
-        "A0 <1,x>, A1 <-,->",
-        "A0 1 x AND A1 2 y",
-    ] {
+    for question in ["A0 10 x, A1 20 x, A2 40 y", "A0 <1,x>, A1 <-,->", "A0 1 x AND A1 2 y"] {
         let mut session = sandbox_after("option bugs +hide_accepted");
         let answer = reply(&mut session, &format!("reach {question}"));
         assert!(answer.starts_with("Yes"), "{question}: {answer}");

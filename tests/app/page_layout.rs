@@ -74,18 +74,13 @@ fn task_about_pmax_shows_the_reason_and_the_message_that_was_picked() {
     session.press("1 1 3").shows("reported: ⟨0.0, 1, A⟩");
     session.press("3").shows("▲ A2");
     let contents = Frame::of(&session).box_contents(LeaderId(1).into());
-    assert!(
-        squeeze(&contents).contains("⟨0.1,1,B⟩beats⟨0.0,1,A⟩"),
-        "{contents}"
-    );
+    assert!(squeeze(&contents).contains("⟨0.1,1,B⟩beats⟨0.0,1,A⟩"), "{contents}");
 }
 
 #[test]
 fn box_shows_a_pvalue_even_if_its_name_has_to_be_shortened() {
-    for (name, shown) in [
-        ("banana", "⟨2.1,1,banana⟩"),
-        ("watermelon", "⟨2.1,1,water…⟩"),
-    ] {
+    for (name, shown) in [("banana", "⟨2.1,1,banana⟩"), ("watermelon", "⟨2.1,1,water…⟩")]
+    {
         let mut session = Session::sandbox(cluster(5, 2, 2));
         session.enter(":", &format!("reach A0 1 apple, A2 2 {name}"));
         session.press("end").shows(shown).does_not_show("[…]");
@@ -95,13 +90,9 @@ fn box_shows_a_pvalue_even_if_its_name_has_to_be_shortened() {
 #[test]
 fn grid_and_header_are_about_the_slot_of_the_task() {
     let mut session = page("proposals", "Get B chosen in four deliveries");
-    session
-        .shows("Slot 2: accepted by")
-        .does_not_show("slot 1: A is chosen");
+    session.shows("Slot 2: accepted by").does_not_show("slot 1: A is chosen");
     session.press_until("page-down", 9, |session| !session.is_in_task());
-    session
-        .shows("Slot 2: accepted by")
-        .shows("slot 2: B is chosen");
+    session.shows("Slot 2: accepted by").shows("slot 2: B is chosen");
 
     // Its goal names no slot, but its solution does.
     page("costs", "Get B performed in five deliveries").shows("Slot 2: accepted by");

@@ -12,9 +12,7 @@ use super::fixtures::{sandbox, sandbox_after};
 const L0_IS_ACTIVE: &str = "elect L0; deliver all";
 
 fn ballot_of(session: &Session, leader: u8) -> Ballot {
-    session.world().leaders()[usize::from(leader)]
-        .state
-        .ballot_num
+    session.world().leaders()[usize::from(leader)].state.ballot_num
 }
 
 #[test]
@@ -34,9 +32,7 @@ fn preempt_works_at_each_of_the_first_200_steps() {
             assert!(ballot_of(&session, 1) > old_ballot, "step {step}");
             preemptions += 1;
         } else {
-            session
-                .press("p")
-                .shows("No leader is active or in phase 1.");
+            session.press("p").shows("No leader is active or in phase 1.");
         }
     }
     assert!(preemptions > scaled(190), "{preemptions}");
@@ -49,9 +45,7 @@ fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
     for step in 0..=60 {
         if step % STRIDE == 0 && run.world().leaders()[0].state.active {
             let mut session = Session::run(&run);
-            session
-                .press("p 0")
-                .press_until("space", 12, |it| it.text().contains(" rejects "));
+            session.press("p 0").press_until("space", 12, |it| it.text().contains(" rejects "));
             assert!(!session.press("space").is_active(0));
             preemptions += 1;
         }
@@ -68,10 +62,7 @@ fn each_space_takes_one_step_of_the_preemption() {
     session.press("p 0");
     assert_eq!(session.run_tree().last_action(), plan.first());
     for action in &plan[1..] {
-        assert_eq!(
-            session.press("space").run_tree().last_action(),
-            Some(action)
-        );
+        assert_eq!(session.press("space").run_tree().last_action(), Some(action));
     }
     session.shows("preempted");
     assert!(session.is_active(1) && !session.is_active(0));
@@ -81,11 +72,7 @@ fn each_space_takes_one_step_of_the_preemption() {
 fn another_action_cancels_the_queued_steps() {
     let mut session = sandbox_after(L0_IS_ACTIVE);
     session.press("p 0 c A 0 space space");
-    assert_eq!(
-        session.app.notice(),
-        None,
-        "the queued p1a to A0 was attempted"
-    );
+    assert_eq!(session.app.notice(), None, "the queued p1a to A0 was attempted");
 }
 
 #[test]
@@ -106,9 +93,7 @@ fn rival_that_is_already_scouting_keeps_its_ballot() {
     session.press_until("space", 10, |session| session.is_active(1));
     assert_eq!(ballot_of(&session, 1), ballot);
     let actions = session.run_tree().actions();
-    let elections = actions
-        .iter()
-        .filter(|action| action.kind() == ActionKind::Elect);
+    let elections = actions.iter().filter(|action| action.kind() == ActionKind::Elect);
     assert_eq!(elections.count(), 2);
 }
 
@@ -117,11 +102,9 @@ fn leaders_can_preempt_each_other_repeatedly() {
     let mut session = sandbox_after(L0_IS_ACTIVE);
     for (target, rival) in [(0, 1), (1, 0), (0, 1), (1, 0)] {
         let old_ballot = ballot_of(&session, target);
-        session
-            .press("p enter")
-            .press_until("space", 20, |session| {
-                session.is_active(rival) && ballot_of(session, rival) > old_ballot
-            });
+        session.press("p enter").press_until("space", 20, |session| {
+            session.is_active(rival) && ballot_of(session, rival) > old_ballot
+        });
     }
 }
 
@@ -143,11 +126,7 @@ fn impossible_preemption_is_rejected_with_a_reason() {
     for (fault, keys, reason) in [
         ("crash A0", "p 1", "L1 is neither active nor in phase 1"),
         ("crash L1", "p 0", "No other leader is up"),
-        (
-            "crash A0; crash A1",
-            "p 0",
-            "No rival of L0 can reach a quorum",
-        ),
+        ("crash A0; crash A1", "p 0", "No rival of L0 can reach a quorum"),
         ("partition L1", "p 0", "No rival of L0 can reach a quorum"),
         ("crash A0", "p 7", "This cluster has no L7"),
     ] {

@@ -20,9 +20,7 @@ fn play_to_the_end(session: &mut Session) -> String {
 #[test]
 fn plan_works_at_step_0_and_explains_itself() {
     let mut session = default_sandbox();
-    session
-        .press("f v")
-        .shows("L0 wants A in slot 1. L1 has heard only of B");
+    session.press("f v").shows("L0 wants A in slot 1. L1 has heard only of B");
     session.shows("[⟨1, A⟩]").shows("[⟨1, B⟩]");
     // Going back doesn't lose the plan.
     session.press("space space left left");
@@ -35,13 +33,7 @@ fn plan_works_at_step_0_and_explains_itself() {
 
 #[test]
 fn plan_works_at_any_step_and_after_other_faults() {
-    let starts = [
-        "",
-        "> > p enter > > >",
-        "> > c A 0",
-        "> > c L 0 > > r L 0",
-        "t",
-    ];
+    let starts = ["", "> > p enter > > >", "> > c A 0", "> > c L 0 > > r L 0", "t"];
     for (keys, presses) in sample(itertools::iproduct!(starts, [0, 1, 4, 9, 13, 18, 22])) {
         let mut session = default_sandbox();
         session.press(keys).repeat("space", presses);
@@ -52,12 +44,7 @@ fn plan_works_at_any_step_and_after_other_faults() {
 
 #[test]
 fn plan_works_in_other_clusters_and_on_a_slide() {
-    let five = Cluster {
-        acceptors: 5,
-        leaders: 3,
-        replicas: 3,
-        ..Cluster::default()
-    };
+    let five = Cluster { acceptors: 5, leaders: 3, replicas: 3, ..Cluster::default() };
     for cluster in [five, Cluster::new_colocated(3, 1)] {
         let screen = play_to_the_end(&mut Session::sandbox(cluster));
         assert!(screen.contains("It must propose A, not B"), "{screen}");
@@ -69,10 +56,9 @@ fn plan_works_in_other_clusters_and_on_a_slide() {
 
 #[test]
 fn plan_says_what_it_needs() {
-    for (keys, reason) in [
-        ("c L 1", "no other leader is up"),
-        ("c A 0 c A 1", "no leader can get elected"),
-    ] {
+    for (keys, reason) in
+        [("c L 1", "no other leader is up"), ("c A 0 c A 1", "no leader can get elected")]
+    {
         let mut session = default_sandbox();
         let step = session.press(keys).step_number();
         session.press("v").shows(reason);
@@ -94,10 +80,7 @@ fn plan_leaves_the_captions_of_the_default_run_alone() {
 fn plan_works_on_every_slide() {
     for page in 1..=39 {
         let mut session = Session::lesson(&lesson("slides"));
-        session
-            .enter("j", &page.to_string())
-            .press("v")
-            .shows("take over");
+        session.enter("j", &page.to_string()).press("v").shows("take over");
         session.press("end").shows(", not ");
     }
 }
@@ -105,9 +88,7 @@ fn plan_works_on_every_slide() {
 #[test]
 fn plan_shows_what_a_bug_makes_of_it() {
     let mut session = default_sandbox();
-    session
-        .enter(":", "option bugs +ignore_pvalues")
-        .press("v end");
+    session.enter(":", "option bugs +ignore_pvalues").press("v end");
     assert!(session.shows("[⟨1, B⟩]").is_active(1));
 }
 
@@ -126,10 +107,7 @@ fn planned_messages_take_their_time_in_timed_mode() {
 fn plan_survives_a_change_of_mode() {
     for (keys, is_timed) in [("v t", true), ("t v t", false)] {
         let mut session = default_sandbox();
-        session
-            .press(keys)
-            .repeat("space", 6)
-            .shows("It must propose A, not B");
+        session.press(keys).repeat("space", 6).shows("It must propose A, not B");
         assert_eq!(session.run_tree().clock().is_some(), is_timed);
     }
 }
@@ -137,8 +115,6 @@ fn plan_survives_a_change_of_mode() {
 #[test]
 fn change_of_mode_does_not_bring_back_a_plan_that_was_undone() {
     let mut session = default_sandbox();
-    session
-        .apply("elect L0; deliver all")
-        .press("v left t space");
+    session.apply("elect L0; deliver all").press("v left t space");
     assert_eq!(session.run_tree().steps_ahead(), 0);
 }

@@ -30,9 +30,7 @@ fn run_of(actions: &str) -> RunTree {
 
 /// Asks the question that contains `goal`, and returns the answer.
 fn ask(session: &mut Session, goal: &str) -> String {
-    session
-        .press("/")
-        .pick(&format!("Can it happen that {goal}"));
+    session.press("/").pick(&format!("Can it happen that {goal}"));
     answer(session)
 }
 
@@ -55,10 +53,7 @@ fn chosen(run: &RunTree, slot: Slot) -> Vec<CommandId> {
 fn found_run_plays_to_the_goal_and_leaves_the_sandbox_unchanged() {
     let mut session = sandbox();
     let before = session.text();
-    assert_eq!(
-        ask(&mut session, "L1"),
-        "Yes, in 5 steps: L1 becomes active."
-    );
+    assert_eq!(ask(&mut session, "L1"), "Yes, in 5 steps: L1 becomes active.");
     session.repeat("space", 5).shows("So it can happen");
     assert!(session.is_active(1));
     assert!(session.press("space").is_in_experiment());
@@ -123,18 +118,9 @@ fn repeated_request_is_not_suggested_if_replicas_cache_results() {
 #[test]
 fn command_is_not_chosen_while_no_replica_can_propose_it() {
     for (faults, expected) in [
-        (
-            "crash R0; crash R1; crash A2",
-            "No, not while R0 and R1 are down.",
-        ),
-        (
-            "partition C0 R0 R1 | L0 L1",
-            "No, not while the network is partitioned.",
-        ),
-        (
-            "partition R0 R1 L0 A0 | L1 A1 A2",
-            "Inconclusive. The search found a run, but",
-        ),
+        ("crash R0; crash R1; crash A2", "No, not while R0 and R1 are down."),
+        ("partition C0 R0 R1 | L0 L1", "No, not while the network is partitioned."),
+        ("partition R0 R1 L0 A0 | L1 A1 A2", "Inconclusive. The search found a run, but"),
         ("deliver C0>R0; crash R0; crash R1", "Yes"),
     ] {
         let session = sandbox_after(&format!("put k v; {faults}"));
@@ -145,18 +131,9 @@ fn command_is_not_chosen_while_no_replica_can_propose_it() {
 #[test]
 fn answer_names_the_faults_that_prevent_a_quorum() {
     for (faults, condition) in [
-        (
-            "crash A1; crash R1; crash L0; crash A2",
-            "A1 and A2 are down",
-        ),
-        (
-            "crash A1; crash A2; partition C0 | R1",
-            "A1 and A2 are down",
-        ),
-        (
-            "partition L0 L1 R0 R1 A0 | A1 A2",
-            "the network is partitioned",
-        ),
+        ("crash A1; crash R1; crash L0; crash A2", "A1 and A2 are down"),
+        ("crash A1; crash A2; partition C0 | R1", "A1 and A2 are down"),
+        ("partition L0 L1 R0 R1 A0 | A1 A2", "the network is partitioned"),
     ] {
         let session = sandbox_after(&format!("put k1 v1; put k2 v2; {faults}"));
         for goal in ["L1 becomes active", "A is chosen for slot 1"] {
@@ -198,11 +175,7 @@ fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
         // `elect L0 5.0` gets there, but the search picks no ballots.
         ("reconfigure A1", "A0 5.0 A", "Inconclusive"),
         // A request of C0 gets there, but the search tries only one of C1.
-        (
-            "reconfigure A1; drop C0>R0; partition C1",
-            "A0 0.0 B",
-            "Inconclusive",
-        ),
+        ("reconfigure A1; drop C0>R0; partition C1", "A0 0.0 B", "Inconclusive"),
     ] {
         let mut session = sandbox_with_standby(1, 1, actions);
         let answer = answer(session.enter(":", &format!("reach {question}")));
@@ -218,10 +191,7 @@ fn search_with_a_bug_never_says_no() {
 }
 
 fn three_leaders() -> Session {
-    Session::sandbox(Cluster {
-        leaders: 3,
-        ..Cluster::default()
-    })
+    Session::sandbox(Cluster { leaders: 3, ..Cluster::default() })
 }
 
 #[test]
@@ -272,11 +242,7 @@ fn verdicts_give_their_reasons() {
         (5, "wait", "A0 3.0 A, A1 3.0 A, A2 3.0 A, A3 4.1 B"),
         (5, "wait", "A0 3.0 A, A1 3.0 B"),
         (5, "wait", "A0 0.0 A, A1 0.0 A, A2 2.1 B, A3 4.0 C"),
-        (
-            7,
-            "wait",
-            "A0 0.0 A, A1 0.1 A, A2 3.0 B, A3 5.1 C, A4 9.0 D",
-        ),
+        (7, "wait", "A0 0.0 A, A1 0.1 A, A2 3.0 B, A3 5.1 C, A4 9.0 D"),
         (5, "wait", "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C"),
         (3, "restart A3", "A3 0.0 A"),
         (3, voted, "A0 none"),
@@ -285,32 +251,16 @@ fn verdicts_give_their_reasons() {
         (3, "elect L1; phase1 L1 A0 A1", "A2 0.0 A"),
         (3, "elect L0 5.0", "A0 2.0 A"),
         (3, "elect L0; restart L0", "A0 0.0 A"),
-        (
-            3,
-            &format!("{voted}; drop L0>A1 p2a; restart L0"),
-            "A1 0.0 A",
-        ),
+        (3, &format!("{voted}; drop L0>A1 p2a; restart L0"), "A1 0.0 A"),
         (3, "propose L0 1 A; elect L0", "A0 0.0 B"),
-        (
-            3,
-            &format!("{voted}; elect L0; deliver L0>A2 p1a(1.0)"),
-            "A1 0.1 B",
-        ),
+        (3, &format!("{voted}; elect L0; deliver L0>A2 p1a(1.0)"), "A1 0.1 B"),
         (3, "wait", "A0 0.0 A, A1 1.0 A, A2 1.1 B"),
         (3, "wait", "A0 1.0 X, A1 2.0 X, A2 3.0 Y"),
         (3, "wait", "A0 1.0 X, A1 1.1 X, A2 2.0 Y"),
         (5, "wait", "A0 0.0 A, A1 0.1 B, A2 1.0 C, A3 none, A4 none"),
         (3, voted, "A0 0.0 A, A1 0.0 A, A2 0.1 A"),
-        (
-            3,
-            "propose L1 1 A; elect L0; phase1 L0 A0 A1",
-            "A0 0.1 B, A1 0.1 B, A2 none",
-        ),
-        (
-            3,
-            "option bugs +ignore_pvalues",
-            "A0 0.0 A, A1 0.0 A, A2 0.1 B",
-        ),
+        (3, "propose L1 1 A; elect L0; phase1 L0 A0 A1", "A0 0.1 B, A1 0.1 B, A2 none"),
+        (3, "option bugs +ignore_pvalues", "A0 0.0 A, A1 0.0 A, A2 0.1 B"),
         (3, "wait", "A0 0.0 A, A1 0.1 A, A2 none"),
         (3, "wait", "A0 0.0 A, A1 none, A2 none"),
         (3, "wait", "A0 0.0 A, A1 none"),
@@ -343,24 +293,18 @@ fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
     while run.steps_ahead() > 0 {
         let action = run.next_action().cloned().unwrap();
         run.forward();
-        let is_vote = action
-            .envelope()
-            .is_some_and(|it| it.message.kind() == MessageKind::P2a);
+        let is_vote = action.envelope().is_some_and(|it| it.message.kind() == MessageKind::P2a);
         assert_eq!(run.caption().is_some(), is_vote);
-        assert!(
-            run.caption()
-                .is_none_or(|it| it.starts_with(lines.next().unwrap()))
-        );
+        assert!(run.caption().is_none_or(|it| it.starts_with(lines.next().unwrap())));
     }
     assert_eq!(lines.next(), None);
 }
 
 #[test]
 fn run_uses_the_letters_of_the_question() {
-    for (question, expected) in [
-        ("A0 0.0 B, A1 0.1 A", ["0.0 B", "0.1 A"]),
-        ("a0 0.1 X, a1 0.0 Y", ["0.1 X", "0.0 Y"]),
-    ] {
+    for (question, expected) in
+        [("A0 0.0 B, A1 0.1 A", ["0.0 B", "0.1 A"]), ("a0 0.1 X, a1 0.0 Y", ["0.1 X", "0.0 Y"])]
+    {
         let mut session = sandbox();
         session.enter(":", &format!("reach {question}"));
         assert_eq!(highest_pvalues(session.press("end")), expected);
@@ -377,10 +321,7 @@ fn highest_pvalues(session: &Session) -> Vec<String> {
 #[test]
 fn question_may_use_the_notation_of_the_slides() {
     let ask = |question: &str| answer(sandbox().enter(":", &format!("reach {question}")));
-    assert_eq!(
-        ask("A0 <0.0,1,A>, A1 ⟨0.1, 1, B⟩, A2 none"),
-        ask("A0 0.0 A, A1 0.1 B, A2 none")
-    );
+    assert_eq!(ask("A0 <0.0,1,A>, A1 ⟨0.1, 1, B⟩, A2 none"), ask("A0 0.0 A, A1 0.1 B, A2 none"));
 }
 
 #[test]
@@ -439,10 +380,7 @@ fn invalid_question_gets_an_error_with_an_example() {
         ("A0 1 X, A1 2.1 Y", "mixes two kinds of ballot"),
         ("A0 ((1, 0), X", "the brackets don't match"),
         ("A0 (1, 5) (1, 6)", "expected a ballot and a command"),
-        (
-            "A0 ((1, 0, 2), X)",
-            "such as `(1, 0)`, but found `(1, 0, 2)`",
-        ),
+        ("A0 ((1, 0, 2), X)", "such as `(1, 0)`, but found `(1, 0, 2)`"),
         ("A0 1.99 X", "the last leader is L98"),
         ("A0 0.0 A, A0 none", "with `propose`, `elect`, `phase1`"),
         ("A0 4000000000.0 A", "the last round is 1000000"),
@@ -519,9 +457,7 @@ fn conclusion_does_not_claim_that_merely_decided_commands_are_chosen() {
     session.press("end");
     assert!(session.run_tree().state().violates_agreement());
     assert!((1..=3).all(|slot| chosen(session.run_tree(), Slot(slot)).len() < 2));
-    session
-        .resize(160, 40)
-        .shows("So it can happen that two commands are chosen or decided");
+    session.resize(160, 40).shows("So it can happen that two commands are chosen or decided");
 }
 
 #[test]
@@ -548,9 +484,7 @@ fn running_search_shows_its_progress() {
 #[test]
 fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
     let mut session = sandbox();
-    session
-        .app
-        .notify((1..=30).map(|number| format!("Line {number}.")).join("\n"));
+    session.app.notify((1..=30).map(|number| format!("Line {number}.")).join("\n"));
     session.resize(80, 24).shows("Line 14.").shows("Press ↓");
     for _ in 0..30 {
         session.redraw().press("down");
@@ -584,28 +518,17 @@ fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
 fn start_of_the_found_run_shows_the_verdict_again() {
     let mut session = sandbox();
     let verdict = answer(session.enter(":", "reach A0 1 X, A1 2 Y, A2 none"));
-    for keys in [
-        "space left",
-        "end home",
-        "esc home",
-        "space <",
-        "q q 5 enter",
-    ] {
+    for keys in ["space left", "end home", "esc home", "space <", "q q 5 enter"] {
         assert_eq!(answer(session.press(keys)), verdict, "{keys}");
     }
     session.press("esc").does_not_show("Yes");
-    session
-        .press("o right enter space home")
-        .does_not_show("Yes");
+    session.press("o right enter space home").does_not_show("Yes");
 }
 
 #[test]
 fn no_run_uses_a_ballot_that_the_bug_rules_out() {
     for (question, expected) in [
-        (
-            "A0 0.0 X, A1 0.1 Y, A2 none",
-            "with this bug, there is no ballot 0.1",
-        ),
+        ("A0 0.0 X, A1 0.1 Y, A2 none", "with this bug, there is no ballot 0.1"),
         ("A0 0.0 X, A1 0.0 Y, A2 none", "Yes"),
         ("A0 1 X, A1 2 Y, A2 none", "Yes"),
         ("A0 5 X, A1 5 Y, A2 none", "Yes"),
@@ -635,10 +558,7 @@ fn typo_does_not_change_a_question_about_the_run() {
 #[test]
 fn question_in_whole_numbers_may_use_any_names_and_its_run_loads_again() {
     let mut session = sandbox_after("put k1 v1; elect l0; deliver all");
-    let saved = session
-        .enter(":", "reach A0 1 a, A1 2 A")
-        .press("end")
-        .saved();
+    let saved = session.enter(":", "reach A0 1 a, A1 2 A").press("end").saved();
     let run = run_from_scenario(&Scenario::parse("saved", &saved).unwrap()).unwrap();
     assert_eq!(highest_pvalues(&Session::run(&run)), ["1.0 a", "2.1 A"]);
 }
@@ -646,7 +566,5 @@ fn question_in_whole_numbers_may_use_any_names_and_its_run_loads_again() {
 #[test]
 fn ballot_that_is_picked_by_hand_is_subject_to_the_bug() {
     let mut session = sandbox_after("option bugs +no_tiebreak; elect L1 2.1");
-    session
-        .enter(":", "elect L1 2.1")
-        .shows("L1 needs one higher than 2.0");
+    session.enter(":", "elect L1 2.1").shows("L1 needs one higher than 2.0");
 }

@@ -51,17 +51,10 @@ fn next_message_of_a_leader_is_above_the_reply_that_it_did_not_wait_for() {
     for (rest, next_message, late_reply) in [
         ("", "A⟩) in flight", "[]) in flight"),
         ("; deliver A2>L0", "A⟩) in flight", "[]) not needed"),
-        (
-            "; deliver A2>L0; deliver L0>A0; deliver L0>A1",
-            "p2a(",
-            "[]) not needed",
-        ),
+        ("; deliver A2>L0; deliver L0>A0; deliver L0>A1", "p2a(", "[]) not needed"),
     ] {
         let text = page(&format!("{election}{rest}")).resize(100, 30).text();
-        assert!(
-            row_of(&text, next_message) < row_of(&text, late_reply),
-            "{text}"
-        );
+        assert!(row_of(&text, next_message) < row_of(&text, late_reply), "{text}");
     }
 }
 
@@ -75,9 +68,7 @@ fn fan_can_point_left_but_never_hides_a_duplicate() {
 
 #[test]
 fn long_page_keeps_its_newest_step_and_counts_the_messages_without_a_row() {
-    let proposals: String = (2..=12)
-        .map(|slot| format!("propose L0 {slot} noop; "))
-        .collect();
+    let proposals: String = (2..=12).map(|slot| format!("propose L0 {slot} noop; ")).collect();
     let mut session = page(&format!("elect L0; deliver all; {proposals} crash A1"));
     session.shows("A1 crashes").does_not_show("p1a");
     // Six of the eleven broadcasts have a row.
@@ -108,9 +99,7 @@ fn figure_rows(session: &Session) -> Vec<Vec<char>> {
 #[test]
 fn message_gets_a_lane_only_if_something_happens_to_its_sender_meanwhile() {
     let has_lane = |actions| figure_rows(&sandbox_after(actions)).concat().contains(&'╮');
-    assert!(!has_lane(
-        "elect L0; deliver L0>A0; crash A1; deliver A0>L0"
-    ));
+    assert!(!has_lane("elect L0; deliver L0>A0; crash A1; deliver A0>L0"));
     assert!(has_lane("elect L0; deliver L0>A0; crash A0; deliver A0>L0"));
 }
 
@@ -130,11 +119,8 @@ fn every_arrow_points_at_its_receiver() {
         let [from, to] =
             [envelope.from, envelope.to].map(|id| names.find(&id.to_string()).unwrap());
         let row = &rows[number as usize + 1];
-        let (head, cells) = if from < to {
-            ('▶', &row[to - 1..=to])
-        } else {
-            ('◀', &row[to..=to + 1])
-        };
+        let (head, cells) =
+            if from < to { ('▶', &row[to - 1..=to]) } else { ('◀', &row[to..=to + 1]) };
         assert!(cells.contains(&head), "step {number}: {row:?}");
         arrows += 1;
     }

@@ -50,9 +50,7 @@ fn node_state_matches_the_slide_deck() {
     let mut session = slides();
     for (slide, process, values) in BOXES {
         assert_on_slide(&mut session, *slide, |frame| {
-            frame
-                .current_values(process.parse().unwrap())
-                .starts_with(&squeeze(values))
+            frame.current_values(process.parse().unwrap()).starts_with(&squeeze(values))
         });
     }
 }
@@ -60,30 +58,18 @@ fn node_state_matches_the_slide_deck() {
 #[test]
 fn messages_are_written_as_in_the_deck() {
     let mut session = slides();
-    for (slide, message) in [
-        (9, "p1a(0.1)"),
-        (13, "p1a(0.0)"),
-        (16, "p2a(⟨0.1, 0, A⟩)"),
-        (20, "p2a(⟨0.0, 0, B⟩)"),
-    ] {
-        assert_on_slide(&mut session, slide, |frame| {
-            frame.to_string().contains(message)
-        });
+    for (slide, message) in
+        [(9, "p1a(0.1)"), (13, "p1a(0.0)"), (16, "p2a(⟨0.1, 0, A⟩)"), (20, "p2a(⟨0.0, 0, B⟩)")]
+    {
+        assert_on_slide(&mut session, slide, |frame| frame.to_string().contains(message));
     }
 }
 
 #[test]
 fn slides_that_pose_a_question_do_not_mark_the_outcome() {
     let mut session = slides();
-    for (slide, request) in [
-        ("13", "L0 p1a(0.0) in flight"),
-        ("20", "L0 p2a(⟨0.0, 0, B⟩)"),
-    ] {
-        session
-            .enter("j", slide)
-            .shows(request)
-            .does_not_show("✗")
-            .does_not_show("rejects");
+    for (slide, request) in [("13", "L0 p1a(0.0) in flight"), ("20", "L0 p2a(⟨0.0, 0, B⟩)")] {
+        session.enter("j", slide).shows(request).does_not_show("✗").does_not_show("rejects");
         session.press("space").shows("✗").shows("rejects 0.0");
     }
 }
@@ -112,11 +98,7 @@ fn crash_on_any_slide_leaves_the_slide_as_it_was() {
     for slide in 1..=lesson("slides").pages.len() {
         let page = session.enter("j", &slide.to_string()).text();
         session.press("c enter").repeat("space", 10);
-        assert!(
-            session.is_in_experiment(),
-            "slide {slide}:\n{}",
-            session.text()
-        );
+        assert!(session.is_in_experiment(), "slide {slide}:\n{}", session.text());
         assert_eq!(session.press("q").text(), page, "slide {slide}");
     }
 }
@@ -176,12 +158,7 @@ fn preempting_the_leader_of_a_slide_still_gets_a_command_decided() {
     let mut session = slides();
     // With only one vote, A can lose its slot to B, which L1 wants.
     let (only_a, either) = (&["A"][..], &["A", "B"][..]);
-    for (slide, logs) in [
-        ("31", only_a),
-        ("32", either),
-        ("35", either),
-        ("36", only_a),
-    ] {
+    for (slide, logs) in [("31", only_a), ("32", either), ("35", either), ("36", only_a)] {
         session.enter("j", slide).press("p enter");
         session.press_until("space", 60, |it| logs.contains(&log_of_r0(it).as_str()));
         assert!(session.is_active(1), "slide {slide}");
@@ -211,14 +188,7 @@ fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
         let text = session.text();
         let rows = text.lines().filter(|row| row.contains(['▶', '◀']));
         // A bracket grows with its phase.
-        rows.map(|row| {
-            row.chars()
-                .take(68)
-                .collect::<String>()
-                .trim_end()
-                .to_owned()
-        })
-        .collect()
+        rows.map(|row| row.chars().take(68).collect::<String>().trim_end().to_owned()).collect()
     };
     let mut earlier = rows(session.enter("j", "6").shows("6 of 39 (1/3)"));
     for _ in 0..5 {
@@ -234,12 +204,7 @@ fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
 fn slide_37_wires_every_replica_and_then_fills_their_logs() {
     let mut session = slides();
     session.enter("j", "37").shows("● ● ○");
-    assert_eq!(
-        Frame::of(&session).lane_cells("▲").len(),
-        3,
-        "{}",
-        session.text()
-    );
+    assert_eq!(Frame::of(&session).lane_cells("▲").len(), 3, "{}", session.text());
     let text = session.press("page-down").text();
     assert_eq!(text.matches("decisions: [⟨1, A⟩]").count(), 3);
 }
@@ -256,10 +221,7 @@ fn deck_ends_with_its_conclusion_alone_on_the_screen() {
     let mut session = slides();
     session.enter("j", "39");
     session.press_until("page-down", 5, |it| it.text().contains("Yes."));
-    session
-        .shows("Availability")
-        .does_not_show("┼")
-        .does_not_show("L0");
+    session.shows("Availability").does_not_show("┼").does_not_show("L0");
 }
 
 #[test]
@@ -288,16 +250,10 @@ fn space_reopens_the_slide_after_an_accidental_quit() {
 fn slides_resume_after_a_restart_even_if_they_were_finished_before() {
     let restart = |session: &Session| {
         assert!(matches!(session.effects.last(), Some(Effect::Save(_))));
-        Session::home(vec![
-            LessonProgress::parse("saved", &session.saved()).unwrap(),
-        ])
+        Session::home(vec![LessonProgress::parse("saved", &session.saved()).unwrap()])
     };
     let mut lecture = restart(slides().press("end"));
-    let page = lecture
-        .press("down down z")
-        .shows(" 1 of")
-        .enter("j", "10")
-        .text();
+    let page = lecture.press("down down z").shows(" 1 of").enter("j", "10").text();
     assert_eq!(restart(&lecture).press("3").text(), page);
 }
 
@@ -327,9 +283,7 @@ fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     assert_eq!(now.as_secs(), 7, "the part plays from 5 s on");
     session.wait(5_000);
     assert!(!session.app.needs_frequent_ticks());
-    session
-        .shows("5 s: retry at once")
-        .shows("The leaders keep preempting each other");
+    session.shows("5 s: retry at once").shows("The leaders keep preempting each other");
 
     session.press("page-down").wait(5_000);
     assert_eq!(plot_outline(&session), "#_#");
@@ -349,9 +303,7 @@ fn hidden_slides_are_skipped_and_the_others_stay_as_they_were() {
     let outline = |lesson| -> Vec<_> {
         let frames = paxoscope::lesson::lesson_frames(lesson).unwrap();
         let frames = frames.into_iter();
-        frames
-            .map(|it| (it.page, it.text, it.run.actions()))
-            .collect()
+        frames.map(|it| (it.page, it.text, it.run.actions())).collect()
     };
     let mut expected = outline(&original);
     expected.retain(|(page, ..)| !hidden.contains(page));

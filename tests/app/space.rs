@@ -66,9 +66,7 @@ fn commands_submitted_to_an_idle_cluster_are_performed_in_order() {
         let world = session.world();
         let mut logs = world.replicas().iter().map(|node| &node.state.log);
         let log = logs.find(|log| log.len() == count).unwrap();
-        let submitted: Vec<_> = (0..count)
-            .map(|index| CommandId::lettered(index as _))
-            .collect();
+        let submitted: Vec<_> = (0..count).map(|index| CommandId::lettered(index as _)).collect();
         assert_eq!(log.to_vec(), submitted);
     }
 }
@@ -94,11 +92,7 @@ fn first_press_starts_an_election() {
 fn next_milestone_stops_only_at_milestones_among_them_the_timeout_of_a_takeover() {
     let mut session = default_sandbox();
     for _ in 0..7 {
-        assert!(
-            milestone(session.press(">")).is_some(),
-            "{}",
-            session.text()
-        );
+        assert!(milestone(session.press(">")).is_some(), "{}", session.text());
     }
     session.press("c L 0 >");
     assert!(matches!(milestone(&session), Some(Milestone::Timeout(_))));
@@ -143,31 +137,21 @@ fn duel_lasts_until_the_user_ends_it() {
 #[test]
 fn duel_needs_two_leaders_with_a_quorum() {
     let mut session = default_sandbox();
-    session
-        .press("c L 1 D")
-        .shows("two leaders that can reach a quorum");
+    session.press("c L 1 D").shows("two leaders that can reach a quorum");
 }
 
 #[test]
 fn key_bar_offers_the_next_milestone_and_a_restart_at_80_columns() {
     let mut session = default_sandbox();
-    session
-        .press(">")
-        .shows("[>] milestone")
-        .does_not_show("[r]");
-    session
-        .press("c A 2")
-        .shows("[>] milestone")
-        .shows("[r] restart");
+    session.press(">").shows("[>] milestone").does_not_show("[r]");
+    session.press("c A 2").shows("[>] milestone").shows("[r] restart");
 }
 
 #[test]
 fn rejection_on_slide_36_comes_within_12_presses_of_the_preempt_key() {
-    slide(36)
-        .press("p enter")
-        .press_until("space", 12, |session| {
-            matches!(milestone(session), Some(Milestone::Rejection(..)))
-        });
+    slide(36).press("p enter").press_until("space", 12, |session| {
+        matches!(milestone(session), Some(Milestone::Rejection(..)))
+    });
 }
 
 #[test]
@@ -175,19 +159,14 @@ fn clicker_alone_returns_from_a_finished_experiment_to_its_slide() {
     for faults in ["c L 0", "c A 0 c A 1"] {
         let mut session = slide(36);
         assert!(session.press(faults).is_in_experiment());
-        session.press_until("page-down", 60, |session| {
-            session.text().contains("[PgDn] leave")
-        });
+        session.press_until("page-down", 60, |session| session.text().contains("[PgDn] leave"));
         assert_eq!(session.press("page-down").frame().page, 36);
     }
 }
 
 #[test]
 fn wait_for_retired_acceptors_is_not_called_a_stall() {
-    let cluster = paxoscope::protocol::Cluster {
-        standby: 3,
-        ..Default::default()
-    };
+    let cluster = paxoscope::protocol::Cluster { standby: 3, ..Default::default() };
     let mut session = Session::sandbox(cluster);
     session.apply(
         "elect L0; deliver all; option window 1; reconfigure A3 A4 A5; deliver all; put k 1; \
@@ -208,9 +187,7 @@ fn duel_needs_a_replica() {
 #[test]
 fn end_of_a_duel_is_put_in_plain_words() {
     let mut session = default_sandbox();
-    session
-        .press("D D")
-        .shows("From now on, a preempted leader stays passive.");
+    session.press("D D").shows("From now on, a preempted leader stays passive.");
 }
 
 #[test]
@@ -223,9 +200,7 @@ fn first_response_comes_by_press_21() {
 #[test]
 fn new_step_after_going_back_says_that_it_starts_a_branch() {
     let mut session = default_sandbox();
-    session
-        .press("space space left space")
-        .does_not_show("new branch");
+    session.press("space space left space").does_not_show("new branch");
     session.press("left 3").shows("This starts a new branch.");
     session.press("space").does_not_show("new branch");
     for number in [12, 24, 31, 36] {

@@ -37,10 +37,7 @@ fn new_leader_has_one_label_per_acceptor_and_the_next_message_always_has_a_digit
     assert_eq!(text.matches("p2a(0.1) slots 1–4").count(), 3, "{text}");
     for _ in 0..35 {
         let frame = Frame::of(&session);
-        assert!(
-            frame.digits().contains_key(session.next_message().unwrap()),
-            "{frame}"
-        );
+        assert!(frame.digits().contains_key(session.next_message().unwrap()), "{frame}");
         session.press("space");
     }
 }
@@ -57,9 +54,7 @@ fn digit_of_a_shared_label_delivers_its_messages_in_order() {
 #[test]
 fn arrow_keys_single_out_a_message_and_dropping_it_leaves_a_gap() {
     let mut session = takeover();
-    session
-        .resize(100, 30)
-        .press_until("down", 20, |it| it.text().contains("p2a(⟨0.1, 2, B⟩)"));
+    session.resize(100, 30).press_until("down", 20, |it| it.text().contains("p2a(⟨0.1, 2, B⟩)"));
     session.press("d enter").shows("p2a(0.1) slots 1, 3–4");
 }
 
@@ -70,21 +65,13 @@ fn pair_keeps_its_commands_and_a_duplicate_stays_apart() {
     assert_eq!(Frame::of(&session).digits().len(), 6);
     session.apply("propose L0 3 put k c");
     assert_eq!(Frame::of(&session).digits().len(), 3);
-    session
-        .apply("duplicate L0>A1 p2a(0.0, 3, C)")
-        .shows("slots 1–2")
-        .shows("C⟩) ×2");
+    session.apply("duplicate L0>A1 p2a(0.0, 3, C)").shows("slots 1–2").shows("C⟩) ×2");
 }
 
 #[test]
 fn phone_says_how_many_messages_a_digit_stands_for() {
     let list = narrow_layout::render_targets(&takeover().app).unwrap();
-    assert_eq!(
-        buffer_to_string(&list.rows)
-            .matches(", then 3 more")
-            .count(),
-        3
-    );
+    assert_eq!(buffer_to_string(&list.rows).matches(", then 3 more").count(), 3);
 }
 
 #[test]
@@ -93,18 +80,12 @@ fn large_terminal_is_filled_and_has_dots_only_beside_a_label() {
         play_at_random(seed, (200, 50), |session| {
             let frame = Frame::of(session);
             let text = frame.to_string();
-            assert!(
-                text.starts_with(" Sandbox") && text.lines().count() == 50,
-                "{frame}"
-            );
+            assert!(text.starts_with(" Sandbox") && text.lines().count() == 50, "{frame}");
             // Dots share the row of a label only if their column has no free row.
             for (_, dot) in frame.dots() {
                 let row = text.lines().nth(dot.y.into()).unwrap();
-                let before: String = row
-                    .chars()
-                    .take(dot.x.into())
-                    .skip(dot.x.saturating_sub(44).into())
-                    .collect();
+                let before: String =
+                    row.chars().take(dot.x.into()).skip(dot.x.saturating_sub(44).into()).collect();
                 assert!(before.contains('(') || before.contains("slots"), "{frame}");
             }
         });
@@ -118,10 +99,7 @@ fn five_acceptors_in_a_partition_stay_boxes_in_their_order() {
         session.press(&format!("o right right enter n {side} enter"));
         let frame = Frame::of(session.shows("no quorum: 2 of 5").shows(" quorum: 3 of 5"));
         let boxes = [0, 1, 2, 3, 4].map(|id| frame.node_area(AcceptorId(id).into()));
-        assert!(
-            boxes.is_sorted_by_key(|area| area.x) && boxes[0].height > 1,
-            "{frame}"
-        );
+        assert!(boxes.is_sorted_by_key(|area| area.x) && boxes[0].height > 1, "{frame}");
     }
 }
 
@@ -143,12 +121,7 @@ fn fan_never_runs_past_the_label_of_another_leader() {
 #[test]
 fn side_panels_cut_no_message_and_no_tuple() {
     let mut session = takeover();
-    session
-        .resize(120, 36)
-        .redraw()
-        .press("3 tab")
-        .shows("p2a⟨0.1,1,A⟩")
-        .shows("propose(4, D)");
+    session.resize(120, 36).redraw().press("3 tab").shows("p2a⟨0.1,1,A⟩").shows("propose(4, D)");
     session.press("tab");
     for _ in 0..20 {
         for row in session.press("space").text().lines() {
@@ -178,11 +151,8 @@ fn command_that_a_takeover_forces_is_written_out_on_screen_and_in_a_figure() {
         "elect L0; deliver all; propose L0 1 A; propose L0 2 B; propose L0 3 C; deliver all; \
          propose L1 3 D; elect L1; phase1 L1 A0 A1",
     );
-    let figure = render_cluster(
-        &Scene::figure(&session.scene()),
-        DisplayOptions::default(),
-        (80, 24),
-    );
+    let figure =
+        render_cluster(&Scene::figure(&session.scene()), DisplayOptions::default(), (80, 24));
     for text in [session.resize(100, 30).text(), buffer_to_string(&figure)] {
         assert_eq!(text.matches("p2a(⟨0.1, 3, C⟩)").count(), 3, "{text}");
         assert_eq!(text.matches("slots 1–2").count(), 3, "{text}");
@@ -200,15 +170,8 @@ fn dots_between_two_walls_point_at_neither() {
 fn figure_has_no_rows_for_the_messages_behind_a_shared_label() {
     let session = takeover();
     let figure = Scene::figure(&session.scene());
-    let text = buffer_to_string(&render_cluster_to_fit(
-        &figure,
-        DisplayOptions::default(),
-        200,
-    ));
-    assert!(
-        text.contains("slots 1–4") && !text.contains("\n\n\n\n"),
-        "{text}"
-    );
+    let text = buffer_to_string(&render_cluster_to_fit(&figure, DisplayOptions::default(), 200));
+    assert!(text.contains("slots 1–4") && !text.contains("\n\n\n\n"), "{text}");
 }
 
 #[test]
@@ -242,18 +205,14 @@ fn takeover_note_shortens_its_list_to_fit_one_row() {
 fn command_that_is_proposed_for_two_free_slots_is_not_listed_twice() {
     let mut session = sandbox_after("propose L0 1 v1; elect L0; deliver all");
     session.apply("propose L1 2 v3; propose L1 3 v3; elect L1; phase1 L1 A0 A1");
-    session
-        .shows("Slots 2 and 3 are free.")
-        .does_not_show("v3 and v3");
+    session.shows("Slots 2 and 3 are free.").does_not_show("v3 and v3");
 }
 
 #[test]
 fn takeover_of_many_slots_counts_them() {
     let commands = "put k v; deliver all; ".repeat(9);
     let mut session = sandbox_after(&format!("elect L0; deliver all; {commands}elect L1"));
-    session
-        .apply("phase1 L1 A0 A1")
-        .shows("9 commands up to slot 9");
+    session.apply("phase1 L1 A0 A1").shows("9 commands up to slot 9");
 }
 
 #[test]

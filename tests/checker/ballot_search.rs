@@ -19,11 +19,7 @@ use paxoscope::syntax::{Scenario, format_action, parse_actions, parse_reach, par
 use crate::{all_rounds, rounds, sample, scaled};
 
 /// A search that hits this limit makes no claim, so its time is wasted.
-const MAX_STEPS: usize = if cfg!(debug_assertions) {
-    3_000
-} else {
-    100_000
-};
+const MAX_STEPS: usize = if cfg!(debug_assertions) { 3_000 } else { 100_000 };
 
 pub(super) fn state_after(fields: &str, actions: &str) -> State {
     let scenario = Scenario::parse("test", &format!("(format: 2, {fields})")).unwrap();
@@ -117,10 +113,7 @@ fn old_ballot_can_still_choose_after_every_process_has_left_it() {
 fn ballot_too_high_to_pick_makes_the_search_inconclusive() {
     let start = state_after("", "elect L1 1000000.1; deliver all");
     let goal = Goal::Predicate(parse_ron("goal", "Active(L0)").unwrap());
-    assert_eq!(
-        search(&start, &goal, MAX_STEPS),
-        SearchOutcome::LimitReached
-    );
+    assert_eq!(search(&start, &goal, MAX_STEPS), SearchOutcome::LimitReached);
 }
 
 #[test]
@@ -172,10 +165,7 @@ fn agreement_is_checked_in_old_slots_and_in_an_unused_one() {
     // The quorums don't intersect, but every acceptor has voted in slots 1 and 2.
     let quorums = "options: (phase1_quorum: 1, phase2_quorum: 2)";
     assert!(is_found(&state_after(quorums, decide)));
-    assert!(is_found(&state_after(
-        "",
-        &format!("{decide}; wipe A0; wipe A1")
-    )));
+    assert!(is_found(&state_after("", &format!("{decide}; wipe A0; wipe A1"))));
 }
 
 /// A random state to search from, and the text that reproduces it.
@@ -259,10 +249,7 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
     actions.retain(|it| !matches!(it, Action::Restart(it) if !world.is_machine_up(*it)));
     for leader in world.cluster().leaders() {
         if kind == ActionKind::Elect {
-            let promised = world
-                .acceptors()
-                .iter()
-                .filter_map(|it| it.state.ballot_num);
+            let promised = world.acceptors().iter().filter_map(|it| it.state.ballot_num);
             let seqnum = promised.max().map_or(0, |highest| highest.seqnum + 1);
             actions.push(Action::StartElectionWith(Ballot { seqnum, leader }));
         }
@@ -275,11 +262,7 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
             let commands = known.map(CommandArgument::Named);
             for command in commands.chain([CommandArgument::New(Op::Noop)]) {
                 let slot = Slot(1);
-                actions.push(Action::Propose(DirectProposal {
-                    leader,
-                    slot,
-                    command,
-                }));
+                actions.push(Action::Propose(DirectProposal { leader, slot, command }));
             }
         }
     }
@@ -296,20 +279,15 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
 /// ballot, and a `p2a` is often followed by an election, which leaves its vote in the minority.
 pub(super) fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
     use ActionKind::{Deliver, Drop, Duplicate, Elect, Propose, Resend, Restart, Submit};
-    const ANY: &[ActionKind] = &[
-        Deliver, Deliver, Drop, Drop, Duplicate, Propose, Submit, Resend, Restart,
-    ];
+    const ANY: &[ActionKind] =
+        &[Deliver, Deliver, Drop, Drop, Duplicate, Propose, Submit, Resend, Restart];
     let mut lines = Vec::new();
     let other_one_in = 3 + rng.next_below(6);
     let mut follows_p2a = false;
     for _ in 0..steps {
         let ballot_of = |action: &Action| action.envelope()?.message.request_ballot();
         let mut actions = covered_actions(&state.world, Deliver);
-        let leaders = state
-            .world
-            .leaders()
-            .iter()
-            .filter(|it| it.state.has_scouted);
+        let leaders = state.world.leaders().iter().filter(|it| it.state.has_scouted);
         let highest = leaders.map(|leader| leader.state.ballot_num).max();
         actions.retain(|action| highest.is_some() && ballot_of(action) == highest);
         let kinds = if follows_p2a && rng.next_below(2) == 0 {
@@ -390,11 +368,7 @@ impl Tally {
         }
         // Without a proof, the search only has to keep from saying no.
         let can_rule_out = BallotSearch::can_rule_out(&case.start);
-        let max_steps = if can_rule_out {
-            MAX_STEPS
-        } else {
-            MAX_STEPS / 10
-        };
+        let max_steps = if can_rule_out { MAX_STEPS } else { MAX_STEPS / 10 };
         match search(&case.start, goal, max_steps) {
             SearchOutcome::Found { .. } => self.found += 1,
             SearchOutcome::LimitReached => self.inconclusive += 1,
@@ -510,10 +484,7 @@ fn compare_with_the_unreduced_search(cases: u64) {
         kinds.retain(|_| rng.next_below(2) == 0);
         let states = unreduced_search(&case.start, &kinds, MAX_STEPS / 10);
         let mut goals = Vec::new();
-        for goal in states
-            .iter()
-            .flat_map(|it| goals_reached_in(it, &case.start))
-        {
+        for goal in states.iter().flat_map(|it| goals_reached_in(it, &case.start)) {
             if !goals.contains(&goal) {
                 goals.extend([variation(&goal, rng), goal]);
             }
@@ -583,21 +554,12 @@ fn audit(start: &State, goal: &Goal, max_pairs: usize, description: &str) -> usi
 
 #[test]
 fn runs_with_the_same_fingerprint_have_the_same_future() {
-    for (fields, actions) in sample([
-        ("", ""),
-        ("", "partition L0 | A0, L1 | A1"),
-        ("options: (phase1_quorum: 1)", ""),
-    ]) {
+    for (fields, actions) in
+        sample([("", ""), ("", "partition L0 | A0, L1 | A1"), ("options: (phase1_quorum: 1)", "")])
+    {
         let start = state_after(fields, actions);
         let description = format!("{fields}{actions}");
-        assert!(
-            audit(
-                &start,
-                &Goal::AgreementViolated,
-                MAX_STEPS / 5,
-                &description
-            ) > 10
-        );
+        assert!(audit(&start, &Goal::AgreementViolated, MAX_STEPS / 5, &description) > 10);
     }
 }
 

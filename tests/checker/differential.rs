@@ -45,11 +45,7 @@ fn naive_search(case: &Case) -> NaiveOutcome {
                 if case.goal.is_reached_in(&next) {
                     return NaiveOutcome::Found { length: depth + 1 };
                 }
-                if visited.insert((
-                    next.world.clone(),
-                    next.history().clone(),
-                    allowance.clone(),
-                )) {
+                if visited.insert((next.world.clone(), next.history().clone(), allowance.clone())) {
                     level.push((next, allowance));
                 }
                 if visited.len() > MAX_NAIVE_STATES {

@@ -27,11 +27,7 @@ pub(super) struct Case {
 impl fmt::Display for Case {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let scenario = self.scenario.to_ron();
-        write!(
-            f,
-            "goal: {}\nbudget: {}\n{scenario}",
-            self.goal_text, self.budget
-        )
+        write!(f, "goal: {}\nbudget: {}\n{scenario}", self.goal_text, self.budget)
     }
 }
 
@@ -73,11 +69,8 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
     options.duplicate_request = pick(rng, OnDuplicateRequest::VARIANTS);
     options.window = pick(rng, &[1, 5]);
     if rng.next_below(3) == 0 {
-        options.stable = StableField::ALL
-            .iter()
-            .copied()
-            .filter(|_| rng.next_below(2) == 0)
-            .collect();
+        options.stable =
+            StableField::ALL.iter().copied().filter(|_| rng.next_below(2) == 0).collect();
     }
     for _ in 0..rng.next_below(3) {
         let without_bug = scenario.options.clone();
@@ -101,11 +94,8 @@ fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
             .iter()
             .filter(|action| matches!(action, Action::Deliver(_) | Action::Submit(..)))
             .collect();
-        let action = if rng.next_below(3) > 0 {
-            rng.pick(&fault_free).copied()
-        } else {
-            rng.pick(&enabled)
-        };
+        let action =
+            if rng.next_below(3) > 0 { rng.pick(&fault_free).copied() } else { rng.pick(&enabled) };
         let text = match (action, rng.next_below(12)) {
             (_, 0) => random_option_change(rng),
             (_, 1) if rng.next_below(3) == 0 => "partition A0 | L0".to_owned(),
@@ -184,9 +174,7 @@ fn example_arguments(parameter: &str) -> Vec<String> {
 }
 
 fn atomic_signatures() -> impl Iterator<Item = &'static PredicateSignature> {
-    Predicate::FORMS
-        .iter()
-        .filter(|signature| !signature.parameters[0].starts_with("predicate"))
+    Predicate::FORMS.iter().filter(|signature| !signature.parameters[0].starts_with("predicate"))
 }
 
 fn random_atom(rng: &mut Rng) -> String {
@@ -204,10 +192,7 @@ fn random_predicate(rng: &mut Rng, depth: usize) -> String {
     if depth == 0 {
         return random_atom(rng);
     }
-    let (one, other) = (
-        random_predicate(rng, depth - 1),
-        random_predicate(rng, depth - 1),
-    );
+    let (one, other) = (random_predicate(rng, depth - 1), random_predicate(rng, depth - 1));
     match rng.next_below(10) {
         0..=2 => format!("All([{one}, {other}])"),
         3 => format!("Any([{one}, {other}])"),
@@ -236,11 +221,5 @@ pub(super) fn random_case(seed: u64) -> Case {
     }
     let state = run.state().clone();
     drop(run);
-    Case {
-        scenario,
-        state,
-        goal,
-        goal_text,
-        budget,
-    }
+    Case { scenario, state, goal, goal_text, budget }
 }

@@ -141,11 +141,7 @@ impl Case {
                 let wanted = self.wanted.by_acceptor[&acceptor];
                 accepted.any(|it| it.ballot == ballot) && wanted.map(|it| it.0) < Some(ballot)
             }
-            Reason::AlreadyAdopted {
-                acceptor,
-                adopted,
-                asked,
-            } => {
+            Reason::AlreadyAdopted { acceptor, adopted, asked } => {
                 let is_adopted = self.ballot_num(acceptor) == Some(adopted);
                 is_adopted && adopted > asked.ballot && self.has_yet_to_vote(acceptor, asked)
             }
@@ -158,11 +154,7 @@ impl Case {
             Reason::NoMoreP2a { acceptor, asked } => {
                 self.has_yet_to_vote(acceptor, asked) && self.gets_no_p2a(acceptor, asked)
             }
-            Reason::Chosen {
-                chosen,
-                voters,
-                asked,
-            } => {
+            Reason::Chosen { chosen, voters, asked } => {
                 let phase2 = world.context().quorum(Phase::Two, Configuration::Initial);
                 voters.count() >= phase2.size()
                     && voters.iter().all(|it| self.votes_of(it).contains(&chosen))
@@ -181,11 +173,9 @@ impl Case {
                 commands.iter().all(|&it| self.is_asked_above(None, it))
                     && self.leaves_no_quorum(commands.len() - 1)
             }
-            Reason::TooFewAcceptors {
-                ref stretch,
-                ref unused,
-                ref commands,
-            } => self.too_few_are_left(stretch, unused, commands),
+            Reason::TooFewAcceptors { ref stretch, ref unused, ref commands } => {
+                self.too_few_are_left(stretch, unused, commands)
+            }
             Reason::NoQuorumLeft { refusers, asked } => {
                 self.refuse(refusers, asked) && self.every_quorum_includes(refusers)
             }
@@ -281,9 +271,7 @@ impl Case {
 
     fn every_quorum_includes(&self, some: AcceptorSet) -> bool {
         let quorums = phase1_quorums(&self.start);
-        quorums
-            .iter()
-            .all(|quorum| quorum.iter().any(|&it| some.contains(it)))
+        quorums.iter().all(|quorum| quorum.iter().any(|&it| some.contains(it)))
     }
 
     fn leaves_no_quorum(&self, missed: usize) -> bool {
@@ -311,11 +299,7 @@ impl Case {
 
     fn asked_of(&self, acceptor: AcceptorId) -> Option<PValue> {
         let (ballot, command) = (*self.wanted.by_acceptor.get(&acceptor)?)?;
-        Some(PValue {
-            slot: SLOT,
-            ballot,
-            command,
-        })
+        Some(PValue { slot: SLOT, ballot, command })
     }
 
     fn is_asked(&self, pvalue: PValue) -> bool {
@@ -344,31 +328,20 @@ impl Case {
     }
 
     fn ballot_num(&self, acceptor: AcceptorId) -> Option<Ballot> {
-        self.start
-            .world
-            .acceptor(acceptor)
-            .unwrap()
-            .state
-            .ballot_num
+        self.start.world.acceptor(acceptor).unwrap().state.ballot_num
     }
 }
 
 fn phase1_quorums(state: &State) -> Vec<Vec<AcceptorId>> {
     let context = state.world.context();
     let quorum = context.quorum(Phase::One, Configuration::Initial);
-    quorum
-        .members()
-        .iter()
-        .combinations(quorum.size())
-        .collect()
+    quorum.members().iter().combinations(quorum.size()).collect()
 }
 
 /// Returns the name of the variant of `reason`.
 fn kind_of(reason: &Reason) -> String {
     let text = format!("{reason:?}");
-    text.chars()
-        .take_while(char::is_ascii_alphanumeric)
-        .collect()
+    text.chars().take_while(char::is_ascii_alphanumeric).collect()
 }
 
 /// Returns the run that an inquiry finds before it starts to search.
@@ -448,11 +421,7 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
         let case = random_case(seed, acceptors.clone());
         let (start, goal, description) = (&case.start, &case.goal(), &case.description);
         let (reason, plan) = (Reason::find(start, goal), planned_run(start, goal));
-        let tally = if case.is_initial {
-            &mut initial
-        } else {
-            &mut later
-        };
+        let tally = if case.is_initial { &mut initial } else { &mut later };
         let mut search = BallotSearch::new(start, goal, max_steps).unwrap();
         match search.run_to_completion() {
             SearchOutcome::Found { actions } => {
@@ -599,9 +568,7 @@ fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSumma
         let (old_proposal, new_proposal) = (old.proposals.get(&SLOT), new.proposals.get(&SLOT));
         let proposal_count = |it: &State| {
             let proposals = it.history().proposals_in_slot(SLOT);
-            proposals
-                .filter(|it| it.ballot.leader == ballot.leader)
-                .count()
+            proposals.filter(|it| it.ballot.leader == ballot.leader).count()
         };
         if !has_proposed(&state) && proposal_count(&state) > proposal_count(&before) {
             origin.forgotten = None;
@@ -627,26 +594,16 @@ fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSumma
             && let Some(scout) = old.scouts.get(&ballot).filter(|_| *to == ballot)
         {
             let acceptors = start.world.cluster().acceptors();
-            origin.heard = acceptors
-                .filter(|&it| it == from || !scout.waitfor.contains(it))
-                .collect();
+            origin.heard =
+                acceptors.filter(|&it| it == from || !scout.waitfor.contains(it)).collect();
             origin.reported = highest(&scout.pvalues).max(highest(accepted));
-        } else if let Message::Adopted {
-            ballot: adopted,
-            pvalues,
-            ..
-        } = &envelope.message
+        } else if let Message::Adopted { ballot: adopted, pvalues, .. } = &envelope.message
             && *adopted == ballot
         {
             origin.reported = highest(pvalues);
         }
     }
-    BallotSummary {
-        pvalue,
-        origin: (!has_proposed(start)).then_some(origin),
-        voters,
-        last_step,
-    }
+    BallotSummary { pvalue, origin: (!has_proposed(start)).then_some(origin), voters, last_step }
 }
 
 /// Returns the summaries of `run`, and fails unless they can be rebuilt from its states.
@@ -676,11 +633,7 @@ fn summary_of_each_ballot_can_be_rebuilt_from_the_run() {
 /// Returns what L0 must propose if it restarts and is elected by `quorum`.
 fn proposal_after_election(state: &State, quorum: &[AcceptorId]) -> Option<CommandId> {
     let mut world = state.world.clone();
-    let machine = if world.cluster().is_colocated {
-        "S0"
-    } else {
-        "L0"
-    };
+    let machine = if world.cluster().is_colocated { "S0" } else { "L0" };
     let quorum = quorum.iter().join(" ");
     let lines =
         format!("option local instant; restart {machine}; elect L0 99.0; phase1 L0 {quorum}");
@@ -696,9 +649,7 @@ fn proposal_after_election(state: &State, quorum: &[AcceptorId]) -> Option<Comma
 
 /// Returns the acceptors that `text` mentions.
 fn acceptors_in(text: &str) -> Vec<AcceptorId> {
-    text.split([' ', ',', '.'])
-        .filter_map(|word| word.parse().ok())
-        .collect()
+    text.split([' ', ',', '.']).filter_map(|word| word.parse().ok()).collect()
 }
 
 /// Reads from `sentence` what a leader must propose if it hears from `quorum`.
@@ -706,24 +657,16 @@ fn claimed_proposal<'a>(sentence: &'a str, quorum: &[AcceptorId]) -> Option<&'a 
     let (_, cases) = sentence.split_once("must propose ")?;
     let applies = |case: &&str| {
         !case.contains(" if ")
-            || acceptors_in(case)
-                .iter()
-                .any(|acceptor| quorum.contains(acceptor))
+            || acceptors_in(case).iter().any(|acceptor| quorum.contains(acceptor))
     };
     let case = cases.split("otherwise ").find(applies).unwrap();
-    case.split([' ', ',', '.'])
-        .next()
-        .filter(|word| *word != "may")
+    case.split([' ', ',', '.']).next().filter(|word| *word != "may")
 }
 
 impl Case {
     /// Checks the `sentence` about what is chosen against the `end` of the run, and returns its kind.
     fn check_what_is_chosen(&self, sentence: &str, end: &State) -> &'static str {
-        let size = end
-            .world
-            .context()
-            .quorum(Phase::Two, Configuration::Initial)
-            .size();
+        let size = end.world.context().quorum(Phase::Two, Configuration::Initial).size();
         let votes = end.history().votes_in_slot(SLOT);
         let chosen = votes
             .filter(|(_, voters)| voters.count() >= size)
@@ -731,12 +674,7 @@ impl Case {
         let chosen = chosen.unique().collect_vec();
         let counts = self.wanted.by_acceptor.values().flatten().counts();
         let is_shared = counts.values().any(|&count| count >= size);
-        let without_vote = self
-            .wanted
-            .by_acceptor
-            .values()
-            .filter(|vote| vote.is_none())
-            .count();
+        let without_vote = self.wanted.by_acceptor.values().filter(|vote| vote.is_none()).count();
         let has_too_few_voters =
             end.world.acceptors().len() - without_vote < size && !self.start.monitor.has_deviated();
         let (kind, expected) = match &chosen[..] {
@@ -746,11 +684,7 @@ impl Case {
             [only] => ("overwritten", format!("This run chooses {only}, but")),
             _ => ("several", "breaks agreement".to_owned()),
         };
-        assert!(
-            sentence.contains(&expected),
-            "{sentence}\n{}",
-            self.description
-        );
+        assert!(sentence.contains(&expected), "{sentence}\n{}", self.description);
         assert!(chosen.iter().all(|command| sentence.contains(command)));
         kind
     }
@@ -761,11 +695,7 @@ impl Case {
         let mut quorums = phase1_quorums(end);
         quorums.retain(|quorum| quorum.iter().all(|acceptor| named.contains(acceptor)));
         let Some(sentence) = sentence else {
-            assert!(
-                quorums.is_empty() || !self.is_initial,
-                "{}",
-                self.description
-            );
+            assert!(quorums.is_empty() || !self.is_initial, "{}", self.description);
             return "no claim";
         };
         assert!(!quorums.is_empty(), "{sentence}");
@@ -800,12 +730,7 @@ fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
             continue;
         };
         let end = end_of(start, &run);
-        let wording = Wording {
-            goal,
-            clause: "",
-            start,
-            typed: None,
-        };
+        let wording = Wording { goal, clause: "", start, typed: None };
         let sentences = wording.verdict(&Answer::Yes(run)).conclusions;
         kinds.push([
             case.check_what_is_chosen(&sentences[0], &end),

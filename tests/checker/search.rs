@@ -21,11 +21,7 @@ fn unreachable_goal() -> Goal {
 }
 
 fn unbounded_query(goal: Goal, budget: &str) -> Query {
-    Query {
-        goal,
-        budget: parse_budget(budget),
-        max_states: None,
-    }
+    Query { goal, budget: parse_budget(budget), max_states: None }
 }
 
 /// Returns the state after all actions of the scenario `text`.
@@ -147,11 +143,7 @@ fn assert_same_state_counts(configurations: &[(&str, &str)]) {
         let start = final_state(text);
         let mut search =
             BreadthFirstSearch::new(&start, unbounded_query(unreachable_goal(), budget));
-        assert_eq!(
-            search.run_to_completion(),
-            SearchOutcome::Exhausted,
-            "{text}"
-        );
+        assert_eq!(search.run_to_completion(), SearchOutcome::Exhausted, "{text}");
         assert_eq!(
             search.state_count(),
             stateright_state_count(&start.world, budget),
@@ -178,10 +170,7 @@ fn state_count_matches_stateright_on_a_million_states() {
     let mut search = BreadthFirstSearch::new(&start, unbounded_query(unreachable_goal(), ""));
     search.run_to_completion();
     assert_eq!(
-        (
-            search.state_count(),
-            stateright_state_count(&start.world, "")
-        ),
+        (search.state_count(), stateright_state_count(&start.world, "")),
         (1_345_494, 1_345_494)
     );
 }
@@ -225,10 +214,7 @@ fn blocked_kinds_are_never_delivered() {
             BreadthFirstSearch::new(&start, unbounded_query(predicate_goal("Active(_)"), ""));
         schedule_length(search.with_blocked_message_kinds([kind.parse().unwrap()].into()))
     };
-    assert_eq!(
-        ["p1a", "p1b", "p2a"].map(length_without),
-        [None, None, Some(2)]
-    );
+    assert_eq!(["p1a", "p1b", "p2a"].map(length_without), [None, None, Some(2)]);
 }
 
 /// The paper's listing can end without a decision even though every message is delivered.
@@ -246,10 +232,7 @@ fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided() {
 fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided_with_two_leaders() {
     let counts =
         |options: &str| count_quiescent_states(&final_state(&stepped_scenario(options, 2)).world);
-    assert_eq!(
-        ["lower_p2b: exit", "lower_p2b: ignore"].map(counts),
-        [(132, 42), (47, 0)]
-    );
+    assert_eq!(["lower_p2b: exit", "lower_p2b: ignore"].map(counts), [(132, 42), (47, 0)]);
 }
 
 fn stepped_scenario(options: &str, leaders: usize) -> String {
@@ -296,14 +279,8 @@ fn pmax_lowest_needs_a_third_election_to_violate_agreement() {
             "deliver A1>L1 p1b", "deliver A2>L1 p1b", "deliver L1>A1 p2a", "deliver L1>A2 p2a"])"#,
     );
     let one_more_election = unbounded_query(Goal::AgreementViolated, "elect=1");
-    assert_eq!(
-        schedule_length(BreadthFirstSearch::new(&start, one_more_election)),
-        Some(7)
-    );
+    assert_eq!(schedule_length(BreadthFirstSearch::new(&start, one_more_election)), Some(7));
     let mut no_more_elections =
         BreadthFirstSearch::new(&start, unbounded_query(Goal::AgreementViolated, ""));
-    assert_eq!(
-        no_more_elections.run_to_completion(),
-        SearchOutcome::Exhausted
-    );
+    assert_eq!(no_more_elections.run_to_completion(), SearchOutcome::Exhausted);
 }

@@ -31,9 +31,7 @@ pub(crate) fn parse_allowance(text: &str) -> Allowance {
 pub(crate) fn parse_budget(text: &str) -> Budget {
     parse_allowance(text)
         .into_iter()
-        .fold(Budget::default(), |budget, (kind, limit)| {
-            budget.with_limit(kind, limit)
-        })
+        .fold(Budget::default(), |budget, (kind, limit)| budget.with_limit(kind, limit))
 }
 
 /// Returns each enabled action that `allowance` permits, with the allowance left after it.
@@ -44,18 +42,15 @@ pub(crate) fn allowed_actions(world: &World, allowance: &Allowance) -> Vec<(Acti
         return deliveries.map(|action| (action, Vec::new())).collect();
     }
     let actions = world.enabled_actions().into_iter();
-    actions
-        .filter_map(|action| spend(allowance, &action).map(|left| (action, left)))
-        .collect()
+    actions.filter_map(|action| spend(allowance, &action).map(|left| (action, left))).collect()
 }
 
 /// Returns the allowance left after `action`, or `None` if it is not permitted.
 fn spend(allowance: &Allowance, action: &Action) -> Option<Allowance> {
     let mut left = allowance.clone();
     if action.kind() != ActionKind::Deliver {
-        let (_, limit) = left
-            .iter_mut()
-            .find(|(kind, limit)| *kind == action.kind() && *limit != Some(0))?;
+        let (_, limit) =
+            left.iter_mut().find(|(kind, limit)| *kind == action.kind() && *limit != Some(0))?;
         *limit = limit.map(|count| count - 1);
     }
     Some(left)
@@ -126,10 +121,7 @@ impl Model for ClusterModel {
 
 /// Returns the number of distinct states that Stateright reaches from `start`.
 pub(super) fn stateright_state_count(start: &World, allowance: &str) -> usize {
-    let model = ClusterModel {
-        start: start.clone(),
-        allowance: parse_allowance(allowance),
-    };
+    let model = ClusterModel { start: start.clone(), allowance: parse_allowance(allowance) };
     let checker = model.checker().threads(1).spawn_bfs().join();
     checker.unique_state_count()
 }

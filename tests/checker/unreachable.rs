@@ -32,16 +32,12 @@ fn random_action(
 ) -> Option<Action> {
     let deliverable: Vec<_> = world.deliverable_messages().collect();
     if rng.next_below(fault_one_in) > 0 && !deliverable.is_empty() {
-        return rng
-            .pick(&deliverable)
-            .map(|envelope| Action::Deliver((*envelope).clone()));
+        return rng.pick(&deliverable).map(|envelope| Action::Deliver((*envelope).clone()));
     }
     let index = rng.next_below(allowance.len());
     let (kind, limit) = &mut allowance[index];
-    let action = rng
-        .pick(&world.enabled_actions_of_kind(*kind))
-        .filter(|_| *limit != Some(0))?
-        .clone();
+    let action =
+        rng.pick(&world.enabled_actions_of_kind(*kind)).filter(|_| *limit != Some(0))?.clone();
     *limit = limit.map(|limit| limit - 1);
     Some(action)
 }

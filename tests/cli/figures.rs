@@ -23,18 +23,13 @@ fn export(scenario: &str, arguments: &[&str]) -> String {
 }
 
 fn sequence_text(scenario: &str, arguments: &[&str]) -> String {
-    export(
-        scenario,
-        &[&["--view=sequence", "--format=text"], arguments].concat(),
-    )
+    export(scenario, &[&["--view=sequence", "--format=text"], arguments].concat())
 }
 
 /// Returns the vertical position at which each arrow of an SVG diagram begins.
 fn arrow_origins(svg: &str) -> Vec<&str> {
     let origins = svg.split("translate(").skip(1);
-    origins
-        .map(|rest| rest.split([' ', ')']).nth(1).unwrap())
-        .collect()
+    origins.map(|rest| rest.split([' ', ')']).nth(1).unwrap()).collect()
 }
 
 #[test]
@@ -75,10 +70,7 @@ fn sequence_diagram_of_a_timed_run_shows_times() {
     let mut second_column = text.lines().filter_map(|row| row.split_whitespace().nth(1));
     assert_eq!(second_column.next(), Some("ms"));
     let times: Vec<u32> = second_column.filter_map(|word| word.parse().ok()).collect();
-    assert!(
-        times.len() == 30 && times.is_sorted() && times[29] > 0,
-        "{text}"
-    );
+    assert!(times.len() == 30 && times.is_sorted() && times[29] > 0, "{text}");
 }
 
 /// Five acceptors, with pvalues and messages of four ballots.
@@ -118,25 +110,15 @@ fn votes_figure_of_a_task_is_about_the_slot_of_the_task() {
     let directory = tempfile::tempdir().unwrap();
     let arguments = ["export", "roles/9", "--view=votes", "--format=text"];
     let output = with_stdin(directory.path(), &arguments, b"");
-    assert!(
-        output.out.contains("Slot 2"),
-        "{}{}",
-        output.out,
-        output.err
-    );
+    assert!(output.out.contains("Slot 2"), "{}{}", output.out, output.err);
 }
 
 #[test]
 fn cluster_figure_shows_every_message_and_pvalue_in_full() {
-    let proposals: String = (1..=12)
-        .map(|slot| format!("propose L0 {slot} noop; "))
-        .collect();
+    let proposals: String = (1..=12).map(|slot| format!("propose L0 {slot} noop; ")).collect();
     for (cluster, fault) in [
         ("acceptors: 3", "crash A0"),
-        (
-            "acceptors: 9, leaders: 5, replicas: 5",
-            "partition L1 A0 A1",
-        ),
+        ("acceptors: 9, leaders: 5, replicas: 5", "partition L1 A0 A1"),
         ("servers: 3", "crash S1"),
     ] {
         let actions = format!("elect L0; deliver all; {proposals} deliver all; elect L1; {fault}");
@@ -146,10 +128,7 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
         let mut run = run_from_scenario(&setup).unwrap();
         run.jump_to_end();
         for Envelope { from, to, message } in run.world().network().all_copies() {
-            let labels = [
-                format!("{from}→{to} {message}"),
-                format!("{from} {message}"),
-            ];
+            let labels = [format!("{from}→{to} {message}"), format!("{from} {message}")];
             assert!(
                 labels.iter().any(|label| text.contains(label)),
                 "{} is not in:\n{text}",
@@ -166,37 +145,16 @@ fn cluster_figure_shows_every_message_and_pvalue_in_full() {
 fn figure_of_a_timed_page_is_its_plot_with_every_change_labeled() {
     let directory = tempfile::tempdir().unwrap();
     for (page, step, texts) in sample([
-        (
-            "slides/29",
-            "7",
-            &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..],
-        ),
-        (
-            "costs/4",
-            "3",
-            &["Latency", "6 s: A3 is slow", "12 s: A0 crashes"],
-        ),
-        (
-            "dueling-leaders/11",
-            "1",
-            &["0 s: timeout 100 ms", "7 s: adaptive back-off"],
-        ),
-        (
-            "garbage-collection/7",
-            "3",
-            &["14 s: set garbage_collection true"],
-        ),
+        ("slides/29", "7", &["5 s: retry at once", "11 s: fixed back-off", "Elections: 0"][..]),
+        ("costs/4", "3", &["Latency", "6 s: A3 is slow", "12 s: A0 crashes"]),
+        ("dueling-leaders/11", "1", &["0 s: timeout 100 ms", "7 s: adaptive back-off"]),
+        ("garbage-collection/7", "3", &["14 s: set garbage_collection true"]),
     ]) {
         for view in ["cluster", "screen"] {
-            let arguments = [
-                "export", page, "--step", step, "--view", view, "--format", "text",
-            ];
+            let arguments = ["export", page, "--step", step, "--view", view, "--format", "text"];
             let figure = paxoscope(directory.path(), &arguments).out;
             assert!(texts.iter().all(|text| figure.contains(text)), "{figure}");
-            assert!(
-                figure.lines().all(|row| row.chars().count() <= 80),
-                "{figure}"
-            );
+            assert!(figure.lines().all(|row| row.chars().count() <= 80), "{figure}");
         }
     }
 }

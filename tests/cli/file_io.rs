@@ -26,16 +26,11 @@ fn run_plain(dir: &Path, args: &[&str], lines: &str) -> ProcessOutput {
 }
 
 /// Every way to write a file that the user names, as arguments and typed input.
-const WRITERS: [(&[&str], &str); 2] = [
-    (&["--plain", "sandbox"], "\nsave FILE\n"),
-    (&["new-lesson", "FILE"], ""),
-];
+const WRITERS: [(&[&str], &str); 2] =
+    [(&["--plain", "sandbox"], "\nsave FILE\n"), (&["new-lesson", "FILE"], "")];
 
 fn write_with(dir: &Path, (args, lines): (&[&str], &str), file: &str) -> ProcessOutput {
-    let args: Vec<&str> = args
-        .iter()
-        .map(|arg| if *arg == "FILE" { file } else { arg })
-        .collect();
+    let args: Vec<&str> = args.iter().map(|arg| if *arg == "FILE" { file } else { arg }).collect();
     with_stdin(dir, &args, lines.replace("FILE", file).as_bytes())
 }
 
@@ -48,11 +43,7 @@ fn existing_files_are_never_overwritten() {
             (result.out + &result.err).contains("notes"),
             "{writer:?} should name the existing file"
         );
-        assert_eq!(
-            fs::read_to_string(dir.path().join("notes")).unwrap(),
-            NOTES,
-            "{writer:?}"
-        );
+        assert_eq!(fs::read_to_string(dir.path().join("notes")).unwrap(), NOTES, "{writer:?}");
     }
 }
 
@@ -62,11 +53,8 @@ fn existing_files_are_never_overwritten() {
 fn full_disk_leaves_no_partial_files() {
     let dir = populated_dir();
     for writer in WRITERS {
-        let args: Vec<&str> = writer
-            .0
-            .iter()
-            .map(|arg| if *arg == "FILE" { "out" } else { arg })
-            .collect();
+        let args: Vec<&str> =
+            writer.0.iter().map(|arg| if *arg == "FILE" { "out" } else { arg }).collect();
         let mut command = Command::new("sh");
         command.args(["-c", "trap '' XFSZ; ulimit -f 0; printf \"$0\" | \"$@\""]);
         command.arg(writer.1.replace("FILE", "out"));
@@ -79,13 +67,9 @@ fn full_disk_leaves_no_partial_files() {
         assert!(result.contains("File too large"), "{writer:?}: {result}");
         let out = dir.path().join("out");
         assert!(fs::read(&out).is_err(), "{writer:?}");
-        let names = fs::read_dir(dir.path())
-            .unwrap()
-            .map(|entry| entry.unwrap().file_name());
+        let names = fs::read_dir(dir.path()).unwrap().map(|entry| entry.unwrap().file_name());
         assert!(
-            names
-                .into_iter()
-                .all(|name| !name.to_string_lossy().ends_with(".part")),
+            names.into_iter().all(|name| !name.to_string_lossy().ends_with(".part")),
             "{writer:?}"
         );
         let _ = fs::remove_file(&out).or_else(|_| fs::remove_dir_all(&out));
@@ -97,13 +81,7 @@ fn full_disk_leaves_no_partial_files() {
 #[test]
 fn saving_to_a_named_pipe_is_rejected() {
     let dir = populated_dir();
-    assert!(
-        Command::new("mkfifo")
-            .arg(dir.path().join("pipe.ron"))
-            .status()
-            .unwrap()
-            .success()
-    );
+    assert!(Command::new("mkfifo").arg(dir.path().join("pipe.ron")).status().unwrap().success());
     assert!(
         run_plain(dir.path(), &["sandbox"], "\nsave pipe.ron\n")
             .out
@@ -118,15 +96,10 @@ fn exit_code_is_kept_when_stdout_closes_early() {
     let code = |line: &str| {
         let script = format!("{{ {line}; echo $? >code; }} | head -1");
         let program = env!("CARGO_BIN_EXE_paxoscope");
-        let status = Command::new("sh")
-            .args(["-c", &script, program])
-            .current_dir(dir.path())
-            .status();
+        let status =
+            Command::new("sh").args(["-c", &script, program]).current_dir(dir.path()).status();
         assert!(status.unwrap().success());
-        fs::read_to_string(dir.path().join("code"))
-            .unwrap()
-            .trim()
-            .to_owned()
+        fs::read_to_string(dir.path().join("code")).unwrap().trim().to_owned()
     };
     assert_eq!(code("\"$0\" handout slides"), "0");
     // The missing file comes after more output than a pipe can hold.
@@ -153,16 +126,9 @@ fn loading_a_scenario_stops_at_the_first_invalid_action() {
     );
     assert_eq!(
         result.out,
-        paxoscope(
-            dir.path(),
-            &["export", "run.ron", "--format=text", "--step", "2"]
-        )
-        .out
+        paxoscope(dir.path(), &["export", "run.ron", "--format=text", "--step", "2"]).out
     );
-    assert_eq!(
-        paxoscope(dir.path(), &["export", "run.ron", "--step", "3"]).code,
-        Some(2)
-    );
+    assert_eq!(paxoscope(dir.path(), &["export", "run.ron", "--step", "3"]).code, Some(2));
 }
 
 #[test]

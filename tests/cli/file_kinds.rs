@@ -49,11 +49,7 @@ fn wrong_kind_of_file_gets_the_right_command() {
     for (file, right, wrong) in [
         ("deck.ron", "lesson", "sandbox simulate check-log"),
         ("run.ron", "sandbox", "lesson slides handout check-log"),
-        (
-            "run.log",
-            "check-log",
-            "--plain check sandbox lesson export",
-        ),
+        ("run.log", "check-log", "--plain check sandbox lesson export"),
     ] {
         let advice = format!("`paxoscope {right} {file}`");
         for subcommand in wrong.split(' ') {
@@ -88,10 +84,7 @@ fn small_file_that_would_take_very_long_is_refused_with_its_limit() {
         cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99))"#;
     for (text, limit) in [
         (with_page(&question), "at most 8 wrong answers"),
-        (
-            with_page("panels: [costs, costs, costs]"),
-            "at most 2 panels",
-        ),
+        (with_page("panels: [costs, costs, costs]"), "at most 2 panels"),
         (huge.to_owned(), "at 0.0 s: this run is full"),
     ] {
         fs::write(dir.path().join("x.ron"), text).unwrap();

@@ -15,14 +15,9 @@ fn read(file: impl AsRef<Path>) -> String {
 }
 
 fn markdown_files(root: &Path, directories: &[&str]) -> Vec<PathBuf> {
-    let entries = directories
-        .iter()
-        .flat_map(|it| fs::read_dir(root.join(it)).unwrap());
+    let entries = directories.iter().flat_map(|it| fs::read_dir(root.join(it)).unwrap());
     let files = entries.map(|entry| entry.unwrap().path());
-    files
-        .filter(|file| file.extension().is_some_and(|it| it == "md"))
-        .sorted()
-        .collect()
+    files.filter(|file| file.extension().is_some_and(|it| it == "md")).sorted().collect()
 }
 
 /// Returns the code spans and the lines of code in `text`.
@@ -38,9 +33,7 @@ fn printed_commands(prefix: &str) -> Vec<String> {
     let guide = markdown_files(Path::new("."), &["docs"]);
     let text = read("README.md") + &guide.iter().map(read).join("\n");
     let download = read("docs/download.txt");
-    let indented = download
-        .lines()
-        .filter_map(|it| it.strip_prefix("    ./")?.split("  ").next());
+    let indented = download.lines().filter_map(|it| it.strip_prefix("    ./")?.split("  ").next());
     let commands = code_in(&text)
         .chain(indented)
         .map(|it| it.replace("cargo run -- ", "paxoscope "))
@@ -59,10 +52,7 @@ fn lines_for_the_prompt_can_be_pasted_whether_or_not_it_is_open() {
         assert!(!session.app.was_input_rejected(), "{}", session.text());
         if line.contains("reach") {
             let answer = session.app.notice().unwrap();
-            assert!(
-                answer.starts_with("Yes") || answer.starts_with("No."),
-                "{answer}"
-            );
+            assert!(answer.starts_with("Yes") || answer.starts_with("No."), "{answer}");
         }
     }
 }
@@ -71,17 +61,11 @@ fn lines_for_the_prompt_can_be_pasted_whether_or_not_it_is_open() {
 fn lines_for_the_shell_succeed() {
     let dir = tempdir().unwrap();
     let guide = read("docs/writing-lessons.md");
-    let example = guide
-        .split("```")
-        .find_map(|it| it.strip_prefix("ron"))
-        .unwrap();
+    let example = guide.split("```").find_map(|it| it.strip_prefix("ron")).unwrap();
     for run in ["example.ron", "run.ron", "failover.ron", "FILE"] {
         fs::write(dir.path().join(run), example).unwrap();
     }
-    paxoscope(
-        dir.path(),
-        &["export", "run.ron", "--format", "log", "-o", "run.log"],
-    );
+    paxoscope(dir.path(), &["export", "run.ron", "--format", "log", "-o", "run.log"]);
     paxoscope(dir.path(), &["new-lesson", "week5.ron"]);
     for line in printed_commands("paxoscope ") {
         let command = line.split(['#', '>', '|']).next().unwrap();
@@ -105,10 +89,7 @@ fn lines_for_the_shell_succeed() {
 #[test]
 fn model_checker_gives_the_printed_answers() {
     let page = read("docs/model-checker.md");
-    let examples = page
-        .split("```")
-        .filter_map(|it| it.strip_prefix("text\n:"))
-        .collect_vec();
+    let examples = page.split("```").filter_map(|it| it.strip_prefix("text\n:")).collect_vec();
     assert!(examples.len() > 1);
     for example in examples {
         let (question, answer) = example.split_once('\n').unwrap();
@@ -124,10 +105,7 @@ fn model_checker_gives_the_printed_answers() {
 #[test]
 fn four_things_to_try_work_in_a_row_and_alone() {
     let readme = read("README.md");
-    let rows = readme
-        .lines()
-        .filter(|it| it.starts_with("| **"))
-        .collect_vec();
+    let rows = readme.lines().filter(|it| it.starts_with("| **")).collect_vec();
     assert_eq!(rows.len(), 4);
     for visit in rows.chunks(1).chain([&rows[..]]) {
         let mut session = Session::home(Vec::new());
@@ -169,18 +147,9 @@ fn page_of_keys_follows_the_binding_table() {
 /// Returns the targets of the links and pictures in `file`, except for those on the web.
 fn local_links(file: &Path) -> Vec<String> {
     let prose = read(file).split('`').step_by(2).join("");
-    let inline = prose
-        .split("](")
-        .skip(1)
-        .filter_map(|it| it.split(')').next());
-    let defined = prose
-        .lines()
-        .filter_map(|it| Some(it.strip_prefix('[')?.split_once("]: ")?.1));
-    inline
-        .chain(defined)
-        .filter(|it| !it.starts_with("https://"))
-        .map(str::to_owned)
-        .collect()
+    let inline = prose.split("](").skip(1).filter_map(|it| it.split(')').next());
+    let defined = prose.lines().filter_map(|it| Some(it.strip_prefix('[')?.split_once("]: ")?.1));
+    inline.chain(defined).filter(|it| !it.starts_with("https://")).map(str::to_owned).collect()
 }
 
 /// Returns the anchor that GitHub gives to `line`, if that is a heading.
@@ -199,12 +168,7 @@ fn assert_links_are_alive(root: &Path, directories: &[&str]) {
                 "" => file.clone(),
                 _ => file.with_file_name(path),
             };
-            let has_anchor = || {
-                read(&target)
-                    .lines()
-                    .filter_map(anchor)
-                    .any(|it| it == fragment)
-            };
+            let has_anchor = || read(&target).lines().filter_map(anchor).any(|it| it == fragment);
             let is_alive = target.exists() && (fragment.is_empty() || has_anchor());
             assert!(is_alive, "{}: {link} is dead", file.display());
         }
@@ -213,10 +177,7 @@ fn assert_links_are_alive(root: &Path, directories: &[&str]) {
 
 #[test]
 fn no_link_is_dead() {
-    assert_links_are_alive(
-        Path::new("."),
-        &[".", "assets/handout", "docs", "lessons", "web"],
-    );
+    assert_links_are_alive(Path::new("."), &[".", "assets/handout", "docs", "lessons", "web"]);
 }
 
 #[cfg(unix)]
@@ -233,11 +194,7 @@ fn index_lists_every_page_of_the_guide() {
     let links = local_links(Path::new("docs/README.md"));
     for page in markdown_files(Path::new("."), &["docs"]) {
         let is_listed = links.iter().any(|link| page.ends_with(link));
-        assert!(
-            is_listed || page.ends_with("README.md"),
-            "{}",
-            page.display()
-        );
+        assert!(is_listed || page.ends_with("README.md"), "{}", page.display());
     }
 }
 

@@ -57,10 +57,7 @@ fn display_option_that_a_command_would_ignore_is_rejected() {
     for (line, error) in [
         ("simulate --mouse", "`--mouse` has no effect on `simulate`"),
         ("--ascii formats", "`--ascii` has no effect on `formats`"),
-        (
-            "export slides/31 --plain",
-            "`--plain` has no effect on `export`",
-        ),
+        ("export slides/31 --plain", "`--plain` has no effect on `export`"),
     ] {
         let arguments: Vec<&str> = line.split(' ').collect();
         let result = paxoscope(Path::new("."), &arguments);
@@ -81,10 +78,7 @@ fn completion_scripts_cover_commands_and_options() {
 #[test]
 fn list_of_lessons_has_the_titles_and_groups_of_the_menu_in_80_columns() {
     let list = paxoscope(tempfile::tempdir().unwrap().path(), &["lesson"]).out;
-    assert!(
-        list.contains("Why computers need to agree\nMain course\n  roles "),
-        "{list}"
-    );
+    assert!(list.contains("Why computers need to agree\nMain course\n  roles "), "{list}");
     assert_eq!(list.matches("Main course").count(), 1);
     assert!(list.lines().all(|line| line.len() <= 80), "{list}");
 }

@@ -32,23 +32,11 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         ))
     };
     vec![
-        (
-            "deep lists",
-            format!("{HEAD}pages: {}", deep("[", "]")),
-            "Expected opening `(`",
-        ),
-        (
-            "deep unclosed",
-            format!("{HEAD}pages: {}", "[(".repeat(100_000)),
-            "",
-        ),
+        ("deep lists", format!("{HEAD}pages: {}", deep("[", "]")), "Expected opening `(`"),
+        ("deep unclosed", format!("{HEAD}pages: {}", "[(".repeat(100_000)), ""),
         (
             "deep goal",
-            task(&format!(
-                "{}Up(_){}",
-                "Not(".repeat(50_000),
-                ")".repeat(50_000)
-            )),
+            task(&format!("{}Up(_){}", "Not(".repeat(50_000), ")".repeat(50_000))),
             "recursion limit",
         ),
         (
@@ -61,31 +49,16 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
             lesson(say).replace("format: 1", "format: 4294967295"),
             "format 4294967295",
         ),
-        (
-            "huge limit",
-            task("Up(_), limits: {deliver: 18446744073709551616}"),
-            "",
-        ),
+        ("huge limit", task("Up(_), limits: {deliver: 18446744073709551616}"), ""),
         ("huge slot", task("Chosen(18446744073709551615, \"A\")"), ""),
-        (
-            "megabytes of text",
-            say_this(&megabytes),
-            "at most 4096 KiB",
-        ),
+        ("megabytes of text", say_this(&megabytes), "at most 4096 KiB"),
         (
             "a long title",
-            lesson(&format!(
-                "Page(title: \"{}\", say: \"S.\")",
-                "t".repeat(90_000)
-            )),
+            lesson(&format!("Page(title: \"{}\", say: \"S.\")", "t".repeat(90_000))),
             "doesn't fit",
         ),
         ("a long word", say_this(&"w".repeat(90_000)), "doesn't fit"),
-        (
-            "a thousand pages",
-            lesson(&say.repeat(1_000)),
-            "1000 pages: expected 1 to 200",
-        ),
+        ("a thousand pages", lesson(&say.repeat(1_000)), "1000 pages: expected 1 to 200"),
         (
             "many actions",
             lesson(&format!(
@@ -102,32 +75,12 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
             )),
             "there is no A9",
         ),
-        (
-            "an escape",
-            say_this("\u{1b}]0;evil\u{7}\u{1b}[2J"),
-            "\\u{1b}",
-        ),
-        (
-            "an escaped escape",
-            say_this("\\u{1b}[2J\\u{7}"),
-            "control character",
-        ),
-        (
-            "an escape in a name",
-            lesson(say).replace("id:", "i\u{1b}[2Jd:"),
-            "\\u{1b}",
-        ),
+        ("an escape", say_this("\u{1b}]0;evil\u{7}\u{1b}[2J"), "\\u{1b}"),
+        ("an escaped escape", say_this("\\u{1b}[2J\\u{7}"), "control character"),
+        ("an escape in a name", lesson(say).replace("id:", "i\u{1b}[2Jd:"), "\\u{1b}"),
         ("C1 controls", say_this("\u{9b}2J"), "\\u{9b}"),
-        (
-            "a bidi override",
-            say_this("\u{202e}drow\u{200b}"),
-            "\\u{202e}",
-        ),
-        (
-            "an escaped bidi override",
-            say_this("\\u{202e}drow"),
-            "control character",
-        ),
+        ("a bidi override", say_this("\u{202e}drow\u{200b}"), "\\u{202e}"),
+        ("an escaped bidi override", say_this("\\u{202e}drow"), "control character"),
         ("a null", say_this("\0"), "\\u{0}"),
         (
             "an id that is a path",
@@ -153,20 +106,13 @@ struct Outcome {
 fn paxoscope(data: &Path, args: &[&OsStr], input: &[u8]) -> Outcome {
     let mut command = Command::new(env!("CARGO_BIN_EXE_paxoscope"));
     command.args(args).env("XDG_DATA_HOME", data);
-    command
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
     // The process may exit without reading its input.
     let _ = std::io::Write::write_all(&mut child.stdin.take().unwrap(), input);
     let output = child.wait_with_output().unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
-    Outcome {
-        code: output.status.code(),
-        out: text(output.stdout),
-        err: text(output.stderr),
-    }
+    Outcome { code: output.status.code(), out: text(output.stdout), err: text(output.stderr) }
 }
 
 /// Asserts that `text` has no control or invisible characters, and at most `max_bytes`.
@@ -175,19 +121,12 @@ fn assert_safe_output(name: &str, text: &str, max_bytes: usize) {
     let invisible = ['\u{200b}', '\u{202a}', '\u{202b}', '\u{202d}', '\u{202e}'];
     let is_unsafe = |char: char| (char.is_control() && char != '\n') || invisible.contains(&char);
     assert!(!text.chars().any(is_unsafe), "{name}: {text:?}");
-    assert!(
-        text.len() <= max_bytes,
-        "{name}: {} bytes: {:.600}…",
-        text.len(),
-        text
-    );
+    assert!(text.len() <= max_bytes, "{name}: {} bytes: {:.600}…", text.len(), text);
 }
 
 /// Counts the errors in `stderr`, not the lines of their source excerpts.
 fn error_count(stderr: &str) -> usize {
-    let errors = stderr
-        .lines()
-        .filter(|line| line.starts_with("paxoscope: "));
+    let errors = stderr.lines().filter(|line| line.starts_with("paxoscope: "));
     errors.count()
 }
 
@@ -199,34 +138,18 @@ fn malicious_lesson_produces_one_short_error() {
         fs::write(&file, &text).unwrap();
         let path = file.as_os_str();
         let checked = paxoscope(dir.path(), &["check".as_ref(), path], b"");
-        assert_eq!(
-            (checked.code, checked.out.as_str()),
-            (Some(2), ""),
-            "{name}: {}",
-            checked.err
-        );
+        assert_eq!((checked.code, checked.out.as_str()), (Some(2), ""), "{name}: {}", checked.err);
         let first = checked.err.lines().next().unwrap();
-        assert!(
-            first.starts_with("paxoscope: ") && first.contains(expected),
-            "{name}: {first}"
-        );
+        assert!(first.starts_with("paxoscope: ") && first.contains(expected), "{name}: {first}");
         let is_one_error = error_count(&checked.err) == 1 || name == "many assertions";
         assert!(is_one_error, "{name}: {}", checked.err);
         assert_safe_output(
             name,
             &checked.err,
-            if name == "many assertions" {
-                16_000
-            } else {
-                1200
-            },
+            if name == "many assertions" { 16_000 } else { 1200 },
         );
         // Some of these lessons can still be opened. Their output must be safe, too.
-        let opened = paxoscope(
-            dir.path(),
-            &["--plain".as_ref(), "lesson".as_ref(), path],
-            b"\n\n",
-        );
+        let opened = paxoscope(dir.path(), &["--plain".as_ref(), "lesson".as_ref(), path], b"\n\n");
         assert_safe_output(name, &opened.err, 800);
         assert_safe_output(name, &opened.out, 1 << 20);
         assert_ne!(opened.code, Some(101), "{name}: {}", opened.err);
@@ -238,18 +161,9 @@ fn deeply_nested_comment_is_accepted() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("deep.ron");
     let comment = format!("{}{}", "/*".repeat(100_000), "*/".repeat(100_000));
-    fs::write(
-        &file,
-        format!(
-            "{comment}{}",
-            include_str!("../../assets/lesson-template.ron")
-        ),
-    )
-    .unwrap();
-    assert_eq!(
-        paxoscope(dir.path(), &["check".as_ref(), file.as_os_str()], b"").code,
-        Some(0)
-    );
+    fs::write(&file, format!("{comment}{}", include_str!("../../assets/lesson-template.ron")))
+        .unwrap();
+    assert_eq!(paxoscope(dir.path(), &["check".as_ref(), file.as_os_str()], b"").code, Some(0));
 }
 
 #[test]
@@ -280,20 +194,12 @@ fn malicious_scenario_produces_one_short_error() {
     for (name, text) in [
         ("an escape", scenario("\u{1b}[2J")),
         ("an escaped escape", scenario("\\u{1b}]0;evil\\u{7}")),
-        (
-            "an escape in a request",
-            scenario("submit C0 put \\u{1b}[2J v"),
-        ),
-        (
-            "deep",
-            format!("Scenario(format: 2, actions: {}", "[".repeat(100_000)),
-        ),
+        ("an escape in a request", scenario("submit C0 put \\u{1b}[2J v")),
+        ("deep", format!("Scenario(format: 2, actions: {}", "[".repeat(100_000))),
         (
             "huge",
-            scenario("elect L0").replace(
-                "format: 2",
-                "format: 2, options: (window: 99999999999999999999)",
-            ),
+            scenario("elect L0")
+                .replace("format: 2", "format: 2, options: (window: 99999999999999999999)"),
         ),
         ("a megabyte of text", scenario(&"elect ".repeat(200_000))),
         ("noise", "\u{0}\u{1}\u{2}".repeat(1000)),
@@ -302,21 +208,10 @@ fn malicious_scenario_produces_one_short_error() {
         fs::write(&file, &text).unwrap();
         for command in ["check", "sandbox", "export"] {
             let result = paxoscope(dir.path(), &[command.as_ref(), file.as_os_str()], b"");
-            assert_eq!(
-                result.code,
-                Some(2),
-                "{name}, {command}: {} {}",
-                result.out,
-                result.err
-            );
+            assert_eq!(result.code, Some(2), "{name}, {command}: {} {}", result.out, result.err);
             assert_safe_output(name, &result.err, 1200);
             assert_safe_output(name, &result.out, 1 << 20);
-            assert_eq!(
-                error_count(&result.err),
-                1,
-                "{name}, {command}: {}",
-                result.err
-            );
+            assert_eq!(error_count(&result.err), 1, "{name}, {command}: {}", result.err);
         }
     }
 }
@@ -344,20 +239,11 @@ fn non_utf8_file_names_are_escaped() {
         (&["new-lesson".as_ref(), file.as_os_str()][..], 0),
         (&["check".as_ref(), file.as_os_str()], 0),
         (&["lesson".as_ref(), file.as_os_str()], 2),
-        (
-            &["check".as_ref(), OsStr::from_bytes(b"none\x1b[2J.ron")],
-            2,
-        ),
+        (&["check".as_ref(), OsStr::from_bytes(b"none\x1b[2J.ron")], 2),
         (&["lesson".as_ref(), OsStr::from_bytes(b"none\x1b[2J")], 2),
     ] {
         let result = paxoscope(dir.path(), args, b"");
-        assert_eq!(
-            result.code,
-            Some(code),
-            "{args:?}: {} {}",
-            result.out,
-            result.err
-        );
+        assert_eq!(result.code, Some(code), "{args:?}: {} {}", result.out, result.err);
         assert_safe_output("a file's name", &result.err, 800);
         assert_safe_output("a file's name", &result.out, 800);
     }
@@ -367,14 +253,9 @@ fn non_utf8_file_names_are_escaped() {
 fn non_utf8_arguments_are_rejected_and_escaped() {
     let dir = tempfile::tempdir().unwrap();
     let noise = OsStr::from_bytes(b"\xff\x1b[2J");
-    for before in [
-        &[][..],
-        &["sandbox", "--seed"],
-        &["lesson"],
-        &["check"],
-        &["export"],
-        &["handout"],
-    ] {
+    for before in
+        [&[][..], &["sandbox", "--seed"], &["lesson"], &["check"], &["export"], &["handout"]]
+    {
         let args: Vec<&OsStr> = before.iter().map(OsStr::new).chain([noise]).collect();
         let result = paxoscope(dir.path(), &args, b"");
         assert_eq!(result.code, Some(2), "{before:?}: {}", result.err);
@@ -400,26 +281,14 @@ fn lesson_that_becomes_malicious_while_open_is_reported_safely() {
         fs::write(&file, good).unwrap();
         let start = Instant::now();
         while terminal.contents().contains("my.ron:") {
-            assert!(
-                start.elapsed() < TIME_LIMIT,
-                "{name}:\n{}",
-                terminal.contents()
-            );
+            assert!(start.elapsed() < TIME_LIMIT, "{name}:\n{}", terminal.contents());
             std::thread::sleep(Duration::from_millis(10));
         }
     }
     terminal.type_keys("qq");
     assert_eq!(terminal.wait_for_end(), 0);
     let bytes = terminal.bytes();
-    for evil in [
-        &b"\x1b]0;evil"[..],
-        b"\x1b[2J\x07",
-        b"\xc2\x9b2J",
-        b"\xe2\x80\xae",
-    ] {
-        assert!(
-            !bytes.windows(evil.len()).any(|window| window == evil),
-            "{evil:?} was written"
-        );
+    for evil in [&b"\x1b]0;evil"[..], b"\x1b[2J\x07", b"\xc2\x9b2J", b"\xe2\x80\xae"] {
+        assert!(!bytes.windows(evil.len()).any(|window| window == evil), "{evil:?} was written");
     }
 }

@@ -32,26 +32,15 @@ fn parse(output: &ProcessOutput) -> Arc<Lesson> {
 fn each_caption_becomes_a_page_with_short_actions() {
     let mut session = Session::sandbox(Cluster::default());
     session.press(">").enter("C", "L0 is in charge.");
-    session
-        .press("> c L 0")
-        .enter("C", "Now it \"crashes\" with a ` in its hand.");
-    session
-        .press("left c A 0")
-        .enter("C", "Or an acceptor does.");
+    session.press("> c L 0").enter("C", "Now it \"crashes\" with a ` in its hand.");
+    session.press("left c A 0").enter("C", "Or an acceptor does.");
     let output = make_lesson(tempdir().unwrap().path(), &session.saved());
     assert!(output.out.contains("\"phase1 L0 A0 A1\""), "{}", output.out);
     assert!(output.out.contains("\"phase2 L0 A0 A1\""), "{}", output.out);
 
     let mut lesson = Session::lesson(&parse(&output));
-    assert!(
-        lesson
-            .shows("L0 is in charge.")
-            .shows("1 of 3")
-            .is_active(0)
-    );
-    lesson
-        .press("space")
-        .shows("Now it \"crashes\" with a ` in");
+    assert!(lesson.shows("L0 is in charge.").shows("1 of 3").is_active(0));
+    lesson.press("space").shows("Now it \"crashes\" with a ` in");
     assert!(!lesson.is_up("L0") && lesson.is_up("A0"));
     lesson.press("space").shows("Or an acceptor does.");
     assert!(lesson.is_up("L0") && !lesson.is_up("A0"));
@@ -153,14 +142,10 @@ fn page_after_a_failover_shows_all_accepted_pvalues_on_the_standard_screen() {
     let mut session = Session::sandbox(Cluster::default());
     session
         .press("> > > c L 0")
-        .press_until("space", 60, |it| {
-            it.world().acceptors()[0].state.accepted.len() == 4
-        })
+        .press_until("space", 60, |it| it.world().acceptors()[0].state.accepted.len() == 4)
         .enter("C", "L1 has kept A.");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
-    Session::lesson(&lesson)
-        .shows("⟨0.1,2,B⟩")
-        .does_not_show("earlier");
+    Session::lesson(&lesson).shows("⟨0.1,2,B⟩").does_not_show("earlier");
 }
 
 #[test]
@@ -168,15 +153,8 @@ fn run_without_captions_gets_a_page_per_milestone() {
     let mut session = Session::sandbox(Cluster::default());
     session.press("> > space");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
-    let titles: Vec<_> = lesson
-        .pages
-        .iter()
-        .map(|page| page.title.as_str())
-        .collect();
-    assert_eq!(
-        titles[..2],
-        ["L0 is elected with ballot 0.0", "A is decided for slot 1"]
-    );
+    let titles: Vec<_> = lesson.pages.iter().map(|page| page.title.as_str()).collect();
+    assert_eq!(titles[..2], ["L0 is elected with ballot 0.0", "A is decided for slot 1"]);
     assert_eq!(titles.len(), 3);
 }
 
@@ -219,17 +197,11 @@ fn assert_random_runs_make_valid_lessons(count: u64) {
         let captioned: Vec<_> = run.captioned_nodes().collect();
         if captioned.is_empty() {
             run.jump_to_end();
-            assert_eq!(
-                frames.last().unwrap().run.world(),
-                run.world(),
-                "seed {seed}"
-            );
+            assert_eq!(frames.last().unwrap().run.world(), run.world(), "seed {seed}");
         }
         for node in captioned {
             run.jump(node);
-            let frame = frames
-                .iter()
-                .find(|frame| Some(frame.text.as_str()) == run.caption());
+            let frame = frames.iter().find(|frame| Some(frame.text.as_str()) == run.caption());
             assert_eq!(frame.unwrap().run.world(), run.world(), "seed {seed}");
         }
         let checked = with_stdin(dir.path(), &["check", "-"], output.out.as_bytes());
@@ -268,42 +240,25 @@ fn caption_late_in_a_timed_run_gets_its_page() {
 #[test]
 fn copy_of_the_slides_can_be_changed_and_presented_but_not_overwritten() {
     let dir = tempdir().unwrap();
-    let copy = || {
-        paxoscope(
-            dir.path(),
-            &["new-lesson", "My Deck.ron", "--from", "slides"],
-        )
-    };
+    let copy = || paxoscope(dir.path(), &["new-lesson", "My Deck.ron", "--from", "slides"]);
     assert_eq!(copy().code, Some(0));
     let file = dir.path().join("My Deck.ron");
-    let changed = fs::read_to_string(&file)
-        .unwrap()
-        .replace("Arvind Krishnamurthy", "Someone Else");
+    let changed =
+        fs::read_to_string(&file).unwrap().replace("Arvind Krishnamurthy", "Someone Else");
     assert!(changed.contains("id: \"my-deck-"));
     fs::write(&file, &changed).unwrap();
 
     assert!(copy().err.contains("already exists"));
     assert_eq!(fs::read_to_string(&file).unwrap(), changed);
     let shown = with_stdin(dir.path(), &["--plain", "slides", "My Deck.ron"], b"");
-    assert!(
-        shown.out.contains("Someone Else"),
-        "{}{}",
-        shown.out,
-        shown.err
-    );
+    assert!(shown.out.contains("Someone Else"), "{}{}", shown.out, shown.err);
 }
 
 #[test]
 fn every_new_lesson_gets_its_own_id_whatever_its_file_is_called() {
     let dir = tempdir().unwrap();
     let long_name = format!("{}.ron", "x".repeat(100));
-    let files = [
-        "a/quiz.ron",
-        "b/quiz.ron",
-        "лекция.ron",
-        "семинар.ron",
-        &long_name,
-    ];
+    let files = ["a/quiz.ron", "b/quiz.ron", "лекция.ron", "семинар.ron", &long_name];
     let mut ids = BTreeSet::new();
     for file in files {
         let path = dir.path().join(file);
@@ -351,28 +306,17 @@ fn copy_that_keeps_the_id_is_listed_and_reported() {
 
 #[test]
 fn unknown_source_is_an_error_with_examples() {
-    let output = paxoscope(
-        tempdir().unwrap().path(),
-        &["new-lesson", "-", "--from", "slidez"],
-    );
+    let output = paxoscope(tempdir().unwrap().path(), &["new-lesson", "-", "--from", "slidez"]);
     assert!(output.err.contains("such as `slides`"), "{}", output.err);
 }
 
 #[test]
 fn walkthrough_to_a_question_withholds_only_its_last_step_until_the_next_page() {
     let mut session = Session::sandbox(Cluster::default());
-    session
-        .apply("elect L0; phase1 L0 A0 A1")
-        .enter("C", "Has L0 won?");
+    session.apply("elect L0; phase1 L0 A0 A1").enter("C", "Has L0 won?");
     let mut source = make_lesson(tempdir().unwrap().path(), &session.saved());
     source.out = source.out.replace("kind: Demo", "kind: Walkthrough");
     let mut lesson = Session::lesson(&parse(&source));
-    lesson
-        .press("space space")
-        .shows("A0 adopts")
-        .shows("1 of 2");
-    lesson
-        .press("space space space")
-        .shows("active: true")
-        .shows("1 of 2");
+    lesson.press("space space").shows("A0 adopts").shows("1 of 2");
+    lesson.press("space space space").shows("active: true").shows("1 of 2");
 }

@@ -12,11 +12,7 @@ fn run_plain(arguments: &[&str], lines: &str) -> String {
         Page(title: "Three", say: "Words.", kind: Demo(actions: ["elect L0", "deliver L0>A0", "deliver L0>A1"])),
     ])"#;
     std::fs::write(dir.path().join("x.ron"), lesson).unwrap();
-    let result = with_stdin(
-        dir.path(),
-        &[&["--plain"], arguments].concat(),
-        lines.as_bytes(),
-    );
+    let result = with_stdin(dir.path(), &[&["--plain"], arguments].concat(), lines.as_bytes());
     assert_eq!((result.code, result.err.as_str()), (Some(0), ""));
     result.out
 }
@@ -71,19 +67,13 @@ fn typed_question_lists_the_matches_and_opens_one_only_on_enter() {
 
 #[test]
 fn matches_are_only_called_the_nearest_questions() {
-    let output = run_plain(
-        &["sandbox"],
-        "/ Does my landlord allow a toaster under the lease?\n",
-    );
+    let output = run_plain(&["sandbox"], "/ Does my landlord allow a toaster under the lease?\n");
     assert_in_order(&output, &["Nearest questions\n> "]);
 }
 
 #[test]
 fn action_may_start_with_a_colon() {
-    assert_in_order(
-        &run_plain(&["sandbox"], ":elect L0\n"),
-        &["L0 starts an election"],
-    );
+    assert_in_order(&run_plain(&["sandbox"], ":elect L0\n"), &["L0 starts an election"]);
 }
 
 #[test]
@@ -100,10 +90,7 @@ fn forgotten_promise_is_announced_before_its_effect_on_the_leader() {
     let lines = "option bugs +forget_ballot\nelect L1; phase1 L1 A1 A2\nrestart A1\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
-        &[
-            "The ballot_num of A1 has dropped",
-            "needs a quorum of 2 at or above it, and has 1.",
-        ],
+        &["The ballot_num of A1 has dropped", "needs a quorum of 2 at or above it, and has 1."],
     );
 }
 
@@ -113,17 +100,8 @@ fn violation_in_the_middle_of_a_line_is_announced() {
         propose L1 1 put b 2\nelect L1\ndeliver all\n";
     let output = run_plain(&["sandbox"], lines);
     assert_in_order(&output, &["Violation at step"]);
-    let last_heading = output
-        .rsplit("> Sandbox, step")
-        .next()
-        .unwrap()
-        .lines()
-        .next()
-        .unwrap();
-    assert!(
-        last_heading.to_lowercase().contains("slot 1"),
-        "{last_heading}"
-    );
+    let last_heading = output.rsplit("> Sandbox, step").next().unwrap().lines().next().unwrap();
+    assert!(last_heading.to_lowercase().contains("slot 1"), "{last_heading}");
 }
 
 #[test]
@@ -142,20 +120,14 @@ fn mistyped_target_closes_the_prompt() {
 #[test]
 fn help_and_panels_are_printed() {
     let output = run_plain(&["sandbox"], "?\ntab\ntab\nesc\nelect L0\ni L0\n");
-    assert_in_order(
-        &output,
-        &["save under a name", "quorum: Enough acceptors", "scouts"],
-    );
+    assert_in_order(&output, &["save under a name", "quorum: Enough acceptors", "scouts"]);
 }
 
 #[test]
 fn autoplay_finishes_before_the_next_prompt() {
     assert_in_order(
         &run_plain(&["sandbox"], "/\nL0 becomes active\n\ng\n"),
-        &[
-            "L0 starts an election",
-            "So it can happen that L0 becomes active.",
-        ],
+        &["L0 starts an election", "So it can happen that L0 becomes active."],
     );
 }
 
@@ -179,10 +151,7 @@ fn selected_menu_row_is_marked() {
 fn lesson_opens_at_the_requested_page() {
     let lesson = &built_in_lessons()[0];
     let output = run_plain(&["lesson", &format!("{}/3", lesson.id)], "");
-    assert!(
-        output.starts_with(lesson.pages[2].title.as_str()),
-        "{output}"
-    );
+    assert!(output.starts_with(lesson.pages[2].title.as_str()), "{output}");
 }
 
 #[test]
@@ -203,11 +172,7 @@ fn model_checker_answers_one_question_after_another() {
     let lines = "reach A0 0.0 A, A1 0.0 B\nreach A3 0.0 A\nesc\nreach A0 0.0 A\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
-        &[
-            "No. A ballot has only one command",
-            "there is no A3",
-            "Yes, in 7 steps",
-        ],
+        &["No. A ballot has only one command", "there is no A3", "Yes, in 7 steps"],
     );
 }
 

@@ -7,10 +7,7 @@ use serde_json::Value;
 use crate::common::binary::{ProcessOutput, paxoscope};
 
 fn arguments(flags: &str) -> Vec<&str> {
-    ["simulate"]
-        .into_iter()
-        .chain(flags.split_whitespace())
-        .collect()
+    ["simulate"].into_iter().chain(flags.split_whitespace()).collect()
 }
 
 /// Runs `simulate` with `flags` on a file whose timetable has `lines`, one per line from line 2 on.
@@ -38,25 +35,14 @@ fn json_output_matches_the_reference_metrics() {
 #[test]
 fn timetable_is_reported_part_by_part() {
     let directory = tempfile::tempdir().unwrap();
-    let lines = [
-        "at 3s: crash A0; crash A1",
-        "at 4s",
-        "at 6 s: restart A0",
-        "at 12s",
-    ];
+    let lines = ["at 3s: crash A0; crash A1", "at 4s", "at 6 s: restart A0", "at 12s"];
     let output = simulate_file(directory.path(), &lines, "--json");
     let report: Value = serde_json::from_str(&output.out).unwrap();
     let parts = report["parts"].as_array().unwrap().iter();
     let has_commands: Vec<_> = parts.map(|part| part["commands"] != 0).collect();
-    assert!(
-        matches!(has_commands[..], [true, _, false, true]),
-        "{report}"
-    );
+    assert!(matches!(has_commands[..], [true, _, false, true]), "{report}");
     let output = simulate_file(directory.path(), &lines, "--seconds 5");
-    assert!(
-        output.out.contains("0-3 s      3-4 s      4-5 s\n"),
-        "{output:?}"
-    );
+    assert!(output.out.contains("0-3 s      3-4 s      4-5 s\n"), "{output:?}");
 }
 
 #[test]
@@ -65,18 +51,9 @@ fn bad_timetable_gets_its_line_and_an_example() {
     for (line, message) in [
         ("crash L0", "as in `at 5s with back-off=at-once`"),
         ("at 3: crash L0", "expected a time in s or ms"),
-        (
-            "at 3s with backoff=adaptive",
-            "is not a timing setting; expected one like seed=1",
-        ),
-        (
-            "at 3s with delay=0",
-            "a line that works is `at 5s with delay=50 jitter=10`",
-        ),
-        (
-            "at 3s: crash L7",
-            "a line that works is `at 5s: crash leader`",
-        ),
+        ("at 3s with backoff=adaptive", "is not a timing setting; expected one like seed=1"),
+        ("at 3s with delay=0", "a line that works is `at 5s with delay=50 jitter=10`"),
+        ("at 3s: crash L7", "a line that works is `at 5s: crash leader`"),
         ("at 1s: crash L0", "list the lines in order"),
         ("at 1e9s", "expected a time from 2 to 3600 s"),
     ] {
@@ -101,10 +78,7 @@ fn saved_run_includes_the_crash_and_passes_check() {
     let directory = tempfile::tempdir().unwrap();
     let lines = ["at 1.5s: crash leader", "at 4s"];
     let output = simulate_file(directory.path(), &lines, "--save run.ron");
-    assert!(
-        output.out.contains("Elections                      3"),
-        "{output:?}"
-    );
+    assert!(output.out.contains("Elections                      3"), "{output:?}");
     let saved = std::fs::read_to_string(directory.path().join("run.ron")).unwrap();
     assert!(saved.contains("\"at 1500ms: crash L1\""));
     let checked = paxoscope(directory.path(), &["check", "run.ron"]);
@@ -121,10 +95,7 @@ fn out_of_range_values_are_rejected_with_an_explanation() {
         ("--timeout-ms 0", "the timeout must be from 1"),
         ("--loss 0.1", "a whole percentage from 0 to 100"),
         ("--seconds nan", "expected seconds from 0 to 3600"),
-        (
-            "--disk-ms 60001",
-            "the disk delay must be from 0 to 60000 ms",
-        ),
+        ("--disk-ms 60001", "the disk delay must be from 0 to 60000 ms"),
         ("run.ron --leaders 3", "cannot be used with"),
         ("--back-off never", "at-once, fixed, adaptive"),
     ] {
@@ -163,11 +134,7 @@ fn unsafe_quorums_are_run_with_a_warning() {
         for (command, result) in [("simulate", "Invariants"), ("check", "ok")] {
             let output = paxoscope(directory.path(), &[command, "run.ron"]);
             assert!(output.out.contains(result), "{output:?}");
-            assert_eq!(
-                output.err.contains("need not intersect"),
-                !is_safe,
-                "{output:?}"
-            );
+            assert_eq!(output.err.contains("need not intersect"), !is_safe, "{output:?}");
         }
     }
 }

@@ -35,9 +35,5 @@ pub(crate) fn with_stdin(directory: &Path, arguments: &[&str], input: &[u8]) -> 
     let _ = child.stdin.take().unwrap().write_all(input);
     let output = child.wait_with_output().unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
-    ProcessOutput {
-        code: output.status.code(),
-        out: text(output.stdout),
-        err: text(output.stderr),
-    }
+    ProcessOutput { code: output.status.code(), out: text(output.stdout), err: text(output.stderr) }
 }

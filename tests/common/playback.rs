@@ -13,11 +13,7 @@ pub(crate) struct Playback<'a> {
 impl<'a> Playback<'a> {
     /// Creates a playback that starts in the scenario's initial state.
     pub(crate) fn new(scenario: &'a Scenario) -> Result<Self, SetupError> {
-        Ok(Self {
-            scenario,
-            state: State::new(&scenario.setup().unwrap())?,
-            next_index: 0,
-        })
+        Ok(Self { scenario, state: State::new(&scenario.setup().unwrap())?, next_index: 0 })
     }
 
     /// Returns the state after the steps replayed so far.

@@ -54,10 +54,7 @@ const KINDS_THAT_ADD_MESSAGES: [ActionKind; 7] = [
 
 /// Returns a command that is still waiting for a response, if there is one.
 pub(crate) fn pending_command(world: &World) -> Option<CommandId> {
-    world
-        .clients()
-        .iter()
-        .find_map(|client| client.state.pending.iter().next().copied())
+    world.clients().iter().find_map(|client| client.state.pending.iter().next().copied())
 }
 
 /// A source of random enabled actions, determined by its seed.
@@ -90,9 +87,7 @@ impl Schedule {
     ///
     /// Once the workload is used up, it generates further requests so that the run never goes idle.
     pub(crate) fn new(seed: u64, faults: impl IntoIterator<Item = ActionKind>) -> Self {
-        let optional = faults
-            .into_iter()
-            .filter(|kind| !BASIC_KINDS.contains(kind));
+        let optional = faults.into_iter().filter(|kind| !BASIC_KINDS.contains(kind));
         let kinds = BASIC_KINDS.into_iter().chain(optional);
         let weights = kinds.map(|kind| (kind, weight(kind))).collect();
         Self {
@@ -231,10 +226,7 @@ impl Schedule {
             .messages_with_copy_counts()
             .skip(start)
             .chain(world.network().messages_with_copy_counts().take(start));
-        rotated
-            .map(|(envelope, _)| envelope)
-            .find(|envelope| is_eligible(envelope))
-            .cloned()
+        rotated.map(|(envelope, _)| envelope).find(|envelope| is_eligible(envelope)).cloned()
     }
 
     fn random_request(&mut self, world: &World) -> Option<Action> {
@@ -246,11 +238,8 @@ impl Schedule {
         if self.generated_requests >= self.max_generated_requests {
             return None;
         }
-        let running: Vec<_> = world
-            .cluster()
-            .clients()
-            .filter(|id| world.is_up((*id).into()))
-            .collect();
+        let running: Vec<_> =
+            world.cluster().clients().filter(|id| world.is_up((*id).into())).collect();
         let client = *self.rng.pick(&running)?;
         self.generated_requests += 1;
         let key = format!("k{}", self.rng.next_below(3) + 1);
@@ -312,17 +301,11 @@ impl RandomRunner {
 /// Returns a workload of `count` writes to one key, submitted by the clients in turn.
 pub(crate) fn put_workload(setup: &Setup, count: usize) -> Vec<ClientRequest> {
     let clients: Vec<_> = setup.cluster.clients().collect();
-    let put = |number| Op::Put {
-        key: "k1".into(),
-        value: format!("v{number}"),
-    };
+    let put = |number| Op::Put { key: "k1".into(), value: format!("v{number}") };
     clients
         .iter()
         .cycle()
         .zip(1..=count)
-        .map(|(&client, number)| ClientRequest {
-            client,
-            op: put(number),
-        })
+        .map(|(&client, number)| ClientRequest { client, op: put(number) })
         .collect()
 }

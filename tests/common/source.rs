@@ -17,15 +17,9 @@ pub(crate) static LIBRARY: LazyLock<Vec<Module>> = LazyLock::new(|| {
     let mut modules = Vec::new();
     let mut pending = vec![PathBuf::from("src")];
     while let Some(file) = pending.pop() {
-        let is_root = ["src/lib.rs", "src/main.rs"]
-            .iter()
-            .any(|root| file.ends_with(root));
+        let is_root = ["src/lib.rs", "src/main.rs"].iter().any(|root| file.ends_with(root));
         if file.is_dir() {
-            pending.extend(
-                fs::read_dir(file)
-                    .unwrap()
-                    .map(|entry| entry.unwrap().path()),
-            );
+            pending.extend(fs::read_dir(file).unwrap().map(|entry| entry.unwrap().path()));
         } else if file.extension() == Some("rs".as_ref()) && !is_root {
             let stem = file.with_extension("");
             let path = stem.iter().skip(1).map(|name| name.to_str().unwrap());
@@ -53,10 +47,7 @@ pub(crate) struct Module {
 
 impl Module {
     pub(crate) fn parse<'a>(path: impl Iterator<Item = &'a str>, code: &str) -> Self {
-        let mut module = Self {
-            path: path.map(str::to_owned).collect(),
-            ..Self::default()
-        };
+        let mut module = Self { path: path.map(str::to_owned).collect(), ..Self::default() };
         module.visit_file(&syn::parse_file(code).unwrap());
         module
     }
@@ -76,9 +67,7 @@ impl Module {
     /// Returns the absolute form of every path that starts with `crate` or `super`.
     pub(crate) fn crate_paths(&self) -> impl Iterator<Item = ItemPath> {
         let paths = self.paths.iter();
-        paths
-            .filter(|path| matches!(&*path[0], "crate" | "super"))
-            .map(|path| self.absolute(path))
+        paths.filter(|path| matches!(&*path[0], "crate" | "super")).map(|path| self.absolute(path))
     }
 
     /// Returns the path that each import gets in this module, and the path that it stands for.
@@ -129,8 +118,7 @@ impl Module {
         let mut finder = StringErrorFinder { is_found: false };
         finder.visit_signature(signature);
         if is_public && finder.is_found {
-            self.functions_with_string_errors
-                .push(signature.ident.to_string());
+            self.functions_with_string_errors.push(signature.ident.to_string());
         }
     }
 }
@@ -161,8 +149,7 @@ impl Visit<'_> for Module {
 
     fn visit_path(&mut self, path: &syn::Path) {
         let segments = path.segments.iter();
-        self.paths
-            .push(segments.map(|segment| segment.ident.to_string()).collect());
+        self.paths.push(segments.map(|segment| segment.ident.to_string()).collect());
         visit::visit_path(self, path);
     }
 

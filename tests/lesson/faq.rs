@@ -21,65 +21,26 @@ const RULED_OUT: [RuledOut; 11] = [
     ruled_out("When is a command chosen?", "Chosen(1, B)", "elect=1"),
     ruled_out("Why not use the most reported command?", "Chosen(1, A)", ""),
     ruled_out("Why is Paxos safe?", "Chosen(1, B)", "elect=1"),
-    ruled_out(
-        "Why does pmax pick the highest ballot?",
-        "Chosen(1, A)",
-        "elect=1",
-    ),
-    ruled_out(
-        "Can an acceptor accept two commands?",
-        "Chosen(1, A)",
-        "drop=1",
-    ),
-    ruled_out(
-        "Can two leaders be active at once?",
-        "Chosen(1, A)",
-        "drop=1",
-    ),
-    ruled_out(
-        "Why not wait for all the acceptors?",
-        "Chosen(1, _)",
-        "elect=2",
-    ),
-    ruled_out(
-        "Why is the number of acceptors odd?",
-        "Chosen(1, _)",
-        "elect=2",
-    ),
-    ruled_out(
-        "Can a quorum be smaller than a majority?",
-        "Chosen(1, B)",
-        "",
-    ),
+    ruled_out("Why does pmax pick the highest ballot?", "Chosen(1, A)", "elect=1"),
+    ruled_out("Can an acceptor accept two commands?", "Chosen(1, A)", "drop=1"),
+    ruled_out("Can two leaders be active at once?", "Chosen(1, A)", "drop=1"),
+    ruled_out("Why not wait for all the acceptors?", "Chosen(1, _)", "elect=2"),
+    ruled_out("Why is the number of acceptors odd?", "Chosen(1, _)", "elect=2"),
+    ruled_out("Can a quorum be smaller than a majority?", "Chosen(1, B)", ""),
     ruled_out("What if the leader crashes?", "Chosen(1, B)", "elect=1"),
-    ruled_out(
-        "Must an acceptor keep every pvalue?",
-        "Chosen(1, B)",
-        "elect=1",
-    ),
+    ruled_out("Must an acceptor keep every pvalue?", "Chosen(1, B)", "elect=1"),
 ];
 
 const fn ruled_out(title: &'static str, goal: &'static str, budget: &'static str) -> RuledOut {
-    RuledOut {
-        title,
-        goal,
-        budget,
-    }
+    RuledOut { title, goal, budget }
 }
 
 /// The longest searches are cut short; a release build and `ROUNDS=100` raise the limit.
 #[test]
 fn outcomes_described_as_impossible_are_not_reached() {
     let frames = lesson_frames(&lesson("faq")).unwrap();
-    for RuledOut {
-        title,
-        goal,
-        budget,
-    } in RULED_OUT
-    {
-        let last_frame = frames
-            .iter()
-            .rfind(|frame| frame.page_spec().title.as_str() == title);
+    for RuledOut { title, goal, budget } in RULED_OUT {
+        let last_frame = frames.iter().rfind(|frame| frame.page_spec().title.as_str() == title);
         let start = last_frame.expect(title).run.state();
         let query = Query {
             budget: parse_budget(budget),
@@ -87,10 +48,7 @@ fn outcomes_described_as_impossible_are_not_reached() {
             goal: Goal::Predicate(parse_ron("", goal).unwrap()),
         };
         let outcome = BreadthFirstSearch::new(start, query).run_to_completion();
-        assert!(
-            !matches!(outcome, SearchOutcome::Found { .. }),
-            "{title}: {outcome:?}"
-        );
+        assert!(!matches!(outcome, SearchOutcome::Found { .. }), "{title}: {outcome:?}");
     }
 }
 
@@ -101,8 +59,7 @@ fn superseded_leaders_command_can_be_chosen_in_a_later_ballot() {
     let mut frames = frames.into_iter();
     let last_frame = frames.rfind(|frame| frame.page_spec().title.as_str() == title);
     let mut run = last_frame.unwrap().run;
-    run.apply_line("elect L1; deliver L1>A0 p1a(0.1); phase1 L1 A0 A1; phase2 L1 A0 A1")
-        .unwrap();
+    run.apply_line("elect L1; deliver L1>A0 p1a(0.1); phase1 L1 A0 A1; phase2 L1 A0 A1").unwrap();
     let goal = Goal::Predicate(parse_ron("", "Chosen(1, A)").unwrap());
     assert!(goal.is_reached_in(run.state()));
 }

@@ -127,8 +127,7 @@ fn with_bug_toggled(page: &Page, bug: Bug) -> Page {
         inject
     };
     let mut page = page.clone();
-    page.setup
-        .push(ron::from_str(&format!("{toggle:?}")).unwrap());
+    page.setup.push(ron::from_str(&format!("{toggle:?}")).unwrap());
     page
 }
 

@@ -22,15 +22,10 @@ const MAX_REPEATED_PRESSES: usize = 30;
 #[test]
 fn lessons_are_concise_and_their_tasks_are_not_trivial() {
     // Lectures are exempt, because the lecturer explains them.
-    let lessons = built_in_lessons()
-        .iter()
-        .filter(|lesson| lesson.track != Some(LessonTrack::Lecture));
+    let lessons =
+        built_in_lessons().iter().filter(|lesson| lesson.track != Some(LessonTrack::Lecture));
     let problems: BTreeSet<String> = lessons.flat_map(lint).collect();
-    assert!(
-        problems.is_empty(),
-        "{}",
-        problems.into_iter().collect::<Vec<_>>().join("\n")
-    );
+    assert!(problems.is_empty(), "{}", problems.into_iter().collect::<Vec<_>>().join("\n"));
 }
 
 #[test]
@@ -70,15 +65,9 @@ const STRATEGIES: [(&str, Strategy); 9] = [
     ("the second", |index, _, _| i64::from(index == 1)),
     ("the last", |index, _, _| index as i64),
     ("the longest", |index, all, _| all[index].text.len() as i64),
-    ("the shortest", |index, all, _| {
-        -(all[index].text.len() as i64)
-    }),
-    ("the previous position", |index, _, earlier| {
-        i64::from(earlier.last() == Some(&index))
-    }),
-    ("another position", |index, _, earlier| {
-        i64::from(earlier.last() != Some(&index))
-    }),
+    ("the shortest", |index, all, _| -(all[index].text.len() as i64)),
+    ("the previous position", |index, _, earlier| i64::from(earlier.last() == Some(&index))),
+    ("another position", |index, _, earlier| i64::from(earlier.last() != Some(&index))),
     ("the position that is due", |index, _, earlier| {
         let recent = earlier.iter().rev().take(3);
         -(recent.filter(|&&it| it == index).count() as i64)
@@ -120,23 +109,14 @@ fn neither_is_sometimes_the_right_answer() {
     let offers = choices.filter(|it| it.text.starts_with("Neither") || it.text.starts_with("None"));
     let (right, wrong): (Vec<_>, Vec<_>) = offers.partition(|it| it.is_correct);
     // Among four choices, chance makes it wrong three times as often as right.
-    assert!(
-        wrong.len() <= 6 * right.len(),
-        "{} to {}",
-        wrong.len(),
-        right.len()
-    );
+    assert!(wrong.len() <= 6 * right.len(), "{} to {}", wrong.len(), right.len());
 }
 
 #[test]
 fn yes_or_no_question_has_two_of_each() {
     for (title, choices) in questions() {
-        let first_words = choices
-            .iter()
-            .filter_map(|it| it.text.split([',', '.', ':']).next());
-        let verdicts = first_words
-            .filter(|it| ["Yes", "No"].contains(it))
-            .collect_vec();
+        let first_words = choices.iter().filter_map(|it| it.text.split([',', '.', ':']).next());
+        let verdicts = first_words.filter(|it| ["Yes", "No"].contains(it)).collect_vec();
         assert!(
             verdicts.is_empty() || verdicts == ["Yes", "Yes", "No", "No"],
             "{title}: {verdicts:?}"
@@ -160,20 +140,11 @@ fn main_course_and_tour_ask_for_something_every_ten_screens() {
 #[test]
 fn proof_has_the_same_steps_wherever_they_are_listed() {
     let frames = lesson_frames(&lesson("safety")).unwrap();
-    let all_texts = frames
-        .iter()
-        .flat_map(texts)
-        .map(|text| strip_markdown(&text))
-        .join("\n");
+    let all_texts = frames.iter().flat_map(texts).map(|text| strip_markdown(&text)).join("\n");
     for step in ["Overlap: ", "Promise: ", "pmax: ", "Induction: "] {
-        let wordings = all_texts
-            .lines()
-            .filter_map(|line| Some(line.split_once(step)?.1))
-            .collect_vec();
-        assert!(
-            wordings.len() > 1 && wordings.iter().all_equal(),
-            "{wordings:#?}"
-        );
+        let wordings =
+            all_texts.lines().filter_map(|line| Some(line.split_once(step)?.1)).collect_vec();
+        assert!(wordings.len() > 1 && wordings.iter().all_equal(), "{wordings:#?}");
     }
 }
 
@@ -182,12 +153,7 @@ fn no_text_stays_unchanged_for_several_screens() {
     let frames = course_frames().collect_vec();
     for (first, _, third) in frames.iter().tuple_windows() {
         let is_same_page = first.lesson.id == third.lesson.id && first.page == third.page;
-        assert!(
-            !is_same_page || first.text != third.text,
-            "{}/{}",
-            first.lesson.id,
-            first.page
-        );
+        assert!(!is_same_page || first.text != third.text, "{}/{}", first.lesson.id, first.page);
     }
 }
 
@@ -207,9 +173,7 @@ fn scouts_and_commanders_are_defined_where_they_first_appear() {
             texts.extend(self::texts(&frame));
             texts
         });
-        let first = texts
-            .find(|text| text.to_lowercase().contains(term))
-            .unwrap();
+        let first = texts.find(|text| text.to_lowercase().contains(term)).unwrap();
         assert!(first.contains(&format!("**{term}**")), "{first}");
     }
 }
@@ -217,10 +181,7 @@ fn scouts_and_commanders_are_defined_where_they_first_appear() {
 #[test]
 fn labels_of_invariants_stay_in_the_notes() {
     for text in course_frames().flat_map(|frame| texts(&frame)) {
-        for (_, rest) in text
-            .match_indices("invariant")
-            .map(|(at, _)| text.split_at(at))
-        {
+        for (_, rest) in text.match_indices("invariant").map(|(at, _)| text.split_at(at)) {
             let next_word = rest.split(' ').nth(1).unwrap_or_default();
             assert!(!next_word.contains(char::is_numeric), "{text}");
         }
@@ -247,11 +208,7 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
     let mut problems = Vec::new();
     for frame in &lesson_frames(file).unwrap() {
         let mut report = |problem: String| {
-            problems.push(format!(
-                "{} ({}): {problem}",
-                file.file,
-                frame.page_spec().title
-            ));
+            problems.push(format!("{} ({}): {problem}", file.file, frame.page_spec().title));
         };
         let max_words = if frame.view.visible.is_empty() {
             MAX_WORDS_WITHOUT_PICTURE
@@ -262,9 +219,7 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
             let text = strip_markdown(&text);
             let count = text.split_whitespace().count();
             if count > max_words {
-                report(format!(
-                    "page has {count} words, limit is {max_words}: \"{text}\""
-                ));
+                report(format!("page has {count} words, limit is {max_words}: \"{text}\""));
             }
             for sentence in sentences(&text).filter(|words| words.len() > MAX_WORDS_PER_SENTENCE) {
                 report(format!(
@@ -274,18 +229,12 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
             }
         }
         let is_task = matches!(frame.kind, FrameKind::Task(_))
-            && frame
-                .page_spec()
-                .task()
-                .is_some_and(|task| task.ends.is_none());
+            && frame.page_spec().task().is_some_and(|task| task.ends.is_none());
         for keys in [&["space"][..], &["down", "space"]]
             .into_iter()
             .filter(|keys| is_task && is_solved_by_repeating(frame, keys))
         {
-            report(format!(
-                "the task is solved by repeating `{}`",
-                keys.join(" ")
-            ));
+            report(format!("the task is solved by repeating `{}`", keys.join(" ")));
         }
     }
     problems
@@ -316,11 +265,7 @@ fn texts(frame: &LessonFrame) -> Vec<String> {
     }
     if let Some(task) = page.task() {
         texts.extend(task.hints.iter().map(|hint| hint.to_string()));
-        texts.extend(
-            task.dead_ends
-                .iter()
-                .map(|dead_end| dead_end.say.to_string()),
-        );
+        texts.extend(task.dead_ends.iter().map(|dead_end| dead_end.say.to_string()));
     }
     texts
 }

@@ -12,13 +12,8 @@ use crate::common::screen::lesson;
 #[track_caller]
 fn assert_changes_outcome(id: &str, title: &str, option: &str, outcome: &str) {
     let mut changed = Lesson::clone(&lesson(id));
-    let index = changed
-        .pages
-        .iter()
-        .position(|page| page.title.as_str() == title);
-    changed
-        .pages
-        .truncate(index.expect("no page has this title") + 1);
+    let index = changed.pages.iter().position(|page| page.title.as_str() == title);
+    changed.pages.truncate(index.expect("no page has this title") + 1);
     for page in &mut changed.pages {
         // Timetables are slow, and have runs of their own.
         page.timed = None;
@@ -67,31 +62,14 @@ fn pmax_applies_to_each_slot_separately() {
 
 #[test]
 fn promise_rules_out_lower_ballots() {
-    assert_changes_outcome(
-        "acceptors",
-        "p1a with a lower ballot",
-        "bugs +adopt_lower",
-        "0.0",
-    );
+    assert_changes_outcome("acceptors", "p1a with a lower ballot", "bugs +adopt_lower", "0.0");
     for (id, title, outcome) in [
-        (
-            "acceptors",
-            "p2a with a lower ballot",
-            "[(0.0, 1, B), (0.1, 1, A)]",
-        ),
+        ("acceptors", "p2a with a lower ballot", "[(0.0, 1, B), (0.1, 1, A)]"),
         ("leader-election", "Quorum intersection", "A"),
         ("safety", "Step 2: the promise", "A"),
-        (
-            "acceptors",
-            "The acceptor's code",
-            "[(0.0, 1, B), (0.1, 1, A)]",
-        ),
+        ("acceptors", "The acceptor's code", "[(0.0, 1, B), (0.1, 1, A)]"),
         ("dueling-leaders", "Progress depends on timing", "A"),
-        (
-            "colocated-roles",
-            "Ask your own acceptor",
-            "[(0.0, 1, A), (0.1, 1, B)]",
-        ),
+        ("colocated-roles", "Ask your own acceptor", "[(0.0, 1, A), (0.1, 1, B)]"),
         (
             "slides",
             "Acceptors: rejecting a pvalue from an old ballot",
@@ -123,16 +101,8 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
         ("Crash and recovery", "bugs +forget_accepted", "[]"),
         ("Crash and recovery", "bugs +forget_ballot", "0"),
         // These two pages show the failure, so the option restores the rule.
-        (
-            "Losing a vote",
-            "stable +acceptor.accepted",
-            "[(0.0, 1, A)]",
-        ),
-        (
-            "A leader forgets its ballot",
-            "stable +leader.ballot_num",
-            "1.0",
-        ),
+        ("Losing a vote", "stable +acceptor.accepted", "[(0.0, 1, A)]"),
+        ("A leader forgets its ballot", "stable +leader.ballot_num", "1.0"),
     ] {
         assert_changes_outcome("stable-storage", title, option, outcome);
     }
@@ -178,10 +148,7 @@ fn page_ends_differently_without_its_rule() {
 /// Returns the run at the start of the page of lesson `id` that has `title`.
 fn run_of(id: &str, title: &str) -> RunTree {
     let mut frames = lesson_frames(&lesson(id)).unwrap().into_iter();
-    frames
-        .find(|frame| frame.page_spec().title.as_str() == title)
-        .unwrap()
-        .run
+    frames.find(|frame| frame.page_spec().title.as_str() == title).unwrap().run
 }
 
 #[test]
@@ -190,8 +157,7 @@ fn replacing_a_command_that_is_not_chosen_yet_gets_two_chosen() {
     assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 0);
     run.apply_line("option bugs +prefer_own_proposal; deliver A0>L0 p1b; deliver A2>L0 p1b")
         .unwrap();
-    run.apply_line("phase2 L0 A0 A2; resend L1; deliver L1>A1 p2a")
-        .unwrap();
+    run.apply_line("phase2 L0 A0 A2; resend L1; deliver L1>A1 p2a").unwrap();
     assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 2);
 }
 
@@ -199,7 +165,6 @@ fn replacing_a_command_that_is_not_chosen_yet_gets_two_chosen() {
 fn vote_need_not_raise_ballot_num_if_no_lower_vote_replaces_it() {
     let mut run = run_of("common-bugs", "Make A1 lose its vote for B");
     run.apply_line("option state_reduction false").unwrap();
-    run.apply_line("deliver L1>A1 p2a; deliver L0>A1 p2a; phase1 L0 A1")
-        .unwrap();
+    run.apply_line("deliver L1>A1 p2a; deliver L0>A1 p2a; phase1 L0 A1").unwrap();
     run.apply_line("deliver L0>A0 p2a(1.0, 1, B)").unwrap();
 }

@@ -13,9 +13,7 @@ fn frames() -> Vec<LessonFrame> {
 fn assert_costs_slide_says(frames: &[LessonFrame], phrase: &str) {
     let mut slide = frames.iter().filter(|frame| frame.page == COSTS_SLIDE);
     assert!(
-        slide.any(|frame| strip_markdown(&frame.text)
-            .replace('\u{a0}', " ")
-            .contains(phrase)),
+        slide.any(|frame| strip_markdown(&frame.text).replace('\u{a0}', " ").contains(phrase)),
         "slide {COSTS_SLIDE} should say \"{phrase}\""
     );
 }

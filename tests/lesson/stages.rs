@@ -28,16 +28,7 @@ fn each_stage_is_one_frame_that_continues_the_run() {
         .iter()
         .map(|frame| (frame.page, frame.text.as_str(), frame.run.step_number()))
         .collect();
-    assert_eq!(
-        frames,
-        [
-            (1, "a", 1),
-            (1, "b", 3),
-            (1, "c", 3),
-            (1, "d", 5),
-            (2, "e", 5)
-        ]
-    );
+    assert_eq!(frames, [(1, "a", 1), (1, "b", 3), (1, "c", 3), (1, "d", 5), (2, "e", 5)]);
 }
 
 #[test]

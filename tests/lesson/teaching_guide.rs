@@ -26,20 +26,12 @@ fn group(track: LessonTrack) -> impl Iterator<Item = &'static Lesson> {
 #[test]
 fn guide_lists_every_track() {
     let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
-    for track in [
-        LessonTrack::Course,
-        LessonTrack::Intro,
-        LessonTrack::Implement,
-        LessonTrack::Further,
-    ] {
+    for track in
+        [LessonTrack::Course, LessonTrack::Intro, LessonTrack::Implement, LessonTrack::Further]
+    {
         let table: String = group(track).map(row).collect();
-        assert!(
-            guide.contains(&table),
-            "docs/teaching.md should have this table:\n\n{table}"
-        );
+        assert!(guide.contains(&table), "docs/teaching.md should have this table:\n\n{table}");
     }
-    let minutes: u16 = group(LessonTrack::Course)
-        .map(|lesson| lesson.minutes)
-        .sum();
+    let minutes: u16 = group(LessonTrack::Course).map(|lesson| lesson.minutes).sum();
     assert!(minutes <= 160 && guide.contains(&format!("The main course takes {minutes} minutes")));
 }

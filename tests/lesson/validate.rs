@@ -18,12 +18,7 @@ fn examples_in_guide() -> impl Iterator<Item = &'static str> {
 /// Returns the guide's lesson with all of its single pages appended.
 fn lesson_from_guide() -> String {
     let mut examples = examples_in_guide().skip(1);
-    let whole = examples
-        .next()
-        .unwrap()
-        .trim_end()
-        .strip_suffix("],\n)")
-        .unwrap();
+    let whole = examples.next().unwrap().trim_end().strip_suffix("],\n)").unwrap();
     format!("{whole}{}],\n)", examples.collect::<String>())
 }
 
@@ -31,29 +26,18 @@ const FILE: &str = "mine.ron";
 
 #[track_caller]
 fn errors(text: &str) -> Vec<FileError> {
-    parse_and_validate(FILE, text)
-        .map(|(lesson, _)| panic!("{} passed", lesson.id))
-        .unwrap_err()
+    parse_and_validate(FILE, text).map(|(lesson, _)| panic!("{} passed", lesson.id)).unwrap_err()
 }
 
 #[track_caller]
 fn error_text(text: &str) -> String {
-    errors(text)
-        .iter()
-        .map(ToString::to_string)
-        .collect::<Vec<_>>()
-        .join("\n")
+    errors(text).iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
 }
 
 fn actions_and_assertions(lesson: &Lesson) -> BTreeSet<&str> {
     let mut lines: Vec<&LessonText> = lesson.setup.iter().collect();
     for page in &lesson.pages {
-        lines.extend(
-            page.setup
-                .iter()
-                .chain(actions_of(page))
-                .chain(&page.expect),
-        );
+        lines.extend(page.setup.iter().chain(actions_of(page)).chain(&page.expect));
     }
     lines.into_iter().map(LessonText::as_str).collect()
 }
@@ -87,49 +71,22 @@ fn corrupted_assertion_or_action_is_reported_at_its_position() {
 #[test]
 fn invalid_field_is_reported_at_its_position() {
     // Each case is a lesson in which `^` marks the position of the error.
-    let page = |fields: &str| {
-        lesson(&format!(
-            "pages: [(title: \"A\"), (title: \"B\", {fields})]"
-        ))
-    };
+    let page = |fields: &str| lesson(&format!("pages: [(title: \"A\"), (title: \"B\", {fields})]"));
     let task = |fields: &str| {
-        page(&format!(
-            r#"kind: Task(allow: [elect], solution: ["elect L0"], {fields})"#
-        ))
+        page(&format!(r#"kind: Task(allow: [elect], solution: ["elect L0"], {fields})"#))
     };
     for (marked, expected) in [
         (lesson("pages: ^[]"), "has 0 pages"),
-        (
-            lesson("cluster: ^(acceptors: 0), options: (), pages: []"),
-            "one acceptor",
-        ),
-        (
-            lesson("cluster: (), options: ^(first_slot: 4000000000), pages: []"),
-            "first_slot",
-        ),
+        (lesson("cluster: ^(acceptors: 0), options: (), pages: []"), "one acceptor"),
+        (lesson("cluster: (), options: ^(first_slot: 4000000000), pages: []"), "first_slot"),
         (page(r#"shows: [^"L5.active"]"#), "no such process"),
         (page(r#"start: ^SameAs("C")"#), "page 2 (B): `SameAs`"),
-        (
-            page("start: ^NewRun(cluster: (acceptors: 0))"),
-            "one acceptor",
-        ),
-        (
-            page(r#"start: NewRun(setup: [^"heal"])"#),
-            "not partitioned",
-        ),
+        (page("start: ^NewRun(cluster: (acceptors: 0))"), "one acceptor"),
+        (page(r#"start: NewRun(setup: [^"heal"])"#), "not partitioned"),
         (page(r#"related_questions: [^"Why?"]"#), "FAQ entry"),
-        (
-            page(r#"explains: [^("Scout", "on p1a(b):")]"#),
-            "a line of the pseudocode",
-        ),
-        (
-            page(r#"kind: Demo(stages: [(say: "", actions: [^"heal"])])"#),
-            "not partitioned",
-        ),
-        (
-            page(r#"kind: Demo(stages: [(say: "", expect: [^"x"])])"#),
-            "not an assertion",
-        ),
+        (page(r#"explains: [^("Scout", "on p1a(b):")]"#), "a line of the pseudocode"),
+        (page(r#"kind: Demo(stages: [(say: "", actions: [^"heal"])])"#), "not partitioned"),
+        (page(r#"kind: Demo(stages: [(say: "", expect: [^"x"])])"#), "not an assertion"),
         (
             page(r#"kind: Question(ask: "?", right: (text: "", why: ""), wrong: ^[])"#),
             "a wrong answer",
@@ -143,10 +100,7 @@ fn invalid_field_is_reported_at_its_position() {
         (task("goal: ^All([])"), "already holds"),
         (task("goal: ^Chosen(1, _)"), "is not met"),
         (task("goal: Up(_), ends: ^Up(L5)"), "no L5"),
-        (
-            task(r#"goal: Chosen(1, _), dead_ends: [(say: "", when: ^Up(L5))]"#),
-            "no L5",
-        ),
+        (task(r#"goal: Chosen(1, _), dead_ends: [(say: "", when: ^Up(L5))]"#), "no L5"),
         (
             task("goal: Active(_), ends: Scouting(_)").replace("[elect]", "^[elect]"),
             "may allow only",
@@ -166,11 +120,7 @@ fn impossible_task_must_be_provably_unreachable() {
             "goal: BallotNum(\"A2\", \"0.0\")",
             "a run of length 1 reaches it",
         ),
-        (
-            "deliver, drop]",
-            "deliver, elect]",
-            "may allow only `deliver` and `drop`",
-        ),
+        ("deliver, drop]", "deliver, elect]", "may allow only `deliver` and `drop`"),
         (
             "ends: Not(InFlightTo(\"L1\"))",
             "ends: Active(\"L1\")",
@@ -197,50 +147,26 @@ fn errors_state_the_expected_input() {
             "A0.ballot_num: 3.1\"",
             "expected A0.ballot_num to be 3.1, but it is 0",
         ),
-        (
-            "\"L0.active: true\"",
-            "\"A0.log: []\"",
-            "A0 has no field `log`: expected `up`",
-        ),
+        ("\"L0.active: true\"", "\"A0.log: []\"", "A0 has no field `log`: expected `up`"),
         (
             "\"L0.active: true\"",
             "\"L0.actve: true\"",
             "L0 has no field `actve`; did you mean `active`?",
         ),
-        (
-            "\"L0.active: true\"",
-            "\"A3.up: true\"",
-            "there is no A3: this cluster has A0 to A2",
-        ),
+        ("\"L0.active: true\"", "\"A3.up: true\"", "there is no A3: this cluster has A0 to A2"),
         ("A0>L0 p1b(0.0, [])", "A0>L0 p1b(0.2, [])", "in flight"),
         ("\"deliver L0>A0 p1a(0.0)\"", "\"heal\"", "not partitioned"),
         ("Demo(", "Dmeo(", "did you mean `Demo`?"),
         ("goal: Chosen(1, \"A\"),", "", "the field `goal` is missing"),
-        (
-            NOTES,
-            "shows: [\"acceptor.accepted\"],",
-            "did you mean `acceptors.accepted`?",
-        ),
+        (NOTES, "shows: [\"acceptor.accepted\"],", "did you mean `acceptors.accepted`?"),
         (NOTES, "hides: [p3],", "unknown name `p3`"),
         (NOTES, "hides: [votes],", "unknown name `votes`"),
         ("id: \"my-lesson\"", "id: \"My lesson\"", "invalid id"),
         ("expect:", "expct:", "did you mean `expect`?"),
         ("format: 1", "format: 3", "expected format 1"),
-        (
-            "acceptors: 3",
-            "acceptors: 0",
-            "a cluster needs at least one acceptor",
-        ),
-        (
-            "first_slot: 1",
-            "first_slot: 4000000000",
-            "first_slot must be at most 1000000000",
-        ),
-        (
-            "\"A leader runs for office\"",
-            "\"A \\u{1b}[2Jleader\"",
-            "control character",
-        ),
+        ("acceptors: 3", "acceptors: 0", "a cluster needs at least one acceptor"),
+        ("first_slot: 1", "first_slot: 4000000000", "first_slot must be at most 1000000000"),
+        ("\"A leader runs for office\"", "\"A \\u{1b}[2Jleader\"", "control character"),
     ] {
         let found = error_text_after_edit(old, new);
         assert!(found.contains(expected), "{new}: {found}");
@@ -258,10 +184,7 @@ fn same_as_must_name_an_earlier_page() {
     for name in ["Dawn", "Up"] {
         let wrong = pages.replacen("SameAs(\"Down\")", &format!("SameAs(\"{name}\")"), 1);
         let found = error_text(&lesson(&wrong));
-        assert!(
-            found.contains("`SameAs` needs the title of an earlier page"),
-            "{found}"
-        );
+        assert!(found.contains("`SameAs` needs the title of an earlier page"), "{found}");
     }
 }
 
@@ -281,30 +204,14 @@ fn scenario_in_the_authoring_guide_is_the_tested_five_acceptor_example() {
 #[test]
 fn mistake_in_a_timetable_is_reported_at_its_position() {
     for (part, expected) in [
-        (
-            r#"timetable: ["at 2s"], expect: [^"commands: 50 to 60"]"#,
-            "but it is 2.0",
-        ),
-        (
-            r#"timetable: ["at 2s"], expect: [^"election: 2"]"#,
-            "did you mean `elections`?",
-        ),
-        (
-            r#"timetable: ["at 2s"], expect: [^"elections: few"]"#,
-            "such as `0` or `2.5 to 3`",
-        ),
-        (
-            r#"timetable: ["at 2s"], expect: [^"L1.active: false"]"#,
-            "but it is true",
-        ),
-        (
-            r#"timetable: ["at 1s", ^"at 2s: crash L5"]"#,
-            "a line that works is",
-        ),
+        (r#"timetable: ["at 2s"], expect: [^"commands: 50 to 60"]"#, "but it is 2.0"),
+        (r#"timetable: ["at 2s"], expect: [^"election: 2"]"#, "did you mean `elections`?"),
+        (r#"timetable: ["at 2s"], expect: [^"elections: few"]"#, "such as `0` or `2.5 to 3`"),
+        (r#"timetable: ["at 2s"], expect: [^"L1.active: false"]"#, "but it is true"),
+        (r#"timetable: ["at 1s", ^"at 2s: crash L5"]"#, "a line that works is"),
     ] {
-        let marked = lesson(&format!(
-            r#"pages: [(title: "A", timed: (parts: [(say: "x", {part})]))]"#
-        ));
+        let marked =
+            lesson(&format!(r#"pages: [(title: "A", timed: (parts: [(say: "x", {part})]))]"#));
         let error = assert_error_at(&marked.replace('^', ""), marked.find('^').unwrap());
         assert!(error.contains(expected), "{error}");
     }
@@ -317,8 +224,5 @@ fn task_that_needs_a_message_without_a_digit_is_rejected() {
             kind: Task(goal: BallotNum("A2", "0.1"), allow: [deliver], hints: ["Deliver."],
                 solution: ["deliver L1>A2"]))])"#;
     let error = error_text(text);
-    assert!(
-        error.contains("needs a message that has no digit"),
-        "{error}"
-    );
+    assert!(error.contains("needs a message that has no digit"), "{error}");
 }

@@ -15,12 +15,7 @@ fn clean_log_prints_one_line_and_exits_0() {
     fs::write(directory.path().join("run.log"), Log::new().elect().0).unwrap();
     let output = paxoscope(directory.path(), &["check-log", "run.log"]);
     assert_eq!((output.code, output.out.lines().count()), (Some(0), 1));
-    assert!(
-        output
-            .out
-            .starts_with("run.log: no violation found in 2 promise"),
-        "{output:?}"
-    );
+    assert!(output.out.starts_with("run.log: no violation found in 2 promise"), "{output:?}");
 }
 
 #[test]
@@ -52,10 +47,7 @@ fn missing_file_or_a_directory_exits_2() {
 
 #[test]
 fn closed_stdout_does_not_change_the_exit_code() {
-    for (log, code) in [
-        (Log::new().elect(), 0),
-        (Log::new().decide("L0", 1, "A"), 1),
-    ] {
+    for (log, code) in [(Log::new().elect(), 0), (Log::new().decide("L0", 1, "A"), 1)] {
         let mut child = Command::new(env!("CARGO_BIN_EXE_paxoscope"))
             .args(["check-log", "-"])
             .stdin(Stdio::piped())
@@ -63,12 +55,7 @@ fn closed_stdout_does_not_change_the_exit_code() {
             .spawn()
             .unwrap();
         drop(child.stdout.take());
-        child
-            .stdin
-            .take()
-            .unwrap()
-            .write_all(log.0.as_bytes())
-            .unwrap();
+        child.stdin.take().unwrap().write_all(log.0.as_bytes()).unwrap();
         assert_eq!(child.wait().unwrap().code(), Some(code));
     }
 }
@@ -76,10 +63,7 @@ fn closed_stdout_does_not_change_the_exit_code() {
 #[test]
 fn exported_counterexample_exits_1_unless_it_stops_before_the_bug() {
     let directory = tempdir().unwrap();
-    let scenario = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/assets/counterexamples/pmax_lowest.ron"
-    );
+    let scenario = concat!(env!("CARGO_MANIFEST_DIR"), "/assets/counterexamples/pmax_lowest.ron");
     let check = |extra: &[&str]| {
         let export = paxoscope(
             directory.path(),
@@ -90,35 +74,21 @@ fn exported_counterexample_exits_1_unless_it_stops_before_the_bug() {
     };
     let output = check(&[]);
     assert_eq!(output.code, Some(1));
-    assert!(
-        output.out.starts_with("error: L2 proposes \"A\""),
-        "{output:?}"
-    );
+    assert!(output.out.starts_with("error: L2 proposes \"A\""), "{output:?}");
     assert_eq!(check(&["--step", "10"]).code, Some(0));
 }
 
 #[test]
 fn handout_prints_the_format_page() {
     let output = paxoscope(tempdir().unwrap().path(), &["handout", "log-format"]);
-    assert_eq!(
-        output.out,
-        fs::read_to_string("assets/handout/log-format.md").unwrap()
-    );
+    assert_eq!(output.out, fs::read_to_string("assets/handout/log-format.md").unwrap());
 }
 
 #[test]
 fn run_with_a_reconfiguration_is_not_exported() {
-    let scenario = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/assets/counterexamples/reconfigure_at_once.ron"
-    );
-    let output = paxoscope(
-        tempdir().unwrap().path(),
-        &["export", scenario, "--format", "log"],
-    );
+    let scenario =
+        concat!(env!("CARGO_MANIFEST_DIR"), "/assets/counterexamples/reconfigure_at_once.ron");
+    let output = paxoscope(tempdir().unwrap().path(), &["export", scenario, "--format", "log"]);
     assert_eq!((output.code, output.out.as_str()), (Some(2), ""));
-    assert!(
-        output.err.contains("a fixed set of acceptors"),
-        "{output:?}"
-    );
+    assert!(output.err.contains("a fixed set of acceptors"), "{output:?}");
 }

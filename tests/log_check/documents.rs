@@ -30,10 +30,7 @@ fn example_on_the_format_page_is_a_valid_log() {
 
 #[test]
 fn lesson_quotes_real_log_lines_and_diagnostics() {
-    let lesson = built_in_lessons()
-        .iter()
-        .find(|lesson| lesson.id == "debug-from-logs")
-        .unwrap();
+    let lesson = built_in_lessons().iter().find(|lesson| lesson.id == "debug-from-logs").unwrap();
     let (mut events, mut errors) = (0, 0);
     for frame in lesson_frames(lesson).unwrap() {
         let log = export_log(&frame.run).unwrap();
@@ -41,10 +38,7 @@ fn lesson_quotes_real_log_lines_and_diagnostics() {
         if let FrameKind::Answer(choices) = &frame.kind {
             texts.extend(choices.iter().map(|choice| &choice.text));
         }
-        for code in texts
-            .iter()
-            .flat_map(|text| text.split('`').skip(1).step_by(2))
-        {
+        for code in texts.iter().flat_map(|text| text.split('`').skip(1).step_by(2)) {
             if code.starts_with('{') {
                 assert!(log.lines().any(|line| line == code), "no {code} in:\n{log}");
                 events += 1;
@@ -55,8 +49,5 @@ fn lesson_quotes_real_log_lines_and_diagnostics() {
             }
         }
     }
-    assert!(
-        events >= 5 && errors >= 2,
-        "{events} events, {errors} errors"
-    );
+    assert!(events >= 5 && errors >= 2, "{events} events, {errors} errors");
 }

@@ -61,9 +61,12 @@ impl Log {
 
     /// L0 proposes `command` in ballot [0, 0], and A0 and A1 vote for it.
     fn choose(self, slot: u64, command: &str) -> Self {
-        self.propose("L0", [0, 0], slot, command)
-            .vote("A0", [0, 0], slot, command)
-            .vote("A1", [0, 0], slot, command)
+        self.propose("L0", [0, 0], slot, command).vote("A0", [0, 0], slot, command).vote(
+            "A1",
+            [0, 0],
+            slot,
+            command,
+        )
     }
 
     #[track_caller]
@@ -80,11 +83,7 @@ impl Log {
         let (rule, diagnostic) = violation(&self.0).expect("the log should have a violation");
         let text = diagnostic.render("run.log");
         assert_eq!(rule, expected, "{text}");
-        assert_eq!(
-            diagnostic.line_number(),
-            Some(self.0.lines().count()),
-            "{text}"
-        );
+        assert_eq!(diagnostic.line_number(), Some(self.0.lines().count()), "{text}");
         text
     }
 }

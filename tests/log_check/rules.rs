@@ -19,46 +19,40 @@ fn split_vote() -> Log {
 
 /// After [`split_vote`], A0 and A1 report their votes in ballot [1, 0].
 fn split_vote_reported() -> Log {
-    split_vote()
-        .promise("A0", [1, 0], &[([0, 0], 1, "A")])
-        .promise("A1", [1, 0], &[([0, 1], 1, "B")])
+    split_vote().promise("A0", [1, 0], &[([0, 0], 1, "A")]).promise(
+        "A1",
+        [1, 0],
+        &[([0, 1], 1, "B")],
+    )
 }
 
 #[test]
 fn ballots_are_signed_and_compared_left_to_right() {
-    let log = Log::new()
-        .promise("A0", [-1, 9], &[])
-        .promise("A0", [2, -1], &[])
-        .promise("A0", [10, -2], &[]);
+    let log = Log::new().promise("A0", [-1, 9], &[]).promise("A0", [2, -1], &[]).promise(
+        "A0",
+        [10, -2],
+        &[],
+    );
     log.assert_passes();
-    log.promise("A0", [9, 99], &[])
-        .assert_breaks(LogRule::PromiseNotBelowBallot);
+    log.promise("A0", [9, 99], &[]).assert_breaks(LogRule::PromiseNotBelowBallot);
 }
 
 #[test]
 fn vote_without_a_promise_raises_the_ballot() {
-    let log = Log::new()
-        .elect()
-        .propose("L0", [0, 0], 1, "A")
-        .vote("A2", [0, 0], 1, "A");
+    let log = Log::new().elect().propose("L0", [0, 0], 1, "A").vote("A2", [0, 0], 1, "A");
     log.assert_passes();
-    log.promise("A2", [-1, 0], &[([0, 0], 1, "A")])
-        .assert_breaks(LogRule::PromiseNotBelowBallot);
+    log.promise("A2", [-1, 0], &[([0, 0], 1, "A")]).assert_breaks(LogRule::PromiseNotBelowBallot);
 }
 
 #[test]
 fn vote_below_the_promise_fails() {
-    split_vote()
-        .vote("A2", [0, 0], 1, "A")
-        .assert_breaks(LogRule::VoteNotBelowBallot);
+    split_vote().vote("A2", [0, 0], 1, "A").assert_breaks(LogRule::VoteNotBelowBallot);
 }
 
 #[test]
 fn vote_must_match_a_proposal() {
     for (ballot, slot, command) in [([0, 1], 1, "A"), ([0, 1], 2, "B"), ([0, 2], 1, "B")] {
-        split_vote()
-            .vote("A1", ballot, slot, command)
-            .assert_breaks(LogRule::VoteWasProposed);
+        split_vote().vote("A1", ballot, slot, command).assert_breaks(LogRule::VoteWasProposed);
     }
 }
 
@@ -74,11 +68,8 @@ fn promise_reports_only_its_own_votes() {
 #[test]
 fn promise_may_omit_all_but_the_highest_vote_in_a_slot() {
     let log = split_vote().vote("A0", [0, 1], 1, "B");
-    log.clone()
-        .promise("A0", [1, 0], &[([0, 1], 1, "B")])
-        .assert_passes();
-    log.promise("A0", [1, 0], &[([0, 0], 1, "A")])
-        .assert_breaks(LogRule::ReportsHighestVotes);
+    log.clone().promise("A0", [1, 0], &[([0, 1], 1, "B")]).assert_passes();
+    log.promise("A0", [1, 0], &[([0, 0], 1, "A")]).assert_breaks(LogRule::ReportsHighestVotes);
 }
 
 /// A0 voted for A, but B is chosen, in ballot [0, 1].
@@ -92,22 +83,17 @@ fn promise_with_chosen(node: &str, command: &str) -> Value {
 
 #[test]
 fn promise_may_report_a_chosen_command_instead_of_a_vote() {
-    let log = outvoted()
-        .line(promise_with_chosen("A0", "B"))
-        .line(promise_with_chosen("A1", "B"));
+    let log = outvoted().line(promise_with_chosen("A0", "B")).line(promise_with_chosen("A1", "B"));
     log.clone().propose("L0", [1, 0], 1, "B").assert_passes();
     for other in ["A", "C"] {
-        log.clone()
-            .propose("L0", [1, 0], 1, other)
-            .assert_breaks(LogRule::HighestReportedCommand);
+        log.clone().propose("L0", [1, 0], 1, other).assert_breaks(LogRule::HighestReportedCommand);
     }
 }
 
 #[test]
 fn command_reported_as_chosen_must_be_chosen() {
     for (log, command) in [(split_vote(), "B"), (outvoted(), "A")] {
-        log.line(promise_with_chosen("A0", command))
-            .assert_breaks(LogRule::ReportsOnlyChosen);
+        log.line(promise_with_chosen("A0", command)).assert_breaks(LogRule::ReportsOnlyChosen);
     }
 }
 
@@ -119,23 +105,16 @@ fn learned_entry_that_is_logged_as_a_vote_or_left_out_gets_advice() {
     ];
     for (accepted, rule) in cases {
         let advice = r#"log the entry as "chosen": [[1, "B"]]"#;
-        let text = outvoted()
-            .promise("A0", [1, 0], accepted)
-            .assert_breaks(rule);
+        let text = outvoted().promise("A0", [1, 0], accepted).assert_breaks(rule);
         assert!(text.contains(advice), "{text}");
-        let text = split_vote()
-            .promise("A0", [1, 0], accepted)
-            .assert_breaks(rule);
+        let text = split_vote().promise("A0", [1, 0], accepted).assert_breaks(rule);
         assert!(!text.contains("help:"), "{text}");
     }
 }
 
 #[test]
 fn shared_ballot_error_names_both_leaders_and_both_lines() {
-    let log = Log::new()
-        .elect()
-        .propose("L0", [0, 0], 1, "A")
-        .propose("L1", [0, 0], 2, "B");
+    let log = Log::new().elect().propose("L0", [0, 0], 1, "A").propose("L1", [0, 0], 2, "B");
     let text = log.assert_breaks(LogRule::OneLeaderPerBallot);
     assert!(text.starts_with("error: L1 and L0 both"), "{text}");
     assert!(text.contains("4 | {") && text.contains("5 | {"), "{text}");
@@ -145,18 +124,13 @@ fn shared_ballot_error_names_both_leaders_and_both_lines() {
 fn proposal_may_be_repeated_but_not_changed() {
     let log = split_vote().propose("L0", [0, 0], 1, "A");
     log.assert_passes();
-    log.propose("L0", [0, 0], 1, "B")
-        .assert_breaks(LogRule::OneCommandPerBallot);
+    log.propose("L0", [0, 0], 1, "B").assert_breaks(LogRule::OneCommandPerBallot);
 }
 
 #[test]
 fn repeated_promises_and_votes_count_once() {
-    let promises = Log::new()
-        .promise("A0", [0, 0], &[])
-        .promise("A0", [0, 0], &[]);
-    promises
-        .propose("L0", [0, 0], 1, "A")
-        .assert_breaks(LogRule::QuorumOfPromises);
+    let promises = Log::new().promise("A0", [0, 0], &[]).promise("A0", [0, 0], &[]);
+    promises.propose("L0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises);
     split_vote()
         .vote("A1", [0, 1], 1, "B")
         .decide("L1", 1, "B")
@@ -165,13 +139,8 @@ fn repeated_promises_and_votes_count_once() {
 
 #[test]
 fn proposing_a_lower_ballots_command_cites_the_conflicting_promises() {
-    split_vote_reported()
-        .propose("L0", [1, 0], 1, "B")
-        .assert_passes();
-    let log = split_vote_reported()
-        .line("other output")
-        .line("")
-        .propose("L0", [1, 0], 1, "A");
+    split_vote_reported().propose("L0", [1, 0], 1, "B").assert_passes();
+    let log = split_vote_reported().line("other output").line("").propose("L0", [1, 0], 1, "A");
     let expected = r#"error: L0 proposes "A" for slot 1, but the highest reported vote is for "B"
   --> run.log:14:66
    |
@@ -193,8 +162,7 @@ fn proposing_a_lower_ballots_command_cites_the_conflicting_promises() {
 fn any_quorum_of_promises_can_justify_a_proposal() {
     let log = split_vote_reported().promise("A2", [1, 0], &[]);
     log.clone().propose("L0", [1, 0], 1, "A").assert_passes();
-    log.propose("L0", [1, 0], 1, "C")
-        .assert_breaks(LogRule::HighestReportedCommand);
+    log.propose("L0", [1, 0], 1, "C").assert_breaks(LogRule::HighestReportedCommand);
 }
 
 #[test]
@@ -204,61 +172,43 @@ fn chosen_command_may_be_proposed_regardless_of_the_promises() {
         .promise("A2", [2, 1], &[])
         .propose("L1", [2, 1], 1, "A")
         .vote("A0", [2, 1], 1, "A");
-    log.clone()
-        .propose("L0", [1, 0], 1, "A")
-        .assert_breaks(LogRule::HighestReportedCommand);
-    log.vote("A2", [2, 1], 1, "A")
-        .propose("L0", [1, 0], 1, "A")
-        .assert_passes();
+    log.clone().propose("L0", [1, 0], 1, "A").assert_breaks(LogRule::HighestReportedCommand);
+    log.vote("A2", [2, 1], 1, "A").propose("L0", [1, 0], 1, "A").assert_passes();
 }
 
 #[test]
 fn promise_neither_reports_nor_counts_below_from_slot() {
     let truncated = |from_slot| json!({"event": "promise", "node": "A1", "ballot": [1, 1], "accepted": [], "from_slot": from_slot});
     let chosen = Log::new().elect().choose(1, "A").promise("A2", [1, 1], &[]);
-    chosen
-        .clone()
-        .line(truncated(1))
-        .assert_breaks(LogRule::ReportsHighestVotes);
+    chosen.clone().line(truncated(1)).assert_breaks(LogRule::ReportsHighestVotes);
     let log = chosen.line(truncated(2));
     log.clone().propose("L1", [1, 1], 2, "B").assert_passes();
     log.clone().propose("L1", [1, 1], 1, "A").assert_passes();
-    let text = log
-        .propose("L1", [1, 1], 1, "B")
-        .assert_breaks(LogRule::QuorumOfPromises);
+    let text = log.propose("L1", [1, 1], 1, "B").assert_breaks(LogRule::QuorumOfPromises);
     assert!(text.contains("does not count for slot 1"), "{text}");
 }
 
 #[test]
 fn votes_in_different_ballots_are_not_a_quorum() {
-    let log = split_vote_reported()
-        .propose("L0", [1, 0], 1, "B")
-        .vote("A0", [1, 0], 1, "B");
-    log.decide("L0", 1, "B")
-        .assert_breaks(LogRule::QuorumOfVotes);
+    let log = split_vote_reported().propose("L0", [1, 0], 1, "B").vote("A0", [1, 0], 1, "B");
+    log.decide("L0", 1, "B").assert_breaks(LogRule::QuorumOfVotes);
 }
 
 #[test]
 fn declared_quorum_sizes_and_first_slot_replace_the_defaults() {
     let cluster = json!({"event": "cluster", "acceptors": ["A0", "A1", "A2"], "first_slot": 0, "phase1_quorum": 3, "phase2_quorum": 1});
     let log = Log::with_cluster(&cluster.to_string()).elect();
-    log.clone()
-        .propose("L0", [0, 0], 0, "A")
-        .assert_breaks(LogRule::QuorumOfPromises);
-    let log = log
-        .promise("A2", [0, 0], &[])
-        .propose("L0", [0, 0], 0, "A")
-        .vote("A0", [0, 0], 0, "A");
+    log.clone().propose("L0", [0, 0], 0, "A").assert_breaks(LogRule::QuorumOfPromises);
+    let log =
+        log.promise("A2", [0, 0], &[]).propose("L0", [0, 0], 0, "A").vote("A0", [0, 0], 0, "A");
     log.decide("L0", 0, "A").apply(0, "A").assert_passes();
 }
 
 #[test]
 fn short_quorum_names_the_usual_causes_and_unlogged_local_messages() {
     let promised = Log::new().promise("A1", [0, 0], &[]);
-    let text = promised
-        .clone()
-        .propose("A0", [0, 0], 1, "A")
-        .assert_breaks(LogRule::QuorumOfPromises);
+    let text =
+        promised.clone().propose("A0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises);
     assert!(text.contains("counting a stale p1b"), "{text}");
     assert!(text.contains("must log that promise too"), "{text}");
     for proposer in ["L0", "A1"] {
@@ -268,83 +218,45 @@ fn short_quorum_names_the_usual_causes_and_unlogged_local_messages() {
             .assert_breaks(LogRule::QuorumOfPromises);
         assert!(!text.contains("help:"), "{text}");
     }
-    let text = split_vote()
-        .decide("A2", 1, "B")
-        .assert_breaks(LogRule::QuorumOfVotes);
+    let text = split_vote().decide("A2", 1, "B").assert_breaks(LogRule::QuorumOfVotes);
     assert!(text.contains("counting a duplicated p2b twice"), "{text}");
     assert!(text.contains("must log that vote too"), "{text}");
 }
 
 #[test]
 fn only_the_chosen_command_may_be_applied() {
-    split_vote()
-        .apply(1, "B")
-        .assert_breaks(LogRule::ApplyChosen);
-    Log::new()
-        .elect()
-        .choose(1, "A")
-        .apply(1, "B")
-        .assert_breaks(LogRule::ApplyChosen);
+    split_vote().apply(1, "B").assert_breaks(LogRule::ApplyChosen);
+    Log::new().elect().choose(1, "A").apply(1, "B").assert_breaks(LogRule::ApplyChosen);
 }
 
 #[test]
 fn replica_skips_exactly_the_noops_and_duplicates() {
     let mut log = Log::new().elect();
-    for (slot, command) in [
-        (4, "noop"),
-        (3, "A"),
-        (2, "noop"),
-        (1, "A"),
-        (5, "B"),
-        (6, "C"),
-        (8, "D"),
-    ] {
+    for (slot, command) in
+        [(4, "noop"), (3, "A"), (2, "noop"), (1, "A"), (5, "B"), (6, "C"), (8, "D")]
+    {
         log = log.choose(slot, command);
     }
-    log.clone()
-        .apply(2, "noop")
-        .assert_breaks(LogRule::ApplyInOrder);
+    log.clone().apply(2, "noop").assert_breaks(LogRule::ApplyInOrder);
     let log = log.apply(1, "A");
-    log.clone()
-        .apply(2, "noop")
-        .apply(4, "noop")
-        .assert_passes();
+    log.clone().apply(2, "noop").apply(4, "noop").assert_passes();
     log.clone().apply(3, "A").assert_breaks(LogRule::ApplyOnce);
-    log.clone()
-        .apply(6, "C")
-        .assert_breaks(LogRule::ApplyInOrder);
-    log.apply(5, "B")
-        .apply(6, "C")
-        .apply(8, "D")
-        .assert_breaks(LogRule::ApplyInOrder);
+    log.clone().apply(6, "C").assert_breaks(LogRule::ApplyInOrder);
+    log.apply(5, "B").apply(6, "C").apply(8, "D").assert_breaks(LogRule::ApplyInOrder);
 }
 
 #[test]
 fn only_resume_lets_a_replica_go_back_or_jump_ahead() {
-    let log = Log::new()
-        .elect()
-        .choose(1, "A")
-        .choose(2, "B")
-        .choose(3, "C")
-        .apply(1, "A");
-    log.clone()
-        .apply(1, "A")
-        .assert_breaks(LogRule::ApplyInOrder);
-    log.resume(1)
-        .apply(1, "A")
-        .resume(3)
-        .apply(3, "C")
-        .assert_passes();
+    let log = Log::new().elect().choose(1, "A").choose(2, "B").choose(3, "C").apply(1, "A");
+    log.clone().apply(1, "A").assert_breaks(LogRule::ApplyInOrder);
+    log.resume(1).apply(1, "A").resume(3).apply(3, "C").assert_passes();
 }
 
 #[test]
 fn replica_cannot_resume_beyond_a_slot_that_is_not_chosen() {
     let log = Log::new().elect().choose(1, "A").choose(3, "C").resume(2);
     for slot in [3, 4] {
-        let text = log
-            .clone()
-            .resume(slot)
-            .assert_breaks(LogRule::ResumeAfterChosen);
+        let text = log.clone().resume(slot).assert_breaks(LogRule::ResumeAfterChosen);
         assert!(text.contains("nothing is chosen for slot 2"), "{text}");
     }
     log.choose(2, "B").resume(4).assert_passes();
@@ -375,31 +287,22 @@ fn long_promise_is_truncated_to_the_relevant_pvalue() {
         log = log.choose(slot, command);
         accepted.push(([0, 0], slot, command));
     }
-    let log = log
-        .promise("A0", [1, 1], &accepted)
-        .promise("A2", [1, 1], &[])
-        .propose("L1", [1, 1], 100, "B");
+    let log = log.promise("A0", [1, 1], &accepted).promise("A2", [1, 1], &[]).propose(
+        "L1",
+        [1, 1],
+        100,
+        "B",
+    );
     let text = log.assert_breaks(LogRule::HighestReportedCommand);
     assert!(text.contains(r#"{"event":"promise","node":"A0""#), "{text}");
     assert!(text.contains(r#"[[0,0],100,"ééé"#), "{text}");
-    assert!(
-        text.lines().all(|line| line.chars().count() < 300),
-        "{text}"
-    );
+    assert!(text.lines().all(|line| line.chars().count() < 300), "{text}");
 }
 
 #[test]
 fn control_characters_in_names_and_commands_are_escaped() {
     let hostile = "\u{1b}[2J\u{9b}\r\n\u{7f}\u{202e}";
-    let text = Log::new()
-        .decide(hostile, 1, hostile)
-        .assert_breaks(LogRule::QuorumOfVotes);
-    assert!(
-        !text.contains(['\u{1b}', '\u{9b}', '\r', '\u{7f}', '\u{202e}']),
-        "{text:?}"
-    );
-    assert!(
-        text.lines().next().unwrap().ends_with("in one ballot"),
-        "{text:?}"
-    );
+    let text = Log::new().decide(hostile, 1, hostile).assert_breaks(LogRule::QuorumOfVotes);
+    assert!(!text.contains(['\u{1b}', '\u{9b}', '\r', '\u{7f}', '\u{202e}']), "{text:?}");
+    assert!(text.lines().next().unwrap().ends_with("in one ballot"), "{text:?}");
 }

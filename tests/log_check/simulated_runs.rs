@@ -63,11 +63,7 @@ fn faulty_role(bug: Bug) -> Option<char> {
 }
 
 fn safety_bugs() -> Vec<Bug> {
-    Bug::ALL
-        .iter()
-        .copied()
-        .filter(|bug| faulty_role(*bug).is_some())
-        .collect()
+    Bug::ALL.iter().copied().filter(|bug| faulty_role(*bug).is_some()).collect()
 }
 
 fn counterexample_log(bug: Bug) -> String {
@@ -84,11 +80,7 @@ fn every_safety_bug_is_blamed_on_the_faulty_role() {
         let log = counterexample_log(bug);
         let (_, diagnostic) = violation(&log).unwrap_or_else(|| panic!("{bug} passes:\n{log}"));
         // Every headline starts with the name of the node that broke the rule.
-        assert_eq!(
-            diagnostic.to_string().chars().next(),
-            faulty_role(bug),
-            "{bug}: {diagnostic}"
-        );
+        assert_eq!(diagnostic.to_string().chars().next(), faulty_role(bug), "{bug}: {diagnostic}");
     }
 }
 
@@ -100,10 +92,7 @@ fn misspelled_acceptor_never_makes_a_counterexample_pass() {
             let (before, after) = log.split_at(position + 2);
             if after.starts_with(|next: char| next.is_ascii_digit()) {
                 let misspelled = format!("{before}x{after}");
-                assert!(
-                    check_log(misspelled.as_bytes()).is_err(),
-                    "{bug}:\n{misspelled}"
-                );
+                assert!(check_log(misspelled.as_bytes()).is_err(), "{bug}:\n{misspelled}");
             }
         }
     }

@@ -15,19 +15,11 @@ use crate::common::strategies::cases;
 #[track_caller]
 fn assert_unusable(log: impl AsRef<[u8]>, expected: &str) {
     let log = log.as_ref();
-    let output = with_stdin(
-        Path::new(env!("CARGO_TARGET_TMPDIR")),
-        &["check-log", "-"],
-        log,
-    );
+    let output = with_stdin(Path::new(env!("CARGO_TARGET_TMPDIR")), &["check-log", "-"], log);
     let last_line = String::from_utf8_lossy(log).lines().count();
     assert_eq!(output.code, Some(2), "{output:?}");
     assert_eq!(output.out, "");
-    for part in [
-        expected,
-        &format!("standard input:{last_line}:"),
-        "example: {\"event\"",
-    ] {
+    for part in [expected, &format!("standard input:{last_line}:"), "example: {\"event\""] {
         assert!(output.err.contains(part), "no {part:?} in:\n{}", output.err);
     }
 }
@@ -35,60 +27,21 @@ fn assert_unusable(log: impl AsRef<[u8]>, expected: &str) {
 #[test]
 fn malformed_event_is_rejected() {
     let cases = [
-        (
-            r#"{"event": "decide", "node": "L0", "slo"#,
-            "if the program was killed",
-        ),
+        (r#"{"event": "decide", "node": "L0", "slo"#, "if the program was killed"),
         ("{'event': 'decide'}", "invalid JSON: key must be a string"),
-        (
-            r#"{"event": "resume", "node": "R0", "slot": 1} ok"#,
-            "invalid JSON: trailing",
-        ),
-        (
-            r#"{"event": "accept", "node": "A0"}"#,
-            "unknown event `accept`",
-        ),
+        (r#"{"event": "resume", "node": "R0", "slot": 1} ok"#, "invalid JSON: trailing"),
+        (r#"{"event": "accept", "node": "A0"}"#, "unknown event `accept`"),
         (r#"{"level": "info"}"#, "missing field `event`"),
-        (
-            r#"{"event": "resume", "node": "R0", "slot": 1, "time": 5}"#,
-            "unknown field `time`",
-        ),
-        (
-            r#"{"event": "resume", "node": "R0"}"#,
-            "missing field `slot`",
-        ),
-        (
-            r#"{"event": "resume", "node": "R0", "slot": 1, "slot": 2}"#,
-            "duplicate field `slot`",
-        ),
-        (
-            r#"{"event": "resume", "node": 0, "slot": 1}"#,
-            "`node` must be a string",
-        ),
-        (
-            r#"{"event": "resume", "node": "R0", "slot": -1}"#,
-            "`slot` must be a non-negative",
-        ),
-        (
-            r#"{"event": "resume", "node": "R0", "slot": 0}"#,
-            r#"add "first_slot": 0"#,
-        ),
-        (
-            r#"{"event": "resume", "node": "R0", "slot": 18446744073709551615}"#,
-            "too large",
-        ),
-        (
-            r#"{"event": "vote", "ballot": "1.0"}"#,
-            "`ballot` must be a pair of integers",
-        ),
-        (
-            r#"{"event": "vote", "ballot": [1, 0, 0]}"#,
-            "`ballot` must be a pair of integers",
-        ),
-        (
-            r#"{"event": "promise", "accepted": null}"#,
-            "`accepted` must be a list",
-        ),
+        (r#"{"event": "resume", "node": "R0", "slot": 1, "time": 5}"#, "unknown field `time`"),
+        (r#"{"event": "resume", "node": "R0"}"#, "missing field `slot`"),
+        (r#"{"event": "resume", "node": "R0", "slot": 1, "slot": 2}"#, "duplicate field `slot`"),
+        (r#"{"event": "resume", "node": 0, "slot": 1}"#, "`node` must be a string"),
+        (r#"{"event": "resume", "node": "R0", "slot": -1}"#, "`slot` must be a non-negative"),
+        (r#"{"event": "resume", "node": "R0", "slot": 0}"#, r#"add "first_slot": 0"#),
+        (r#"{"event": "resume", "node": "R0", "slot": 18446744073709551615}"#, "too large"),
+        (r#"{"event": "vote", "ballot": "1.0"}"#, "`ballot` must be a pair of integers"),
+        (r#"{"event": "vote", "ballot": [1, 0, 0]}"#, "`ballot` must be a pair of integers"),
+        (r#"{"event": "promise", "accepted": null}"#, "`accepted` must be a list"),
         (
             r#"{"event": "promise", "chosen": [1]}"#,
             "`chosen` must be a list of [slot, command] pairs",
@@ -105,22 +58,10 @@ fn invalid_cluster_is_rejected() {
     let cases = [
         (r#""acceptors": []"#, "no acceptors"),
         (r#""acceptors": ["A0", "A1", "A1"]"#, "A1 is listed twice"),
-        (
-            r#""acceptors": ["A0"], "quorum": 1"#,
-            "unknown field `quorum`",
-        ),
-        (
-            r#""acceptors": ["A0"], "phase1_quorum": 0"#,
-            "between 1 and 1",
-        ),
-        (
-            r#""acceptors": ["A0"], "phase2_quorum": 2"#,
-            "between 1 and 1",
-        ),
-        (
-            r#""acceptors": ["A0", "A1", "A2"], "phase2_quorum": 1"#,
-            "need not intersect",
-        ),
+        (r#""acceptors": ["A0"], "quorum": 1"#, "unknown field `quorum`"),
+        (r#""acceptors": ["A0"], "phase1_quorum": 0"#, "between 1 and 1"),
+        (r#""acceptors": ["A0"], "phase2_quorum": 2"#, "between 1 and 1"),
+        (r#""acceptors": ["A0", "A1", "A2"], "phase2_quorum": 1"#, "need not intersect"),
     ];
     for (fields, expected) in cases {
         assert_unusable(format!(r#"{{"event": "cluster", {fields}}}"#), expected);
@@ -161,30 +102,18 @@ fn log_without_a_cluster_is_rejected() {
 #[test]
 fn promise_or_vote_from_an_unknown_acceptor_is_rejected() {
     let log = Log::new().elect().propose("L0", [0, 0], 1, "A");
-    assert_unusable(
-        log.clone().promise("a2", [0, 0], &[]).0,
-        r#""a2" logs a promise, but is not"#,
-    );
-    assert_unusable(
-        log.vote("A2 ", [0, 0], 1, "A").0,
-        r#""A2 " logs a vote, but is not"#,
-    );
+    assert_unusable(log.clone().promise("a2", [0, 0], &[]).0, r#""a2" logs a promise, but is not"#);
+    assert_unusable(log.vote("A2 ", [0, 0], 1, "A").0, r#""A2 " logs a vote, but is not"#);
 }
 
 #[test]
 fn log_without_events_is_rejected() {
     assert_unusable(CLUSTER, "no events after `cluster`");
     for log in ["", "hello\n"] {
-        let output = with_stdin(
-            Path::new(env!("CARGO_TARGET_TMPDIR")),
-            &["check-log", "-"],
-            log.as_bytes(),
-        );
+        let output =
+            with_stdin(Path::new(env!("CARGO_TARGET_TMPDIR")), &["check-log", "-"], log.as_bytes());
         assert_eq!(output.code, Some(2));
-        assert!(
-            output.err.contains("no events") && output.err.contains(CLUSTER),
-            "{output:?}"
-        );
+        assert!(output.err.contains("no events") && output.err.contains(CLUSTER), "{output:?}");
     }
 }
 
@@ -224,9 +153,7 @@ fn log_with_a_skipped_event_never_passes() {
 
 #[test]
 fn other_output_may_mention_events() {
-    let log = Log::new()
-        .elect()
-        .line("the event loop got a vote {slot: 1}");
+    let log = Log::new().elect().line("the event loop got a vote {slot: 1}");
     log.line("next event: timer").assert_passes();
 }
 
@@ -239,11 +166,8 @@ fn violation_after_a_skipped_event_is_reported_with_a_warning() {
 
 /// Returns a log with a violation in which each edit has replaced one byte.
 fn corrupted_log(edits: Vec<(Index, String)>) -> Vec<u8> {
-    let log = Log::new()
-        .elect()
-        .choose(1, "A")
-        .promise("A0", [1, 0], &[([0, 0], 1, "A")])
-        .apply(1, "B");
+    let log =
+        Log::new().elect().choose(1, "A").promise("A0", [1, 0], &[([0, 0], 1, "A")]).apply(1, "B");
     let mut bytes = log.0.into_bytes();
     for (position, replacement) in edits {
         let position = position.index(bytes.len());

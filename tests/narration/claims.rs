@@ -22,10 +22,7 @@ use super::notation;
 pub(super) fn check(step: &Step) {
     let facts = facts(step);
     let narration = narrate_step(&notation(), step);
-    let checker = Checker {
-        step,
-        text: narration.split(" In correct Paxos: ").next().unwrap(),
-    };
+    let checker = Checker { step, text: narration.split(" In correct Paxos: ").next().unwrap() };
     checker.check_names(&facts);
     checker.check_tally();
     checker.check_chosen();
@@ -49,12 +46,8 @@ fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
     }
     let world = &step.after.world;
     for leader in world.leaders().iter().filter(|leader| leader.state.active) {
-        let status = comma_separated(process_status_wordings(
-            view,
-            world,
-            None,
-            leader.state.id.into(),
-        ));
+        let status =
+            comma_separated(process_status_wordings(view, world, None, leader.state.id.into()));
         assert!(!status.contains("preempted"), "{status}");
     }
 }
@@ -67,18 +60,14 @@ type Claim = fn(&Step, &str) -> bool;
 
 /// Phrases, each with the check for a sentence that contains it.
 const CLAIMS: [(&str, Claim); 8] = [
-    (" ignores", |step, _| {
-        has_no_effect(step) || admits_collecting(step)
-    }),
+    (" ignores", |step, _| has_no_effect(step) || admits_collecting(step)),
     ("will reject lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
     ("has a majority", |step, sentence| {
         sentence.contains("already has") || is_adopted_by_quorum(step, sentence)
     }),
-    ("changes nothing", |step, _| {
-        has_no_effect(step) || admits_collecting(step)
-    }),
+    ("changes nothing", |step, _| has_no_effect(step) || admits_collecting(step)),
     ("must propose", |step, _| proposes_what_was_reported(step)),
     ("must perform slot", is_blocked_on_named_slot),
 ];
@@ -102,24 +91,18 @@ impl Checker<'_> {
             // The screen colors names word by word.
             self.require(!self.text.contains(&format!("{name}'s")), "possessive");
             let is_bystander = !is_delivery && name.parse::<Machine>().is_ok();
-            self.require(
-                facts.contains(&name) || is_bystander,
-                &format!("unrelated {name}"),
-            );
+            self.require(facts.contains(&name) || is_bystander, &format!("unrelated {name}"));
         }
     }
 
     fn check_tally(&self) {
-        let waitfor = self
-            .step
-            .handler_branches()
-            .find_map(|branch| match branch {
-                HandlerBranch::Scout(ScoutBranch::P1bCounted { waitfor, .. })
-                | HandlerBranch::Commander(CommanderBranch::P2bCounted { waitfor, .. }) => {
-                    Some(*waitfor)
-                }
-                _ => None,
-            });
+        let waitfor = self.step.handler_branches().find_map(|branch| match branch {
+            HandlerBranch::Scout(ScoutBranch::P1bCounted { waitfor, .. })
+            | HandlerBranch::Commander(CommanderBranch::P2bCounted { waitfor, .. }) => {
+                Some(*waitfor)
+            }
+            _ => None,
+        });
         let Some(waitfor) = waitfor else {
             return;
         };
@@ -136,10 +119,7 @@ impl Checker<'_> {
 
     fn check_chosen(&self) {
         let is_chosen = self.step.after.monitor.newly_chosen_pvalue().is_some();
-        self.require(
-            self.text.contains("is chosen") == is_chosen,
-            "wrong about chosen",
-        );
+        self.require(self.text.contains("is chosen") == is_chosen, "wrong about chosen");
     }
 
     fn check_claims(&self) {
@@ -184,9 +164,7 @@ fn tokens(text: &str) -> impl Iterator<Item = &str> {
 
 fn parse_count(token: &str) -> Option<usize> {
     let mut spelled = ["zero", "one", "two", "three", "four", "five"].iter();
-    spelled
-        .position(|word| *word == token)
-        .or(token.parse().ok())
+    spelled.position(|word| *word == token).or(token.parse().ok())
 }
 
 /// Returns the processes, ballots, slots and commands in `text`.
@@ -230,11 +208,7 @@ fn facts(step: &Step) -> BTreeSet<String> {
     let mut texts = vec![format_action(&step.action, &step.before.world)];
     let old_count = step.before.world.context().commands.len();
     let commands = step.after.world.context().command_ids();
-    texts.extend(
-        commands
-            .filter(|id| id.index() >= old_count)
-            .map(|id| id.to_string()),
-    );
+    texts.extend(commands.filter(|id| id.index() >= old_count).map(|id| id.to_string()));
     for process in actor(&step.action).into_iter().flat_map(Machine::processes) {
         texts.push(process.to_string());
         for world in [&step.before.world, &step.after.world] {
@@ -245,23 +219,12 @@ fn facts(step: &Step) -> BTreeSet<String> {
     for envelope in step.sent_messages().chain(step.action.envelope()) {
         texts.push(format!("{} {}", envelope.to, envelope.message));
         // The text of a p2b leaves out its command.
-        texts.extend(
-            envelope
-                .message
-                .command()
-                .map(|command| command.to_string()),
-        );
+        texts.extend(envelope.message.command().map(|command| command.to_string()));
     }
     if let Some(Message::Progress { .. }) = step.action.envelope().map(|envelope| &envelope.message)
     {
         // The leader compares the report with those of the other replicas.
-        texts.extend(
-            step.after
-                .world
-                .cluster()
-                .replicas()
-                .map(|id| id.to_string()),
-        );
+        texts.extend(step.after.world.cluster().replicas().map(|id| id.to_string()));
     }
     if let Some([leader, _]) = receiving_leader_before_and_after(step) {
         for scout in leader.scouts.values() {
@@ -282,8 +245,7 @@ fn facts(step: &Step) -> BTreeSet<String> {
 /// Returns `true` if no process changed and nothing was sent to another process.
 fn has_no_effect(step: &Step) -> bool {
     let [before, after] = [&step.before.world, &step.after.world];
-    step.sent_messages()
-        .all(|sent| sent.message.is_leader_internal())
+    step.sent_messages().all(|sent| sent.message.is_leader_internal())
         && leaders_without_old_scouts(before) == leaders_without_old_scouts(after)
         && before.acceptors() == after.acceptors()
         && before.replicas() == after.replicas()
@@ -314,9 +276,7 @@ fn named_ballot(sentence: &str) -> Option<Ballot> {
 }
 
 fn numbers(sentence: &str) -> Vec<usize> {
-    tokens(sentence)
-        .filter_map(|token| token.parse().ok())
-        .collect()
+    tokens(sentence).filter_map(|token| token.parse().ok()).collect()
 }
 
 fn has_adopted_named_ballot(step: &Step, sentence: &str) -> bool {
@@ -328,20 +288,13 @@ fn has_adopted_named_ballot(step: &Step, sentence: &str) -> bool {
 
 fn too_few_acceptors_are_up(step: &Step, sentence: &str) -> bool {
     let world = &step.after.world;
-    let up = world
-        .acceptors()
-        .iter()
-        .filter(|process| process.up)
-        .count();
+    let up = world.acceptors().iter().filter(|process| process.up).count();
     numbers(sentence) == [up, world.acceptors().len()]
         && up < world.current_quorum(Phase::Two).size()
 }
 
 fn is_adopted_by_quorum(step: &Step, sentence: &str) -> bool {
-    let promises = step
-        .after
-        .history()
-        .acceptors_that_promised(named_ballot(sentence).unwrap());
+    let promises = step.after.history().acceptors_that_promised(named_ballot(sentence).unwrap());
     promises.count() >= step.after.world.current_quorum(Phase::One).size()
 }
 

@@ -24,10 +24,7 @@ fn notation() -> ViewOptions {
 
 /// A view that is restricted to `items`.
 fn showing(items: &[&str]) -> ViewOptions {
-    ViewOptions {
-        visible: items.iter().map(|item| item.parse().unwrap()).collect(),
-        ..notation()
-    }
+    ViewOptions { visible: items.iter().map(|item| item.parse().unwrap()).collect(), ..notation() }
 }
 
 /// A scripted run. Every step that it takes is checked by [`claims::check`].

@@ -63,11 +63,8 @@ fn random_steps(first_seed: u64) -> Vec<Step> {
     let mut steps = Vec::new();
     for (seed, options) in (first_seed..).zip(configurations()) {
         // This bug has an effect only with an even number of acceptors.
-        let (acceptors, leaders) = if options.contains("half_quorum") {
-            (4, 3)
-        } else {
-            (2 + seed % 4, 2 + seed % 2)
-        };
+        let (acceptors, leaders) =
+            if options.contains("half_quorum") { (4, 3) } else { (2 + seed % 4, 2 + seed % 2) };
         let cluster = match seed % 5 {
             4 => format!("servers: {acceptors}"),
             remainder => {
@@ -75,10 +72,8 @@ fn random_steps(first_seed: u64) -> Vec<Step> {
                 format!("acceptors: {acceptors}, leaders: {leaders}, replicas: {replicas}")
             }
         };
-        let mut run = Run::new(
-            &format!("cluster: ({cluster}, clients: 2), options: ({options})"),
-            "",
-        );
+        let mut run =
+            Run::new(&format!("cluster: ({cluster}, clients: 2), options: ({options})"), "");
         let mut schedule = Schedule::new(seed, ActionKind::ALL.iter().copied());
         for _ in 0..STEPS_PER_RUN {
             let Some(action) = schedule.next(&run.state.world) else {

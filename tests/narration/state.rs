@@ -14,29 +14,19 @@ const B: CommandId = CommandId::lettered(1);
 
 /// Returns the tally of the leader `process` in words.
 fn status(run: &Run, view: &ViewOptions, process: &str) -> String {
-    let leader = &run
-        .state
-        .world
-        .leader(process.parse().unwrap())
-        .unwrap()
-        .state;
+    let leader = &run.state.world.leader(process.parse().unwrap()).unwrap().state;
     Tally::new(view, &run.state, None, leader).map_or(String::new(), |tally| tally.to_string())
 }
 
 fn violation(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
     let violations = run.state.monitor.violations();
-    let violation = violations
-        .iter()
-        .find(|violation| violation.invariant() == invariant);
+    let violation = violations.iter().find(|violation| violation.invariant() == invariant);
     describe_violation(view, &run.state.world, violation.unwrap())
 }
 
 #[test]
 fn status_counts_only_replies_that_have_arrived() {
-    let mut run = Run::new(
-        RIVALS,
-        "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0",
-    );
+    let mut run = Run::new(RIVALS, "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
         "promises (1 to go): from A0; none yet from A1 and A2"
@@ -57,10 +47,7 @@ fn status_does_not_count_standby_acceptors_as_replies() {
         "cluster: (standby: 2)",
         "submit C0 put k a; deliver C0>R0; deliver R0>L0; elect L0",
     );
-    assert_eq!(
-        status(&run, &notation(), "L0"),
-        "promises (2 to go): none yet from A0, A1 and A2"
-    );
+    assert_eq!(status(&run, &notation(), "L0"), "promises (2 to go): none yet from A0, A1 and A2");
     run.play("deliver L0>A0; deliver A0>L0");
     assert_eq!(
         status(&run, &notation(), "L0"),
@@ -83,13 +70,7 @@ fn status_shows_preemption_and_pending_slots() {
         ),
     );
     let line = |process: &str| {
-        process_status_wordings(
-            &notation(),
-            &run.state.world,
-            None,
-            process.parse().unwrap(),
-        )
-        .pop()
+        process_status_wordings(&notation(), &run.state.world, None, process.parse().unwrap()).pop()
     };
     assert_eq!(line("L0").unwrap(), "preempted by 0.1");
     assert_eq!(line("R0").unwrap(), "waiting for slot 1");
@@ -115,19 +96,13 @@ fn safety_status_escalates_to_a_safety_violation() {
     );
     assert_eq!(header(&run).label(&notation()), "safe");
     run.play("deliver A1>L1");
-    assert_eq!(
-        header(&run),
-        SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen)
-    );
+    assert_eq!(header(&run), SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen));
     assert_eq!(
         violation(&run, &notation(), Invariant::LeadersKeepChosen),
         "A is chosen for slot 1, but L1 proposes B."
     );
     run.play("deliver L1>A0 p2a; deliver L1>A1 p2a");
-    assert_eq!(
-        header(&run).label(&notation()),
-        "SAFETY VIOLATION: A and B chosen for slot 1"
-    );
+    assert_eq!(header(&run).label(&notation()), "SAFETY VIOLATION: A and B chosen for slot 1");
     assert_eq!(
         violation(&run, &notation(), Invariant::OneCommandChosen),
         "Safety violation in slot 1: both A and B are chosen."
@@ -204,18 +179,9 @@ fn log_grid_shows_no_gap_where_a_replica_has_forgotten_its_position() {
 #[test]
 fn wrong_log_is_described_by_what_the_replica_has_lost() {
     for (field, expected) in [
-        (
-            "slot_out",
-            "R0 has forgotten its position in the log, and will perform A again.",
-        ),
-        (
-            "app",
-            "R0 has lost the effect of A, but has moved past its slot.",
-        ),
-        (
-            "decisions",
-            "R0 has forgotten decisions that it has performed.",
-        ),
+        ("slot_out", "R0 has forgotten its position in the log, and will perform A again."),
+        ("app", "R0 has lost the effect of A, but has moved past its slot."),
+        ("decisions", "R0 has forgotten decisions that it has performed."),
     ] {
         let state = replica_loses(field).state;
         let mut violations = state.monitor.violations().into_iter();
@@ -232,37 +198,21 @@ fn log_grid_scrolls_with_the_slowest_running_replica() {
         decide(&mut run, arguments);
         run.play("deliver L0>R0");
     }
-    assert_eq!(
-        LogGrid::following_log_end(&run.state, 2).slots,
-        [Slot(1), Slot(2)]
-    );
+    assert_eq!(LogGrid::following_log_end(&run.state, 2).slots, [Slot(1), Slot(2)]);
     run.play("crash R1");
-    assert_eq!(
-        LogGrid::following_log_end(&run.state, 2).slots,
-        [Slot(2), Slot(3)]
-    );
+    assert_eq!(LogGrid::following_log_end(&run.state, 2).slots, [Slot(2), Slot(3)]);
 }
 
 #[test]
 fn vote_table_lists_the_highest_ballot_first() {
-    let mut run = Run::new(
-        RIVALS,
-        &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a"),
-    );
-    run.play(&format!(
-        "{L1_IS_NEARLY_ELECTED}; deliver A1>L1; deliver L1>A1 p2a"
-    ));
+    let mut run =
+        Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a"));
+    run.play(&format!("{L1_IS_NEARLY_ELECTED}; deliver A1>L1; deliver L1>A1 p2a"));
     let table = VoteTable::new(&notation(), &run.state, Slot(1));
     let rows: Vec<_> = table
         .rows
         .into_iter()
-        .map(|row| {
-            (
-                row.pvalue.ballot.to_string(),
-                row.accepted_by,
-                row.is_chosen,
-            )
-        })
+        .map(|row| (row.pvalue.ballot.to_string(), row.accepted_by, row.is_chosen))
         .collect();
     assert_eq!(
         rows,
@@ -276,9 +226,7 @@ fn vote_table_lists_the_highest_ballot_first() {
 #[test]
 fn visible_fields_keep_the_newest_entries_and_mark_changes() {
     let mut run = two_slots_in_phase_2();
-    let step = run
-        .play("deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a")
-        .unwrap();
+    let step = run.play("deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a").unwrap();
     let (before, after) = (&step.before.world, &step.after.world);
     let fields = visible_fields(&notation(), Some(before), after, "A0".parse().unwrap(), 1);
     assert_eq!(fields[0].values, [("0.0".to_owned(), false)]);
@@ -291,14 +239,9 @@ fn visible_fields_keep_the_newest_entries_and_mark_changes() {
 fn commands_are_named_in_nested_values() {
     let run = two_slots_in_phase_2();
     let fields = process_fields(&run.state.world, "R0".parse().unwrap());
-    let (_, proposals) = fields
-        .into_iter()
-        .find(|(field, _)| *field == ProcessField::Proposals)
-        .unwrap();
-    assert_eq!(
-        notation().notation(Detail::Exact).value(&proposals),
-        "[(1, A), (2, B)]"
-    );
+    let (_, proposals) =
+        fields.into_iter().find(|(field, _)| *field == ProcessField::Proposals).unwrap();
+    assert_eq!(notation().notation(Detail::Exact).value(&proposals), "[(1, A), (2, B)]");
 }
 
 #[test]
@@ -314,10 +257,7 @@ fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
     let wordings =
         process_status_wordings(&notation(), &run.state.world, None, "L0".parse().unwrap());
     assert_eq!(wordings[0], "reported: ⟨0.0, 1, A⟩");
-    let run = Run::new(
-        RIVALS,
-        &format!("{script}; deliver L0>A1 p1a(1.0); deliver A1>L0"),
-    );
+    let run = Run::new(RIVALS, &format!("{script}; deliver L0>A1 p1a(1.0); deliver A1>L0"));
     assert_eq!(
         status(&run, &notation(), "L0"),
         "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"

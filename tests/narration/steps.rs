@@ -63,10 +63,7 @@ fn request_is_narrated_from_submission_to_response() {
 #[test]
 fn leader_change_is_narrated() {
     let transcript = transcript(
-        Run::new(
-            RIVALS,
-            &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; elect L1"),
-        ),
+        Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; elect L1")),
         "deliver L1>A0
         deliver A0>L1
         deliver L1>A1; deliver A1>L1
@@ -129,10 +126,7 @@ fn narration_names_the_commands_that_a_new_leader_must_repropose() {
     let accepts = "deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a(0.0, 2, B)";
     for (own_proposal, obligation) in [
         ("wait", "A for slot 1 and B for slot 2, as reported."),
-        (
-            "propose L1 1 B",
-            "A, not B, because A0 reported ⟨0.0, 1, A⟩.",
-        ),
+        ("propose L1 1 B", "A, not B, because A0 reported ⟨0.0, 1, A⟩."),
     ] {
         let script = format!("{L0_IS_ELECTED}; {accepts}; {own_proposal}; {L1_IS_NEARLY_ELECTED}");
         assert_eq!(
@@ -171,13 +165,9 @@ fn conflicting_pvalues_are_compared_by_ballot() {
 
 #[test]
 fn long_lists_are_summarized_as_a_count() {
-    let proposals: Vec<String> = (1..=12)
-        .map(|slot| format!("\"propose L0 {slot} noop\""))
-        .collect();
-    let mut run = Run::new(
-        &format!("actions: [{}]", proposals.join(", ")),
-        L0_IS_ELECTED,
-    );
+    let proposals: Vec<String> =
+        (1..=12).map(|slot| format!("\"propose L0 {slot} noop\"")).collect();
+    let mut run = Run::new(&format!("actions: [{}]", proposals.join(", ")), L0_IS_ELECTED);
     for (slot, command) in (1..).zip('A'..='L') {
         run.play(&format!("deliver L0>A0 p2a(0.0, {slot}, {command})"));
     }
@@ -186,15 +176,9 @@ fn long_lists_are_summarized_as_a_count() {
         "A0 adopts ballot 1.0 and reports 12 pvalues."
     );
     let p1b = run.message("A0>L0 p1b").message;
+    assert_eq!(notation().notation(Detail::Full).message(&p1b), "p1b(1.0, 12 pvalues)");
     assert_eq!(
-        notation().notation(Detail::Full).message(&p1b),
-        "p1b(1.0, 12 pvalues)"
-    );
-    assert_eq!(
-        run.narrate(
-            &notation(),
-            "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"
-        ),
+        run.narrate(&notation(), "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"),
         "L0 wins. It must propose 12 commands up to slot 12, as reported."
     );
 }
@@ -211,10 +195,7 @@ fn replies_to_an_earlier_election_are_ignored() {
 #[test]
 fn preempted_scout_loses_its_election() {
     let mut run = Run::new(RIVALS, "elect L0; elect L1; deliver L1>A0; deliver L0>A0");
-    assert_eq!(
-        run.narrate(&notation(), "deliver A0>L0"),
-        "L0 is preempted by ballot 0.1."
-    );
+    assert_eq!(run.narrate(&notation(), "deliver A0>L0"), "L0 is preempted by ballot 0.1.");
 }
 
 #[test]
@@ -236,10 +217,7 @@ fn servers_crash_and_restart_as_a_whole() {
 fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
     let mut run = Run::new(RIVALS, L0_IS_ELECTED);
     let p2a = run.action("deliver L0>A0 p2a");
-    assert_eq!(
-        preview_action_narration(&notation(), &run.state, &p2a),
-        "A0 accepts ⟨0.0, 1, A⟩."
-    );
+    assert_eq!(preview_action_narration(&notation(), &run.state, &p2a), "A0 accepts ⟨0.0, 1, A⟩.");
     assert_eq!(
         preview_action_narration(&notation(), &run.state, &run.action("elect L1")),
         "L1 starts an election by sending p1a(0.1) to all acceptors."
@@ -259,10 +237,7 @@ fn hidden_concepts_and_processes_are_not_mentioned() {
         run.narrate(&view, "resend L0"),
         "The timer at L0 fires. It resends p2a(⟨0.0, 1, A⟩) to 3 nodes."
     );
-    assert_eq!(
-        run.narrate(&view, "deliver L0>A1 p2a"),
-        "A1 accepts ⟨0.0, 1, A⟩."
-    );
+    assert_eq!(run.narrate(&view, "deliver L0>A1 p2a"), "A1 accepts ⟨0.0, 1, A⟩.");
 }
 
 #[test]
@@ -274,10 +249,7 @@ fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
     let actual = "Ballot 0.1 has a majority. L1 proposes B for slot 1.";
     let correct = "L1 wins. It must propose A, not B, because A0 reported ⟨0.0, 1, A⟩.";
     let mut view = notation();
-    assert_eq!(
-        narrate_step(&view, &step),
-        format!("{actual} In correct Paxos: {correct}")
-    );
+    assert_eq!(narrate_step(&view, &step), format!("{actual} In correct Paxos: {correct}"));
     view.hide_concept(HideableConcept::Rules);
     assert_eq!(narrate_step(&view, &step), actual);
 }
@@ -308,23 +280,14 @@ fn restarted_leader_is_not_said_never_to_have_run() {
 fn request_for_a_missing_decision_is_not_called_a_retransmission() {
     let mut run = Run::new("", "put k a; deliver C0>R0");
     let narration = run.narrate(&notation(), "resend R0");
-    assert_eq!(
-        narration,
-        "The timer at R0 fires. It proposes again and asks about slot 1."
-    );
+    assert_eq!(narration, "The timer at R0 fires. It proposes again and asks about slot 1.");
 }
 
 #[test]
 fn new_leader_must_propose_only_what_it_did_not_want_already() {
     for (own, expected) in [
-        (
-            "",
-            "L1 wins. It must propose A for slot 1 and B for slot 2, as reported.",
-        ),
-        (
-            "propose L1 1 A;",
-            "L1 wins. It must propose B, because A0 reported ⟨0.0, 2, B⟩.",
-        ),
+        ("", "L1 wins. It must propose A for slot 1 and B for slot 2, as reported."),
+        ("propose L1 1 A;", "L1 wins. It must propose B, because A0 reported ⟨0.0, 2, B⟩."),
         (
             "propose L1 1 A; propose L1 2 B;",
             "L1 wins. Phase 1 reported A for slot 1 and B for slot 2, as L1 wanted.",

@@ -16,10 +16,9 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
         Bug::HideAccepted | Bug::PromiseForgets => {
             ("send p1b", "0.1, 0 pvalues; without the bug, 0.1, 1 pvalue")
         }
-        Bug::HideGcSlot => (
-            "send p1b",
-            "0.1, 0 pvalues; without the bug, 0.1, 0 pvalues, gc_slot 2",
-        ),
+        Bug::HideGcSlot => {
+            ("send p1b", "0.1, 0 pvalues; without the bug, 0.1, 0 pvalues, gc_slot 2")
+        }
         Bug::RestampVotes => ("send p1b", "1.0, 1 pvalue"),
         Bug::AdoptLower => ("if b > ballot_num", "no: 0.0 < 0.1"),
         Bug::AcceptLower => ("if b = ballot_num", "no: 0.0 < 0.1"),
@@ -28,44 +27,36 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
         Bug::ScoutQuorum1 | Bug::CommanderQuorum1 | Bug::OldQuorumSize | Bug::HalfQuorum => {
             ("if |waitfor|", "no: waitfor = {A")
         }
-        Bug::CountDuplicates => (
-            "if |waitfor|",
-            "yes: waitfor = {A2}; without the bug, no: waitfor = {A0, A2}",
-        ),
+        Bug::CountDuplicates => {
+            ("if |waitfor|", "yes: waitfor = {A2}; without the bug, no: waitfor = {A0, A2}")
+        }
         Bug::RejectionIsVote => ("if b' = b", "no: 0 < 0.0"),
         Bug::StaleP1b => ("if b' = b", "no: 0.1 < 1.0"),
-        Bug::StaleP2b => (
-            "if b' = b",
-            "yes: 1.0 = 1.0; without the bug, no: 1.0 > 0.0",
-        ),
+        Bug::StaleP2b => ("if b' = b", "yes: 1.0 = 1.0; without the bug, no: 1.0 > 0.0"),
         Bug::PmaxFirst => ("send adopted", "1 pvalue; without the bug, 2 pvalues"),
         Bug::IgnorePvalues | Bug::PreferOwnProposal => {
             ("pmax", "without the bug, slot 1: B → A from 0.0")
         }
-        Bug::PmaxLowest => (
-            "pmax",
-            "slot 1: C → A from 0.0; without the bug, slot 1: C → B from 0.1",
-        ),
-        Bug::NewestLog => (
-            "pmax",
-            "slot 1: C → A from 0.1; without the bug, slot 2: F → D from 0.0",
-        ),
+        Bug::PmaxLowest => {
+            ("pmax", "slot 1: C → A from 0.0; without the bug, slot 1: C → B from 0.1")
+        }
+        Bug::NewestLog => {
+            ("pmax", "slot 1: C → A from 0.1; without the bug, slot 2: F → D from 0.0")
+        }
         Bug::NoTiebreak => (
             "above any seen",
             "ballot_num = 0.0 (initial); without the bug, ballot_num = 0.1 (initial)",
         ),
-        Bug::ReuseBallot => (
-            "above any seen",
-            "ballot_num = 0.0 (initial); without the bug, ballot_num := 1.0",
-        ),
+        Bug::ReuseBallot => {
+            ("above any seen", "ballot_num = 0.0 (initial); without the bug, ballot_num := 1.0")
+        }
         Bug::OverwriteProposal => ("if s not in proposals", "no: slot 1: A"),
         Bug::LocalReads => ("if c not in requests", "the bug skips this line"),
         Bug::NoDedup => ("if an earlier slot has c", "yes: in slot 1"),
         Bug::NoRepropose => ("requests += that command", "the bug skips this line"),
-        Bug::ReconfigureAtOnce => (
-            "from slot s + WINDOW",
-            "slot 2: A1; without the bug, slot 6: A1",
-        ),
+        Bug::ReconfigureAtOnce => {
+            ("from slot s + WINDOW", "slot 2: A1; without the bug, slot 6: A1")
+        }
     })
 }
 

@@ -66,10 +66,7 @@ fn message_within_a_server_is_lost_only_when_the_server_crashes() {
     let mut run = three_servers("elect L0");
     for action in ["drop L0>A0", "duplicate L0>A0"] {
         let error = run.try_apply(action).unwrap_err();
-        assert!(
-            error.contains("S0") && error.contains("duplicate"),
-            "{error}"
-        );
+        assert!(error.contains("S0") && error.contains("duplicate"), "{error}");
     }
     run.apply("partition S0 | S1 S2");
     let error = run.try_apply("deliver L0>A1").unwrap_err();
@@ -138,17 +135,8 @@ fn leaders_duel_unless_they_wait_after_a_preemption() {
 
     let mut setup = scenario.setup().unwrap();
     setup.options.on_preempted = OnPreempted::Wait;
-    let runner = RandomRunner {
-        setup,
-        max_steps: 4_000,
-        faults: Vec::new(),
-        is_fair: true,
-    };
+    let runner = RandomRunner { setup, max_steps: 4_000, faults: Vec::new(), is_fair: true };
     for seed in 0..20 {
-        assert_eq!(
-            pending_command(&runner.run(seed).1.world),
-            None,
-            "seed {seed}"
-        );
+        assert_eq!(pending_command(&runner.run(seed).1.world), None, "seed {seed}");
     }
 }

@@ -27,45 +27,28 @@ struct Case {
 }
 
 fn cases() -> Vec<Case> {
-    let blocks = TABLE
-        .split("\n\n")
-        .map(str::trim)
-        .filter(|block| block.starts_with("case: "));
+    let blocks = TABLE.split("\n\n").map(str::trim).filter(|block| block.starts_with("case: "));
     blocks.map(parse_case).collect()
 }
 
 fn parse_case(block: &str) -> Case {
-    let values = |key: &str| {
-        block
-            .lines()
-            .filter_map(|line| line.strip_prefix(key))
-            .collect::<Vec<_>>()
-    };
+    let values =
+        |key: &str| block.lines().filter_map(|line| line.strip_prefix(key)).collect::<Vec<_>>();
     let (name, fields) = (values("case: ").concat(), values("scenario: ").concat());
     let file = Scenario::parse(&name, &format!("(format: 2, {fields})"))
         .unwrap_or_else(|error| panic!("{error}"));
-    let actions = values("given: ")
-        .into_iter()
-        .chain(values("when: "))
-        .map(|text| text.into())
-        .collect();
+    let actions =
+        values("given: ").into_iter().chain(values("when: ")).map(|text| text.into()).collect();
     let keys = ["branches:", "sent: ", "state: "];
-    let outcome = block
-        .lines()
-        .filter(|line| keys.iter().any(|key| line.starts_with(key)));
+    let outcome = block.lines().filter(|line| keys.iter().any(|key| line.starts_with(key)));
     let expected = outcome.map(|line| line.to_owned() + "\n").collect();
-    Case {
-        name,
-        scenario: Scenario { actions, ..file },
-        expected,
-    }
+    Case { name, scenario: Scenario { actions, ..file }, expected }
 }
 
 fn last_step(case: &Case) -> Step {
     let steps = Playback::new(&case.scenario).unwrap();
-    let last = steps
-        .map(|step| step.unwrap_or_else(|error| panic!("{}: {error}", case.name)))
-        .last();
+    let last =
+        steps.map(|step| step.unwrap_or_else(|error| panic!("{}: {error}", case.name))).last();
     last.unwrap()
 }
 
@@ -114,24 +97,13 @@ fn change_text(name: &str, old: &FieldValue, new: &FieldValue) -> String {
             .collect();
         return format!(
             "{name}: {}",
-            if after.is_empty() {
-                "none left".to_owned()
-            } else {
-                running.join("; ")
-            }
+            if after.is_empty() { "none left".to_owned() } else { running.join("; ") }
         );
     }
     let difference = |left: &[String], right: &[String]| {
-        left.iter()
-            .filter(|entry| !right.contains(entry))
-            .cloned()
-            .collect::<Vec<_>>()
-            .join(", ")
+        left.iter().filter(|entry| !right.contains(entry)).cloned().collect::<Vec<_>>().join(", ")
     };
-    let text = [
-        ("loses", difference(&before, &after)),
-        ("gains", difference(&after, &before)),
-    ];
+    let text = [("loses", difference(&before, &after)), ("gains", difference(&after, &before))];
     let text: Vec<_> = text
         .iter()
         .filter(|(_, entries)| !entries.is_empty())
@@ -147,32 +119,20 @@ fn every_case_has_the_listed_effects() {
         let step = last_step(&case);
         let found = outcome(&step);
         if found != case.expected {
-            writeln!(
-                mismatches,
-                "{}\nexpected:\n{}found:\n{found}",
-                case.name, case.expected
-            )
-            .unwrap();
+            writeln!(mismatches, "{}\nexpected:\n{}found:\n{found}", case.name, case.expected)
+                .unwrap();
         }
         let amnesia = case.name.starts_with("amnesia");
         let violations = step.after.monitor.violations();
-        assert_eq!(
-            violations.is_empty(),
-            !amnesia,
-            "{}: {violations:?}",
-            case.name
-        );
+        assert_eq!(violations.is_empty(), !amnesia, "{}: {violations:?}", case.name);
     }
     assert!(mismatches.is_empty(), "{mismatches}");
 }
 
 #[test]
 fn table_covers_every_branch() {
-    let covered: BTreeSet<String> = cases()
-        .iter()
-        .flat_map(|case| event_ids(&last_step(case)))
-        .map(str::to_owned)
-        .collect();
+    let covered: BTreeSet<String> =
+        cases().iter().flat_map(|case| event_ids(&last_step(case))).map(str::to_owned).collect();
     let branches = [
         ClientBranch::VARIANTS,
         ReplicaBranch::VARIANTS,
@@ -191,11 +151,7 @@ fn every_step_that_runs_a_handler_has_pseudocode() {
     for case in cases() {
         let step = last_step(&case);
         let code = executed_lines(&ViewOptions::default(), &step);
-        assert!(
-            step.handler_branches().next().is_none() || !code.is_empty(),
-            "{}",
-            case.name
-        );
+        assert!(step.handler_branches().next().is_none() || !code.is_empty(), "{}", case.name);
     }
 }
 

@@ -7,9 +7,7 @@ use super::run::Run;
 
 /// Returns a run in which L0 leads and collects garbage.
 fn collecting_run(cluster: &str) -> Run {
-    let mut run = Run::new(&format!(
-        "cluster: ({cluster}), options: (garbage_collection: true)"
-    ));
+    let mut run = Run::new(&format!("cluster: ({cluster}), options: (garbage_collection: true)"));
     run.complete("elect L0");
     run
 }

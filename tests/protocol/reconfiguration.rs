@@ -28,9 +28,7 @@ use crate::rounds;
 
 /// Returns a run with a window of 2 in which `command` has been performed in slot 1.
 fn after_reconfiguration(standby: u8, command: &str) -> Run {
-    let mut run = Run::new(&format!(
-        "cluster: (standby: {standby}), options: (window: 2)"
-    ));
+    let mut run = Run::new(&format!("cluster: (standby: {standby}), options: (window: 2)"));
     run.complete(&format!("elect L0; {command}"));
     run
 }
@@ -95,10 +93,7 @@ fn five_acceptors_need_three_votes_and_tolerate_two_crashes() {
     assert!(run.is_answered("C"));
     run.complete("crash A2; put k D");
     assert_eq!(voters(&run, 4), [3, 4]);
-    assert_eq!(
-        run.state.history().chosen_commands_in_slot(Slot(4)).count(),
-        0
-    );
+    assert_eq!(run.state.history().chosen_commands_in_slot(Slot(4)).count(), 0);
     assert!(!run.is_answered("D"));
     assert_eq!(run.violated(), []);
 }
@@ -163,10 +158,7 @@ fn new_leader_finishes_the_slots_of_both_configurations() {
 fn duplicate_of_an_earlier_reconfiguration_is_skipped() {
     let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
     run.complete("reconfigure A1 A2 A3; submit C0 A; noop; noop");
-    assert_eq!(
-        run.state.world.new_configuration_start_slots(),
-        [Slot(3), Slot(4)]
-    );
+    assert_eq!(run.state.world.new_configuration_start_slots(), [Slot(3), Slot(4)]);
     assert_eq!(statuses(&run), [Retired, Member, Member, Member]);
 }
 
@@ -179,11 +171,7 @@ fn suggested_reconfigurations_drop_crashed_acceptors_first() {
         let ops = changes.filter_map(|&it| run.state.world.suggested_reconfiguration(it));
         ops.map(|op| op.to_string()).collect::<Vec<_>>()
     };
-    let expected = [
-        "reconfigure A0 A2 A3",
-        "reconfigure A0 A1 A2 A3 A4",
-        "reconfigure A2",
-    ];
+    let expected = ["reconfigure A0 A2 A3", "reconfigure A0 A1 A2 A3 A4", "reconfigure A2"];
     assert_eq!(suggestions("standby: 2", "crash A1"), expected);
     assert_eq!(suggestions("acceptors: 1", "noop"), [""; 0]);
 }
@@ -207,12 +195,9 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
     let run = Run::new("cluster: (standby: 3), options: (duplicate_request: answer)");
     let mut simulation = Simulation::new(run.state, TimingSettings::default()).unwrap();
     let mut now = Duration::ZERO;
-    for text in [
-        "reconfigure A3 A4 A5",
-        "crash A0; crash A1; crash A2",
-        "crash L1",
-        "restart L1; crash L0",
-    ] {
+    for text in
+        ["reconfigure A3 A4 A5", "crash A0; crash A1; crash A2", "crash L1", "restart L1; crash L0"]
+    {
         for action in parse_actions(text, &simulation.state().world).unwrap() {
             simulation.apply_at(now, &action).unwrap();
         }
@@ -222,22 +207,13 @@ fn timed_mode_keeps_completing_commands_without_the_old_configuration() {
         let completed = simulation.clock().measure(start..now).commands;
         assert!(completed >= 3, "{completed} commands after {text}");
     }
-    assert!(
-        simulation
-            .state()
-            .monitor
-            .ever_violated_invariants()
-            .is_empty()
-    );
+    assert!(simulation.state().monitor.ever_violated_invariants().is_empty());
 }
 
 #[test]
 fn reconfiguring_immediately_violates_agreement() {
     let run = Run::from_scenario(&load_counterexample(Bug::ReconfigureAtOnce));
-    assert_eq!(
-        run.state.history().chosen_commands_in_slot(Slot(2)).count(),
-        2
-    );
+    assert_eq!(run.state.history().chosen_commands_in_slot(Slot(2)).count(), 2);
     assert!(run.violated().contains(&Invariant::OneConfiguration));
 }
 
@@ -245,50 +221,15 @@ fn reconfiguring_immediately_violates_agreement() {
 fn invalid_reconfigurations_are_rejected_with_a_reason() {
     for (fields, given, action, reason) in [
         ("", "noop", "reconfigure", "as in `reconfigure A0 A1 A3`"),
-        (
-            "",
-            "noop",
-            "reconfigure A0 L1",
-            "as in `reconfigure A0 A1 A3`",
-        ),
+        ("", "noop", "reconfigure A0 L1", "as in `reconfigure A0 A1 A3`"),
         ("", "noop", "reconfigure A0 A1 A3", "there is no A3"),
         ("cluster: (servers: 3)", "noop", "reconfigure A0", "servers"),
-        (
-            "options: (phase1_quorum: 3)",
-            "noop",
-            "reconfigure A0",
-            "set for 3",
-        ),
-        (
-            "",
-            "reconfigure A0",
-            "option window 4",
-            "the window can't change",
-        ),
-        (
-            "",
-            "reconfigure A0",
-            "propose L0 1 noop",
-            "come from a replica",
-        ),
-        (
-            "",
-            "noop",
-            "propose L0 1 reconfigure A0",
-            "come from a replica",
-        ),
-        (
-            "",
-            "propose L0 6 noop",
-            "reconfigure A0",
-            "slot 6 may already be in use",
-        ),
-        (
-            "",
-            "noop; option window 1",
-            "reconfigure A0",
-            "slot 5 may already be in use",
-        ),
+        ("options: (phase1_quorum: 3)", "noop", "reconfigure A0", "set for 3"),
+        ("", "reconfigure A0", "option window 4", "the window can't change"),
+        ("", "reconfigure A0", "propose L0 1 noop", "come from a replica"),
+        ("", "noop", "propose L0 1 reconfigure A0", "come from a replica"),
+        ("", "propose L0 6 noop", "reconfigure A0", "slot 6 may already be in use"),
+        ("", "noop; option window 1", "reconfigure A0", "slot 5 may already be in use"),
     ] {
         let mut run = Run::new(fields);
         run.apply(given);
@@ -302,10 +243,7 @@ fn invalid_reconfigurations_are_rejected_with_a_reason() {
     assert!(error.to_string().contains("at least one acceptor"));
 
     for (fields, reason) in [
-        (
-            "cluster: (servers: 3, standby: 1)",
-            "only clients can be added",
-        ),
+        ("cluster: (servers: 3, standby: 1)", "only clients can be added"),
         ("cluster: (standby: 255)", "too many"),
         (r#"workload: ["C0 reconfigure A3"]"#, "there is no A3"),
     ] {
@@ -358,11 +296,7 @@ fn random_setup(rng: &mut Rng) -> Setup {
         duplicate_request: OnDuplicateRequest::Answer,
         ..ProtocolOptions::default()
     };
-    Setup {
-        cluster,
-        options,
-        ..Setup::default()
-    }
+    Setup { cluster, options, ..Setup::default() }
 }
 
 fn random_reconfiguration(rng: &mut Rng, cluster: Cluster) -> Op {
@@ -434,12 +368,7 @@ fn check_random_runs(runs: u64) {
         let world = &state.world;
         resized +=
             u64::from(world.current_acceptors().count() != usize::from(setup.cluster.acceptors));
-        collected += u64::from(
-            world
-                .acceptors()
-                .iter()
-                .any(|it| it.state.gc_slot > Slot(0)),
-        );
+        collected += u64::from(world.acceptors().iter().any(|it| it.state.gc_slot > Slot(0)));
 
         let tree = recover(&setup, actions);
         assert_eq!(pending_command(tree.world()), None, "seed {seed}");

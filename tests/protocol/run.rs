@@ -63,8 +63,7 @@ impl Run {
         let events = self.state.apply(action);
         events.map_err(|error| error.to_string())?;
         let violations = self.state.monitor.violations();
-        self.violated
-            .extend(violations.iter().map(|violation| violation.invariant()));
+        self.violated.extend(violations.iter().map(|violation| violation.invariant()));
         Ok(())
     }
 

@@ -130,9 +130,7 @@ fn wipe_of_a_server_erases_only_its_acceptor() {
     restarted.deliver_all();
     let mut wiped = restarted.state.clone();
     restarted.apply("restart S0");
-    wiped
-        .apply(&Action::Wipe(Machine::Server(ServerId(0))))
-        .unwrap();
+    wiped.apply(&Action::Wipe(Machine::Server(ServerId(0)))).unwrap();
 
     let (wiped, restarted) = (&wiped.world, &restarted.state.world);
     assert_eq!(*wiped.acceptors()[0].state, Acceptor::default());

@@ -22,10 +22,7 @@ fn acceptor_keeps_one_pvalue_per_slot() {
     );
     elect(&mut run, "L0");
     elect(&mut run, "L1");
-    assert_eq!(
-        pvalues_at_first_acceptor(&run),
-        ["(0.1, 1, A)", "(0.1, 2, B)"]
-    );
+    assert_eq!(pvalues_at_first_acceptor(&run), ["(0.1, 1, A)", "(0.1, 2, B)"]);
     assert_eq!(run.violated(), []);
 }
 
@@ -39,10 +36,7 @@ fn option_can_change_during_a_run_without_violating_a3() {
     assert_eq!(pvalues_at_first_acceptor(&run), ["(1.1, 1, A)"]);
     run.apply("option state_reduction false");
     elect(&mut run, "L1");
-    assert_eq!(
-        pvalues_at_first_acceptor(&run),
-        ["(1.1, 1, A)", "(2.1, 1, A)"]
-    );
+    assert_eq!(pvalues_at_first_acceptor(&run), ["(1.1, 1, A)", "(2.1, 1, A)"]);
     assert_eq!(run.violated(), []);
 }
 

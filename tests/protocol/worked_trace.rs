@@ -51,13 +51,9 @@ fn parse_trace() -> Vec<TraceLine<'static>> {
 /// Replaces a sending scout or commander with its leader: `S0.1->a2` becomes `L1->a2`.
 fn leader_for_sender(delivery: &str) -> String {
     let (from, rest) = delivery.split_once("->").expect("a sender");
-    let leader = from
-        .strip_prefix(['S', 'C'])
-        .and_then(|ballot| ballot.split('/').next()?.split_once('.'));
-    leader.map_or_else(
-        || delivery.to_owned(),
-        |(_, leader)| format!("L{leader}->{rest}"),
-    )
+    let leader =
+        from.strip_prefix(['S', 'C']).and_then(|ballot| ballot.split('/').next()?.split_once('.'));
+    leader.map_or_else(|| delivery.to_owned(), |(_, leader)| format!("L{leader}->{rest}"))
 }
 
 fn process_name(process: ProcessId) -> String {
@@ -69,27 +65,14 @@ fn process_name(process: ProcessId) -> String {
     }
 }
 
-fn pvalue_text(
-    PValue {
-        slot,
-        ballot,
-        command,
-    }: &PValue,
-) -> String {
+fn pvalue_text(PValue { slot, ballot, command }: &PValue) -> String {
     format!("{ballot}/{slot}{command}")
 }
 
 fn pvalues_text(set: &SharedSet<PValue>) -> String {
     let mut sorted: Vec<&PValue> = set.iter().collect();
     sorted.sort_by_key(|pvalue| (pvalue.ballot, pvalue.slot));
-    format!(
-        "{{{}}}",
-        sorted
-            .into_iter()
-            .map(pvalue_text)
-            .collect::<Vec<_>>()
-            .join(" ")
-    )
+    format!("{{{}}}", sorted.into_iter().map(pvalue_text).collect::<Vec<_>>().join(" "))
 }
 
 fn ballot_text(ballot: Option<Ballot>) -> String {
@@ -97,21 +80,12 @@ fn ballot_text(ballot: Option<Ballot>) -> String {
 }
 
 fn slots_text(map: &SharedMap<Slot, CommandId>) -> String {
-    let entries: Vec<_> = map
-        .iter()
-        .map(|(slot, command)| format!("{slot}:{command}"))
-        .collect();
+    let entries: Vec<_> = map.iter().map(|(slot, command)| format!("{slot}:{command}")).collect();
     format!("{{{}}}", entries.join(","))
 }
 
 fn list_text(list: &[CommandId]) -> String {
-    format!(
-        "[{}]",
-        list.iter()
-            .map(ToString::to_string)
-            .collect::<Vec<_>>()
-            .join(",")
-    )
+    format!("[{}]", list.iter().map(ToString::to_string).collect::<Vec<_>>().join(","))
 }
 
 fn waitfor_text(set: AcceptorSet) -> String {
@@ -125,10 +99,7 @@ fn states(world: &World) -> BTreeMap<String, String> {
     for node in world.replicas() {
         let replica = &node.state;
         let (requests, proposals) = (list_text(&replica.requests), slots_text(&replica.proposals));
-        let (decisions, log) = (
-            slots_text(&replica.decisions),
-            list_text(&replica.log.to_vec()),
-        );
+        let (decisions, log) = (slots_text(&replica.decisions), list_text(&replica.log.to_vec()));
         let text = format!(
             "{}/{} q{requests} p{proposals} d{decisions} log{log}",
             replica.slot_in, replica.slot_out
@@ -140,26 +111,14 @@ fn states(world: &World) -> BTreeMap<String, String> {
         let active = if leader.active { "T" } else { "F" };
         states.insert(
             leader.id.to_string(),
-            format!(
-                "{} {active} {}",
-                leader.ballot_num,
-                slots_text(&leader.proposals)
-            ),
+            format!("{} {active} {}", leader.ballot_num, slots_text(&leader.proposals)),
         );
         for (ballot, scout) in &leader.scouts {
-            let text = format!(
-                "{} v{}",
-                waitfor_text(scout.waitfor),
-                pvalues_text(&scout.pvalues)
-            );
+            let text = format!("{} v{}", waitfor_text(scout.waitfor), pvalues_text(&scout.pvalues));
             states.insert(format!("S{ballot}"), text);
         }
         for (pvalue, commander) in &leader.commanders {
-            let text = format!(
-                "{} {}",
-                pvalue_text(pvalue),
-                waitfor_text(commander.waitfor)
-            );
+            let text = format!("{} {}", pvalue_text(pvalue), waitfor_text(commander.waitfor));
             states.insert(format!("C{}/{}", pvalue.ballot, pvalue.slot), text);
         }
     }
@@ -182,22 +141,14 @@ fn message(message: &Message) -> String {
             format!("{name}({slot} {command})")
         }
         Message::P1a { ballot } => format!("{name}({ballot})"),
-        Message::P1b {
-            ballot_num,
-            accepted,
-            ..
-        } => {
-            format!(
-                "{name}({} {})",
-                ballot_text(*ballot_num),
-                pvalues_text(accepted)
-            )
+        Message::P1b { ballot_num, accepted, .. } => {
+            format!("{name}({} {})", ballot_text(*ballot_num), pvalues_text(accepted))
         }
         Message::P2a { pvalue } => format!("{name}({})", pvalue_text(pvalue)),
         Message::P2b { ballot_num, .. } => format!("{name}({})", ballot_text(*ballot_num)),
-        Message::Adopted {
-            ballot, pvalues, ..
-        } => format!("{name}({ballot} {})", pvalues_text(pvalues)),
+        Message::Adopted { ballot, pvalues, .. } => {
+            format!("{name}({ballot} {})", pvalues_text(pvalues))
+        }
         Message::Preempted { ballot } => format!("{name}({})", ballot_text(*ballot)),
         _ => unreachable!("not in the trace"),
     }
@@ -231,40 +182,24 @@ fn is_response(envelope: &Envelope) -> bool {
 /// Formats the messages that `step` sent, except responses, grouping each broadcast.
 fn sent(step: &Step) -> String {
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
-    for envelope in step
-        .sent_messages()
-        .filter(|envelope| !is_response(envelope))
-    {
+    for envelope in step.sent_messages().filter(|envelope| !is_response(envelope)) {
         let (text, to) = (message(&envelope.message), receiver(envelope));
         match groups.last_mut() {
             Some((last, receivers)) if *last == text => receivers.push(to),
             _ => groups.push((text, vec![to])),
         }
     }
-    let texts: Vec<_> = groups
-        .iter()
-        .map(|(text, to)| format!("{text}->{}", to.join(",")))
-        .collect();
-    if texts.is_empty() {
-        "-".to_owned()
-    } else {
-        texts.join("; ")
-    }
+    let texts: Vec<_> =
+        groups.iter().map(|(text, to)| format!("{text}->{}", to.join(","))).collect();
+    if texts.is_empty() { "-".to_owned() } else { texts.join("; ") }
 }
 
 /// Applies the state changes listed in `line` to `states`.
 fn apply_line(states: &mut BTreeMap<String, String>, line: &TraceLine<'_>) {
     for state in &line.states {
         let (name, text) = state.split_once(' ').expect("a process and its state");
-        let (name, spawned) = name
-            .strip_prefix('+')
-            .map_or((name, false), |name| (name, true));
-        assert_eq!(
-            !spawned,
-            states.contains_key(name),
-            "{}: {state}",
-            line.number
-        );
+        let (name, spawned) = name.strip_prefix('+').map_or((name, false), |name| (name, true));
+        assert_eq!(!spawned, states.contains_key(name), "{}: {state}", line.number);
         match text {
             "unchanged" => {}
             "exits" => drop(states.remove(name)),
@@ -277,19 +212,13 @@ fn apply_line(states: &mut BTreeMap<String, String>, line: &TraceLine<'_>) {
 fn engine_matches_the_worked_trace() {
     let scenario = Scenario::parse("worked_trace.ron", SCENARIO).expect("a scenario");
     let trace = parse_trace();
-    assert_eq!(
-        (trace.len(), scenario.actions.len()),
-        (51, 51 + SETUP_ACTIONS)
-    );
+    assert_eq!((trace.len(), scenario.actions.len()), (51, 51 + SETUP_ACTIONS));
     let mut run = Playback::new(&scenario).expect("a world");
     for _ in 0..SETUP_ACTIONS {
         run.next().expect("a request").expect("enabled");
     }
-    let boot = [
-        ("R1", "1/1 q[] p{} d{} log[]"),
-        ("R2", "1/1 q[] p{} d{} log[]"),
-        ("L0", "0.0 F {}"),
-    ];
+    let boot =
+        [("R1", "1/1 q[] p{} d{} log[]"), ("R2", "1/1 q[] p{} d{} log[]"), ("L0", "0.0 F {}")];
     let boot = boot.into_iter().chain([
         ("L1", "0.1 F {}"),
         ("a1", "_ {}"),
@@ -297,9 +226,8 @@ fn engine_matches_the_worked_trace() {
         ("a3", "_ {}"),
     ]);
     let boot = boot.chain([("S0.0", "w{a1,a2,a3} v{}"), ("S0.1", "w{a1,a2,a3} v{}")]);
-    let mut expected: BTreeMap<_, _> = boot
-        .map(|(name, text)| (name.to_owned(), text.to_owned()))
-        .collect();
+    let mut expected: BTreeMap<_, _> =
+        boot.map(|(name, text)| (name.to_owned(), text.to_owned())).collect();
     assert_eq!(states(&run.state().world), expected);
     assert_eq!(run.state().world.network().all_copies().count(), 4 + 6);
 
@@ -307,30 +235,18 @@ fn engine_matches_the_worked_trace() {
     let mut chosen = Vec::new();
     for line in &trace {
         let step = run.next().expect("a step").expect("enabled");
-        assert_eq!(
-            delivery(&step.action),
-            line.delivery,
-            "line {}",
-            line.number
-        );
+        assert_eq!(delivery(&step.action), line.delivery, "line {}", line.number);
         apply_line(&mut expected, line);
         assert_eq!(states(&step.after.world), expected, "line {}", line.number);
         assert_eq!(sent(&step), line.sent, "line {}", line.number);
         assert_eq!(step.after.monitor.violations(), [], "line {}", line.number);
-        for envelope in step
-            .sent_messages()
-            .filter(|envelope| is_response(envelope))
-        {
+        for envelope in step.sent_messages().filter(|envelope| is_response(envelope)) {
             let text = format_message(envelope, &step.after.world);
             write!(responses, "{} {}>{text};", line.number, envelope.from).unwrap();
         }
         let slots = (1..=3)
             .filter(|slot| {
-                step.after
-                    .history()
-                    .chosen_commands_in_slot(Slot(*slot))
-                    .next()
-                    .is_some()
+                step.after.history().chosen_commands_in_slot(Slot(*slot)).next().is_some()
             })
             .count();
         if slots > chosen.len() {
@@ -348,12 +264,7 @@ fn engine_matches_the_worked_trace() {
 
 fn messages_in_flight(world: &World) -> Vec<String> {
     let text = |envelope: &Envelope| {
-        format!(
-            "{}>{} {}",
-            envelope.from,
-            envelope.to,
-            format_message(envelope, world)
-        )
+        format!("{}>{} {}", envelope.from, envelope.to, format_message(envelope, world))
     };
     world.network().all_copies().map(text).collect()
 }

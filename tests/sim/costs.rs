@@ -22,10 +22,7 @@ fn deliver_all(run: &mut RunTree) {
 }
 
 fn request(run: &mut RunTree, value: u64) {
-    let op = Op::Put {
-        key: "k1".into(),
-        value: value.to_string(),
-    };
+    let op = Op::Put { key: "k1".into(), value: value.to_string() };
     run.apply(Action::Submit(ClientId(0), op)).unwrap();
     deliver_all(run);
 }
@@ -33,17 +30,8 @@ fn request(run: &mut RunTree, value: u64) {
 #[test]
 fn costs_match_the_formulas() {
     for (n, r, l) in [(3, 2, 2), (3, 3, 3), (5, 3, 3), (5, 5, 5), (7, 4, 2)] {
-        let cluster = Cluster {
-            acceptors: n,
-            leaders: l,
-            replicas: r,
-            ..Cluster::default()
-        };
-        let mut run = RunTree::new(Setup {
-            cluster,
-            ..Setup::default()
-        })
-        .unwrap();
+        let cluster = Cluster { acceptors: n, leaders: l, replicas: r, ..Cluster::default() };
+        let mut run = RunTree::new(Setup { cluster, ..Setup::default() }).unwrap();
         run.apply(Action::StartElection(LeaderId(0))).unwrap();
         deliver_all(&mut run);
         let command_count = 4;
@@ -61,10 +49,7 @@ fn costs_match_the_formulas() {
         run.apply(Action::StartElection(LeaderId(1))).unwrap();
         deliver_all(&mut run);
         let costs = run.costs();
-        assert_eq!(
-            (costs.commands.len() as u64, costs.elections.len()),
-            (command_count, 2)
-        );
+        assert_eq!((costs.commands.len() as u64, costs.elections.len()), (command_count, 2));
         for cost in costs.commands.values() {
             assert_eq!(
                 (cost.messages, cost.message_delays),
@@ -73,15 +58,9 @@ fn costs_match_the_formulas() {
             );
         }
         let elections = costs.elections.values();
-        let elections: Vec<_> = elections
-            .map(|it| (it.messages, it.message_delays))
-            .collect();
+        let elections: Vec<_> = elections.map(|it| (it.messages, it.message_delays)).collect();
         let reproposals = command_count * (2 * n + r);
-        assert_eq!(
-            elections,
-            [(2 * n, Some(2)), (2 * n + reproposals, Some(2))],
-            "{cluster:?}"
-        );
+        assert_eq!(elections, [(2 * n, Some(2)), (2 * n + reproposals, Some(2))], "{cluster:?}");
     }
 }
 
@@ -89,18 +68,11 @@ fn costs_match_the_formulas() {
 fn messages_within_a_server_are_free() {
     for (servers, expected_messages) in [(1, 2), (3, 18), (5, 42)] {
         let cluster = Cluster::new_colocated(servers, 1);
-        let mut run = RunTree::new(Setup {
-            cluster,
-            ..Setup::default()
-        })
-        .unwrap();
+        let mut run = RunTree::new(Setup { cluster, ..Setup::default() }).unwrap();
         run.apply(Action::StartElection(LeaderId(0))).unwrap();
         deliver_all(&mut run);
         request(&mut run, 0);
-        assert_eq!(
-            run.costs().commands[&CommandId::lettered(0)].messages,
-            expected_messages
-        );
+        assert_eq!(run.costs().commands[&CommandId::lettered(0)].messages, expected_messages);
         assert_eq!(
             run.costs().elections.values().next().unwrap().messages,
             2 * (u64::from(servers) - 1)
@@ -124,17 +96,9 @@ const ELECTED: [&str; 5] = [
     "deliver A0>L0 p1b",
     "deliver A1>L0 p1b",
 ];
-const PROPOSED: [&str; 3] = [
-    "submit C0 put k1 v1",
-    "deliver C0>R0",
-    "deliver R0>L0 propose",
-];
-const ACCEPTED: [&str; 4] = [
-    "deliver L0>A0 p2a",
-    "deliver L0>A1 p2a",
-    "deliver A0>L0 p2b",
-    "deliver A1>L0 p2b",
-];
+const PROPOSED: [&str; 3] = ["submit C0 put k1 v1", "deliver C0>R0", "deliver R0>L0 propose"];
+const ACCEPTED: [&str; 4] =
+    ["deliver L0>A0 p2a", "deliver L0>A1 p2a", "deliver A0>L0 p2b", "deliver A1>L0 p2b"];
 const RESPONDED: [&str; 2] = ["deliver L0>R0 decision", "deliver R0>C0 response"];
 
 /// A command's delays include the time it waits for an election, a retransmission or another
@@ -144,10 +108,7 @@ fn waiting_counts_toward_message_delays() {
     let delays = |parts: &[&[&str]]| {
         after(&parts.concat()).costs().commands[&CommandId::lettered(0)].message_delays
     };
-    assert_eq!(
-        delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]),
-        Some(6)
-    );
+    assert_eq!(delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]), Some(6));
     assert_eq!(
         delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]),
         Some(8),
@@ -156,35 +117,18 @@ fn waiting_counts_toward_message_delays() {
     let election_delays = |parts: &[&[&str]]| {
         after(&parts.concat()).costs().commands[&CommandId::lettered(0)].election_delays
     };
-    assert_eq!(
-        election_delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]),
-        2
-    );
-    assert_eq!(
-        election_delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]),
-        0
-    );
+    assert_eq!(election_delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]), 2);
+    assert_eq!(election_delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]), 0);
     let lost = ["drop L0>A0 p2a", "drop L0>A1 p2a", "resend L0"];
     assert_eq!(
         delays(&[&ELECTED, &PROPOSED, &lost, &ACCEPTED, &RESPONDED]),
         Some(6),
         "time passes only when a message arrives"
     );
-    let one_vote_then_resend = [
-        "deliver L0>A2 p2a",
-        "deliver A2>L0 p2b",
-        "drop L0>A0 p2a",
-        "drop L0>A1 p2a",
-        "resend L0",
-    ];
+    let one_vote_then_resend =
+        ["deliver L0>A2 p2a", "deliver A2>L0 p2b", "drop L0>A0 p2a", "drop L0>A1 p2a", "resend L0"];
     assert_eq!(
-        delays(&[
-            &ELECTED,
-            &PROPOSED,
-            &one_vote_then_resend,
-            &ACCEPTED,
-            &RESPONDED
-        ]),
+        delays(&[&ELECTED, &PROPOSED, &one_vote_then_resend, &ACCEPTED, &RESPONDED]),
         Some(8),
         "the resend follows a completed round trip"
     );
@@ -196,23 +140,13 @@ fn waiting_counts_toward_message_delays() {
         "deliver C0>R1 request(B)",
     ];
     let first = ["deliver R1>L0 propose(1, B)"];
-    let repropose = [
-        "deliver L0>R0 decision(1, B)",
-        "deliver R0>L0 propose(2, A)",
-    ];
-    let second = ACCEPTED.map(|line| {
-        line.replace("p2a", "p2a(0.0, 2, A)")
-            .replace("p2b", "p2b(0.0, 2)")
-    });
+    let repropose = ["deliver L0>R0 decision(1, B)", "deliver R0>L0 propose(2, A)"];
+    let second =
+        ACCEPTED.map(|line| line.replace("p2a", "p2a(0.0, 2, A)").replace("p2b", "p2b(0.0, 2)"));
     let second: Vec<&str> = second.iter().map(String::as_str).collect();
-    let responded = [
-        "deliver L0>R0 decision(2, A)",
-        "deliver R0>C0 response(A, v1)",
-    ];
+    let responded = ["deliver L0>R0 decision(2, A)", "deliver R0>C0 response(A, v1)"];
     assert_eq!(
-        delays(&[
-            &ELECTED, &both, &first, &ACCEPTED, &repropose, &second, &responded
-        ]),
+        delays(&[&ELECTED, &both, &first, &ACCEPTED, &repropose, &second, &responded]),
         Some(10),
         "A goes through phase 2 after B is decided"
     );
@@ -228,10 +162,7 @@ fn unfinished_election_has_no_delay_count() {
         "deliver A0>L0",
         "deliver A1>L0",
     ];
-    let ballot = |seqnum| Ballot {
-        seqnum,
-        leader: LeaderId(0),
-    };
+    let ballot = |seqnum| Ballot { seqnum, leader: LeaderId(0) };
     assert_eq!(
         [0, 1].map(|seqnum| after(&lines).costs().elections[&ballot(seqnum)].message_delays),
         [None, None]
@@ -243,12 +174,7 @@ fn costs_lesson_quotes_the_measured_numbers() {
     let (mut commands, mut elections) = (BTreeSet::new(), BTreeSet::new());
     for frame in lesson_frames(&lesson("costs")).unwrap() {
         let costs = frame.run.costs();
-        commands.extend(
-            costs
-                .commands
-                .values()
-                .map(|cost| (cost.messages, cost.message_delays)),
-        );
+        commands.extend(costs.commands.values().map(|cost| (cost.messages, cost.message_delays)));
         elections.extend(costs.elections.values().map(|cost| cost.messages));
     }
     assert!(commands.contains(&(14, Some(6))), "{commands:?}");

@@ -12,15 +12,8 @@ use super::preemption::{random_setup, reaches_majority, reconfigurable_setup, re
 use crate::common::random_run::Schedule;
 
 fn sandbox(leaders: u8) -> RunTree {
-    let cluster = Cluster {
-        leaders,
-        clients: 2,
-        ..Cluster::default()
-    };
-    let setup = Setup {
-        cluster,
-        ..Setup::default()
-    };
+    let cluster = Cluster { leaders, clients: 2, ..Cluster::default() };
+    let setup = Setup { cluster, ..Setup::default() };
     RunTree::new(setup).unwrap()
 }
 
@@ -43,15 +36,9 @@ pub(super) fn follow(
     while !is_done(run.world())
         && let Some(action) = suggested_action(run, workload)
     {
-        assert!(!matches!(
-            action.kind(),
-            ActionKind::Restart | ActionKind::Heal
-        ));
+        assert!(!matches!(action.kind(), ActionKind::Restart | ActionKind::Heal));
         if let Action::StartElection(leader) = action {
-            assert!(
-                ElectionReason::find(run.world(), leader).is_some(),
-                "{lines:#?}"
-            );
+            assert!(ElectionReason::find(run.world(), leader).is_some(), "{lines:#?}");
         }
         lines.push(format_action(&action, run.world()));
         assert!(lines.len() < 5_000, "no end: {:#?}", &lines[4_950..]);
@@ -63,9 +50,8 @@ pub(super) fn follow(
 /// Completes `count` more commands, and returns the steps other than deliveries.
 fn complete(run: &mut RunTree, count: usize) -> Vec<String> {
     let goal = responses(run.world()) + count;
-    let mut lines = follow(run, CommandSubmissionMode::Continuous, |world| {
-        responses(world) >= goal
-    });
+    let mut lines =
+        follow(run, CommandSubmissionMode::Continuous, |world| responses(world) >= goal);
     assert!(responses(run.world()) >= goal, "stopped after {lines:#?}");
     lines.extend(follow(run, CommandSubmissionMode::Manual, |_| false));
     lines.retain(|line| !line.starts_with("deliver"));
@@ -74,31 +60,23 @@ fn complete(run: &mut RunTree, count: usize) -> Vec<String> {
 
 #[test]
 fn healthy_cluster_needs_one_election_and_no_retransmission() {
-    let expected = [
-        "elect L0",
-        "submit C0 put k1 v1",
-        "submit C1 put k1 v2",
-        "submit C0 put k1 v3",
-    ];
+    let expected =
+        ["elect L0", "submit C0 put k1 v1", "submit C1 put k1 v2", "submit C0 put k1 v3"];
     assert_eq!(complete(&mut sandbox(2), 3), expected);
 }
 
 #[test]
 fn first_command_completes_without_the_third_acceptor() {
     let mut run = sandbox(2);
-    follow(&mut run, CommandSubmissionMode::Continuous, |world| {
-        responses(world) == 1
-    });
+    follow(&mut run, CommandSubmissionMode::Continuous, |world| responses(world) == 1);
     assert!(run.world().acceptors()[2].state.accepted.is_empty());
 }
 
 #[test]
 fn failed_leader_is_replaced_after_a_ping_and_a_timeout() {
-    for (leaders, fault) in [
-        (2, "crash L0"),
-        (3, "crash L0"),
-        (2, "partition L0 | L1 A0 A1 A2 R0 R1"),
-    ] {
+    for (leaders, fault) in
+        [(2, "crash L0"), (3, "crash L0"), (2, "partition L0 | L1 A0 A1 A2 R0 R1")]
+    {
         let mut run = sandbox(leaders);
         complete(&mut run, 1);
         run.apply_line(fault).unwrap();
@@ -124,13 +102,9 @@ fn lost_decision_is_repaired_without_an_election() {
     let chosen =
         "put k v; deliver C0>R0; deliver R0>L0; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1";
     run.apply_line(chosen).unwrap();
-    run.apply_line("drop L0>R0; drop L0>R1; drop C0>R1")
-        .unwrap();
+    run.apply_line("drop L0>R0; drop L0>R1; drop C0>R1").unwrap();
     let steps = complete(&mut run, 1);
-    assert!(
-        !steps.iter().any(|line| line.starts_with("elect")),
-        "{steps:?}"
-    );
+    assert!(!steps.iter().any(|line| line.starts_with("elect")), "{steps:?}");
 }
 
 #[test]
@@ -139,10 +113,7 @@ fn leader_that_answers_pings_is_not_replaced() {
     complete(&mut run, 1);
     run.apply_line("partition L0 | A0 A1 A2").unwrap();
     let steps = follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
-    assert!(
-        !steps.iter().any(|line| line.starts_with("timeout")),
-        "{steps:?}"
-    );
+    assert!(!steps.iter().any(|line| line.starts_with("timeout")), "{steps:?}");
     assert_eq!(responses(run.world()), 1);
     run.apply_line("elect L1").unwrap();
     complete(&mut run, 1);
@@ -191,14 +162,8 @@ fn is_available(world: &World) -> bool {
     let linked = |a: ProcessId, b: ProcessId| world.can_reach(a, b);
     let mut leaders = cluster.leaders().filter(|&id| reaches_majority(world, id));
     leaders.any(|leader| {
-        let mut replicas = cluster
-            .replicas()
-            .filter(|&id| linked(id.into(), leader.into()));
-        replicas.any(|replica| {
-            cluster
-                .clients()
-                .any(|id| linked(id.into(), replica.into()))
-        })
+        let mut replicas = cluster.replicas().filter(|&id| linked(id.into(), leader.into()));
+        replicas.any(|replica| cluster.clients().any(|id| linked(id.into(), replica.into())))
     })
 }
 
@@ -207,9 +172,7 @@ fn is_available(world: &World) -> bool {
 fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
     let goal = responses(run.world()) + count;
     for _ in run.world().cluster().leaders() {
-        follow(run, CommandSubmissionMode::Continuous, |world| {
-            responses(world) >= goal
-        });
+        follow(run, CommandSubmissionMode::Continuous, |world| responses(world) >= goal);
         if responses(run.world()) >= goal {
             return;
         }

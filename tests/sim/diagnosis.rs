@@ -30,19 +30,10 @@ fn reason_names_the_waiter_and_the_fault() {
     let held_back = "L0 won't take over while L1 answers its pings.";
     for (fault, expected) in [
         ("crash A0", String::new()),
-        (
-            "crash A0; crash A1",
-            "L1 needs 2 acceptors, but A0 and A1 are down.".to_owned(),
-        ),
-        (
-            "crash L0; crash L1",
-            "Only a leader can get a command decided.".to_owned(),
-        ),
+        ("crash A0; crash A1", "L1 needs 2 acceptors, but A0 and A1 are down.".to_owned()),
+        ("crash L0; crash L1", "Only a leader can get a command decided.".to_owned()),
         ("crash R0", "L1 needs a replica, but R0 is down.".to_owned()),
-        (
-            "partition R0 > C0",
-            "R0 needs a client, but its messages can't reach C0.".to_owned(),
-        ),
+        ("partition R0 > C0", "R0 needs a client, but its messages can't reach C0.".to_owned()),
         (
             "partition L1 > R0",
             format!("L1 needs a replica, but its messages can't reach R0. {held_back}"),
@@ -90,20 +81,14 @@ fn replica_that_missed_a_collected_slot_needs_its_peers() {
     let script = "elect L0; crash R2; put k a; deliver all; \
                   crash R0; crash R1; restart R2; put k b";
     assert_eq!(
-        reason(
-            "cluster: (replicas: 3), options: (garbage_collection: true)",
-            script
-        ),
+        reason("cluster: (replicas: 3), options: (garbage_collection: true)", script),
         "R2 has missed old decisions, and reaches no replica that has them."
     );
 }
 
 #[test]
 fn total_loss_is_named() {
-    let settings = TimingSettings {
-        loss_percent: 100,
-        ..TimingSettings::default()
-    };
+    let settings = TimingSettings { loss_percent: 100, ..TimingSettings::default() };
     let mut run = Simulation::new(State::new(&Setup::default()).unwrap(), settings).unwrap();
     let now = Duration::from_secs(5);
     run.run_before(now).unwrap();
@@ -152,11 +137,7 @@ fn check_lasting(world: &World, wait: &Wait) -> &'static str {
     match (&wait.cause, wait.awaited) {
         (WaitCause::Unreachable(peers), awaited) => {
             assert!(!peers.is_empty());
-            assert!(
-                !peers
-                    .iter()
-                    .any(|&peer| has_round_trip(world, wait.waiter, peer))
-            );
+            assert!(!peers.iter().any(|&peer| has_round_trip(world, wait.waiter, peer)));
             if let Some(quorum) = quorum {
                 let others = quorum.waitfor().filter(|id| !peers.contains(&id.into()));
                 assert!(others.count() < quorum.missing());
@@ -175,14 +156,7 @@ fn check_lasting(world: &World, wait: &Wait) -> &'static str {
             "abandoned"
         }
         (&WaitCause::AlreadyAnswered(ProcessId::Replica(id)), AwaitedReply::Response(command)) => {
-            assert!(
-                world
-                    .replica(id)
-                    .unwrap()
-                    .state
-                    .results
-                    .contains_key(&command)
-            );
+            assert!(world.replica(id).unwrap().state.results.contains_key(&command));
             "answered"
         }
         other => panic!("not a reason to stay stuck: {other:?}"),
@@ -229,12 +203,8 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     let setup = random_setup(&mut rng);
     let settings = TimingSettings {
         seed,
-        back_off: [
-            BackOff::Fixed,
-            BackOff::Adaptive,
-            BackOff::Fixed,
-            BackOff::AtOnce,
-        ][rng.next_below(4)],
+        back_off: [BackOff::Fixed, BackOff::Adaptive, BackOff::Fixed, BackOff::AtOnce]
+            [rng.next_below(4)],
         ..TimingSettings::default()
     };
     let mut run = Simulation::new(State::new(&setup).unwrap(), settings).unwrap();
@@ -259,15 +229,9 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     }
     let world = &run.state().world;
     let wait = run.clock().diagnose_stall(world, now).unwrap();
-    println!(
-        "seed {seed}: {}",
-        timed_stall_hint(run.state(), run.clock(), now).unwrap()
-    );
+    println!("seed {seed}: {}", timed_stall_hint(run.state(), run.clock(), now).unwrap());
     let is_duel = |run: &Simulation| {
-        matches!(
-            Progress::of(run.state(), Some(run.clock())),
-            Progress::Duel(..)
-        )
+        matches!(Progress::of(run.state(), Some(run.clock())), Progress::Duel(..))
     };
     if is_duel(&run) {
         check_awaited(world, &wait);
@@ -275,25 +239,16 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
         assert!(run.clock().measure(recent).elections > 2, "seed {seed}");
         return Some("duel");
     }
-    let (before, kind) = (
-        responses(world),
-        wait.is_lasting().then(|| check_lasting(world, &wait)),
-    );
+    let (before, kind) = (responses(world), wait.is_lasting().then(|| check_lasting(world, &wait)));
     check_awaited(world, &wait);
     // What is said to last must last, and everything else must pass.
     run.run_before(now + Duration::from_secs(40)).unwrap();
     let has_resumed = responses(&run.state().world) > before;
-    let later = run
-        .clock()
-        .diagnose_stall(&run.state().world, now + Duration::from_secs(40));
+    let later = run.clock().diagnose_stall(&run.state().world, now + Duration::from_secs(40));
     let is_explained = later.is_some_and(|it| it.is_lasting())
         || Progress::of(run.state(), Some(run.clock())) != Progress::CanDecide;
     assert!(
-        if kind.is_some() {
-            !has_resumed
-        } else {
-            has_resumed || is_explained
-        },
+        if kind.is_some() { !has_resumed } else { has_resumed || is_explained },
         "seed {seed}: {wait:?}"
     );
     kind
@@ -311,8 +266,7 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
             let loss = action
                 .envelope()
                 .filter(|it| run.world().check_droppable(it).is_ok() && rng.next_below(10) == 0);
-            run.apply(loss.cloned().map_or(action.clone(), Action::Drop))
-                .unwrap();
+            run.apply(loss.cloned().map_or(action.clone(), Action::Drop)).unwrap();
         }
         if let Some(fault) = random_fault(&mut rng, run.world()) {
             run.apply(fault).unwrap();
@@ -320,9 +274,7 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
     }
     let goal = responses(run.world()) + 3;
     println!("seed {seed}");
-    follow(&mut run, CommandSubmissionMode::Continuous, |world| {
-        responses(world) >= goal
-    });
+    follow(&mut run, CommandSubmissionMode::Continuous, |world| responses(world) >= goal);
     let world = run.world();
     if responses(world) >= goal || !is_any_client_up(world) {
         return None;

@@ -20,9 +20,7 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
     let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
     let bug = *rng.pick(Bug::ALL).unwrap();
     let field = *rng.pick(StableField::ALL).unwrap();
-    let values: Vec<_> = ProtocolOption::selectable()
-        .flat_map(ProtocolOption::values)
-        .collect();
+    let values: Vec<_> = ProtocolOption::selectable().flat_map(ProtocolOption::values).collect();
     Action::SetOption(match rng.next_below(15) {
         0 => OptionChange::Bugs(SetChange::Add(bug)),
         1 => OptionChange::Bugs(SetChange::Remove(bug)),
@@ -30,9 +28,7 @@ fn sabotage(state: &State, rng: &mut Rng) -> Action {
         4 => OptionChange::Stable(SetChange::Add(field)),
         5..=7 => OptionChange::Select(*rng.pick(&values).unwrap()),
         8 | 9 => {
-            let op = state
-                .world
-                .suggested_reconfiguration(MembershipChange::Grow);
+            let op = state.world.suggested_reconfiguration(MembershipChange::Grow);
             return Action::Submit(ClientId(0), op.unwrap_or(Op::Noop));
         }
         10 => return Action::Wipe(*rng.pick(&machines).unwrap()),
@@ -95,8 +91,5 @@ fn incremental_check_agrees_with_full_check_under_faults_and_bugs() {
     }
     // Otherwise the comparison would prove little.
     let expected = if STRIDE > 1 { 10 } else { 16 };
-    assert!(
-        violated.len() >= expected,
-        "the runs violated only {violated:?}"
-    );
+    assert!(violated.len() >= expected, "the runs violated only {violated:?}");
 }

@@ -46,15 +46,11 @@ fn messages_to(run: &RunTree, receiver: &str) -> Vec<String> {
 
 #[test]
 fn new_messages_are_lost_and_those_in_flight_wait_with_and_without_a_clock() {
-    let outages = [
-        ("crash A2", "restart A2"),
-        ("partition A2", "heal"),
-        ("partition L0 L1 > A2", "heal"),
-    ];
+    let outages =
+        [("crash A2", "restart A2"), ("partition A2", "heal"), ("partition L0 L1 > A2", "heal")];
     for ((fault, repair), is_timed) in itertools::iproduct!(outages, [false, true]) {
         let mut run = sandbox_after("elect L0");
-        run.set_timing(is_timed.then(TimingSettings::default))
-            .unwrap();
+        run.set_timing(is_timed.then(TimingSettings::default)).unwrap();
         run.apply_line(fault).unwrap();
         take_steps(&mut run, 150);
         assert!(responses(run.world()) > 1, "{fault}");
@@ -147,15 +143,9 @@ fn check_every_command_is_performed(seed: u64, is_timed: bool) -> usize {
     let mut setup = varied_setup(rng);
     // A collected slot is lost to a replica once those that have performed it are down.
     setup.options.garbage_collection = false;
-    setup.cluster = Cluster {
-        standby: 0,
-        ..setup.cluster
-    };
+    setup.cluster = Cluster { standby: 0, ..setup.cluster };
     let mut run = RunTree::new(setup).unwrap();
-    let settings = TimingSettings {
-        seed,
-        ..TimingSettings::default()
-    };
+    let settings = TimingSettings { seed, ..TimingSettings::default() };
     run.set_timing(is_timed.then_some(settings)).unwrap();
     for _ in 0..12 {
         take_steps(&mut run, rng.next_below(40));
@@ -191,9 +181,7 @@ fn every_command_is_performed_after_tolerated_crashes_and_healed_partitions() {
     for is_timed in [false, true] {
         let rounds = crate::rounds(25);
         let seeds = 0..rounds;
-        let lost: usize = seeds
-            .map(|seed| check_every_command_is_performed(seed, is_timed))
-            .sum();
+        let lost: usize = seeds.map(|seed| check_every_command_is_performed(seed, is_timed)).sum();
         assert!(lost as u64 > 10 * rounds, "{lost}");
     }
 }

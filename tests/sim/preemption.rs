@@ -58,8 +58,7 @@ fn preemption_succeeds_at_every_step_of_the_default_run() {
     let mut run = run_of(&[]);
     let mut attempts = 0;
     for _ in 0..200 {
-        run.apply(suggested_action(&run, CommandSubmissionMode::Continuous).unwrap())
-            .unwrap();
+        run.apply(suggested_action(&run, CommandSubmissionMode::Continuous).unwrap()).unwrap();
         let world = run.world();
         if leading_ballot(world, L0).is_none() {
             continue;
@@ -76,9 +75,7 @@ fn rival_learns_a_high_ballot_from_one_rejection() {
     let mut run = run_of(&["elect L0"; 8]);
     run.apply_line("deliver L0>A2 p1a(7.0)").unwrap();
     let plan = plan_preemption(run.world(), L0).unwrap();
-    let elections = plan
-        .iter()
-        .filter(|action| action.kind() == ActionKind::Elect);
+    let elections = plan.iter().filter(|action| action.kind() == ActionKind::Elect);
     assert_eq!(elections.count(), 2);
     assert_takeover(run.world(), L0, &plan);
 }
@@ -95,10 +92,7 @@ fn rival_skips_to_a_high_ballot_that_no_acceptor_has_seen() {
 fn higher_ballot_in_flight_is_reused() {
     let run = run_of(&["elect L0", "elect L1"]);
     let plan = plan_preemption(run.world(), L0).unwrap();
-    assert!(
-        plan.iter()
-            .all(|action| action.kind() == ActionKind::Deliver)
-    );
+    assert!(plan.iter().all(|action| action.kind() == ActionKind::Deliver));
     assert_eq!(plan.len(), 6, "two promises and one rejection");
 }
 
@@ -128,17 +122,9 @@ pub(super) fn random_setup(seed: u64) -> Setup {
     let cluster = match seed % 3 {
         0 => Cluster::default(),
         1 => Cluster::new_colocated(3, 2),
-        _ => Cluster {
-            acceptors: 5,
-            leaders: 3,
-            ..Cluster::default()
-        },
+        _ => Cluster { acceptors: 5, leaders: 3, ..Cluster::default() },
     };
-    Setup {
-        cluster,
-        options,
-        ..Setup::default()
-    }
+    Setup { cluster, options, ..Setup::default() }
 }
 
 #[test]

@@ -79,10 +79,7 @@ fn check_rolling_restart(seed: u64) {
     let mut setup = Setup::default();
     setup.cluster.acceptors = [3, 5][rng.next_below(2)];
     setup.cluster.clients = 1 + rng.next_below(2) as u8;
-    let settings = TimingSettings {
-        seed,
-        ..TimingSettings::default()
-    };
+    let settings = TimingSettings { seed, ..TimingSettings::default() };
     let mut simulation = Simulation::new(State::new(&setup).unwrap(), settings).unwrap();
     let acceptors: Vec<AcceptorId> = setup.cluster.acceptors().collect();
     let mut down: Vec<AcceptorId> = Vec::new();

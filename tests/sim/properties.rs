@@ -26,10 +26,8 @@ fn operation() -> impl Strategy<Value = Op> {
 fn setup_with_workload() -> impl Strategy<Value = Setup> {
     (correct_setup(), vec(operation(), 0..=12)).prop_map(|(mut setup, operations)| {
         let clients = (0..setup.cluster.clients).cycle().map(ClientId);
-        setup.workload = clients
-            .zip(operations)
-            .map(|(client, op)| ClientRequest { client, op })
-            .collect();
+        setup.workload =
+            clients.zip(operations).map(|(client, op)| ClientRequest { client, op }).collect();
         setup
     })
 }

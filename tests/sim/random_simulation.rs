@@ -15,27 +15,15 @@ use crate::rounds;
 fn variants() -> Vec<Setup> {
     let mut variants = Vec::new();
     for acceptors in 1..=5 {
-        let cluster = Cluster {
-            acceptors,
-            leaders: 2 + acceptors % 2,
-            ..Cluster::default()
-        };
+        let cluster = Cluster { acceptors, leaders: 2 + acceptors % 2, ..Cluster::default() };
         for (&p2a, &lower_p2b) in P2aRule::VARIANTS
             .iter()
             .flat_map(|p2a| OnLowerP2b::VARIANTS.iter().map(move |lower| (p2a, lower)))
         {
             for &on_preempted in OnPreempted::VARIANTS {
-                let options = ProtocolOptions {
-                    p2a,
-                    lower_p2b,
-                    on_preempted,
-                    ..ProtocolOptions::default()
-                };
-                variants.push(Setup {
-                    cluster,
-                    options,
-                    ..Setup::default()
-                });
+                let options =
+                    ProtocolOptions { p2a, lower_p2b, on_preempted, ..ProtocolOptions::default() };
+                variants.push(Setup { cluster, options, ..Setup::default() });
             }
         }
     }
@@ -90,15 +78,9 @@ fn correct_variants_violate_no_invariant_in_many_runs() {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let steps: usize = std::thread::scope(|scope| {
         let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
-        workers
-            .into_iter()
-            .map(|worker| worker.join().unwrap())
-            .sum()
+        workers.into_iter().map(|worker| worker.join().unwrap()).sum()
     });
-    println!(
-        "{} variants x {seeds} seeds: {steps} steps, no invariant violated",
-        variants.len()
-    );
+    println!("{} variants x {seeds} seeds: {steps} steps, no invariant violated", variants.len());
     assert_eq!(steps as u64, 2_000 * seeds * variants.len() as u64);
 }
 
@@ -106,9 +88,8 @@ fn correct_variants_violate_no_invariant_in_many_runs() {
 #[test]
 fn correct_variants_answer_every_request_when_faults_stop() {
     // Leaders that retry at once may duel forever.
-    let waiting = variants()
-        .into_iter()
-        .filter(|setup| setup.options.on_preempted == OnPreempted::Wait);
+    let waiting =
+        variants().into_iter().filter(|setup| setup.options.on_preempted == OnPreempted::Wait);
     for (seed, mut setup) in (0..).zip(waiting) {
         setup.workload = put_workload(&setup, 10);
         // In the paper, a client whose responses were all lost never gets another.

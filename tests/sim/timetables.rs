@@ -17,32 +17,21 @@ fn scenario(cluster: &str, window: u32, lines: &[&str]) -> Scenario {
 }
 
 fn play(scenario: &Scenario, seed: u64) -> Simulation {
-    let settings = TimingSettings {
-        seed,
-        ..TimingSettings::default()
-    };
+    let settings = TimingSettings { seed, ..TimingSettings::default() };
     let mut simulation =
         Simulation::new(State::new(&scenario.setup().unwrap()).unwrap(), settings).unwrap();
-    simulation
-        .play_timetable(&FieldPath::ROOT, &scenario.timetable)
-        .unwrap();
+    simulation.play_timetable(&FieldPath::ROOT, &scenario.timetable).unwrap();
     let violated = simulation.state().monitor.ever_violated_invariants();
     assert!(violated.is_empty(), "seed {seed}: {violated:?}");
     simulation
 }
 
 fn between(simulation: &Simulation, start: u64, end: u64) -> Measurements {
-    simulation
-        .clock()
-        .measure(Duration::from_secs(start)..Duration::from_secs(end))
+    simulation.clock().measure(Duration::from_secs(start)..Duration::from_secs(end))
 }
 
 fn duel_stalls_and_back_off_ends_it(seed: u64) {
-    let lines = [
-        "at 5s with back-off=at-once",
-        "at 11s with back-off=fixed",
-        "at 18s",
-    ];
+    let lines = ["at 5s with back-off=at-once", "at 11s with back-off=fixed", "at 18s"];
     let run = play(&scenario(DUELING_CLUSTER, 5, &lines), seed);
     let [before, during, after] = [(1, 5), (6, 11), (14, 18)].map(|(a, b)| between(&run, a, b));
     assert!(before.throughput > 2.0, "{before:?}");
@@ -53,10 +42,7 @@ fn duel_stalls_and_back_off_ends_it(seed: u64) {
 /// It is a race, so for some seeds the leaders take turns instead.
 #[test]
 fn duel_needs_neither_a_third_leader_nor_a_log() {
-    let lines = [
-        "at 0s with back-off=at-once: option garbage_collection true",
-        "at 5s",
-    ];
+    let lines = ["at 0s with back-off=at-once: option garbage_collection true", "at 5s"];
     let duel = scenario("leaders: 2, clients: 2", 5, &lines);
     let stalled = (1..=8).filter(|&seed| between(&play(&duel, seed), 0, 5).commands == 0);
     assert!(stalled.count() >= 3);
@@ -79,9 +65,7 @@ fn short_timeout_costs_throughput_and_long_one_costs_a_gap(seed: u64) {
     assert!(short.commands * 3 < usual.commands * 2, "{short:?}");
     assert!(short.elections > 5 * usual.elections, "{short:?}");
     assert_eq!(long.commands, usual.commands);
-    let extra_gap = long_failover
-        .longest_gap
-        .saturating_sub(usual_failover.longest_gap);
+    let extra_gap = long_failover.longest_gap.saturating_sub(usual_failover.longest_gap);
     assert!(extra_gap > Duration::from_secs(3), "{extra_gap:?}");
     assert!(adaptive.commands > short.commands && adaptive.elections * 2 < short.elections);
 }
@@ -98,10 +82,7 @@ fn disk_write_is_paid_once_per_command(seed: u64) {
 
 fn failover_grows_with_the_log(seed: u64) {
     let gap = |crash: u64| {
-        let lines = [
-            format!("at {crash}s: crash leader"),
-            format!("at {}s", crash + 8),
-        ];
+        let lines = [format!("at {crash}s: crash leader"), format!("at {}s", crash + 8)];
         let run = play(&scenario("leaders: 2", 5, &[&lines[0], &lines[1]]), seed);
         between(&run, crash - 1, crash + 8).longest_gap
     };
@@ -131,10 +112,7 @@ fn leader_saturates_at_the_analytic_bound(seed: u64) {
         let cluster = format!("acceptors: {acceptors}, replicas: 1, clients: 32");
         let measured = between(&play(&scenario(&cluster, 50, &["at 10s"]), seed), 4, 10);
         let bound = 1.0 / (f64::from(2 * acceptors + 2) * 0.005);
-        assert!(
-            (measured.throughput / bound - 1.0).abs() < 0.1,
-            "{bound}: {measured:?}"
-        );
+        assert!((measured.throughput / bound - 1.0).abs() < 0.1, "{bound}: {measured:?}");
         assert!(measured.leader_utilization > 0.95, "{measured:?}");
         assert!(measured.acceptor_utilization < 0.3, "{measured:?}");
     }
@@ -172,10 +150,7 @@ fn conclusions_hold_for_twenty_seeds() {
 #[test]
 #[ignore = "takes a minute without --release"]
 fn backlog_drains_after_the_leader_of_99_clients_crashes() {
-    let run = play(
-        &scenario("clients: 99", 50, &["at 10s: crash leader", "at 70s"]),
-        1,
-    );
+    let run = play(&scenario("clients: 99", 50, &["at 10s: crash leader", "at 70s"]), 1);
     assert!(between(&run, 50, 70).throughput > 5.0);
     assert!(run.state().world.network().all_copies().count() < 1_000);
 }
@@ -194,9 +169,6 @@ fn sandbox_and_simulation_play_the_same_timetable() {
     let simulation = play(&scenario, TimingSettings::default().seed);
     assert_eq!(recorded.world(), &simulation.state().world);
     let whole = Duration::ZERO..Duration::from_secs(3);
-    assert_eq!(
-        recorded.clock().unwrap().measure(whole),
-        between(&simulation, 0, 3)
-    );
+    assert_eq!(recorded.clock().unwrap().measure(whole), between(&simulation, 0, 3));
     assert_eq!(recorded.first_step_that_skips_time(), None);
 }

@@ -31,13 +31,8 @@ fn random_run(seed: u64) -> RunTree {
     }
     let mut run = RunTree::new(setup).unwrap();
     let back_off = rng.pick(&[BackOff::Fixed, BackOff::Adaptive, BackOff::AtOnce]);
-    let timing = TimingSettings {
-        seed,
-        back_off: *back_off.unwrap(),
-        ..TimingSettings::default()
-    };
-    run.set_timing((rng.next_below(3) == 0).then_some(timing))
-        .unwrap();
+    let timing = TimingSettings { seed, back_off: *back_off.unwrap(), ..TimingSettings::default() };
+    run.set_timing((rng.next_below(3) == 0).then_some(timing)).unwrap();
     for _ in 0..=rng.next_below(200) {
         if let Some((time, action)) = random_step(&mut rng, &run) {
             run.apply_at_time(time, action).unwrap();
@@ -47,10 +42,7 @@ fn random_run(seed: u64) -> RunTree {
 }
 
 fn random_step(rng: &mut Rng, run: &RunTree) -> Option<(Duration, Action)> {
-    let any = |rng: &mut Rng, kind| {
-        rng.pick(&run.world().enabled_actions_of_kind(kind))
-            .cloned()
-    };
+    let any = |rng: &mut Rng, kind| rng.pick(&run.world().enabled_actions_of_kind(kind)).cloned();
     let action = match rng.next_below(100) {
         0..5 => random_fault(rng, run.world()),
         5 => any(rng, ActionKind::Elect),
@@ -65,9 +57,7 @@ fn random_step(rng: &mut Rng, run: &RunTree) -> Option<(Duration, Action)> {
 fn decided_slots(state: &State) -> usize {
     let history = state.history();
     let slots = history.used_slots();
-    slots
-        .filter(|&slot| history.decided_commands_in_slot(slot).next().is_some())
-        .count()
+    slots.filter(|&slot| history.decided_commands_in_slot(slot).next().is_some()).count()
 }
 
 /// Returns `true` if timed mode decides another slot within `seconds`.
@@ -85,8 +75,7 @@ fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
     let (world, now) = (run.state().world.clone(), run.clock().now());
     for client in world.cluster().clients() {
         if world.is_up(client.into()) {
-            run.apply_at(now, &Action::Submit(client, Op::Noop))
-                .unwrap();
+            run.apply_at(now, &Action::Submit(client, Op::Noop)).unwrap();
         }
     }
     (1..=seconds).any(|second| {
@@ -151,10 +140,7 @@ fn stuck_cluster_comes_to_a_halt_and_decides_again_after_its_repair() {
             && run.step_number() < 500
         {
             let may_finish = Progress::may_finish_open_slot(run.state(), None);
-            assert!(
-                action.kind() == ActionKind::Deliver || may_finish,
-                "seed {seed}"
-            );
+            assert!(action.kind() == ActionKind::Deliver || may_finish, "seed {seed}");
             run.apply(action).unwrap();
         }
         let is_duel = run.world().context().options.on_preempted == OnPreempted::Rescout;
@@ -166,10 +152,7 @@ fn stuck_cluster_comes_to_a_halt_and_decides_again_after_its_repair() {
         };
         for actions in repairs {
             let mut run = run.clone();
-            actions
-                .into_iter()
-                .try_for_each(|it| run.apply(it))
-                .unwrap();
+            actions.into_iter().try_for_each(|it| run.apply(it)).unwrap();
             let progress = Progress::of(run.state(), None);
             assert!(!progress.is_stuck(), "seed {seed}");
             if progress == Progress::CanDecide {

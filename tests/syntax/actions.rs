@@ -20,10 +20,7 @@ fn actions_round_trip_through_their_canonical_text() {
         ("submit NOOP", "submit C0 noop"),
         ("elect L1", "elect L1"),
         ("ELECT l1", "elect L1"),
-        (
-            "Deliver l0>a2 P2A(0.0, 1, A)",
-            "deliver L0>A2 p2a(0.0, 1, A)",
-        ),
+        ("Deliver l0>a2 P2A(0.0, 1, A)", "deliver L0>A2 p2a(0.0, 1, A)"),
         ("Crash a1", "crash A1"),
         ("partition a2 a0|l1", "partition L1 | A0 A2"),
         ("deliver L0>A2 p1a(0.0)", "deliver L0>A2 p1a(0.0)"),
@@ -31,25 +28,13 @@ fn actions_round_trip_through_their_canonical_text() {
         ("deliver L0→A2 p1a", "deliver L0>A2 p1a(0.0)"),
         ("deliver L0->A2 p2a", "deliver L0>A2 p2a(0.0, 1, A)"),
         ("deliver L0>A2 p2a(0.0)", "deliver L0>A2 p2a(0.0, 1, A)"),
-        (
-            "deliver A0>L1 p1b(0.1)",
-            "deliver A0>L1 p1b(0.1, [(0.0, 1, A)])",
-        ),
+        ("deliver A0>L1 p1b(0.1)", "deliver A0>L1 p1b(0.1, [(0.0, 1, A)])"),
         ("drop L0>A2 p2a(⟨0.0, 1, A⟩)", "drop L0>A2 p2a(0.0, 1, A)"),
         ("duplicate A0>L1", "duplicate A0>L1 p1b(0.1, [(0.0, 1, A)])"),
-        (
-            "deliver A0>L1 p1b(0.1,[⟨0.0,1,A⟩])",
-            "deliver A0>L1 p1b(0.1, [(0.0, 1, A)])",
-        ),
+        ("deliver A0>L1 p1b(0.1,[⟨0.0,1,A⟩])", "deliver A0>L1 p1b(0.1, [(0.0, 1, A)])"),
         ("deliver A0>L0", "deliver A0>L0 p2b(0.0, 1)"),
-        (
-            "deliver A0>L0 p2b(0.0, 1, for A)",
-            "deliver A0>L0 p2b(0.0, 1)",
-        ),
-        (
-            "deliver A1>L0 p2b(0.1, 1, to 0.0)",
-            "deliver A1>L0 p2b(0.1, 1, to 0.0)",
-        ),
+        ("deliver A0>L0 p2b(0.0, 1, for A)", "deliver A0>L0 p2b(0.0, 1)"),
+        ("deliver A1>L0 p2b(0.1, 1, to 0.0)", "deliver A1>L0 p2b(0.1, 1, to 0.0)"),
         ("crash A1", "crash A1"),
         ("restart C0", "restart C0"),
         ("resend R1", "resend R1"),
@@ -64,24 +49,14 @@ fn actions_round_trip_through_their_canonical_text() {
         ("option lower_p2b exit", "option lower_p2b exit"),
         ("option window 3", "option window 3"),
         ("option local stepped", "option local stepped"),
-        (
-            "option duplicate_request answer",
-            "option duplicate_request answer",
-        ),
-        (
-            "option stable -acceptor.accepted",
-            "option stable -acceptor.accepted",
-        ),
+        ("option duplicate_request answer", "option duplicate_request answer"),
+        ("option stable -acceptor.accepted", "option stable -acceptor.accepted"),
         ("option stable +replica.app", "option stable +replica.app"),
     ];
     for (text, printed) in table {
         let action = parse_action(text, &world).unwrap_or_else(|error| panic!("{text}: {error}"));
         assert_eq!(format_action(&action, &world), printed);
-        assert_eq!(
-            parse_action(printed, &world).as_ref(),
-            Ok(&action),
-            "{printed}"
-        );
+        assert_eq!(parse_action(printed, &world).as_ref(), Ok(&action), "{printed}");
     }
 }
 

@@ -24,10 +24,8 @@ fn examples(text: &str) -> Vec<String> {
 #[test]
 fn format_reference_lists_every_name() {
     let reference = reference();
-    let entries: Vec<&str> = reference
-        .lines()
-        .filter_map(|line| line.split([' ', '(']).next())
-        .collect();
+    let entries: Vec<&str> =
+        reference.lines().filter_map(|line| line.split([' ', '(']).next()).collect();
     let options = serde_json::to_value(ProtocolOptions::default()).unwrap();
     let names = ActionKind::all_names()
         .chain(MessageKind::ALL.iter().map(|kind| kind.name()))
@@ -66,10 +64,7 @@ fn every_verb_has_an_example_that_parses() {
     let examples = examples(&reference());
     for verb in ActionKind::all_names().chain(["phase1", "phase2"]) {
         let uses_verb = |example: &&String| example.split(' ').next() == Some(verb);
-        assert!(
-            examples.iter().any(|example| uses_verb(&example)),
-            "no example of `{verb}`"
-        );
+        assert!(examples.iter().any(|example| uses_verb(&example)), "no example of `{verb}`");
         for example in examples.iter().filter(uses_verb) {
             let parses = parse_action(example, &scouting).is_ok()
                 || parse_actions(example, &scouting).is_ok()
@@ -84,10 +79,8 @@ fn every_message_has_an_example_that_parses() {
     let examples = examples(&reference());
     for kind in MessageKind::ALL {
         let prefix = format!("{}(", kind.name());
-        let of_kind: Vec<&String> = examples
-            .iter()
-            .filter(|text| text.starts_with(&prefix))
-            .collect();
+        let of_kind: Vec<&String> =
+            examples.iter().filter(|text| text.starts_with(&prefix)).collect();
         assert!(!of_kind.is_empty(), "no example of `{kind}`");
         for example in of_kind {
             assert!(example.parse::<MessagePattern>().is_ok(), "{example}");

@@ -94,10 +94,7 @@ fn token_sequence() -> impl Strategy<Value = String> {
 #[track_caller]
 fn assert_printable_line(error: &impl ToString) {
     let text = error.to_string();
-    assert!(
-        !text.is_empty() && !text.contains(char::is_control),
-        "{text:?}"
-    );
+    assert!(!text.is_empty() && !text.contains(char::is_control), "{text:?}");
 }
 
 proptest! {

@@ -42,48 +42,29 @@ fn whitespace_comments_and_quotes_are_optional() {
         reformat("All([Up(A1), App(R0, _, v1)])"),
         "All([Up(\"A1\"), App(\"R0\", _, \"v1\")])"
     );
-    assert_eq!(
-        reformat(" Chosen /* _ */ ( // A\n _ ,\n_, ) "),
-        "Chosen(_, _)"
-    );
-    assert_eq!(
-        reformat(r##"App(_, r#"_"x"#, r"(")"##),
-        r#"App(_, "_\"x", "(")"#
-    );
+    assert_eq!(reformat(" Chosen /* _ */ ( // A\n _ ,\n_, ) "), "Chosen(_, _)");
+    assert_eq!(reformat(r##"App(_, r#"_"x"#, r"(")"##), r#"App(_, "_\"x", "(")"#);
 }
 
 #[test]
 fn parse_errors_include_the_source_position() {
     let cases = [
-        (
-            "Chosen(_, \"a b\")",
-            "Expected a command such as \"A\", or _ for any",
-        ),
+        ("Chosen(_, \"a b\")", "Expected a command such as \"A\", or _ for any"),
         ("Chosen(_, _", "Expected closing `)`"),
-        (
-            "Chosn(_, _)",
-            "unknown name `Chosn`; did you mean `Chosen`?",
-        ),
+        ("Chosn(_, _)", "unknown name `Chosn`; did you mean `Chosen`?"),
         ("Active", "Expected opening `(`"),
         ("", "Unexpected end"),
     ];
     for (text, message) in cases {
         let found = reformat(text);
-        assert!(
-            found.starts_with("--expect:1:") && found.contains(message),
-            "{text}: {found}"
-        );
+        assert!(found.starts_with("--expect:1:") && found.contains(message), "{text}: {found}");
     }
 }
 
 #[test]
 fn nesting_depth_is_limited() {
     let deep = format!("{}Up(_){}", "Not(".repeat(100_000), ")".repeat(100_000));
-    assert!(
-        reformat(&deep).contains("recursion limit"),
-        "{}",
-        reformat(&deep)
-    );
+    assert!(reformat(&deep).contains("recursion limit"), "{}", reformat(&deep));
     let deepest_allowed = format!("{}Up(_){}", "Not(".repeat(39), ")".repeat(39));
     assert_eq!(reformat(&deepest_allowed), deepest_allowed);
     let lists = format!("{}{}", "All([".repeat(20), "])".repeat(20));
@@ -101,10 +82,7 @@ fn positions_are_relative_to_the_enclosing_file() {
     let errors = [
         ("(goal: Chosen(_, noop))", "f.ron:1:"),
         ("(\n goal: Any([Up(_), Up(\"X\")]),\n)", "f.ron:2:"),
-        (
-            "(\n goal: Any([Chosn(1, _)]),\n)",
-            "f.ron:2:13: unknown name `Chosn`",
-        ),
+        ("(\n goal: Any([Chosn(1, _)]),\n)", "f.ron:2:13: unknown name `Chosn`"),
     ];
     for (text, message) in errors {
         let error = parse_ron::<File>("f.ron", text).unwrap_err().to_string();
@@ -121,18 +99,9 @@ fn predicates_may_only_name_existing_processes_and_commands() {
             .check_names_exist(&world)
             .map_err(|error| error.to_string())
     };
-    assert_eq!(
-        check("All([Active(L1), Up(_), Accepted(A2, 7.1, 1, B)])"),
-        Ok(())
-    );
-    assert_eq!(
-        check("Chosen(1, b)"),
-        Err("there is no command `b`: this run has A, B".to_owned())
-    );
-    assert_eq!(
-        check("Not(Up(A3))"),
-        Err("there is no A3: this cluster has A0 to A2".to_owned())
-    );
+    assert_eq!(check("All([Active(L1), Up(_), Accepted(A2, 7.1, 1, B)])"), Ok(()));
+    assert_eq!(check("Chosen(1, b)"), Err("there is no command `b`: this run has A, B".to_owned()));
+    assert_eq!(check("Not(Up(A3))"), Err("there is no A3: this cluster has A0 to A2".to_owned()));
     assert_eq!(
         check("Any([Active(L0), Accepted(_, 0.9, 1, A)])"),
         Err("there is no L9: this cluster has L0 to L1".to_owned())

@@ -11,18 +11,10 @@ fn path_is_located_at_its_value_or_the_closest_enclosing_one() {
         (root.join_field("option").join_field("x"), 3, 23),
         (root.join_field("list").join_index(0), 4, 18),
         (root.join_field("list").join_index(1).join_field("y"), 4, 29),
-        (
-            root.join_field("list").join_index(1).join_field("omitted"),
-            4,
-            21,
-        ),
+        (root.join_field("list").join_index(1).join_field("omitted"), 4, 21),
         (root.join_field("omitted").join_index(3), 2, 1),
     ] {
-        assert_eq!(
-            path.position_in(text),
-            Some(Position { line, column }),
-            "{path:?}"
-        );
+        assert_eq!(path.position_in(text), Some(Position { line, column }), "{path:?}");
     }
 }
 
@@ -91,10 +83,6 @@ fn truncated_files_are_rejected_without_panicking() {
     for (length, _) in text.char_indices() {
         let truncated = &text[..length];
         let error = Scenario::parse("test.ron", truncated).unwrap_err();
-        assert!(
-            error
-                .format_with_excerpt(truncated)
-                .starts_with("test.ron:")
-        );
+        assert!(error.format_with_excerpt(truncated).starts_with("test.ron:"));
     }
 }

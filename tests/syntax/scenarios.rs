@@ -69,15 +69,9 @@ fn titles_in_any_script_round_trip() {
         "//",
         "",
     ] {
-        let branch = Branch {
-            title: name.to_owned(),
-            ..Branch::default()
-        };
-        let run = Scenario {
-            title: name.to_owned(),
-            branches: vec![branch],
-            ..Scenario::default()
-        };
+        let branch = Branch { title: name.to_owned(), ..Branch::default() };
+        let run =
+            Scenario { title: name.to_owned(), branches: vec![branch], ..Scenario::default() };
         assert_eq!(Scenario::parse("run", &run.to_ron()).unwrap(), run);
     }
 }
@@ -86,19 +80,13 @@ fn titles_in_any_script_round_trip() {
 fn unprintable_characters_are_removed_from_names() {
     let title: String = (0..0x1_0000).filter_map(char::from_u32).collect();
     let run = Scenario {
-        branches: vec![Branch {
-            title: "so\u{ad}ft\ttab\u{1b}".to_owned(),
-            ..Branch::default()
-        }],
+        branches: vec![Branch { title: "so\u{ad}ft\ttab\u{1b}".to_owned(), ..Branch::default() }],
         title,
         ..Scenario::default()
     };
     let read = Scenario::parse("run", &run.to_ron()).unwrap();
     assert_eq!(
-        (
-            read.branches[0].title.as_str(),
-            read.title.contains(['\u{1b}', '\u{202e}'])
-        ),
+        (read.branches[0].title.as_str(), read.title.contains(['\u{1b}', '\u{202e}'])),
         ("soft tab", false)
     );
     assert_eq!(read.to_ron(), run.to_ron());

@@ -30,11 +30,7 @@ fn later_statements_see_the_effects_of_earlier_ones() {
     ] {
         assert_eq!(
             expand(&mut world_with_proposals(), script),
-            [
-                "elect L0",
-                "deliver L0>A0 p1a(0.0)",
-                "deliver A0>L0 p1b(0.0, [])"
-            ]
+            ["elect L0", "deliver L0>A0 p1a(0.0)", "deliver A0>L0 p1b(0.0, [])"]
         );
     }
 }
@@ -43,16 +39,10 @@ fn later_statements_see_the_effects_of_earlier_ones() {
 fn one_bad_statement_rejects_the_whole_input() {
     let world = world_with_proposals();
     let malformed = parse_actions("elect L0; crash X1", &world).unwrap_err();
-    assert!(
-        malformed.message.starts_with("in `crash X1`: "),
-        "{malformed}"
-    );
+    assert!(malformed.message.starts_with("in `crash X1`: "), "{malformed}");
 
     let not_enabled = parse_actions("crash L0; elect L0", &world).unwrap_err();
-    assert!(
-        not_enabled.message.starts_with("in `elect L0`: "),
-        "{not_enabled}"
-    );
+    assert!(not_enabled.message.starts_with("in `elect L0`: "), "{not_enabled}");
 }
 
 #[test]

@@ -37,12 +37,8 @@ fn five_acceptor_example_chooses_v2_although_a_majority_accepted_v1() {
     scenario.actions.pop();
     let before_last_ballot = final_state(&scenario);
     let acceptors = before_last_ballot.world.acceptors().iter();
-    let holders = acceptors.filter(|a| {
-        a.state
-            .accepted
-            .iter()
-            .any(|pvalue| pvalue.command.to_string() == "V1")
-    });
+    let holders = acceptors
+        .filter(|a| a.state.accepted.iter().any(|pvalue| pvalue.command.to_string() == "V1"));
     assert_eq!(holders.count(), 3);
     assert!(chosen_in_slot_1(&before_last_ballot).is_empty());
 }
@@ -82,10 +78,7 @@ fn active_leader_starts_phase_2_for_a_direct_proposal() {
     let mut world = world_after(r#"(format: 2, actions: ["elect L0; phase1 L0 A0 A1 A2"])"#);
     apply(&mut world, "propose L0 1 Put k1 v1; deliver all");
     for replica in world.replicas() {
-        assert_eq!(
-            replica.state.decisions.get(&Slot(1)),
-            Some(&CommandId::lettered(0))
-        );
+        assert_eq!(replica.state.decisions.get(&Slot(1)), Some(&CommandId::lettered(0)));
     }
 }
 

@@ -42,10 +42,7 @@ fn saved_runs(data: &Path) -> Vec<(String, Scenario)> {
     let runs = files
         .filter(|path| path.extension().is_some_and(|extension| extension == "ron"))
         .map(|path| {
-            let (name, text) = (
-                path.display().to_string(),
-                fs::read_to_string(&path).unwrap(),
-            );
+            let (name, text) = (path.display().to_string(), fs::read_to_string(&path).unwrap());
             let run =
                 Scenario::parse(&name, &text).unwrap_or_else(|error| panic!("{error}:\n{text}"));
             (name, run)
@@ -55,22 +52,15 @@ fn saved_runs(data: &Path) -> Vec<(String, Scenario)> {
 
 /// Counts the crashes and restarts of A2 in all branches of `run`.
 fn count_crashes_and_restarts(run: &Scenario) -> usize {
-    let actions = run
-        .actions
-        .iter()
-        .chain(run.branches.iter().flat_map(|branch| &branch.actions));
-    actions
-        .filter(|action| action.contains("start A2") || action.as_ref() == "crash A2")
-        .count()
+    let actions = run.actions.iter().chain(run.branches.iter().flat_map(|branch| &branch.actions));
+    actions.filter(|action| action.contains("start A2") || action.as_ref() == "crash A2").count()
 }
 
 #[track_caller]
 fn assert_run_saved(data: &TempDir) {
     let runs = saved_runs(data.path());
     assert_eq!(
-        runs.iter()
-            .map(|(_, run)| count_crashes_and_restarts(run))
-            .collect::<Vec<_>>(),
+        runs.iter().map(|(_, run)| count_crashes_and_restarts(run)).collect::<Vec<_>>(),
         [1]
     );
 }
@@ -126,10 +116,7 @@ fn error_is_printed_after_restoring_the_terminal() {
     terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys("x");
     let screen = terminal.ends(2);
-    assert!(
-        screen.contains("paxoscope: can't use the terminal: "),
-        "{screen}"
-    );
+    assert!(screen.contains("paxoscope: can't use the terminal: "), "{screen}");
 }
 
 /// Runs a sandbox in a terminal, and takes a step whose save calls `fail`.
@@ -139,10 +126,7 @@ fn error_is_printed_after_restoring_the_terminal() {
 fn sandbox_that_fails(fail: fn()) -> (TempDir, Terminal) {
     const IS_COPY: &str = "IS_COPY_OF_TEST";
     if env::var_os(IS_COPY).is_some() {
-        let settings = LaunchSettings {
-            mouse_enabled: true,
-            ..LaunchSettings::default()
-        };
+        let settings = LaunchSettings { mouse_enabled: true, ..LaunchSettings::default() };
         let mut app = App::new(ContentLibrary::default(), settings);
         _ = app.open(Session::default_sandbox());
         let outcome = paxoscope::terminal::run(&mut app, DisplayOptions::default(), |_, effect| {
@@ -208,10 +192,7 @@ fn signal_ends_a_process_whose_output_is_blocked() {
     terminal.signal("TERM");
     let start = Instant::now();
     while !terminal.has_old_modes() {
-        assert!(
-            start.elapsed() < Duration::from_secs(30),
-            "raw mode is still on"
-        );
+        assert!(start.elapsed() < Duration::from_secs(30), "raw mode is still on");
         thread::sleep(Duration::from_millis(50));
     }
     drop(blocked);
@@ -257,10 +238,8 @@ fn suspended_process_can_be_terminated() {
 #[test]
 fn work_is_saved_before_suspending() {
     let data = tempdir().unwrap();
-    let mut terminal = Terminal::shell(
-        data.path(),
-        "set -m; \"$0\" sandbox; kill -s KILL %1; echo killed",
-    );
+    let mut terminal =
+        Terminal::shell(data.path(), "set -m; \"$0\" sandbox; kill -s KILL %1; echo killed");
     terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys(":crash A2\r\x1a");
     terminal.wait_for("killed");
@@ -273,9 +252,7 @@ fn suspend_is_refused_without_a_shell() {
     terminal.type_keys("\x1a");
     terminal.wait_for("there is no shell to return to");
     terminal.type_keys("\x1b[B");
-    terminal.wait_until("the notice is gone", |terminal| {
-        !terminal.contents().contains("no shell")
-    });
+    terminal.wait_until("the notice is gone", |terminal| !terminal.contents().contains("no shell"));
     terminal.signal("TSTP");
     terminal.wait_for("there is no shell to return to");
     terminal.type_keys("\x03");
@@ -287,10 +264,7 @@ fn suspend_is_refused_without_a_shell() {
 fn screen_is_repainted_after_sigcont() {
     let (_data, mut terminal) = start_sandbox();
     terminal.signal("STOP");
-    terminal
-        .received()
-        .screen
-        .process(b"\x1b[H\x1b[2Jscribble\x1b[?25h");
+    terminal.received().screen.process(b"\x1b[H\x1b[2Jscribble\x1b[?25h");
     terminal.signal("CONT");
     terminal.wait_until("the screen is repainted", |terminal| {
         !terminal.contents().contains("scribble")
@@ -303,16 +277,8 @@ fn screen_is_repainted_after_sigcont() {
 #[test]
 fn extreme_window_sizes_do_not_crash() {
     let (_data, mut terminal) = start_sandbox();
-    for (columns, rows) in [
-        (1, 1),
-        (0, 0),
-        (300, 100),
-        (3, 1),
-        (1, 30),
-        (0, 24),
-        (80, 0),
-        (80, 24),
-    ] {
+    for (columns, rows) in [(1, 1), (0, 0), (300, 100), (3, 1), (1, 30), (0, 24), (80, 0), (80, 24)]
+    {
         terminal.resize(columns, rows);
         thread::sleep(Duration::from_millis(60));
     }
@@ -327,10 +293,7 @@ fn large_paste_is_treated_as_text_not_keys() {
     let (_data, mut terminal) = start_sandbox();
     terminal.type_keys(":");
     terminal.wait_for("[Enter] run");
-    terminal.type_keys(&format!(
-        "\x1b[200~{}\x1b[201~",
-        "crash A1\rq\x03".repeat(10_000)
-    ));
+    terminal.type_keys(&format!("\x1b[200~{}\x1b[201~", "crash A1\rq\x03".repeat(10_000)));
     // Terminals without bracketed paste send each character as a key.
     terminal.type_keys(&"crash A1 ".repeat(1_000));
     terminal.type_keys("\x1b");
@@ -368,18 +331,10 @@ fn line_mode_works_without_a_full_terminal() {
         .stdin(Stdio::piped())
         .stdout(Stdio::piped());
     let mut plain = plain.spawn().unwrap();
-    plain
-        .stdin
-        .take()
-        .unwrap()
-        .write_all(b"crash A2\n")
-        .unwrap();
+    plain.stdin.take().unwrap().write_all(b"crash A2\n").unwrap();
     let output = plain.wait_with_output().unwrap();
     assert!(
-        output.status.success()
-            && String::from_utf8(output.stdout)
-                .unwrap()
-                .contains("A2 crashes")
+        output.status.success() && String::from_utf8(output.stdout).unwrap().contains("A2 crashes")
     );
     assert_run_saved(&data);
 
@@ -389,11 +344,7 @@ fn line_mode_works_without_a_full_terminal() {
         .output()
         .unwrap();
     assert_eq!((output.status.code(), output.stdout.len()), (Some(2), 0));
-    assert!(
-        String::from_utf8(output.stderr)
-            .unwrap()
-            .contains("`--plain`")
-    );
+    assert!(String::from_utf8(output.stderr).unwrap().contains("`--plain`"));
 }
 
 /// A file size limit simulates the full disk: it needs no privileges and can be lifted from
@@ -403,31 +354,18 @@ fn line_mode_works_without_a_full_terminal() {
 fn save_is_retried_after_a_full_disk() {
     use rustix::process::{Pid, Resource, Rlimit, prlimit};
     let data = tempdir().unwrap();
-    let mut terminal = Terminal::shell(
-        data.path(),
-        "trap '' XFSZ; ulimit -S -f 0; exec \"$0\" sandbox",
-    );
+    let mut terminal =
+        Terminal::shell(data.path(), "trap '' XFSZ; ulimit -S -f 0; exec \"$0\" sandbox");
     terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys(":crash A2\r");
     terminal.wait_for("Can't save");
     // The notice goes away, but the status stays.
     terminal.type_keys("\x1b[B");
-    terminal.wait_until("the notice is gone", |terminal| {
-        !terminal.contents().contains("Can't save")
-    });
+    terminal
+        .wait_until("the notice is gone", |terminal| !terminal.contents().contains("Can't save"));
     terminal.wait_for("not saved");
     let id = Pid::from_raw(terminal.process_id() as i32);
-    let limit = |current| {
-        prlimit(
-            id,
-            Resource::Fsize,
-            Rlimit {
-                current,
-                maximum: None,
-            },
-        )
-        .unwrap()
-    };
+    let limit = |current| prlimit(id, Resource::Fsize, Rlimit { current, maximum: None }).unwrap();
     limit(None);
     terminal.wait_for("Saving works again.");
     assert_run_saved(&data);
@@ -448,11 +386,7 @@ fn named_runs_remain_listed_among_many_unnamed_runs() {
     terminal.ends(0);
     let (named, run) = saved_runs(data.path()).pop().unwrap();
     let runs_dir = Path::new(&named).parent().unwrap();
-    let unnamed = Scenario {
-        title: DEFAULT_RUN_TITLE.to_owned(),
-        ..run
-    }
-    .to_ron();
+    let unnamed = Scenario { title: DEFAULT_RUN_TITLE.to_owned(), ..run }.to_ron();
     for number in 0..30 {
         fs::write(runs_dir.join(format!("{number}.ron")), &unnamed).unwrap();
     }
@@ -508,14 +442,9 @@ fn send_random_input(sessions: u64, count: usize) {
     ];
     // None of these keys quits, or saves to a random path outside the data directory. Ctrl-l ends
     // any escape sequence that they start by accident.
-    let letters: Vec<String> = (' '..='~')
-        .filter(|letter| !matches!(letter, 'q' | 'S'))
-        .map(String::from)
-        .collect();
-    let keys: Vec<&str> = special
-        .into_iter()
-        .chain(letters.iter().map(String::as_str))
-        .collect();
+    let letters: Vec<String> =
+        (' '..='~').filter(|letter| !matches!(letter, 'q' | 'S')).map(String::from).collect();
+    let keys: Vec<&str> = special.into_iter().chain(letters.iter().map(String::as_str)).collect();
     for seed in 0..sessions {
         let mut rng = Rng::new(seed);
         let (data, mut terminal) = start_sandbox();
@@ -535,9 +464,7 @@ fn send_random_input(sessions: u64, count: usize) {
         assert_eq!(terminal.wait_for_end(), 0, "seed {seed}");
         terminal.wait_until("the terminal is restored", Terminal::is_restored);
         assert!(
-            saved_runs(data.path())
-                .iter()
-                .any(|(_, run)| count_crashes_and_restarts(run) > 0),
+            saved_runs(data.path()).iter().any(|(_, run)| count_crashes_and_restarts(run) > 0),
             "seed {seed}"
         );
     }

@@ -47,21 +47,15 @@ fn saved_files(data: &Path) -> BTreeMap<String, String> {
         .filter(|file| file.extension().is_some_and(|extension| extension == "ron"));
     files
         .map(|file| {
-            (
-                file.file_name().unwrap().display().to_string(),
-                fs::read_to_string(file).unwrap(),
-            )
+            (file.file_name().unwrap().display().to_string(), fs::read_to_string(file).unwrap())
         })
         .collect()
 }
 
 fn solved_tasks(data: &Path) -> Vec<String> {
-    let text = saved_files(data)
-        .remove("lesson-own.ron")
-        .unwrap_or_default();
-    LessonProgress::parse("own", &text).map_or(Vec::new(), |progress| {
-        progress.solutions.into_keys().collect()
-    })
+    let text = saved_files(data).remove("lesson-own.ron").unwrap_or_default();
+    LessonProgress::parse("own", &text)
+        .map_or(Vec::new(), |progress| progress.solutions.into_keys().collect())
 }
 
 /// Waits until a saved file contains `text`. A frame is drawn before its save is on disk.
@@ -83,21 +77,15 @@ fn work_is_saved_without_a_further_key_and_survives_a_kill() {
 
         let mut terminal = Terminal::start(data.path(), &["sandbox"]);
         terminal.wait_for("[Space] step");
-        for (action, narration) in [
-            ("crash A2", "A2 crashes"),
-            ("restart A2", "A2 restarts"),
-            ("crash A1", "A1 crashes"),
-        ] {
+        for (action, narration) in
+            [("crash A2", "A2 crashes"), ("restart A2", "A2 restarts"), ("crash A1", "A1 crashes")]
+        {
             terminal.type_keys(&format!(":{action}\r"));
             terminal.wait_for(narration);
         }
         wait_until_saved(&terminal, data.path(), "crash A1");
         terminal.kill();
-        assert!(
-            saved_files(data.path())
-                .values()
-                .any(|run| run.contains("\"crash A1\""))
-        );
+        assert!(saved_files(data.path()).values().any(|run| run.contains("\"crash A1\"")));
     }
 }
 
@@ -214,9 +202,7 @@ fn lock_progress(data: &Path) -> fs::File {
 /// Replaces that lock with a named pipe. Opening it blocks, as a call to a stalled disk does.
 fn stall_progress(data: &Path) {
     fs::remove_file(data.join(PROGRESS_LOCK)).unwrap();
-    let status = Command::new("mkfifo")
-        .arg(data.join(PROGRESS_LOCK))
-        .status();
+    let status = Command::new("mkfifo").arg(data.join(PROGRESS_LOCK)).status();
     assert!(status.unwrap().success());
 }
 
@@ -320,10 +306,7 @@ fn second_window_on_a_run_saves_to_a_copy() {
         window
     });
     windows[1].wait_for("working on a copy");
-    for (window, steps) in [
-        (1, ["crash A1", "restart A1"]),
-        (0, ["crash A0", "restart A0"]),
-    ] {
+    for (window, steps) in [(1, ["crash A1", "restart A1"]), (0, ["crash A0", "restart A0"])] {
         for step in steps {
             windows[window].type_keys(&format!(":{step}\r"));
         }
@@ -400,10 +383,7 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
             // Ctrl-L ends the burst, which would otherwise be a paste.
             window.type_keys("\x0c");
         }
-        window.resize(
-            100 + rng.next_below(40) as u16,
-            30 + rng.next_below(10) as u16,
-        );
+        window.resize(100 + rng.next_below(40) as u16, 30 + rng.next_below(10) as u16);
         // Page Up closes any menu, and the request is then a step that no other round takes.
         window.type_keys(&format!(
             "\x1b[5~z\x0c:put round{round} x\r\x0cC\x0cround {round} is over\r"

@@ -10,22 +10,12 @@ use super::run_after;
 fn replay_names_the_broken_rule_and_does_not_deviate() {
     for (fault, rule) in [
         ("deliver L0>A0, wipe A0", "survives a crash"),
-        (
-            "option bugs +forget_ballot, deliver L0>A0, crash A0",
-            "ballot",
-        ),
-        (
-            "option stable -leader.ballot_num, restart L0",
-            "stable storage",
-        ),
+        ("option bugs +forget_ballot, deliver L0>A0, crash A0", "ballot"),
+        ("option stable -leader.ballot_num, restart L0", "stable storage"),
     ] {
         let faulty = run_after(&format!("elect L0, {fault}"));
         let mut replay = BugFreeReplayPlan::new(&faulty).expect(fault);
-        assert!(
-            replay.restored_rule.contains(rule),
-            "{}",
-            replay.restored_rule
-        );
+        assert!(replay.restored_rule.contains(rule), "{}", replay.restored_rule);
         for action in replay.actions {
             replay.run.apply(action).unwrap();
         }

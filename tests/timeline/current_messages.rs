@@ -20,10 +20,7 @@ fn messages_are_listed_once_by_the_age_of_their_newest_copy() {
         .messages_in_flight()
         .map(|message| format!("{}:{}", message.sent_at_step, link(message.envelope)))
         .collect();
-    assert_eq!(
-        listed.join(" "),
-        "2:L1>A0 2:L1>A2 3:A1>L1 4:L0>A0 4:L0>A1 4:L0>A2"
-    );
+    assert_eq!(listed.join(" "), "2:L1>A0 2:L1>A2 3:A1>L1 4:L0>A0 4:L0>A1 4:L0>A2");
 }
 
 #[test]

@@ -20,8 +20,7 @@ pub(crate) fn run_after(actions: &str) -> RunTree {
 
 pub(crate) fn apply_all(run: &mut RunTree, actions: &str) {
     for line in actions.split(", ").filter(|line| !line.is_empty()) {
-        run.apply_line(line)
-            .unwrap_or_else(|error| panic!("{line}: {error}"));
+        run.apply_line(line).unwrap_or_else(|error| panic!("{line}: {error}"));
     }
 }
 

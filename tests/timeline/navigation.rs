@@ -21,11 +21,7 @@ fn new_action_in_an_earlier_state_keeps_the_old_branch() {
     assert_eq!(run.world(), &world);
     run.back();
     apply_all(&mut run, "deliver L0>A0");
-    assert_eq!(
-        run.current_node_id(),
-        delivered,
-        "the existing step is reused"
-    );
+    assert_eq!(run.current_node_id(), delivered, "the existing step is reused");
 }
 
 #[test]
@@ -67,21 +63,11 @@ fn branches_are_listed_depth_first() {
     let shapes: Vec<_> = branches
         .iter()
         .map(|branch| {
-            (
-                branch.parent,
-                branch.fork_step,
-                branch.length,
-                branch.depth,
-                branch.is_current,
-            )
+            (branch.parent, branch.fork_step, branch.length, branch.depth, branch.is_current)
         })
         .collect();
-    let expected = [
-        (0, 0, 2, 0, false),
-        (0, 0, 1, 1, true),
-        (0, 1, 3, 1, false),
-        (2, 2, 3, 2, false),
-    ];
+    let expected =
+        [(0, 0, 2, 0, false), (0, 0, 1, 1, true), (0, 1, 3, 1, false), (2, 2, 3, 2, false)];
     assert_eq!(shapes, expected);
     run.set_branch_name(branches[2].start, "without L1");
     assert_eq!(run.branch_name(branches[2].start), Some("without L1"));
@@ -135,12 +121,7 @@ fn steps_are_found_by_number_and_by_node() {
 
     run.jump_to_step(u32::MAX);
     let since = run.steps_since_node(middle).unwrap();
-    assert!(
-        since
-            .iter()
-            .map(|(_, step)| &step.action)
-            .eq(&actions[120..])
-    );
+    assert!(since.iter().map(|(_, step)| &step.action).eq(&actions[120..]));
 }
 
 /// A model of the tree: the actions that lead to each node.
@@ -162,10 +143,7 @@ fn assert_matches_replay(run: &RunTree, paths: &Paths) {
         state = step.after;
     }
     assert_eq!((run.state(), run.costs()), (&state, costs));
-    assert!(
-        run.quorum_completing_votes()
-            .eq(deciding_votes.into_iter().rev())
-    );
+    assert!(run.quorum_completing_votes().eq(deciding_votes.into_iter().rev()));
 }
 
 /// Usually applies an action, and sometimes moves elsewhere in the tree.
@@ -191,12 +169,7 @@ fn take_random_turn(run: &mut RunTree, paths: &mut Paths, schedule: &mut Schedul
             let mut path = paths[&run.current_node_id()].clone();
             apply_random_action(run, schedule);
             path.extend(run.last_action().cloned());
-            assert_eq!(
-                paths
-                    .entry(run.current_node_id())
-                    .or_insert_with(|| path.clone()),
-                &path
-            );
+            assert_eq!(paths.entry(run.current_node_id()).or_insert_with(|| path.clone()), &path);
         }
     }
 }
@@ -204,14 +177,9 @@ fn take_random_turn(run: &mut RunTree, paths: &mut Paths, schedule: &mut Schedul
 #[test]
 fn every_state_of_a_random_tree_matches_a_replay_of_its_actions() {
     for (seed, bug) in [(0, None), (1, Some(Bug::AcceptLower))] {
-        let options = ProtocolOptions {
-            bugs: bug.into_iter().collect(),
-            ..ProtocolOptions::default()
-        };
-        let setup = Setup {
-            options,
-            ..Setup::default()
-        };
+        let options =
+            ProtocolOptions { bugs: bug.into_iter().collect(), ..ProtocolOptions::default() };
+        let setup = Setup { options, ..Setup::default() };
         let mut run = RunTree::new(setup).unwrap();
         let mut schedule = schedule_with_faults(seed);
         let mut rng = Rng::new(seed + 100);

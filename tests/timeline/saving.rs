@@ -145,8 +145,5 @@ fn errors_in_branches_name_their_position() {
         error("branches: [(run: 1, after: 0, actions: [])]"),
         "a.ron:2:12: run 1 has no step 0"
     );
-    assert_eq!(
-        error("at: (run: 1, step: 0)"),
-        "a.ron:2:5: run 1 has no step 0"
-    );
+    assert_eq!(error("at: (run: 1, step: 0)"), "a.ron:2:5: run 1 has no step 0");
 }

@@ -89,9 +89,6 @@ pub enum Layout {
 
 impl Default for Layout {
     fn default() -> Self {
-        Self::Full {
-            sandbox_size: STANDARD_SCREEN_SIZE,
-            slide_size: STANDARD_SCREEN_SIZE,
-        }
+        Self::Full { sandbox_size: STANDARD_SCREEN_SIZE, slide_size: STANDARD_SCREEN_SIZE }
     }
 }

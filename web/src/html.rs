@@ -67,9 +67,7 @@ fn classes(cell: &Cell) -> Vec<&'static str> {
         .collect();
     if let Some((sides, is_thick)) = box_drawing_sides_and_weight(cell.symbol()) {
         classes.push(if is_thick { "line thick" } else { "line" });
-        let connected = SIDE_CLASSES
-            .into_iter()
-            .filter(|(side, _)| sides.contains(*side));
+        let connected = SIDE_CLASSES.into_iter().filter(|(side, _)| sides.contains(*side));
         classes.extend(connected.map(|(_, class)| class));
     }
     classes
@@ -116,11 +114,7 @@ fn line(row: &[Cell], has_columns: bool) -> String {
         return format!(r#"<div class="columns">{}</div>"#, spans(row));
     }
     let is_rule = |cell: &Cell| cell.symbol() == RULE;
-    let tag = if row.first().is_some_and(is_rule) {
-        "h2"
-    } else {
-        "p"
-    };
+    let tag = if row.first().is_some_and(is_rule) { "h2" } else { "p" };
     let is_text = |cell: &Cell| !is_blank(cell) && !is_rule(cell);
     let start = row.iter().position(is_text).unwrap_or(0);
     let end = row.iter().rposition(is_text).map_or(0, |last| last + 1);
@@ -197,10 +191,7 @@ mod tests {
 
     #[test]
     fn paragraph_keeps_its_indentation_and_does_not_wrap_inside_a_pvalue() {
-        let html = line(
-            &Buffer::with_lines(["    send ⟨b, s⟩ to all"]).content,
-            false,
-        );
+        let html = line(&Buffer::with_lines(["    send ⟨b, s⟩ to all"]).content, false);
         assert!(html.contains("--indent:4"), "{html}");
         assert_eq!(html.matches('\u{a0}').count(), 1, "{html}");
         assert!(html.contains(" to all"), "{html}");

@@ -81,10 +81,7 @@ pub(crate) struct Storage {
 
 impl Storage {
     pub(crate) fn new(entries: Entries) -> Self {
-        Self {
-            entries,
-            written: BTreeSet::new(),
-        }
+        Self { entries, written: BTreeSet::new() }
     }
 
     /// Returns the text of the run `name`, and whether this tab wrote it.
@@ -135,7 +132,5 @@ fn with_prefix<'a>(
     stored: &'a Entries,
     prefix: &'a str,
 ) -> impl Iterator<Item = (&'a str, &'a str)> {
-    stored
-        .iter()
-        .filter_map(move |(key, text)| Some((key.strip_prefix(prefix)?, text.as_str())))
+    stored.iter().filter_map(move |(key, text)| Some((key.strip_prefix(prefix)?, text.as_str())))
 }

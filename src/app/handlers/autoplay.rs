@@ -20,10 +20,7 @@ pub(crate) fn toggle(workspace: &mut Workspace) -> Result<(), InputError> {
 pub(crate) fn change_speed(session: &mut Session, direction: CycleDirection) -> Reply {
     session.change_speed(direction);
     let is_playing = session.free_play().is_some_and(FreePlay::is_playing);
-    let notice = format!(
-        "Autoplay speed: {}. Press <kbd>g</kbd> to play.",
-        session.speed()
-    );
+    let notice = format!("Autoplay speed: {}. Press <kbd>g</kbd> to play.", session.speed());
     Reply::notice_if(!is_playing, notice)
 }
 

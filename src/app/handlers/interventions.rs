@@ -40,9 +40,7 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> Outcome {
         Ok(())
     })?;
     workspace.session_mut()?.set_choosing_messages(true);
-    Ok(Reply::notice(
-        "Now press a message's number to deliver it, or select it with ↑ and ↓.",
-    ))
+    Ok(Reply::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
 }
 
 /// Applies `actions` to the run. In a lesson, that forks an experiment, unless they are a move that
@@ -50,19 +48,13 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> Outcome {
 pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> Outcome {
     let injects_bug = actions.iter().any(|action| action.injected_bug().is_some());
     let session = workspace.session_mut()?;
-    if session
-        .guide()
-        .is_some_and(|guide| guide.is_task_move(&actions))
-    {
+    if session.guide().is_some_and(|guide| guide.is_task_move(&actions)) {
         session.play_in_task(actions)?;
     } else {
         workspace.change_run_or_fork(|play| play.apply_plan(&Plan::immediate(actions)))?;
     }
     let notice = "Press <kbd>B</kbd> to see a run in which this bug breaks Paxos.";
-    Ok(Reply::notice_if(
-        injects_bug && counterexample_on_offer(workspace).is_some(),
-        notice,
-    ))
+    Ok(Reply::notice_if(injects_bug && counterexample_on_offer(workspace).is_some(), notice))
 }
 
 /// Takes the first step by which a rival takes over from `leader`, and queues the others.

@@ -67,13 +67,7 @@ pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputE
 /// Shows the verdict of the model checker, and opens the run that it has found, if any.
 pub(crate) fn search_answer(workspace: &mut Workspace, answer: SearchAnswer) -> Outcome {
     match answer {
-        SearchAnswer::Run {
-            verdict,
-            title,
-            run,
-            view,
-            plan,
-        } => {
+        SearchAnswer::Run { verdict, title, run, view, plan } => {
             workspace.push(
                 experiment::generated(&title, *run, view, &plan, Some(verdict.clone()))?.into(),
             );

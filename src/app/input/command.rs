@@ -272,10 +272,7 @@ pub struct DescribedGoal {
 impl Move {
     /// Returns `true` for the moves that go forward by one step or frame.
     pub(crate) const fn is_forward(self) -> bool {
-        matches!(
-            self,
-            Self::Step | Self::Confirm | Self::ClickerNext | Self::Forward
-        )
+        matches!(self, Self::Step | Self::Confirm | Self::ClickerNext | Self::Forward)
     }
 
     /// Returns `true` for the moves that go back by one step or frame.

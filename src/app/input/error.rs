@@ -145,9 +145,7 @@ pub(crate) enum InputError {
 
 fn describe_command(command: &AppCommand) -> String {
     let describe = |binding: &KeyBinding| format!("[{}] {}", binding.key_text(), binding.label);
-    command
-        .binding()
-        .map_or_else(|| "That".to_owned(), describe)
+    command.binding().map_or_else(|| "That".to_owned(), describe)
 }
 
 /// Capitalizes the message of `error`, and ends it with a period.

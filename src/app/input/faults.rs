@@ -239,10 +239,7 @@ const INSPECT: Fault = Fault {
         is_eligible: |_, _| true,
         if_none: "This cluster is empty.",
         command: |_, machine| {
-            Ok(machine
-                .processes()
-                .next()
-                .map_or(AppCommand::Cancel, AppCommand::Inspect))
+            Ok(machine.processes().next().map_or(AppCommand::Cancel, AppCommand::Inspect))
         },
     }),
 };
@@ -253,9 +250,7 @@ impl Fault {
         let all_machines = Machine::all(world.cluster());
         let mut nodes: Vec<Machine> = match &self.targets {
             Targets::Messages { .. } => Vec::new(),
-            Targets::Side => all_machines
-                .filter(|machine| !is_client(*machine))
-                .collect(),
+            Targets::Side => all_machines.filter(|machine| !is_client(*machine)).collect(),
             Targets::Nodes(targets) if targets.are_whole_machines => all_machines.collect(),
             Targets::Nodes(_) => world.cluster().processes().map(Machine::from).collect(),
         };
@@ -267,12 +262,7 @@ impl Fault {
                 .map(|leader| (leader.active, leader.ballot_num));
             // An election is most interesting for a leader that is not in charge.
             let is_pointless = *self == ELECT && rank.is_some();
-            (
-                is_pointless,
-                Reverse(rank),
-                is_client(node),
-                leader_on(node).is_err(),
-            )
+            (is_pointless, Reverse(rank), is_client(node), leader_on(node).is_err())
         });
         nodes
     }
@@ -312,20 +302,13 @@ pub(crate) fn toggle_duel(state: &State) -> Result<Plan, FaultError> {
         let lacks_it = |id: &LeaderId| !world.leader_state(*id).proposals.contains_key(&slot);
         for leader in [first, second].into_iter().filter(lacks_it) {
             let command = CommandArgument::Named(command.name());
-            actions.push(Action::Propose(DirectProposal {
-                leader,
-                slot,
-                command,
-            }));
+            actions.push(Action::Propose(DirectProposal { leader, slot, command }));
         }
     } else {
         actions.push(submit_new_command(world).ok_or(FaultError::NoDuel)?);
     }
     // Replicas propose to the first leader first, so its p2a must be the one that is rejected.
-    if world
-        .current_leader()
-        .is_none_or(|leader| leader.id != first)
-    {
+    if world.current_leader().is_none_or(|leader| leader.id != first) {
         actions.push(Action::StartElection(first));
     }
     actions.push(Action::StartElection(second));
@@ -342,9 +325,7 @@ fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec
     // An action that fails here fails again, with its reason, when the plan is applied.
     _ = actions.iter().try_for_each(|it| world.apply(it).map(drop));
     let ballot = world.leader_state(leader).ballot_num;
-    let p1as = world
-        .deliverable_messages()
-        .filter(|it| it.message == Message::P1a { ballot });
+    let p1as = world.deliverable_messages().filter(|it| it.message == Message::P1a { ballot });
     p1as.cloned().map(Action::Deliver).collect()
 }
 
@@ -380,10 +361,7 @@ pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, FaultE
 
 fn set_on_preempted(world: &World, on_preempted: OnPreempted) -> Vec<Action> {
     let old = &world.context().options;
-    let new = ProtocolOptions {
-        on_preempted,
-        ..old.clone()
-    };
+    let new = ProtocolOptions { on_preempted, ..old.clone() };
     let changes = OptionChange::between(old, &new).into_iter();
     changes.map(Action::SetOption).collect()
 }
@@ -396,9 +374,9 @@ fn ends(world: &World, envelope: &Envelope) -> [BTreeSet<Machine>; 2] {
 fn toggle_link(world: &World, link: Option<Partition>) -> Result<Action, FaultError> {
     let link = link.ok_or(FaultError::NoLink)?;
     Ok(match world.partition() {
-        Some(cut) if cut.cuts_all_links_of(&link) => cut
-            .difference(&link)
-            .map_or(Action::Heal, Action::Partition),
+        Some(cut) if cut.cuts_all_links_of(&link) => {
+            cut.difference(&link).map_or(Action::Heal, Action::Partition)
+        }
         Some(_) | None => cut_as_well(world, link),
     })
 }
@@ -428,10 +406,7 @@ fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, FaultError>
         };
         is_waiting.then_some(Action::Resend(process))
     };
-    machine
-        .processes()
-        .find_map(action_of)
-        .ok_or(FaultError::NothingToResend(machine))
+    machine.processes().find_map(action_of).ok_or(FaultError::NothingToResend(machine))
 }
 
 /// Returns the leader on `machine` if it is active or in phase 1.

@@ -151,11 +151,6 @@ pub enum KeyGroup {
 
 impl KeyGroup {
     /// The groups of the fault menu, in order.
-    pub const FAULTS: [Self; 5] = [
-        Self::Nodes,
-        Self::Leaders,
-        Self::Messages,
-        Self::Network,
-        Self::Protocol,
-    ];
+    pub const FAULTS: [Self; 5] =
+        [Self::Nodes, Self::Leaders, Self::Messages, Self::Network, Self::Protocol];
 }

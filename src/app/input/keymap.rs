@@ -181,9 +181,7 @@ impl KeyHint {
     /// Panics if no key is bound to `command`, which is a bug.
     pub fn new(command: impl Into<AppCommand>) -> Self {
         let command = command.into();
-        let binding = command
-            .binding()
-            .expect("hints are for commands that have a key");
+        let binding = command.binding().expect("hints are for commands that have a key");
         Self {
             command,
             key: binding.key,
@@ -195,10 +193,7 @@ impl KeyHint {
 
     /// Creates a hint with a screen-specific label.
     pub fn labeled(command: impl Into<AppCommand>, label: impl Into<String>) -> Self {
-        Self {
-            label: label.into(),
-            ..Self::new(command)
-        }
+        Self { label: label.into(), ..Self::new(command) }
     }
 
     /// Creates a hint for a key that stands for `command` only in one menu.
@@ -218,10 +213,7 @@ impl KeyHint {
     }
 
     pub(crate) fn with_keys(self, keys: &str) -> Self {
-        Self {
-            keys: keys.to_owned(),
-            ..self
-        }
+        Self { keys: keys.to_owned(), ..self }
     }
 
     pub(crate) fn available_if(self, condition: bool) -> Self {

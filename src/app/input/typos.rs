@@ -59,9 +59,7 @@ pub(crate) fn check_key_scope(
     has_run: bool,
     key_bar: impl FnOnce() -> Vec<KeyHint>,
 ) -> Result<(), InputError> {
-    let Some(binding) = command
-        .binding()
-        .filter(|binding| binding.scope == KeyScope::FaultMenu)
+    let Some(binding) = command.binding().filter(|binding| binding.scope == KeyScope::FaultMenu)
     else {
         return Ok(());
     };

@@ -58,11 +58,7 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
     let can_preempt = world.leaders().iter().any(|leader| {
         leader.up && leader.state.active && pick_rival(world, leader.state.id).is_ok()
     });
-    let faults = if can_preempt {
-        [&PREEMPT, &CRASH, &ELECT]
-    } else {
-        [&CRASH, &PREEMPT, &ELECT]
-    };
+    let faults = if can_preempt { [&PREEMPT, &CRASH, &ELECT] } else { [&CRASH, &PREEMPT, &ELECT] };
     hints.extend(faults.map(Menu::Target).map(KeyHint::new));
     if play.is_timed() {
         hints.push(KeyHint::labeled(Move::NextMilestone, "milestone"));
@@ -74,23 +70,13 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.push(KeyHint::new(AppCommand::Timed));
     }
     hints.push(KeyHint::new(Move::Reset));
-    let menus = [
-        Menu::Submit,
-        Menu::Options,
-        Menu::Caption,
-        Menu::Save,
-        Menu::Jump,
-        Menu::CommandLine,
-    ];
+    let menus =
+        [Menu::Submit, Menu::Options, Menu::Caption, Menu::Save, Menu::Jump, Menu::CommandLine];
     hints.extend(menus.map(KeyHint::new));
     hints
 }
 
 /// Returns the commands that undo a fault.
 pub(super) fn repairs() -> [AppCommand; 3] {
-    [
-        Menu::Target(&RESTART).into(),
-        AppCommand::Heal,
-        AppCommand::ReplayWithoutBug,
-    ]
+    [Menu::Target(&RESTART).into(), AppCommand::Heal, AppCommand::ReplayWithoutBug]
 }

@@ -14,10 +14,9 @@ pub(crate) fn lesson_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHin
         FrameKind::Task(_) => return task_hints(guide, screen),
         FrameKind::Result => return result_hints(guide, screen),
         FrameKind::Question(choices) => question_hints(guide.choice(), choices.len()),
-        FrameKind::Answer(choices) => vec![
-            step_hint(guide, screen),
-            KeyHint::for_digit_range(choices.len(), "other answers"),
-        ],
+        FrameKind::Answer(choices) => {
+            vec![step_hint(guide, screen), KeyHint::for_digit_range(choices.len(), "other answers")]
+        }
         FrameKind::Read | FrameKind::TaskSolved => vec![step_hint(guide, screen)],
     };
     if frame.page_spec().lists_pseudocode {
@@ -64,10 +63,9 @@ fn question_hints(choice: Choice, choice_count: usize) -> Vec<KeyHint> {
             KeyHint::for_digit_range(choice_count, "answer"),
             KeyHint::labeled(Move::ClickerNext, "show the answer"),
         ],
-        Choice::Highlighted(_) => vec![
-            KeyHint::labeled(Move::Step, "answer"),
-            KeyHint::new(Move::Up),
-        ],
+        Choice::Highlighted(_) => {
+            vec![KeyHint::labeled(Move::Step, "answer"), KeyHint::new(Move::Up)]
+        }
         Choice::Picked(_) => vec![
             KeyHint::labeled(Move::Step, "the answer"),
             KeyHint::for_digit_range(choice_count, "try again"),
@@ -102,9 +100,7 @@ fn task_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
         None if guide.mistake().is_some() => vec![step("undo the mistake"), digits],
         None => vec![digits],
     };
-    let faults = FAULTS
-        .iter()
-        .filter(|fault| is_allowed_in_task(fault, guide, screen));
+    let faults = FAULTS.iter().filter(|fault| is_allowed_in_task(fault, guide, screen));
     hints.extend(faults.map(|fault| KeyHint::new(Menu::Target(fault))));
     hints.extend([KeyHint::new(Move::Hint), back_hint(guide)]);
     hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));

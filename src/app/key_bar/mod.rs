@@ -25,9 +25,7 @@ pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec
     }
     let quit = KeyHint::labeled(AppCommand::Quit, quit_label(workspace));
     hints.extend([KeyHint::new(Menu::Help), quit]);
-    let is_next_held = input
-        .next_message()
-        .is_some_and(|next| input.run.world().is_held(next));
+    let is_next_held = input.next_message().is_some_and(|next| input.run.world().is_held(next));
     for hint in &mut hints {
         let is_blocked = is_next_held && hint.command == Move::Step.into();
         if is_blocked || check_available(workspace, &hint.command).is_err() {

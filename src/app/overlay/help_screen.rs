@@ -15,17 +15,11 @@ pub struct HelpScreen {
 
 impl HelpScreen {
     pub(crate) const fn new(page: HelpPage) -> Self {
-        Self {
-            page,
-            covered: None,
-        }
+        Self { page, covered: None }
     }
 
     pub(super) fn covering(overlay: Overlay) -> Self {
-        Self {
-            page: HelpPage::Keys,
-            covered: Some(Box::new(overlay)),
-        }
+        Self { page: HelpPage::Keys, covered: Some(Box::new(overlay)) }
     }
 
     /// Returns the page on screen.

@@ -38,25 +38,22 @@ pub(crate) fn overlay_for(
         Menu::Jump => jump_picker(session()?, library, unix_time).into(),
         Menu::Lessons => lesson_picker(library).into(),
         Menu::SavedRuns => saved_run_picker(library, unix_time)?.into(),
-        Menu::Faults => Overlay::FaultMenu(FaultMenu::new(|command| {
-            check_available(workspace, command)
-        })),
+        Menu::Faults => {
+            Overlay::FaultMenu(FaultMenu::new(|command| check_available(workspace, command)))
+        }
         Menu::Bugs => bug_overlay(session()?)?,
         Menu::Options => {
             let values = current_options(workspace, shows_outcome)?;
             Overlay::Options(Box::new(OptionsMenu::new(values)))
         }
         Menu::Pseudocode => pseudocode_line_picker(session()?.run()).into(),
-        Menu::Target(fault) => Overlay::Prompt(Box::new(TargetPrompt::new(
-            fault,
-            &session()?.scene_input(),
-        ))),
+        Menu::Target(fault) => {
+            Overlay::Prompt(Box::new(TargetPrompt::new(fault, &session()?.scene_input())))
+        }
         Menu::CommandLine => line(LinePurpose::Actions)?,
         Menu::Submit => {
             let request = next_client_request(session()?.run().world());
-            line(LinePurpose::Submit(
-                request.ok_or(InputError::NoClientIsUp)?,
-            ))?
+            line(LinePurpose::Submit(request.ok_or(InputError::NoClientIsUp)?))?
         }
         Menu::Reach => {
             let example = reach_example(session()?.run().world().cluster());

@@ -69,10 +69,7 @@ impl Document {
     pub(super) fn new(fields: &[(&str, f32)]) -> Self {
         let fields = fields.iter();
         let words = fields.flat_map(|&(text, weight)| split_words(text, weight));
-        Self {
-            words: words.collect(),
-            weight: 1.0,
-        }
+        Self { words: words.collect(), weight: 1.0 }
     }
 
     fn length(&self) -> f32 {
@@ -101,10 +98,8 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
     let mut scores = vec![0.0; documents.len()];
     for term in query_terms(query) {
         let frequencies = documents.iter().map(|document| document.frequency(&term));
-        let matches: Vec<(usize, f32)> = frequencies
-            .enumerate()
-            .filter(|&(_, frequency)| frequency > 0.0)
-            .collect();
+        let matches: Vec<(usize, f32)> =
+            frequencies.enumerate().filter(|&(_, frequency)| frequency > 0.0).collect();
         let match_count = matches.len() as f32;
         let rarity = ((count - match_count + 0.5) / (match_count + 0.5)).ln_1p();
         for (index, frequency) in matches {
@@ -114,10 +109,8 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
         }
     }
     let matching = (0..scores.len()).filter(|&index| scores[index] > 0.0);
-    let matches = matching.map(|index| Match {
-        index,
-        score: documents[index].weight * scores[index],
-    });
+    let matches =
+        matching.map(|index| Match { index, score: documents[index].weight * scores[index] });
     let ranked = matches.sorted_by(|first, second| second.score.total_cmp(&first.score));
     ranked.collect()
 }
@@ -127,11 +120,7 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
 fn query_terms(query: &str) -> Vec<Term> {
     let words = split_words(query, 1.0).into_iter();
     let mut terms: Vec<Term> = words
-        .map(|word| Term {
-            synonym: synonym_of(&word.text),
-            is_unfinished: false,
-            word,
-        })
+        .map(|word| Term { synonym: synonym_of(&word.text), is_unfinished: false, word })
         .collect();
     if let Some(last) = terms.last_mut() {
         last.is_unfinished = query.ends_with(is_word_char);
@@ -172,11 +161,8 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
             words.extend(chunk.split('.').filter(|word| !word.is_empty()));
         }
     }
-    let words = words.into_iter().map(|word| Word {
-        text: word.to_owned(),
-        stem: stem_of(word),
-        weight,
-    });
+    let words =
+        words.into_iter().map(|word| Word { text: word.to_owned(), stem: stem_of(word), weight });
     words.collect()
 }
 

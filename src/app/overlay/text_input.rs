@@ -50,16 +50,9 @@ impl TextInput {
 
     /// Inserts `text` at the cursor. Line breaks become semicolons, and tabs become spaces.
     pub(super) fn insert(&mut self, text: &str) {
-        let lines: Vec<&str> = text
-            .split(['\n', '\r'])
-            .filter(|line| !line.is_empty())
-            .collect();
+        let lines: Vec<&str> = text.split(['\n', '\r']).filter(|line| !line.is_empty()).collect();
         let pasted = lines.join("; ").replace('\t', " ");
-        for symbol in pasted
-            .chars()
-            .filter(|symbol| !symbol.is_control())
-            .take(MAX_INPUT_LEN)
-        {
+        for symbol in pasted.chars().filter(|symbol| !symbol.is_control()).take(MAX_INPUT_LEN) {
             self.handle_key(Key::Char(symbol));
         }
     }

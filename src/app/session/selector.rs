@@ -68,8 +68,7 @@ pub(crate) fn neighbor_of_next_message(
 ) -> Result<Envelope, InputError> {
     let (messages, next) = (messages_by_box(screen), screen.next_message());
     let position = messages.iter().position(|&message| Some(message) == next);
-    let index = direction
-        .next_selection(position, messages.len())
-        .ok_or(InputError::NoMessageInFlight)?;
+    let index =
+        direction.next_selection(position, messages.len()).ok_or(InputError::NoMessageInFlight)?;
     Ok(messages[index].clone())
 }

@@ -28,10 +28,7 @@ pub(crate) struct Autosaver {
 
 impl Autosaver {
     pub(crate) fn new(window_id: String) -> Self {
-        Self {
-            window_id,
-            ..Self::default()
-        }
+        Self { window_id, ..Self::default() }
     }
 
     /// Returns a file that no session, in any window, has had.

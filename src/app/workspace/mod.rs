@@ -33,11 +33,7 @@ pub struct Workspace {
 
 impl Workspace {
     pub(super) fn new(library: ContentLibrary, window_id: String) -> Self {
-        Self {
-            library,
-            autosaver: Autosaver::new(window_id),
-            ..Self::default()
-        }
+        Self { library, autosaver: Autosaver::new(window_id), ..Self::default() }
     }
 
     /// Returns the lessons, the saved runs and the progress.
@@ -87,10 +83,7 @@ impl Workspace {
     /// Returns the file of the open run or lesson, not counting an experiment on top of it.
     pub fn current_save_file_key(&self) -> Option<&SaveFileKey> {
         let (bottom, above) = self.sessions.split_first()?;
-        let above = above
-            .iter()
-            .rev()
-            .filter(|session| !session.is_experiment());
+        let above = above.iter().rev().filter(|session| !session.is_experiment());
         above.chain([bottom]).find_map(Session::file)
     }
 
@@ -193,11 +186,7 @@ impl Workspace {
         Session::lesson(&Arc::new(lesson.clone()))?;
         self.save_if_changed();
         let lesson = self.library.add_custom_lesson(lesson);
-        Session::lesson_with_progress(
-            &lesson,
-            &self.library,
-            self.library.lesson_progress(&lesson),
-        )
+        Session::lesson_with_progress(&lesson, &self.library, self.library.lesson_progress(&lesson))
     }
 
     /// Returns the reason why the lesson on screen is older than its file, if it is.

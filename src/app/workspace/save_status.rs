@@ -19,11 +19,7 @@ impl SaveStatus {
 
     /// Returns the effect of an attempt to quit.
     pub(crate) const fn quit_effect(&self) -> Effect {
-        if self.has_just_warned {
-            Effect::Quit
-        } else {
-            Effect::RequestQuit
-        }
+        if self.has_just_warned { Effect::Quit } else { Effect::RequestQuit }
     }
 
     /// Records that `error` has kept the program from quitting, and returns the warning.

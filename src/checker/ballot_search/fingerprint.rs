@@ -226,10 +226,7 @@ struct Facts {
 
 impl Facts {
     fn new(acceptors: usize) -> Self {
-        Self {
-            general: new_hasher(),
-            by_acceptor: vec![new_hasher(); acceptors],
-        }
+        Self { general: new_hasher(), by_acceptor: vec![new_hasher(); acceptors] }
     }
 
     fn add(&mut self, fact: impl Hash) {

@@ -30,45 +30,21 @@ pub enum Violation {
     /// A replica has no decision for a slot below its `slot_out`.
     MissingDecision { replica: ReplicaId, slot: Slot },
     /// A replica's state is not the result of performing its decisions in order.
-    WrongLog {
-        replica: ReplicaId,
-        performed: Vec<CommandId>,
-        expected: Vec<CommandId>,
-    },
+    WrongLog { replica: ReplicaId, performed: Vec<CommandId>, expected: Vec<CommandId> },
     /// A step lowered a replica's `slot_out`.
-    SlotOutDecreased {
-        replica: ReplicaId,
-        from: Slot,
-        to: Slot,
-    },
+    SlotOutDecreased { replica: ReplicaId, from: Slot, to: Slot },
     /// A replica moved past a slot that is too far ahead of its `slot_out`.
-    OutsideWindow {
-        replica: ReplicaId,
-        slot: Slot,
-        slot_out: Slot,
-    },
+    OutsideWindow { replica: ReplicaId, slot: Slot, slot_out: Slot },
     /// A step lowered an acceptor's `ballot_num`.
-    PromiseDecreased {
-        acceptor: AcceptorId,
-        from: Option<Ballot>,
-        to: Option<Ballot>,
-    },
+    PromiseDecreased { acceptor: AcceptorId, from: Option<Ballot>, to: Option<Ballot> },
     /// An acceptor accepted a pvalue whose ballot is not its `ballot_num`.
-    VoteInOtherBallot {
-        acceptor: AcceptorId,
-        vote: PValue,
-        ballot_num: Option<Ballot>,
-    },
+    VoteInOtherBallot { acceptor: AcceptorId, vote: PValue, ballot_num: Option<Ballot> },
     /// An acceptor no longer has a pvalue that it accepted.
     LostVote { acceptor: AcceptorId, vote: PValue },
     /// Two accepted pvalues differ only in their command.
     TwoVotesInBallot([PValue; 2]),
     /// A command is chosen, and another was accepted in a higher ballot.
-    VoteAgainstChosen {
-        chosen: CommandId,
-        vote: PValue,
-        voters: AcceptorSet,
-    },
+    VoteAgainstChosen { chosen: CommandId, vote: PValue, voters: AcceptorSet },
     /// More than one commander was started for a pvalue.
     RepeatedCommander(PValue),
     /// Commanders were started for two pvalues that differ only in their command.
@@ -80,62 +56,31 @@ pub enum Violation {
     /// A decision was sent for a command that no client requested.
     DecidedButNotRequested { slot: Slot, command: CommandId },
     /// A `p1b` in flight has a higher ballot than its sender's `ballot_num`.
-    BrokenPromise {
-        acceptor: AcceptorId,
-        promised: Option<Ballot>,
-        ballot_num: Option<Ballot>,
-    },
+    BrokenPromise { acceptor: AcceptorId, promised: Option<Ballot>, ballot_num: Option<Ballot> },
     /// A `p1b` reports a pvalue that its sender never accepted.
-    InventedReport {
-        acceptor: AcceptorId,
-        pvalue: PValue,
-    },
+    InventedReport { acceptor: AcceptorId, pvalue: PValue },
     /// A `p1b` leaves out a vote in a lower ballot.
     UnreportedVote { acceptor: AcceptorId, vote: PValue },
     /// A `p2b` reports a vote that was never cast.
-    InventedVote {
-        acceptor: AcceptorId,
-        pvalue: PValue,
-    },
+    InventedVote { acceptor: AcceptorId, pvalue: PValue },
     /// Too few acceptors are at or above the ballot of an active leader.
-    ActiveWithoutQuorum {
-        leader: LeaderId,
-        ballot: Ballot,
-        promises: usize,
-        needed: usize,
-    },
+    ActiveWithoutQuorum { leader: LeaderId, ballot: Ballot, promises: usize, needed: usize },
     /// A step lowered a leader's `ballot_num`.
-    BallotDecreased {
-        leader: LeaderId,
-        from: Ballot,
-        to: Ballot,
-    },
+    BallotDecreased { leader: LeaderId, from: Ballot, to: Ballot },
     /// A leader uses another leader's ballot.
     ForeignBallot { leader: LeaderId, ballot: Ballot },
     /// More than one scout was started for a ballot.
     ReusedBallot(Ballot),
     /// A scout or commander has a ballot above its leader's.
-    BallotAhead {
-        leader: LeaderId,
-        ahead: Ballot,
-        ballot_num: Ballot,
-    },
+    BallotAhead { leader: LeaderId, ahead: Ballot, ballot_num: Ballot },
     /// A command was proposed while another can be chosen in a lower ballot.
     UnsafeProposal { lower: PValue, higher: PValue },
     /// Replicas have assigned a slot to different configurations.
-    TwoConfigurations {
-        slot: Slot,
-        configurations: [Configuration; 2],
-    },
+    TwoConfigurations { slot: Slot, configurations: [Configuration; 2] },
     /// A process has collected a slot that no majority of the replicas has performed.
     CollectedTooEarly { process: ProcessId, slot: Slot },
     /// A client's `read` returned a value from before `write`, which had already completed.
-    StaleRead {
-        client: ClientId,
-        read: CommandId,
-        result: OpResult,
-        write: CommandId,
-    },
+    StaleRead { client: ClientId, read: CommandId, result: OpResult, write: CommandId },
 }
 
 impl Violation {
@@ -312,9 +257,7 @@ impl Monitor {
             self.first_violated_invariant = None;
         }
         self.step_violations = check_step(before, after, events);
-        let stale_read = self
-            .preceding_writes
-            .record_and_check_step(before, events, after);
+        let stale_read = self.preceding_writes.record_and_check_step(before, events, after);
         self.step_violations.extend(stale_read);
         let violated = self.step_violations.iter().map(Violation::invariant);
         self.ever_violated_invariants.extend(violated);

@@ -54,9 +54,7 @@ impl Blocker {
             .partition_result();
         if able.is_empty() {
             let closest = blocked.into_iter().rev().max_by_key(|(leader, blocker)| {
-                let ballot = leader
-                    .is_active_or_campaigning()
-                    .then_some(leader.ballot_num);
+                let ballot = leader.is_active_or_campaigning().then_some(leader.ballot_num);
                 (blocker.links_in_place(), ballot)
             });
             return Some(closest.map_or(Self::NoLeader, |(_, blocker)| blocker));
@@ -146,9 +144,7 @@ fn check_leader(outlook: &Outlook<'_>, leader: &Leader) -> Result<(), Blocker> {
         .map(|replica| check_replica(world, world.replica_state(replica)))
         .find_or_first(Result::is_ok)
         .unwrap_or(Err(Blocker::NoReplica(leader.id)))?;
-    outlook
-        .open_proposals(leader)
-        .try_for_each(|pvalue| check_proposal(outlook, leader, pvalue))
+    outlook.open_proposals(leader).try_for_each(|pvalue| check_proposal(outlook, leader, pvalue))
 }
 
 fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
@@ -185,25 +181,12 @@ fn check_proposal(outlook: &Outlook<'_>, leader: &Leader, pvalue: PValue) -> Res
         return Ok(());
     }
     let quorum = world.reachable_quorum(leader.id, configuration, Phase::Two);
-    let votes_of = |acceptor| {
-        world
-            .acceptor_state(acceptor)
-            .accepted
-            .range(PValue::range_for_slot(slot))
-    };
+    let votes_of =
+        |acceptor| world.acceptor_state(acceptor).accepted.range(PValue::range_for_slot(slot));
     // A leader that has yet to be elected will propose what `pmax` finds.
-    let reported = quorum
-        .replies()
-        .iter()
-        .flat_map(votes_of)
-        .max_by_key(|vote| vote.ballot);
-    let command = reported
-        .filter(|_| !leader.active)
-        .unwrap_or(&pvalue)
-        .command;
-    let refusing = quorum
-        .replies()
-        .filter(|it| votes_of(it).any(|vote| vote.command != command));
+    let reported = quorum.replies().iter().flat_map(votes_of).max_by_key(|vote| vote.ballot);
+    let command = reported.filter(|_| !leader.active).unwrap_or(&pvalue).command;
+    let refusing = quorum.replies().filter(|it| votes_of(it).any(|vote| vote.command != command));
     match refusing.iter().next() {
         Some(acceptor) if quorum.replies().count() - refusing.count() < quorum.size() => {
             Err(Blocker::VoteRefused(acceptor, slot))

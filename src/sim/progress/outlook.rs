@@ -30,13 +30,7 @@ impl<'a> Outlook<'a> {
             configurations
                 .extend(new.filter_map(|it| context.configuration_installed_by(slot, it)));
         }
-        Self {
-            world,
-            history,
-            clock,
-            slot_out: replica.slot_out,
-            configurations,
-        }
+        Self { world, history, clock, slot_out: replica.slot_out, configurations }
     }
 
     pub(super) fn loss_percent(&self) -> u8 {
@@ -53,11 +47,7 @@ impl<'a> Outlook<'a> {
         let ballot = leader.ballot_num;
         let proposals = leader.proposals.range(self.slot_out..);
         proposals
-            .map(move |(&slot, &command)| PValue {
-                slot,
-                ballot,
-                command,
-            })
+            .map(move |(&slot, &command)| PValue { slot, ballot, command })
             .filter(|pvalue| self.is_open(pvalue.slot))
     }
 
@@ -110,24 +100,17 @@ impl Outlook<'_> {
     pub(super) fn defers_to(&self, leader: &Leader, rival: LeaderId) -> bool {
         self.world.context().options.on_preempted == OnPreempted::Wait
             && self.world.can_reach(leader.id, rival)
-            && self
-                .clock
-                .is_none_or(|clock| clock.waits_for_pongs(leader.id, rival, self.world))
+            && self.clock.is_none_or(|clock| clock.waits_for_pongs(leader.id, rival, self.world))
     }
 
     /// Returns `true` if `leader` may start an election, even if no other leader starts one first.
     fn may_run(&self, leader: &Leader) -> bool {
         let keeps_trusting = |rival| {
             !self.world.leader_state(rival).is_idle()
-                && self
-                    .clock
-                    .is_none_or(|it| !it.may_miss_pongs(leader.id, rival, self.world))
+                && self.clock.is_none_or(|it| !it.may_miss_pongs(leader.id, rival, self.world))
         };
         let is_content = leader.is_active_or_campaigning()
-            || self
-                .world
-                .answering_rival(leader.id)
-                .is_some_and(keeps_trusting);
+            || self.world.answering_rival(leader.id).is_some_and(keeps_trusting);
         let is_deferred_to = |rival| self.defers_to(leader, rival) && keeps_trusting(rival);
         let may_be_preempted = !leader.is_idle() || self.has_pending_report(leader);
         !is_content || may_be_preempted && !self.preemptors(leader).all(is_deferred_to)
@@ -137,10 +120,7 @@ impl Outlook<'_> {
     fn preemptors(&self, leader: &Leader) -> impl Iterator<Item = LeaderId> {
         let acceptors = || self.acceptors_heard_by(leader);
         let promised = acceptors().filter_map(|it| self.world.promised_ballot(it));
-        let messages = chain(
-            self.inbox(leader.id),
-            acceptors().flat_map(|it| self.inbox(it)),
-        );
+        let messages = chain(self.inbox(leader.id), acceptors().flat_map(|it| self.inbox(it)));
         let in_flight = messages
             .filter(|it| !matches!(it.message, Message::Ping { .. } | Message::Pong { .. }))
             .filter_map(|it| it.message.ballot());
@@ -201,9 +181,7 @@ impl<'a> Outlook<'a> {
     fn may_get_open_slot(&self, leader: &Leader) -> bool {
         let replicas = self.world.replicas().iter().map(|node| &node.state);
         let heard = replicas.filter(|it| self.world.can_reach(it.id, leader.id));
-        let mut slots = heard
-            .flat_map(|it| it.proposals.keys().copied())
-            .collect_vec();
+        let mut slots = heard.flat_map(|it| it.proposals.keys().copied()).collect_vec();
         if !(leader.active && self.stays_in_charge(leader)) {
             slots.extend(self.history.used_slots_in(self.slot_out..=Slot(u32::MAX)));
         }

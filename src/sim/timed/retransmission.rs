@@ -92,11 +92,7 @@ impl RetransmissionTimers {
         let Some(awaited) = awaited else {
             return self.cancel(process);
         };
-        let timer = Timer {
-            awaited,
-            started: now,
-            retries: 0,
-        };
+        let timer = Timer { awaited, started: now, retries: 0 };
         self.timers.insert(process, timer);
     }
 

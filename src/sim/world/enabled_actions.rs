@@ -8,9 +8,7 @@ impl World {
     /// Returns the [enabled actions of each kind](Self::enabled_actions_of_kind).
     pub fn enabled_actions(&self) -> Vec<Action> {
         let kinds = ActionKind::ALL.iter();
-        kinds
-            .flat_map(|&kind| self.enabled_actions_of_kind(kind))
-            .collect()
+        kinds.flat_map(|&kind| self.enabled_actions_of_kind(kind)).collect()
     }
 
     /// Returns the actions of `kind` that [`World::apply`] accepts, in a fixed order.

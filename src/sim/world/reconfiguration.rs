@@ -100,10 +100,7 @@ impl World {
             MembershipChange::Shrink => members = members.split_off((members.len() - 1).min(2)),
         }
         let new: BTreeSet<AcceptorId> = members.into_iter().collect();
-        new.iter()
-            .copied()
-            .ne(old.iter())
-            .then_some(Op::Reconfigure(new))
+        new.iter().copied().ne(old.iter()).then_some(Op::Reconfigure(new))
     }
 
     /// Returns the current configuration, followed by those that have yet to take effect.

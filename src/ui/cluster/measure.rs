@@ -44,26 +44,20 @@ pub(super) fn needs_on_paper(draft: &ClusterLayout<'_>) -> Needs {
 fn needs_of<'a>(draft: &ClusterLayout<'a>, pictures: &'a [Picture<'a>]) -> Needs {
     let mut needs = Needs::new();
     for picture in pictures {
-        let layout = ClusterLayout {
-            picture,
-            ..draft.clone()
-        };
+        let layout = ClusterLayout { picture, ..draft.clone() };
         let (delivered, waiting): (Vec<_>, Vec<_>) =
             LabelCell::all(&layout).partition(|cell| cell.label.message.is_just_delivered());
         let stacks = waiting.iter().counts_by(|cell| cell.column.area);
         for place in &layout.nodes {
-            let (Some(role), Some(node)) = (
-                ProcessGroup::of_process(place.process),
-                picture.node(place.process),
-            ) else {
+            let (Some(role), Some(node)) =
+                (ProcessGroup::of_process(place.process), picture.node(place.process))
+            else {
                 continue;
             };
             let in_lane = stacks.iter().filter(|(column, _)| column.y == place.lane.y);
             let labels = in_lane.map(|(_, &count)| count as u16).max();
             // A delivered message may reach across several columns, so it needs a row of its own.
-            let has_delivered = delivered
-                .iter()
-                .any(|cell| cell.column.lane.y == place.lane.y);
+            let has_delivered = delivered.iter().any(|cell| cell.column.lane.y == place.lane.y);
             let need = needs.entry(role).or_default();
             *need = need.max(NodeRows {
                 lane: labels.unwrap_or(0).saturating_add(has_delivered.into()),

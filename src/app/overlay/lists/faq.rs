@@ -34,10 +34,8 @@ pub(crate) fn faq_picker(
     let answers = library.all_lessons().flat_map(faq_answers_in_lesson);
     let (related, others): (Vec<_>, Vec<_>) =
         answers.partition(|(_, entry)| suggested.iter().any(|title| title.as_str() == entry.label));
-    let mut entries: Vec<PickerEntry> = related
-        .into_iter()
-        .map(|(_, entry)| entry.with_group(CURRENT_PAGE_GROUP))
-        .collect();
+    let mut entries: Vec<PickerEntry> =
+        related.into_iter().map(|(_, entry)| entry.with_group(CURRENT_PAGE_GROUP)).collect();
     // A typed question is more often about Paxos in general than about this run.
     let about_run = screen.into_iter().flat_map(current_run_question_entries);
     let searches = screen.into_iter().flat_map(reachability_questions);
@@ -67,10 +65,7 @@ fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, Pi
     lesson.shown_pages().filter_map(|(number, page)| {
         let faq = page.faq.as_ref()?;
         let mut detail = page.say.to_string();
-        if matches!(
-            page.kind,
-            PageKind::Demo { .. } | PageKind::Walkthrough { .. }
-        ) {
+        if matches!(page.kind, PageKind::Demo { .. } | PageKind::Walkthrough { .. }) {
             detail.push_str("\n\nEnter shows it in a run.");
         }
         let phrasings = faq.phrasings.iter().map(LessonText::to_string);
@@ -130,10 +125,8 @@ fn group_into_topic_folders(mut answers: Vec<(&str, PickerEntry)>) -> Vec<Picker
             .extract_if(.., |(other, _)| *other == topic)
             .map(|(_, entry)| entry.in_folder(topic).with_group(TOPICS_GROUP))
             .collect();
-        let preview: String = questions
-            .iter()
-            .flat_map(|question| ["- ", &question.label, "\n"])
-            .collect();
+        let preview: String =
+            questions.iter().flat_map(|question| ["- ", &question.label, "\n"]).collect();
         let folder = PickerEntry::new_folder(topic)
             .with_group(TOPICS_GROUP)
             .with_status(questions.len().to_string())
@@ -152,17 +145,10 @@ fn current_run_question_entries(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
     };
     let mut entries = Vec::new();
     if let Some(leader) = screen.run.world().current_leader() {
-        let crash = Action::Crash(Machine::hosting(
-            leader.id.into(),
-            screen.run.world().cluster(),
-        ))
-        .into();
+        let crash =
+            Action::Crash(Machine::hosting(leader.id.into(), screen.run.world().cluster())).into();
         let preempt = AppCommand::Preempt(leader.id);
-        entries.push(experiment(
-            "What if the leader crashes now?",
-            "fails dies failover",
-            crash,
-        ));
+        entries.push(experiment("What if the leader crashes now?", "fails dies failover", crash));
         entries.push(experiment(
             "What if the leader is preempted now?",
             "rival election takeover",
@@ -189,17 +175,11 @@ fn current_run_question_entries(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
             .with_keywords("decided already"),
     );
     entries.push(
-        PickerEntry::new(
-            "What is the pseudocode of each role?",
-            Menu::Pseudocode.into(),
-        )
-        .with_detail("Enter lists it. Each line leads to a run that shows why it is needed.")
-        .with_keywords("code listing algorithm"),
+        PickerEntry::new("What is the pseudocode of each role?", Menu::Pseudocode.into())
+            .with_detail("Enter lists it. Each line leads to a run that shows why it is needed.")
+            .with_keywords("code listing algorithm"),
     );
-    entries
-        .into_iter()
-        .map(|entry| entry.with_group(CURRENT_RUN_GROUP))
-        .collect()
+    entries.into_iter().map(|entry| entry.with_group(CURRENT_RUN_GROUP)).collect()
 }
 
 fn describe_chosen_commands(screen: &SceneInput<'_>) -> String {
@@ -208,13 +188,7 @@ fn describe_chosen_commands(screen: &SceneInput<'_>) -> String {
     }
     let votes = screen.run.quorum_completing_votes().take(MAX_LISTED_SLOTS);
     let mut chosen: Vec<String> = votes
-        .map(|vote| {
-            format!(
-                "{} for slot {}",
-                screen.view.command_name(vote.command),
-                vote.slot
-            )
-        })
+        .map(|vote| format!("{} for slot {}", screen.view.command_name(vote.command), vote.slot))
         .collect();
     chosen.reverse();
     match chosen.len() {
@@ -232,12 +206,9 @@ fn reachability_questions(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
     }
     let goals = suggested_goals(screen.run, screen.view).into_iter();
     let entries = goals.map(|goal| {
-        PickerEntry::new(
-            format!("Can it happen that {}?", goal.text),
-            AppCommand::Search(goal),
-        )
-        .with_group(SEARCH_GROUP)
-        .with_detail("Enter searches for a run from here that gets there.")
+        PickerEntry::new(format!("Can it happen that {}?", goal.text), AppCommand::Search(goal))
+            .with_group(SEARCH_GROUP)
+            .with_detail("Enter searches for a run from here that gets there.")
     });
     let example = reach_example(screen.run.world().cluster());
     let typed = PickerEntry::new(format!("Type: {example}"), Menu::Reach.into())

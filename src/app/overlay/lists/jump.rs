@@ -32,12 +32,8 @@ pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time
 }
 
 fn page_picker(guide: &Guide) -> Picker {
-    let pages = guide
-        .frames()
-        .chunk_by(|frame, next| frame.page == next.page);
-    let earlier_pages = pages
-        .clone()
-        .filter(|frames| frames[0].page < guide.frame().page);
+    let pages = guide.frames().chunk_by(|frame, next| frame.page == next.page);
+    let earlier_pages = pages.clone().filter(|frames| frames[0].page < guide.frame().page);
     let selected = earlier_pages.count();
     let entry = |frames: &[LessonFrame]| {
         let (number, title) = (frames[0].page, &frames[0].page_spec().title);
@@ -48,17 +44,12 @@ fn page_picker(guide: &Guide) -> Picker {
         entries.push(PickerEntry::new("Your result", Move::Last.into()));
         entries.push(PickerEntry::new("Start over", AppCommand::AskToStartOver));
     }
-    Picker::new("Jump to a page", entries)
-        .with_filtering_enabled()
-        .with_selected(selected)
+    Picker::new("Jump to a page", entries).with_filtering_enabled().with_selected(selected)
 }
 
 fn typed_step_entry(text: &str) -> Option<PickerEntry> {
     let step = text.parse().ok()?;
-    Some(PickerEntry::new(
-        format!("Step {step}"),
-        AppCommand::GoToStep(step),
-    ))
+    Some(PickerEntry::new(format!("Step {step}"), AppCommand::GoToStep(step)))
 }
 
 fn other_runs<'a>(

@@ -18,26 +18,19 @@ use crate::wording::format_age;
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
 pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
-    let lessons = library
-        .menu_lessons()
-        .filter(|lesson| !Arc::ptr_eq(lesson, library.slides()));
+    let lessons = library.menu_lessons().filter(|lesson| !Arc::ptr_eq(lesson, library.slides()));
     let lessons: Vec<&Arc<Lesson>> = lessons.collect();
     let suggested = library.suggested_lesson();
-    let selected = lessons
-        .iter()
-        .position(|lesson| Arc::ptr_eq(suggested, lesson));
+    let selected = lessons.iter().position(|lesson| Arc::ptr_eq(suggested, lesson));
     let entries = lessons.into_iter().map(|lesson| {
         let (status, detail) = match library.id_clash(&lesson.id) {
             Some(clash) => ("same id".to_owned(), escape_markdown(&clash)),
             None => (library.lesson_status(lesson), lesson.about.to_string()),
         };
-        PickerEntry::new(
-            lesson.title.as_str(),
-            AppCommand::OpenLesson(Arc::clone(lesson)),
-        )
-        .with_group(library.lesson_group(lesson))
-        .with_status(status)
-        .with_detail(detail)
+        PickerEntry::new(lesson.title.as_str(), AppCommand::OpenLesson(Arc::clone(lesson)))
+            .with_group(library.lesson_group(lesson))
+            .with_status(status)
+            .with_detail(detail)
     });
     Picker::new("Lessons", entries.collect()).with_selected(selected.unwrap_or(0))
 }
@@ -122,10 +115,7 @@ pub(crate) fn start_over_picker() -> Picker {
 /// Returns the question whether to replace the run in the file `name`.
 pub(crate) fn replace_file_picker(name: &str) -> Picker {
     let keep = AppCommand::ChangeFileName(name.to_owned());
-    let replace = AppCommand::SaveAs {
-        name: name.to_owned(),
-        may_replace: true,
-    };
+    let replace = AppCommand::SaveAs { name: name.to_owned(), may_replace: true };
     confirmation_picker(
         &format!("Replace the run in {name}?"),
         ("No, choose another name", keep),
@@ -156,19 +146,12 @@ pub(crate) fn bug_picker(options: &ProtocolOptions) -> Picker {
         } else {
             (SetChange::Add(*bug), "off")
         };
-        PickerEntry::new(
-            bug.title(),
-            Action::SetOption(OptionChange::Bugs(change)).into(),
-        )
-        .with_status(status)
-        .with_group(bug.group().to_string())
-        .with_phrasings(vec![bug.name().to_owned()])
-        .with_keywords(bug.name().replace('_', " "))
-        .with_detail(format!(
-            "`{bug}`: {}\n\n{}",
-            bug.help_text(),
-            bug.group().harm()
-        ))
+        PickerEntry::new(bug.title(), Action::SetOption(OptionChange::Bugs(change)).into())
+            .with_status(status)
+            .with_group(bug.group().to_string())
+            .with_phrasings(vec![bug.name().to_owned()])
+            .with_keywords(bug.name().replace('_', " "))
+            .with_detail(format!("`{bug}`: {}\n\n{}", bug.help_text(), bug.group().harm()))
     });
     Picker::new("Turn a bug on or off", entries.collect()).with_filtering_enabled()
 }

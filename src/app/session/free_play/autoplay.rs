@@ -64,10 +64,6 @@ impl fmt::Display for AutoplaySpeed {
     /// Writes the speed, such as `2×` or `1/4×`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let factor = 1 << self.exponent.abs();
-        if self.exponent < 0 {
-            write!(f, "1/{factor}×")
-        } else {
-            write!(f, "{factor}×")
-        }
+        if self.exponent < 0 { write!(f, "1/{factor}×") } else { write!(f, "{factor}×") }
     }
 }

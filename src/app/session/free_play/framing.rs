@@ -57,11 +57,7 @@ impl Framing {
             return;
         }
         // On a page with a plot, the plot shows what happens.
-        if self
-            .origin
-            .frame()
-            .is_some_and(|frame| frame.timed_part.is_some())
-        {
+        if self.origin.frame().is_some_and(|frame| frame.timed_part.is_some()) {
             return;
         }
         for process in boxes_needed_for(action, cluster) {

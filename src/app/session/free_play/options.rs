@@ -34,10 +34,9 @@ pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(
     let mut actions = actions_to_set(play, &values.protocol);
     if let Some(change) = values.reconfiguration {
         let world = play.run().world();
-        let (Some(request), Some(op)) = (
-            next_client_request(world),
-            world.suggested_reconfiguration(change),
-        ) else {
+        let (Some(request), Some(op)) =
+            (next_client_request(world), world.suggested_reconfiguration(change))
+        else {
             return Err(InputError::CannotReconfigure);
         };
         actions.push(Action::Submit(request.client, op));
@@ -66,18 +65,12 @@ pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     let bugs = join_with_and(&context.options.bugs);
     match context.options.bugs.len() {
         0 => {}
-        1 => sentences.push(format!(
-            "The bug {bugs} is still on: <kbd>!</kbd> turns it off."
-        )),
-        _ => sentences.push(format!(
-            "The bugs {bugs} are still on: <kbd>!</kbd> turns them off."
-        )),
+        1 => sentences.push(format!("The bug {bugs} is still on: <kbd>!</kbd> turns it off.")),
+        _ => sentences.push(format!("The bugs {bugs} are still on: <kbd>!</kbd> turns them off.")),
     }
     let lost = join_with_and(context.options.missing_stable_fields());
     if !lost.is_empty() {
-        sentences.push(format!(
-            "A crash still loses {lost}: <kbd>o</kbd> changes that."
-        ));
+        sentences.push(format!("A crash still loses {lost}: <kbd>o</kbd> changes that."));
     }
     if !context.quorums_intersect() {
         sentences.push("The quorums are still unsafe: <kbd>o</kbd> changes them.".to_owned());

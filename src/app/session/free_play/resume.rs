@@ -18,10 +18,7 @@ pub(crate) fn capture(play: &FreePlay) -> Autosave {
         steps: play.run().step_count(),
         undone_step: play.undone_step(),
         skips_names: play.skips_names(),
-        experiment: play
-            .origin()
-            .experiment_start()
-            .map(|start| saved_experiment(play, start)),
+        experiment: play.origin().experiment_start().map(|start| saved_experiment(play, start)),
         ..Autosave::default()
     }
 }
@@ -31,12 +28,7 @@ fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
     SavedExperiment {
         start,
         verdict: play.origin().verdict().map(str::to_owned),
-        shows: play
-            .view()
-            .visible
-            .iter()
-            .map(ToString::to_string)
-            .collect(),
+        shows: play.view().visible.iter().map(ToString::to_string).collect(),
         hides: hidden.map(|kind| kind.name().to_owned()).collect(),
         origin: play.origin().frame().map(|frame| SavedFrame {
             lesson: frame.lesson.id.clone(),
@@ -59,25 +51,12 @@ pub(crate) fn restore(
     library: &ContentLibrary,
 ) -> FreePlay {
     let mut view = ViewOptions::default();
-    let mut origin = Origin::Sandbox {
-        skips_names: saved.skips_names,
-    };
+    let mut origin = Origin::Sandbox { skips_names: saved.skips_names };
     if let Some(experiment) = &saved.experiment {
-        view.visible = experiment
-            .shows
-            .iter()
-            .flat_map(|name| name.parse())
-            .collect();
-        view.hidden_messages = experiment
-            .hides
-            .iter()
-            .flat_map(|name| name.parse())
-            .collect();
+        view.visible = experiment.shows.iter().flat_map(|name| name.parse()).collect();
+        view.hidden_messages = experiment.hides.iter().flat_map(|name| name.parse()).collect();
         let start = experiment.start.min(run.branch_length());
-        let page = experiment
-            .origin
-            .as_ref()
-            .and_then(|frame| find_page(frame, start, library));
+        let page = experiment.origin.as_ref().and_then(|frame| find_page(frame, start, library));
         origin = page.unwrap_or(Origin::Generated {
             start,
             flaw: None,
@@ -98,13 +77,6 @@ fn find_page(saved: &SavedFrame, start: u32, library: &ContentLibrary) -> Option
     let frames = frames_for_page(lesson, index + 1).ok()?;
     let is_saved = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
     let mut frame = Box::new(frames.iter().find(is_saved).or(frames.last())?.clone());
-    frame.first_step = saved
-        .first_step
-        .unwrap_or(frame.first_step)
-        .clamp(1, start + 1);
-    Some(Origin::Page {
-        start,
-        frame,
-        keeps_page_layout: !saved.has_left_picture,
-    })
+    frame.first_step = saved.first_step.unwrap_or(frame.first_step).clamp(1, start + 1);
+    Some(Origin::Page { start, frame, keeps_page_layout: !saved.has_left_picture })
 }

@@ -55,10 +55,7 @@ impl FreePlay {
         Self::new(
             title,
             run,
-            Framing::new(
-                ViewOptions::default(),
-                Origin::Sandbox { skips_names: false },
-            ),
+            Framing::new(ViewOptions::default(), Origin::Sandbox { skips_names: false }),
         )
     }
 
@@ -132,9 +129,7 @@ impl FreePlay {
 
     /// Returns the model checker's "Yes", if it has found this run and the user is at its start.
     pub(crate) fn verdict_at_start(&self) -> Option<&str> {
-        self.origin()
-            .verdict()
-            .filter(|_| self.is_at_experiment_start())
+        self.origin().verdict().filter(|_| self.is_at_experiment_start())
     }
 
     pub(crate) fn is_counterexample_of(&self, flaw: Flaw) -> bool {
@@ -159,17 +154,14 @@ impl FreePlay {
     }
 
     pub(crate) fn take_step(&mut self, action: &Action) -> Result<(), InputError> {
-        self.stepper
-            .take_step(action, self.virtual_time(), self.framing.view())?;
+        self.stepper.take_step(action, self.virtual_time(), self.framing.view())?;
         self.follow_run([action]);
         Ok(())
     }
 
     /// Takes the immediate steps of `plan` and queues the others. A plan with captions pauses autoplay.
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
-        let result = self
-            .stepper
-            .apply_plan(plan, self.virtual_time(), self.framing.view());
+        let result = self.stepper.apply_plan(plan, self.virtual_time(), self.framing.view());
         // If an action fails, the steps before it have been taken.
         self.follow_run(chain(&plan.immediate, &plan.queued));
         result?;
@@ -217,8 +209,7 @@ impl FreePlay {
         let lacks_digit =
             |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
         if displayed_messages(run, view).any(lacks_digit) {
-            self.stepper
-                .go(|run| run.renumber_messages(|envelope| view.shows_message(envelope)));
+            self.stepper.go(|run| run.renumber_messages(|envelope| view.shows_message(envelope)));
         }
     }
 
@@ -261,10 +252,7 @@ impl FreePlay {
         }
         self.autoplay.wait(elapsed);
         for _ in 0..MAX_STEPS_PER_TICK {
-            let Some(overdue) = self
-                .autoplay
-                .waited()
-                .checked_sub(self.time_between_steps())
+            let Some(overdue) = self.autoplay.waited().checked_sub(self.time_between_steps())
             else {
                 return Ok(());
             };

@@ -28,19 +28,10 @@ struct QueuedSteps {
 
 impl Stepper {
     pub(super) fn new(run: RunTree, workload: CommandSubmissionMode) -> Self {
-        let timing = run
-            .clock()
-            .map(Clock::settings)
-            .cloned()
-            .unwrap_or_default();
+        let timing = run.clock().map(Clock::settings).cloned().unwrap_or_default();
         let mut scheduler = Scheduler::new(workload);
         scheduler.pick_next_step(&run);
-        Self {
-            run,
-            scheduler,
-            queued: None,
-            timing,
-        }
+        Self { run, scheduler, queued: None, timing }
     }
 
     pub(super) const fn run(&self) -> &RunTree {
@@ -53,11 +44,7 @@ impl Stepper {
 
     /// Returns the virtual time from the last step to the next, or `None` outside timed mode.
     pub(super) fn time_between_steps(&self) -> Option<Duration> {
-        Some(
-            self.scheduler
-                .due_time()
-                .saturating_sub(self.run.clock()?.now()),
-        )
+        Some(self.scheduler.due_time().saturating_sub(self.run.clock()?.now()))
     }
 
     /// Lets `movement` go to another recorded state.
@@ -94,11 +81,7 @@ impl Stepper {
         view: &ViewOptions,
     ) -> Result<(), InputError> {
         let is_scheduled = self.next_action() == Some(action);
-        let time = if is_scheduled {
-            Some(self.scheduler.due_time())
-        } else {
-            now
-        };
+        let time = if is_scheduled { Some(self.scheduler.due_time()) } else { now };
         self.record(action, time, view)?;
         self.scheduler.pick_next_step(&self.run);
         Ok(())
@@ -113,10 +96,8 @@ impl Stepper {
         view: &ViewOptions,
     ) -> Result<(), InputError> {
         let step_before = self.run.step_number();
-        let mut result = plan
-            .immediate
-            .iter()
-            .try_for_each(|action| self.record_planned(action, now, view));
+        let mut result =
+            plan.immediate.iter().try_for_each(|action| self.record_planned(action, now, view));
         self.run.group_steps_since(step_before);
 
         // Steps are queued by taking them and then rewinding. That way they are saved with the run.
@@ -164,8 +145,7 @@ impl Stepper {
         let is_redo = self.scheduler.is_recorded_step(&self.run, action);
         let starts_branch = !is_redo && self.run.next_action().is_some_and(|next| next != action);
 
-        self.run
-            .apply_at_time(time.unwrap_or_default(), action.clone())?;
+        self.run.apply_at_time(time.unwrap_or_default(), action.clone())?;
         if !is_redo {
             // If an old branch happens to have the same step here, don't go on along that branch.
             self.run.clear_redo();
@@ -187,10 +167,7 @@ impl Stepper {
         for (index, action) in plan.queued.iter().enumerate() {
             self.run.clear_redo();
             self.record_planned(action, now, view)?;
-            self.queued = Some(QueuedSteps {
-                after_step,
-                last_node: self.run.current_node_id(),
-            });
+            self.queued = Some(QueuedSteps { after_step, last_node: self.run.current_node_id() });
             if let Some(caption) = plan.captions.get(&index) {
                 self.set_caption(caption);
             }

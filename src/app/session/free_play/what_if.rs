@@ -26,11 +26,7 @@ pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<Free
     options::apply(&mut other, values)?;
     let is_empty_sandbox = play.run().branch_length() == 0 && !play.is_experiment();
     if !is_empty_sandbox {
-        other.set_caption(&what_if_caption::describe_difference(
-            play.view(),
-            play.run(),
-            &replay,
-        ));
+        other.set_caption(&what_if_caption::describe_difference(play.view(), play.run(), &replay));
     }
     Ok(other)
 }
@@ -85,10 +81,6 @@ fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
         }
     }
     // A title such as "Run to A0 1 X" promises an outcome that the replay may not have.
-    let title = if play.is_generated() {
-        "What-if"
-    } else {
-        play.title()
-    };
+    let title = if play.is_generated() { "What-if" } else { play.title() };
     FreePlay::new(title, replay.run.clone(), framing)
 }

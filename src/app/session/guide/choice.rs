@@ -111,8 +111,6 @@ pub(super) fn quiz_choices(frame: &LessonFrame) -> &[QuizChoice] {
 
 /// Returns the correct choice, if `frame` shows the answer to a question.
 pub(super) fn revealed_choice(frame: &LessonFrame) -> Option<usize> {
-    let correct = quiz_choices(frame)
-        .iter()
-        .position(|choice| choice.is_correct);
+    let correct = quiz_choices(frame).iter().position(|choice| choice.is_correct);
     correct.filter(|_| !frame.is_awaiting_answer())
 }

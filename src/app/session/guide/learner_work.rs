@@ -35,10 +35,7 @@ pub(super) struct LearnerWork {
 
 impl LearnerWork {
     pub(super) fn new(frames: Vec<LessonFrame>) -> Self {
-        Self {
-            frames,
-            ..Self::default()
-        }
+        Self { frames, ..Self::default() }
     }
 
     /// Returns the frames as the author wrote them.
@@ -64,11 +61,8 @@ impl LearnerWork {
         // Solutions come first, because a task starts over when it is solved.
         for (current, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
             for (page, actions) in current {
-                let work = OutdatedAttempt {
-                    page: page.clone(),
-                    actions: actions.clone(),
-                    is_solution,
-                };
+                let work =
+                    OutdatedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
                 if !self.take_back(&work) {
                     self.newly_outdated_pages.insert(page.clone());
                     self.outdated.insert(work);
@@ -112,9 +106,7 @@ impl LearnerWork {
     }
 
     fn is_solved(&self, index: usize, run: &RunTree) -> bool {
-        self.frames[index]
-            .task()
-            .is_some_and(|task| task.is_solved(run))
+        self.frames[index].task().is_some_and(|task| task.is_solved(run))
     }
 
     /// Returns the work in the form in which it is saved, with frame `index` as the position.
@@ -130,9 +122,7 @@ impl LearnerWork {
             solutions: solutions
                 .filter_map(|(task, frames)| self.saved_steps(*task, &frames[0].run))
                 .collect(),
-            attempts: attempts
-                .filter_map(|(task, run)| self.saved_steps(*task, run))
-                .collect(),
+            attempts: attempts.filter_map(|(task, run)| self.saved_steps(*task, run)).collect(),
             answers: self.answers.clone(),
             wrong_answers: self.wrong_answers.clone(),
             help: self.help.clone(),
@@ -158,9 +148,7 @@ impl LearnerWork {
 
     /// Returns the run to show on frame `index`. That of a task includes the learner's steps.
     pub(super) fn run_for_frame(&self, index: usize) -> &RunTree {
-        self.attempts
-            .get(&index)
-            .unwrap_or_else(|| self.frame(index).shown_run())
+        self.attempts.get(&index).unwrap_or_else(|| self.frame(index).shown_run())
     }
 
     /// Returns `true` if the learner has taken steps in the task on frame `index`.
@@ -204,8 +192,7 @@ impl LearnerWork {
     /// solution's steps ahead to be redone.
     pub(super) fn set_solution(&mut self, index: usize, mut run: RunTree) {
         let following = &self.frames[index + 1..self.page_frame_range(index).end];
-        self.solutions
-            .insert(index, frames_after_task(following, run.clone()));
+        self.solutions.insert(index, frames_after_task(following, run.clone()));
         run.jump_to_step(self.frames[index].run.step_number());
         self.set_attempt(index, run);
     }

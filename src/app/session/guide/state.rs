@@ -95,10 +95,7 @@ impl Guide {
     pub(crate) fn scene_input(&self) -> SceneInput<'_> {
         let frame = self.frame();
         let screen = match &self.task {
-            Some(task) => ScreenKind::Task {
-                frame,
-                has_had_help: task.has_had_help(),
-            },
+            Some(task) => ScreenKind::Task { frame, has_had_help: task.has_had_help() },
             None => ScreenKind::Page(frame),
         };
         SceneInput {
@@ -110,18 +107,14 @@ impl Guide {
 
     /// Returns the action that leads to the next frame, unless the learner is to find it.
     fn action_toward_next_frame(&self) -> Option<&Action> {
-        let next = self
-            .next_frame()
-            .filter(|next| self.task.is_none() && !next.is_result())?;
+        let next = self.next_frame().filter(|next| self.task.is_none() && !next.is_result())?;
         self.frame().first_action_toward(next)
     }
 
     /// Returns the [report](LessonProgress::result_report) to hand in, if the result is on screen.
     pub fn result_report(&self) -> Option<String> {
         let frame = self.frame();
-        frame
-            .is_result()
-            .then(|| self.progress().result_report(&frame.lesson))
+        frame.is_result().then(|| self.progress().result_report(&frame.lesson))
     }
 
     /// Returns `true` if the screen changes without input.
@@ -190,10 +183,7 @@ impl Guide {
     }
 
     fn next_frame_index(&self) -> usize {
-        let (next, page) = (
-            self.frame_index + 1,
-            self.work.page_frame_range(self.frame_index),
-        );
+        let (next, page) = (self.frame_index + 1, self.work.page_frame_range(self.frame_index));
         if page.contains(&next) {
             return next;
         }
@@ -201,9 +191,7 @@ impl Guide {
     }
 
     fn previous_frame_index(&self) -> Result<usize, InputError> {
-        self.frame_index
-            .checked_sub(1)
-            .ok_or(InputError::AtFirstPage)
+        self.frame_index.checked_sub(1).ok_or(InputError::AtFirstPage)
     }
 
     /// Returns `true` if `movement` leads past either end of an FAQ answer, which closes it.
@@ -458,10 +446,7 @@ impl Guide {
 /// Saving.
 impl Guide {
     pub(crate) fn progress(&self) -> LessonProgress {
-        LessonProgress {
-            is_finished: self.is_finished,
-            ..self.work.to_progress(self.frame_index)
-        }
+        LessonProgress { is_finished: self.is_finished, ..self.work.to_progress(self.frame_index) }
     }
 
     /// Resumes from `progress`. Work that no longer fits the lesson is set aside.
@@ -469,9 +454,7 @@ impl Guide {
         self.work.restore(progress);
         self.is_finished |= progress.is_finished;
         let page = progress.page_index_in(&self.frame().lesson) + 1;
-        let frames = self
-            .work
-            .page_frame_range(self.first_frame_of_page(page).unwrap_or(0));
+        let frames = self.work.page_frame_range(self.first_frame_of_page(page).unwrap_or(0));
         self.go_to_frame(frames.start + progress.frame.min(frames.len() - 1));
     }
 

@@ -65,9 +65,7 @@ impl OpenTask {
     }
 
     pub(super) fn latest_hint(&self) -> Option<&str> {
-        self.task.hints[..self.hints_given]
-            .last()
-            .map(String::as_str)
+        self.task.hints[..self.hints_given].last().map(String::as_str)
     }
 
     pub(super) fn has_had_help(&self) -> bool {

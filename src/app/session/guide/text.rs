@@ -44,10 +44,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
             ..panel
         },
         FrameKind::Read | FrameKind::Question(_) | FrameKind::Answer(_) | FrameKind::TaskSolved => {
-            TextPanel {
-                verdict: task_verdict(guide).or(panel.verdict),
-                ..panel
-            }
+            TextPanel { verdict: task_verdict(guide).or(panel.verdict), ..panel }
         }
     }
 }
@@ -57,17 +54,12 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
 pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteTable>)> {
     let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
     let mut texts = Vec::new();
-    for frame in page
-        .iter()
-        .filter(|frame| frame.has_same_boxes_as(guide.frame()))
-    {
+    for frame in page.iter().filter(|frame| frame.has_same_boxes_as(guide.frame())) {
         let runs = match frame.kind {
             FrameKind::Task(_) => &frame.page_runs,
             _ => std::slice::from_ref(&frame.run),
         };
-        let wrong = quiz_choices(frame)
-            .iter()
-            .positions(|choice| !choice.is_correct);
+        let wrong = quiz_choices(frame).iter().positions(|choice| !choice.is_correct);
         let picks = wrong.map(Choice::Picked);
         for (run, choice) in iproduct!(runs, chain([Choice::Untouched], picks)) {
             let votes = vote_grid(&SceneInput::for_page(run, frame));
@@ -81,9 +73,7 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteTable>)> {
 fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
     let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
     TextPanel {
-        markdown: choice
-            .explanation(frame)
-            .unwrap_or_else(|| frame.text.clone()),
+        markdown: choice.explanation(frame).unwrap_or_else(|| frame.text.clone()),
         choices: choice.rows(frame, texts.collect()),
         verdict: choice.own_verdict(frame),
         is_task: frame.task().is_some(),
@@ -93,16 +83,9 @@ fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
 /// Returns the verdict on the task that the current frame concludes, unless the learner skipped it.
 fn task_verdict(guide: &Guide) -> Option<Verdict> {
     let frame = guide.frame();
-    let task = frame
-        .page_spec()
-        .task()
-        .filter(|_| frame.concludes_task())?;
+    let task = frame.page_spec().task().filter(|_| frame.concludes_task())?;
     guide.work().solution(guide.frame_index().checked_sub(1)?)?;
-    if task.goal.holds(frame.run.state()) {
-        Some(Verdict::Solved)
-    } else {
-        Some(Verdict::Done)
-    }
+    if task.goal.holds(frame.run.state()) { Some(Verdict::Solved) } else { Some(Verdict::Done) }
 }
 
 /// Returns the latest hint and the instructions. A mistake takes the place of the instructions,
@@ -119,9 +102,7 @@ fn task_text(guide: &Guide) -> String {
 /// has left.
 pub(crate) fn position_label(guide: &Guide) -> String {
     let frame = guide.frame();
-    let allowance = frame
-        .task()
-        .and_then(|task| task.deliveries_left_and_limit(guide.run()));
+    let allowance = frame.task().and_then(|task| task.deliveries_left_and_limit(guide.run()));
     let position = match (allowance, guide.ending()) {
         (Some((left, limit)), _) => format!("deliveries left: {left} of {limit}"),
         (None, Ending::Close) => String::new(),
@@ -153,8 +134,6 @@ fn build_label(guide: &Guide) -> Option<String> {
     let page = guide.work().page_frame_range(guide.frame_index());
     let build = guide.frame_index() - page.start + 1;
     let frames = guide.frames()[page].iter();
-    let count = frames
-        .take_while(|frame| matches!(frame.kind, FrameKind::Read))
-        .count();
+    let count = frames.take_while(|frame| matches!(frame.kind, FrameKind::Read)).count();
     (count > 1).then(|| format!(" ({build}/{count})"))
 }
