@@ -7,9 +7,9 @@
 
 use divan::counter::ItemsCount;
 use divan::{Bencher, black_box};
-use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query};
-use paxoscope::protocol::{ClientId, LeaderId, Op};
-use paxoscope::sim::{Action, ActionKind, Setup, State};
+use paxoscope::engine::checker::{BreadthFirstSearch, Budget, Goal, Query};
+use paxoscope::engine::protocol::{ClientId, LeaderId, Op};
+use paxoscope::engine::sim::{Action, ActionKind, Setup, State};
 
 fn main() {
     divan::main();
@@ -94,8 +94,10 @@ fn model_checker(bencher: Bencher<'_, '_>) {
 }
 
 mod long_run {
-    use paxoscope::sim::CommandSubmissionMode;
-    use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run, suggested_action};
+    use paxoscope::engine::sim::CommandSubmissionMode;
+    use paxoscope::engine::timeline::{
+        RunTree, run_from_scenario, scenario_from_run, suggested_action,
+    };
 
     use super::{Action, Bencher, ItemsCount, LeaderId, Setup, black_box};
 

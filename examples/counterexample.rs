@@ -4,10 +4,10 @@
 
 use std::error::Error;
 
-use paxoscope::checker::{BallotSearch, Goal, SearchOutcome};
-use paxoscope::narration::{ViewOptions, describe_violation};
-use paxoscope::syntax::{Scenario, format_action};
-use paxoscope::timeline::run_from_scenario;
+use paxoscope::engine::checker::{BallotSearch, Goal, SearchOutcome};
+use paxoscope::engine::narration::{ViewOptions, describe_violation};
+use paxoscope::engine::syntax::{Scenario, format_action};
+use paxoscope::engine::timeline::run_from_scenario;
 
 /// Two leaders compete for slot 1. The bug makes a new leader ignore previously accepted pvalues.
 const SCENARIO: &str = r#"Scenario(

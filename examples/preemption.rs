@@ -4,10 +4,10 @@
 
 use std::error::Error;
 
-use paxoscope::narration::{ViewOptions, narrate_step};
-use paxoscope::protocol::Slot;
-use paxoscope::sim::{Setup, State};
-use paxoscope::syntax::{format_action, parse_actions};
+use paxoscope::engine::narration::{ViewOptions, narrate_step};
+use paxoscope::engine::protocol::Slot;
+use paxoscope::engine::sim::{Setup, State};
+use paxoscope::engine::syntax::{format_action, parse_actions};
 
 /// Each stage has a heading and a script in the action language.
 const STAGES: [(&str, &str); 5] = [

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use super::file_io;
 use super::file_io::{CliError, EXIT_INVALID_INPUT, FileKind, print_error, print_to_stderr};
-use crate::log_check::{LogError, check_log};
+use crate::cli::log_check::{LogError, check_log};
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {

@@ -5,9 +5,9 @@ use std::{env, io};
 
 use clap::value_parser;
 
-use crate::app::LaunchSettings;
-use crate::protocol::Cluster;
-use crate::ui::DisplayOptions;
+use crate::engine::protocol::Cluster;
+use crate::tui::app::LaunchSettings;
+use crate::tui::widgets::DisplayOptions;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct ClusterArgs {

@@ -2,9 +2,9 @@
 
 use textwrap::{Options, WordSplitter};
 
-use crate::narration::join_with_and;
-use crate::protocol::{Bug, MessageKind, ProtocolOption, ProtocolOptions, StableField};
-use crate::sim::{Invariant, Predicate};
+use crate::engine::narration::join_with_and;
+use crate::engine::protocol::{Bug, MessageKind, ProtocolOption, ProtocolOptions, StableField};
+use crate::engine::sim::{Invariant, Predicate};
 
 const TEMPLATE: &str = include_str!("../../assets/file-formats.txt");
 

@@ -8,10 +8,10 @@ use itertools::Itertools;
 use super::check::{TEMPLATE, check_fits_screen};
 use super::file_io::{CliError, FileKind, print_to_stderr, write_new_file};
 use super::{file_io, storage};
-use crate::app::DEFAULT_RUN_TITLE;
+use crate::engine::syntax::{Scenario, is_lesson_source};
+use crate::engine::timeline::run_from_scenario;
 use crate::lesson::{Recording, built_in_sources, parse_and_validate};
-use crate::syntax::{Scenario, is_lesson_source};
-use crate::timeline::run_from_scenario;
+use crate::tui::app::DEFAULT_RUN_TITLE;
 
 /// The id in the template, and the name of a lesson that is written to standard output.
 const DEFAULT_NAME: &str = "my-lesson";

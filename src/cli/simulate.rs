@@ -17,10 +17,10 @@ use super::check::warn_of_unsafe_quorums;
 use super::file_io;
 use super::file_io::{CliError, FileKind};
 use super::flags::ClusterArgs;
-use crate::protocol::OnDuplicateRequest;
-use crate::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
-use crate::syntax::{FieldError, FieldPath, Scenario, TimedLine};
-use crate::timeline::{
+use crate::engine::protocol::OnDuplicateRequest;
+use crate::engine::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
+use crate::engine::syntax::{FieldError, FieldPath, Scenario, TimedLine};
+use crate::engine::timeline::{
     MAX_TIMETABLE_TIME, RunTree, TimedRun, TimetableError, run_from_scenario, scenario_from_run,
 };
 

@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
-use crate::protocol::{CommandId, ProcessId, Slot};
-use crate::sim::{Figure, Measurements, SetupError, World, process_fields};
-use crate::syntax::{ActionError, parse_action, suggestion_suffix};
-use crate::timeline::RunTree;
-use crate::wording::comma_separated;
+use crate::engine::protocol::{CommandId, ProcessId, Slot};
+use crate::engine::sim::{Figure, Measurements, SetupError, World, process_fields};
+use crate::engine::syntax::{ActionError, parse_action, suggestion_suffix};
+use crate::engine::timeline::RunTree;
+use crate::engine::wording::comma_separated;
 
 /// The reason an assertion is malformed or false.
 #[derive(Debug, thiserror::Error)]

@@ -2,9 +2,9 @@
 
 use std::sync::{Arc, LazyLock};
 
-use crate::narration::pseudocode::{CodeLine, LISTINGS, Listing};
-use crate::protocol::ProtocolOptions;
-use crate::syntax::{CodeLineName, Lesson, Page};
+use crate::engine::narration::pseudocode::{CodeLine, LISTINGS, Listing};
+use crate::engine::protocol::ProtocolOptions;
+use crate::engine::syntax::{CodeLineName, Lesson, Page};
 
 /// The source of a built-in lesson.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -137,7 +137,7 @@ mod tests {
         }
     }
 
-    use crate::syntax::LessonTrack;
+    use crate::engine::syntax::LessonTrack;
 
     #[test]
     fn every_line_links_to_a_page_of_a_course_or_implementation_lesson() {

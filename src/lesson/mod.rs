@@ -1,6 +1,6 @@
 //! Compiling, playing and validating lessons.
 //!
-//! [`lesson_frames`] runs a parsed [`Lesson`](crate::syntax::Lesson) on the simulator and returns
+//! [`lesson_frames`] runs a parsed [`Lesson`](crate::engine::syntax::Lesson) on the simulator and returns
 //! one [`LessonFrame`] per key press, so every state that a lesson shows is reachable.
 //! [`validate_lesson`] also checks the lesson's assertions and tasks.
 //!

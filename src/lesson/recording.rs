@@ -4,11 +4,15 @@ use std::collections::BTreeSet;
 
 use itertools::{Itertools, chain};
 
-use crate::narration::{Milestone, ViewOptions, join_with_and, narrate_step, summarize_step};
-use crate::sim::{Action, Step};
-use crate::syntax::{escape_markdown, format_cluster_and_options, format_steps, strip_markdown};
-use crate::timeline::{NodeId, RunTree};
-use crate::wording::truncate;
+use crate::engine::narration::{
+    Milestone, ViewOptions, join_with_and, narrate_step, summarize_step,
+};
+use crate::engine::sim::{Action, Step};
+use crate::engine::syntax::{
+    escape_markdown, format_cluster_and_options, format_steps, strip_markdown,
+};
+use crate::engine::timeline::{NodeId, RunTree};
+use crate::engine::wording::truncate;
 
 const HEADER: &str = "\
 // Made from a recorded run. Each page applies its actions at once, and then shows its text.

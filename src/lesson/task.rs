@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 
 use super::compile::CompiledPage;
 use super::task_rules::{ActionNotAllowed, new_goal_search};
-use crate::checker::{BreadthFirstSearch, Budget, SearchOutcome};
-use crate::protocol::MessageKind;
-use crate::sim::{Action, ActionKind, ClientRequest, Step};
-use crate::syntax::{LessonText, TaskSpec};
-use crate::timeline::{NodeId, RunTree};
+use crate::engine::checker::{BreadthFirstSearch, Budget, SearchOutcome};
+use crate::engine::protocol::MessageKind;
+use crate::engine::sim::{Action, ActionKind, ClientRequest, Step};
+use crate::engine::syntax::{LessonText, TaskSpec};
+use crate::engine::timeline::{NodeId, RunTree};
 
 /// Units of search work spent on a hint while the learner waits.
 const MAX_HINT_SEARCH_STEPS: usize = 180_000;

@@ -1,10 +1,10 @@
 //! A task as its author specified it: the goal, the permitted actions and the known dead ends.
 
-use crate::checker::{BreadthFirstSearch, Budget, Goal, Query};
-use crate::sim::{Action, ActionKind, Predicate, State, World};
-use crate::syntax::{FieldError, FieldPath, TaskSpec, format_predicate, parse_actions};
-use crate::timeline::RunTree;
-use crate::wording::comma_separated;
+use crate::engine::checker::{BreadthFirstSearch, Budget, Goal, Query};
+use crate::engine::sim::{Action, ActionKind, Predicate, State, World};
+use crate::engine::syntax::{FieldError, FieldPath, TaskSpec, format_predicate, parse_actions};
+use crate::engine::timeline::RunTree;
+use crate::engine::wording::comma_separated;
 
 const MAX_TASK_STEPS: usize = 1000;
 pub(super) const MAX_SEARCH_STATES: usize = 200_000;

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use paxoscope::app::{App, Key, Session as AppSession};
+use paxoscope::engine::sim::{Action, plan_preemption};
+use paxoscope::engine::syntax::{Lesson, format_action};
 use paxoscope::lesson::FrameKind;
-use paxoscope::sim::{Action, plan_preemption};
-use paxoscope::syntax::{Lesson, format_action};
+use paxoscope::tui::app::{App, Key, Session as AppSession};
 
 use crate::all_rounds;
 use crate::common::screen::Session;

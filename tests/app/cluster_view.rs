@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::narration::{ViewOptions, VoteTable};
-use paxoscope::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, Envelope, OptionChange, SetChange, Setup, Step, World};
-use paxoscope::timeline::RunTree;
-use paxoscope::ui;
+use paxoscope::engine::narration::{ViewOptions, VoteTable};
+use paxoscope::engine::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{Action, Envelope, OptionChange, SetChange, Setup, Step, World};
+use paxoscope::engine::timeline::RunTree;
+use paxoscope::tui::widgets;
 use ratatui::layout::{Margin, Rect};
 
 use crate::common::random_run::Schedule;
@@ -119,7 +119,7 @@ fn oversized_cluster_is_drawn_on_the_smallest_screen() {
     for (others, acceptors) in [(1, 1), (1, 62), (9, 9), (99, 99)] {
         let mut session =
             Session::sandbox(Cluster { clients: others, ..cluster(acceptors, others, others) });
-        session.size = ui::MIN_SCREEN_SIZE;
+        session.size = widgets::MIN_SCREEN_SIZE;
         session.apply("put k a-value-that-is-much-too-long-for-any-column-of-any-panel");
         session.apply("deliver C0>R0; elect L0; deliver L0>A0 p1a");
         for keys in ["down", "tab", "tab", "tab", "tab", "tab", "m", "o"] {
@@ -338,8 +338,8 @@ fn narrow_table_shows_the_last_pvalue_beside_a_message() {
 
 fn cluster_text(session: &Session, size: (u16, u16)) -> String {
     let scene = session.scene();
-    let figure = ui::render_cluster(&scene, ui::DisplayOptions::default(), size);
-    ui::buffer_to_string(&figure)
+    let figure = widgets::render_cluster(&scene, widgets::DisplayOptions::default(), size);
+    widgets::buffer_to_string(&figure)
 }
 
 #[test]

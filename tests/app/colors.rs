@@ -1,7 +1,7 @@
 //! Contrast, and the monochrome, high-contrast and ASCII display options.
 
-use paxoscope::sim::Notation;
-use paxoscope::ui::{self, DisplayOptions};
+use paxoscope::engine::sim::Notation;
+use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 
@@ -40,7 +40,7 @@ fn gallery() -> Vec<Session> {
 }
 
 fn render(session: &Session, display: DisplayOptions) -> Buffer {
-    ui::render_screen(&session.app, display, session.size)
+    widgets::render_screen(&session.app, display, session.size)
 }
 
 fn luminance(color: Rgb) -> f64 {
@@ -54,7 +54,7 @@ fn luminance(color: Rgb) -> f64 {
 fn contrast(cell: &Cell, (default_foreground, default_background): (Rgb, Rgb)) -> f64 {
     let resolve = |color, default| match color {
         Color::Reset => default,
-        color => ui::color_to_rgb(color).expect("no color depends on the terminal's theme"),
+        color => widgets::color_to_rgb(color).expect("no color depends on the terminal's theme"),
     };
     let background = resolve(cell.bg, default_background);
     let mut foreground = resolve(cell.fg, default_foreground);
@@ -125,7 +125,7 @@ fn display_options_apply_to_every_cell() {
 fn cells_of(session: &Session, text: &str) -> Vec<Cell> {
     let (buf, _) = session.draw();
     let mut windows = buf.content.windows(text.chars().count());
-    let found = windows.find(|cells| ui::cells_to_string(cells) == text);
+    let found = windows.find(|cells| widgets::cells_to_string(cells) == text);
     found.unwrap_or_else(|| panic!("{}", session.text())).to_vec()
 }
 
@@ -144,7 +144,8 @@ fn only_commands_have_the_color_of_a_command() {
 fn broadcast_on_a_slide_is_brighter_than_the_titles() {
     let mut session = Session::lesson(&lesson("slides"));
     session.enter("j", "31");
-    let brightness = |text| luminance(ui::color_to_rgb(cells_of(&session, text)[0].bg).unwrap());
+    let brightness =
+        |text| luminance(widgets::color_to_rgb(cells_of(&session, text)[0].bg).unwrap());
     assert!(brightness("L0 p2a(") > 2.0 * brightness("Acceptor A0"));
 }
 
@@ -155,7 +156,7 @@ fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen(
         let mut session = sandbox_after(&format!(
             "propose L0 1 {name}; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1"
         ));
-        let grid = ui::render_vote_table(&session.scene(), DisplayOptions::default()).unwrap();
+        let grid = widgets::render_vote_table(&session.scene(), DisplayOptions::default()).unwrap();
         colors.push(grid.content.iter().find(|it| it.symbol() == "Ж").unwrap().fg);
         // The steps ahead are dimmed, and so are not highlighted.
         let text = session.resize(120, 36).press("home").text();

@@ -3,12 +3,14 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paxoscope::checker::ReachQuestion;
-use paxoscope::protocol::{Cluster, Command, CommandId, Op, ProcessId, ProtocolContext};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, ActionKind, Detail, Envelope, HighestPValues, Notation, World};
-use paxoscope::syntax::{Lesson, Scenario, format_action, parse_action, parse_reach};
-use paxoscope::timeline::{Replay, RunTree, run_from_scenario};
+use paxoscope::engine::checker::ReachQuestion;
+use paxoscope::engine::protocol::{Cluster, Command, CommandId, Op, ProcessId, ProtocolContext};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
+    Action, ActionKind, Detail, Envelope, HighestPValues, Notation, World,
+};
+use paxoscope::engine::syntax::{Lesson, Scenario, format_action, parse_action, parse_reach};
+use paxoscope::engine::timeline::{Replay, RunTree, run_from_scenario};
 use proptest::prelude::*;
 
 use super::fixtures::{sandbox, sandbox_after};

@@ -1,7 +1,7 @@
 //! The bug menu, and the key that shows how a bug breaks Paxos.
 
-use paxoscope::protocol::{Bug, BugGroup, Invariant, Slot};
-use paxoscope::syntax::Scenario;
+use paxoscope::engine::protocol::{Bug, BugGroup, Invariant, Slot};
+use paxoscope::engine::syntax::Scenario;
 
 use super::fixtures::{sandbox, slide};
 use crate::common::screen::{Session, lesson};

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use paxoscope::app::Key;
+use paxoscope::engine::sim::{Action, Envelope};
+use paxoscope::engine::syntax::{Lesson, PageKind};
+use paxoscope::engine::timeline::{Bundle, RunTree, run_from_scenario, scenario_from_run};
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::sim::{Action, Envelope};
-use paxoscope::syntax::{Lesson, PageKind};
-use paxoscope::timeline::{Bundle, RunTree, run_from_scenario, scenario_from_run};
+use paxoscope::tui::app::Key;
 
 use crate::common::screen::Session;
 use crate::rounds;
@@ -148,7 +148,7 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
                 }
                 let frame = Frame::of(&session);
                 let Action::Deliver(envelope) = &action else {
-                    let line = paxoscope::syntax::format_action(&action, session.world());
+                    let line = paxoscope::engine::syntax::format_action(&action, session.world());
                     session.apply(&line);
                     continue;
                 };

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::app::Session as AppSession;
+use paxoscope::engine::protocol::{AcceptorBranch, AcceptorId, HandlerBranch, ProcessId};
+use paxoscope::engine::sim::{Action, Envelope, Setup, Step};
+use paxoscope::engine::timeline::RunTree;
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::protocol::{AcceptorBranch, AcceptorId, HandlerBranch, ProcessId};
-use paxoscope::sim::{Action, Envelope, Setup, Step};
-use paxoscope::timeline::RunTree;
-use paxoscope::ui::{self, DisplayOptions};
+use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::{Color, Modifier};
 
@@ -111,7 +111,8 @@ fn picture_shows_the_last_step_in_random_runs() {
 #[test]
 fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
     let frame = Frame::of(&sandbox_after("elect L0; deliver L0>A0; elect L1; deliver L1>A1"));
-    let colors = ["A0", "A1", "A2"].map(|acceptor| ui::color_to_rgb(frame.title_color(acceptor)));
+    let colors =
+        ["A0", "A1", "A2"].map(|acceptor| widgets::color_to_rgb(frame.title_color(acceptor)));
     assert_eq!(colors, [Some([0, 95, 215]), Some([255, 135, 0]), None]);
 }
 
@@ -122,7 +123,7 @@ fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise() {
         let inside = frame.area("A0").inner(Margin::new(1, 1));
         let cells: Vec<_> = inside.positions().map(|at| &frame.buf[at]).collect();
         assert!(cells.iter().all(|it| it.bg == Color::Reset), "{frame}");
-        let is_blue = |color| ui::color_to_rgb(color) == Some([0, 135, 255]);
+        let is_blue = |color| widgets::color_to_rgb(color) == Some([0, 135, 255]);
         let blue = cells.iter().filter(|cell| is_blue(cell.fg));
         blue.map(|cell| cell.symbol()).collect()
     };
@@ -283,7 +284,7 @@ fn table_shows_the_colors_and_the_changed_value() {
     let frame = Frame::of(session.apply("elect L1; deliver L1>A4"));
     assert_eq!(frame.reversed_text(), "0.1");
     let name = frame.area("A4");
-    assert_eq!(ui::color_to_rgb(frame.buf[name.as_position()].bg), Some([255, 135, 0]));
+    assert_eq!(widgets::color_to_rgb(frame.buf[name.as_position()].bg), Some([255, 135, 0]));
 }
 
 #[test]
@@ -318,9 +319,9 @@ fn high_contrast_keeps_the_colors_of_the_leaders() {
     let session = sandbox_after("elect L0; elect L1");
     let display = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
     let (frame, buf) =
-        (Frame::of(&session), ui::render_screen(&session.app, display, session.size));
+        (Frame::of(&session), widgets::render_screen(&session.app, display, session.size));
     let [blue, orange] = ["L0", "L1"]
-        .map(|leader| ui::color_to_rgb(buf[frame.area(leader).as_position()].fg).unwrap());
+        .map(|leader| widgets::color_to_rgb(buf[frame.area(leader).as_position()].fg).unwrap());
     assert!(blue[2] > blue[0] && orange[0] > orange[2], "{blue:?} {orange:?}");
 }
 
@@ -347,8 +348,9 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
                 .filter(|&id| frame.nodes().any(|(it, _)| it == id.into()))
                 .filter(|id| session.world().is_up((*id).into()))
             {
-                let is_hidden =
-                    !question.view.shows_field(id.into(), paxoscope::sim::ProcessField::BallotNum);
+                let is_hidden = !question
+                    .view
+                    .shows_field(id.into(), paxoscope::engine::sim::ProcessField::BallotNum);
                 assert!(
                     !is_hidden || frame.title_color(&id.to_string()) == Color::Reset,
                     "{frame}"

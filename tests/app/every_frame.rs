@@ -3,12 +3,12 @@
 
 use std::sync::Arc;
 
+use paxoscope::engine::narration::ProcessGroup;
+use paxoscope::engine::protocol::ProcessId;
+use paxoscope::engine::sim::{Action, Detail, FieldValue, ProcessField, process_fields};
+use paxoscope::engine::syntax::{Lesson, strip_markdown};
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::narration::ProcessGroup;
-use paxoscope::protocol::ProcessId;
-use paxoscope::scene::{Illustration, Scene};
-use paxoscope::sim::{Action, Detail, FieldValue, ProcessField, process_fields};
-use paxoscope::syntax::{Lesson, strip_markdown};
+use paxoscope::tui::scene::{Illustration, Scene};
 use ratatui::layout::Rect;
 
 use crate::common::binary::with_stdin;

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use itertools::Itertools;
+use paxoscope::engine::narration::ProcessGroup;
+use paxoscope::engine::protocol::{Cluster, ProcessId, Slot};
+use paxoscope::engine::sim::Notation;
 use paxoscope::lesson::lesson_frames;
-use paxoscope::narration::ProcessGroup;
-use paxoscope::protocol::{Cluster, ProcessId, Slot};
-use paxoscope::scene::{Illustration, StatusLineTopic};
-use paxoscope::sim::Notation;
+use paxoscope::tui::scene::{Illustration, StatusLineTopic};
 
 use super::fixtures::{Frame, slide};
 use crate::common::screen::{Session, lesson};

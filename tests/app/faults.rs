@@ -1,8 +1,8 @@
 //! Injecting faults in the sandbox: crashes, lost messages, partitions and bugs.
 
-use paxoscope::app::ClickTarget;
-use paxoscope::protocol::{AcceptorId, Cluster, LeaderId, Slot};
-use paxoscope::scene::picture::MessageState;
+use paxoscope::engine::protocol::{AcceptorId, Cluster, LeaderId, Slot};
+use paxoscope::tui::app::ClickTarget;
+use paxoscope::tui::scene::picture::MessageState;
 
 use crate::common::screen::Session;
 

@@ -1,8 +1,8 @@
 //! What a lesson shows once a question is answered or a task is over.
 
+use paxoscope::engine::syntax::strip_markdown;
 use paxoscope::lesson::FrameKind;
-use paxoscope::syntax::strip_markdown;
-use paxoscope::ui::{self, DisplayOptions, plain_text};
+use paxoscope::tui::widgets::{self, DisplayOptions, plain_text};
 use ratatui::style::{Color, Modifier};
 
 use super::fixtures::lessons_to_page_through;
@@ -109,6 +109,6 @@ fn verdict_is_a_bar_without_color_too() {
     let y = screen.lines().position(|line| line.contains("RIGHT")).unwrap();
     let display = DisplayOptions { is_monochrome: true, ..DisplayOptions::default() };
     let (mut buf, _) = session.draw();
-    _ = ui::draw(&session.app, display, buf.area, &mut buf);
+    _ = widgets::draw(&session.app, display, buf.area, &mut buf);
     assert!(buf[(20, y as u16)].modifier.contains(Modifier::REVERSED));
 }

@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 
 use std::sync::Arc;
 
-use paxoscope::app::ClickTarget;
-use paxoscope::app::Session as AppSession;
+use paxoscope::engine::protocol::{Cluster, ProcessId};
+use paxoscope::engine::sim::ActionKind;
+use paxoscope::engine::sim::Envelope;
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::syntax::Lesson;
+use paxoscope::engine::syntax::format_action;
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::protocol::{Cluster, ProcessId};
-use paxoscope::sim::ActionKind;
-use paxoscope::sim::Envelope;
-use paxoscope::sim::rng::Rng;
-use paxoscope::syntax::Lesson;
-use paxoscope::syntax::format_action;
-use paxoscope::ui::{self, ClickAreas};
+use paxoscope::tui::app::ClickTarget;
+use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::widgets::{self, ClickAreas};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
 
@@ -326,7 +326,7 @@ impl Frame {
 
 impl std::fmt::Display for Frame {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&ui::buffer_to_string(&self.buf))
+        f.write_str(&widgets::buffer_to_string(&self.buf))
     }
 }
 

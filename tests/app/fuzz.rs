@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use paxoscope::app::{BINDINGS, Key, KeyAvailability};
-use paxoscope::ui::narrow_layout;
+use paxoscope::tui::app::{BINDINGS, Key, KeyAvailability};
+use paxoscope::tui::widgets::narrow_layout;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 

@@ -1,6 +1,6 @@
 //! The boxes show who is down and who is in charge.
 
-use paxoscope::ui::{self, DisplayOptions};
+use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
 
 use super::fixtures::{Frame, cluster, sandbox, sandbox_after, slide};
@@ -20,7 +20,7 @@ fn crashed_node_is_filled_as_a_box_and_in_a_table_with_or_without_high_contrast(
         let mut session = Session::sandbox(cluster(acceptors, 2, 2));
         session.apply("elect L0; deliver all; crash L0");
         let display = DisplayOptions { is_high_contrast, ..DisplayOptions::default() };
-        let buf = ui::render_screen(&session.app, display, session.size);
+        let buf = widgets::render_screen(&session.app, display, session.size);
         let is_filled = |name: &str| {
             let area = Frame::of(&session).node_area(name.parse().unwrap());
             area.positions().all(|at| buf[at].bg != Color::Reset)
@@ -35,7 +35,7 @@ fn crashed_node_is_dim_without_color() {
         let mut session = Session::sandbox(cluster(acceptors, 2, 2));
         session.apply("elect L0; deliver all; crash L1");
         let display = DisplayOptions { is_monochrome: true, ..DisplayOptions::default() };
-        let buf = ui::render_screen(&session.app, display, session.size);
+        let buf = widgets::render_screen(&session.app, display, session.size);
         let is_dim = |name: &str| {
             let area = Frame::of(&session).node_area(name.parse().unwrap());
             let mut cells = area.positions().map(|at| &buf[at]);

@@ -1,6 +1,6 @@
 //! What the screen says about lost messages, and about the timers that make up for them.
 
-use paxoscope::app::Session as AppSession;
+use paxoscope::tui::app::Session as AppSession;
 
 use crate::common::screen::{Session, lesson};
 use crate::sample;
@@ -143,12 +143,12 @@ fn crash_loses_no_message_of_its_own_in_timed_mode() {
 
 #[test]
 fn first_loss_names_the_message_and_claims_no_held_one_that_is_missing() {
-    let mut session = Session::of(paxoscope::app::Session::default_sandbox());
+    let mut session = Session::of(paxoscope::tui::app::Session::default_sandbox());
     session.apply("crash A2; elect L0");
     session.shows("A2 is down, so this p1a is lost.");
     session.does_not_show("Older messages");
 
-    let mut session = Session::of(paxoscope::app::Session::default_sandbox());
+    let mut session = Session::of(paxoscope::tui::app::Session::default_sandbox());
     session.apply("elect L0; partition L0 | A2; resend L0");
     session.shows("A cut link loses this p1a. Older messages wait for a heal.");
 }

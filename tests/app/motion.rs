@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::app::Session as AppSession;
+use paxoscope::tui::app::Session as AppSession;
 use ratatui::layout::Rect;
 
 use crate::common::screen::{Session, lesson};

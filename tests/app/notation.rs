@@ -1,6 +1,6 @@
 //! The notation of textbooks and exams: whole ballots, values, brackets and servers.
 
-use paxoscope::protocol::Cluster;
+use paxoscope::engine::protocol::Cluster;
 
 use super::fixtures::{sandbox, sandbox_after};
 use crate::common::screen::Session;

@@ -1,8 +1,8 @@
 //! The layout of a lesson's page: boxes that stay put, and rows for what the page is about.
 
+use paxoscope::engine::protocol::{AcceptorId, LeaderId, ProcessId};
 use paxoscope::lesson::FrameKind;
-use paxoscope::protocol::{AcceptorId, LeaderId, ProcessId};
-use paxoscope::scene::picture::Prominence;
+use paxoscope::tui::scene::picture::Prominence;
 use ratatui::layout::Rect;
 
 use super::fixtures::{

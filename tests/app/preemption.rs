@@ -1,8 +1,8 @@
 //! The preempt key. The planner behind it is tested in `sim::preemption`.
 
-use paxoscope::protocol::{Ballot, LeaderId};
-use paxoscope::sim::{ActionKind, CommandSubmissionMode, plan_preemption};
-use paxoscope::timeline::suggested_action;
+use paxoscope::engine::protocol::{Ballot, LeaderId};
+use paxoscope::engine::sim::{ActionKind, CommandSubmissionMode, plan_preemption};
+use paxoscope::engine::timeline::suggested_action;
 
 use crate::common::screen::Session;
 use crate::{STRIDE, sample, scaled};

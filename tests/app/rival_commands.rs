@@ -1,7 +1,7 @@
 //! The key that makes two leaders want different commands.
 
-use paxoscope::app::Session as AppSession;
-use paxoscope::protocol::Cluster;
+use paxoscope::engine::protocol::Cluster;
+use paxoscope::tui::app::Session as AppSession;
 
 use crate::common::screen::{Session, lesson};
 use crate::sample;

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use itertools::Itertools;
-use paxoscope::app::Key;
-use paxoscope::protocol::{Cluster, CommandId, MessageKind, Slot};
-use paxoscope::sim::{Action, Setup};
-use paxoscope::syntax::Scenario;
-use paxoscope::timeline::{RunTree, run_from_scenario};
+use paxoscope::engine::protocol::{Cluster, CommandId, MessageKind, Slot};
+use paxoscope::engine::sim::{Action, Setup};
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::{RunTree, run_from_scenario};
+use paxoscope::tui::app::Key;
 
 use crate::common::screen::Session;
 use crate::sample;

@@ -1,7 +1,7 @@
 //! The sequence diagram, on a page and in the panel.
 
-use paxoscope::sim::ActionClass;
-use paxoscope::ui::{self, DisplayOptions, SequenceFigure, narrow_layout};
+use paxoscope::engine::sim::ActionClass;
+use paxoscope::tui::widgets::{self, DisplayOptions, SequenceFigure, narrow_layout};
 
 use crate::common::screen::{Session, lesson};
 
@@ -82,7 +82,7 @@ fn phone_shows_the_whole_path_of_a_command() {
     for rows in [14, 24] {
         let (picture, _) =
             narrow_layout::render_cluster_if_visible(&session.app, (52, rows)).unwrap();
-        let text = ui::buffer_to_string(&picture);
+        let text = widgets::buffer_to_string(&picture);
         let kinds = ["request", "propose", "p2a", "p2b", "decision", "response"];
         assert!(kinds.map(|kind| row_of(&text, kind)).is_sorted(), "{text}");
     }
@@ -92,7 +92,7 @@ fn phone_shows_the_whole_path_of_a_command() {
 fn figure_rows(session: &Session) -> Vec<Vec<char>> {
     let scene = session.scene();
     let figure = SequenceFigure::new(&scene.history, 1).unwrap();
-    let text = ui::buffer_to_string(&figure.render_as_text(DisplayOptions::default()));
+    let text = widgets::buffer_to_string(&figure.render_as_text(DisplayOptions::default()));
     text.lines().map(|row| row.chars().collect()).collect()
 }
 

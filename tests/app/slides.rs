@@ -1,7 +1,7 @@
 //! The slides. Their page numbers and values are those of the original deck.
 
-use paxoscope::app::Effect;
 use paxoscope::lesson::LessonProgress;
+use paxoscope::tui::app::Effect;
 
 use crate::common::screen::{Session, lesson};
 
@@ -309,7 +309,7 @@ fn hidden_slides_are_skipped_and_the_others_stay_as_they_were() {
     expected.retain(|(page, ..)| !hidden.contains(page));
     assert_eq!(outline(&deck), expected);
 
-    let mut opened = paxoscope::app::Session::lesson(&deck).unwrap();
+    let mut opened = paxoscope::tui::app::Session::lesson(&deck).unwrap();
     for (asked, shown) in [(39, 38), (1, 2), (12, 13)] {
         assert!(opened.go_to_page(asked));
         assert_eq!(opened.frame().unwrap().page, shown);

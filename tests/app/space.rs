@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use paxoscope::app::Session as AppSession;
-use paxoscope::narration::Milestone;
-use paxoscope::protocol::{CommandId, ProcessId};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, ActionKind, Envelope};
+use paxoscope::engine::narration::Milestone;
+use paxoscope::engine::protocol::{CommandId, ProcessId};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{Action, ActionKind, Envelope};
+use paxoscope::tui::app::Session as AppSession;
 
 use crate::common::screen::{Session, lesson};
 use crate::{rounds, sample};
@@ -166,7 +166,7 @@ fn clicker_alone_returns_from_a_finished_experiment_to_its_slide() {
 
 #[test]
 fn wait_for_retired_acceptors_is_not_called_a_stall() {
-    let cluster = paxoscope::protocol::Cluster { standby: 3, ..Default::default() };
+    let cluster = paxoscope::engine::protocol::Cluster { standby: 3, ..Default::default() };
     let mut session = Session::sandbox(cluster);
     session.apply(
         "elect L0; deliver all; option window 1; reconfigure A3 A4 A5; deliver all; put k 1; \

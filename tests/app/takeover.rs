@@ -1,9 +1,9 @@
 //! Crowded pictures: shared labels, large terminals, and five acceptors in a partition.
 
-use paxoscope::app::Session as AppSession;
-use paxoscope::protocol::{AcceptorId, Slot};
-use paxoscope::scene::Scene;
-use paxoscope::ui::{
+use paxoscope::engine::protocol::{AcceptorId, Slot};
+use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::scene::Scene;
+use paxoscope::tui::widgets::{
     DisplayOptions, buffer_to_string, narrow_layout, render_cluster, render_cluster_to_fit,
 };
 

@@ -5,16 +5,16 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
-use paxoscope::checker::{
+use paxoscope::engine::checker::{
     Answer, BallotSearch, Goal, Inquiry, ReachQuestion, SearchOutcome, SortedRun,
 };
-use paxoscope::protocol::{Ballot, Bug, CommandId, MessageKind, Op, Slot};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
+use paxoscope::engine::protocol::{Ballot, Bug, CommandId, MessageKind, Op, Slot};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
     Action, ActionKind, CommandArgument, DirectProposal, HighestPValues, Machine, Pattern,
     Predicate, State, World,
 };
-use paxoscope::syntax::{Scenario, format_action, parse_actions, parse_reach, parse_ron};
+use paxoscope::engine::syntax::{Scenario, format_action, parse_actions, parse_reach, parse_ron};
 
 use crate::{all_rounds, rounds, sample, scaled};
 

@@ -7,9 +7,9 @@
 use std::collections::HashSet;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use paxoscope::checker::{BreadthFirstSearch, Query, SearchOutcome};
-use paxoscope::sim::Action;
-use paxoscope::syntax::{Scenario, format_action};
+use paxoscope::engine::checker::{BreadthFirstSearch, Query, SearchOutcome};
+use paxoscope::engine::sim::Action;
+use paxoscope::engine::syntax::{Scenario, format_action};
 
 use super::env_or;
 use super::random_case::{Case, random_case};

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use paxoscope::protocol::Bug;
-use paxoscope::sim::{Action, OptionChange, SetChange, State, Violation};
-use paxoscope::syntax::Scenario;
-use paxoscope::timeline::run_from_scenario;
+use paxoscope::engine::protocol::Bug;
+use paxoscope::engine::sim::{Action, OptionChange, SetChange, State, Violation};
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::run_from_scenario;
 
 use super::stateright_model::{allowed_actions, parse_allowance};
 

@@ -2,14 +2,14 @@
 
 use std::fmt;
 
-use paxoscope::checker::Goal;
-use paxoscope::protocol::{
+use paxoscope::engine::checker::Goal;
+use paxoscope::engine::protocol::{
     Bug, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule,
     StableField,
 };
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, Predicate, PredicateSignature, State, World};
-use paxoscope::syntax::{Scenario, format_action, parse_ron};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{Action, Predicate, PredicateSignature, State, World};
+use paxoscope::engine::syntax::{Scenario, format_action, parse_ron};
 use strum::VariantArray;
 
 use crate::common::playback::Playback;

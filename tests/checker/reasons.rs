@@ -4,17 +4,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
 
 use itertools::Itertools;
-use paxoscope::checker::{
+use paxoscope::engine::checker::{
     Answer, BallotSearch, BallotSummary, Goal, Inquiry, Outage, ProposalOrigin, Reason,
     SearchOutcome, Stretch, Wording, summarize_ballots,
 };
-use paxoscope::protocol::{
+use paxoscope::engine::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, Message, PValue, Phase,
     ProcessId, SharedSet, Slot,
 };
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, ActionKind, HighestPValues, State};
-use paxoscope::syntax::parse_actions;
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{Action, ActionKind, HighestPValues, State};
+use paxoscope::engine::syntax::parse_actions;
 
 use super::ballot_search::{begin_outage, end_outages, reach, state_after, wander};
 use super::env_or;

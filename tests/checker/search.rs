@@ -1,8 +1,8 @@
 //! Breadth-first search: state counts, shortest schedules and limits.
 
-use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
-use paxoscope::sim::State;
-use paxoscope::syntax::{Scenario, parse_ron};
+use paxoscope::engine::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
+use paxoscope::engine::sim::State;
+use paxoscope::engine::syntax::{Scenario, parse_ron};
 
 use super::stateright_model::{count_quiescent_states, parse_budget, stateright_state_count};
 use crate::common::playback::Playback;

@@ -4,8 +4,8 @@
 use std::collections::BTreeSet;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use paxoscope::checker::Budget;
-use paxoscope::sim::{Action, ActionKind, World};
+use paxoscope::engine::checker::Budget;
+use paxoscope::engine::sim::{Action, ActionKind, World};
 use stateright::{Checker, Model, Property};
 
 /// The oracle's version of a [`Budget`]: how often each kind may occur, or `None` for no limit.

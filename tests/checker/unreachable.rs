@@ -1,10 +1,10 @@
 //! Soundness of the one "no" that needs no search: a performed command is not chosen again.
 
-use paxoscope::checker::Goal;
-use paxoscope::protocol::{CommandId, Slot};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, Pattern, Predicate, State, World};
-use paxoscope::syntax::Scenario;
+use paxoscope::engine::checker::Goal;
+use paxoscope::engine::protocol::{CommandId, Slot};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{Action, Pattern, Predicate, State, World};
+use paxoscope::engine::syntax::Scenario;
 
 use super::stateright_model::{Allowance, parse_allowance};
 use crate::{rounds, scaled};

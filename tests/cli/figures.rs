@@ -1,8 +1,8 @@
 //! The figures that `export` draws.
 
-use paxoscope::sim::Envelope;
-use paxoscope::syntax::Scenario;
-use paxoscope::timeline::run_from_scenario;
+use paxoscope::engine::sim::Envelope;
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::run_from_scenario;
 
 use crate::common::binary::{paxoscope, with_stdin};
 use crate::sample;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use itertools::Itertools;
-use paxoscope::app::{Session as AppSession, described_keys};
+use paxoscope::tui::app::{Session as AppSession, described_keys};
 use tempfile::tempdir;
 
 use crate::common::binary::paxoscope;

@@ -5,12 +5,12 @@ use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
+use paxoscope::engine::protocol::Cluster;
+use paxoscope::engine::sim::Setup;
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::syntax::Lesson;
+use paxoscope::engine::timeline::{RunTree, scenario_from_run};
 use paxoscope::lesson::lesson_frames;
-use paxoscope::protocol::Cluster;
-use paxoscope::sim::Setup;
-use paxoscope::sim::rng::Rng;
-use paxoscope::syntax::Lesson;
-use paxoscope::timeline::{RunTree, scenario_from_run};
 use tempfile::tempdir;
 
 use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};

@@ -1,7 +1,7 @@
 //! Replays a scenario one step at a time.
 
-use paxoscope::sim::{SetupError, State, Step};
-use paxoscope::syntax::{Scenario, parse_action};
+use paxoscope::engine::sim::{SetupError, State, Step};
+use paxoscope::engine::syntax::{Scenario, parse_action};
 
 /// An iterator over the steps of a scenario. It ends after the first action that fails.
 pub(crate) struct Playback<'a> {

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::protocol::{CommandId, LeaderId, Op, ProtocolOption};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
+use paxoscope::engine::protocol::{CommandId, LeaderId, Op, ProtocolOption};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
     Action, ActionKind, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine,
     OptionChange, Partition, Setup, State, World,
 };

@@ -52,11 +52,6 @@ impl Module {
         module
     }
 
-    /// Returns the top-level module that this one belongs to.
-    pub(crate) fn layer(&self) -> &str {
-        &self.path[0]
-    }
-
     /// Returns `true` if any path contains the segments of `api`, such as `std::fs`.
     pub(crate) fn uses(&self, api: &str) -> bool {
         let api: Vec<&str> = api.split("::").collect();

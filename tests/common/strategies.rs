@@ -1,10 +1,10 @@
 //! Strategies and settings for property-based tests.
 
-use paxoscope::protocol::{
+use paxoscope::engine::protocol::{
     Cluster, LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule,
     ProtocolOptions, Slot,
 };
-use paxoscope::sim::Setup;
+use paxoscope::engine::sim::Setup;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;

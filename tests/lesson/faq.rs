@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
+use paxoscope::engine::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
+use paxoscope::engine::syntax::parse_ron;
 use paxoscope::lesson::{LessonFrame, built_in_lessons, frames_for_page, lesson_frames};
-use paxoscope::syntax::parse_ron;
 
 use crate::checker::stateright_model::parse_budget;
 use crate::common::screen::lesson;

@@ -1,8 +1,8 @@
 //! An FAQ answer that argues from a rule would end differently without that rule.
 
+use paxoscope::engine::protocol::Bug;
+use paxoscope::engine::syntax::{Lesson, Page, PageKind, PageStart};
 use paxoscope::lesson::validate_lesson;
-use paxoscope::protocol::Bug;
-use paxoscope::syntax::{Lesson, Page, PageKind, PageStart};
 
 use crate::common::screen::lesson;
 

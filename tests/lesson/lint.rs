@@ -4,12 +4,12 @@
 use std::collections::BTreeSet;
 
 use itertools::Itertools;
-use paxoscope::app::Session as AppSession;
+use paxoscope::engine::protocol::{Ballot, ProcessId};
+use paxoscope::engine::syntax::{Lesson, LessonTrack, strip_markdown};
 use paxoscope::lesson::{
     FrameKind, LessonFrame, QuizChoice, built_in_lessons, built_in_sources, lesson_frames,
 };
-use paxoscope::protocol::{Ballot, ProcessId};
-use paxoscope::syntax::{Lesson, LessonTrack, strip_markdown};
+use paxoscope::tui::app::Session as AppSession;
 
 use crate::common::screen::{Session, lesson};
 

@@ -10,7 +10,7 @@ mod task_search;
 mod teaching_guide;
 mod validate;
 
-use paxoscope::syntax::{LessonText, Page, PageKind};
+use paxoscope::engine::syntax::{LessonText, Page, PageKind};
 
 const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 

@@ -1,9 +1,9 @@
 //! A page that teaches a rule would end differently without that rule.
 
+use paxoscope::engine::protocol::Slot;
+use paxoscope::engine::syntax::Lesson;
+use paxoscope::engine::timeline::RunTree;
 use paxoscope::lesson::{lesson_frames, validate_lesson};
-use paxoscope::protocol::Slot;
-use paxoscope::syntax::Lesson;
-use paxoscope::timeline::RunTree;
 
 use crate::common::screen::lesson;
 

@@ -1,7 +1,7 @@
 //! The slides follow the correct protocol, and the message counts on the last slide are accurate.
 
+use paxoscope::engine::syntax::strip_markdown;
 use paxoscope::lesson::{LessonFrame, built_in_lessons, lesson_frames};
-use paxoscope::syntax::strip_markdown;
 
 const COSTS_SLIDE: usize = 39;
 

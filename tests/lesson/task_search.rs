@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use paxoscope::engine::syntax::{Lesson, format_action, parse_action};
+use paxoscope::engine::timeline::RunTree;
 use paxoscope::lesson::{FrameKind, Task, lesson_frames};
-use paxoscope::syntax::{Lesson, format_action, parse_action};
-use paxoscope::timeline::RunTree;
 
 use super::lesson;
 

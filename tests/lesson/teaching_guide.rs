@@ -1,7 +1,7 @@
 //! The tables in `docs/teaching.md` match the built-in lessons.
 
+use paxoscope::engine::syntax::{Lesson, LessonTrack};
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::syntax::{Lesson, LessonTrack};
 
 /// Returns a lesson's table row: title, minutes, summary and new terms.
 fn row(lesson: &Lesson) -> String {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use paxoscope::engine::syntax::{FileError, Lesson, LessonText, Position};
 use paxoscope::lesson::parse_and_validate;
-use paxoscope::syntax::{FileError, Lesson, LessonText, Position};
 
 use super::{IMPOSSIBLE_TASK, TEMPLATE, actions_of, lesson};
 

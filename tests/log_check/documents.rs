@@ -1,8 +1,8 @@
 //! The format page, the lesson and the lesson references agree with the checker.
 
+use paxoscope::cli::log_check::{LogRule, check_log, export_log};
+use paxoscope::engine::syntax::LessonTrack;
 use paxoscope::lesson::{FrameKind, built_in_lessons, lesson_frames};
-use paxoscope::log_check::{LogRule, check_log, export_log};
-use paxoscope::syntax::LessonTrack;
 use strum::VariantArray;
 
 use super::violation;

@@ -6,7 +6,7 @@ mod rules;
 mod simulated_runs;
 mod unusable_input;
 
-use paxoscope::log_check::{LogDiagnostic, LogError, LogRule, check_log};
+use paxoscope::cli::log_check::{LogDiagnostic, LogError, LogRule, check_log};
 use serde_json::{Value, json};
 
 const CLUSTER: &str = r#"{"event": "cluster", "acceptors": ["A0", "A1", "A2"]}"#;

@@ -1,6 +1,6 @@
 //! Each rule on small hand-written logs: what breaks it, and the near misses that don't.
 
-use paxoscope::log_check::{LogRule, check_log};
+use paxoscope::cli::log_check::{LogRule, check_log};
 use serde_json::{Value, json};
 
 use super::Log;

@@ -1,10 +1,10 @@
 //! The checker against logs exported from the simulator.
 
-use paxoscope::log_check::{LogError, check_log, export_log};
-use paxoscope::protocol::Bug;
-use paxoscope::sim::Setup;
-use paxoscope::syntax::Scenario;
-use paxoscope::timeline::{RunTree, run_from_scenario};
+use paxoscope::cli::log_check::{LogError, check_log, export_log};
+use paxoscope::engine::protocol::Bug;
+use paxoscope::engine::sim::Setup;
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::{RunTree, run_from_scenario};
 use proptest::prelude::*;
 use proptest::sample::select;
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use paxoscope::log_check::{LogError, LogRule, check_log};
+use paxoscope::cli::log_check::{LogError, LogRule, check_log};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;

@@ -3,17 +3,17 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::narration::{
+use paxoscope::engine::narration::{
     SUMMARY_WIDTH, ViewOptions, describe_action, narrate_step, process_status_wordings,
     summarize_step,
 };
-use paxoscope::protocol::{
+use paxoscope::engine::protocol::{
     Ballot, CommanderBranch, HandlerBranch, Leader, LeaderBranch, Message, Phase, ProcessId,
     ScoutBranch,
 };
-use paxoscope::sim::{Action, Machine, Step, World, process_fields};
-use paxoscope::syntax::format_action;
-use paxoscope::wording::comma_separated;
+use paxoscope::engine::sim::{Action, Machine, Step, World, process_fields};
+use paxoscope::engine::syntax::format_action;
+use paxoscope::engine::wording::comma_separated;
 use unicode_width::UnicodeWidthStr;
 
 use super::notation;

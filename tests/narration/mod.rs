@@ -5,9 +5,9 @@ mod random_runs;
 mod state;
 mod steps;
 
-use paxoscope::narration::{ViewOptions, narrate_step};
-use paxoscope::sim::{Action, Envelope, State, Step};
-use paxoscope::syntax::{Scenario, parse_action, parse_actions};
+use paxoscope::engine::narration::{ViewOptions, narrate_step};
+use paxoscope::engine::sim::{Action, Envelope, State, Step};
+use paxoscope::engine::syntax::{Scenario, parse_action, parse_actions};
 
 /// Scenario fields in which L0 wants A and L1 wants B in slot 1.
 const RIVALS: &str =

@@ -1,8 +1,8 @@
 //! Random runs under every protocol variant and every bug.
 
-use paxoscope::narration::{NARRATION_WIDTH, narrate_step};
-use paxoscope::protocol::{Bug, StableField};
-use paxoscope::sim::{ActionKind, Step};
+use paxoscope::engine::narration::{NARRATION_WIDTH, narrate_step};
+use paxoscope::engine::protocol::{Bug, StableField};
+use paxoscope::engine::sim::{ActionKind, Step};
 use unicode_width::UnicodeWidthStr;
 
 use crate::common::random_run::Schedule;

@@ -1,11 +1,11 @@
 //! Text and tables that describe a state: status lines, hints, violations and grids.
 
-use paxoscope::narration::{
+use paxoscope::engine::narration::{
     LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteTable, describe_violation,
     outdated_leaders, process_status_wordings, visible_fields,
 };
-use paxoscope::protocol::{CommandId, Slot};
-use paxoscope::sim::{Detail, Invariant, ProcessField, process_fields};
+use paxoscope::engine::protocol::{CommandId, Slot};
+use paxoscope::engine::sim::{Detail, Invariant, ProcessField, process_fields};
 
 use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, showing};
 

@@ -3,10 +3,10 @@
 use std::fmt::Write;
 
 use insta::assert_snapshot;
-use paxoscope::narration::{
+use paxoscope::engine::narration::{
     HideableConcept, describe_action, narrate_step, preview_action_narration, summarize_step,
 };
-use paxoscope::sim::Detail;
+use paxoscope::engine::sim::Detail;
 
 use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, showing};
 

@@ -1,9 +1,9 @@
 //! At the first faulty step of each bug's counterexample, the pseudocode shows what is broken.
 
-use paxoscope::narration::ViewOptions;
-use paxoscope::narration::pseudocode::executed_lines;
-use paxoscope::protocol::Bug;
-use paxoscope::sim::Step;
+use paxoscope::engine::narration::ViewOptions;
+use paxoscope::engine::narration::pseudocode::executed_lines;
+use paxoscope::engine::protocol::Bug;
+use paxoscope::engine::sim::Step;
 
 use super::run::load_counterexample;
 use crate::common::playback::Playback;

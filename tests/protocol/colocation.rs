@@ -1,9 +1,9 @@
 //! Colocated clusters (section 4.4), in which a replica, a leader and an acceptor share a server.
 
-use paxoscope::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
-use paxoscope::protocol::OnPreempted;
-use paxoscope::sim::{Invariant, State};
-use paxoscope::syntax::parse_ron;
+use paxoscope::engine::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
+use paxoscope::engine::protocol::OnPreempted;
+use paxoscope::engine::sim::{Invariant, State};
+use paxoscope::engine::syntax::parse_ron;
 
 use super::run::{Run, load_scenario};
 use crate::common::playback::Playback;

@@ -4,14 +4,14 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use paxoscope::narration::pseudocode::executed_lines;
-use paxoscope::narration::{ViewOptions, narrate_step};
-use paxoscope::protocol::{
+use paxoscope::engine::narration::pseudocode::executed_lines;
+use paxoscope::engine::narration::{ViewOptions, narrate_step};
+use paxoscope::engine::protocol::{
     AcceptorBranch, ClientBranch, CollectionBranch, CommanderBranch, HandlerBranch, LeaderBranch,
     ProcessId, ReplicaBranch, ScoutBranch,
 };
-use paxoscope::sim::{Event, FieldValue, Step, process_fields};
-use paxoscope::syntax::{Scenario, format_message};
+use paxoscope::engine::sim::{Event, FieldValue, Step, process_fields};
+use paxoscope::engine::syntax::{Scenario, format_message};
 use strum::VariantNames;
 
 use crate::common::playback::Playback;

@@ -1,7 +1,7 @@
 //! Garbage collection (section 4.2). The random runs in `reconfiguration` also cover it.
 
-use paxoscope::protocol::{MessageKind, Slot};
-use paxoscope::sim::Invariant;
+use paxoscope::engine::protocol::{MessageKind, Slot};
+use paxoscope::engine::sim::Invariant;
 
 use super::run::Run;
 

@@ -1,6 +1,6 @@
 //! Invariant D12 blames a read only if a client could tell that it is stale.
 
-use paxoscope::sim::Invariant;
+use paxoscope::engine::sim::Invariant;
 
 use super::run::Run;
 

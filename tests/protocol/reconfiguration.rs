@@ -4,22 +4,22 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paxoscope::log_check::{UnsupportedReconfiguration, export_log};
-use paxoscope::narration::{
+use paxoscope::cli::log_check::{UnsupportedReconfiguration, export_log};
+use paxoscope::engine::narration::{
     NARRATION_WIDTH, ViewOptions, narrate_step, pending_configuration_remark,
 };
-use paxoscope::protocol::{
+use paxoscope::engine::protocol::{
     AcceptorId, Bug, ClientId, Cluster, LocalDelivery, OnDuplicateRequest, OnPreempted, Op,
     P2aRule, ProtocolOptions, Slot,
 };
-use paxoscope::sim::AcceptorStatus::{Member, Retired, Standby};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
+use paxoscope::engine::sim::AcceptorStatus::{Member, Retired, Standby};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
     AcceptorStatus, Action, CommandSubmissionMode, Invariant, Machine, MembershipChange,
     NotEnabled, OptionChange, Setup, Simulation, State, TimingSettings,
 };
-use paxoscope::syntax::{Scenario, format_action, parse_action, parse_actions};
-use paxoscope::timeline::{RunTree, TimedRun, run_from_scenario, suggested_action};
+use paxoscope::engine::syntax::{Scenario, format_action, parse_action, parse_actions};
+use paxoscope::engine::timeline::{RunTree, TimedRun, run_from_scenario, suggested_action};
 use strum::VariantArray;
 
 use super::run::{Run, load_counterexample};

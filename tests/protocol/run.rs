@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::protocol::Bug;
-use paxoscope::sim::{Action, Invariant, State};
-use paxoscope::syntax::{Scenario, parse_action};
+use paxoscope::engine::protocol::Bug;
+use paxoscope::engine::sim::{Action, Invariant, State};
+use paxoscope::engine::syntax::{Scenario, parse_action};
 
 /// Loads `tests/scenarios/{name}.ron`.
 pub(super) fn load_scenario(name: &str) -> Scenario {

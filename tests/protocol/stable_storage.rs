@@ -2,8 +2,8 @@
 //!
 //! An acceptor's fields are covered by `amnesia`, `forget_accepted` and `forget_ballot` in `bugs`.
 
-use paxoscope::protocol::{Acceptor, MessageKind, ServerId, StableField};
-use paxoscope::sim::{Action, Invariant, Machine};
+use paxoscope::engine::protocol::{Acceptor, MessageKind, ServerId, StableField};
+use paxoscope::engine::sim::{Action, Invariant, Machine};
 
 use super::run::Run;
 

@@ -1,7 +1,7 @@
 //! State reduction (section 4.1): an acceptor keeps only its last pvalue in each slot.
 
-use paxoscope::protocol::Bug;
-use paxoscope::sim::Invariant;
+use paxoscope::engine::protocol::Bug;
+use paxoscope::engine::sim::Invariant;
 
 use super::run::{Run, load_counterexample};
 

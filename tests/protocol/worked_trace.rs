@@ -8,11 +8,11 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use paxoscope::protocol::{
+use paxoscope::engine::protocol::{
     AcceptorSet, Ballot, CommandId, Message, PValue, ProcessId, SharedMap, SharedSet, Slot,
 };
-use paxoscope::sim::{Action, Envelope, Step, World};
-use paxoscope::syntax::{Scenario, format_message};
+use paxoscope::engine::sim::{Action, Envelope, Step, World};
+use paxoscope::engine::syntax::{Scenario, format_message};
 
 use crate::common::playback::Playback;
 

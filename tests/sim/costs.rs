@@ -5,11 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use paxoscope::engine::protocol::{Ballot, ClientId, Cluster, CommandId, LeaderId, Op};
+use paxoscope::engine::sim::{Action, Setup};
+use paxoscope::engine::syntax::parse_action;
+use paxoscope::engine::timeline::RunTree;
 use paxoscope::lesson::lesson_frames;
-use paxoscope::protocol::{Ballot, ClientId, Cluster, CommandId, LeaderId, Op};
-use paxoscope::sim::{Action, Setup};
-use paxoscope::syntax::parse_action;
-use paxoscope::timeline::RunTree;
 
 use crate::common::screen::lesson;
 

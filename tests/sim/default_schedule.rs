@@ -1,12 +1,12 @@
 //! The default schedule completes commands whenever a quorum and a leader are available.
 
-use paxoscope::protocol::{Cluster, LeaderId, OnDuplicateRequest, OnPreempted, ProcessId};
-use paxoscope::sim::{
+use paxoscope::engine::protocol::{Cluster, LeaderId, OnDuplicateRequest, OnPreempted, ProcessId};
+use paxoscope::engine::sim::{
     AcceptorStatus, Action, ActionKind, Blocker, CommandSubmissionMode, ElectionReason, Machine,
     Progress, Setup, Wait, WaitCause, World,
 };
-use paxoscope::syntax::format_action;
-use paxoscope::timeline::{RunTree, suggested_action};
+use paxoscope::engine::syntax::format_action;
+use paxoscope::engine::timeline::{RunTree, suggested_action};
 
 use super::preemption::{random_setup, reaches_majority, reconfigurable_setup, reconfiguration};
 use crate::common::random_run::Schedule;

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paxoscope::narration::{standstill_reason, timed_stall_hint};
-use paxoscope::protocol::{LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, Quorum};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
+use paxoscope::engine::narration::{standstill_reason, timed_stall_hint};
+use paxoscope::engine::protocol::{LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, Quorum};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
     Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, Partition, Progress, Setup,
     Simulation, State, TimingSettings, Wait, WaitCause, World,
 };
-use paxoscope::syntax::Scenario;
-use paxoscope::timeline::{RunTree, TimedRun, suggested_action};
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::{RunTree, TimedRun, suggested_action};
 
 use super::default_schedule::{follow, responses};
 use super::progress::{random_reconfiguration, varied_setup};

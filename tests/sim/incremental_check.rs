@@ -2,11 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::protocol::{
+use paxoscope::engine::protocol::{
     Bug, ClientId, Cluster, Op, ProtocolOption, ProtocolOptions, StableField,
 };
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
     Action, Invariant, Machine, MembershipChange, Monitor, OptionChange, SetChange, Setup, State,
 };
 

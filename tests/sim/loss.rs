@@ -2,12 +2,12 @@
 
 use std::time::Duration;
 
-use paxoscope::protocol::{Cluster, CommandId, OnDuplicateRequest, ProcessId};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
+use paxoscope::engine::protocol::{Cluster, CommandId, OnDuplicateRequest, ProcessId};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
     Action, CommandSubmissionMode, Machine, Partition, Setup, TimingSettings, World,
 };
-use paxoscope::timeline::{RunTree, next_timed_action, suggested_action};
+use paxoscope::engine::timeline::{RunTree, next_timed_action, suggested_action};
 
 use super::default_schedule::{follow, responses};
 use super::progress::varied_setup;

@@ -1,13 +1,13 @@
 //! `plan_preemption` succeeds, or gives a reason that is true.
 
-use paxoscope::protocol::{
+use paxoscope::engine::protocol::{
     Ballot, Cluster, Configuration, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolOptions,
 };
-use paxoscope::sim::{
+use paxoscope::engine::sim::{
     Action, ActionKind, CannotPreempt, CommandSubmissionMode, MembershipChange, Setup, World,
     next_client_request, plan_preemption,
 };
-use paxoscope::timeline::{RunTree, suggested_action};
+use paxoscope::engine::timeline::{RunTree, suggested_action};
 
 use crate::common::random_run::Schedule;
 

@@ -2,14 +2,14 @@
 
 use std::time::Duration;
 
-use paxoscope::protocol::{AcceptorId, Cluster, OnDuplicateRequest, P2aRule, ProcessId};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
+use paxoscope::engine::protocol::{AcceptorId, Cluster, OnDuplicateRequest, P2aRule, ProcessId};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
     AcceptorStatus, Action, Machine, MembershipChange, Setup, Simulation, State, TimingSettings,
     World, next_client_request,
 };
-use paxoscope::syntax::{FieldPath, Scenario};
-use paxoscope::timeline::{TimedRun, run_from_scenario};
+use paxoscope::engine::syntax::{FieldPath, Scenario};
+use paxoscope::engine::timeline::{TimedRun, run_from_scenario};
 
 const fn seconds(count: u64) -> Duration {
     Duration::from_secs(count)

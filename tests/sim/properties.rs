@@ -1,9 +1,9 @@
 //! Properties of random runs of correct Paxos: nothing panics, no invariant is violated, and every
 //! action survives formatting and parsing.
 
-use paxoscope::protocol::{ClientId, Op};
-use paxoscope::sim::{Action, ClientRequest, Setup, State, World};
-use paxoscope::syntax::{format_action, parse_action};
+use paxoscope::engine::protocol::{ClientId, Op};
+use paxoscope::engine::sim::{Action, ClientRequest, Setup, State, World};
+use paxoscope::engine::syntax::{format_action, parse_action};
 use proptest::collection::vec;
 use proptest::prelude::*;
 

@@ -2,10 +2,10 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use paxoscope::protocol::{
+use paxoscope::engine::protocol::{
     Cluster, LeaderId, OnDuplicateRequest, OnLowerP2b, OnPreempted, P2aRule, ProtocolOptions,
 };
-use paxoscope::sim::{Action, ActionKind, Machine, Setup, State, World};
+use paxoscope::engine::sim::{Action, ActionKind, Machine, Setup, State, World};
 use strum::VariantArray;
 
 use crate::common::random_run::{RandomRunner, Schedule, pending_command, put_workload};

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use paxoscope::sim::{Measurements, Simulation, State, TimingSettings};
-use paxoscope::syntax::{FieldPath, Scenario};
-use paxoscope::timeline::{TimedRun, run_from_scenario};
+use paxoscope::engine::sim::{Measurements, Simulation, State, TimingSettings};
+use paxoscope::engine::syntax::{FieldPath, Scenario};
+use paxoscope::engine::timeline::{TimedRun, run_from_scenario};
 
 const DUELING_CLUSTER: &str = "leaders: 3, clients: 2";
 

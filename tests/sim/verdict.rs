@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use itertools::Itertools;
-use paxoscope::protocol::{Bug, LocalDelivery, OnPreempted, Op};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{
+use paxoscope::engine::protocol::{Bug, LocalDelivery, OnPreempted, Op};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{
     Action, ActionKind, BackOff, CommandSubmissionMode, Progress, Repair, Simulation, State,
     TimingSettings,
 };
-use paxoscope::timeline::{RunTree, TimedRun, next_timed_action, suggested_action};
+use paxoscope::engine::timeline::{RunTree, TimedRun, next_timed_action, suggested_action};
 
 use super::diagnosis::{random_fault, random_setup};
 

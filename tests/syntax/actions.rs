@@ -1,6 +1,6 @@
 //! Parsing and formatting of single actions.
 
-use paxoscope::syntax::{format_action, parse_action};
+use paxoscope::engine::syntax::{format_action, parse_action};
 
 use super::{busy_world, world_after};
 

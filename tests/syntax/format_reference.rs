@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use paxoscope::protocol::{Bug, MessageKind, ProtocolOptions};
-use paxoscope::sim::{ActionKind, Invariant, MessagePattern, Predicate};
-use paxoscope::syntax::{Scenario, parse_action, parse_actions};
-use paxoscope::timeline::run_from_scenario;
+use paxoscope::engine::protocol::{Bug, MessageKind, ProtocolOptions};
+use paxoscope::engine::sim::{ActionKind, Invariant, MessagePattern, Predicate};
+use paxoscope::engine::syntax::{Scenario, parse_action, parse_actions};
+use paxoscope::engine::timeline::run_from_scenario;
 
 use super::world_after;
 use crate::common::binary::paxoscope;

@@ -2,9 +2,9 @@
 
 use std::sync::LazyLock;
 
-use paxoscope::protocol::MessageKind;
-use paxoscope::sim::{Predicate, Setup, World};
-use paxoscope::syntax::{Scenario, format_action, parse_action, parse_ron};
+use paxoscope::engine::protocol::MessageKind;
+use paxoscope::engine::sim::{Predicate, Setup, World};
+use paxoscope::engine::syntax::{Scenario, format_action, parse_action, parse_ron};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};

@@ -1,7 +1,7 @@
 //! Tests of the action language and the file formats.
 
-use paxoscope::sim::World;
-use paxoscope::syntax::{Scenario, parse_actions};
+use paxoscope::engine::sim::World;
+use paxoscope::engine::syntax::{Scenario, parse_actions};
 
 mod actions;
 mod format_reference;

@@ -1,7 +1,7 @@
 //! Parsing and formatting of predicates.
 
-use paxoscope::sim::Predicate;
-use paxoscope::syntax::{format_predicate, parse_ron};
+use paxoscope::engine::sim::Predicate;
+use paxoscope::engine::syntax::{format_predicate, parse_ron};
 use serde::Deserialize;
 
 use super::busy_world;

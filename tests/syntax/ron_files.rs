@@ -1,6 +1,6 @@
 //! The RON loader: source positions and diagnostics.
 
-use paxoscope::syntax::{FieldPath, Lesson, Position, Scenario};
+use paxoscope::engine::syntax::{FieldPath, Lesson, Position, Scenario};
 
 #[test]
 fn path_is_located_at_its_value_or_the_closest_enclosing_one() {

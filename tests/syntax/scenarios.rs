@@ -1,6 +1,6 @@
 //! Parsing and writing scenario files.
 
-use paxoscope::syntax::{Branch, FieldPath, Scenario};
+use paxoscope::engine::syntax::{Branch, FieldPath, Scenario};
 
 #[test]
 fn scenarios_round_trip() {

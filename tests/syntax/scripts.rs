@@ -1,8 +1,8 @@
 //! Input that stands for several actions.
 
-use paxoscope::protocol::ClientId;
-use paxoscope::sim::{Action, World};
-use paxoscope::syntax::{format_action, parse_actions};
+use paxoscope::engine::protocol::ClientId;
+use paxoscope::engine::sim::{Action, World};
+use paxoscope::engine::syntax::{format_action, parse_actions};
 
 use super::{apply, world_after};
 

@@ -1,10 +1,10 @@
 //! The actions that keep a lecturer's own examples short: `propose` and `elect` with a ballot.
 
+use paxoscope::engine::protocol::{CommandId, Slot};
+use paxoscope::engine::sim::{State, World};
+use paxoscope::engine::syntax::{Scenario, parse_actions};
+use paxoscope::engine::timeline::{run_from_scenario, scenario_from_run};
 use paxoscope::lesson::parse_and_validate;
-use paxoscope::protocol::{CommandId, Slot};
-use paxoscope::sim::{State, World};
-use paxoscope::syntax::{Scenario, parse_actions};
-use paxoscope::timeline::{run_from_scenario, scenario_from_run};
 
 use super::{apply, world_after};
 

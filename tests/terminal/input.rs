@@ -5,7 +5,7 @@ use std::thread;
 use std::time::Duration;
 
 use itertools::iproduct;
-use paxoscope::sim::rng::Rng;
+use paxoscope::engine::sim::rng::Rng;
 use tempfile::{TempDir, tempdir};
 
 use crate::common::pty::Terminal;

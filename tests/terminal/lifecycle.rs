@@ -8,10 +8,12 @@ use std::time::{Duration, Instant};
 use std::{env, fs};
 
 use crate::common::pty::{PROGRAM, Terminal};
-use paxoscope::app::{App, ContentLibrary, DEFAULT_RUN_TITLE, Effect, LaunchSettings, Session};
-use paxoscope::sim::rng::Rng;
-use paxoscope::syntax::Scenario;
-use paxoscope::ui::DisplayOptions;
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::tui::app::{
+    App, ContentLibrary, DEFAULT_RUN_TITLE, Effect, LaunchSettings, Session,
+};
+use paxoscope::tui::widgets::DisplayOptions;
 use portable_pty::CommandBuilder;
 use tempfile::{TempDir, tempdir};
 
@@ -129,12 +131,13 @@ fn sandbox_that_fails(fail: fn()) -> (TempDir, Terminal) {
         let settings = LaunchSettings { mouse_enabled: true, ..LaunchSettings::default() };
         let mut app = App::new(ContentLibrary::default(), settings);
         _ = app.open(Session::default_sandbox());
-        let outcome = paxoscope::terminal::run(&mut app, DisplayOptions::default(), |_, effect| {
-            if let Effect::Save(_) = effect {
-                fail();
-            }
-            Vec::new()
-        });
+        let outcome =
+            paxoscope::cli::terminal::run(&mut app, DisplayOptions::default(), |_, effect| {
+                if let Effect::Save(_) = effect {
+                    fail();
+                }
+                Vec::new()
+            });
         panic!("the event loop has ended: {outcome:?}");
     }
     let data = tempdir().unwrap();

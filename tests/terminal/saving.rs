@@ -7,10 +7,10 @@ use std::process::Command;
 use std::time::Duration;
 use std::{fs, thread};
 
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::run_from_scenario;
 use paxoscope::lesson::LessonProgress;
-use paxoscope::sim::rng::Rng;
-use paxoscope::syntax::Scenario;
-use paxoscope::timeline::run_from_scenario;
 use tempfile::tempdir;
 
 use crate::common::pty::Terminal;

@@ -1,8 +1,8 @@
 //! Replaying the first faulty step of a run in correct Paxos.
 
-use paxoscope::protocol::Bug;
-use paxoscope::syntax::Scenario;
-use paxoscope::timeline::{BugFreeReplayPlan, RunTree};
+use paxoscope::engine::protocol::Bug;
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::{BugFreeReplayPlan, RunTree};
 
 use super::run_after;
 

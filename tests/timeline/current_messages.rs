@@ -1,8 +1,8 @@
 //! The order of the messages in flight.
 
-use paxoscope::protocol::OnPreempted;
-use paxoscope::sim::{CommandSubmissionMode, Setup};
-use paxoscope::timeline::{RunTree, suggested_action};
+use paxoscope::engine::protocol::OnPreempted;
+use paxoscope::engine::sim::{CommandSubmissionMode, Setup};
+use paxoscope::engine::timeline::{RunTree, suggested_action};
 
 use crate::common::random_run::Schedule;
 

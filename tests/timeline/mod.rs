@@ -6,8 +6,8 @@ mod navigation;
 mod saving;
 mod undo_groups;
 
-use paxoscope::sim::{Envelope, Setup};
-use paxoscope::timeline::RunTree;
+use paxoscope::engine::sim::{Envelope, Setup};
+use paxoscope::engine::timeline::RunTree;
 
 use crate::common::random_run::Schedule;
 

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use paxoscope::protocol::{Bug, ClientId, LeaderId, ProtocolOptions};
-use paxoscope::sim::rng::Rng;
-use paxoscope::sim::{Action, NotEnabled, RunCosts, Setup, State};
-use paxoscope::timeline::{MarkKind, NodeId, RunTree};
+use paxoscope::engine::protocol::{Bug, ClientId, LeaderId, ProtocolOptions};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{Action, NotEnabled, RunCosts, Setup, State};
+use paxoscope::engine::timeline::{MarkKind, NodeId, RunTree};
 
 use super::{apply_all, apply_random_action, run_after, schedule_with_faults};
 use crate::common::random_run::Schedule;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::syntax::Scenario;
-use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run};
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::{RunTree, run_from_scenario, scenario_from_run};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::Index;

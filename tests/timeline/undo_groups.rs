@@ -1,6 +1,6 @@
 //! Groups of steps that are undone as one.
 
-use paxoscope::timeline::{RunTree, run_from_scenario, scenario_from_run};
+use paxoscope::engine::timeline::{RunTree, run_from_scenario, scenario_from_run};
 
 use super::run_after;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use paxoscope::ui::STANDARD_SCREEN_SIZE;
+use paxoscope::tui::widgets::STANDARD_SCREEN_SIZE;
 use serde::Deserialize;
 
 use crate::history::HistoryEntry;

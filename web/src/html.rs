@@ -3,9 +3,9 @@
 //! Fonts differ in width and leave gaps between box-drawing characters. So each span states its
 //! width in cells, and the style sheet paints the lines of boxes itself.
 
-use paxoscope::app::ClickTarget;
-use paxoscope::ui::narrow_layout::NarrowSection;
-use paxoscope::ui::{
+use paxoscope::tui::app::ClickTarget;
+use paxoscope::tui::widgets::narrow_layout::NarrowSection;
+use paxoscope::tui::widgets::{
     box_drawing_sides_and_weight, cells_to_string, chunk_cells_by_style, color_to_rgb,
 };
 use ratatui::buffer::{Buffer, Cell};

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::app::{ContentLibrary, SaveData, SaveFileKey};
-use paxoscope::syntax::{Lesson, Scenario};
+use paxoscope::engine::syntax::{Lesson, Scenario};
+use paxoscope::tui::app::{ContentLibrary, SaveData, SaveFileKey};
 
 const RUN_PREFIX: &str = "run/";
 const PROGRESS_PREFIX: &str = "progress/";

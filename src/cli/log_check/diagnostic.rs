@@ -1,0 +1,367 @@
+//! Compiler-style diagnostics that quote lines of the log.
+//!
+//! The log is untrusted: all text taken from it is shortened, and its control characters escaped.
+
+use std::ops::Range;
+use std::{fmt, io};
+
+use annotate_snippets::{Annotation, AnnotationKind, Group, Level, Origin, Renderer, Snippet};
+
+use super::event::{EventKind, Span};
+use crate::engine::syntax::escape_unprintable;
+
+/// Maximum length of a node name or command in a message, in characters.
+const MAX_VALUE_CHARS: usize = 48;
+/// Maximum length of a highlight, and of the text on either side of it, in characters.
+const MAX_EXCERPT_PART_CHARS: usize = 88;
+/// Maximum length of a message or note, in characters.
+const MAX_MESSAGE_CHARS: usize = 240;
+/// Maximum number of earlier lines that a diagnostic quotes.
+const MAX_EVIDENCE_LINES: usize = 9;
+
+/// The heading of a line at the bottom of a diagnostic.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+pub(super) enum NoteKind {
+    Rule,
+    #[strum(to_string = "usual causes")]
+    UsualCauses,
+    Note,
+    Help,
+    Example,
+    Warning,
+}
+
+/// A description of a problem in a log: the offending line and the earlier lines that prove it.
+///
+/// `Display` prints the headline; [`render`](Self::render) prints everything.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LogDiagnostic {
+    message: String,
+    offending: Option<Excerpt>,
+    evidence: Vec<Excerpt>,
+    notes: Vec<(NoteKind, String)>,
+    /// The command line that prints more on the subject.
+    reference: String,
+}
+
+impl LogDiagnostic {
+    fn new(message: &str, reference: String) -> Self {
+        Self {
+            message: escape_and_shorten(message, MAX_MESSAGE_CHARS),
+            offending: None,
+            evidence: Vec::new(),
+            notes: Vec::new(),
+            reference,
+        }
+    }
+
+    /// Returns the number of the offending line, counted from 1, or `None` if the log is empty.
+    pub fn line_number(&self) -> Option<usize> {
+        self.offending.as_ref().map(|excerpt| excerpt.line_number)
+    }
+
+    /// Formats the diagnostic as plain text for the log named `file_name`.
+    pub fn render(&self, file_name: &str) -> String {
+        let path = escape_unprintable(file_name);
+        let mut group = Group::with_title(Level::ERROR.primary_title(&self.message));
+        group = match &self.offending {
+            Some(offending) => group.element(self.snippet(offending).path(path)),
+            None => group.element(Origin::path(path)),
+        };
+        for (kind, text) in &self.notes {
+            group = group.element(Level::NOTE.with_name(kind.to_string()).message(text));
+        }
+        group = group.element(Level::NOTE.with_name("see").message(&self.reference));
+        // Excerpts are already short enough; the renderer must not cut them again.
+        Renderer::plain().term_width(usize::from(u16::MAX)).render(&[group])
+    }
+
+    /// Places the excerpts at their line numbers in one source text, whose gaps the renderer folds.
+    fn snippet<'a>(&'a self, offending: &'a Excerpt) -> Snippet<'a, Annotation<'a>> {
+        let first_line = self.evidence.first().unwrap_or(offending).line_number;
+        let evidence = self.evidence.iter().map(|excerpt| (excerpt, AnnotationKind::Context));
+        let mut source = String::new();
+        let mut next_line = first_line;
+        let mut annotations = Vec::new();
+        for (excerpt, kind) in evidence.chain([(offending, AnnotationKind::Primary)]) {
+            match excerpt.line_number.saturating_sub(next_line) {
+                // The renderer prints a gap of one line instead of folding it.
+                1 => source.push_str("...\n"),
+                gap => source.push_str(&"\n".repeat(gap)),
+            }
+            let Range { start, end } = excerpt.highlight;
+            let span = source.len() + start..source.len() + end;
+            annotations.push(kind.span(span).label(excerpt.label.as_deref()));
+            source.push_str(&excerpt.text);
+            source.push('\n');
+            next_line = excerpt.line_number + 1;
+        }
+        Snippet::source(source).line_start(first_line).annotations(annotations)
+    }
+}
+
+impl fmt::Display for LogDiagnostic {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.message)
+    }
+}
+
+/// A line prepared for printing, with one highlighted part.
+#[derive(Clone, PartialEq, Eq, Debug)]
+struct Excerpt {
+    line_number: usize,
+    text: String,
+    highlight: Range<usize>,
+    label: Option<String>,
+}
+
+impl Excerpt {
+    fn new(span: Span<'_>, label: Option<&str>) -> Self {
+        let Span { line, start, end } = span;
+        let parts = [0..start, start..end, end..line.text.len()];
+        let [before, highlighted, after] =
+            parts.map(|part| escape_and_shorten(&line.text[part], MAX_EXCERPT_PART_CHARS));
+        Self {
+            line_number: line.number,
+            highlight: before.len()..before.len() + highlighted.len(),
+            text: format!("{before}{highlighted}{after}"),
+            label: label.map(|label| escape_and_shorten(label, MAX_MESSAGE_CHARS)),
+        }
+    }
+}
+
+/// Formats a node name for a message.
+pub(super) fn sanitize_node_name(node: &str) -> String {
+    escape_and_shorten(node, MAX_VALUE_CHARS)
+}
+
+/// Formats a command for a message.
+pub(super) fn quote_command(command: &str) -> String {
+    format!("\"{}\"", escape_and_shorten(command, MAX_VALUE_CHARS))
+}
+
+/// Escapes control characters, and cuts out the middle if more than `max_chars` remain.
+fn escape_and_shorten(text: &str, max_chars: usize) -> String {
+    let text = escape_unprintable(text);
+    let length = text.chars().count();
+    if length <= max_chars {
+        return text;
+    }
+    let tail_chars = max_chars / 4;
+    let head: String = text.chars().take(max_chars - tail_chars - 1).collect();
+    let tail: String = text.chars().skip(length - tail_chars).collect();
+    format!("{head}…{tail}")
+}
+
+/// A safety rule of Paxos, stated over logged events. See [`statement`](Self::statement).
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum::VariantArray)]
+#[allow(missing_docs)]
+pub enum LogRule {
+    PromiseNotBelowBallot,
+    ReportsOnlyOwnVotes,
+    ReportsOnlyChosen,
+    ReportsHighestVotes,
+    VoteNotBelowBallot,
+    VoteWasProposed,
+    OneLeaderPerBallot,
+    OneCommandPerBallot,
+    QuorumOfPromises,
+    HighestReportedCommand,
+    QuorumOfVotes,
+    ApplyChosen,
+    ApplyInOrder,
+    ApplyOnce,
+    ResumeAfterChosen,
+}
+
+impl LogRule {
+    /// Returns the rule in words, with the invariant or figure of PMMC that it comes from.
+    pub const fn statement(self) -> &'static str {
+        match self {
+            Self::PromiseNotBelowBallot => {
+                "an acceptor's ballot never decreases (PMMC invariant A1)"
+            }
+            Self::ReportsOnlyOwnVotes => {
+                "a promise reports only the acceptor's own votes (PMMC figure 4)"
+            }
+            Self::ReportsOnlyChosen => {
+                "a promise reports a command as chosen only if a quorum has voted for it in one \
+                 ballot (needed for PMMC invariant R1)"
+            }
+            Self::ReportsHighestVotes => {
+                "a promise reports the acceptor's highest vote in each slot (PMMC invariant A3)"
+            }
+            Self::VoteNotBelowBallot => {
+                "an acceptor never votes below its current ballot (PMMC invariant A2)"
+            }
+            Self::VoteWasProposed => {
+                "an acceptor votes only for a pvalue that a leader proposed (PMMC figure 4)"
+            }
+            Self::OneLeaderPerBallot => {
+                "each ballot belongs to one leader (needed for PMMC invariant C1)"
+            }
+            Self::OneCommandPerBallot => {
+                "a leader proposes one command per ballot and slot (PMMC invariant C1)"
+            }
+            Self::QuorumOfPromises => {
+                "a leader proposes only after a quorum promises its ballot (needed for \
+                 PMMC invariant C2)"
+            }
+            Self::HighestReportedCommand => {
+                "a leader proposes the command with the highest reported ballot (needed \
+                 for PMMC invariant C2)"
+            }
+            Self::QuorumOfVotes => {
+                "a decision needs a quorum of votes in one ballot (needed for PMMC invariant R1)"
+            }
+            Self::ApplyChosen => {
+                "a replica applies only the command chosen for the slot (PMMC invariant R1)"
+            }
+            Self::ApplyInOrder => {
+                "a replica applies slots in order, and skips only no-ops and duplicates \
+                 (PMMC invariants R2 to R4)"
+            }
+            Self::ApplyOnce => {
+                "a command chosen in several slots is applied only in the first (PMMC figure 1)"
+            }
+            Self::ResumeAfterChosen => {
+                "a replica's state results from the commands chosen for all slots below its next \
+                 one (PMMC invariants R2 and R3)"
+            }
+        }
+    }
+
+    /// Returns the bugs that most often break the rule, as a list without a period.
+    const fn usual_causes(self) -> &'static str {
+        match self {
+            Self::PromiseNotBelowBallot | Self::VoteNotBelowBallot => {
+                "comparing ballots wrongly, not raising the ballot on a vote, or forgetting the \
+                 ballot in a restart"
+            }
+            Self::ReportsOnlyOwnVotes => {
+                "storing a p2a that was rejected, or changing the ballot of a stored pvalue"
+            }
+            Self::ReportsOnlyChosen | Self::ApplyChosen => {
+                "treating an accepted entry as chosen, or marking a slot as chosen without \
+                 replacing the entry from an older ballot"
+            }
+            Self::ReportsHighestVotes => {
+                "forgetting votes in a restart or on a new promise, or keeping an older vote \
+                 instead of the newest"
+            }
+            Self::VoteWasProposed => {
+                "storing the pvalue under the acceptor's ballot instead of the ballot of the p2a"
+            }
+            Self::OneLeaderPerBallot => {
+                "leaving the leader's id out of the ballot, or proposing with a ballot that was \
+                 adopted from another leader"
+            }
+            Self::OneCommandPerBallot => {
+                "overwriting the proposal for a slot, or reusing a ballot after a restart"
+            }
+            Self::QuorumOfPromises => {
+                "counting a duplicated p1b twice, counting a stale p1b from an earlier ballot, or \
+                 counting a rejection"
+            }
+            Self::HighestReportedCommand => {
+                "preferring the leader's own proposal, merging the p1b replies without comparing \
+                 ballots slot by slot, or counting a stale or duplicated p1b"
+            }
+            Self::QuorumOfVotes => {
+                "counting a duplicated p2b twice, counting a stale p2b from another ballot or \
+                 slot, or counting a rejection"
+            }
+            Self::ApplyInOrder => {
+                "applying a decision as soon as it arrives, or applying a duplicated decision again"
+            }
+            Self::ApplyOnce => "not remembering which requests have already been applied",
+            Self::ResumeAfterChosen => {
+                "resuming after the highest slot that the replica has heard of, instead of the \
+                 last one that its state includes"
+            }
+        }
+    }
+
+    /// Returns the id of the built-in lesson that explains the rule.
+    pub const fn lesson_id(self) -> &'static str {
+        match self {
+            Self::PromiseNotBelowBallot | Self::ReportsHighestVotes => "stable-storage",
+            Self::ReportsOnlyOwnVotes | Self::VoteNotBelowBallot | Self::VoteWasProposed => {
+                "acceptors"
+            }
+            Self::OneLeaderPerBallot | Self::QuorumOfPromises => "leader-election",
+            Self::OneCommandPerBallot | Self::QuorumOfVotes | Self::ReportsOnlyChosen => {
+                "proposals"
+            }
+            Self::HighestReportedCommand => "preemption",
+            Self::ApplyOnce => "lost-message",
+            Self::ApplyChosen | Self::ApplyInOrder | Self::ResumeAfterChosen => "log-gaps",
+        }
+    }
+}
+
+/// The reason why a log did not pass.
+#[derive(Debug, thiserror::Error)]
+pub enum LogError {
+    /// An event breaks a rule.
+    #[error("{1}")]
+    Violation(LogRule, Box<LogDiagnostic>),
+    /// The input is not in the log format, so there is no verdict.
+    #[error("{0}")]
+    Unusable(Box<LogDiagnostic>),
+    /// The input could not be read.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+}
+
+pub(super) type CheckResult = Result<(), LogError>;
+
+/// Builder methods for the diagnostic inside the error.
+impl LogError {
+    pub(super) fn violation(rule: LogRule, message: impl AsRef<str>) -> Self {
+        let lesson = format!("paxoscope lesson {}", rule.lesson_id());
+        let diagnostic = LogDiagnostic::new(message.as_ref(), lesson);
+        Self::Violation(rule, Box::new(diagnostic))
+            .with_note(NoteKind::Rule, rule.statement())
+            .with_note(NoteKind::UsualCauses, rule.usual_causes())
+    }
+
+    pub(super) fn unusable(message: impl AsRef<str>) -> Self {
+        let handout = "paxoscope handout log-format".to_owned();
+        Self::Unusable(Box::new(LogDiagnostic::new(message.as_ref(), handout)))
+    }
+
+    /// Points at the offending part of the offending line.
+    pub(super) fn with_span(self, span: Span<'_>) -> Self {
+        self.map_diagnostic(|diagnostic| diagnostic.offending = Some(Excerpt::new(span, None)))
+    }
+
+    /// Quotes an earlier line.
+    pub(super) fn with_evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
+        self.map_diagnostic(|LogDiagnostic { evidence, .. }| {
+            let is_quoted = evidence.iter().any(|it| it.line_number == span.line.number);
+            if !is_quoted && evidence.len() < MAX_EVIDENCE_LINES {
+                evidence.push(Excerpt::new(span, Some(label.as_ref())));
+                evidence.sort_by_key(|excerpt| excerpt.line_number);
+            }
+        })
+    }
+
+    pub(super) fn with_note(self, kind: NoteKind, text: impl AsRef<str>) -> Self {
+        let text = escape_and_shorten(text.as_ref(), MAX_MESSAGE_CHARS);
+        self.map_diagnostic(|diagnostic| diagnostic.notes.push((kind, text)))
+    }
+
+    /// Shows a valid event of the given kind.
+    pub(super) fn with_example_event(self, kind: EventKind) -> Self {
+        self.with_note(NoteKind::Example, kind.example())
+    }
+
+    fn map_diagnostic(mut self, edit: impl FnOnce(&mut LogDiagnostic)) -> Self {
+        if let Self::Violation(_, diagnostic) | Self::Unusable(diagnostic) = &mut self {
+            edit(diagnostic);
+        }
+        self
+    }
+}

@@ -1,0 +1,107 @@
+//! Checks the event log of a student's Paxos implementation against the safety rules of Paxos.
+//!
+//! The log is JSON Lines with one [`LogEvent`] per line; `paxoscope handout log-format` documents
+//! it. [`check_log`] reads it in one pass and stops at the first event that breaks a [`LogRule`].
+//! Together the rules imply agreement, and each can be checked against earlier lines alone, so a
+//! bug is reported at the line where it first shows, even if the run goes on to agree by luck.
+//!
+//! ```
+//! use paxoscope::cli::log_check::{LogError, LogRule, check_log};
+//!
+//! let log = r#"
+//! {"event": "cluster", "acceptors": ["A0", "A1", "A2"]}
+//! {"event": "promise", "node": "A0", "ballot": [0, 0], "accepted": []}
+//! {"event": "propose", "node": "L0", "ballot": [0, 0], "slot": 1, "command": "A"}
+//! "#;
+//! let Err(LogError::Violation(rule, diagnostic)) = check_log(log.as_bytes()) else {
+//!     panic!("one promise is not a quorum");
+//! };
+//! assert_eq!(rule, LogRule::QuorumOfPromises);
+//! assert_eq!(diagnostic.line_number(), Some(4));
+//! ```
+
+mod acceptor;
+mod checker;
+mod cluster;
+mod diagnostic;
+mod event;
+mod export;
+mod leader;
+mod parse;
+mod replica;
+
+use std::io::BufRead;
+
+use checker::Checker;
+pub use checker::LogSummary;
+use diagnostic::NoteKind;
+pub use diagnostic::{LogDiagnostic, LogError, LogRule};
+use event::EventKind;
+pub use event::{
+    LogBallot, LogCluster, LogEvent, LogPValue, LogPromise, LogSlot, PValueEvent, SlotEvent,
+};
+pub use export::{UnsupportedReconfiguration, export_log};
+use parse::LogReader;
+
+/// Checks a log, and returns its event counts if no event breaks a rule.
+///
+/// For a given cluster size, and apart from map lookups, time and memory are linear in the size of
+/// the log.
+///
+/// # Errors
+///
+/// Returns the first violation, the first line that is not in the log format, or the I/O error
+/// that interrupted reading. Nothing after that point is read. A log without any of these still
+/// fails if a line that looks like an event had to be skipped.
+pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
+    let mut reader = LogReader::new(input);
+    let outcome = check_events(&mut reader);
+    let Some(skipped) = reader.first_skipped_event() else {
+        return outcome;
+    };
+    // A skipped event can hide a violation or fake one.
+    let problem = format!(
+        "line {} looks like an event, but was skipped because it doesn't start with `{{`",
+        skipped.number
+    );
+    let error = match outcome {
+        Ok(_) => LogError::unusable(problem)
+            .with_span(skipped.full_span())
+            .with_example_event(EventKind::Apply),
+        Err(error) => error.with_note(NoteKind::Warning, problem),
+    };
+    let help = "write each event as a line of JSON, without a timestamp, log level or other prefix";
+    Err(error.with_note(NoteKind::Help, help))
+}
+
+fn check_events(reader: &mut LogReader<impl BufRead>) -> Result<LogSummary, LogError> {
+    let mut checker = match reader.next_event()? {
+        Some((LogEvent::Cluster(cluster), line)) => Checker::new(&cluster, line)?,
+        Some((_, line)) => {
+            let error = LogError::unusable("the first event must be `cluster`");
+            return Err(error
+                .with_span(line.field_span("event"))
+                .with_example_event(EventKind::Cluster));
+        }
+        None => {
+            return Err(
+                no_events_error("the log has no events").with_example_event(EventKind::Cluster)
+            );
+        }
+    };
+    while let Some((event, line)) = reader.next_event()? {
+        checker.check_and_record_event(&event, &line)?;
+    }
+    let summary = checker.summary();
+    if summary.events == 0 {
+        let error = no_events_error("the log has no events after `cluster`");
+        return Err(error
+            .with_span(checker.cluster.line.full_span())
+            .with_example_event(EventKind::Promise));
+    }
+    Ok(summary)
+}
+
+fn no_events_error(message: &str) -> LogError {
+    LogError::unusable(message).with_note(NoteKind::Note, "only lines that start with `{` are read")
+}

@@ -1,0 +1,193 @@
+//! The loop that draws a frame, waits for input and performs the resulting effects.
+
+use std::collections::VecDeque;
+use std::ops::ControlFlow;
+use std::process::ExitCode;
+use std::time::{Duration, Instant};
+use std::{io, thread};
+
+use crossterm::event::{MouseButton, MouseEventKind};
+use ratatui::layout::Position;
+
+use super::input::{Input, InputReader};
+use super::signals::Signals;
+use super::{
+    CrosstermTerminal, force_repaint, init_terminal, restore_terminal, screen_area, signals,
+};
+use crate::tui::app::{App, Effect, Key};
+use crate::tui::widgets;
+use crate::tui::widgets::{ClickAreas, DisplayOptions};
+
+/// Time between frames during an animation.
+const FRAME_INTERVAL: Duration = Duration::from_millis(16);
+/// Longest wait for input, so that signals and timers are noticed promptly.
+const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// Timeout for reading an event that is already queued. With zero, crossterm finds none.
+const PENDING_EVENT_TIMEOUT: Duration = Duration::from_millis(1);
+
+pub(super) struct EventLoop<'a, F> {
+    app: &'a mut App,
+    display: DisplayOptions,
+    signals: &'a Signals,
+    run_effect: F,
+    /// `None` until the first frame, and again after a suspend.
+    terminal: Option<CrosstermTerminal>,
+    input: InputReader,
+    click_areas: ClickAreas,
+    /// Whether the last frame only said that the window is too small.
+    is_too_small: bool,
+    last_tick: Instant,
+    needs_redraw: bool,
+}
+
+impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
+    pub(super) fn new(
+        app: &'a mut App,
+        display: DisplayOptions,
+        signals: &'a Signals,
+        run_effect: F,
+    ) -> Self {
+        Self {
+            app,
+            display,
+            signals,
+            run_effect,
+            terminal: None,
+            input: InputReader::default(),
+            click_areas: ClickAreas::new(),
+            is_too_small: false,
+            last_tick: Instant::now(),
+            needs_redraw: true,
+        }
+    }
+
+    pub(super) fn run(mut self) -> io::Result<ExitCode> {
+        loop {
+            if let Some(code) = self.signals.exit_code() {
+                return Ok(code);
+            }
+            if signals::is_in_background() {
+                thread::sleep(IDLE_POLL_INTERVAL);
+                continue;
+            }
+            if self.signals.take_resumed() {
+                self.terminal = None;
+                self.needs_redraw = true;
+            }
+            if self.needs_redraw || self.app.needs_frequent_ticks() {
+                self.draw()?;
+            }
+            let mut effects = self.tick_and_handle_input()?;
+            if self.signals.take_suspend_request() {
+                effects.push(Effect::Suspend);
+            }
+            if self.run_effects(effects)?.is_break() {
+                return Ok(ExitCode::SUCCESS);
+            }
+        }
+    }
+
+    fn draw(&mut self) -> io::Result<()> {
+        let terminal = match &mut self.terminal {
+            Some(terminal) => terminal,
+            None => self.terminal.insert(init_terminal(self.app.settings().mouse_enabled)?),
+        };
+        if terminal.get_frame().area() != screen_area()? {
+            force_repaint(terminal)?;
+        }
+        terminal.draw(|frame| {
+            let drawn = widgets::draw(self.app, self.display, frame.area(), frame.buffer_mut());
+            self.click_areas = drawn.report_to(self.app);
+            self.is_too_small = widgets::is_too_small(frame.area());
+        })?;
+        Ok(())
+    }
+
+    /// Waits for input or for the next frame, advances the app's clock, and handles the input.
+    fn tick_and_handle_input(&mut self) -> io::Result<Vec<Effect>> {
+        let is_animating = self.app.needs_frequent_ticks();
+        let timeout = if is_animating { FRAME_INTERVAL } else { IDLE_POLL_INTERVAL };
+        let mut next = self.input.poll(timeout)?;
+        self.needs_redraw = is_animating || next.is_some();
+
+        let now = Instant::now();
+        let mut effects = self.app.tick(now - self.last_tick);
+        self.last_tick = now;
+
+        // Queued events share a frame, so that fast input isn't redrawn key by key.
+        let started = Instant::now();
+        while let Some(input) = next {
+            effects.extend(if self.is_too_small {
+                handle_unseen_input(self.app, &input)
+            } else {
+                handle_input(self.app, &input, &self.click_areas)
+            });
+            if !effects.is_empty() || started.elapsed() >= FRAME_INTERVAL {
+                break;
+            }
+            next = self.input.poll(PENDING_EVENT_TIMEOUT)?;
+        }
+        // The tick's poll must come after the saves of the input, which the app has already made.
+        effects.sort_by_key(|effect| *effect == Effect::PollFiles);
+        Ok(effects)
+    }
+
+    /// Performs `effects` and their follow-up effects. Returns `Break` if one of them quits.
+    fn run_effects(&mut self, effects: Vec<Effect>) -> io::Result<ControlFlow<()>> {
+        let mut queue = VecDeque::from(effects);
+        while let Some(effect) = queue.pop_front() {
+            // A poll that changes anything is followed by `Effect::Redraw`.
+            self.needs_redraw |= effect != Effect::PollFiles;
+            match effect {
+                Effect::Quit => return Ok(ControlFlow::Break(())),
+                Effect::RepaintAll => {
+                    if let Some(terminal) = &mut self.terminal {
+                        force_repaint(terminal)?;
+                    }
+                }
+                Effect::Suspend => self.suspend()?,
+                other => queue.extend((self.run_effect)(self.app, other)),
+            }
+        }
+        Ok(ControlFlow::Continue(()))
+    }
+
+    fn suspend(&mut self) -> io::Result<()> {
+        if !signals::has_job_control() {
+            self.app.notify("Can't suspend: there is no shell to return to.");
+            return Ok(());
+        }
+        (self.run_effect)(self.app, Effect::Suspend);
+        restore_terminal();
+        self.signals.suspend()
+    }
+}
+
+/// Handles `input` while the window is too small. It must not change work that the user can't see.
+fn handle_unseen_input(app: &mut App, input: &Input) -> Vec<Effect> {
+    match input {
+        Input::Key(Key::Char('q')) => app.handle_key(Key::Ctrl('c')),
+        Input::Key(key @ Key::Ctrl('c' | 'z' | 'l')) => app.handle_key(*key),
+        Input::Resize => vec![Effect::RepaintAll],
+        Input::Key(_) | Input::Paste(_) | Input::Mouse(_) => Vec::new(),
+    }
+}
+
+fn handle_input(app: &mut App, input: &Input, click_areas: &ClickAreas) -> Vec<Effect> {
+    match input {
+        Input::Key(key) => app.handle_key(*key),
+        Input::Paste(text) => app.paste(text),
+        Input::Mouse(mouse) => match mouse.kind {
+            MouseEventKind::ScrollUp => app.handle_key(Key::Up),
+            MouseEventKind::ScrollDown => app.handle_key(Key::Down),
+            MouseEventKind::Down(MouseButton::Left) => {
+                let position = Position::new(mouse.column, mouse.row);
+                let target = click_areas.iter().find(|(area, _)| area.contains(position));
+                target.map(|(_, target)| app.handle_click(target)).unwrap_or_default()
+            }
+            _ => Vec::new(),
+        },
+        // The terminal may have reflowed its contents, even if it is back at its old size.
+        Input::Resize => vec![Effect::RepaintAll],
+    }
+}

@@ -1,0 +1,302 @@
+//! A search that runs one ballot at a time, in increasing order.
+//!
+//! It tries only *sorted* runs, in which each ballot has one *round*, and a message that its round
+//! did not deliver is never delivered. Every step runs the real handlers, and a run is replayed
+//! before it is reported, so a "yes" needs no argument. A "no" rests on the following one.
+//!
+//! # Why sorting loses nothing
+//!
+//! Take any run of correct Paxos that reaches the goal. It may lose, duplicate and resend messages,
+//! restart machines, and submit new commands. After each of these changes, it is still a run, and
+//! it still reaches the goal:
+//!
+//! 1. **Delete the other slots.** No handler lets one slot affect another.
+//! 2. **Delete the replicas, and hand each leader its proposal once it is active.** A passive
+//!    leader only stores a proposal, and uses it later if phase 1 reports no pvalue.
+//! 3. **Restart a leader before each new election, and let it pick the ballot that it used.** It
+//!    forgets its proposal, but change 2 hands it back. A ballot now depends on the earlier ones
+//!    only through the acceptors. The restart also ends the leader's scouts and commanders, and
+//!    drops the local messages of a colocated server. All of these belong to its lower ballots,
+//!    so change 3 goes together with change 5, which lets those ballots finish first.
+//! 4. **Delete the rejections and the crashes.** They change no acceptor. They stop a leader, which
+//!    may as well take no more steps, and they affect its next ballot, which it now picks. A message
+//!    that a crash lost now stays in flight, and need not be delivered.
+//! 5. **Sort the steps by ballot.** An acceptor's `ballot_num` never decreases (invariant A1), so
+//!    each acceptor already takes its steps in that order. A reply matters only to the scout or
+//!    commander of its own ballot. Every acceptor therefore casts the same votes as before.
+//! 6. **Deliver each reply right after its request.** To keep a scout's quorum the same, move its
+//!    other `p1a` messages to after that quorum is complete, or delete them if it never is.
+//! 7. **Once a leader is active, let every acceptor that it can reach adopt its ballot.** An extra
+//!    promise shuts out only lower ballots, whose rounds are over, and the other acceptors could
+//!    not have voted. If the `p1a` is lost, [`Action::ResendP1a`] repeats it. The sender is taken
+//!    to be the ballot's owner, since no other leader uses that ballot.
+//! 8. **Delete the duplicates, and resend only once, at the start.** Of the copies of a request,
+//!    keep the first that is not rejected, and its reply. A later copy changes no acceptor, and
+//!    tells the leader nothing new. The only messages that are still lost go to a machine that is
+//!    down or over a cut link, and so would every copy of them. So only those lost before the start
+//!    need resending. Scouts and commanders wait for ever fewer acceptors, so resending at once
+//!    brings back all that resending later could.
+//!
+//! Changes 2 and 3 leave alone the elections that began before the start. Such a ballot gets its
+//! round with the leader, scouts, commanders and messages that the start has. A proposal that the
+//! leader has already stored is binding there unless phase 1 reports a pvalue, as in any run: the
+//! leader ignores a second proposal, and after a restart it needs a new ballot.
+//!
+//! `sorted_run.rs` generates the runs that are left. They have infinitely many states, but only
+//! finitely many that differ in a way that matters, as `fingerprint.rs` explains.
+//!
+//! A "no" assumes that the options stay as they are, that no disk is wiped and no reconfiguration
+//! is submitted, and that crashed machines stay down and cut links stay cut.
+//!
+//! # Where the argument does not apply
+//!
+//! - With any bug, or with a required field missing from stable storage. Many break change 5.
+//! - After an initial state or a step that differs from correct Paxos, even if the bug has since
+//!   been turned off. Two leaders may then share a ballot.
+//! - With garbage collection, now or earlier, which breaks change 1.
+//!
+//! The search then also tries runs with a few elections and a few late messages. It can find a
+//! run, but never reports that there is none. It does not start at all in these cases:
+//!
+//! - After a reconfiguration has been submitted, since a slot's acceptors depend on other slots.
+//! - For a goal that these changes could destroy, such as one about replicas, messages or a passive
+//!   leader. [`BallotSearch::new`] lists the goals that it supports.
+
+mod bugs;
+mod fingerprint;
+mod sorted_run;
+
+use std::collections::VecDeque;
+
+use rustc_hash::FxHashMap;
+
+use crate::engine::protocol::{Ballot, MessageKind, Slot, StableField};
+use crate::engine::sim::{Action, ActionKind, Pattern, Predicate, State, World};
+
+use super::query::{Budget, Goal, SearchOutcome};
+
+use bugs::Extra;
+pub use sorted_run::SortedRun;
+use sorted_run::{Mode, Pass};
+
+/// The number of elections in a pass that is not exhaustive. Some bugs need three to show.
+const MAX_ELECTIONS: u8 = 3;
+/// Where sorting loses runs, this many messages may be delivered after their round.
+const MAX_LATE_MESSAGES: u8 = 2;
+/// The work that is spent on avoiding a leader's restart, once a run with one is known.
+const MAX_STEPS_TO_AVOID_RESTART: usize = 50_000;
+
+/// A resumable breadth-first search over sorted runs.
+///
+/// [`SearchOutcome::Exhausted`] covers every order of messages and any number of elections. A run
+/// that it finds may pick a ballot or hand a leader a command, and needs each of its steps.
+#[derive(Debug)]
+pub struct BallotSearch {
+    start: State,
+    goal: Goal,
+    /// The passes that have yet to begin.
+    passes: VecDeque<Pass>,
+    queue: VecDeque<SortedRun>,
+    /// The lowest round in which each fingerprint has been seen.
+    visited: FxHashMap<u64, Option<Ballot>>,
+    /// The best run so far.
+    found: Option<Vec<Action>>,
+    /// Whether finding no run proves that there is none.
+    is_complete: bool,
+    steps_left: usize,
+}
+
+impl BallotSearch {
+    /// Creates a search that gives up after `max_steps` [units of work](Self::advance).
+    ///
+    /// Returns `None` if the run has a reconfiguration, or if `goal` is a predicate other than
+    /// `Active`, or `Chosen` with a slot and a command.
+    pub fn new(start: &State, goal: &Goal, max_steps: usize) -> Option<Self> {
+        if start.world.context().has_reconfiguration() {
+            return None;
+        }
+        let slot_groups = slot_groups(start, goal)?;
+        let is_complete = Self::can_rule_out(start);
+        let mut passes = VecDeque::new();
+        if start.world.context().options.bugs.is_empty() {
+            passes.extend(slot_groups.iter().cloned().map(Pass::exhaustive));
+        }
+        if !is_complete {
+            passes.extend(bounded_passes(&start.world, &slot_groups));
+        }
+        let found = goal.is_reached_in(start).then(Vec::new);
+        if found.is_some() {
+            passes.clear();
+        }
+        Some(Self {
+            start: start.clone(),
+            goal: goal.clone(),
+            passes,
+            queue: VecDeque::new(),
+            visited: FxHashMap::default(),
+            found,
+            is_complete,
+            steps_left: max_steps,
+        })
+    }
+
+    /// Returns `true` if sorting loses no run from `start`, so that a search can be exhaustive.
+    pub fn can_rule_out(start: &State) -> bool {
+        let options = &start.world.context().options;
+        !options.has_any_bug()
+            && !start.monitor.has_deviated()
+            && !start.world.context().has_reconfiguration()
+            && !options.garbage_collection
+            && start.history().sent_count(MessageKind::Progress) == 0
+    }
+
+    /// Returns the number of distinct states seen so far.
+    pub fn state_count(&self) -> usize {
+        self.visited.len()
+    }
+
+    /// Returns the empty run at which the next pass begins, so that a test can audit the reduction.
+    pub fn next_root(&self) -> Option<SortedRun> {
+        let pass = self.passes.front()?.clone();
+        Some(SortedRun::new(&self.start, &self.goal, pass))
+    }
+
+    /// Runs the search for about `steps` units of work. In a small cluster, a unit is one move.
+    ///
+    /// Returns the outcome once the search has ended, or `None` if it needs to be advanced again.
+    pub fn advance(&mut self, steps: usize) -> Option<SearchOutcome> {
+        let pause_at = self.steps_left.saturating_sub(steps);
+        while self.steps_left > pause_at {
+            let Some(runs) = self.next_runs() else {
+                return Some(self.outcome());
+            };
+            for run in runs {
+                self.steps_left = self.steps_left.saturating_sub(run.cost());
+                if !run.reaches_goal() {
+                    self.enqueue_if_new(run);
+                } else if self.accept(&run) {
+                    break;
+                }
+            }
+        }
+        if self.steps_left > 0 {
+            return None;
+        }
+        self.is_complete = false;
+        Some(self.outcome())
+    }
+
+    /// Runs the search until it ends.
+    pub fn run_to_completion(&mut self) -> SearchOutcome {
+        self.advance(usize::MAX).unwrap_or_else(|| self.outcome())
+    }
+
+    fn outcome(&self) -> SearchOutcome {
+        match self.found.clone() {
+            Some(actions) => SearchOutcome::Found { actions },
+            None if self.is_complete => SearchOutcome::Exhausted,
+            None => SearchOutcome::LimitReached,
+        }
+    }
+
+    /// Returns the extensions of the oldest run in the queue, or else the root of the next pass.
+    fn next_runs(&mut self) -> Option<Vec<SortedRun>> {
+        let Some(run) = self.queue.pop_front() else {
+            let root = self.next_root()?;
+            self.passes.pop_front();
+            return Some(vec![root]);
+        };
+        let extensions = run.extensions();
+        self.is_complete &= extensions.is_ok();
+        Some(extensions.unwrap_or_default())
+    }
+
+    fn enqueue_if_new(&mut self, run: SortedRun) {
+        let fingerprint = run.fingerprint();
+        let earlier = self.visited.get(&fingerprint);
+        if earlier.is_none_or(|&round| run.round() < round) {
+            self.visited.insert(fingerprint, run.round());
+            self.queue.push_back(run);
+        }
+    }
+
+    /// Makes `run` the result and returns `true`, unless it fails in the whole cluster.
+    ///
+    /// If it takes a shortcut, a few more passes look for a run that doesn't.
+    fn accept(&mut self, run: &SortedRun) -> bool {
+        self.is_complete = false;
+        let Some(actions) = run.needed_actions(&self.start) else {
+            return false;
+        };
+        let pass = run.pass();
+        let elections = pass.budget.remaining_of_kind(ActionKind::Elect);
+        let elections = elections.or(Some(MAX_ELECTIONS));
+        let pass_in = |mode| Pass {
+            mode,
+            budget: pass.budget.with_limit(ActionKind::Elect, elections),
+            ..pass.clone()
+        };
+        let has_action = |kind| actions.iter().any(|action| action.kind() == kind);
+        let restarts_to_forget = pass.mode == Mode::Exhaustive && has_action(ActionKind::Restart);
+        self.queue.clear();
+        self.passes.clear();
+        if restarts_to_forget || has_action(ActionKind::Propose) {
+            self.passes.push_back(pass_in(Mode::ThroughReplicas));
+        }
+        if restarts_to_forget {
+            self.passes.push_back(pass_in(Mode::Bounded));
+            self.steps_left = self.steps_left.min(MAX_STEPS_TO_AVOID_RESTART);
+        }
+        self.found = Some(actions);
+        true
+    }
+}
+
+/// Returns the sets of slots to search, one after the other, or `None` if `goal` is not supported.
+fn slot_groups(start: &State, goal: &Goal) -> Option<Vec<Vec<Slot>>> {
+    let options = &start.world.context().options;
+    match goal {
+        Goal::Predicate(Predicate::Active(_)) => Some(vec![Vec::new()]),
+        Goal::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(_))) => {
+            Some(vec![vec![*slot]])
+        }
+        Goal::Predicate(_) => None,
+        Goal::HighestPValues(_) => Some(vec![vec![options.first_slot]]),
+        Goal::AgreementViolated => {
+            let leaders = start.world.leaders().iter();
+            let proposed = leaders.filter_map(|leader| leader.state.proposals.keys().next_back());
+            let last_used = proposed.copied().max().max(start.history().last_slot());
+            // One unused slot stands for all of them.
+            let unused = last_used.map_or(options.first_slot, Slot::next);
+            let width = 1 + u32::from(Extra::SecondSlot.is_needed(options));
+            let group = |first| (first..first + width).map(Slot).collect();
+            Some((options.first_slot.0..=unused.0).map(group).collect())
+        }
+    }
+}
+
+/// Returns the passes for a search that can't be exhaustive. Elections and late messages multiply
+/// the states, so the passes with fewer come first.
+fn bounded_passes(world: &World, slot_groups: &[Vec<Slot>]) -> Vec<Pass> {
+    let options = &world.context().options;
+    let mut budget = Budget::default();
+    if !StableField::REQUIRED.iter().all(|&it| options.survives_crash(it)) {
+        let restarts = 1 + world.crashed_machines().count();
+        budget = budget.with_limit(ActionKind::Restart, u8::try_from(restarts).ok());
+    }
+    if Extra::Duplicate.is_needed(options) {
+        budget = budget.with_limit(ActionKind::Duplicate, Some(1));
+    }
+    let mut passes = Vec::new();
+    for elections in 0..=MAX_ELECTIONS {
+        for late_messages in 0..=MAX_LATE_MESSAGES {
+            passes.extend(slot_groups.iter().map(|slots| Pass {
+                mode: Mode::Bounded,
+                slots: slots.clone(),
+                budget: budget.with_limit(ActionKind::Elect, Some(elections)),
+                late_messages,
+            }));
+        }
+    }
+    passes
+}

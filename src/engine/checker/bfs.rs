@@ -1,0 +1,320 @@
+//! Breadth-first search over the simulator's own states and actions.
+//!
+//! Two things make it cheaper than the textbook algorithm, and neither changes which states it
+//! visits, or in what order:
+//!
+//! - It has no queue of states. It remembers only how each state was first reached, and rebuilds a
+//!   state by replaying actions when its turn comes.
+//! - It tries deliveries to different processes in one order only, since they commute.
+
+use std::collections::BTreeSet;
+use std::hash::BuildHasher;
+
+use foldhash::quality::FixedState;
+use indexmap::IndexSet;
+use rustc_hash::{FxBuildHasher, FxHashSet};
+
+use crate::engine::protocol::MessageKind;
+use crate::engine::sim::{Action, ActionKind, Envelope, Event, Predicate, State, World};
+
+use super::query::{Budget, Query, SearchOutcome, SearchState};
+
+/// A state in the search, with the budget that is left on the path to it.
+#[derive(Clone, Debug)]
+struct SearchNode {
+    state: SearchState,
+    budget: Budget,
+}
+
+impl SearchNode {
+    /// Returns the node that `action` leads to and the events on the way, if `action` is enabled.
+    fn successor(&self, action: &Action) -> Option<(Self, Vec<Event>)> {
+        let mut next = self.clone();
+        let events = next.state.apply(action).ok()?;
+        next.budget = self.budget.after_spending(action.kind());
+        Some((next, events))
+    }
+}
+
+/// A resumable search that finds a shortest schedule to a goal, or shows that there is none.
+///
+/// The caller runs it in slices with [`Self::advance`], so a user interface can stay responsive
+/// without threads.
+#[derive(Debug)]
+pub struct BreadthFirstSearch {
+    query: Query,
+    /// Kinds of message that are never delivered.
+    blocked_kinds: BTreeSet<MessageKind>,
+    /// Whether the goal mentions messages. If it does not, leaving a message in flight is
+    /// equivalent to dropping it or to a delivery without effect, so both are pruned.
+    goal_observes_network: bool,
+    /// Whether the goal counts sent messages, which makes the counts part of a state's identity.
+    goal_counts_messages: bool,
+    /// The fingerprints of all states seen.
+    visited: FxHashSet<u64>,
+    /// The step that first reached each of those states.
+    tree: SearchTree,
+    /// The nodes from the root of `tree` to the one being expanded. No other states are in memory.
+    path: Vec<(NodeId, SearchNode)>,
+    /// The actions still to try in the last node of `path`, in reverse order.
+    untried_actions: Vec<Action>,
+    outcome: Option<SearchOutcome>,
+}
+
+impl BreadthFirstSearch {
+    /// Creates a search from `start`. No work is done until it is advanced.
+    pub fn new(start: &State, query: Query) -> Self {
+        let atoms = query.goal.leaf_predicates();
+        let goal_counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
+        let goal_observes_network =
+            goal_counts_messages || atoms.into_iter().any(is_about_messages_in_flight);
+        let mut budget = query.budget;
+        if !goal_observes_network {
+            budget = budget.with_limit(ActionKind::Drop, Some(0));
+        }
+        let root = SearchNode { state: start.into(), budget };
+        let is_already_reached = query.goal.is_reached_in(start);
+        let mut search = Self {
+            query,
+            blocked_kinds: BTreeSet::new(),
+            goal_observes_network,
+            goal_counts_messages,
+            visited: FxHashSet::default(),
+            tree: SearchTree::default(),
+            path: vec![(NodeId::ROOT, root)],
+            untried_actions: Vec::new(),
+            outcome: is_already_reached.then(|| SearchOutcome::Found { actions: Vec::new() }),
+        };
+        search.visited.insert(search.fingerprint(search.current_node()));
+        search
+    }
+
+    /// Restricts the search to schedules that deliver no message of the given `kinds`.
+    #[must_use]
+    pub fn with_blocked_message_kinds(mut self, kinds: BTreeSet<MessageKind>) -> Self {
+        self.blocked_kinds = kinds;
+        self
+    }
+
+    /// Runs the search for at most `steps` units of work.
+    ///
+    /// One unit tries one action or moves on to the next state. Returns the outcome once
+    /// the search has ended, or `None` if it needs to be advanced again.
+    pub fn advance(&mut self, steps: usize) -> Option<&SearchOutcome> {
+        for _ in 0..steps {
+            if self.outcome.is_some() {
+                break;
+            }
+            self.outcome = match self.untried_actions.pop() {
+                Some(action) => self.try_action(action),
+                None => self.begin_next_expansion(),
+            };
+        }
+        self.outcome.as_ref()
+    }
+
+    /// Runs the search until it ends. Without a limit, that can take unbounded time and memory.
+    pub fn run_to_completion(&mut self) -> SearchOutcome {
+        loop {
+            if let Some(outcome) = self.advance(usize::MAX) {
+                return outcome.clone();
+            }
+        }
+    }
+
+    /// Returns the number of distinct states seen so far.
+    pub fn state_count(&self) -> usize {
+        self.visited.len()
+    }
+
+    fn current_node_id(&self) -> NodeId {
+        self.path[self.path.len() - 1].0
+    }
+
+    fn current_node(&self) -> &SearchNode {
+        &self.path[self.path.len() - 1].1
+    }
+
+    /// Moves on to the next node, and lists the actions to try in it.
+    fn begin_next_expansion(&mut self) -> Option<SearchOutcome> {
+        let Some(next) = self.tree.pop_unexpanded() else {
+            return Some(SearchOutcome::Exhausted);
+        };
+        self.replay_to_node(next);
+        let SearchNode { state, budget } = self.current_node();
+        let mut actions: Vec<Action> = budget
+            .allowed_action_kinds()
+            .flat_map(|kind| state.world.enabled_actions_of_kind(kind))
+            .filter(|action| !self.delivers_blocked_message_kind(action))
+            .collect();
+        actions.reverse();
+        self.untried_actions = actions;
+        None
+    }
+
+    /// Makes `path` end at `target`, by backing up to a common ancestor and replaying from there.
+    /// Consecutive nodes tend to be close relatives, so this takes only a few steps on average.
+    fn replay_to_node(&mut self, mut target: NodeId) {
+        let mut to_replay = Vec::new();
+        while self.current_node_id() != target {
+            // The later of two nodes can't be an ancestor of the other.
+            if self.current_node_id() > target {
+                self.path.pop();
+            } else {
+                to_replay.push(target);
+                target = self.tree.parent(target);
+            }
+        }
+        for id in to_replay.into_iter().rev() {
+            let replayed = self.current_node().successor(self.tree.incoming_action(id));
+            let (node, _) = replayed.expect("the action was enabled when it was first tried");
+            self.path.push((id, node));
+        }
+    }
+
+    fn delivers_blocked_message_kind(&self, action: &Action) -> bool {
+        matches!(action, Action::Deliver(envelope)
+            if self.blocked_kinds.contains(&envelope.message.kind()))
+    }
+
+    /// Applies `action` to the current node, and adds the resulting state to the tree if it is new.
+    fn try_action(&mut self, action: Action) -> Option<SearchOutcome> {
+        if matches!(&action, Action::Deliver(envelope) if self.was_tried_in_other_order(envelope)) {
+            return None;
+        }
+        let (next, events) = self.current_node().successor(&action)?;
+        let is_delivery = action.kind() == ActionKind::Deliver;
+        if is_delivery
+            && !self.goal_observes_network
+            && self.step_had_no_effect(&events, &next.state)
+        {
+            return None;
+        }
+        let fingerprint = self.fingerprint(&next);
+        if self.visited.contains(&fingerprint) {
+            return None;
+        }
+        if self.query.goal.holds_in(&next.state) {
+            let mut actions = self.schedule_to_current();
+            actions.push(action);
+            return Some(SearchOutcome::Found { actions });
+        }
+        if self.query.max_states == Some(self.visited.len()) {
+            return Some(SearchOutcome::LimitReached);
+        }
+        self.visited.insert(fingerprint);
+        self.tree.add_child(self.current_node_id(), action);
+        None
+    }
+
+    /// Returns `true` if delivering `envelope` now is certain to lead to a visited state.
+    ///
+    /// Suppose that `path` ends with deliveries to other processes, and `envelope` was in flight
+    /// before them. Delivering it before them gives the same state as delivering it after them. If
+    /// it also sorts before the first of them, the search has already tried that order, because it
+    /// tries deliveries in sorted order. This is the sleep set method of partial-order reduction.
+    fn was_tried_in_other_order(&self, envelope: &Envelope) -> bool {
+        for ((_, before), (id, _)) in self.path.iter().zip(&self.path[1..]).rev() {
+            let Action::Deliver(delivered) = self.tree.incoming_action(*id) else {
+                return false;
+            };
+            if delivered.to == envelope.to || !before.state.world.network().contains(envelope) {
+                return false;
+            }
+            if envelope < delivered {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns `true` if a step from the current node put nothing in flight and changed no process.
+    fn step_had_no_effect(&self, events: &[Event], after: &SearchState) -> bool {
+        let has_sent = events.iter().any(|event| event.message_in_flight().is_some());
+        let before = &self.current_node().state;
+        !has_sent && after.world.processes().eq(before.world.processes())
+    }
+
+    /// Hashes everything that can change during a search.
+    ///
+    /// As in TLC, only the 64-bit fingerprint is stored, so a collision would hide a state. An
+    /// ideal hash has one among a million states with a probability of 3e-8. Foldhash is built for
+    /// statistical quality, but proves no such bound. (`FxHasher` has only 32 bits in a browser.)
+    fn fingerprint(&self, node: &SearchNode) -> u64 {
+        let World {
+            clients,
+            replicas,
+            leaders,
+            acceptors,
+            network,
+            partition,
+            requests_issued,
+            ..
+        } = &node.state.world;
+        let processes = (clients, replicas, leaders, acceptors);
+        let environment = (network, partition, requests_issued);
+        let history = node.state.history.state_dedup_key(self.goal_counts_messages);
+        FixedState::default().hash_one((processes, environment, history, node.budget))
+    }
+
+    fn schedule_to_current(&self) -> Vec<Action> {
+        let steps = self.path[1..].iter();
+        steps.map(|(id, _)| self.tree.incoming_action(*id).clone()).collect()
+    }
+}
+
+fn is_about_messages_in_flight(atom: &Predicate) -> bool {
+    matches!(atom, Predicate::InFlight(_) | Predicate::InFlightTo(_))
+}
+
+/// A node of a [`SearchTree`]. Nodes are ordered by when they were added.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+struct NodeId(usize);
+
+impl NodeId {
+    const ROOT: Self = Self(0);
+}
+
+#[derive(Debug)]
+struct Edge {
+    parent: NodeId,
+    action_index: usize,
+}
+
+/// The tree of shortest paths, at two words per state. Its edges are actions. It starts with just
+/// the root, and is also the search's queue.
+#[derive(Debug, Default)]
+struct SearchTree {
+    /// The edge into each node except the root.
+    edges: Vec<Edge>,
+    /// Millions of edges share a few hundred actions, so each is stored once.
+    actions: IndexSet<Action, FxBuildHasher>,
+    expanded_count: usize,
+}
+
+impl SearchTree {
+    fn add_child(&mut self, parent: NodeId, action: Action) {
+        let (action_index, _) = self.actions.insert_full(action);
+        self.edges.push(Edge { parent, action_index });
+    }
+
+    /// Returns the oldest node that this method has not yet returned.
+    fn pop_unexpanded(&mut self) -> Option<NodeId> {
+        if self.expanded_count > self.edges.len() {
+            return None;
+        }
+        let node = NodeId(self.expanded_count);
+        self.expanded_count += 1;
+        Some(node)
+    }
+
+    /// Returns the parent of `node`, which must not be the root.
+    fn parent(&self, node: NodeId) -> NodeId {
+        self.edges[node.0 - 1].parent
+    }
+
+    /// Returns the action that leads to `node`, which must not be the root.
+    fn incoming_action(&self, node: NodeId) -> &Action {
+        &self.actions[self.edges[node.0 - 1].action_index]
+    }
+}

@@ -1,0 +1,293 @@
+//! Answers a question with the cheapest method that can: a reason, a plan, or one of the searches.
+
+use itertools::Itertools;
+
+use crate::engine::protocol::{AcceptorSet, CommandId, Configuration, LeaderId, Phase, Quorum};
+use crate::engine::sim::{Action, ActionKind, Machine, State, next_client_request};
+
+use super::ballot_search::BallotSearch;
+use super::bfs::BreadthFirstSearch;
+use super::plan::planned_run;
+use super::query::{Budget, Goal, Query, SearchOutcome};
+use super::reason::Reason;
+
+/// The work after which a search by ballot gives up. It takes a few seconds.
+const MAX_STEPS: usize = 440_000;
+/// The number of states after which a breadth-first search gives up.
+const MAX_STATES: usize = 40_000;
+
+/// The answer to "can this goal be reached from here?"
+///
+/// A negative answer covers every order of messages, and any number of elections, lost messages and
+/// restarts. It assumes that the options stay as they are, that no disk is wiped, and, for a goal
+/// beyond the first slot, that the acceptors are not reconfigured.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Answer {
+    /// This run reaches the goal. It is empty if the start already does.
+    Yes(Vec<Action>),
+    /// No run reaches the goal, even if every outage ends. There may be a short reason.
+    No(Option<Reason>),
+    /// No run reaches the goal as long as all these outages last.
+    NotWhile(Vec<Outage>),
+    /// The run that was found hands a proposal to this leader, which no replica can reach.
+    NeedsReplica(LeaderId),
+    /// The search saw this many states, but not all.
+    Inconclusive(usize),
+}
+
+/// A fault that lasts until it is repaired.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Outage {
+    /// This machine is down.
+    Crash(Machine),
+    /// The network is partitioned.
+    Partition,
+}
+
+/// A resumable computation of an [`Answer`].
+#[derive(Debug)]
+pub struct Inquiry {
+    start: State,
+    goal: Goal,
+    stage: Stage,
+}
+
+#[derive(Debug)]
+enum Stage {
+    Done(Answer),
+    ByBallot(Box<BallotSearch>),
+    /// The search by ballot does not support the run. This one tries too little to rule a goal out.
+    BreadthFirst(Box<BreadthFirstSearch>),
+    /// The goal can't be reached as things are. This stage finds out which outages are to blame.
+    Blame(Box<Blame>),
+}
+
+impl Inquiry {
+    /// Asks whether a run from `start` can reach `goal`.
+    pub fn new(start: &State, goal: &Goal) -> Self {
+        Self { start: start.clone(), goal: goal.clone(), stage: first_stage(start, goal) }
+    }
+
+    /// Works for about `steps` [units](BallotSearch::advance), and returns the answer if it is known.
+    pub fn advance(&mut self, steps: usize) -> Option<Answer> {
+        let outcome = match &mut self.stage {
+            Stage::Done(answer) => return Some(answer.clone()),
+            Stage::Blame(blame) => return blame.advance(&self.goal, steps),
+            Stage::BreadthFirst(search) => search.advance(steps)?.clone(),
+            Stage::ByBallot(search) => match search.advance(steps)? {
+                SearchOutcome::Exhausted => {
+                    self.stage = Stage::Blame(Box::new(Blame::new(&self.start)));
+                    return None;
+                }
+                outcome => outcome,
+            },
+        };
+        let SearchOutcome::Found { actions } = outcome else {
+            return Some(Answer::Inconclusive(self.state_count()));
+        };
+        let cut_off = leader_without_replica(&self.start, &actions);
+        Some(cut_off.map_or(Answer::Yes(actions), Answer::NeedsReplica))
+    }
+
+    /// Returns the number of states that the current search has seen, or 0 if none is running.
+    pub fn state_count(&self) -> usize {
+        match &self.stage {
+            Stage::Done(_) => 0,
+            Stage::ByBallot(search) => search.state_count(),
+            Stage::BreadthFirst(search) => search.state_count(),
+            Stage::Blame(blame) => blame.search.as_ref().map_or(0, BallotSearch::state_count),
+        }
+    }
+
+    /// Works until the answer is known.
+    pub fn run_to_completion(&mut self) -> Answer {
+        loop {
+            if let Some(answer) = self.advance(usize::MAX) {
+                return answer;
+            }
+        }
+    }
+}
+
+fn first_stage(start: &State, goal: &Goal) -> Stage {
+    if goal.is_reached_in(start) {
+        return Stage::Done(Answer::Yes(Vec::new()));
+    }
+    if let Some(reason) = Reason::find(start, goal) {
+        return Stage::Done(Answer::No(Some(reason)));
+    }
+    if is_cut_off(start, goal) {
+        return Stage::Blame(Box::new(Blame::new(start)));
+    }
+    if let Some(actions) = plan(start, goal) {
+        return Stage::Done(Answer::Yes(actions));
+    }
+    match BallotSearch::new(start, goal, MAX_STEPS) {
+        Some(search) => Stage::ByBallot(Box::new(search)),
+        None => Stage::BreadthFirst(Box::new(bounded_search(start, goal))),
+    }
+}
+
+/// Returns `true` if it takes no search to see that the outages rule `goal` out.
+fn is_cut_off(start: &State, goal: &Goal) -> bool {
+    goal.lacks_replica(start) || (BallotSearch::can_rule_out(start) && goal.lacks_p2a(start))
+}
+
+fn plan(start: &State, goal: &Goal) -> Option<Vec<Action>> {
+    let Goal::HighestPValues(wanted) = goal else {
+        return None;
+    };
+    planned_run(&start.world, wanted).filter(|it| leader_without_replica(start, it).is_none())
+}
+
+fn bounded_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
+    let workload = Vec::from_iter(next_client_request(&start.world));
+    let query = Query {
+        goal: goal.clone(),
+        budget: Budget::default()
+            .with_limit(ActionKind::Elect, Some(2))
+            .with_limit(ActionKind::Submit, None),
+        max_states: Some(MAX_STATES),
+    };
+    BreadthFirstSearch::new(&start.clone().with_workload(workload), query)
+}
+
+/// Returns a leader to which `actions` hand a proposal that no replica could have sent.
+fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId> {
+    actions.iter().find_map(|action| {
+        let Action::Propose(proposal) = action else {
+            return None;
+        };
+        Some(proposal.leader).filter(|&leader| !start.world.hears_a_replica(leader))
+    })
+}
+
+/// Ends one outage after another, unless that might make the goal reachable.
+///
+/// An outage is ended at the start. Ending it later allows no other runs: it only loses messages
+/// that could as well stay in flight.
+#[derive(Debug)]
+struct Blame {
+    /// The start, without the outages that have made no difference. The goal is ruled out here.
+    state: State,
+    blamed: Vec<Outage>,
+    untried: Vec<Outage>,
+    /// The search from `state` without the last of `untried`.
+    search: Option<BallotSearch>,
+}
+
+impl Blame {
+    fn new(start: &State) -> Self {
+        let crashes = start.world.crashed_machines().map(Outage::Crash);
+        let partition = start.world.partition().map(|_| Outage::Partition);
+        Self {
+            state: start.clone(),
+            blamed: Vec::new(),
+            untried: crashes.chain(partition).collect(),
+            search: None,
+        }
+    }
+
+    fn advance(&mut self, goal: &Goal, steps: usize) -> Option<Answer> {
+        let Some(&outage) = self.untried.last() else {
+            return Some(self.answer());
+        };
+        let repaired = after_repair(&self.state, outage);
+        match self.search_from(&repaired, goal, steps)? {
+            SearchOutcome::Exhausted => self.state = repaired,
+            SearchOutcome::Found { .. } => self.blamed.push(outage),
+            // The other searches would take as long, and listing too much is not wrong.
+            SearchOutcome::LimitReached => self.blamed.extend(self.untried.drain(..).rev()),
+        }
+        self.untried.pop();
+        self.search = None;
+        None
+    }
+
+    fn search_from(&mut self, state: &State, goal: &Goal, steps: usize) -> Option<SearchOutcome> {
+        if self.search.is_none() {
+            if is_cut_off(state, goal) {
+                return Some(SearchOutcome::Exhausted);
+            }
+            if let Some(actions) = plan(state, goal) {
+                return Some(SearchOutcome::Found { actions });
+            }
+            self.search = BallotSearch::new(state, goal, MAX_STEPS);
+        }
+        match &mut self.search {
+            Some(search) => search.advance(steps),
+            None => Some(SearchOutcome::LimitReached),
+        }
+    }
+
+    fn answer(&self) -> Answer {
+        if self.blamed.is_empty() {
+            return Answer::No(None);
+        }
+        Answer::NotWhile(self.blamed.iter().rev().copied().collect())
+    }
+}
+
+fn after_repair(state: &State, outage: Outage) -> State {
+    let repair = match outage {
+        Outage::Crash(machine) => Action::Restart(machine),
+        Outage::Partition => Action::Heal,
+    };
+    let mut repaired = state.clone();
+    _ = repaired.apply(&repair);
+    repaired
+}
+
+/// What a leader proposes for the first slot, if its ballot is higher than that of every vote.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct NextProposal {
+    /// The acceptors from which the leader is assumed to get its quorum.
+    pub quorum: Quorum,
+    /// It must propose the command of the first case in which it hears from one of the acceptors.
+    pub cases: Vec<(AcceptorSet, CommandId)>,
+    /// The command that it must propose if no case applies, or `None` if it may then propose any.
+    pub otherwise: Option<CommandId>,
+}
+
+impl NextProposal {
+    /// Returns what may be proposed once a run from `start` has reached `goal`.
+    ///
+    /// Returns `None` unless the goal gives the highest pvalues of at least a phase 1 quorum, all
+    /// those acceptors can answer, and the protocol is correct.
+    pub fn after(start: &State, goal: &Goal) -> Option<Self> {
+        let (Goal::HighestPValues(wanted), world) = (goal, &start.world) else {
+            return None;
+        };
+        let phase1 = world.context().quorum(Phase::One, Configuration::Initial);
+        let named = phase1.members().filter(|acceptor| wanted.by_acceptor.contains_key(&acceptor));
+        let applies = named.count() >= phase1.size()
+            && named.iter().all(|acceptor| world.is_up(acceptor.into()))
+            && world.partition().is_none()
+            && BallotSearch::can_rule_out(start);
+        if !applies {
+            return None;
+        }
+        let slot = world.context().options.first_slot;
+        // A chosen command binds every higher ballot, even one that hears from the other acceptors.
+        if let Some(chosen) = wanted.vote_shared_by(start.history().quorum_for_slot(slot), slot)
+            && world.context().quorums_intersect()
+        {
+            return Some(Self {
+                quorum: phase1,
+                cases: Vec::new(),
+                otherwise: Some(chosen.command),
+            });
+        }
+        let quorum = Quorum::new(named, phase1.size());
+        let votes = wanted.votes(slot);
+        // A vote is the highest of a quorum if that quorum can miss all the higher ones.
+        let highest = votes.iter().rev().take(quorum.spare() + 1);
+        let mut cases = Vec::new();
+        for (command, votes) in &highest.chunk_by(|(pvalue, _)| pvalue.command) {
+            cases.push((votes.map(|&(_, acceptor)| acceptor).collect(), command));
+        }
+        let every_quorum_has_voted = votes.len() > quorum.spare();
+        let otherwise = cases.pop_if(|_| every_quorum_has_voted).map(|it| it.1);
+        Some(Self { quorum, cases, otherwise })
+    }
+}

@@ -1,0 +1,462 @@
+//! Short reasons why the acceptors can't get into a given state. Finding one takes no search.
+//!
+//! The reasons are about the first slot, and about the votes that have been cast so far together
+//! with those that the question asks for. They hold where [`BallotSearch::can_rule_out`] does, and
+//! don't depend on crashes or partitions. Finding no reason proves nothing.
+//!
+//! # Why a stretch of ballots stops other commands
+//!
+//! Let `f` be the number of acceptors that a phase 1 quorum can miss. A leader takes its command
+//! from the highest vote that its quorum reports. That vote's leader did the same, and so on, back
+//! to a leader that heard of no vote. Call these ballots the *chain* of the last one.
+//!
+//! Now take a [`Stretch`], and a vote above it for a command that is not in it. The lowest ballot
+//! of that vote's chain that is not below the stretch must be above it. Say that this ballot
+//! *brings in* the command: its quorum reported no vote from the start of the stretch on.
+//!
+//! - That quorum missed every acceptor that voted in the stretch, so at most `f` did.
+//! - Let `k` different commands be brought in, the last in ballot `b`. Each of the other `k − 1` is
+//!   some acceptor's highest vote below `b`: the vote that is asked for, or the one that is
+//!   reported where its chain crosses `b`. The quorum of `b` missed these acceptors, and the `m`
+//!   whose last vote is in the stretch. They are all different, so `m + k − 1 ≤ f`.
+//! - The same argument for an empty stretch below all ballots gives `k − 1 ≤ f`.
+//! - If the range has `u` ballots that can still get any command, these can bring in `u` of the
+//!   commands early. With `k > u`, `b` is above the range all the same, and the bound holds.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+
+use itertools::Itertools;
+
+use crate::engine::protocol::{
+    AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, Message, PValue, Phase,
+    Quorum, Slot,
+};
+use crate::engine::sim::{HighestPValues, State, World};
+
+use super::ballot_search::BallotSearch;
+use super::query::Goal;
+
+/// Why a goal can't be reached. A field called `asked` is a pvalue from the question.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Reason {
+    /// No replica will propose this command again: see [`Goal::performed_command`].
+    Performed(CommandId),
+    /// This acceptor is asked to vote, but is not in the initial configuration.
+    Standby(AcceptorId),
+    /// Both pvalues are asked for, with one ballot and different commands (invariant A4).
+    TwoCommands([PValue; 2]),
+    /// The ballot of `asked` already has another command.
+    AlreadyProposed {
+        /// The command that its leader has sent in a `p2a`.
+        proposed: CommandId,
+        /// The pvalue that no acceptor can get.
+        asked: PValue,
+    },
+    /// An acceptor is asked to have no vote, or a lower one than it has.
+    AlreadyVoted {
+        /// The acceptor.
+        acceptor: AcceptorId,
+        /// The highest ballot in which it has voted.
+        ballot: Ballot,
+    },
+    /// An acceptor has promised not to cast the vote that it is asked for.
+    AlreadyAdopted {
+        /// The acceptor.
+        acceptor: AcceptorId,
+        /// Its `ballot_num`, which is above the ballot of `asked`.
+        adopted: Ballot,
+        /// The pvalue that it can't get.
+        asked: PValue,
+    },
+    /// The leader of this pvalue has left its ballot, or skipped it, without proposing anything.
+    Abandoned(PValue),
+    /// The `p2a` that an acceptor needs is not in flight, and its leader will not send it again.
+    NoMoreP2a {
+        /// The acceptor.
+        acceptor: AcceptorId,
+        /// The pvalue that it can't get.
+        asked: PValue,
+    },
+    /// A command is chosen in a lower ballot than that of `asked`, which has another command.
+    Chosen {
+        /// The chosen pvalue.
+        chosen: PValue,
+        /// The acceptors that vote for it. They are a phase 2 quorum.
+        voters: AcceptorSet,
+        /// The pvalue that no acceptor can get.
+        asked: PValue,
+    },
+    /// Every phase 1 quorum includes a voter of a stretch that lacks the command of `asked`.
+    EveryQuorumReports {
+        /// The stretch, which is below the ballot of `asked`.
+        stretch: Stretch,
+        /// The pvalue that no acceptor can get.
+        asked: PValue,
+    },
+    /// These commands are asked for. Without a holder of all but one, no phase 1 quorum is left.
+    TooManyCommands(BTreeSet<CommandId>),
+    /// Without the voters of a stretch and a holder of all but one of `commands`, no phase 1 quorum
+    /// is left.
+    TooFewAcceptors {
+        /// The stretch. Only the acceptors whose last vote is in it count as its voters.
+        stretch: Stretch,
+        /// The exceptions in it, which can still get any command. There are fewer than `commands`.
+        unused: BTreeSet<Ballot>,
+        /// At least two commands that are asked for above the stretch, and are not in it.
+        commands: BTreeSet<CommandId>,
+    },
+    /// Too many acceptors have adopted higher ballots for that of `asked` to complete phase 1.
+    NoQuorumLeft {
+        /// The acceptors that have done so without promising it first.
+        refusers: AcceptorSet,
+        /// The pvalue that no acceptor can get.
+        asked: PValue,
+    },
+    /// The leader of `asked` is in its ballot with another proposal, and no lower ballot can have a
+    /// vote that would replace that with the command of `asked`.
+    OwnProposal {
+        /// The leader's proposal.
+        proposal: CommandId,
+        /// The pvalue that no acceptor can get.
+        asked: PValue,
+    },
+}
+
+/// A range of ballots in which every ballot has a known command, or will never have any.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Stretch {
+    /// The ballots. The first and the last have a vote.
+    pub ballots: RangeInclusive<Ballot>,
+    /// The commands of those ballots.
+    pub commands: BTreeSet<CommandId>,
+    /// The acceptors that vote in them.
+    pub voters: AcceptorSet,
+}
+
+impl Reason {
+    /// Returns the simplest reason why no run from `start` reaches `goal`, if one is known.
+    pub fn find(start: &State, goal: &Goal) -> Option<Self> {
+        if let Some(command) = goal.performed_command(start) {
+            return Some(Self::Performed(command));
+        }
+        let Goal::HighestPValues(wanted) = goal else {
+            return None;
+        };
+        if !BallotSearch::can_rule_out(start) {
+            return None;
+        }
+        let question = Question::new(start, wanted);
+        let rules = [
+            Question::standby,
+            Question::two_commands,
+            Question::already_voted,
+            Question::too_late_to_vote,
+            Question::chosen,
+            Question::every_quorum_reports,
+            Question::too_many_commands,
+            Question::too_few_acceptors,
+            Question::phase1_fails,
+        ];
+        rules.into_iter().find_map(|rule| rule(&question))
+    }
+
+    /// Returns `true` if the reason could stop being true once an acceptor's disk is wiped.
+    pub const fn relies_on_disks(&self) -> bool {
+        match self {
+            Self::Performed(_)
+            | Self::Standby(_)
+            | Self::TwoCommands(_)
+            | Self::AlreadyProposed { .. }
+            | Self::Abandoned(_)
+            | Self::NoMoreP2a { .. } => false,
+            Self::AlreadyVoted { .. }
+            | Self::AlreadyAdopted { .. }
+            | Self::Chosen { .. }
+            | Self::EveryQuorumReports { .. }
+            | Self::TooManyCommands(_)
+            | Self::TooFewAcceptors { .. }
+            | Self::NoQuorumLeft { .. }
+            | Self::OwnProposal { .. } => true,
+        }
+    }
+}
+
+/// A question, and what is true of the first slot at the end of any run that answers it with "yes".
+struct Question<'a> {
+    start: &'a State,
+    wanted: &'a HighestPValues,
+    slot: Slot,
+    phase1: Quorum,
+    /// The votes that are asked for, by ballot.
+    asked: Vec<(PValue, AcceptorId)>,
+    /// The command of each ballot that is asked for, or has had a commander.
+    commands: BTreeMap<Ballot, CommandId>,
+    /// The acceptors that are asked to vote in each ballot, or have done so.
+    voters: BTreeMap<Ballot, AcceptorSet>,
+}
+
+impl<'a> Question<'a> {
+    fn new(start: &'a State, wanted: &'a HighestPValues) -> Self {
+        let (context, history) = (start.world.context(), start.history());
+        let slot = context.options.first_slot;
+        let mut question = Self {
+            start,
+            wanted,
+            slot,
+            phase1: context.quorum(Phase::One, Configuration::Initial),
+            asked: wanted.votes(slot),
+            commands: BTreeMap::new(),
+            voters: BTreeMap::new(),
+        };
+        for pvalue in history.proposals_in_slot(slot) {
+            question.commands.insert(pvalue.ballot, pvalue.command);
+        }
+        for (pvalue, voters) in history.votes_in_slot(slot) {
+            question.voters.insert(pvalue.ballot, voters);
+        }
+        for &(pvalue, acceptor) in &question.asked {
+            question.commands.insert(pvalue.ballot, pvalue.command);
+            let voters = question.voters.entry(pvalue.ballot).or_default();
+            voters.insert(acceptor);
+        }
+        question
+    }
+
+    const fn world(&self) -> &World {
+        &self.start.world
+    }
+
+    /// Returns `true` if no phase 1 quorum can miss `count` acceptors.
+    const fn is_too_many_to_miss(&self, count: usize) -> bool {
+        count > self.phase1.spare()
+    }
+
+    fn standby(&self) -> Option<Reason> {
+        let mut voters = self.asked.iter().map(|&(_, acceptor)| acceptor);
+        let standby = voters.find(|&acceptor| !self.phase1.members().contains(acceptor))?;
+        Some(Reason::Standby(standby))
+    }
+
+    fn two_commands(&self) -> Option<Reason> {
+        let pvalues = self.asked.iter().map(|&(pvalue, _)| pvalue);
+        let mut pairs = pvalues.dedup().tuple_windows();
+        let (one, other) = pairs.find(|(one, other)| one.ballot == other.ballot)?;
+        Some(Reason::TwoCommands([one, other]))
+    }
+}
+
+// The reasons that come from the run so far.
+impl Question<'_> {
+    fn already_voted(&self) -> Option<Reason> {
+        let mut acceptors = self.wanted.by_acceptor.iter();
+        acceptors.find_map(|(&acceptor, wanted)| {
+            let (ballot, _) = HighestPValues::of_acceptor(self.world(), acceptor)?;
+            let is_higher = wanted.is_none_or(|(wanted, _)| ballot > wanted);
+            is_higher.then_some(Reason::AlreadyVoted { acceptor, ballot })
+        })
+    }
+
+    fn too_late_to_vote(&self) -> Option<Reason> {
+        let mut votes = self.asked.iter();
+        votes.find_map(|&(asked, acceptor)| self.obstacle_to_vote(acceptor, asked))
+    }
+
+    fn obstacle_to_vote(&self, acceptor: AcceptorId, asked: PValue) -> Option<Reason> {
+        if self.start.history().voters(&asked).contains(acceptor) {
+            return None;
+        }
+        let proposed = self.proposed_in(asked.ballot);
+        if let Some(proposed) = proposed.filter(|&it| it != asked.command) {
+            return Some(Reason::AlreadyProposed { proposed, asked });
+        }
+        let adopted = self.world().promised_ballot(acceptor);
+        if let Some(adopted) = adopted.filter(|&it| it > asked.ballot) {
+            return Some(Reason::AlreadyAdopted { acceptor, adopted, asked });
+        }
+        if proposed.is_none() {
+            return (!self.leader_may_use(asked.ballot)).then_some(Reason::Abandoned(asked));
+        }
+        (!self.may_still_receive(acceptor, asked)).then_some(Reason::NoMoreP2a { acceptor, asked })
+    }
+
+    fn phase1_fails(&self) -> Option<Reason> {
+        let pvalues = self.asked.iter().map(|&(pvalue, _)| pvalue);
+        let mut unproposed = pvalues.filter(|it| self.proposed_in(it.ballot).is_none());
+        unproposed.find_map(|asked| self.obstacle_to_proposal(asked))
+    }
+
+    fn obstacle_to_proposal(&self, asked: PValue) -> Option<Reason> {
+        let refusers = self.refusers_of(asked.ballot);
+        if self.is_too_many_to_miss(refusers.count()) {
+            return Some(Reason::NoQuorumLeft { refusers, asked });
+        }
+        let leader = self.world().leader_state(asked.ballot.leader);
+        let proposal = *leader.proposals.get(&self.slot)?;
+        // Before its first election, a leader could restart and still use `ballot_num`.
+        let is_in_ballot = leader.has_scouted && leader.ballot_num == asked.ballot;
+        let is_bound = is_in_ballot && proposal != asked.command && !self.may_be_reported(asked);
+        is_bound.then_some(Reason::OwnProposal { proposal, asked })
+    }
+
+    /// Returns `true` if a ballot below that of `asked` can have a vote for its command.
+    fn may_be_reported(&self, asked: PValue) -> bool {
+        let mut below = self.commands.range(..asked.ballot);
+        below.any(|(_, &command)| command == asked.command)
+            || self.open_ballots_between(None, asked.ballot).next().is_some()
+    }
+
+    fn proposed_in(&self, ballot: Ballot) -> Option<CommandId> {
+        let mut proposals = self.start.history().proposals_in_slot(self.slot);
+        proposals.find_map(|pvalue| (pvalue.ballot == ballot).then_some(pvalue.command))
+    }
+
+    /// Returns `true` if the `p2a` for `pvalue` is on its way to `acceptor`, or can be sent again.
+    fn may_still_receive(&self, acceptor: AcceptorId, pvalue: PValue) -> bool {
+        let (leader, network) = (pvalue.ballot.leader, self.world().network());
+        let commanders = &self.world().leader_state(leader).commanders;
+        let is_p2a = |message: &Message| *message == Message::P2a { pvalue };
+        commanders.contains_key(&pvalue) || network.find_on_link(leader, acceptor, is_p2a).is_some()
+    }
+
+    /// Returns `true` if the leader of `ballot` is active in it, or can still become so.
+    fn leader_may_use(&self, ballot: Ballot) -> bool {
+        let leader = self.world().leader_state(ballot.leader);
+        if !leader.has_scouted || ballot > leader.ballot_num {
+            return true;
+        }
+        let network = self.world().network();
+        let is_adopted = |message: &Message| matches!(message, Message::Adopted { .. });
+        let adopted = network.find_on_link(leader.id, leader.id, is_adopted);
+        ballot == leader.ballot_num && (leader.active || leader.is_scouting() || adopted.is_some())
+    }
+
+    /// Returns the acceptors that have not promised `ballot`, and never will.
+    fn refusers_of(&self, ballot: Ballot) -> AcceptorSet {
+        let promised = self.start.history().acceptors_that_promised(ballot);
+        self.phase1.members().filter(|acceptor| {
+            self.world().promised_ballot(acceptor) > Some(ballot) && !promised.contains(acceptor)
+        })
+    }
+
+    /// Returns the ballots between `low` and `high` that have no known command, and can still get
+    /// one. There may be millions.
+    fn open_ballots_between(
+        &self,
+        low: Option<Ballot>,
+        high: Ballot,
+    ) -> impl Iterator<Item = Ballot> {
+        let is_unknown = |ballot: &Ballot| !self.commands.contains_key(ballot);
+        let is_between = move |&ballot: &Ballot| low < Some(ballot) && ballot < high;
+        let is_open = |&ballot: &Ballot| {
+            self.leader_may_use(ballot)
+                && !self.is_too_many_to_miss(self.refusers_of(ballot).count())
+        };
+        // What closes a leader's ballot also closes its lower ones, except the one that it is in.
+        let ballots_of = move |leader: LeaderId| {
+            let current = self.world().leader_state(leader).ballot_num;
+            let descending = (0..=high.seqnum).rev();
+            let later = descending
+                .map(move |seqnum| Ballot { seqnum, leader })
+                .skip_while(move |&ballot| ballot >= high)
+                .take_while(move |ballot| *ballot > current && is_between(ballot))
+                .filter(is_unknown)
+                .take_while(is_open);
+            later.chain(Some(current).filter(|it| is_between(it) && is_unknown(it) && is_open(it)))
+        };
+        self.world().cluster().leaders().flat_map(ballots_of)
+    }
+}
+
+// The reasons that come from the argument at the top of this file.
+impl Question<'_> {
+    fn chosen(&self) -> Option<Reason> {
+        let context = self.world().context();
+        if !context.quorums_intersect() {
+            return None;
+        }
+        let phase2 = context.quorum(Phase::Two, Configuration::Initial);
+        let is_quorum = |voters| phase2.with_replies(voters).is_reached();
+        let mut quorums = self.voters.iter().filter(|&(_, &voters)| is_quorum(voters));
+        quorums.find_map(|(&ballot, &voters)| {
+            let asked = self.asked_beyond(&self.stretch(ballot..=ballot)).next()?;
+            let chosen = PValue { slot: self.slot, ballot, command: self.commands[&ballot] };
+            Some(Reason::Chosen { chosen, voters, asked })
+        })
+    }
+
+    fn every_quorum_reports(&self) -> Option<Reason> {
+        self.ranges().find_map(|ballots| {
+            let has_gap = self.unused_in(&ballots).next().is_some();
+            let stretch = self.stretch(ballots);
+            let asked = self.asked_beyond(&stretch).next()?;
+            let is_reported = !has_gap && self.is_too_many_to_miss(stretch.voters.count());
+            is_reported.then_some(Reason::EveryQuorumReports { stretch, asked })
+        })
+    }
+
+    fn too_many_commands(&self) -> Option<Reason> {
+        let commands = self.too_many_to_bring_in(self.wanted.commands(), 0, 0)?;
+        Some(Reason::TooManyCommands(commands))
+    }
+
+    fn too_few_acceptors(&self) -> Option<Reason> {
+        self.ranges().find_map(|ballots| {
+            let votes = self.asked.iter();
+            let last_votes = votes.filter(|(pvalue, _)| ballots.contains(&pvalue.ballot));
+            let stretch = Stretch {
+                voters: last_votes.map(|&(_, acceptor)| acceptor).collect(),
+                ..self.stretch(ballots)
+            };
+            let later: BTreeSet<_> = self.asked_beyond(&stretch).map(|it| it.command).collect();
+            let unused: BTreeSet<_> = self.unused_in(&stretch.ballots).take(later.len()).collect();
+            let commands =
+                self.too_many_to_bring_in(later, stretch.voters.count(), unused.len())?;
+            Some(Reason::TooFewAcceptors { stretch, unused, commands })
+        })
+    }
+
+    /// Returns the fewest of `commands` that can't all be brought in past `voter_count` acceptors
+    /// with the help of `unused_count` ballots: `k` of them, where `k > u` and `m + k − 1 > f`.
+    fn too_many_to_bring_in(
+        &self,
+        commands: BTreeSet<CommandId>,
+        voter_count: usize,
+        unused_count: usize,
+    ) -> Option<BTreeSet<CommandId>> {
+        let count = (2..=commands.len())
+            .find(|&k| k > unused_count && self.is_too_many_to_miss(voter_count + k - 1))?;
+        Some(commands.into_iter().take(count).collect())
+    }
+
+    /// Returns the pvalues that are asked for above `stretch`, with commands that are not in it.
+    fn asked_beyond(&self, stretch: &Stretch) -> impl Iterator<Item = PValue> {
+        let pvalues = self.asked.iter().map(|&(pvalue, _)| pvalue);
+        pvalues.filter(|pvalue| {
+            pvalue.ballot > *stretch.ballots.end() && !stretch.commands.contains(&pvalue.command)
+        })
+    }
+
+    /// Returns the ranges from one voted ballot to another, those with the fewest such ballots
+    /// first. One for each acceptor is enough to cover all last votes.
+    fn ranges(&self) -> impl Iterator<Item = RangeInclusive<Ballot>> {
+        (0..self.phase1.members().count()).flat_map(|distance| {
+            let ends = self.voters.keys().zip(self.voters.keys().skip(distance));
+            ends.map(|(&first, &last)| first..=last)
+        })
+    }
+
+    fn unused_in(&self, ballots: &RangeInclusive<Ballot>) -> impl Iterator<Item = Ballot> {
+        self.open_ballots_between(Some(*ballots.start()), *ballots.end())
+    }
+
+    fn stretch(&self, ballots: RangeInclusive<Ballot>) -> Stretch {
+        let commands = self.commands.range(ballots.clone());
+        let voters = self.voters.range(ballots.clone());
+        Stretch {
+            ballots,
+            commands: commands.map(|(_, &command)| command).collect(),
+            voters: voters.flat_map(|(_, voters)| voters.iter()).collect(),
+        }
+    }
+}

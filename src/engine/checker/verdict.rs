@@ -1,0 +1,526 @@
+//! The model checker's answers in words. Each begins with "Yes", "No" or "Inconclusive".
+
+use std::collections::BTreeSet;
+
+use itertools::{Itertools, chain};
+
+use super::ballot_search::BallotSearch;
+use super::inquiry::{Answer, NextProposal, Outage};
+use super::query::{Goal, SearchState};
+use super::reach::{Numbering, ReachQuestion, format_ballot};
+use super::reason::{Reason, Stretch};
+use super::summary::{BallotSummary, summarize_ballots};
+use crate::engine::narration::{join_with_and, join_with_or};
+use crate::engine::protocol::{
+    AcceptorSet, Ballot, CommandId, Configuration, LeaderId, PValue, Phase, Quorum,
+};
+use crate::engine::sim::{Action, ActionKind, HighestPValues, History, Pattern, Predicate, State};
+use crate::engine::wording::format_count;
+
+const NO_WIPED_DISK: &str = "This assumes that no disk is wiped.";
+const COPIES_HIGHEST_VOTE: &str =
+    "A leader copies the command of the highest vote that it hears of";
+
+/// Words the answers to one question.
+pub struct Wording<'a> {
+    /// What was asked for.
+    pub goal: &'a Goal,
+    /// The goal as a clause, such as "L1 becomes active".
+    pub clause: &'a str,
+    /// The state that the question starts from.
+    pub start: &'a State,
+    /// The question as it was typed, unless the goal was picked from a list.
+    pub typed: Option<&'a ReachQuestion>,
+}
+
+/// An [`Answer`] in words.
+#[derive(Clone, Debug, Default)]
+pub struct WordedAnswer {
+    /// The answer with its reason or its qualifications.
+    pub summary: String,
+    /// For a run, one line per ballot, each with the index of the step that completes it.
+    pub ballot_lines: Vec<(usize, String)>,
+    /// For a question about votes, one sentence on what is chosen after that run, and one on what a
+    /// higher ballot then proposes, unless the question leaves that open.
+    pub conclusions: Vec<String>,
+}
+
+impl Wording<'_> {
+    /// Puts `answer` into words.
+    pub fn verdict(&self, answer: &Answer) -> WordedAnswer {
+        let summary = match answer {
+            Answer::Yes(actions) if actions.is_empty() => {
+                let yes = format!("Yes, that is already the case{}.", self.bug_clause());
+                chain([yes], self.conclusions(actions)).join(" ")
+            }
+            Answer::Yes(actions) => return self.yes(actions),
+            Answer::No(reason) => self.no(reason.as_ref()),
+            Answer::NotWhile(outages) => self.not_while(outages),
+            Answer::NeedsReplica(leader) => Self::needs_replica(*leader),
+            Answer::Inconclusive(state_count) => self.inconclusive(*state_count),
+        };
+        WordedAnswer { summary, ..WordedAnswer::default() }
+    }
+
+    fn bug_clause(&self) -> &'static str {
+        if self.start.world.context().options.has_any_bug() { ", with a bug on" } else { "" }
+    }
+
+    fn conclusions(&self, actions: &[Action]) -> Vec<String> {
+        let Goal::HighestPValues(wanted) = self.goal else {
+            return Vec::new();
+        };
+        let mut end = SearchState::from(self.start);
+        for action in actions {
+            _ = end.apply(action);
+        }
+        chain([self.what_is_chosen(wanted, &end.history)], self.next_proposal()).collect()
+    }
+
+    /// Says what is chosen at the `end` of a run to the `wanted` votes, and whether those votes prove it.
+    fn what_is_chosen(&self, wanted: &HighestPValues, end: &History) -> String {
+        let slot = self.start.world.context().options.first_slot;
+        let chosen =
+            end.chosen_commands_in_slot(slot).map(|(command, _)| command.name()).collect_vec();
+        let quorum = end.quorum_for_slot(slot);
+        let may_have_voted = |acceptor| wanted.by_acceptor.get(&acceptor) != Some(&None);
+        // A bug or a wiped disk can erase votes, and then `none` proves nothing.
+        if BallotSearch::can_rule_out(self.start)
+            && !quorum.with_replies_where(may_have_voted).is_reached()
+        {
+            return format!("Nothing is chosen, because no {} has voted.", quorum.noun());
+        }
+        let commands = match (&chosen[..], wanted.vote_shared_by(quorum, slot)) {
+            ([only], Some(vote)) if *only == vote.command.name() => {
+                let (quorum, ballot) = (quorum.noun(), self.ballot(vote.ballot));
+                return format!(
+                    "{only} is chosen, because a {quorum} voted for it in ballot {ballot}."
+                );
+            }
+            ([_, _, ..], _) => {
+                return format!(
+                    "This run chooses {}, which breaks agreement.",
+                    join_with_and(chosen)
+                );
+            }
+            ([only], _) => only.as_str(),
+            ([], _) => "nothing",
+        };
+        format!("This run chooses {commands}, but highest votes alone may not show what is chosen.")
+    }
+
+    /// Returns the sentence that says what the next leader proposes, or `None` if the question
+    /// leaves that open.
+    fn next_proposal(&self) -> Option<String> {
+        let next = NextProposal::after(self.start, self.goal)?;
+        let mut cases = next.cases.iter().map(|&(acceptors, command)| {
+            let acceptors = join_with_or(acceptors.iter());
+            format!("{command} if it hears from {acceptors}")
+        });
+        let (cases, quorum) = (cases.join(", otherwise "), self.quorum_noun());
+        let covers_every_quorum = next.quorum == self.phase1();
+        let rule = match (next.cases.is_empty(), next.otherwise) {
+            (true, None) => "may propose any command".to_owned(),
+            (true, Some(only)) if covers_every_quorum => {
+                format!("must propose {only}, whichever {quorum} it hears from")
+            }
+            (true, Some(only)) => format!("must propose {only}"),
+            (false, None) => format!("must propose {cases}, and otherwise may propose any command"),
+            (false, Some(last)) => format!("must propose {cases}, and otherwise {last}"),
+        };
+        if covers_every_quorum {
+            return Some(format!("In that state, a higher ballot {rule}."));
+        }
+        let named = join_with_and(next.quorum.members().iter());
+        Some(format!("A higher ballot that hears only from {named} {rule}."))
+    }
+
+    fn yes(&self, actions: &[Action]) -> WordedAnswer {
+        let steps = format_count(actions.len(), "step", "steps") + self.bug_clause();
+        let mut ballot_lines = Vec::new();
+        let mut summary = match self.goal {
+            // Such a question is too long to repeat.
+            Goal::HighestPValues(_) => {
+                let ballots = summarize_ballots(&self.start.world, actions);
+                // With a bug, a leader may break the rules that the lines take for granted.
+                if BallotSearch::can_rule_out(self.start) {
+                    let line = |it: &BallotSummary| (it.last_step, self.ballot_line(it));
+                    ballot_lines.extend(ballots.iter().map(line));
+                }
+                let unnamed = self.remark_on_unnamed_ballots(&ballots);
+                format!("Yes, in {steps}.{unnamed}{}", self.remark_on_leaders())
+            }
+            Goal::Predicate(_) | Goal::AgreementViolated => {
+                format!("Yes, in {steps}: {}.", self.clause)
+            }
+        };
+        if ballot_lines.is_empty() {
+            summary += &self.remarks_on_shortcuts(actions);
+        }
+        WordedAnswer { summary, ballot_lines, conclusions: self.conclusions(actions) }
+    }
+
+    /// Returns `1.0: L0 hears from A0 and A1, proposes A; A0 votes.`
+    fn ballot_line(&self, summary: &BallotSummary) -> String {
+        let (ballot, leader) = (self.ballot(summary.pvalue.ballot), summary.pvalue.ballot.leader);
+        let command = summary.pvalue.command;
+        let verb = if summary.voters.count() == 1 { "votes" } else { "vote" };
+        let votes = format!("{} {verb}", join_with_and(summary.voters.iter()));
+        let Some(origin) = summary.origin else {
+            return format!("{ballot}: {leader} has already proposed {command}; {votes}.");
+        };
+        let mut clauses = Vec::new();
+        if let Some(forgotten) = origin.forgotten {
+            clauses.push(format!("restarts and forgets {forgotten}"));
+        }
+        if origin.heard.count() > 0 {
+            clauses.push(format!("hears from {}", join_with_and(origin.heard.iter())));
+        }
+        clauses.push(match origin.reported {
+            Some(reported) => format!("must propose {command} (from {})", self.ballot(reported)),
+            None => format!("proposes {command}"),
+        });
+        format!("{ballot}: {leader} {}; {votes}.", clauses.join(", "))
+    }
+
+    /// An exam usually means that its ballots are the only ones, so it may expect a "No".
+    fn remark_on_unnamed_ballots(&self, used: &[BallotSummary]) -> String {
+        let named: BTreeSet<_> = self.goal.named_ballots().collect();
+        let used: BTreeSet<_> = used.iter().map(|it| it.pvalue.ballot).collect();
+        let noun = match used.difference(&named).count() {
+            0 => return String::new(),
+            1 => "ballot",
+            _ => "ballots",
+        };
+        let unnamed = self.ballots(used.difference(&named).copied());
+        let remark = format!(" This run also uses {noun} {unnamed}, which you didn't name.");
+        let cluster = self.start.world.cluster();
+        let numbering = self.numbering().unwrap_or(Numbering::among(cluster.leaders));
+        let numbers = named.iter().map(|&it| numbering.number(it)).collect_vec();
+        let lowest = numbers.first().copied().unwrap_or_default();
+        let consecutive = (lowest..).take(numbers.len()).collect_vec();
+        // Numbering the ballots anew leaves no room between them, but still leaves it below. After
+        // an election, the new numbers could also be taken.
+        let mut leaders = self.start.world.leaders().iter();
+        let has_had_election = leaders.any(|leader| leader.state.has_scouted);
+        if consecutive == numbers || used.first() < named.first() || has_had_election {
+            return remark;
+        }
+        let ballots = self.ballots(consecutive.into_iter().map(|it| numbering.ballot(it)));
+        format!(
+            "{remark} If yours are the only ballots, ask again with them renumbered as {ballots}."
+        )
+    }
+
+    /// Says what the whole numbers of a question look like in the run that answers it.
+    fn remark_on_leaders(&self) -> String {
+        if self.numbering().is_none() {
+            return String::new();
+        }
+        let named: BTreeSet<_> = self.goal.named_ballots().collect();
+        let describe = |it: Ballot| format!("{} is {}'s {it}", self.ballot(it), it.leader);
+        let ballots = join_with_and(named.into_iter().map(describe));
+        format!(" In the picture, ballot {ballots}.")
+    }
+
+    fn remarks_on_shortcuts(&self, actions: &[Action]) -> String {
+        let restarted: BTreeSet<_> = actions
+            .iter()
+            .filter_map(|action| match action {
+                Action::Restart(machine) => Some(machine),
+                _ => None,
+            })
+            .collect();
+        let mut remarks = String::new();
+        // With a bug, a restart may be the point of the run.
+        if !restarted.is_empty() && BallotSearch::can_rule_out(self.start) {
+            let machines = join_with_and(restarted);
+            remarks += &format!(" This run restarts {machines} to erase an earlier proposal.");
+        }
+        if actions.iter().any(|it| it.kind() == ActionKind::Propose) {
+            remarks += " Leaders are handed their commands directly, as if by a replica.";
+        }
+        remarks
+    }
+}
+
+// The other verdicts.
+impl Wording<'_> {
+    fn no(&self, reason: Option<&Reason>) -> String {
+        let Some(reason) = reason else {
+            return format!("No. {}", self.what_was_ruled_out());
+        };
+        let because = self.reason(reason);
+        if reason.relies_on_disks() {
+            return format!("No. {because} {NO_WIPED_DISK}");
+        }
+        format!("No. {because}")
+    }
+
+    fn not_while(&self, outages: &[Outage]) -> String {
+        let mut down = Vec::new();
+        let mut conditions = Vec::new();
+        for outage in outages {
+            match outage {
+                Outage::Crash(machine) => down.push(machine),
+                Outage::Partition => conditions.push("the network is partitioned".to_owned()),
+            }
+        }
+        if !down.is_empty() {
+            let verb = if down.len() == 1 { "is" } else { "are" };
+            conditions.insert(0, format!("{} {verb} down", join_with_and(down)));
+        }
+        let conditions = join_with_and(conditions);
+        format!("No, not while {conditions}. {}", self.what_was_ruled_out())
+    }
+
+    fn what_was_ruled_out(&self) -> String {
+        let first_slot = Pattern::Exact(self.start.world.context().options.first_slot);
+        let state = format!("a state in which {}", self.clause);
+        // A reconfiguration can't affect the first slot.
+        let (result, assumption) = match self.goal {
+            Goal::HighestPValues(_) => ("these highest pvalues", NO_WIPED_DISK),
+            Goal::Predicate(Predicate::Chosen(slot, _)) if *slot == first_slot => {
+                (state.as_str(), NO_WIPED_DISK)
+            }
+            Goal::Predicate(_) | Goal::AgreementViolated => {
+                (state.as_str(), "This assumes that no disk is wiped and no acceptor is replaced.")
+            }
+        };
+        let is_fresh = self.typed.is_some_and(|it| it.fresh_start.is_some());
+        let leads = if is_fresh { "leads" } else { "leads from here" };
+        format!("No order of messages and elections {leads} to {result}. {assumption}")
+    }
+
+    fn needs_replica(leader: LeaderId) -> String {
+        format!(
+            "Inconclusive. The search found a run, but it needs a replica to send {leader} a \
+             proposal, and no running replica can reach {leader}."
+        )
+    }
+
+    fn inconclusive(&self, state_count: usize) -> String {
+        let states = format_count(state_count, "state", "states");
+        let reason = if BallotSearch::can_rule_out(self.start) {
+            "There are too many states to try them all."
+        } else if self.start.world.context().options.has_any_bug() {
+            "While a bug is on, the search often misses runs, so the state may still be reachable."
+        } else {
+            "It can cover every run only in correct Paxos, without a wiped disk, garbage \
+             collection or reconfiguration."
+        };
+        format!("Inconclusive. A search of {states} found no such run. {reason}")
+    }
+}
+
+// The reasons for a "No".
+impl Wording<'_> {
+    fn reason(&self, reason: &Reason) -> String {
+        match *reason {
+            Reason::Performed(command) => format!(
+                "Every replica has performed {command}, and answers a repeated request from its results."
+            ),
+            Reason::Standby(acceptor) => {
+                format!("{acceptor} is a standby, so it has no vote in the first slot.")
+            }
+            Reason::TwoCommands([one, other]) => format!(
+                "A ballot has only one command, so ballot {} can't have both {} and {}.",
+                self.ballot(one.ballot),
+                one.command,
+                other.command
+            ),
+            Reason::AlreadyProposed { proposed, asked } => format!(
+                "{} has already proposed {proposed} in ballot {}, and a ballot has only one command.",
+                asked.ballot.leader, asked.ballot
+            ),
+            Reason::AlreadyVoted { acceptor, ballot } => format!(
+                "{acceptor} has already voted in ballot {ballot}, and only a vote in a higher \
+                 ballot can replace that as its highest pvalue."
+            ),
+            Reason::AlreadyAdopted { acceptor, adopted, asked } => format!(
+                "{acceptor} has already adopted ballot {adopted}, so it refuses to vote in {}.",
+                asked.ballot
+            ),
+            Reason::Abandoned(asked) => self.abandoned(asked),
+            Reason::NoMoreP2a { acceptor, asked } => format!(
+                "{} has stopped sending its p2a for slot {} in ballot {}, and no copy is on its \
+                 way to {acceptor}, so {acceptor} can't vote in that ballot.",
+                asked.ballot.leader, asked.slot, asked.ballot
+            ),
+            Reason::Chosen { chosen, voters, asked } => self.chosen(chosen, voters, asked),
+            Reason::EveryQuorumReports { ref stretch, asked } => {
+                self.every_quorum_reports(stretch, asked)
+            }
+            Reason::TooManyCommands(ref commands) => self.too_many_commands(commands),
+            Reason::TooFewAcceptors { ref stretch, ref unused, ref commands } => {
+                self.too_few_acceptors(stretch, unused, commands)
+            }
+            Reason::NoQuorumLeft { refusers, asked } => self.no_quorum_left(refusers, asked),
+            Reason::OwnProposal { proposal, asked } => format!(
+                "{} has already started ballot {} with {proposal} as its proposal. In PMMC, a leader keeps \
+                 its proposal unless an acceptor reports a vote, and no lower ballot can have a \
+                 vote for {other}.",
+                asked.ballot.leader,
+                asked.ballot,
+                other = asked.command
+            ),
+        }
+    }
+
+    fn chosen(&self, chosen: PValue, voters: AcceptorSet, asked: PValue) -> String {
+        let (command, quorum) = (chosen.command, self.quorum_noun());
+        let (all, any) = (join_with_and(voters.iter()), join_with_or(voters.iter()));
+        format!(
+            "{command} is chosen in ballot {} by {all}. Every {quorum} includes {any}, so ballot \
+             {} must propose {command}, not {}.",
+            self.ballot(chosen.ballot),
+            self.ballot(asked.ballot),
+            asked.command
+        )
+    }
+
+    fn abandoned(&self, PValue { ballot, slot, .. }: PValue) -> String {
+        let current = self.start.world.leader_state(ballot.leader).ballot_num;
+        let has_left = if current == ballot {
+            format!("is no longer running ballot {ballot}")
+        } else {
+            format!("has moved on to ballot {current}")
+        };
+        format!(
+            "{} {has_left}, and a leader never goes back to a ballot. It has sent no p2a \
+             for slot {slot} in {ballot}, so there is nothing to vote for.",
+            ballot.leader
+        )
+    }
+
+    fn every_quorum_reports(&self, stretch: &Stretch, asked: PValue) -> String {
+        let (quorum, voters) = (self.quorum_noun(), join_with_or(stretch.voters.iter()));
+        let (ballot, commands) = (self.ballot_in(stretch), &stretch.commands);
+        let (commands, other) = (join_with_or(commands), asked.command);
+        let which = if stretch.voters.count() == 1 { "which" } else { "each of which" };
+        let no_gap = if stretch.ballots.start() == stretch.ballots.end() {
+            String::new()
+        } else {
+            format!(" No ballot in that range can have {other}.")
+        };
+        format!(
+            "Every {quorum} includes {voters}, {which} voted for {commands} in {ballot}.{no_gap} \
+             {COPIES_HIGHEST_VOTE}, so ballot {} must propose {commands}, not {other}.",
+            self.ballot(asked.ballot)
+        )
+    }
+
+    fn too_many_commands(&self, commands: &BTreeSet<CommandId>) -> String {
+        format!(
+            "{COPIES_HIGHEST_VOTE}, so {} were each introduced in a ballot whose leader heard of \
+             no vote. {}",
+            join_with_and(commands),
+            self.highest_origin_lacks_quorum(commands.len() - 1, AcceptorSet::default())
+        )
+    }
+
+    fn too_few_acceptors(
+        &self,
+        stretch: &Stretch,
+        unused: &BTreeSet<Ballot>,
+        commands: &BTreeSet<CommandId>,
+    ) -> String {
+        let (all, any) = (join_with_and(commands), join_with_or(commands));
+        let [first, last] = self.ends_of(stretch);
+        let room = match unused.len() {
+            0 if first == last => format!("That ballot can't also have {any}."),
+            0 => format!("No ballot in that range can have {any}."),
+            _ => format!(
+                "In that range, only {} can have {any}, and a ballot has only one command.",
+                self.ballots(unused.iter().copied())
+            ),
+        };
+        let introduced = if unused.is_empty() {
+            format!("{all} were each introduced")
+        } else {
+            format!("at least one of {all} was introduced")
+        };
+        let each = if stretch.voters.count() == 1 { "" } else { " each" };
+        format!(
+            "{}{each} last voted in {}. {room} {COPIES_HIGHEST_VOTE}, so {introduced} in a ballot \
+             above {last}, whose leader heard of no vote in ballot {first} or higher. {}",
+            join_with_and(stretch.voters.iter()),
+            self.ballot_in(stretch),
+            self.highest_origin_lacks_quorum(commands.len() - 1, stretch.voters)
+        )
+    }
+
+    /// Ends an argument about the ballots that introduce commands. The leader of the highest one
+    /// has missed `voters`, and one more acceptor for each of `other_count` commands.
+    fn highest_origin_lacks_quorum(&self, other_count: usize, voters: AcceptorSet) -> String {
+        let more = if voters.count() == 0 { "" } else { " more" };
+        let holders = match other_count {
+            1 => {
+                format!("the other command to survive, one{more} acceptor must hold a vote for it")
+            }
+            _ => format!(
+                "the other commands to survive, {other_count}{more} acceptors must hold votes for them"
+            ),
+        };
+        let missed = match (other_count, voters.count()) {
+            (1, 0) => "that acceptor".to_owned(),
+            (_, 0) => "those acceptors".to_owned(),
+            (1, _) => format!("that acceptor, or from {}", join_with_or(voters.iter())),
+            (_, _) => format!("those acceptors, or from {}", join_with_or(voters.iter())),
+        };
+        let total = self.phase1().members().count();
+        format!(
+            "Call the highest such ballot N. For {holders} from a ballot below N. The leader of N \
+             heard of none of these votes, so it got no promise from {missed}. That leaves {} of \
+             the {total} acceptors, which is not a {}.",
+            total - voters.count() - other_count,
+            self.quorum_noun()
+        )
+    }
+
+    fn no_quorum_left(&self, refusers: AcceptorSet, asked: PValue) -> String {
+        let verb = if refusers.count() == 1 { "has" } else { "have" };
+        format!(
+            "{} {verb} promised a higher ballot without promising {ballot} first, so {ballot} \
+             can't get promises from a {}, and never reaches phase 2.",
+            join_with_and(refusers.iter()),
+            self.quorum_noun(),
+            ballot = asked.ballot
+        )
+    }
+
+    fn phase1(&self) -> Quorum {
+        let context = self.start.world.context();
+        context.quorum(Phase::One, Configuration::Initial)
+    }
+
+    fn quorum_noun(&self) -> &'static str {
+        if self.phase1().is_majority() { "majority" } else { "phase 1 quorum" }
+    }
+
+    fn numbering(&self) -> Option<Numbering> {
+        self.typed?.numbering
+    }
+
+    /// Returns `ballot` as the question writes it. The reasons that come from the run so far have no
+    /// need for this, because a question in whole numbers has no such run.
+    fn ballot(&self, ballot: Ballot) -> String {
+        format_ballot(ballot, self.numbering())
+    }
+
+    fn ballots(&self, ballots: impl Iterator<Item = Ballot>) -> String {
+        join_with_and(ballots.map(|it| self.ballot(it)))
+    }
+
+    fn ends_of(&self, stretch: &Stretch) -> [String; 2] {
+        [stretch.ballots.start(), stretch.ballots.end()].map(|&it| self.ballot(it))
+    }
+
+    /// Returns `ballot 0.0` or `some ballot from 0.0 to 1.0`.
+    fn ballot_in(&self, stretch: &Stretch) -> String {
+        match self.ends_of(stretch) {
+            [first, last] if first == last => format!("ballot {first}"),
+            [first, last] => format!("some ballot from {first} to {last}"),
+        }
+    }
+}

@@ -1,0 +1,215 @@
+//! An acceptor's steps, as sentences and as pseudocode (Figure 4).
+
+use super::ViewOptions;
+use super::description::{
+    StepDescription, first_fitting_narration, first_fitting_summary, join_effect_and_cause,
+};
+use super::listing::{BallotOperator, Trace, header, line, listing};
+use super::phrases::format_ballot_num;
+use super::view_options::HideableConcept;
+use crate::engine::protocol::{
+    Acceptor, AcceptorBranch, AcceptorId, Ballot, HandlerBranch, Message, P2aRule, PValue, Slot,
+};
+use crate::engine::sim::Step;
+use crate::engine::wording::format_count;
+
+pub(super) fn describe_acceptor_step(
+    view: &ViewOptions,
+    step: &Step,
+    id: AcceptorId,
+) -> StepDescription {
+    let acceptor = AcceptorStepNarrator { view, step, id };
+    let Some(&HandlerBranch::Acceptor(branch)) = step.handler_branches().next() else {
+        return StepDescription::for_ignored_message(id);
+    };
+    let ballot_num = step.before.world.promised_ballot(id);
+    match branch {
+        AcceptorBranch::P1aAdopt { ballot } => acceptor.describe_ballot_adoption(ballot),
+        AcceptorBranch::P1aReject { ballot } if ballot_num == Some(ballot) => {
+            acceptor.describe_repeated_promise(ballot)
+        }
+        AcceptorBranch::P1aReject { ballot } => acceptor.describe_p1a_rejection(ballot, ballot_num),
+        AcceptorBranch::P2aAccept { pvalue } => {
+            acceptor.append_discarded_pvalue(acceptor.describe_accept(pvalue))
+        }
+        AcceptorBranch::P2aReject { pvalue } => acceptor.describe_p2a_rejection(pvalue, ballot_num),
+        AcceptorBranch::PValueDiscarded { .. } => unreachable!("a discard follows an accept"),
+    }
+}
+
+#[derive(Clone, Copy)]
+struct AcceptorStepNarrator<'a> {
+    view: &'a ViewOptions,
+    step: &'a Step,
+    id: AcceptorId,
+}
+
+impl AcceptorStepNarrator<'_> {
+    fn describe_ballot_adoption(self, ballot: Ballot) -> StepDescription {
+        let Self { view, id, .. } = self;
+        let reply = self.step.sent_messages().next();
+        let reported = reply.and_then(|reply| view.p1b_report(&reply.message, 2));
+        let context = self.step.after.world.context();
+        let is_binding = view.may_claim_promises_hold(context);
+        StepDescription {
+            text: match reported {
+                Some(pvalues) => format!("{id} adopts ballot {ballot} and reports {pvalues}."),
+                None if is_binding => {
+                    format!("{id} adopts ballot {ballot} and will reject lower ballots.")
+                }
+                None => format!("{id} adopts ballot {ballot}."),
+            },
+            summary: format!("{id} adopts ballot {ballot}"),
+        }
+    }
+
+    fn describe_repeated_promise(self, ballot: Ballot) -> StepDescription {
+        let id = self.id;
+        StepDescription {
+            text: format!("{id} has already adopted ballot {ballot} and sends another p1b."),
+            summary: format!("{id} confirms ballot {ballot}"),
+        }
+    }
+
+    fn describe_p1a_rejection(self, ballot: Ballot, ballot_num: Option<Ballot>) -> StepDescription {
+        let id = self.id;
+        let cause = self.rejection_reason_clause(ballot, ballot_num);
+        StepDescription {
+            text: join_effect_and_cause(&format!("{id} rejects p1a({ballot})"), &cause),
+            summary: format!("{id} rejects ballot {ballot}"),
+        }
+    }
+
+    /// Returns why an acceptor at `ballot_num` rejects a message in `ballot`.
+    fn rejection_reason_clause(self, ballot: Ballot, ballot_num: Option<Ballot>) -> String {
+        let promisers = self.step.before.history().acceptors_that_promised(ballot);
+        match ballot_num {
+            Some(adopted) if adopted > ballot => format!("it has adopted ballot {adopted}"),
+            _ if promisers.contains(self.id) => format!("it has forgotten adopting {ballot}"),
+            _ => format!("it has not adopted ballot {ballot} yet"),
+        }
+    }
+
+    fn describe_p2a_rejection(self, pvalue: PValue, ballot_num: Option<Ballot>) -> StepDescription {
+        let Self { view, id, .. } = self;
+        let cause = self.rejection_reason_clause(pvalue.ballot, ballot_num);
+        let triple = view.pvalue_notation(pvalue);
+        StepDescription {
+            text: join_effect_and_cause(&format!("{id} rejects p2a({triple})"), &cause),
+            summary: format!("{id} rejects {triple}"),
+        }
+    }
+
+    fn describe_accept(self, pvalue: PValue) -> StepDescription {
+        let Self { view, step, id } = self;
+        if step.after.monitor.newly_chosen_pvalue() == Some(pvalue)
+            && view.shows_concept(HideableConcept::Chosen)
+        {
+            return self.describe_quorum_completing_vote(pvalue);
+        }
+        let before = step.before.world.acceptor_state(id);
+        let after = step.after.world.acceptor_state(id);
+        let triple = view.pvalue_notation(pvalue);
+        let text = if before.accepted.contains(&pvalue) {
+            format!("{id} has already accepted {triple} and sends another p2b.")
+        } else if pvalue.slot < after.gc_slot {
+            format!("{id} votes for {triple} but does not keep it: the slot is collected.")
+        } else if after.ballot_num != before.ballot_num {
+            format!("{id} adopts ballot {} and accepts {triple}.", pvalue.ballot)
+        } else {
+            format!("{id} accepts {triple}.")
+        };
+        StepDescription { text, summary: format!("{id} accepts {triple}") }
+    }
+
+    /// Adds the pvalue that state reduction discards, if there is one and the line has room.
+    fn append_discarded_pvalue(self, description: StepDescription) -> StepDescription {
+        let discarded = self.step.handler_branches().find_map(|branch| match *branch {
+            HandlerBranch::Acceptor(AcceptorBranch::PValueDiscarded { pvalue }) => {
+                Some(self.view.pvalue_notation(pvalue))
+            }
+            _ => None,
+        });
+        let Some(discarded) = discarded else {
+            return description;
+        };
+        let StepDescription { text, summary } = description;
+        let text = first_fitting_narration([format!("{text} It discards {discarded}."), text]);
+        StepDescription { text, summary }
+    }
+
+    fn describe_quorum_completing_vote(self, pvalue: PValue) -> StepDescription {
+        let Self { view, step, id } = self;
+        let slot = pvalue.slot;
+        let command = view.command_name(pvalue.command);
+        let triple = view.pvalue_notation(pvalue);
+        let quorum = step.after.history().quorum_for_slot(slot).noun();
+        let chosen = format!("{command} is chosen for slot {slot}");
+        StepDescription {
+            text: first_fitting_narration([
+                format!("{id} accepts {triple}, completing a {quorum}: {chosen}."),
+                format!("{id} accepts {triple}, so {chosen}."),
+            ]),
+            summary: first_fitting_summary([
+                format!("{id} accepts, so {command} is chosen"),
+                chosen,
+            ]),
+        }
+    }
+}
+
+listing!(
+    LISTING,
+    Some("Acceptor (we add `to b`, and draw it only in a rejection)"),
+    ON_P1A = header("on p1a(b):"),
+    P1A_CHECK = line("  if b > ballot_num: ballot_num := b"),
+    SEND_P1B = line("  send p1b(ballot_num, accepted, to b)"),
+    ON_P2A = header("on p2a(b, s, c):"),
+    P2A_CHECK = line("  if b = ballot_num: accepted += (b, s, c)").with_variant_text(
+        |options| options.p2a == P2aRule::AtLeast,
+        "  if b >= ballot_num: adopt b; accepted += (b, s, c)",
+    ),
+    SEND_P2B = line("  send p2b(ballot_num, s, to b)"),
+);
+
+// Section 4.1 of the paper.
+listing!(
+    STATE_REDUCTION,
+    None,
+    DISCARD_PVALUES = header("state reduction: discard slot s's other pvalues"),
+);
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Acceptor, branch: AcceptorBranch) {
+    let ballot_num = before.ballot_num;
+    match branch {
+        AcceptorBranch::P1aAdopt { ballot } | AcceptorBranch::P1aReject { ballot } => {
+            trace.record_lines(&[&ON_P1A]);
+            trace.record_ballot_comparison(&P1A_CHECK, ballot, BallotOperator::Greater, ballot_num);
+            trace.record_with_values(&SEND_P1B, reply_values(trace));
+        }
+        AcceptorBranch::P2aAccept { pvalue } | AcceptorBranch::P2aReject { pvalue } => {
+            let relation = match trace.context.options.p2a {
+                P2aRule::Equal => BallotOperator::Equal,
+                P2aRule::AtLeast => BallotOperator::AtLeast,
+            };
+            trace.record_lines(&[&ON_P2A]);
+            trace.record_ballot_comparison(&P2A_CHECK, pvalue.ballot, relation, ballot_num);
+            trace.record_with_values(&SEND_P2B, reply_values(trace));
+        }
+        AcceptorBranch::PValueDiscarded { .. } => trace.record_lines(&[&DISCARD_PVALUES]),
+    }
+}
+
+/// Returns what the acceptor's reply says: `0.1, 2 pvalues` for a `p1b`, and `0.1` for a `p2b`.
+fn reply_values(trace: &Trace<'_>) -> String {
+    let reply = trace.step.sent_messages().next().map(|sent| &sent.message);
+    let ballot_num = format_ballot_num(reply.and_then(Message::ballot));
+    let Some(Message::P1b { accepted, gc_slot, .. }) = reply else {
+        return ballot_num;
+    };
+    let pvalues = format_count(accepted.len(), "pvalue", "pvalues");
+    match gc_slot {
+        Slot(0) => format!("{ballot_num}, {pvalues}"),
+        _ => format!("{ballot_num}, {pvalues}, gc_slot {gc_slot}"),
+    }
+}

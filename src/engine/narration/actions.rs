@@ -1,0 +1,128 @@
+//! Names for actions that have not happened yet. They do not reveal the outcome.
+
+use super::phrases::{join_with_and, machines_with_is_or_are, monitored_leader_names};
+use super::view_options::ViewOptions;
+use crate::engine::protocol::{OnPreempted, StableField};
+use crate::engine::sim::{
+    Action, Detail, ElectionReason, Envelope, OptionChange, Partition, SetChange, World,
+};
+
+/// Returns a sentence that names `action` without its outcome, for the "Next" line:
+/// `A0 receives p2a(⟨0.1, 1, A⟩) from L1.`
+///
+/// `world` is the world before the action, which need not be enabled.
+pub fn describe_action(view: &ViewOptions, world: &World, action: &Action) -> String {
+    let reason = match *action {
+        Action::StartElection(leader) => ElectionReason::find(world, leader),
+        _ => None,
+    };
+    let because = match reason {
+        Some(ElectionReason::First) => " because there has been none yet",
+        Some(ElectionReason::OnlyLeader) => " because there is no other leader",
+        None => "",
+    };
+    format!("{}{because}.", action_label(view, world, action))
+}
+
+/// Like [`describe_action`], but without a reason or the final period.
+pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -> String {
+    match action {
+        Action::Deliver(Envelope { from, to, message }) => {
+            let label = view.message_notation(message);
+            if from == to {
+                return format!("{to} receives {label} from itself");
+            }
+            format!("{to} receives {label} from {from}")
+        }
+        Action::Drop(envelope) => network_fault_label(view, "drops", envelope),
+        Action::Duplicate(envelope) => network_fault_label(view, "duplicates", envelope),
+        Action::Submit(client, op) => {
+            format!("{client} submits a command: {}", view.notation(Detail::Full).op(op))
+        }
+        Action::Resubmit(client, command) => {
+            format!("{client} resubmits {}", view.command_name(*command))
+        }
+        Action::StartElection(leader) => format!("{leader} starts an election"),
+        Action::StartElectionWith(picked) => {
+            let ballot = world.context().effective_ballot(*picked);
+            format!("{} starts an election with ballot {ballot}", picked.leader)
+        }
+        Action::Propose(proposal) => {
+            format!("{} gets a proposal for slot {}", proposal.leader, proposal.slot)
+        }
+        Action::Timeout(leader) => {
+            format!("{leader} times out waiting for {}", monitored_leader_names(world, *leader))
+        }
+        Action::Ping(leader) => {
+            format!("{leader} pings {}", monitored_leader_names(world, *leader))
+        }
+        Action::Crash(machine) => format!("{machine} crashes"),
+        Action::Restart(machine) if world.is_machine_up(*machine) => {
+            format!("{machine} crashes and restarts")
+        }
+        Action::Restart(machine) => format!("{machine} restarts"),
+        Action::Wipe(machine) => format!("{machine} loses its disk"),
+        Action::Resend(process) => format!("The timer at {process} fires"),
+        Action::ResendP1a(leader, acceptor) => {
+            format!("{leader} resends its p1a, so that {acceptor} can vote too")
+        }
+        Action::Partition(partition) => partition_label(partition),
+        Action::Slow(machine) => format!("{machine} becomes slow"),
+        Action::Heal if world.partition().is_some() => "The partition heals".to_owned(),
+        Action::Heal => "The slow nodes recover".to_owned(),
+        Action::Wait => "Time passes".to_owned(),
+        Action::SetOption(change) => option_change_label(world, *change),
+    }
+}
+
+fn network_fault_label(view: &ViewOptions, verb: &str, envelope: &Envelope) -> String {
+    let Envelope { from, to, message } = envelope;
+    let label = view.message_notation(message);
+    format!("The network {verb} {label} from {from} to {to}")
+}
+
+fn partition_label(partition: &Partition) -> String {
+    if let ([], [[senders, receivers]]) =
+        (&partition.two_way_cuts()[..], &partition.one_way_cuts()[..])
+    {
+        let (senders, receivers) = (join_with_and(senders), join_with_and(receivers));
+        return format!("The links from {senders} to {receivers} are cut, but not the way back");
+    }
+    let [larger, smaller] = &partition.groups_by_size()[..] else {
+        return format!("The network is partitioned: {partition}");
+    };
+    format!("{} partitioned from {}", machines_with_is_or_are(smaller), join_with_and(larger))
+}
+
+fn option_change_label(world: &World, change: OptionChange) -> String {
+    let old = &world.context().options;
+    let mut new = old.clone();
+    change.apply_to(&mut new);
+    match change {
+        OptionChange::Select(_) if new.on_preempted != old.on_preempted => {
+            let reaction = match new.on_preempted {
+                OnPreempted::Wait => "stays passive",
+                OnPreempted::Rescout => "retries at once",
+            };
+            format!("From now on, a preempted leader {reaction}")
+        }
+        OptionChange::Select(value) => format!("The option {} is now {value}", value.option().name),
+        OptionChange::Window(slots) => format!("The window is now {slots}"),
+        OptionChange::Bugs(SetChange::Add(bug)) => {
+            let (initial, rest) = bug.help_text().trim_end_matches('.').split_at(1);
+            format!("From now on, {}{rest}", initial.to_lowercase())
+        }
+        OptionChange::Stable(SetChange::Remove(field)) => {
+            format!("From now on, a crash erases {}", field.name_with_owner())
+        }
+        OptionChange::Bugs(SetChange::Remove(bug)) => {
+            format!("Once again, {}", bug.violated_rule())
+        }
+        OptionChange::Stable(SetChange::Add(field)) if StableField::REQUIRED.contains(&field) => {
+            format!("Once again, {}", field.durability_rule())
+        }
+        OptionChange::Stable(SetChange::Add(field)) => {
+            format!("From now on, {} survives a crash", field.name_with_owner())
+        }
+    }
+}

@@ -1,0 +1,177 @@
+//! Remarks about the state of the cluster as a whole.
+
+use std::collections::BTreeMap;
+
+use super::phrases::{MAX_LISTED, format_n_more, join_with_and};
+use super::view_options::ViewOptions;
+use crate::engine::protocol::{
+    CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderId, PValue, Phase,
+    ProcessId, Quorum, Slot,
+};
+use crate::engine::sim::{AwaitedReply, Step, Wait, WaitCause, World};
+use crate::engine::wording::format_count;
+
+pub(super) fn describe_wait(world: &World, wait: &Wait) -> String {
+    let subject = format!("{} needs {}", wait.waiter, describe_awaited(world, wait));
+    let obstacle = match &wait.cause {
+        WaitCause::Delayed(_) => return format!("{subject}."),
+        WaitCause::NoLeader(_) => "no leader takes over until a timeout".to_owned(),
+        WaitCause::Reproposing(slots) => {
+            format!("is still re-proposing {}", format_count(*slots, "old slot", "old slots"))
+        }
+        WaitCause::Unreachable(peers) => describe_unreachable(world, wait.waiter, peers),
+        WaitCause::Abandoned(leader) => format!("{leader}'s commander has given up on it"),
+        WaitCause::AlreadyAnswered(replica) => format!("{replica} responds only once"),
+    };
+    let is_collected = |slot| world.leaders().iter().any(|it| slot < it.state.gc_slot);
+    if matches!(wait.awaited, AwaitedReply::Decision(slot) if is_collected(slot)) {
+        return format!("{subject}, but {obstacle}. The slot has been garbage collected.");
+    }
+    format!("{subject}, but {obstacle}.")
+}
+
+fn describe_awaited(world: &World, wait: &Wait) -> String {
+    // With a bug, a leader may use a ballot that is not its own.
+    let leader = || world.leader_state(LeaderId(wait.waiter.index()));
+    let missing =
+        |quorum: Quorum, noun: &str| match (quorum.replies().count(), quorum.missing().max(1)) {
+            (0, count) => format_count(count, noun, &format!("{noun}s")),
+            (_, count) => format_n_more(count, noun),
+        };
+    match wait.awaited {
+        AwaitedReply::Response(_) => "a response".to_owned(),
+        AwaitedReply::Decision(slot) => format!("slot {slot}'s decision"),
+        AwaitedReply::Promises(ballot) => {
+            let scout = &leader().scouts[&ballot];
+            format!("{} for ballot {ballot}", missing(scout.quorum(world.context()), "promise"))
+        }
+        AwaitedReply::Votes(pvalue) => {
+            let commander = &leader().commanders[&pvalue];
+            format!(
+                "{} for slot {}",
+                missing(commander.quorum(world.context()), "vote"),
+                pvalue.slot
+            )
+        }
+    }
+}
+
+/// Says what is wrong with each of the `peers` of `waiter`: `A0 is down and it can't hear from A1`.
+pub(super) fn describe_unreachable(
+    world: &World,
+    waiter: ProcessId,
+    peers: &[ProcessId],
+) -> String {
+    let mut by_fault: BTreeMap<_, Vec<ProcessId>> = BTreeMap::new();
+    for &peer in peers {
+        let links =
+            [(waiter, peer), (peer, waiter)].map(|(from, to)| world.are_connected(from, to));
+        let fault = world.is_up(peer).then_some(links);
+        by_fault.entry(fault).or_default().push(peer);
+    }
+    if by_fault.is_empty() {
+        return "there is no node left to ask".to_owned();
+    }
+    join_with_and(by_fault.into_iter().map(|(fault, peers)| {
+        let names = match peers.len() {
+            count if count > MAX_LISTED => format!("{} and {} others", peers[0], count - 1),
+            _ => join_with_and(&peers),
+        };
+        match fault {
+            None if peers.len() == 1 => format!("{names} is down"),
+            None => format!("{names} are down"),
+            Some([false, false]) => format!("it is cut off from {names}"),
+            Some([false, true]) => format!("its messages can't reach {names}"),
+            Some([true, _]) => format!("it can't hear from {names}"),
+        }
+    }))
+}
+
+/// Returns the slot at which the next reconfiguration will take effect, from when a replica proposes
+/// it until it does: `Reconfiguration B takes effect at slot 7; the log is at slot 3.`
+pub fn pending_configuration_remark(view: &ViewOptions, world: &World) -> Option<String> {
+    let (context, replica) = (world.context(), world.most_advanced_replica());
+    if let Some(&Configuration::Installed { first_slot, command }) =
+        world.configurations_in_use().get(1)
+    {
+        let (name, slot_out) = (view.command_name(command), replica.slot_out);
+        return Some(format!(
+            "Reconfiguration {name} takes effect at slot {first_slot}; the log is at slot {slot_out}."
+        ));
+    }
+    let is_new_reconfiguration = |(_, command): &(&Slot, &CommandId)| {
+        context.reconfiguration_acceptors(**command).is_some()
+            && !replica.results.contains_key(*command)
+    };
+    let (&slot, &command) = replica.proposals.iter().find(is_new_reconfiguration)?;
+    let (name, first_slot) =
+        (view.command_name(command), slot.plus(context.reconfiguration_delay()));
+    Some(format!(
+        "If reconfiguration {name} gets slot {slot}, it takes effect at slot {first_slot}."
+    ))
+}
+
+/// Returns the running leaders that are active although a quorum has adopted a higher ballot.
+///
+/// There are none if the quorums don't intersect, since two leaders can then both be in charge.
+pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
+    let is_outdated = |leader: &&Leader| {
+        let is_higher = |id| world.promised_ballot(id) > Some(leader.ballot_num);
+        let higher = world.current_quorum(Phase::One).with_replies_where(is_higher);
+        leader.active && higher.is_reached() && world.context().quorums_intersect()
+    };
+    let running = world.leaders().iter().filter(|node| node.up);
+    running.map(|node| &*node.state).filter(is_outdated)
+}
+
+/// Explains why a leader collects votes for a slot that is already chosen, if `step` starts that.
+pub fn reproposal_remark(view: &ViewOptions, step: &Step) -> Option<String> {
+    // The leader may then have the chosen command by luck.
+    if step.after.monitor.has_deviated() {
+        return None;
+    }
+    let history = step.after.history();
+    let spawned = step.handler_branches().filter_map(|branch| match branch {
+        HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => Some(*pvalue),
+        _ => None,
+    });
+    // A decision that was sent may have been lost.
+    let is_decided = |it: &PValue| {
+        let mut replicas = step.after.world.replicas().iter();
+        replicas.any(|node| {
+            node.state.slot_out > it.slot || node.state.decisions.contains_key(&it.slot)
+        })
+    };
+    let repeated = spawned.filter(|pvalue| history.is_reproposal(*pvalue));
+    let pvalue = repeated.min_by_key(is_decided)?;
+    let (leader, slot) = (pvalue.ballot.leader, pvalue.slot);
+    if is_decided(&pvalue) {
+        return Some(format!(
+            "Slot {slot} is decided already, but {leader} repeats phase 2 for every slot."
+        ));
+    }
+    let name = view.command_name(pvalue.command);
+    Some(format!("{name} is chosen, but no replica knows that yet. {leader} proposes it again."))
+}
+
+/// Returns a remark if a running replica has missed a decision, has no timer running for it, and
+/// would hear of the next one.
+pub fn lagging_replica_remark(world: &World) -> Option<String> {
+    if world.deliverable_messages().next().is_some() {
+        return None;
+    }
+    let leader = world.current_leader()?.id;
+    let is_stranded = |id: ProcessId| {
+        let has_mail = world.network().all_copies().any(|held| held.to == id);
+        world.can_reach(leader, id) && !has_mail
+    };
+    let end = world.most_advanced_replica().slot_out;
+    let running = world.replicas().iter().filter(|node| node.up);
+    let replicas = running.map(|node| &node.state);
+    let mut behind = replicas.filter(|it| it.slot_out < end && !it.awaits_decision());
+    let lagging = behind.find(|it| is_stranded(it.id.into()))?;
+    Some(format!(
+        "{} has missed slot {}'s decision. Only a later command will reveal that.",
+        lagging.id, lagging.slot_out
+    ))
+}

@@ -1,0 +1,151 @@
+//! A commander's steps, as sentences and as pseudocode (Figure 6a).
+
+use super::description::{StepDescription, first_fitting_summary, join_effect_and_cause};
+use super::leader::{LeaderStepNarrator, verb_and_reply_count};
+use super::listing::{BallotOperator, Trace, header, line, listing};
+use super::phrases::{format_n_more, spell_number};
+use crate::engine::protocol::{Ballot, CommanderBranch, Leader, OnLowerP2b, PValue, Phase, Quorum};
+
+impl LeaderStepNarrator<'_> {
+    /// Returns `None` for a branch that only follows another.
+    pub(super) fn describe_commander_branch(
+        self,
+        branch: CommanderBranch,
+    ) -> Option<StepDescription> {
+        let (from, ballot_num) = self.step.delivered_reply()?;
+        Some(match branch {
+            CommanderBranch::P2bCounted { pvalue, waitfor } => {
+                let commander = self.before.commanders.get(&pvalue)?;
+                let quorum = commander.quorum(self.context()).waiting_for(waitfor);
+                if quorum.is_reached() {
+                    self.describe_decision(pvalue, quorum)
+                } else if waitfor == commander.waitfor {
+                    self.describe_duplicate_reply(from, "vote")
+                } else {
+                    self.describe_counted_vote(pvalue, quorum)
+                }
+            }
+            CommanderBranch::Spawn { .. } | CommanderBranch::P2bQuorum { .. } => return None,
+            CommanderBranch::P2bPreempted { pvalue } => {
+                let cause = format!("{from} has adopted {}", ballot_num?);
+                self.describe_commander_exit(pvalue, &cause)
+            }
+            CommanderBranch::P2bLower { pvalue } => {
+                let cause = format!("{from} had not adopted ballot {}", pvalue.ballot);
+                if self.context().options.lower_p2b == OnLowerP2b::Exit {
+                    self.describe_commander_exit(pvalue, &cause)
+                } else {
+                    self.describe_ignored_rejection(&cause)
+                }
+            }
+            CommanderBranch::P2bWithoutCommander { pvalue } => {
+                let has_majority = self.before.decisions.contains_key(&pvalue.slot);
+                self.describe_late_reply(
+                    &self.view.pvalue_notation(pvalue),
+                    has_majority,
+                    Phase::Two,
+                )
+            }
+        })
+    }
+
+    fn describe_counted_vote(self, pvalue: PValue, quorum: Quorum) -> StepDescription {
+        let Self { view, id, .. } = self;
+        let voters = self.step.after.history().voters(&pvalue);
+        let (has, vote_count) = verb_and_reply_count(quorum, voters, "vote");
+        let name = view.command_name(pvalue.command);
+        let triple = view.pvalue_notation(pvalue);
+        let missing = quorum.missing();
+        let more = spell_number(missing);
+        let needs = format!("{id} needs {}", format_n_more(missing, "vote"));
+        StepDescription {
+            text: format!("{id} {has} {vote_count} for {triple} and needs {more} more."),
+            summary: first_fitting_summary([format!("{needs} for {name}"), needs]),
+        }
+    }
+
+    fn describe_decision(self, pvalue: PValue, quorum: Quorum) -> StepDescription {
+        let Self { view, id, .. } = self;
+        let voters = self.step.after.history().voters(&pvalue);
+        let (has, vote_count) = verb_and_reply_count(quorum, voters, "vote");
+        let slot = pvalue.slot;
+        let name = view.command_name(pvalue.command);
+        let triple = view.pvalue_notation(pvalue);
+        StepDescription {
+            text: format!(
+                "{id} {has} {vote_count} for {triple} and sends decision({slot}, {name})."
+            ),
+            summary: format!("{id} decides {name} for slot {slot}"),
+        }
+    }
+
+    fn describe_ignored_rejection(self, cause: &str) -> StepDescription {
+        let id = self.id;
+        StepDescription {
+            text: format!("{id} ignores the p2b because {cause}."),
+            summary: format!("{id} ignores a rejection"),
+        }
+    }
+
+    fn describe_commander_exit(self, pvalue: PValue, cause: &str) -> StepDescription {
+        let Self { view, id, .. } = self;
+        let triple = view.pvalue_notation(pvalue);
+        StepDescription {
+            text: join_effect_and_cause(&format!("{id} gives up on {triple}"), cause),
+            summary: format!("{id} abandons {triple}"),
+        }
+    }
+}
+
+// Has an extra branch for a lower ballot, which the paper's `else` treats like a higher one.
+listing!(
+    LISTING,
+    Some("Commander (the last line is not in the paper)"),
+    SEND_P2A = header("commander(b, s, c): send p2a(b, s, c) to all"),
+    ON_P2B = header("on p2b(b', s, to b) from a:"),
+    VOTE_CHECK = line("  if b' = b:"),
+    COUNT_VOTE = line("    waitfor -= a"),
+    QUORUM_CHECK = line("    if |waitfor| < n/2:").with_variant_text(
+        |options| options.phase2_quorum.is_some(),
+        "    if n - |waitfor| >= quorum:",
+    ),
+    SEND_DECISION = line("      send decision(s, c) to all replicas; exit"),
+    HIGHER_CHECK = line("  else if b' > b:"),
+    SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),
+    LOWER_P2B = line("  else: ignore it (the paper exits here)").with_variant_text(
+        |options| options.lower_p2b == OnLowerP2b::Exit,
+        "  else: send preempted(b') to leader; exit",
+    ),
+);
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: CommanderBranch) {
+    let reply = trace.reply_ballot();
+    let label = |pvalue| trace.view.pvalue_notation(pvalue);
+    match branch {
+        CommanderBranch::Spawn { pvalue } => trace.record_with_values(&SEND_P2A, label(pvalue)),
+        CommanderBranch::P2bCounted { pvalue, waitfor } => {
+            let (ballot, configuration) = (pvalue.ballot, before.commanders[&pvalue].configuration);
+            let quorum = trace.context.quorum(Phase::Two, configuration);
+            trace.record_lines(&[&ON_P2B, &COUNT_VOTE]);
+            trace.record_ballot_comparison(&VOTE_CHECK, reply, BallotOperator::Equal, ballot);
+            trace.record_quorum_condition(&QUORUM_CHECK, quorum.waiting_for(waitfor));
+        }
+        CommanderBranch::P2bQuorum { .. } => trace.record_lines(&[&SEND_DECISION]),
+        CommanderBranch::P2bPreempted { pvalue } => {
+            trace.record_lines(&[&ON_P2B, &SEND_PREEMPTED]);
+            trace_rejection_checks(trace, reply, pvalue.ballot);
+        }
+        CommanderBranch::P2bLower { pvalue } => {
+            trace.record_lines(&[&ON_P2B, &LOWER_P2B]);
+            trace_rejection_checks(trace, reply, pvalue.ballot);
+        }
+        CommanderBranch::P2bWithoutCommander { pvalue } => {
+            trace.record_with_values(&ON_P2B, format!("no commander for {}", label(pvalue)));
+        }
+    }
+}
+
+fn trace_rejection_checks(trace: &mut Trace<'_>, ballot_num: Option<Ballot>, ballot: Ballot) {
+    trace.record_ballot_comparison(&VOTE_CHECK, ballot_num, BallotOperator::Equal, ballot);
+    trace.record_ballot_comparison(&HIGHER_CHECK, ballot_num, BallotOperator::Greater, ballot);
+}

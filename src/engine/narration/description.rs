@@ -1,0 +1,68 @@
+//! The description of a step, which each role words for its own steps.
+
+use super::ViewOptions;
+use super::phrases::{NARRATION_WIDTH, first_that_fits};
+use crate::engine::protocol::{CommandId, ProcessId, Slot};
+
+/// Maximum width of an event summary, in columns.
+pub const SUMMARY_WIDTH: usize = 32;
+
+/// Describes how a replica or a leader answers `learn`, given the decision that it has.
+pub(super) fn describe_reply_to_learn(
+    view: &ViewOptions,
+    id: ProcessId,
+    slot: Slot,
+    known: Option<CommandId>,
+) -> StepDescription {
+    let Some(command) = known else {
+        return StepDescription {
+            text: format!("{id} has no decision for slot {slot} and does not reply."),
+            summary: format!("{id} has no decision to send"),
+        };
+    };
+    let name = view.command_name(command);
+    StepDescription {
+        text: format!("{id} replies with decision({slot}, {name})."),
+        summary: format!("{id} sends decision({slot}, {name})"),
+    }
+}
+
+/// The texts for one step.
+pub(super) struct StepDescription {
+    /// Full sentences.
+    pub(super) text: String,
+    /// A line for the event list, without a period.
+    pub(super) summary: String,
+}
+
+impl StepDescription {
+    /// Describes a step in which `process` runs no branch that has a sentence of its own.
+    pub(super) fn for_ignored_message(process: impl Into<ProcessId>) -> Self {
+        let process = process.into();
+        Self {
+            text: format!("{process} ignores the message."),
+            summary: format!("{process} ignores a message"),
+        }
+    }
+
+    /// Appends `sentence` to the text.
+    pub(super) fn with_sentence(mut self, sentence: &str) -> Self {
+        self.text = format!("{} {sentence}", self.text);
+        self
+    }
+}
+
+/// Returns the first of `candidates` that fits the narration line, or else the last.
+pub(super) fn first_fitting_narration(candidates: impl IntoIterator<Item = String>) -> String {
+    first_that_fits(NARRATION_WIDTH, candidates)
+}
+
+/// Returns the first of `candidates` that fits the event list, or else the last.
+pub(super) fn first_fitting_summary(candidates: impl IntoIterator<Item = String>) -> String {
+    first_that_fits(SUMMARY_WIDTH, candidates)
+}
+
+/// Joins two clauses into a sentence, with "because" if the line has room and a colon otherwise.
+pub(super) fn join_effect_and_cause(effect: &str, cause: &str) -> String {
+    first_fitting_narration([format!("{effect} because {cause}."), format!("{effect}: {cause}.")])
+}

@@ -1,0 +1,274 @@
+//! Narration of faults, timers and option changes.
+
+use std::collections::BTreeSet;
+
+use itertools::Itertools;
+
+use super::HideableConcept;
+use super::ViewOptions;
+use super::actions::action_label;
+use super::description::{StepDescription, first_fitting_narration, first_fitting_summary};
+use super::phrases::{join_with_and, machines_with_is_or_are};
+use crate::engine::protocol::{
+    AcceptorId, LeaderId, MessageKind, OnPreempted, ProcessId, ProtocolOptions, Slot, StableField,
+};
+use crate::engine::sim::{
+    Action, Envelope, Machine, OptionChange, Partition, SetChange, Step, World,
+};
+use crate::engine::wording::format_count;
+
+/// Describes a step whose label says all there is to say.
+pub(super) fn describe_with_action_label(
+    view: &ViewOptions,
+    step: &Step,
+    summary: String,
+) -> StepDescription {
+    let text = step_action_label(view, step) + ".";
+    StepDescription { text, summary }
+}
+
+fn step_action_label(view: &ViewOptions, step: &Step) -> String {
+    action_label(view, &step.before.world, &step.action)
+}
+
+pub(super) fn describe_message_fault(
+    view: &ViewOptions,
+    step: &Step,
+    envelope: &Envelope,
+    verb: &str,
+) -> StepDescription {
+    let Envelope { from, to, message } = envelope;
+    let kind = message.kind();
+    let summary = first_fitting_summary([
+        format!("{kind} from {from} to {to} is {verb}"),
+        format!("{kind} to {to} is {verb}"),
+    ]);
+    describe_with_action_label(view, step, summary)
+}
+
+pub(super) fn describe_partition(
+    view: &ViewOptions,
+    step: &Step,
+    partition: &Partition,
+) -> StepDescription {
+    let listing = format!("Partition: {partition}");
+    let unspecific = "The network is partitioned".to_owned();
+    let summary = match &partition.groups_by_size()[..] {
+        [larger, smaller] => {
+            let cut_off = format!("{} cut off", machines_with_is_or_are(smaller));
+            let in_full = format!("{cut_off} from {}", join_with_and(larger));
+            let is_split = partition_covers_cluster(&step.after.world, partition);
+            first_fitting_summary([in_full, if is_split { cut_off } else { listing }, unspecific])
+        }
+        _ => first_fitting_summary([listing, unspecific]),
+    };
+    let earlier = step.before.world.partition();
+    if earlier.is_some_and(|earlier| !partition.cuts_all_links_of(earlier)) {
+        let text = format!("This partition replaces the earlier one: {partition}.");
+        return StepDescription { text, summary };
+    }
+    describe_with_action_label(view, step, summary)
+}
+
+/// Returns `true` if every process but the clients is on a side of `partition`.
+fn partition_covers_cluster(world: &World, partition: &Partition) -> bool {
+    let machines = partition.machines_with_cut_links();
+    world.cluster().processes().all(|process| {
+        matches!(process, ProcessId::Client(_))
+            || machines.iter().any(|machine| machine.hosts(process))
+    })
+}
+
+pub(super) fn describe_option_change(
+    view: &ViewOptions,
+    step: &Step,
+    change: OptionChange,
+) -> StepDescription {
+    // The panels list the steps of a page's set-up, which may hide a bug for the learner to find.
+    if !view.shows_concept(HideableConcept::Rules) {
+        return describe_with_action_label(view, step, "The rules change".to_owned());
+    }
+    let description = describe_with_action_label(view, step, summarize_option_change(change));
+    match change {
+        OptionChange::Bugs(SetChange::Add(bug)) if !bug.volatile_fields().is_empty() => {
+            description.with_sentence("Crash one to see the effect.")
+        }
+        OptionChange::Select(_)
+        | OptionChange::Window(_)
+        | OptionChange::Stable(_)
+        | OptionChange::Bugs(_) => description,
+    }
+}
+
+/// Returns `change` in a few words, such as `Duel starts` or `Inject bug amnesia`.
+pub fn summarize_option_change(change: OptionChange) -> String {
+    let replaces = |on_preempted| {
+        let mut options = ProtocolOptions { on_preempted, ..ProtocolOptions::default() };
+        change.apply_to(&mut options);
+        options.on_preempted != on_preempted
+    };
+    match change {
+        OptionChange::Select(_) if replaces(OnPreempted::Wait) => "Duel starts".to_owned(),
+        OptionChange::Select(_) if replaces(OnPreempted::Rescout) => "Duel ends".to_owned(),
+        OptionChange::Bugs(SetChange::Add(bug)) => format!("Inject bug {bug}"),
+        OptionChange::Bugs(SetChange::Remove(bug)) => format!("Remove bug {bug}"),
+        OptionChange::Select(_) | OptionChange::Window(_) | OptionChange::Stable(_) => {
+            format!("Set {change}")
+        }
+    }
+}
+
+pub(super) fn describe_crash(view: &ViewOptions, step: &Step, machine: Machine) -> StepDescription {
+    describe_with_action_label(view, step, format!("{machine} crashes"))
+}
+
+pub(super) fn describe_restart(
+    view: &ViewOptions,
+    step: &Step,
+    machine: Machine,
+) -> StepDescription {
+    let outcome = match step.started_election_ballot() {
+        Some(ballot) => format!(". {} starts an election with ballot {ballot}", ballot.leader),
+        None => recovered_state_clause(view, step, machine),
+    };
+    StepDescription {
+        text: format!("{}{outcome}.", step_action_label(view, step)),
+        summary: format!("{machine} restarts"),
+    }
+}
+
+pub(super) fn describe_disk_wipe(
+    view: &ViewOptions,
+    step: &Step,
+    machine: Machine,
+) -> StepDescription {
+    let label = step_action_label(view, step);
+    StepDescription {
+        text: format!("{label} and restarts with no ballot_num and no pvalues."),
+        summary: format!("{machine} loses its disk"),
+    }
+}
+
+/// Returns the clause that says how much of its durable state a restarted machine recovers.
+///
+/// It is empty if the machine has no disk, or if the learner is meant to find out what is missing.
+fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> String {
+    let context = step.after.world.context();
+    let fields = machine.processes().flat_map(required_stable_fields);
+    let (kept, lost): (Vec<StableField>, Vec<StableField>) =
+        fields.partition(|field| context.options.survives_crash(**field));
+    // "A0 crashes and restarts" already has its "and".
+    let and = if step.before.world.is_machine_up(machine) { ". It" } else { " and" };
+    match machine {
+        Machine::Process(ProcessId::Client(_)) => String::new(),
+        Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => {
+            " with an empty disk".to_owned()
+        }
+        _ if view.conceals_bug(context) => String::new(),
+        _ if resets_diskless_replica(step) => {
+            " with an empty log, which it can learn again".to_owned()
+        }
+        _ if !lost.is_empty() => ", but has lost state that was not on disk".to_owned(),
+        Machine::Process(ProcessId::Leader(_)) => {
+            format!("{and} recovers its ballot_num from disk")
+        }
+        _ => format!("{and} recovers its state from disk"),
+    }
+}
+
+/// Returns the fields that `process` keeps on disk in correct Paxos.
+const fn required_stable_fields(process: ProcessId) -> &'static [StableField] {
+    match process {
+        ProcessId::Client(_) => &[],
+        ProcessId::Replica(_) => &[
+            StableField::ReplicaDecisions,
+            StableField::ReplicaApp,
+            StableField::ReplicaSlotOut,
+            StableField::ReplicaResults,
+        ],
+        ProcessId::Leader(_) => &[StableField::LeaderBallotNum],
+        ProcessId::Acceptor(_) => &[StableField::AcceptorBallotNum, StableField::AcceptorAccepted],
+    }
+}
+
+/// Returns `true` if `step` resets a replica that keeps nothing on disk. Paxos tolerates that,
+/// because the replica can learn every decision again, unless old slots are garbage collected.
+pub(super) fn resets_diskless_replica(step: &Step) -> bool {
+    let (Action::Crash(Machine::Process(process)) | Action::Restart(Machine::Process(process))) =
+        step.action
+    else {
+        return false;
+    };
+    let options = &step.after.world.context().options;
+    let mut fields = required_stable_fields(process).iter();
+    let is_diskless = !fields.any(|&field| options.survives_crash(field));
+    matches!(process, ProcessId::Replica(_)) && is_diskless && !options.garbage_collection
+}
+
+/// Says which timer has fired, and what it repairs.
+pub(super) fn describe_resend(
+    view: &ViewOptions,
+    step: &Step,
+    process: ProcessId,
+) -> StepDescription {
+    let sent: Vec<&Envelope> = step.sent_messages().collect();
+    if sent.is_empty() {
+        return StepDescription {
+            text: format!("{process} has nothing to resend."),
+            summary: format!("{process} has nothing to resend"),
+        };
+    }
+    if let ProcessId::Replica(_) = process {
+        return describe_catch_up(process, &sent);
+    }
+    let count = format_count(sent.len(), "message", "messages");
+    let summary = format!("{process} resends {count}");
+    let counted = format!("The timer at {process} fires. It resends {count} that got no reply.");
+    let Ok(message) = sent.iter().map(|it| &it.message).all_equal_value() else {
+        return StepDescription { text: counted, summary };
+    };
+    let group = format_count(sent.len(), "node", "nodes");
+    let receivers = view.process_list(sent.iter().map(|it| it.to), &group);
+    let label = view.message_notation(message);
+    let text = first_fitting_narration([
+        format!("The timer at {process} fires. It resends {label} to {receivers}."),
+        counted,
+    ]);
+    StepDescription { text, summary }
+}
+
+/// Describes the timer of a replica, which repeats its proposals and asks for missing decisions.
+fn describe_catch_up(replica: ProcessId, sent: &[&Envelope]) -> StepDescription {
+    let slots: BTreeSet<Slot> = sent.iter().filter_map(|it| it.message.slot()).collect();
+    let missing = match slots.len() {
+        1 => format!("slot {}", join_with_and(&slots)),
+        2 => format!("slots {}", join_with_and(&slots)),
+        count => format!("{count} slots"),
+    };
+    let is_proposal = |it: &&Envelope| it.message.kind() == MessageKind::Propose;
+    let text = if sent.iter().any(is_proposal) {
+        format!("The timer at {replica} fires. It proposes again and asks about {missing}.")
+    } else {
+        format!("The timer at {replica} fires. It asks what was decided in {missing}.")
+    };
+    let summary = format!("{replica} asks about {missing}");
+    StepDescription { text, summary }
+}
+
+pub(super) fn describe_p1a_resend(
+    step: &Step,
+    leader: LeaderId,
+    acceptor: AcceptorId,
+) -> StepDescription {
+    let world = &step.before.world;
+    let ballot = world.leader_state(leader).ballot_num;
+    let reason = if world.promised_ballot(acceptor) < Some(ballot) {
+        ", which has not adopted that ballot yet"
+    } else {
+        ""
+    };
+    StepDescription {
+        text: format!("{leader} resends p1a({ballot}) to {acceptor}{reason}."),
+        summary: format!("{leader} resends its p1a to {acceptor}"),
+    }
+}

@@ -1,0 +1,177 @@
+//! Garbage collection in any role, as sentences and as pseudocode (section 4.2).
+
+use super::ViewOptions;
+use super::description::{StepDescription, join_effect_and_cause};
+use super::listing::{Trace, header, line, listing};
+use super::phrases::spell_count_with_noun;
+use crate::engine::protocol::{
+    AcceptorId, CollectionBranch, HandlerBranch, Leader, LeaderId, ProcessId, ReplicaId, Slot,
+};
+use crate::engine::sim::{Event, ProcessRef, Step};
+
+/// Replaces the `description` of a step that is all about garbage collection, and adds to that of
+/// a step in which it plays a part.
+pub(super) fn revise_description(
+    view: &ViewOptions,
+    step: &Step,
+    description: StepDescription,
+) -> StepDescription {
+    let branches = || {
+        step.events.iter().filter_map(|event| match *event {
+            Event::Executed { process, branch: HandlerBranch::Collection(branch) } => {
+                Some((branch, process))
+            }
+            Event::Executed { .. } | Event::Sent(_) | Event::Lost(_) => None,
+        })
+    };
+    if let Some(own) = branches().find_map(|(branch, id)| describe_branch(view, step, id, branch)) {
+        return own;
+    }
+    // Otherwise a leader can only have heard of a collection in a `p1b`.
+    let collects = branches().find(|(branch, _)| *branch == CollectionBranch::LeaderCollects);
+    let Some((_, ProcessId::Leader(id))) = collects else {
+        return description;
+    };
+    let gc_slot = step.after.world.leader_state(id).gc_slot;
+    description.with_sentence(&format!("It skips slots below {gc_slot}."))
+}
+
+/// Returns `None` for a branch that only follows another.
+fn describe_branch(
+    view: &ViewOptions,
+    step: &Step,
+    process: ProcessId,
+    branch: CollectionBranch,
+) -> Option<StepDescription> {
+    Some(match (branch, process) {
+        (CollectionBranch::ProgressReceived { from }, ProcessId::Leader(id)) => {
+            describe_progress(view, step, id, from)
+        }
+        (CollectionBranch::CollectReceived { gc_slot }, ProcessId::Acceptor(id)) => {
+            describe_collect(step, id, gc_slot)
+        }
+        (CollectionBranch::ProposalIgnored { slot, command }, id) => StepDescription {
+            text: join_effect_and_cause(
+                &format!("{id} ignores {}", view.command_name(command)),
+                &format!("slot {slot} is decided and collected"),
+            ),
+            summary: format!("{id} ignores collected slot {slot}"),
+        },
+        _ => return None,
+    })
+}
+
+fn describe_progress(
+    view: &ViewOptions,
+    step: &Step,
+    id: LeaderId,
+    from: ReplicaId,
+) -> StepDescription {
+    let [before, after] = [&step.before, &step.after].map(|state| state.world.leader_state(id));
+    let gc_slot = after.gc_slot;
+    if gc_slot > before.gc_slot {
+        let collects = format!("{id} collects the slots below {gc_slot}");
+        let text = match step.sent_messages().next() {
+            Some(_) => format!("{collects} and sends collect({gc_slot}) to the acceptors."),
+            None => format!("{collects}, which a majority of replicas has performed."),
+        };
+        return StepDescription { text, summary: format!("{id} collects slots below {gc_slot}") };
+    }
+    let slot_out = reported_slot_out(after, from);
+    let notes = format!("{id} notes that {from} has reached slot {slot_out}");
+    let text = if slot_out > gc_slot {
+        let replicas = step.after.world.cluster().replicas();
+        let behind = replicas.filter(|&replica| reported_slot_out(after, replica) < slot_out);
+        let behind = view.process_list(behind, "the others");
+        format!("{notes}, and waits to hear from {behind}.")
+    } else {
+        format!("{notes}. It has nothing new to collect.")
+    };
+    StepDescription { text, summary: format!("{id} notes the progress of {from}") }
+}
+
+fn reported_slot_out(leader: &Leader, replica: ReplicaId) -> Slot {
+    leader.slot_outs.get(&replica).copied().unwrap_or_default()
+}
+
+fn describe_collect(step: &Step, id: AcceptorId, gc_slot: Slot) -> StepDescription {
+    let [before, after] = [&step.before, &step.after].map(|state| state.world.acceptor_state(id));
+    if before.gc_slot >= gc_slot {
+        return StepDescription {
+            text: format!("{id} has already collected the slots below {gc_slot}."),
+            summary: format!("{id} ignores a stale collect"),
+        };
+    }
+    let discarded = spell_count_with_noun(before.accepted.len() - after.accepted.len(), "pvalue");
+    StepDescription {
+        text: format!("{id} collects the slots below {gc_slot} and discards {discarded}."),
+        summary: format!("{id} collects slots below {gc_slot}"),
+    }
+}
+
+listing!(
+    LISTING,
+    None,
+    ON_PERFORMED = header("whenever slot_out has grown:"),
+    SEND_PROGRESS = line("  send progress(slot_out) to all leaders"),
+    ON_PROGRESS = header("on progress(s) from r:"),
+    RECORD_PROGRESS = line("  slot_outs[r] := max(slot_outs[r], s)"),
+    MAJORITY_SLOT = line("  g := highest slot that a majority has reached"),
+    PROGRESS_CHECK = line("  if g > gc_slot:"),
+    SEND_COLLECT = line("    when active: send collect(g) to the acceptors"),
+    LEADER_COLLECTS = header("when progress or a p1b reveals a higher gc_slot g:"),
+    DISCARD_PROPOSALS = line("  gc_slot := g; discard all proposals below g"),
+    PROPOSE_CHECK = header("on propose(s, c): if s < gc_slot: ignore it"),
+    ON_COLLECT = header("on collect(g):"),
+    COLLECT_CHECK = line("  if g > gc_slot:"),
+    DISCARD_PVALUES = line("    gc_slot := g; discard all pvalues below g"),
+    DISCARD_VOTE = header("after a vote in a slot below gc_slot: discard it"),
+);
+
+pub(super) fn trace_branch(
+    trace: &mut Trace<'_>,
+    before: ProcessRef<'_>,
+    branch: CollectionBranch,
+) {
+    let after = &trace.step.after.world;
+    match (branch, before) {
+        (CollectionBranch::ProgressSent, ProcessRef::Replica(replica)) => {
+            let slot_out = after.replica_state(replica.state.id).slot_out;
+            trace.record_lines(&[&ON_PERFORMED]);
+            trace.record_with_values(&SEND_PROGRESS, format!("slot_out = {slot_out}"));
+        }
+        (CollectionBranch::ProgressReceived { from }, ProcessRef::Leader(leader)) => {
+            trace_progress(trace, &leader.state, from);
+        }
+        (CollectionBranch::CollectSent, _) => trace.record_lines(&[&SEND_COLLECT]),
+        (CollectionBranch::LeaderCollects, ProcessRef::Leader(leader)) => {
+            let gc_slot = after.leader_state(leader.state.id).gc_slot;
+            trace.record_lines(&[&LEADER_COLLECTS]);
+            trace.record_with_values(&DISCARD_PROPOSALS, format!("gc_slot := {gc_slot}"));
+        }
+        (CollectionBranch::ProposalIgnored { slot, .. }, ProcessRef::Leader(leader)) => {
+            let values = format!("{slot} < {}", leader.state.gc_slot);
+            trace.record_condition(&PROPOSE_CHECK, true, values);
+        }
+        (CollectionBranch::CollectReceived { gc_slot }, ProcessRef::Acceptor(acceptor)) => {
+            let old = acceptor.state.gc_slot;
+            trace.record_lines(&[&ON_COLLECT]);
+            trace.record_condition(&COLLECT_CHECK, gc_slot > old, format!("{gc_slot} > {old}"));
+            if gc_slot > old {
+                trace.record_lines(&[&DISCARD_PVALUES]);
+            }
+        }
+        (CollectionBranch::VoteNotKept, _) => trace.record_lines(&[&DISCARD_VOTE]),
+        _ => unreachable!("a process runs only the handlers of its role"),
+    }
+}
+
+fn trace_progress(trace: &mut Trace<'_>, before: &Leader, from: ReplicaId) {
+    let slot_outs = &trace.step.after.world.leader_state(before.id).slot_outs;
+    let cluster = trace.context.cluster;
+    let reached = cluster.majority_slot_out(slot_outs.values().copied());
+    let comparison = format!("{reached} > {}", before.gc_slot);
+    trace.record_lines(&[&ON_PROGRESS, &MAJORITY_SLOT]);
+    trace.record_with_values(&RECORD_PROGRESS, format!("{from}: {}", slot_outs[&from]));
+    trace.record_condition(&PROGRESS_CHECK, reached > before.gc_slot, comparison);
+}

@@ -1,0 +1,152 @@
+//! The contents of the vote grid (ballots by acceptor) and of the log grid (slots by replica).
+
+use std::collections::BTreeSet;
+
+use super::{HideableConcept, ViewOptions};
+use crate::engine::protocol::{AcceptorId, CommandId, PValue, Replica, Slot};
+use crate::engine::sim::State;
+
+/// The pvalues of one slot, each with the acceptors that have ever accepted it.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct VoteTable {
+    /// The slot.
+    pub slot: Slot,
+    /// The acceptor of each column.
+    pub acceptors: Vec<AcceptorId>,
+    /// Whether to say that nothing is chosen.
+    pub says_not_chosen: bool,
+    /// One row per pvalue that has a vote, highest ballot first.
+    pub rows: Vec<PValueVoteRow>,
+}
+
+/// The votes for one pvalue.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct PValueVoteRow {
+    /// The pvalue.
+    pub pvalue: PValue,
+    /// Its ballot and command: `0.1 A`.
+    pub label: String,
+    /// Whether each acceptor has accepted it, indexed by acceptor.
+    pub accepted_by: Vec<bool>,
+    /// Whether each acceptor is shown to have promised a higher ballot.
+    pub ruled_out_by: Vec<bool>,
+    /// Whether a quorum has accepted it, and the view shows that.
+    pub is_chosen: bool,
+}
+
+impl VoteTable {
+    /// Returns the table for `slot`. The cost depends only on the number of ballots in that slot.
+    pub fn new(view: &ViewOptions, state: &State, slot: Slot) -> Self {
+        let (world, history) = (&state.world, state.history());
+        let acceptors: Vec<_> = world.cluster().acceptors().collect();
+        let shows_chosen = view.shows_concept(HideableConcept::Chosen);
+        let shows_promises = view.shows_concept(HideableConcept::Promises);
+        let row_of = |pvalue: PValue| {
+            let voters = history.voters(&pvalue);
+            let rules_out = |&id| shows_promises && world.promised_ballot(id) > Some(pvalue.ballot);
+            PValueVoteRow {
+                pvalue,
+                label: format!("{} {}", pvalue.ballot, view.command_name(pvalue.command)),
+                accepted_by: acceptors.iter().map(|&id| voters.contains(id)).collect(),
+                ruled_out_by: acceptors.iter().map(rules_out).collect(),
+                is_chosen: shows_chosen && history.is_pvalue_chosen(&pvalue),
+            }
+        };
+        let pvalues: BTreeSet<PValue> = history.votes_in_slot(slot).map(|(it, _)| *it).collect();
+        let rows: Vec<_> = pvalues.into_iter().rev().map(row_of).collect();
+        Self {
+            slot,
+            acceptors,
+            says_not_chosen: shows_chosen && rows.iter().all(|row| !row.is_chosen),
+            rows,
+        }
+    }
+}
+
+/// A range of slots, with each replica's state and the chosen command for each slot.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LogGrid {
+    /// The slot of each column.
+    pub slots: Vec<Slot>,
+    /// The chosen commands of each column. There is more than one only if agreement is violated.
+    pub chosen: Vec<Vec<CommandId>>,
+    /// The cell of each column, indexed by replica.
+    pub rows: Vec<Vec<LogCell>>,
+}
+
+/// The state of one slot at one replica.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LogCell {
+    /// It has neither a proposal nor a decision.
+    Empty,
+    /// It has proposed this command and knows no decision.
+    Proposed(CommandId),
+    /// It knows the decision, but is waiting for an earlier slot.
+    Decided(CommandId),
+    /// It performed this command, but then lost its `slot_out` in a crash, so it will do so again.
+    Repeated(CommandId),
+    /// It has performed this command, here or, if it was decided twice, in an earlier slot.
+    Performed(CommandId),
+}
+
+impl LogCell {
+    /// Returns what a legend says about the cell, or `None` if it needs no explanation.
+    pub const fn meaning(self) -> Option<&'static str> {
+        match self {
+            Self::Proposed(_) => Some("proposed"),
+            Self::Decided(_) => Some("behind a gap"),
+            Self::Repeated(_) => Some("to repeat"),
+            Self::Empty | Self::Performed(_) => None,
+        }
+    }
+}
+
+impl LogGrid {
+    /// Returns the grid of `columns` slots starting at `first_slot`.
+    pub fn new(state: &State, first_slot: Slot, columns: usize) -> Self {
+        let slots: Vec<Slot> = (first_slot.0..=u32::MAX).take(columns).map(Slot).collect();
+        let chosen_in = |slot: &Slot| {
+            let chosen = state.history().chosen_commands_in_slot(*slot);
+            chosen.map(|(command, _)| command).collect()
+        };
+        let row_of = |replica| {
+            let cells = slots.iter().map(|slot| replica_log_cell(replica, *slot));
+            cells.collect()
+        };
+        let replicas = state.world.replicas().iter();
+        Self {
+            chosen: slots.iter().map(chosen_in).collect(),
+            rows: replicas.map(|replica| row_of(&replica.state)).collect(),
+            slots,
+        }
+    }
+
+    /// Returns a grid of `columns` slots that follows the end of the log, but never scrolls past
+    /// the lowest slot that a running replica has yet to perform.
+    pub fn following_log_end(state: &State, columns: usize) -> Self {
+        let first_slot = state.world.context().options.first_slot;
+        let replicas = state.world.replicas();
+        let next_proposals = replicas.iter().map(|replica| replica.state.slot_in);
+        let after_last_vote = state.history().last_slot().map(Slot::next);
+        let end = next_proposals.chain(after_last_vote).max();
+
+        let earlier_columns = u32::try_from(columns.saturating_sub(1)).unwrap_or(u32::MAX);
+        let following = Slot(end.unwrap_or(first_slot).0.saturating_sub(earlier_columns));
+        let running = replicas.iter().filter(|replica| replica.up);
+        let start = running.map(|replica| replica.state.slot_out).fold(following, Slot::min);
+        Self::new(state, start.max(first_slot), columns)
+    }
+}
+
+fn replica_log_cell(replica: &Replica, slot: Slot) -> LogCell {
+    // Only a crash leaves `slot_out` at a decided slot.
+    let has_no_gap =
+        || (replica.slot_out.0..slot.0).all(|it| replica.decisions.contains_key(&Slot(it)));
+    match (replica.decisions.get(&slot), replica.proposals.get(&slot)) {
+        (Some(command), _) if slot < replica.slot_out => LogCell::Performed(*command),
+        (Some(command), _) if has_no_gap() => LogCell::Repeated(*command),
+        (Some(command), _) => LogCell::Decided(*command),
+        (None, Some(command)) => LogCell::Proposed(*command),
+        (None, None) => LogCell::Empty,
+    }
+}

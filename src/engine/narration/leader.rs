@@ -1,0 +1,793 @@
+//! A leader's steps, as sentences and as pseudocode (Figure 7).
+//!
+//! A step can run several branches, and is described by the one with the highest precedence.
+//! The three matches on a branch choose what to say. The functions that they call only word it.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use itertools::{Itertools, chain};
+
+use super::ViewOptions;
+use super::description::{
+    StepDescription, describe_reply_to_learn, first_fitting_narration, join_effect_and_cause,
+};
+use super::listing::{BallotOperator, Trace, header, line, listing};
+use super::phrases::{
+    MAX_LISTED, format_ballot_num, join_with_and, monitored_leader_names, spell_count_with_noun,
+};
+use crate::engine::protocol::{
+    AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration, HandlerBranch,
+    Leader, LeaderBranch, LeaderId, Message, MessageKind, OnPreempted, PValue, Phase, ProcessId,
+    ProtocolContext, Quorum, ScoutBranch, SharedSet, Slot,
+};
+use crate::engine::sim::{Action, ProcessRef, Step};
+use crate::engine::wording::comma_separated;
+
+pub(super) fn describe_leader_step(
+    view: &ViewOptions,
+    step: &Step,
+    id: LeaderId,
+) -> StepDescription {
+    let leader = LeaderStepNarrator { view, step, id, before: step.before.world.leader_state(id) };
+    let description = main_branch(step, leader.before).and_then(|branch| match branch {
+        HandlerBranch::Leader(branch) => leader.describe_leader_branch(branch),
+        HandlerBranch::Scout(branch) => leader.describe_scout_branch(branch),
+        HandlerBranch::Commander(branch) => leader.describe_commander_branch(branch),
+        HandlerBranch::Client(_)
+        | HandlerBranch::Replica(_)
+        | HandlerBranch::Acceptor(_)
+        | HandlerBranch::Collection(_) => None,
+    });
+    description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct LeaderStepNarrator<'a> {
+    pub(super) view: &'a ViewOptions,
+    pub(super) step: &'a Step,
+    pub(super) id: LeaderId,
+    pub(super) before: &'a Leader,
+}
+
+impl<'a> LeaderStepNarrator<'a> {
+    /// Returns `None` for a branch that only follows another.
+    fn describe_leader_branch(self, branch: LeaderBranch) -> Option<StepDescription> {
+        let is_timeout = matches!(self.step.action, Action::Timeout(_));
+        Some(match branch {
+            LeaderBranch::SpawnScout { ballot } if is_timeout => self.describe_timeout(ballot),
+            LeaderBranch::SpawnScout { ballot } => self.describe_election_start(ballot),
+            LeaderBranch::Adopted { ballot } => match self.newly_scouted_configuration() {
+                Some(next) => self.describe_adoption_and_next_scout(ballot, next),
+                None => self.describe_becoming_active(ballot),
+            },
+            LeaderBranch::Pmax { .. } => return None,
+            LeaderBranch::Preempted { by } => self.describe_preemption(by),
+            LeaderBranch::AdoptedTwice { configuration } => self
+                .describe_ignored_reply(&format!("{configuration} has already adopted its ballot")),
+            LeaderBranch::AdoptedAfterSteppingDown => {
+                self.describe_ignored_reply("it has been preempted since it became active")
+            }
+            LeaderBranch::AdoptedStale { .. } | LeaderBranch::PreemptedStale { .. } => {
+                let ballot_num = self.before.ballot_num;
+                self.describe_ignored_reply(&format!("its ballot_num is {ballot_num}"))
+            }
+
+            LeaderBranch::ProposeNew { slot, command } if self.before.active => {
+                self.describe_phase2_start(slot, command)
+            }
+            LeaderBranch::ProposeNew { slot, command } => {
+                self.describe_recorded_proposal(slot, command)
+            }
+            LeaderBranch::ProposeSlotTaken { slot, command } => {
+                self.describe_slot_already_taken(slot, command, *self.before.proposals.get(&slot)?)
+            }
+            LeaderBranch::ProposalDeferred { slot, command } => {
+                self.describe_deferred_proposal(slot, command)
+            }
+            LeaderBranch::ProposalResumed { slot } => self.describe_deferred_phase2_start(slot),
+            LeaderBranch::ScoutConfiguration { ballot, configuration } => {
+                self.describe_new_configuration_scout(ballot, configuration)
+            }
+
+            LeaderBranch::Learn { slot, known } => {
+                describe_reply_to_learn(self.view, self.id.into(), slot, known)
+            }
+            LeaderBranch::PingSent { .. } => self.describe_sent_ping(),
+            LeaderBranch::PingIgnored => self.describe_ignored_ping(),
+            LeaderBranch::PingAnswered => self.describe_answered_ping(),
+            LeaderBranch::PongReceived { ballot, .. } if self.is_monitoring_ballot(ballot) => {
+                self.describe_pong(ballot.leader)
+            }
+            LeaderBranch::PongReceived { ballot, .. } => {
+                self.describe_ignored_reply(&format!("it is not waiting on ballot {ballot}"))
+            }
+        })
+    }
+
+    fn is_monitoring_ballot(self, ballot: Ballot) -> bool {
+        self.before.monitored_ballots(self.context()).contains(&ballot)
+    }
+
+    pub(super) fn context(self) -> &'a ProtocolContext {
+        self.step.before.world.context()
+    }
+
+    pub(super) fn delivered_message(self) -> Option<&'a Message> {
+        self.step.action.envelope().map(|envelope| &envelope.message)
+    }
+
+    /// Names the acceptors to which the leader sends a message in this step: `all acceptors`,
+    /// `A0, A1 and A3`, or `5 acceptors`.
+    fn recipient_acceptors(self) -> String {
+        let recipients = self.step.sent_messages().map(|envelope| envelope.to);
+        let acceptors = recipients.filter(|to| matches!(to, ProcessId::Acceptor(_)));
+        let acceptors: BTreeSet<ProcessId> = acceptors.collect();
+        if acceptors.len() == self.step.after.world.acceptors().len() {
+            return "all acceptors".to_owned();
+        }
+        self.view.acceptor_list(acceptors)
+    }
+
+    pub(super) fn describe_ignored_reply(self, reason: &str) -> StepDescription {
+        let id = self.id;
+        let kind = self.delivered_message().map_or("reply", |reply| reply.kind().name());
+        StepDescription {
+            text: join_effect_and_cause(&format!("{id} ignores the {kind}"), reason),
+            summary: format!("{id} ignores a late {kind}"),
+        }
+    }
+
+    /// Describes a reply that arrives after the leader has stopped counting those for `subject`.
+    /// `noun` names the reply if it is not a rejection.
+    pub(super) fn describe_late_reply(
+        self,
+        subject: &str,
+        has_majority: bool,
+        phase: Phase,
+    ) -> StepDescription {
+        let id = self.id;
+        let noun = match phase {
+            Phase::One => "promise",
+            Phase::Two => "vote",
+        };
+        let is_rejection = self.delivered_message().is_some_and(Message::is_rejection);
+        let reply = if is_rejection { "rejection" } else { noun };
+        let quorum = self.step.before.world.current_quorum(phase).noun();
+        StepDescription {
+            text: if has_majority {
+                format!("{id} already has a {quorum}, so this {reply} changes nothing.")
+            } else {
+                format!("{id} no longer counts {noun}s for {subject}, so this changes nothing.")
+            },
+            summary: format!("{id} ignores a late {reply}"),
+        }
+    }
+
+    pub(super) fn describe_duplicate_reply(self, from: AcceptorId, noun: &str) -> StepDescription {
+        let id = self.id;
+        let sentence = format!("{id} has already counted this {noun} from {from}.");
+        StepDescription { text: sentence, summary: format!("{id} has already counted {from}") }
+    }
+
+    fn describe_timeout(self, ballot: Ballot) -> StepDescription {
+        let id = self.id;
+        let rival = monitored_leader_names(&self.step.before.world, id);
+        let starts = format!("starts an election with ballot {ballot}");
+        StepDescription {
+            text: first_fitting_narration([
+                format!("{id} times out waiting for {rival} and {starts}."),
+                format!("{id} times out and {starts}."),
+            ]),
+            summary: format!("{id} times out and tries {ballot}"),
+        }
+    }
+
+    fn describe_election_start(self, ballot: Ballot) -> StepDescription {
+        let id = self.id;
+        StepDescription {
+            text: format!(
+                "{id} starts an election by sending p1a({ballot}) to {}.",
+                self.recipient_acceptors()
+            ),
+            summary: format!("{id} starts an election with {ballot}"),
+        }
+    }
+
+    fn describe_recorded_proposal(self, slot: Slot, command: CommandId) -> StepDescription {
+        let Self { view, id, .. } = self;
+        let name = view.command_name(command);
+        let records = format!("records the proposal of {name} for slot {slot}");
+        StepDescription {
+            text: format!("{id} is passive, so it just {records}."),
+            summary: format!("{id} records {name} for slot {slot}"),
+        }
+    }
+
+    fn describe_phase2_start(self, slot: Slot, command: CommandId) -> StepDescription {
+        let Self { view, id, .. } = self;
+        let ballot = self.before.ballot_num;
+        let pvalue = view.pvalue_notation(PValue { slot, ballot, command });
+        StepDescription {
+            text: format!(
+                "{id} starts phase 2 by sending p2a({pvalue}) to {}.",
+                self.recipient_acceptors()
+            ),
+            summary: format!("{id} starts phase 2 for slot {slot}"),
+        }
+    }
+
+    fn describe_slot_already_taken(
+        self,
+        slot: Slot,
+        command: CommandId,
+        kept: CommandId,
+    ) -> StepDescription {
+        let id = self.id;
+        let [name, kept_name] = [command, kept].map(|command| self.view.command_name(command));
+        let sentence = if command == kept {
+            format!("{id} already has {name} for slot {slot}, so this proposal changes nothing.")
+        } else {
+            format!("{id} ignores {name} because it already has {kept_name} for slot {slot}.")
+        };
+        StepDescription {
+            text: sentence,
+            summary: format!("{id} keeps {kept_name} for slot {slot}"),
+        }
+    }
+
+    fn describe_preemption(self, by: Ballot) -> StepDescription {
+        let Self { view, step, id, .. } = self;
+        if is_known_preemption(self.before, by) {
+            return self.describe_ignored_reply("it is already preempted");
+        }
+        let description = StepDescription {
+            text: format!("{id} is preempted by ballot {by}."),
+            summary: format!("{id} is preempted by ballot {by}"),
+        };
+        match step.started_election_ballot() {
+            Some(ballot) if !view.hidden_messages.contains(&MessageKind::P1a) => {
+                description.with_sentence(&format!("It starts an election with ballot {ballot}."))
+            }
+            _ => description,
+        }
+    }
+
+    fn describe_sent_ping(self) -> StepDescription {
+        let id = self.id;
+        let rival = monitored_leader_names(&self.step.before.world, id);
+        StepDescription {
+            text: format!("{id} pings {rival}."),
+            summary: format!("{id} pings {rival}"),
+        }
+    }
+
+    fn describe_ignored_ping(self) -> StepDescription {
+        let id = self.id;
+        StepDescription {
+            text: format!(
+                "{id} ignores the ping: it has run no election since it last started up."
+            ),
+            summary: format!("{id} ignores a ping"),
+        }
+    }
+
+    fn describe_answered_ping(self) -> StepDescription {
+        let id = self.id;
+        StepDescription {
+            text: format!("{id} answers the ping with a pong."),
+            summary: format!("{id} answers a ping"),
+        }
+    }
+
+    fn describe_pong(self, rival: LeaderId) -> StepDescription {
+        let id = self.id;
+        StepDescription {
+            text: format!("{id} receives a pong from {rival} and keeps waiting."),
+            summary: format!("{id} gets a pong from {rival}"),
+        }
+    }
+}
+
+/// Returns `has` and `two votes`, or `counts` and `two votes` if a bug makes the leader count
+/// more replies than the acceptors in `actual` have given.
+pub(super) fn verb_and_reply_count(
+    quorum: Quorum,
+    actual: AcceptorSet,
+    noun: &str,
+) -> (&'static str, String) {
+    let counted = quorum.replies().count();
+    let is_overcount = counted > actual.count();
+    let verb = if is_overcount { "counts" } else { "has" };
+    (verb, spell_count_with_noun(counted, noun))
+}
+
+/// A command that phase 1 obliges the new leader to propose (invariant C2).
+#[derive(Clone, Copy)]
+struct ForcedProposal {
+    /// The reported pvalue with the highest ballot in its slot.
+    accepted: PValue,
+    /// The leader's own proposal for that slot.
+    own: Option<CommandId>,
+}
+
+/// What a leader proposes in the step in which its ballot is adopted, in the order of the slots.
+struct Takeover {
+    proposals: Vec<(Slot, CommandId)>,
+    /// Those of the proposals that phase 1 has reported.
+    forced: Vec<ForcedProposal>,
+}
+
+impl Takeover {
+    fn of(step: &Step) -> Self {
+        let (mut proposals, mut forced) = (Vec::new(), Vec::new());
+        for branch in step.handler_branches() {
+            match *branch {
+                HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => {
+                    proposals.push((pvalue.slot, pvalue.command));
+                }
+                // What a buggy leader picks is not what it must propose.
+                HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
+                    if step.after.world.context().is_correct_paxos() =>
+                {
+                    forced.push(ForcedProposal { accepted, own });
+                }
+                _ => {}
+            }
+        }
+        // A slot whose configuration has not adopted the ballot gets no commander yet.
+        let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
+        forced.retain(|it| slots.contains(&it.accepted.slot));
+        Self { proposals, forced }
+    }
+
+    /// Returns the forced proposals that the leader didn't have already.
+    fn unwanted(&self) -> impl Iterator<Item = ForcedProposal> + Clone {
+        let forced = self.forced.iter().copied();
+        forced.filter(|it| it.own != Some(it.accepted.command))
+    }
+
+    /// Returns the forced proposal that is the news, however many slots are repeated with it: one
+    /// that replaces the leader's own, or else the only one that is new to it.
+    fn news(&self) -> Option<ForcedProposal> {
+        let replacement = self.unwanted().filter(|it| it.own.is_some()).last();
+        replacement.or_else(|| self.unwanted().exactly_one().ok())
+    }
+
+    fn forced_slots_and_commands(&self) -> Vec<(Slot, CommandId)> {
+        let pvalues = self.forced.iter().map(|it| it.accepted);
+        pvalues.map(|it| (it.slot, it.command)).collect()
+    }
+}
+
+/// Returns what the narration of a takeover of several slots has no room for, if `step` is one:
+/// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).` A note has only one row, so the
+/// sentences that no box can replace come first.
+pub fn takeover_remark(view: &ViewOptions, step: &Step) -> Option<String> {
+    let takeover = Takeover::of(step);
+    let ProcessId::Leader(id) = step.action.envelope()?.to else {
+        return None;
+    };
+    let (world, &(last_slot, _)) = (&step.after.world, takeover.proposals.last()?);
+    let first_slot = world.leader_state(id).gc_slot.max(world.context().options.first_slot);
+    if takeover.forced.is_empty() || last_slot == first_slot {
+        return None;
+    }
+
+    // The slots of another configuration may have votes that are yet to be reported.
+    let free = describe_free_slots(&takeover, first_slot..=last_slot)
+        .filter(|_| !world.context().has_reconfiguration());
+    let vote = |it: PValue| format!("{} ({})", view.command_name(it.command), it.ballot);
+    let choices = takeover.forced.iter().filter_map(|it| {
+        let (winner, loser) = (vote(it.accepted), vote(beaten_vote(step, it.accepted)?));
+        let slot = it.accepted.slot;
+        Some(format!("In slot {slot}, {winner} beats {loser}."))
+    });
+    let sentences = chain(free, choices.take(MAX_LISTED)).collect_vec();
+    let Some(news) = takeover.news().filter(|_| takeover.forced.len() > 1) else {
+        return (!sentences.is_empty()).then(|| sentences.join(" "));
+    };
+    let mut others = takeover.forced_slots_and_commands();
+    others.retain(|(slot, _)| *slot != news.accepted.slot);
+    let note = |list| chain(&sentences, [&format!("{id} must also propose {list}.")]).join(" ");
+    let notes = view.proposal_wordings(&others).map(note);
+    Some(first_fitting_narration(notes))
+}
+
+/// Names those of `slots` for which phase 1 has reported no vote.
+fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
+    let reported: BTreeSet<_> = takeover.forced.iter().map(|it| it.accepted.slot).collect();
+    let slots = (slots.start().0..=slots.end().0).map(Slot);
+    let free = slots.filter(|it| !reported.contains(it));
+    Some(match &free.take(MAX_LISTED + 1).collect_vec()[..] {
+        [] => return None,
+        [only] => format!("Slot {only} is free."),
+        many if many.len() > MAX_LISTED => "All unreported slots are free.".to_owned(),
+        few => format!("Slots {} are free.", join_with_and(few)),
+    })
+}
+
+/// Returns the highest vote for another command in the slot of `winner`, among those that are
+/// reported to the leader whose phase 1 ends in `step`.
+pub(super) fn beaten_vote(step: &Step, winner: PValue) -> Option<PValue> {
+    let envelope = step.action.envelope()?;
+    let ProcessRef::Leader(leader) = step.before.world.process(envelope.to)? else {
+        return None;
+    };
+    let scout = leader.state.scouts.get(&leader.state.ballot_num);
+    let reports = chain(scout.map(|it| &it.pvalues), reported_pvalues(&envelope.message));
+    let in_slot = reports.flat_map(|pvalues| pvalues.range(PValue::range_for_slot(winner.slot)));
+    in_slot.filter(|it| it.command != winner.command).max().copied()
+}
+
+/// Returns the pvalues in a `p1b` or an `adopted`.
+const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
+    match message {
+        Message::P1b { accepted, .. } => Some(accepted),
+        Message::Adopted { pvalues, .. } => Some(pvalues),
+        _ => None,
+    }
+}
+
+impl LeaderStepNarrator<'_> {
+    fn describe_becoming_active(self, ballot: Ballot) -> StepDescription {
+        let takeover = Takeover::of(self.step);
+        let text = match takeover.news() {
+            Some(news) => self.narrate_one_forced_proposal(ballot, news),
+            None if takeover.forced.is_empty() => {
+                self.narrate_own_proposals(ballot, &takeover.proposals)
+            }
+            None => self.narrate_forced_proposals(&takeover),
+        };
+        StepDescription { text, summary: format!("{} becomes active", self.id) }
+    }
+
+    /// Says that `ballot` is adopted, followed by the sentence `outcome`.
+    fn adopted_ballot_text(self, ballot: Ballot, outcome: &str) -> String {
+        let after = &self.step.after;
+        let scouted = self.before.scouts.get(&ballot).map(|it| it.configuration);
+        let reported = self.delivered_message().and_then(Message::configuration);
+        let configuration = reported.or(scouted).unwrap_or_default();
+        let quorum = after.world.context().quorum(Phase::One, configuration);
+        let quorum = quorum.with_replies(after.history().acceptors_that_promised(ballot));
+        if !quorum.is_reached() {
+            let promises = spell_count_with_noun(quorum.replies().count(), "promise");
+            return format!("Ballot {ballot} wins with just {promises}. {outcome}");
+        }
+        let quorum = quorum.noun();
+        format!("Ballot {ballot} has a {quorum}. {outcome}")
+    }
+
+    /// Narrates a new leader on which phase 1 forces no command.
+    fn narrate_own_proposals(self, ballot: Ballot, proposals: &[(Slot, CommandId)]) -> String {
+        let id = self.id;
+        if proposals.is_empty() {
+            return self.adopted_ballot_text(ballot, &format!("{id} is now active."));
+        }
+        let sentence = |list| self.adopted_ballot_text(ballot, &format!("{id} proposes {list}."));
+        first_fitting_narration(self.view.proposal_wordings(proposals).map(sentence))
+    }
+
+    /// Narrates a new leader on which phase 1 forces several commands, or only what it wanted.
+    fn narrate_forced_proposals(self, takeover: &Takeover) -> String {
+        let Self { view, id, .. } = self;
+        if let [(_, command)] = takeover.proposals[..] {
+            let name = view.command_name(command);
+            return format!(
+                "{id} wins. Phase 1 reported {name}, which {id} already meant to propose."
+            );
+        }
+        let (verb, reason) = match takeover.unwanted().next() {
+            Some(_) => ("It must propose", ", as reported".to_owned()),
+            None => ("Phase 1 reported", format!(", as {id} wanted")),
+        };
+        let wordings = view.proposal_wordings(&takeover.forced_slots_and_commands());
+        let sentences = wordings
+            .flat_map(|list| [&reason, ""].map(|end| format!("{id} wins. {verb} {list}{end}.")));
+        first_fitting_narration(sentences)
+    }
+
+    /// Narrates a new leader on which phase 1 forces one command, and says which report does so.
+    fn narrate_one_forced_proposal(self, ballot: Ballot, obligation: ForcedProposal) -> String {
+        let Self { view, id, .. } = self;
+        let ForcedProposal { accepted, own } = obligation;
+        let must_propose =
+            format!("{id} wins. It must propose {}", view.command_name(accepted.command));
+        let pvalue = view.pvalue_notation(accepted);
+        if beaten_vote(self.step, accepted).is_some() {
+            return format!("{must_propose}: the highest vote reported is {pvalue}.");
+        }
+        let not_own = own.map_or(String::new(), |own| format!(", not {}", view.command_name(own)));
+        let reporter = self
+            .reporter_of(ballot, accepted)
+            .map_or("an acceptor".to_owned(), |id| id.to_string());
+        first_fitting_narration([
+            format!("{must_propose}{not_own}, because {reporter} reported {pvalue}."),
+            format!("{must_propose}{not_own}: {reporter} reported {pvalue}."),
+            format!("{must_propose}: {reporter} reported {pvalue}."),
+        ])
+    }
+
+    /// Returns an acceptor whose promise for `ballot` has told the leader of `pvalue`, or `None` if
+    /// the step doesn't show which one did.
+    ///
+    /// A scout doesn't record who reported what, and a voter may have lost its disk or voted after
+    /// it promised. So an earlier promise is named only if no other can have carried `pvalue`.
+    fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
+        let scout = self.before.scouts.get(&ballot)?;
+        let counted = scout.quorum(self.context()).replies();
+        let voters = self.step.after.history().voters(&pvalue);
+        let candidates = counted.filter(|id| voters.contains(id));
+        if scout.pvalues.contains(&pvalue) && candidates.count() == 1 {
+            return candidates.iter().next();
+        }
+        let (last, _) = self.step.delivered_reply()?;
+        let reports = reported_pvalues(self.delivered_message()?)?;
+        reports.contains(&pvalue).then_some(last)
+    }
+}
+
+// Narration of the steps in which a leader learns of a configuration or waits for one.
+impl LeaderStepNarrator<'_> {
+    /// Returns the further configuration in which the leader starts phase 1 in this step, if any.
+    fn newly_scouted_configuration(self) -> Option<Configuration> {
+        let mut branches = self.step.handler_branches();
+        branches.find_map(|branch| match *branch {
+            HandlerBranch::Leader(LeaderBranch::ScoutConfiguration { configuration, .. }) => {
+                Some(configuration)
+            }
+            _ => None,
+        })
+    }
+
+    /// Returns `A0, A1 and A3`, or `5 acceptors` if there are too many to list.
+    fn acceptor_names(self, configuration: Configuration) -> String {
+        let members = self.step.after.world.context().acceptors_of(configuration);
+        self.view.acceptor_list(members.iter())
+    }
+
+    fn describe_new_configuration_scout(
+        self,
+        ballot: Ballot,
+        configuration: Configuration,
+    ) -> StepDescription {
+        let id = self.id;
+        let members = self.acceptor_names(configuration);
+        StepDescription {
+            text: format!(
+                "{id} learns of a new configuration and sends p1a({ballot}) to {members}."
+            ),
+            summary: format!("{id} scouts a new configuration"),
+        }
+    }
+
+    fn describe_adoption_and_next_scout(
+        self,
+        ballot: Ballot,
+        configuration: Configuration,
+    ) -> StepDescription {
+        let id = self.id;
+        let members = self.acceptor_names(configuration);
+        StepDescription {
+            text: format!(
+                "{id} is active. For the other slots, it sends p1a({ballot}) to {members}."
+            ),
+            summary: format!("{id} becomes active"),
+        }
+    }
+
+    fn describe_deferred_proposal(self, slot: Slot, command: CommandId) -> StepDescription {
+        let id = self.id;
+        let name = self.view.command_name(command);
+        StepDescription {
+            text: format!("{id} holds {name} until the acceptors of slot {slot} adopt its ballot."),
+            summary: format!("{id} holds {name} for slot {slot}"),
+        }
+    }
+
+    fn describe_deferred_phase2_start(self, slot: Slot) -> StepDescription {
+        let id = self.id;
+        StepDescription {
+            text: format!(
+                "{id} learns the configuration of slot {slot} and starts phase 2 for it."
+            ),
+            summary: format!("{id} starts phase 2 for slot {slot}"),
+        }
+    }
+}
+
+/// Returns the branch of `step` with the highest precedence. `before` is the leader's old state.
+///
+/// Only the iterations of one loop can tie, so the order of a handler's lines doesn't matter.
+fn main_branch(step: &Step, before: &Leader) -> Option<HandlerBranch> {
+    let branches = step.handler_branches().copied();
+    branches.min_by_key(|&branch| Reverse(NarrationPrecedence::of_branch(branch, before)))
+}
+
+/// Returns `true` if `leader` has already been preempted by the ballot `by` or a higher one.
+fn is_known_preemption(leader: &Leader, by: Ballot) -> bool {
+    !leader.active && leader.preempted_by >= Some(by)
+}
+
+/// The claim of a branch to describe its step, from weakest to strongest.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum NarrationPrecedence {
+    /// A part of another branch's work, or a thread's report that tells the leader nothing new.
+    Detail,
+    /// The direct response to the step's input.
+    Response,
+    /// A proposal has to wait.
+    Deferral,
+    /// The leader starts a phase that no proposal asked for.
+    NewPhase,
+    /// The leader hears how its current ballot has fared.
+    BallotOutcome,
+}
+
+impl NarrationPrecedence {
+    fn of_branch(branch: HandlerBranch, before: &Leader) -> Self {
+        match branch {
+            HandlerBranch::Leader(branch) => Self::of_leader_branch(branch, before),
+            HandlerBranch::Collection(_)
+            | HandlerBranch::Scout(ScoutBranch::P1bQuorum)
+            | HandlerBranch::Commander(
+                CommanderBranch::Spawn { .. } | CommanderBranch::P2bQuorum { .. },
+            ) => Self::Detail,
+            _ => Self::Response,
+        }
+    }
+
+    fn of_leader_branch(branch: LeaderBranch, before: &Leader) -> Self {
+        match branch {
+            LeaderBranch::Preempted { by } if is_known_preemption(before, by) => Self::Detail,
+            LeaderBranch::Pmax { .. }
+            | LeaderBranch::AdoptedStale { .. }
+            | LeaderBranch::PreemptedStale { .. } => Self::Detail,
+            LeaderBranch::ProposeNew { .. }
+            | LeaderBranch::ProposeSlotTaken { .. }
+            | LeaderBranch::PingSent { .. }
+            | LeaderBranch::Learn { .. }
+            | LeaderBranch::PingIgnored
+            | LeaderBranch::PingAnswered
+            | LeaderBranch::PongReceived { .. } => Self::Response,
+            LeaderBranch::ProposalDeferred { .. } => Self::Deferral,
+            LeaderBranch::SpawnScout { .. }
+            | LeaderBranch::ScoutConfiguration { .. }
+            | LeaderBranch::ProposalResumed { .. } => Self::NewPhase,
+            LeaderBranch::Adopted { .. }
+            | LeaderBranch::AdoptedTwice { .. }
+            | LeaderBranch::AdoptedAfterSteppingDown
+            | LeaderBranch::Preempted { .. } => Self::BallotOutcome,
+        }
+    }
+}
+
+listing!(
+    LISTING,
+    Some("Leader (ping and pong are prose in the paper; we add learn)"),
+    START_ELECTION = header("to start an election:"),
+    NEXT_BALLOT = line("  active := false; ballot_num := above any seen"),
+    START_SCOUT = line("  start scout: send p1a(ballot_num) to all"),
+    ON_PROPOSE = header("on propose(s, c):"),
+    SLOT_FREE_CHECK = line("  if s not in proposals:"),
+    RECORD_PROPOSAL = line("    proposals[s] := c"),
+    ACTIVE_CHECK = line("    if active: start commander(ballot_num, s, c)"),
+    ON_ADOPTED = header("on adopted(b, pvalues):"),
+    ADOPTED_CHECK = line("  if b = ballot_num:"),
+    PMAX = line("    proposals := proposals <| pmax(pvalues)"),
+    START_COMMANDERS = line("    start a commander for every proposal"),
+    ACTIVATE = line("    active := true"),
+    ON_PREEMPTED = header("on preempted(b):"),
+    PREEMPTED_CHECK = line("  if b > ballot_num:"),
+    DEACTIVATE = line("    active := false"),
+    MONITOR_RIVAL = line("    rival := b; ping it until it times out").with_variant_text(
+        |options| options.on_preempted == OnPreempted::Rescout,
+        "    start an election at once",
+    ),
+    ON_PING = header("on ping(b):"),
+    SEND_PONG = line("  unless idle: reply with pong(b)"),
+    ON_LEARN = header("on learn(s): if it decided s: reply with decision"),
+);
+
+listing!(
+    RECONFIGURATION,
+    None,
+    UNADOPTED_CHECK = header("if a configuration has not adopted ballot_num:"),
+    SCOUT_CONFIGURATION = line("  start scout: send p1a(ballot_num) to its members"),
+    DEFER_PROPOSAL = line("  start no commander for its slots until it adopts"),
+    ON_CONFIGURATION_ADOPTED = header("when a configuration adopts ballot_num:"),
+    ADOPTED_TWICE_CHECK = line("  if it has done so before: ignore it"),
+    STEPPED_DOWN_CHECK = line("  if preempted since becoming active: ignore it"),
+);
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: LeaderBranch) {
+    match branch {
+        LeaderBranch::SpawnScout { ballot } => {
+            let values = match ballot.seqnum {
+                0 => format!("ballot_num = {ballot} (initial)"),
+                _ => format!("ballot_num := {ballot}"),
+            };
+            trace.record_lines(&[&START_ELECTION, &START_SCOUT]);
+            trace.record_with_values(&NEXT_BALLOT, values);
+        }
+        LeaderBranch::ProposeNew { slot, .. } => {
+            let active = before.active;
+            trace_propose_check(trace, before, slot);
+            trace.record_lines(&[&RECORD_PROPOSAL]);
+            trace.record_condition(&ACTIVE_CHECK, active, format!("active = {active}"));
+        }
+        LeaderBranch::ProposeSlotTaken { slot, .. } => trace_propose_check(trace, before, slot),
+        LeaderBranch::Adopted { ballot } => {
+            trace_adopted_check(trace, before, ballot);
+            trace.record_lines(&[&PMAX, &START_COMMANDERS, &ACTIVATE]);
+        }
+        LeaderBranch::AdoptedStale { ballot } => trace_adopted_check(trace, before, ballot),
+        LeaderBranch::AdoptedTwice { configuration } => {
+            trace.record_lines(&[&ON_CONFIGURATION_ADOPTED]);
+            trace.record_condition(&ADOPTED_TWICE_CHECK, true, configuration.to_string());
+        }
+        LeaderBranch::AdoptedAfterSteppingDown => {
+            trace.record_lines(&[&ON_CONFIGURATION_ADOPTED]);
+            trace.record_condition(&STEPPED_DOWN_CHECK, true, "active = false".to_owned());
+        }
+        LeaderBranch::Pmax { accepted, own } => trace_pmax(trace, accepted, own),
+        LeaderBranch::Preempted { by } => {
+            trace_preempted_check(trace, before, Some(by));
+            trace.record_lines(&[&DEACTIVATE, &MONITOR_RIVAL]);
+        }
+        LeaderBranch::PreemptedStale { by } => trace_preempted_check(trace, before, by),
+        LeaderBranch::PingSent { rival } => {
+            trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"));
+        }
+        LeaderBranch::PongReceived { rival, .. } => {
+            let rival = format_ballot_num(rival);
+            trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"));
+        }
+        LeaderBranch::Learn { slot, known } => {
+            trace.record_condition(&ON_LEARN, known.is_some(), trace.slot_entry(slot, known));
+        }
+        LeaderBranch::PingIgnored => trace.record_lines(&[&ON_PING]),
+        LeaderBranch::PingAnswered => trace.record_lines(&[&ON_PING, &SEND_PONG]),
+        LeaderBranch::ScoutConfiguration { configuration, .. } => {
+            let acceptors = comma_separated(trace.context.acceptors_of(configuration).iter());
+            trace.record_lines(&[&UNADOPTED_CHECK]);
+            trace.record_with_values(&SCOUT_CONFIGURATION, acceptors);
+        }
+        LeaderBranch::ProposalDeferred { .. } => {
+            trace.record_lines(&[&UNADOPTED_CHECK, &DEFER_PROPOSAL]);
+        }
+        // The commander's listing shows what happens.
+        LeaderBranch::ProposalResumed { .. } => {}
+    }
+}
+
+fn trace_propose_check(trace: &mut Trace<'_>, before: &Leader, slot: Slot) {
+    let proposal = before.proposals.get(&slot).copied();
+    let entry = trace.slot_entry(slot, proposal);
+    trace.record_lines(&[&ON_PROPOSE]);
+    trace.record_condition(&SLOT_FREE_CHECK, proposal.is_none(), entry);
+}
+
+fn trace_adopted_check(trace: &mut Trace<'_>, before: &Leader, ballot: Ballot) {
+    let ballot_num = before.ballot_num;
+    trace.record_lines(&[&ON_ADOPTED]);
+    trace.record_ballot_comparison(&ADOPTED_CHECK, ballot, BallotOperator::Equal, ballot_num);
+}
+
+fn trace_preempted_check(trace: &mut Trace<'_>, before: &Leader, by: Option<Ballot>) {
+    let ballot_num = before.ballot_num;
+    trace.record_lines(&[&ON_PREEMPTED]);
+    trace.record_ballot_comparison(&PREEMPTED_CHECK, by, BallotOperator::Greater, ballot_num);
+}
+
+fn trace_pmax(trace: &mut Trace<'_>, accepted: PValue, own: Option<CommandId>) {
+    let PValue { slot, ballot, .. } = accepted;
+    let name = trace.view.command_name(accepted.command);
+    let values = match own {
+        None => format!("slot {slot} := {name} from {ballot}"),
+        Some(own) if own == accepted.command => format!("slot {slot}: {name} from {ballot}"),
+        Some(_) => format!("{} → {name} from {ballot}", trace.slot_entry(slot, own)),
+    };
+    trace.record_with_values(&PMAX, values);
+}

@@ -1,0 +1,231 @@
+//! The structure of a pseudocode listing, and the trace of the lines that a step runs.
+
+use std::cmp::Ordering;
+use std::{fmt, ptr};
+
+use super::phrases::format_ballot_num;
+use super::view_options::ViewOptions;
+use crate::engine::protocol::{Ballot, CommandId, ProtocolContext, ProtocolOptions, Quorum, Slot};
+use crate::engine::sim::Step;
+use crate::engine::wording::comma_separated;
+
+/// The pseudocode of one role or timer.
+#[derive(Debug)]
+pub struct Listing {
+    /// Heading on the pseudocode page. A listing without one is left off that page.
+    pub title: Option<&'static str>,
+    /// The lines, indented by two spaces per level.
+    pub lines: &'static [&'static CodeLine],
+}
+
+/// A line of pseudocode.
+#[derive(Debug)]
+pub struct CodeLine {
+    pub(super) text: &'static str,
+    /// The text that replaces `text` in some protocol variants.
+    pub(super) variant: Option<(OptionsPredicate, &'static str)>,
+    pub(super) is_header: bool,
+}
+
+type OptionsPredicate = fn(&ProtocolOptions) -> bool;
+
+impl CodeLine {
+    /// Returns the text of the line in the protocol variant that `options` selects.
+    pub fn text(&self, options: &ProtocolOptions) -> &'static str {
+        match self.variant {
+            Some((applies, text)) if applies(options) => text,
+            _ => self.text,
+        }
+    }
+
+    /// Returns the text by which lessons refer to the line: the default text, without indentation.
+    pub fn name(&self) -> &'static str {
+        self.text.trim_start()
+    }
+
+    pub(super) const fn with_variant_text(
+        mut self,
+        applies: OptionsPredicate,
+        text: &'static str,
+    ) -> Self {
+        self.variant = Some((applies, text));
+        self
+    }
+}
+
+/// Returns a line in the body of a handler.
+pub(super) const fn line(text: &'static str) -> CodeLine {
+    CodeLine { text, variant: None, is_header: false }
+}
+
+/// Returns the line that opens a handler or function.
+pub(super) const fn header(text: &'static str) -> CodeLine {
+    CodeLine { is_header: true, ..line(text) }
+}
+
+/// Defines a [`Listing`], and a static for each of its lines so that a trace can refer to them.
+macro_rules! listing {
+    ($listing:ident, $title:expr, $($name:ident = $line:expr),* $(,)?) => {
+        $(static $name: super::listing::CodeLine = $line;)*
+        pub(super) static $listing: super::listing::Listing = super::listing::Listing {
+            title: $title,
+            lines: &[$(&$name),*],
+        };
+    };
+}
+pub(super) use listing;
+
+/// The values that an executed line compared or assigned.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ValueAnnotation {
+    /// A true statement about the values, whether or not the condition held: `0.1 > 0.0`.
+    pub values: String,
+    /// Whether the line's condition held, or `None` if the values are not a condition.
+    pub holds: Option<bool>,
+}
+
+impl fmt::Display for ValueAnnotation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let holds = match self.holds {
+            Some(true) => "yes: ",
+            Some(false) => "no: ",
+            None => "",
+        };
+        write!(f, "{holds}{}", self.values)
+    }
+}
+
+/// A comparison of two ballots.
+#[derive(Clone, Copy)]
+pub(super) enum BallotOperator {
+    Equal,
+    Greater,
+    AtLeast,
+}
+
+/// The lines executed in one step.
+///
+/// A condition is shown as the listing states it, with the values that the process really had and
+/// received, so a bug that bypasses it appears as a `no` whose body ran.
+#[derive(Clone)]
+pub(super) struct Trace<'a> {
+    pub(super) view: &'a ViewOptions,
+    pub(super) step: &'a Step,
+    pub(super) context: &'a ProtocolContext,
+    executions: Vec<(&'static CodeLine, Option<ValueAnnotation>)>,
+}
+
+impl<'a> Trace<'a> {
+    pub(super) fn new(view: &'a ViewOptions, step: &'a Step) -> Self {
+        Self { view, step, context: step.before.world.context(), executions: Vec::new() }
+    }
+
+    /// Returns the `b'` of the `p1b` or `p2b` that the step delivers.
+    pub(super) fn reply_ballot(&self) -> Option<Ballot> {
+        self.step.delivered_reply()?.1
+    }
+
+    /// Marks each line on which this trace differs from `correct`, that of the same step without
+    /// bugs, so that a bug shows even where it breaks no condition.
+    pub(super) fn compare_with(&mut self, correct: &Trace<'_>) {
+        let mut remarks = Vec::new();
+        for (line, annotation) in &correct.executions {
+            if self.first_execution_index(line).is_none() {
+                remarks.push((*line, "the bug skips this line".to_owned()));
+            } else if let Some(annotation) = annotation
+                && !self.distinct_annotations(line).contains(annotation)
+            {
+                remarks.push((*line, format!("without the bug, {annotation}")));
+            }
+        }
+        for (line, remark) in remarks {
+            self.record_with_values(line, remark);
+        }
+    }
+
+    /// Records `lines`, which have no values to show.
+    pub(super) fn record_lines(&mut self, lines: &[&'static CodeLine]) {
+        self.executions.extend(lines.iter().map(|&line| (line, None)));
+    }
+
+    /// Records `line` with the `values` that it used.
+    pub(super) fn record_with_values(&mut self, line: &'static CodeLine, values: String) {
+        let holds = None;
+        let annotation = ValueAnnotation { values, holds };
+        self.executions.push((line, Some(annotation)));
+    }
+
+    /// Records `line` with the `values` of its condition.
+    pub(super) fn record_condition(
+        &mut self,
+        line: &'static CodeLine,
+        holds: bool,
+        values: String,
+    ) {
+        let holds = Some(holds);
+        let annotation = ValueAnnotation { values, holds };
+        self.executions.push((line, Some(annotation)));
+    }
+
+    /// Records `line`, whose condition compares two ballots.
+    pub(super) fn record_ballot_comparison(
+        &mut self,
+        line: &'static CodeLine,
+        left: impl Into<Option<Ballot>>,
+        relation: BallotOperator,
+        right: impl Into<Option<Ballot>>,
+    ) {
+        let (left, right) = (left.into(), right.into());
+        let holds = match relation {
+            BallotOperator::Equal => left == right,
+            BallotOperator::Greater => left > right,
+            BallotOperator::AtLeast => left >= right,
+        };
+        let symbol = match left.cmp(&right) {
+            Ordering::Less => '<',
+            Ordering::Equal => '=',
+            Ordering::Greater => '>',
+        };
+        let [left, right] = [left, right].map(format_ballot_num);
+        self.record_condition(line, holds, format!("{left} {symbol} {right}"));
+    }
+
+    /// Records `line`, whose condition is `|waitfor| < n/2`, or `n - |waitfor| >= quorum` if the
+    /// quorum is not a majority.
+    pub(super) fn record_quorum_condition(&mut self, line: &'static CodeLine, quorum: Quorum) {
+        let waitfor = format!("waitfor = {{{}}}", comma_separated(quorum.waitfor().iter()));
+        let values = if quorum.is_majority() {
+            waitfor
+        } else {
+            format!("{waitfor}, quorum = {}", quorum.size())
+        };
+        self.record_condition(line, quorum.is_reached(), values);
+    }
+
+    /// Returns `slot 1: A` or `slot 1: none`.
+    pub(super) fn slot_entry(&self, slot: Slot, command: Option<CommandId>) -> String {
+        match command {
+            Some(command) => format!("slot {slot}: {}", self.view.command_name(command)),
+            None => format!("slot {slot}: none"),
+        }
+    }
+
+    /// Returns how many lines ran before `line` first did, or `None` if it never did.
+    pub(super) fn first_execution_index(&self, line: &CodeLine) -> Option<usize> {
+        let mut executions = self.executions.iter();
+        executions.position(|&(executed, _)| ptr::eq(executed, line))
+    }
+
+    pub(super) fn distinct_annotations(&self, line: &CodeLine) -> Vec<ValueAnnotation> {
+        let mut distinct = Vec::new();
+        for (executed, annotation) in &self.executions {
+            if let Some(annotation) = annotation
+                && ptr::eq(*executed, line)
+                && !distinct.contains(annotation)
+            {
+                distinct.push(annotation.clone());
+            }
+        }
+        distinct
+    }
+}

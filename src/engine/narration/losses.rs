@@ -1,0 +1,83 @@
+//! Remarks about the messages that crashes and partitions lose.
+
+use itertools::Itertools;
+
+use super::phrases::join_with_and;
+use crate::engine::sim::{ActionClass, Envelope, Machine, Step};
+use crate::engine::wording::format_count;
+
+/// Returns what a restarted machine has missed, what a healed partition has lost or, at the first
+/// loss of a run, how a lost message differs from a held one.
+///
+/// `steps` is the run so far, newest step first.
+pub fn loss_remark<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String> {
+    let last = steps.next()?;
+    match last.action.class() {
+        ActionClass::Restart(machine) => missed_while_down(machine, steps),
+        ActionClass::NetworkRepair => lost_in_partition(steps),
+        ActionClass::Initiative(_)
+        | ActionClass::Retransmission(_)
+        | ActionClass::Ping(_)
+        | ActionClass::Delivery(_) => first_loss(last, steps),
+        ActionClass::Loss(_)
+        | ActionClass::Duplication(_)
+        | ActionClass::Crash(_)
+        | ActionClass::LinkCut
+        | ActionClass::Slowdown(_)
+        | ActionClass::Bookkeeping => None,
+    }
+}
+
+fn first_loss<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> Option<String> {
+    let Envelope { to, message, .. } = last.lost_messages().next()?;
+    if earlier.any(|step| step.lost_messages().next().is_some()) {
+        return None;
+    }
+    let (world, kind) = (&last.after.world, message.kind());
+    let (loss, repair) = if world.is_up(*to) {
+        (format!("A cut link loses this {kind}."), "a heal")
+    } else {
+        (format!("{to} is down, so this {kind} is lost."), "its restart")
+    };
+    let mut in_flight = world.network().all_copies();
+    if in_flight.any(|it| it.to == *to && world.is_held(it)) {
+        return Some(format!("{loss} Older messages wait for {repair}."));
+    }
+    Some(loss)
+}
+
+fn missed_while_down<'a>(
+    machine: Machine,
+    earlier: impl Iterator<Item = &'a Step>,
+) -> Option<String> {
+    let outage = earlier.take_while(|step| !step.after.world.is_machine_up(machine));
+    let lost = outage.flat_map(Step::lost_messages);
+    let kinds = lost.filter(|it| machine.hosts(it.to)).map(|it| it.message.kind());
+    let counts = kinds.sorted().dedup_with_count().collect_vec();
+    let missed = match counts[..] {
+        [] => return None,
+        [(count, kind)] => {
+            format_count(count, &format!("{kind} message"), &format!("{kind} messages"))
+        }
+        _ => {
+            let total: usize = counts.iter().map(|(count, _)| count).sum();
+            let parts = counts.iter().map(|(count, kind)| format!("{count} {kind}"));
+            format!("{total} messages: {}", join_with_and(parts))
+        }
+    };
+    Some(format!("While it was down, {machine} missed {missed}."))
+}
+
+fn lost_in_partition<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option<String> {
+    let partitioned = earlier.take_while(|step| step.after.world.partition().is_some());
+    let lost_on_cut_links = |step: &Step| {
+        let is_cut = |it: &&Envelope| !step.after.world.are_connected(it.from, it.to);
+        step.lost_messages().filter(is_cut).count()
+    };
+    let lost = match partitioned.map(lost_on_cut_links).sum() {
+        0_usize => return None,
+        1 => "1 message was".to_owned(),
+        count => format!("{count} messages were"),
+    };
+    Some(format!("{lost} lost on cut links. Timers resend what is needed."))
+}

@@ -1,0 +1,111 @@
+//! Milestones: the steps of a run that a class must not miss.
+
+use super::ViewOptions;
+use crate::engine::protocol::{
+    AcceptorId, Ballot, CommandId, Configuration, LeaderId, Message, ProcessId, Slot,
+};
+use crate::engine::sim::{Action, Envelope, Step};
+
+/// A timeout, a retransmission, an election result, a rejection, a decision, a new configuration or
+/// a violation.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Milestone {
+    /// An invariant became violated.
+    Violation,
+    /// This leader gave up on the others, and started an election.
+    Timeout(LeaderId),
+    /// This process repeated its unanswered messages, or asked for the decisions that it had missed.
+    Retransmission(ProcessId),
+    /// The leader of this ballot became active.
+    Elected(Ballot),
+    /// The leader of this ballot learned of a higher one, and gave up its own.
+    Preempted(Ballot),
+    /// An acceptor refused a p1a or p2a with this ballot, which its leader had not given up.
+    Rejection(AcceptorId, Ballot),
+    /// A command was decided for a slot, for the first time.
+    Decision(Slot, CommandId),
+    /// The log reached the first slot of the configuration that this command installed.
+    Reconfigured(Slot, CommandId),
+}
+
+impl Milestone {
+    /// Returns the most important milestone of `step`, or `None` if it is an ordinary step.
+    pub fn of(step: &Step) -> Option<Self> {
+        if !step.after.monitor.new_violations().is_empty() {
+            return Some(Self::Violation);
+        }
+        match step.action {
+            Action::Timeout(leader) => return Some(Self::Timeout(leader)),
+            Action::Resend(process) => return Some(Self::Retransmission(process)),
+            Action::Resubmit(client, _) => return Some(Self::Retransmission(client.into())),
+            Action::ResendP1a(leader, _) => return Some(Self::Retransmission(leader.into())),
+            _ => {}
+        }
+        let of_message =
+            |sent| Self::rejection(step, sent).or_else(|| Self::first_decision(step, sent));
+        Self::election_result(step)
+            .or_else(|| Self::new_configuration(step))
+            .or_else(|| step.sent_messages().find_map(of_message))
+    }
+
+    /// Names the milestone in a few words, such as "L1 is elected with ballot 0.1".
+    pub fn describe(self, view: &ViewOptions) -> String {
+        match self {
+            Self::Violation => "An invariant is violated".to_owned(),
+            Self::Timeout(leader) => format!("{leader} times out and starts an election"),
+            Self::Retransmission(process) => format!("The timer at {process} fires"),
+            Self::Elected(ballot) => format!("{} is elected with ballot {ballot}", ballot.leader),
+            Self::Preempted(ballot) => format!("{} is preempted in ballot {ballot}", ballot.leader),
+            Self::Rejection(acceptor, ballot) => format!("{acceptor} rejects ballot {ballot}"),
+            Self::Decision(slot, command) => {
+                format!("{} is decided for slot {slot}", view.command_name(command))
+            }
+            Self::Reconfigured(slot, command) => {
+                let name = view.command_name(command);
+                format!("Reconfiguration {name} takes effect at slot {slot}")
+            }
+        }
+    }
+
+    fn election_result(step: &Step) -> Option<Self> {
+        let ProcessId::Leader(id) = step.action.envelope()?.to else {
+            return None;
+        };
+        let before = &step.before.world.leader(id)?.state;
+        let after = &step.after.world.leader(id)?.state;
+        if after.active && !before.active {
+            return Some(Self::Elected(after.ballot_num));
+        }
+        // A leader that retries at once has a new ballot instead of a rival.
+        let has_given_up = after.preempted_by.is_some() || after.ballot_num != before.ballot_num;
+        (before.preempted_by.is_none() && has_given_up)
+            .then_some(Self::Preempted(before.ballot_num))
+    }
+
+    fn new_configuration(step: &Step) -> Option<Self> {
+        let current = step.after.world.current_configuration();
+        let Configuration::Installed { first_slot, command } = current else {
+            return None;
+        };
+        let is_new = current > step.before.world.current_configuration();
+        is_new.then_some(Self::Reconfigured(first_slot, command))
+    }
+
+    fn rejection(step: &Step, sent: &Envelope) -> Option<Self> {
+        let ProcessId::Acceptor(acceptor) = sent.from else {
+            return None;
+        };
+        let requested = sent.message.request_ballot()?;
+        let leader = &step.before.world.leader(requested.leader)?.state;
+        let is_news = leader.ballot_num == requested && leader.is_active_or_campaigning();
+        (is_news && sent.message.is_rejection()).then_some(Self::Rejection(acceptor, requested))
+    }
+
+    fn first_decision(step: &Step, sent: &Envelope) -> Option<Self> {
+        let Message::Decision { slot, command } = sent.message else {
+            return None;
+        };
+        let mut earlier = step.before.history().decided_commands_in_slot(slot);
+        earlier.next().is_none().then_some(Self::Decision(slot, command))
+    }
+}

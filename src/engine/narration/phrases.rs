@@ -1,0 +1,173 @@
+//! Noun phrases and lists that sentences are built from.
+
+use std::collections::BTreeSet;
+
+use unicode_width::UnicodeWidthStr;
+
+use super::view_options::ViewOptions;
+use crate::engine::protocol::{Ballot, CommandId, LeaderId, Message, PValue, ProcessId, Slot};
+use crate::engine::sim::{BallotNum, Detail, Machine, World};
+use crate::engine::wording::format_count;
+
+/// Width that the narration of a step aims to fit, in columns.
+pub const NARRATION_WIDTH: usize = 72;
+
+/// Lists longer than this are counted instead of spelled out.
+pub(super) const MAX_LISTED: usize = 3;
+
+/// Joins `items` as in `A0, A1 and A2`. Returns an empty string if there are none.
+pub fn join_with_and<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    join_with("and", items)
+}
+
+/// Joins `items` as in `A0, A1 or A2`. Returns an empty string if there are none.
+pub fn join_with_or<T: ToString>(items: impl IntoIterator<Item = T>) -> String {
+    join_with("or", items)
+}
+
+fn join_with<T: ToString>(conjunction: &str, items: impl IntoIterator<Item = T>) -> String {
+    let items: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
+    match items.as_slice() {
+        [] => String::new(),
+        [only] => only.clone(),
+        [first @ .., last] => format!("{} {conjunction} {last}", first.join(", ")),
+    }
+}
+
+/// Returns the first of `candidates` that fits in `width` columns, or else the last.
+pub fn first_that_fits(width: usize, candidates: impl IntoIterator<Item = String>) -> String {
+    let mut text = String::new();
+    for candidate in candidates {
+        text = candidate;
+        if text.width() <= width {
+            break;
+        }
+    }
+    text
+}
+
+/// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
+pub(super) fn format_ballot_num(ballot: Option<Ballot>) -> String {
+    BallotNum(ballot).to_string()
+}
+
+/// Returns `A0 is` or `L0 and A0 are`.
+pub(super) fn machines_with_is_or_are(machines: &BTreeSet<Machine>) -> String {
+    let verb = if machines.len() == 1 { "is" } else { "are" };
+    format!("{} {verb}", join_with_and(machines))
+}
+
+/// Returns `count`, as a word if it is small.
+pub(super) fn spell_number(count: usize) -> String {
+    match ["no", "one", "two", "three", "four", "five"].get(count) {
+        Some(word) => (*word).to_owned(),
+        None => count.to_string(),
+    }
+}
+
+/// Returns `one promise` or `two promises`.
+pub(super) fn spell_count_with_noun(count: usize, noun: &str) -> String {
+    let plural = if count == 1 { "" } else { "s" };
+    format!("{} {noun}{plural}", spell_number(count))
+}
+
+/// Returns `1 more vote` or `2 more votes`.
+pub(super) fn format_n_more(count: usize, noun: &str) -> String {
+    format_count(count, &format!("more {noun}"), &format!("more {noun}s"))
+}
+
+/// Returns the leaders that `leader` pings and waits for: `L1`, `L1 and L2` or `the other leaders`.
+pub(super) fn monitored_leader_names(world: &World, leader: LeaderId) -> String {
+    let ballots = match world.leader(leader) {
+        Some(process) => process.state.monitored_ballots(world.context()),
+        None => Vec::new(),
+    };
+    if ballots.is_empty() || ballots.len() > MAX_LISTED {
+        return "the other leaders".to_owned();
+    }
+    join_with_and(ballots.iter().map(|ballot| ballot.leader))
+}
+
+// Phrases that depend on what the view shows.
+impl ViewOptions {
+    pub(crate) fn pvalue_notation(&self, pvalue: PValue) -> String {
+        self.notation(Detail::Full).pvalue(pvalue)
+    }
+
+    pub(super) fn message_notation(&self, message: &Message) -> String {
+        self.notation(Detail::Full).message(message)
+    }
+
+    /// Returns what `message` reports: `⟨0.0, 1, A⟩`, `12 pvalues` if there are more than
+    /// `max_listed` items, or `⟨0.0, 2, B⟩ and gc_slot 2`. Returns `None` unless it is a `p1b` that
+    /// reports something.
+    pub(super) fn p1b_report(&self, message: &Message, max_listed: usize) -> Option<String> {
+        let Message::P1b { accepted, gc_slot, .. } = message else {
+            return None;
+        };
+        let collected = (*gc_slot > Slot(0)).then(|| format!("gc_slot {gc_slot}"));
+        let room = max_listed.saturating_sub(collected.iter().len());
+        let mut items = if accepted.len() > room {
+            vec![format_count(accepted.len(), "pvalue", "pvalues")]
+        } else {
+            accepted.iter().map(|&it| self.pvalue_notation(it)).collect()
+        };
+        items.extend(collected);
+        (!items.is_empty()).then(|| join_with_and(items))
+    }
+
+    /// Returns ever shorter wordings of `proposals`: `A for slot 1 and B for slot 2`, then
+    /// `⟨1, A⟩ and ⟨2, B⟩`, then `2 commands up to slot 2`. A single proposal has only the first.
+    pub(super) fn proposal_wordings(
+        &self,
+        proposals: &[(Slot, CommandId)],
+    ) -> impl Iterator<Item = String> + use<> {
+        let notation = self.notation(Detail::Full);
+        let pair = |&(slot, command)| format!("{} for slot {slot}", self.command_name(command));
+        let tuple = |&(slot, command): &(Slot, _)| {
+            notation.tuple(&[slot.to_string(), self.command_name(command)])
+        };
+        let mut wordings = vec![join_with_and(proposals.iter().map(pair))];
+        if let [_, .., (last_slot, _)] = proposals {
+            let count = proposals.len();
+            wordings.push(join_with_and(proposals.iter().map(tuple)));
+            wordings.push(format!("{count} commands up to slot {last_slot}"));
+        }
+        wordings.into_iter()
+    }
+
+    /// Returns `A`, `A, B and C` or `12 commands`.
+    pub(super) fn command_list(
+        &self,
+        commands: impl ExactSizeIterator<Item = CommandId>,
+    ) -> String {
+        if commands.len() > MAX_LISTED {
+            return format_count(commands.len(), "command", "commands");
+        }
+        join_with_and(commands.map(|command| self.command_name(command)))
+    }
+
+    /// Returns `A0, A1 and A3`, or `5 acceptors` if there are too many to list.
+    pub(super) fn acceptor_list<P: Into<ProcessId>>(
+        &self,
+        acceptors: impl IntoIterator<Item = P>,
+    ) -> String {
+        let acceptors: Vec<P> = acceptors.into_iter().collect();
+        let count = format_count(acceptors.len(), "acceptor", "acceptors");
+        self.process_list(acceptors, &count)
+    }
+
+    /// Returns the visible `processes` by name, or `group` if there are none or too many.
+    pub(super) fn process_list<P: Into<ProcessId>>(
+        &self,
+        processes: impl IntoIterator<Item = P>,
+        group: &str,
+    ) -> String {
+        let mut processes: Vec<ProcessId> = processes.into_iter().map(Into::into).collect();
+        processes.retain(|process| self.shows_process(*process));
+        if processes.is_empty() || processes.len() > MAX_LISTED {
+            return group.to_owned();
+        }
+        join_with_and(processes)
+    }
+}

@@ -1,0 +1,173 @@
+//! The verdict on progress in words: its label, its cause, and the repair that it calls for.
+
+use std::time::Duration;
+
+use itertools::Itertools;
+
+use super::cluster_remarks::{describe_unreachable, describe_wait};
+use super::phrases::{join_with_and, join_with_or};
+use crate::engine::protocol::{LeaderId, Phase, ProcessId, Quorum};
+use crate::engine::sim::{
+    Action, Blocker, Clock, OptionChange, Progress, Repair, SetChange, State, Wait, World,
+};
+use crate::engine::wording::format_count;
+
+/// Returns the verdict with its cause, as in `stuck: 1 of 3 acceptors is up`, and then without it.
+pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
+    let (verdict, cause) = match progress {
+        Progress::CanDecide => return ["can decide"; 2].map(String::from),
+        Progress::Duel(count, slot) => {
+            ("duel", format!("{count} elections, slot {slot} undecided"))
+        }
+        Progress::AtRisk(blocker) if blocker.stalled_slot().is_some() => {
+            ("stalled", summarize_blocker(world, blocker))
+        }
+        Progress::AtRisk(blocker) => ("may stall", summarize_blocker(world, blocker)),
+        Progress::Stuck(blocker) => ("stuck", summarize_blocker(world, blocker)),
+    };
+    [format!("{verdict}: {cause}"), verdict.to_owned()]
+}
+
+fn summarize_blocker(world: &World, blocker: &Blocker) -> String {
+    match *blocker {
+        Blocker::Loss(percent) => format!("{percent}% of messages are lost"),
+        Blocker::NoLeader => "no leader is up".to_owned(),
+        Blocker::NoQuorum(_, phase, quorum) => {
+            let running = quorum.with_replies_where(|it| world.is_up(it.into()));
+            let is_current = quorum.members() == world.current_acceptors();
+            let acceptors = if is_current { "acceptors" } else { "new acceptors" };
+            match (phase, running.replies().count(), quorum.members().count()) {
+                (Phase::One, ..) => format!("an election needs {} {acceptors}", quorum.size()),
+                _ if running.is_reached() => "no leader has a quorum".to_owned(),
+                (_, up, all) if up == all => format!("leaders wait for {} votes", quorum.size()),
+                (_, 0, _) => format!("no {acceptors} are up"),
+                (_, 1, all) => format!("1 of {all} {acceptors} is up"),
+                (_, up, all) => format!("{up} of {all} {acceptors} are up"),
+            }
+        }
+        Blocker::NoReplica(leader) => format!("{leader} has no replica"),
+        Blocker::ReplicaBehind(replica) => format!("{replica} is too far behind"),
+        Blocker::NoClient(replica) => format!("{replica} has no client"),
+        Blocker::Abandoned(leader, slot) => format!("{leader} gave up on slot {slot}"),
+        Blocker::VoteRefused(acceptor, _) => format!("{acceptor} won't vote again"),
+        Blocker::HeldBack(.., ref cause) => match **cause {
+            Blocker::NoQuorum(rival, ..) => format!("{rival} has no quorum"),
+            ref cause => summarize_blocker(world, cause),
+        },
+        Blocker::Rivals(leader, rival) => format!("{leader} and {rival} compete"),
+        Blocker::RuleOff => "a rule is off".to_owned(),
+    }
+}
+
+fn describe_blocker(world: &World, blocker: &Blocker) -> String {
+    let needs = |process: ProcessId, role: &str, peers: Vec<ProcessId>| {
+        format!("{process} needs {role}, but {}.", describe_unreachable(world, process, &peers))
+    };
+    let cluster = world.cluster();
+    match *blocker {
+        Blocker::Loss(percent) => format!("The network loses {percent}% of all messages."),
+        Blocker::RuleOff => "A rule that progress depends on is turned off.".to_owned(),
+        Blocker::NoLeader => "Only a leader can get a command decided.".to_owned(),
+        Blocker::NoQuorum(leader, phase, quorum) => {
+            describe_missing_quorum(world, leader, phase, quorum)
+        }
+        Blocker::NoReplica(leader) => {
+            needs(leader.into(), "a replica", cluster.replicas().map_into().collect())
+        }
+        Blocker::NoClient(replica) => {
+            needs(replica.into(), "a client", cluster.clients().map_into().collect())
+        }
+        Blocker::ReplicaBehind(replica) => {
+            format!("{replica} has missed old decisions, and reaches no replica that has them.")
+        }
+        Blocker::Abandoned(leader, slot) => {
+            format!("{leader}'s commander has given up on slot {slot}, and the log can't skip it.")
+        }
+        Blocker::VoteRefused(acceptor, slot) => {
+            format!("Slot {slot} needs {acceptor}'s vote, but {acceptor} keeps its first one.")
+        }
+        Blocker::HeldBack(leader, rival, ref cause) => format!(
+            "{} {leader} won't take over while {rival} answers its pings.",
+            describe_blocker(world, cause)
+        ),
+        Blocker::Rivals(leader, rival) => {
+            format!("{leader} and {rival} may keep preempting each other.")
+        }
+    }
+}
+
+fn describe_missing_quorum(
+    world: &World,
+    leader: LeaderId,
+    phase: Phase,
+    quorum: Quorum,
+) -> String {
+    let replies = match phase {
+        Phase::One => format_count(quorum.size(), "promise", "promises"),
+        Phase::Two => format_count(quorum.size(), "acceptor", "acceptors"),
+    };
+    let silent = quorum.waitfor().iter().map_into().collect_vec();
+    format!(
+        "{leader} needs {replies}, but {}.",
+        describe_unreachable(world, leader.into(), &silent)
+    )
+}
+
+/// Returns the repair that `state` needs, if any: `To go on, restart A0 or A1.`
+pub fn repair_advice(state: &State, clock: Option<&Clock>) -> Option<String> {
+    let (actions, join): (_, fn(Vec<String>) -> String) = match Repair::find(state, clock)? {
+        Repair::AnyOf(actions) => (actions, join_with_or),
+        Repair::AllOf(actions) => (actions, join_with_and),
+    };
+    let by_verb = actions.iter().filter_map(verb_and_object).chunk_by(|(verb, _)| *verb);
+    let clauses = by_verb.into_iter().map(|(verb, repairs)| {
+        format!("{verb} {}", join(repairs.map(|(_, object)| object).collect()))
+    });
+    Some(format!("To go on, {}.", join(clauses.collect())))
+}
+
+fn verb_and_object(repair: &Action) -> Option<(&'static str, String)> {
+    Some(match repair {
+        Action::Restart(machine) => ("restart", machine.to_string()),
+        Action::Heal => ("heal", "the network".to_owned()),
+        Action::StartElection(leader) => ("elect", leader.to_string()),
+        Action::SetOption(OptionChange::Bugs(SetChange::Remove(bug))) => {
+            ("turn off", bug.to_string())
+        }
+        _ => return None,
+    })
+}
+
+/// Explains why a run without a clock has no next step, or returns `None` if its work is done.
+///
+/// The verdict speaks for the cluster. Only if that can decide does a single process's wait count.
+pub fn standstill_reason(state: &State) -> Option<String> {
+    let world = &state.world;
+    Some(match Progress::of(state, None).fault() {
+        Some(blocker) => describe_blocker(world, blocker),
+        None => describe_wait(world, &Wait::find(world)?),
+    })
+}
+
+/// Returns the reason why a timed run completes no commands at `now`, lasting or not.
+pub fn timed_stall_hint(state: &State, clock: &Clock, now: Duration) -> Option<String> {
+    let world = &state.world;
+    if !clock.is_stalled(now) {
+        return None;
+    }
+    let progress = Progress::of(state, Some(clock));
+    if let Some(blocker) = progress.fault() {
+        return Some(describe_blocker(world, blocker));
+    }
+    if let Progress::Duel(..) = progress {
+        return Some("The leaders keep preempting each other.".to_owned());
+    }
+    let wait = clock.diagnose_stall(world, now)?;
+    let text = describe_wait(world, &wait);
+    Some(match clock.settings().loss_percent {
+        loss @ 1.. if !wait.is_lasting() => {
+            format!("{text} {}", describe_blocker(world, &Blocker::Loss(loss)))
+        }
+        _ => text,
+    })
+}

@@ -1,0 +1,332 @@
+//! Pseudocode for each role, adapted from the paper's Figures 1, 4, 6 and 7, and the lines of it
+//! that a step executed.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+
+pub use super::listing::{CodeLine, Listing, ValueAnnotation};
+use super::listing::{Trace, header, line};
+use super::replica::caches_results;
+use super::view_options::ViewOptions;
+use super::{acceptor, client, commander, garbage_collection, leader, replica, scout};
+use crate::engine::protocol::{HandlerBranch, OnLowerP2b, ProcessId};
+use crate::engine::sim::{Action, Event, ProcessRef, Step};
+
+/// All listings, in display order.
+pub static LISTINGS: [&Listing; 18] = [
+    &acceptor::LISTING,
+    &leader::LISTING,
+    &scout::LISTING,
+    &commander::LISTING,
+    &replica::LISTING,
+    &DEFINITIONS,
+    &STABLE_STORAGE,
+    &CLIENT_TIMER,
+    &REPLICA_TIMER,
+    &LEADER_TIMER,
+    &MISSED_P1A,
+    &ELECTION_TIMEOUT,
+    &client::LISTING,
+    &acceptor::STATE_REDUCTION,
+    &replica::LOCAL_READS,
+    &replica::RECONFIGURATION,
+    &leader::RECONFIGURATION,
+    &garbage_collection::LISTING,
+];
+
+/// Initial values, and the notation that the other listings use.
+static DEFINITIONS: Listing = Listing {
+    title: Some("Initial state and notation"),
+    lines: &[
+        &line("acceptor: ballot_num = none, accepted = {}"),
+        &line("leader: ballot_num = (0, leader id)"),
+        &line("scout(b), commander(b, s, c): waitfor = acceptors"),
+        &line("replica: slot_in = slot_out = 1"),
+        &line("pmax(r): per slot, the highest ballot's command"),
+        &line("x <| y: all of y, and x for slots that y lacks"),
+        &line("to b: only b's scout or commander gets this reply"),
+    ],
+};
+
+/// State that must reach the disk before a message reveals it (paper, section 4).
+static STABLE_STORAGE: Listing = Listing {
+    title: Some("Stable storage (the paper leaves the details open)"),
+    lines: &[
+        &header("acceptor, before it replies:"),
+        &line("  write ballot_num and accepted to disk"),
+        &header("leader, before it sends p1a:"),
+        &line("  write ballot_num to disk"),
+        &header("leader, after a restart:"),
+        &line("  use a ballot higher than the one on disk"),
+    ],
+};
+
+/// The client's retransmission timer, which section 3 of the paper describes without pseudocode.
+static CLIENT_TIMER: Listing = Listing {
+    title: Some("Client timer (only in prose in the paper)"),
+    lines: &[
+        &header("client, when its timer fires:"),
+        &line("  for c without a response: resend request(c)"),
+        &header("replica, on request(c) that it has performed:"),
+        &line("  resend result[c] to the client").with_variant_text(
+            |options| !caches_results(options),
+            "  propose it again, as the paper does",
+        ),
+    ],
+};
+
+/// The replica's retransmission timer.
+static REPLICA_TIMER: Listing = Listing {
+    title: Some("Replica timer (not in the paper)"),
+    lines: &[
+        &header("replica, when its timer fires:"),
+        &line("  for s in proposals, not in decisions:"),
+        &line("    send propose(s, proposals[s]) to all leaders"),
+        &line("  known := max(slot_in, last decision)"),
+        &line("  for s < known, not in decisions: send learn(s)"),
+    ],
+};
+
+/// The leader's retransmission timer.
+static LEADER_TIMER: Listing = Listing {
+    title: Some("Leader timer (not in the paper)"),
+    lines: &[
+        &header("leader, when its timer fires:"),
+        &line("  each scout: resend p1a to all in waitfor"),
+        &line("  each commander: resend p2a to all in waitfor"),
+        &line("    (a p2b with a lower ballot doesn't end it)").with_variant_text(
+            |options| options.lower_p2b == OnLowerP2b::Exit,
+            "    (in the paper, any rejection ends it)",
+        ),
+    ],
+};
+
+/// An acceptor that never saw the p1a rejects every p2a.
+static MISSED_P1A: Listing = Listing {
+    title: Some("Recovery from a missed p1a (not in the paper)"),
+    lines: &[
+        &header("active leader, on a p2b with a lower ballot:"),
+        &line("  resend p1a(ballot_num) to that acceptor"),
+    ],
+};
+
+/// The failure detector, which section 3 of the paper describes in prose.
+static ELECTION_TIMEOUT: Listing = Listing {
+    title: Some("Failure detection (the paper describes it in prose)"),
+    lines: &[
+        &header("leader, while neither active nor scouting:"),
+        &line("  ping the rival, or all other leaders if none"),
+        &line("  if no pong before the timeout: start an election"),
+        &line("  with back-off, each preemption extends the timeout"),
+    ],
+};
+
+/// A loop over slots is annotated for this many iterations. An election may have thousands.
+const MAX_ITERATIONS: usize = 8;
+
+/// A line of a handler that runs in a step.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ExecutedLine {
+    /// The line as it reads in the protocol variant in use.
+    pub text: &'static str,
+    /// Whether the line opens a handler or function.
+    pub is_header: bool,
+    /// What the step does with the line.
+    pub status: LineStatus,
+    /// Distinct values that the line compared or assigned. In a loop, only the first few are kept.
+    pub annotations: Vec<ValueAnnotation>,
+}
+
+/// What a step does with a line of its handler.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LineStatus {
+    /// The line ran. If it is a condition with its body on the lines below, it was tested.
+    Ran,
+    /// The line has the form `if condition: body`, and the condition was false.
+    OnlyTested,
+    /// The step did not get to the line.
+    Skipped,
+    /// The step has yet to be taken.
+    Pending,
+}
+
+/// Returns the lines that `step` executed: those of the timer that fired, if any, and then those of
+/// each listing, in the order in which the listings ran. If a bug changed the step, the lines also
+/// say what correct Paxos would have done.
+pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+    let mut lines = whole_handlers(view, step);
+    lines.retain(|line| line.status != LineStatus::Skipped || !line.annotations.is_empty());
+    lines
+}
+
+/// Like [`executed_lines`], but with the lines that each handler skipped, and with the step's
+/// message beside the first line.
+pub fn executed_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+    with_message(view, step, whole_handlers(view, step))
+}
+
+/// Returns the first handler that `step` is going to run, without anything that tells how it turns out.
+pub fn upcoming_handler(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+    let lines = whole_handlers(view, step);
+    let first = lines.chunk_by(|_, next| !next.is_header).next();
+    let pending = first.into_iter().flatten().map(|line| ExecutedLine {
+        status: LineStatus::Pending,
+        annotations: Vec::new(),
+        ..*line
+    });
+    with_message(view, step, pending.collect())
+}
+
+fn with_message(
+    view: &ViewOptions,
+    step: &Step,
+    mut lines: Vec<ExecutedLine>,
+) -> Vec<ExecutedLine> {
+    if let (Some(header), Action::Deliver(envelope)) = (lines.first_mut(), &step.action) {
+        let message = view.message_notation(&envelope.message);
+        let values = format!("{message} from {}", envelope.from);
+        let annotation = ValueAnnotation { values, holds: None };
+        header.annotations.insert(0, annotation);
+    }
+    lines
+}
+
+fn whole_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+    let context = step.before.world.context();
+    let actual = trace_step(view, step);
+    let mut trace = actual.clone();
+    // The replay also repairs unsafe quorums, and no bug is to blame for what that changes.
+    let can_blame_bug = context.quorums_intersect() && !view.conceals_bug(context);
+    let correct = step.replay_without_bugs().filter(|_| can_blame_bug);
+    if let Some(correct) = &correct {
+        trace.compare_with(&trace_step(view, correct));
+    }
+    let first_execution = |line: &&CodeLine| trace.first_execution_index(line);
+    let mut listings = LISTINGS;
+    listings.sort_by_key(|listing| listing.lines.iter().filter_map(first_execution).min());
+    let handlers = listings
+        .into_iter()
+        .flat_map(|listing| listing.lines.chunk_by(|_, next| !next.is_header))
+        .filter(|handler| handler.iter().any(|line| first_execution(line).is_some()));
+    let handler_lines = handlers.flatten().map(|line| {
+        let has_body = line.text(&context.options).contains(": ");
+        let outcomes = actual.distinct_annotations(line).into_iter().map(|values| values.holds);
+        let is_false = outcomes.dedup().eq([Some(false)]);
+        let status = match actual.first_execution_index(line) {
+            None => LineStatus::Skipped,
+            // A bug may run the body although the condition is false.
+            Some(_) if has_body && is_false && correct.is_none() => LineStatus::OnlyTested,
+            Some(_) => LineStatus::Ran,
+        };
+        (line, status)
+    });
+    let timer_lines = fired_timer_listing(step).into_iter().flat_map(|timer| timer.lines);
+    timer_lines
+        .map(|line| (line, LineStatus::Ran))
+        .chain(handler_lines)
+        .map(|(line, status)| ExecutedLine {
+            text: line.text(&context.options),
+            is_header: line.is_header,
+            status,
+            annotations: trace.distinct_annotations(line),
+        })
+        .collect()
+}
+
+/// Traces the branches that ran in `step`, at most [`MAX_ITERATIONS`] of each kind.
+fn trace_step<'a>(view: &'a ViewOptions, step: &'a Step) -> Trace<'a> {
+    let mut trace = Trace::new(view, step);
+    let mut counts = BTreeMap::new();
+    for event in &step.events {
+        let Event::Executed { process, branch } = *event else {
+            continue;
+        };
+        let count = counts.entry(branch.stable_name()).or_insert(0);
+        *count += 1;
+        if *count <= MAX_ITERATIONS
+            && let Some(before) = step.before.world.process(process)
+        {
+            trace_branch(&mut trace, before, branch);
+        }
+    }
+    trace
+}
+
+/// Traces `branch`, given the state that its process had `before` the step.
+fn trace_branch(trace: &mut Trace<'_>, before: ProcessRef<'_>, branch: HandlerBranch) {
+    match (branch, before) {
+        (HandlerBranch::Client(branch), _) => client::trace_branch(trace, branch),
+        (HandlerBranch::Replica(branch), ProcessRef::Replica(before)) => {
+            replica::trace_branch(trace, &before.state, branch);
+        }
+        (HandlerBranch::Leader(branch), ProcessRef::Leader(before)) => {
+            leader::trace_branch(trace, &before.state, branch);
+        }
+        (HandlerBranch::Scout(branch), ProcessRef::Leader(before)) => {
+            scout::trace_branch(trace, &before.state, branch);
+        }
+        (HandlerBranch::Commander(branch), ProcessRef::Leader(before)) => {
+            commander::trace_branch(trace, &before.state, branch);
+        }
+        (HandlerBranch::Acceptor(branch), ProcessRef::Acceptor(before)) => {
+            acceptor::trace_branch(trace, &before.state, branch);
+        }
+        (HandlerBranch::Collection(branch), _) => {
+            garbage_collection::trace_branch(trace, before, branch);
+        }
+        _ => unreachable!("a process runs only the handlers of its role"),
+    }
+}
+
+fn fired_timer_listing(step: &Step) -> Option<&'static Listing> {
+    let process = match &step.action {
+        Action::Timeout(_) => return Some(&ELECTION_TIMEOUT),
+        Action::ResendP1a(..) => return Some(&MISSED_P1A),
+        Action::Resend(process) => *process,
+        _ => return None,
+    };
+    match process {
+        ProcessId::Client(_) => Some(&CLIENT_TIMER),
+        ProcessId::Replica(_) => Some(&REPLICA_TIMER),
+        ProcessId::Leader(_) => Some(&LEADER_TIMER),
+        ProcessId::Acceptor(_) => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_line_fits_on_a_slide() {
+        for line in LISTINGS.iter().flat_map(|listing| listing.lines) {
+            let variant = line.variant.map(|(_, text)| text);
+            for text in variant.into_iter().chain([line.text]) {
+                assert!(text.chars().count() <= 52, "{text}");
+            }
+        }
+    }
+
+    use crate::engine::sim::{Setup, State};
+
+    #[test]
+    fn only_conditional_lines_are_annotated_with_yes_or_no() {
+        let mut state = State::new(&Setup::default()).unwrap();
+        for number in 0..2_000 {
+            let enabled = state.world.enabled_actions();
+            let Some(action) = enabled.get(number * 7_919 % enabled.len().max(1)) else {
+                break;
+            };
+            let step = state.step(action.clone()).unwrap();
+            for line in executed_lines(&ViewOptions::default(), &step) {
+                let is_condition = ["if ", "while "].iter().any(|word| line.text.contains(word));
+                assert!(
+                    is_condition || line.annotations.iter().all(|note| note.holds.is_none()),
+                    "{line:?}"
+                );
+            }
+            state = step.after;
+        }
+    }
+}

@@ -1,0 +1,451 @@
+//! A replica's steps, as sentences and as pseudocode (Figure 1).
+
+use super::ViewOptions;
+use super::description::{
+    StepDescription, describe_reply_to_learn, first_fitting_narration, first_fitting_summary,
+    join_effect_and_cause,
+};
+use super::listing::{Trace, header, line, listing};
+use crate::engine::protocol::{
+    CommandId, Configuration, HandlerBranch, OnDuplicateRequest, ProtocolOptions, Replica,
+    ReplicaBranch, ReplicaId, Slot,
+};
+use crate::engine::sim::Step;
+use crate::engine::wording::{comma_separated, format_count};
+
+pub(super) fn describe_replica_step(
+    view: &ViewOptions,
+    step: &Step,
+    id: ReplicaId,
+) -> StepDescription {
+    let replica = ReplicaStepNarrator::new(view, step, id);
+    let branches = || {
+        step.handler_branches().filter_map(|branch| match *branch {
+            HandlerBranch::Replica(branch) => Some(branch),
+            _ => None,
+        })
+    };
+    // A reconfiguration matters more than the decision that brought it.
+    let reconfigurations =
+        branches().filter(|branch| matches!(branch, ReplicaBranch::Reconfigure { .. }));
+    let description =
+        reconfigurations.chain(branches()).find_map(|branch| replica.describe_branch(branch));
+    description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
+}
+
+struct ReplicaStepNarrator<'a> {
+    view: &'a ViewOptions,
+    step: &'a Step,
+    id: ReplicaId,
+    proposed: Vec<(Slot, CommandId)>,
+    performed: Vec<(Slot, CommandId)>,
+    after: &'a Replica,
+}
+
+impl<'a> ReplicaStepNarrator<'a> {
+    fn new(view: &'a ViewOptions, step: &'a Step, id: ReplicaId) -> Self {
+        let mut proposed = Vec::new();
+        let mut performed = Vec::new();
+        for branch in step.handler_branches() {
+            match *branch {
+                HandlerBranch::Replica(ReplicaBranch::Propose { slot, command }) => {
+                    proposed.push((slot, command));
+                }
+                HandlerBranch::Replica(ReplicaBranch::Perform { slot, command }) => {
+                    performed.push((slot, command));
+                }
+                _ => {}
+            }
+        }
+
+        Self { view, step, id, proposed, performed, after: step.after.world.replica_state(id) }
+    }
+
+    /// Returns `None` for a branch that is narrated as part of another.
+    fn describe_branch(&self, branch: ReplicaBranch) -> Option<StepDescription> {
+        Some(match branch {
+            ReplicaBranch::RequestAlreadyQueued { command } if self.proposed.is_empty() => {
+                self.describe_repeated_request(command, "queued")
+            }
+            ReplicaBranch::RequestAlreadyProposed { command } => {
+                self.describe_repeated_request(command, "proposed")
+            }
+            ReplicaBranch::RequestAlreadyPerformed { command } => {
+                self.describe_already_performed(command)
+            }
+            ReplicaBranch::LocalRead { command } => self.describe_local_read(command)?,
+            ReplicaBranch::Propose { .. } => self.describe_proposals(),
+            ReplicaBranch::WindowFull { command } => self.describe_queued_request(command),
+            ReplicaBranch::DecisionNew { slot, command } => {
+                self.append_new_proposals(self.describe_new_decision(slot, command))
+            }
+            ReplicaBranch::DecisionKnown { slot, command } => {
+                let known = *self.after.decisions.get(&slot)?;
+                self.append_new_proposals(self.describe_known_decision(slot, command, known))
+            }
+            ReplicaBranch::Reconfigure { configuration } => {
+                self.describe_installed_configuration(configuration)?
+            }
+            ReplicaBranch::Learn { slot, known } => {
+                describe_reply_to_learn(self.view, self.id.into(), slot, known)
+            }
+            ReplicaBranch::RequestQueued { .. }
+            | ReplicaBranch::RequestAlreadyQueued { .. }
+            | ReplicaBranch::ProposalDisplaced { .. }
+            | ReplicaBranch::Perform { .. }
+            | ReplicaBranch::SkipDuplicate { .. } => return None,
+        })
+    }
+
+    fn describe_repeated_request(&self, command: CommandId, state: &str) -> StepDescription {
+        let id = self.id;
+        let name = self.view.command_name(command);
+        StepDescription {
+            text: format!("{id} ignores the request because {name} is already {state}."),
+            summary: format!("{id} has already {state} {name}"),
+        }
+    }
+
+    fn describe_already_performed(&self, command: CommandId) -> StepDescription {
+        let id = self.id;
+        let name = self.view.command_name(command);
+        StepDescription {
+            text: format!("{id} has already performed {name} and resends the response."),
+            summary: format!("{id} resends its response to {name}"),
+        }
+    }
+
+    fn describe_local_read(&self, command: CommandId) -> Option<StepDescription> {
+        let id = self.id;
+        let name = self.view.command_name(command);
+        let response = &self.step.sent_messages().next()?.message;
+        let response = self.view.message_notation(response);
+        Some(StepDescription {
+            text: format!("{id} answers {name} from its own state with {response}."),
+            summary: format!("{id} answers {name} locally"),
+        })
+    }
+
+    fn describe_installed_configuration(
+        &self,
+        configuration: Configuration,
+    ) -> Option<StepDescription> {
+        let Configuration::Installed { first_slot, command } = configuration else {
+            return None;
+        };
+        let id = self.id;
+        let name = self.view.command_name(command);
+        let members = self.step.after.world.context().acceptors_of(configuration);
+        let take = if members.count() == 1 { "takes" } else { "take" };
+        let members = self.view.acceptor_list(members.iter());
+        let handover = format!("{members} {take} over at slot {first_slot}");
+        Some(StepDescription {
+            text: format!("{id} performs reconfiguration {name}: {handover}."),
+            summary: format!("{id} reconfigures at slot {first_slot}"),
+        })
+    }
+
+    fn describe_proposals(&self) -> StepDescription {
+        let id = self.id;
+        let lists = || self.view.proposal_wordings(&self.proposed);
+        let count = format_count(self.proposed.len(), "command", "commands");
+        let summaries = lists().chain([count]);
+        StepDescription {
+            text: first_fitting_narration(lists().map(|it| format!("{id} proposes {it}."))),
+            summary: first_fitting_summary(summaries.map(|it| format!("{id} proposes {it}"))),
+        }
+    }
+
+    fn describe_queued_request(&self, command: CommandId) -> StepDescription {
+        let (id, slot_out) = (self.id, self.after.slot_out);
+        let name = self.view.command_name(command);
+        let decision = format!("the decision for slot {slot_out}");
+        StepDescription {
+            text: format!("{id} queues {name}: its window is full until it learns {decision}."),
+            summary: format!("{id} queues {name}"),
+        }
+    }
+
+    fn describe_new_decision(&self, slot: Slot, command: CommandId) -> StepDescription {
+        let (id, slot_out) = (self.id, self.after.slot_out);
+        let name = self.view.command_name(command);
+        let learns = format!("{id} learns that {name} is decided for slot {slot}");
+        if slot_out <= slot {
+            return StepDescription {
+                text: format!("{learns}, but must perform slot {slot_out} first."),
+                summary: format!("{id} learns that {name} gets slot {slot}"),
+            };
+        }
+        if let Some(earlier) = self.earlier_slot_of_duplicate(slot) {
+            let skips = format!("{id} skips slot {slot}");
+            return self.append_performed_commands(StepDescription {
+                text: join_effect_and_cause(
+                    &skips,
+                    &format!("it performed {name} in slot {earlier}"),
+                ),
+                summary: format!("{id} skips a duplicate of {name}"),
+            });
+        }
+        let performs = self.performed_commands_clause();
+        let short = format!("{id} {performs}.");
+        let text = if self.proposed.is_empty() {
+            let learns = format!("{id} learns the decision for slot {slot}");
+            first_fitting_narration([format!("{learns} and {performs}."), short])
+        } else {
+            // Leaves room for a sentence about the new proposals.
+            short
+        };
+        let summary = format!("{id} performs {}", self.format_performed_commands());
+        StepDescription { text, summary }
+    }
+
+    /// Returns the earlier slot with the same command, if the replica skipped `slot`.
+    fn earlier_slot_of_duplicate(&self, skipped: Slot) -> Option<Slot> {
+        self.step.handler_branches().find_map(|branch| match *branch {
+            HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, command })
+                if slot == skipped =>
+            {
+                self.after.earlier_slot_deciding(slot, command)
+            }
+            _ => None,
+        })
+    }
+
+    fn describe_known_decision(
+        &self,
+        slot: Slot,
+        command: CommandId,
+        known: CommandId,
+    ) -> StepDescription {
+        let id = self.id;
+        let [name, known_name] = [command, known].map(|command| self.view.command_name(command));
+        let sentence = if command == known {
+            format!("{id} already knows that {name} gets slot {slot}.")
+        } else {
+            format!("{id} keeps {known_name} in slot {slot} and discards a decision for {name}.")
+        };
+        self.append_performed_commands(StepDescription {
+            text: sentence,
+            summary: format!("{id} gets a second decision"),
+        })
+    }
+
+    /// Returns `A` or `A, then B`.
+    fn format_performed_commands(&self) -> String {
+        let commands = self.performed.iter().map(|(_, command)| *command);
+        match self.performed[..] {
+            [(_, first), (_, second)] => {
+                [first, second].map(|command| self.view.command_name(command)).join(", then ")
+            }
+            _ => self.view.command_list(commands),
+        }
+    }
+
+    /// Returns `performs A, then B`.
+    fn performed_commands_clause(&self) -> String {
+        format!("performs {}", self.format_performed_commands())
+    }
+
+    fn append_performed_commands(&self, description: StepDescription) -> StepDescription {
+        if self.performed.is_empty() {
+            return description;
+        }
+        description.with_sentence(&format!("It {}.", self.performed_commands_clause()))
+    }
+
+    /// Adds the proposals that a decision triggers, by displacing them or by opening the window.
+    fn append_new_proposals(&self, description: StepDescription) -> StepDescription {
+        if self.proposed.is_empty() {
+            return description;
+        }
+        let StepDescription { text, summary } = description;
+        let lists = self.view.proposal_wordings(&self.proposed);
+        let texts = lists.map(|list| format!("{text} It also proposes {list}."));
+        let text = first_fitting_narration(texts);
+        StepDescription { text, summary }
+    }
+}
+
+listing!(
+    LISTING,
+    Some("Replica (we add learn and cached responses)"),
+    ON_REQUEST = header("on request(c):"),
+    REQUEST_CHECK = line("  if c not in requests: requests += c")
+        .with_variant_text(caches_results, "  if c was performed: resend its response; return",),
+    QUEUE_REQUEST = line("  propose()")
+        .with_variant_text(caches_results, "  if c is not pending: requests += c; propose()",),
+    ON_DECISION = header("on decision(s, c):"),
+    DECISION_CHECK = line("  if s not in decisions: decisions[s] := c"),
+    PERFORM_LOOP = line("  while slot_out in decisions:"),
+    DISPLACED_CHECK = line("    if proposals[slot_out] is another command:"),
+    REQUEUE = line("      requests += that command")
+        .with_variant_text(caches_results, "      requests += that command, unless decided"),
+    CALL_PERFORM = line("    perform(decisions[slot_out])"),
+    CALL_PROPOSE = line("  propose()"),
+    PERFORM = header("perform(c):"),
+    DUPLICATE_CHECK = line("  if an earlier slot has c: skip it"),
+    APPLY = line("  else: result[c] := apply(c); send it to client"),
+    NEXT_SLOT_OUT = line("  slot_out += 1"),
+    PROPOSE = header("propose():"),
+    WINDOW_CHECK = line("  while requests and slot_in < slot_out + WINDOW:"),
+    UNDECIDED_CHECK = line("    if slot_in not in decisions:"),
+    ASSIGN_SLOT = line("      c := pop(requests); proposals[slot_in] := c"),
+    SEND_PROPOSAL = line("      send propose(slot_in, c) to all leaders"),
+    NEXT_SLOT_IN = line("    slot_in += 1"),
+    ON_LEARN = header("on learn(s): if s in decisions: reply with decision"),
+);
+
+listing!(
+    RECONFIGURATION,
+    None,
+    ON_RECONFIGURATION = header("if c is a reconfiguration, decided in slot s:"),
+    NEW_CONFIGURATION = line("  from slot s + WINDOW: acceptors := c's acceptors"),
+);
+
+// No correct replica runs this line.
+listing!(
+    LOCAL_READS,
+    None,
+    ANSWER_READ = header("if c is a get: send apply(c) to its client; return"),
+);
+
+pub(super) fn caches_results(options: &ProtocolOptions) -> bool {
+    options.duplicate_request == OnDuplicateRequest::Answer
+}
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: ReplicaBranch) {
+    let after = trace.step.after.world.replica_state(before.id);
+    let view = trace.view;
+    let name = |command| view.command_name(command);
+    match branch {
+        ReplicaBranch::RequestQueued { command } => {
+            trace_unanswered_request(trace, command, true);
+            trace.record_lines(&[&PROPOSE, &WINDOW_CHECK]);
+        }
+        ReplicaBranch::RequestAlreadyQueued { command }
+        | ReplicaBranch::RequestAlreadyProposed { command } => {
+            trace_unanswered_request(trace, command, false);
+        }
+        ReplicaBranch::RequestAlreadyPerformed { command } => {
+            let values = format!("{} was performed", name(command));
+            trace.record_lines(&[&ON_REQUEST]);
+            trace.record_condition(&REQUEST_CHECK, true, values);
+        }
+        ReplicaBranch::LocalRead { command } => {
+            let values = format!("{} at slot_out {}", name(command), before.slot_out);
+            trace.record_condition(&ANSWER_READ, true, values);
+        }
+        ReplicaBranch::Propose { slot, command } => {
+            trace.record_lines(&[&PROPOSE, &WINDOW_CHECK, &SEND_PROPOSAL, &NEXT_SLOT_IN]);
+            trace_skipped_slot(trace, before, after);
+            trace.record_condition(&UNDECIDED_CHECK, true, trace.slot_entry(slot, None));
+            trace.record_with_values(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
+        }
+        ReplicaBranch::WindowFull { .. } => {
+            let Replica { slot_in, slot_out, .. } = after;
+            let window = trace.context.options.window;
+            let values = format!("{slot_in} is not below {slot_out} + {window}");
+            trace.record_lines(&[&PROPOSE]);
+            trace.record_condition(&WINDOW_CHECK, false, values);
+            trace_skipped_slot(trace, before, after);
+        }
+        ReplicaBranch::DecisionNew { slot, command } => {
+            let values = format!("slot {slot} := {}", name(command));
+            trace_decision(trace, before);
+            trace.record_condition(&DECISION_CHECK, true, values);
+        }
+        ReplicaBranch::DecisionKnown { slot, .. } => {
+            let known = before.decisions.get(&slot).copied();
+            trace_decision(trace, before);
+            trace.record_condition(&DECISION_CHECK, false, trace.slot_entry(slot, known));
+        }
+        ReplicaBranch::ProposalDisplaced { slot, proposed } => {
+            trace.record_lines(&[&PERFORM_LOOP, &REQUEUE]);
+            trace_displaced_check(trace, slot, proposed, after.decisions[&slot]);
+        }
+        ReplicaBranch::Perform { slot, command } => {
+            trace_perform_call(trace, before, slot, command);
+            trace.record_lines(&[&APPLY]);
+        }
+        ReplicaBranch::SkipDuplicate { slot, command } => {
+            trace_perform_call(trace, before, slot, command);
+        }
+        ReplicaBranch::Reconfigure { configuration } => {
+            let slot = configuration.first_slot();
+            let acceptors = comma_separated(trace.context.acceptors_of(configuration).iter());
+            trace.record_lines(&[&ON_RECONFIGURATION]);
+            trace.record_with_values(&NEW_CONFIGURATION, format!("slot {slot}: {acceptors}"));
+        }
+        ReplicaBranch::Learn { slot, known } => {
+            trace.record_condition(&ON_LEARN, known.is_some(), trace.slot_entry(slot, known));
+        }
+    }
+}
+
+fn trace_unanswered_request(trace: &mut Trace<'_>, command: CommandId, is_new: bool) {
+    let name = trace.view.command_name(command);
+    trace.record_lines(&[&ON_REQUEST]);
+    if caches_results(&trace.context.options) {
+        let state = if is_new { "new" } else { "pending" };
+        trace.record_condition(&REQUEST_CHECK, false, format!("{name} not performed"));
+        trace.record_condition(&QUEUE_REQUEST, is_new, format!("{name} is {state}"));
+    } else {
+        let state = if is_new { "new" } else { "queued" };
+        trace.record_condition(&REQUEST_CHECK, is_new, format!("{name} is {state}"));
+        trace.record_lines(&[&QUEUE_REQUEST]);
+    }
+}
+
+fn trace_decision(trace: &mut Trace<'_>, before: &Replica) {
+    trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
+    let slot = before.slot_out;
+    if trace.step.after.world.replica_state(before.id).slot_out == slot {
+        trace.record_condition(&PERFORM_LOOP, false, trace.slot_entry(slot, None));
+    }
+}
+
+/// Records the first slot that `propose()` passes over because it is decided, if there is one.
+fn trace_skipped_slot(trace: &mut Trace<'_>, before: &Replica, after: &Replica) {
+    let mut passed = (before.slot_in.0..after.slot_in.0).map(Slot);
+    if let Some(slot) = passed.find(|slot| after.decisions.contains_key(slot)) {
+        let decided = after.decisions.get(&slot).copied();
+        trace.record_condition(&UNDECIDED_CHECK, false, trace.slot_entry(slot, decided));
+        trace.record_lines(&[&NEXT_SLOT_IN]);
+    }
+}
+
+fn trace_displaced_check(
+    trace: &mut Trace<'_>,
+    slot: Slot,
+    proposed: CommandId,
+    decided: CommandId,
+) {
+    let [proposed, decided] = [proposed, decided].map(|it| trace.view.command_name(it));
+    trace.record_condition(&DISPLACED_CHECK, true, format!("slot {slot}: {proposed} ≠ {decided}"));
+}
+
+fn trace_perform_call(trace: &mut Trace<'_>, before: &Replica, slot: Slot, command: CommandId) {
+    trace.record_condition(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
+    let proposed = before.proposals.get(&slot).copied();
+    let after = trace.step.after.world.replica_state(before.id);
+    match proposed.filter(|&it| it != command) {
+        None => trace.record_condition(&DISPLACED_CHECK, false, trace.slot_entry(slot, proposed)),
+        // No branch reports a displaced command that is not queued again.
+        Some(lost)
+            if caches_results(&trace.context.options)
+                && after.decisions.first_slot_of(lost).is_some() =>
+        {
+            trace_displaced_check(trace, slot, lost, command);
+            trace.record_with_values(
+                &REQUEUE,
+                format!("{} is decided", trace.view.command_name(lost)),
+            );
+        }
+        Some(_) => trace.record_lines(&[&DISPLACED_CHECK]),
+    }
+    trace.record_lines(&[&CALL_PERFORM, &PERFORM, &NEXT_SLOT_OUT]);
+    let earlier = after.earlier_slot_deciding(slot, command);
+    let name = trace.view.command_name(command);
+    let values = earlier.map_or(format!("{name} is new"), |slot| format!("in slot {slot}"));
+    trace.record_condition(&DUPLICATE_CHECK, earlier.is_some(), values);
+}

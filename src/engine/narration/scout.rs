@@ -1,0 +1,133 @@
+//! A scout's steps, as sentences and as pseudocode (Figure 6b).
+
+use super::description::{StepDescription, first_fitting_narration, join_effect_and_cause};
+use super::leader::{LeaderStepNarrator, verb_and_reply_count};
+use super::listing::{BallotOperator, Trace, header, line, listing};
+use super::phrases::{format_n_more, spell_number};
+use crate::engine::protocol::{AcceptorId, Ballot, Leader, Message, Phase, Quorum, ScoutBranch};
+use crate::engine::wording::format_count;
+
+impl LeaderStepNarrator<'_> {
+    /// Describes a scout's step, or returns `None` if another branch of the step describes it.
+    pub(super) fn describe_scout_branch(self, branch: ScoutBranch) -> Option<StepDescription> {
+        let (from, ballot_num) = self.step.delivered_reply()?;
+        Some(match branch {
+            ScoutBranch::P1bCounted { ballot, .. } | ScoutBranch::P1bPreempted { ballot }
+                if ballot != self.before.ballot_num =>
+            {
+                self.describe_ignored_reply(&format!("it has moved on from ballot {ballot}"))
+            }
+            ScoutBranch::P1bCounted { ballot, waitfor } => {
+                let scout = self.before.scouts.get(&ballot)?;
+                let quorum = scout.quorum(self.context()).waiting_for(waitfor);
+                if quorum.is_reached() {
+                    // Only with stepped local delivery: the leader has yet to hear from its scout.
+                    self.describe_last_promise(ballot, quorum)
+                } else if waitfor == scout.waitfor {
+                    self.describe_duplicate_reply(from, "promise")
+                } else {
+                    self.describe_counted_promise(ballot, from, quorum)
+                }
+            }
+            ScoutBranch::P1bQuorum => return None,
+            ScoutBranch::P1bPreempted { ballot } => {
+                self.describe_scout_exit(ballot, from, ballot_num?)
+            }
+            ScoutBranch::P1bWithoutScout { ballot } => {
+                let has_majority = self.before.active && self.before.ballot_num == ballot;
+                self.describe_late_reply(&format!("ballot {ballot}"), has_majority, Phase::One)
+            }
+        })
+    }
+
+    fn describe_last_promise(self, ballot: Ballot, quorum: Quorum) -> StepDescription {
+        let id = self.id;
+        let promisers = self.step.after.history().acceptors_that_promised(ballot);
+        let (has, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
+        StepDescription {
+            text: format!("{id} {has} {promise_count}, so it sends itself adopted({ballot})."),
+            summary: format!("{id} {has} enough promises"),
+        }
+    }
+
+    fn describe_counted_promise(
+        self,
+        ballot: Ballot,
+        from: AcceptorId,
+        quorum: Quorum,
+    ) -> StepDescription {
+        let Self { view, id, .. } = self;
+        let promisers = self.step.after.history().acceptors_that_promised(ballot);
+        let (has, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
+        let missing = quorum.missing();
+        let more = spell_number(missing);
+        let progress = format!("{id} {has} {promise_count} and needs {more} more.");
+        let with_report = |max_listed| {
+            let report = view.p1b_report(self.delivered_message()?, max_listed)?;
+            Some(format!("{progress} {from} reports {report}."))
+        };
+        let text = match [2, 0].map(with_report) {
+            [Some(listed), Some(counted)] => first_fitting_narration([listed, counted]),
+            _ => format!("{id} {has} {promise_count} for ballot {ballot} and needs {more} more."),
+        };
+        StepDescription {
+            text,
+            summary: format!("{id} needs {}", format_n_more(missing, "promise")),
+        }
+    }
+
+    fn describe_scout_exit(self, ballot: Ballot, from: AcceptorId, by: Ballot) -> StepDescription {
+        let id = self.id;
+        let effect = format!("{id} gives up on ballot {ballot}");
+        StepDescription {
+            text: join_effect_and_cause(&effect, &format!("{from} has adopted {by}")),
+            summary: format!("{id} abandons ballot {ballot}"),
+        }
+    }
+}
+
+listing!(
+    LISTING,
+    Some("Scout"),
+    ON_P1B = header("on p1b(b', r, to b) from a:"),
+    PROMISE_CHECK = line("  if b' = b:"),
+    COUNT_PROMISE = line("    pvalues += r; waitfor -= a"),
+    QUORUM_CHECK = line("    if |waitfor| < n/2:").with_variant_text(
+        |options| options.phase1_quorum.is_some(),
+        "    if n - |waitfor| >= quorum:",
+    ),
+    SEND_ADOPTED = line("      send adopted(b, pvalues) to leader; exit"),
+    HIGHER_CHECK = line("  else if b' > b:"),
+    SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),
+);
+
+pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: ScoutBranch) {
+    let reply = trace.reply_ballot();
+    match branch {
+        ScoutBranch::P1bCounted { ballot, waitfor } => {
+            let configuration = before.scouts[&ballot].configuration;
+            let quorum = trace.context.quorum(Phase::One, configuration);
+            trace.record_lines(&[&ON_P1B, &COUNT_PROMISE]);
+            trace.record_ballot_comparison(&PROMISE_CHECK, reply, BallotOperator::Equal, ballot);
+            trace.record_quorum_condition(&QUORUM_CHECK, quorum.waiting_for(waitfor));
+        }
+        ScoutBranch::P1bQuorum => {
+            trace.record_lines(&[&SEND_ADOPTED]);
+            // Unless it takes a step of its own, the leader's lines show what `adopted` carries.
+            for sent in trace.step.sent_messages() {
+                if let Message::Adopted { pvalues, .. } = &sent.message {
+                    let count = format_count(pvalues.len(), "pvalue", "pvalues");
+                    trace.record_with_values(&SEND_ADOPTED, count);
+                }
+            }
+        }
+        ScoutBranch::P1bPreempted { ballot } => {
+            trace.record_lines(&[&ON_P1B, &SEND_PREEMPTED]);
+            trace.record_ballot_comparison(&PROMISE_CHECK, reply, BallotOperator::Equal, ballot);
+            trace.record_ballot_comparison(&HIGHER_CHECK, reply, BallotOperator::Greater, ballot);
+        }
+        ScoutBranch::P1bWithoutScout { ballot } => {
+            trace.record_with_values(&ON_P1B, format!("no scout for {ballot}"));
+        }
+    }
+}

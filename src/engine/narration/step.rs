@@ -1,0 +1,120 @@
+//! Narration of steps, in the present tense.
+//!
+//! Each role's module turns a step into a [`StepDescription`], which holds its narration and its
+//! event summary. Node names, ballots and commands are always separate words, so that the screen
+//! can color them, and no sentence begins with the article "A".
+
+use super::actions::action_label;
+use super::description::{SUMMARY_WIDTH, StepDescription};
+use super::view_options::{HideableConcept, ViewOptions};
+use super::{acceptor, client, environment, garbage_collection, leader, replica};
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::{Action, NotEnabled, State, Step};
+use crate::engine::wording::truncate;
+
+/// Returns what happens in `step`, most important fact first, for the "Last" line.
+///
+/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The exception is the first
+/// step that an injected bug changes: there it goes on to say what correct Paxos would have done,
+/// unless the view hides [`HideableConcept::Rules`].
+pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
+    let actual = describe_step(view, step).text;
+    if !view.shows_concept(HideableConcept::Rules)
+        || step.before.monitor.has_deviated()
+        || environment::resets_diskless_replica(step)
+    {
+        return actual;
+    }
+    let Some(correct_step) = step.replay_without_bugs() else {
+        return actual;
+    };
+    let correct = describe_step(view, &correct_step).text;
+    if correct == actual {
+        return actual;
+    }
+    let difference = without_common_leading_sentences(&correct, &actual);
+    format!("{actual} In correct Paxos: {difference}")
+}
+
+/// Returns `text` without the leading sentences that it shares with `other`.
+fn without_common_leading_sentences<'a>(text: &'a str, other: &str) -> &'a str {
+    let common_len: usize = text
+        .split_inclusive(". ")
+        .zip(other.split_inclusive(". "))
+        .take_while(|(left, right)| left == right)
+        .map(|(sentence, _)| sentence.len())
+        .sum();
+    &text[common_len..]
+}
+
+/// Summarizes `step` in at most [`SUMMARY_WIDTH`] columns, such as `A2 adopts 0.0`.
+pub fn summarize_step(view: &ViewOptions, step: &Step) -> String {
+    truncate(&describe_step(view, step).summary, SUMMARY_WIDTH)
+}
+
+/// Returns the narration that `action` would have in `state`, or why it is not enabled.
+///
+/// This applies the action to a copy of the state, so it costs as much as a step.
+pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Action) -> String {
+    if let Action::StartElection(leader) = action
+        && state.world.leader(*leader).is_none()
+    {
+        // A lesson adds a leader to the cluster when it is first told to run.
+        return format!("{leader} joins and starts an election.");
+    }
+    match state.step(action.clone()) {
+        Ok(step) => narrate_step(view, &step),
+        Err(NotEnabled::ReceiverDown(process)) => {
+            format!("The message can't be delivered while {process} is down.")
+        }
+        Err(NotEnabled::Partitioned { from, to }) => {
+            format!("The message can't be delivered while {from} is cut off from {to}.")
+        }
+        Err(reason) => format!("That is not possible: {reason}."),
+    }
+}
+
+fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
+    let description = describe_action(view, step);
+    garbage_collection::revise_description(view, step, description)
+}
+
+fn describe_action(view: &ViewOptions, step: &Step) -> StepDescription {
+    match &step.action {
+        Action::Submit(id, _) | Action::Resubmit(id, _) => {
+            client::describe_client_step(view, step, *id)
+        }
+        Action::StartElection(id) | Action::Timeout(id) | Action::Ping(id) => {
+            leader::describe_leader_step(view, step, *id)
+        }
+        Action::StartElectionWith(ballot) => {
+            leader::describe_leader_step(view, step, ballot.leader)
+        }
+        Action::Propose(proposal) => leader::describe_leader_step(view, step, proposal.leader),
+        Action::Deliver(envelope) => match envelope.to {
+            ProcessId::Client(id) => client::describe_client_step(view, step, id),
+            ProcessId::Replica(id) => replica::describe_replica_step(view, step, id),
+            ProcessId::Leader(id) => leader::describe_leader_step(view, step, id),
+            ProcessId::Acceptor(id) => acceptor::describe_acceptor_step(view, step, id),
+        },
+        Action::Drop(envelope) => {
+            environment::describe_message_fault(view, step, envelope, "dropped")
+        }
+        Action::Duplicate(envelope) => {
+            environment::describe_message_fault(view, step, envelope, "duplicated")
+        }
+        Action::Crash(machine) => environment::describe_crash(view, step, *machine),
+        Action::Restart(machine) => environment::describe_restart(view, step, *machine),
+        Action::Wipe(machine) => environment::describe_disk_wipe(view, step, *machine),
+        Action::Resend(process) => environment::describe_resend(view, step, *process),
+        Action::ResendP1a(leader, acceptor) => {
+            environment::describe_p1a_resend(step, *leader, *acceptor)
+        }
+        Action::Partition(partition) => environment::describe_partition(view, step, partition),
+        Action::Slow(_) | Action::Heal | Action::Wait => {
+            let summary = action_label(view, &step.before.world, &step.action);
+            environment::describe_with_action_label(view, step, summary)
+        }
+        Action::SetOption(change) => environment::describe_option_change(view, step, *change),
+    }
+}

@@ -1,0 +1,368 @@
+//! Display settings for a run: what is visible.
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::str::FromStr;
+
+use crate::engine::protocol::{
+    Cluster, CommandId, Invariant, MessageKind, ProcessId, ProtocolContext, StableField,
+};
+use crate::engine::sim::{
+    Action, Detail, Envelope, Machine, Notation, ParseNameError, ProcessField,
+};
+
+/// Display settings for a run. The default shows everything.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ViewOptions {
+    /// The concepts and fields that are displayed.
+    pub visible: BTreeSet<ViewItem>,
+    /// Kinds of message that are not displayed.
+    pub hidden_messages: BTreeSet<MessageKind>,
+    /// Whether the names of commands are [marked](Notation::COMMAND_MARKS), so that they can be colored.
+    pub marks_commands: bool,
+}
+
+impl Default for ViewOptions {
+    fn default() -> Self {
+        Self {
+            visible: ViewItem::default_view_items().collect(),
+            hidden_messages: BTreeSet::new(),
+            marks_commands: false,
+        }
+    }
+}
+
+impl ViewOptions {
+    /// Returns a view of nothing but the acceptors' variables.
+    #[must_use]
+    pub fn acceptors_only(&self) -> Self {
+        Self {
+            visible: ProcessGroup::Acceptors.field_view_items().collect(),
+            hidden_messages: MessageKind::ALL.iter().copied().collect(),
+            ..*self
+        }
+    }
+
+    /// Returns this view for text that will be colored.
+    #[must_use]
+    pub fn marking_commands(&self) -> Self {
+        Self { marks_commands: true, ..self.clone() }
+    }
+
+    /// Returns a formatter that marks the commands if this view does.
+    pub fn notation(&self, detail: Detail) -> Notation {
+        Notation { detail, marks_commands: self.marks_commands }
+    }
+
+    /// Returns the name of `command`, marked if this view marks commands.
+    pub fn command_name(&self, command: CommandId) -> String {
+        self.notation(Detail::Full).command(command)
+    }
+
+    /// Returns `true` if `concept` may be displayed and mentioned.
+    pub fn shows_concept(&self, concept: HideableConcept) -> bool {
+        self.visible.contains(&ViewItem::Concept(concept))
+    }
+
+    /// Returns `true` if `field` is displayed for `process`.
+    pub fn shows_field(&self, process: ProcessId, field: ProcessField) -> bool {
+        let for_group = |group| self.visible.contains(&ViewItem::GroupField(group, field));
+        self.visible.contains(&ViewItem::Field(process, field))
+            || ProcessGroup::of_process(process).is_some_and(for_group)
+    }
+
+    /// Returns `true` if `field` has a line in the box of `process`, space permitting.
+    pub fn shows_in_box(&self, process: ProcessId, field: ProcessField) -> bool {
+        // Scouts and commanders appear as status lines.
+        if matches!(field, ProcessField::Scouts | ProcessField::Commanders) {
+            return false;
+        }
+        // A leader's status and proposals make little sense without `active`.
+        let implies_active = self.shows_concept(HideableConcept::Status)
+            || self.shows_field(process, ProcessField::Proposals);
+        self.shows_field(process, field) || (field == ProcessField::Active && implies_active)
+    }
+
+    /// Returns `true` if `process` is displayed. A replica, leader or acceptor is displayed only if
+    /// one of its fields is.
+    pub fn shows_process(&self, process: ProcessId) -> bool {
+        let Some(group) = ProcessGroup::of_process(process) else {
+            return self.shows_concept(HideableConcept::Clients);
+        };
+        let mut fields = group.fields().iter();
+        fields.any(|field| self.shows_field(process, *field))
+    }
+
+    /// Returns `true` if any process on `machine` is displayed.
+    pub fn shows_machine(&self, machine: Machine) -> bool {
+        machine.processes().any(|process| self.shows_process(process))
+    }
+
+    /// Returns `true` if the message's kind is not hidden and its sender or receiver is displayed.
+    pub fn shows_message(&self, envelope: &Envelope) -> bool {
+        !self.hidden_messages.contains(&envelope.message.kind())
+            && (self.shows_process(envelope.from) || self.shows_process(envelope.to))
+    }
+
+    /// Returns `true` if a bug is enabled that the learner is meant to find. The narration must not
+    /// give it away, not even by leaving out a claim that it makes under other bugs.
+    pub fn conceals_bug(&self, context: &ProtocolContext) -> bool {
+        !self.shows_concept(HideableConcept::Rules) && !context.is_correct_paxos()
+    }
+
+    /// Returns `true` if the narration may say that an acceptor will reject lower ballots.
+    pub(super) fn may_claim_promises_hold(&self, context: &ProtocolContext) -> bool {
+        if self.conceals_bug(context) {
+            return false;
+        }
+        let options = &context.options;
+        let relied_on = [
+            Invariant::BallotNeverDecreases,
+            Invariant::AcceptsOnlyPromised,
+            Invariant::BallotsUsedOnce,
+        ];
+        let mut violated = options.bugs.iter().flat_map(|it| it.violated_invariants());
+        let has_bug = violated.any(|invariant| relied_on.contains(invariant));
+        let has_disk = options.survives_crash(StableField::AcceptorBallotNum)
+            && options.survives_crash(StableField::AcceptorAccepted);
+        has_disk && !has_bug
+    }
+
+    /// Hides `concept`.
+    pub fn hide_concept(&mut self, concept: HideableConcept) {
+        self.visible.remove(&ViewItem::Concept(concept));
+    }
+
+    /// Makes `concept` visible.
+    pub fn reveal_concept(&mut self, concept: HideableConcept) {
+        self.visible.insert(ViewItem::Concept(concept));
+    }
+
+    /// Makes all fields of `process` visible.
+    pub(crate) fn reveal_process(&mut self, process: ProcessId) {
+        let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
+        if !fields.iter().all(|field| self.shows_field(process, *field)) {
+            self.visible.extend(ViewItem::fields_of_process(process));
+        }
+    }
+
+    /// If `process` is displayed without `field`, makes that visible in its whole role.
+    pub fn reveal_field(&mut self, process: ProcessId, field: ProcessField) {
+        let is_missing = self.shows_process(process) && !self.shows_field(process, field);
+        if is_missing && let Some(role) = ProcessGroup::of_process(process) {
+            self.share_fields_within(role);
+            self.visible.insert(ViewItem::GroupField(role, field));
+        }
+    }
+
+    /// If `process` is hidden, gives its whole role the fields that any of its peers shows.
+    pub fn reveal_like_peers(&mut self, process: ProcessId) {
+        if !self.shows_process(process)
+            && let Some(role) = ProcessGroup::of_process(process)
+        {
+            self.share_fields_within(role);
+        }
+    }
+
+    fn share_fields_within(&mut self, role: ProcessGroup) {
+        for item in self.visible.clone() {
+            if let ViewItem::Field(peer, field) = item
+                && ProcessGroup::of_process(peer) == Some(role)
+            {
+                self.visible.insert(ViewItem::GroupField(role, field));
+            }
+        }
+    }
+
+    /// Makes the processes and the kind of message of `action` visible.
+    pub fn reveal_participants(&mut self, action: &Action) {
+        for process in action.involved_processes() {
+            self.reveal_process(process);
+        }
+        if let Some(envelope) = action.envelope() {
+            self.hidden_messages.remove(&envelope.message.kind());
+        }
+    }
+
+    /// Makes every concept, field and message visible.
+    pub fn reveal_everything(&mut self) {
+        self.visible.extend(ViewItem::default_view_items());
+        self.hidden_messages.clear();
+    }
+}
+
+/// A concept that a lesson can hide until it has introduced it.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+pub enum HideableConcept {
+    /// The chosen commands.
+    Chosen,
+    /// The status line of each process.
+    Status,
+    /// The protocol rules that are turned off.
+    Rules,
+    /// The clients.
+    Clients,
+    /// Whatever else the sandbox adds to the slides: further state, the tags on stable fields,
+    /// remarks on the cluster, and violations of invariants other than agreement.
+    Details,
+    /// Marks in the vote grid for the votes that a promise rules out. The sandbox has none.
+    Promises,
+}
+
+impl HideableConcept {
+    /// The concepts that the sandbox shows.
+    const DEFAULT: [Self; 5] =
+        [Self::Chosen, Self::Status, Self::Rules, Self::Clients, Self::Details];
+}
+
+/// A role whose processes are drawn as boxes.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
+#[strum(serialize_all = "lowercase")]
+pub enum ProcessGroup {
+    /// All replicas.
+    Replicas,
+    /// All leaders.
+    Leaders,
+    /// All acceptors.
+    Acceptors,
+}
+
+impl ProcessGroup {
+    /// The roles from the top of the screen to the bottom.
+    pub const ALL: [Self; 3] = [Self::Replicas, Self::Leaders, Self::Acceptors];
+
+    /// Returns the group that `process` belongs to, or `None` for a client.
+    pub const fn of_process(process: ProcessId) -> Option<Self> {
+        match process {
+            ProcessId::Client(_) => None,
+            ProcessId::Replica(_) => Some(Self::Replicas),
+            ProcessId::Leader(_) => Some(Self::Leaders),
+            ProcessId::Acceptor(_) => Some(Self::Acceptors),
+        }
+    }
+
+    /// Returns the protocol variables of this role that can be displayed.
+    pub const fn fields(self) -> &'static [ProcessField] {
+        use ProcessField::{
+            Accepted, Active, App, BallotNum, Commanders, Decisions, GcSlot, Log, Proposals, Scouts,
+        };
+        match self {
+            Self::Replicas => &[Proposals, Decisions, Log, App],
+            Self::Leaders => &[Active, BallotNum, Proposals, Scouts, Commanders, GcSlot],
+            Self::Acceptors => &[BallotNum, Accepted, GcSlot],
+        }
+    }
+
+    /// Returns one item for each field of this group.
+    pub(crate) fn field_view_items(self) -> impl Iterator<Item = ViewItem> {
+        let fields = self.fields().iter();
+        fields.map(move |field| ViewItem::GroupField(self, *field))
+    }
+}
+
+/// One entry of a lesson page's `shows` list.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum ViewItem {
+    /// A concept, such as `chosen`.
+    Concept(HideableConcept),
+    /// A field of every process in a group, such as `replicas.decisions`.
+    GroupField(ProcessGroup, ProcessField),
+    /// A field of one process, such as `L0.proposals`.
+    Field(ProcessId, ProcessField),
+}
+
+impl ViewItem {
+    /// The items that are displayed only if a page lists them.
+    const OPTIONAL: [Self; 3] = [
+        Self::Concept(HideableConcept::Promises),
+        Self::GroupField(ProcessGroup::Replicas, ProcessField::SlotIn),
+        Self::GroupField(ProcessGroup::Replicas, ProcessField::SlotOut),
+    ];
+
+    /// Returns every item that exists in `cluster`.
+    pub(crate) fn all_in_cluster(cluster: Cluster) -> impl Iterator<Item = Self> {
+        let per_process = cluster.processes().flat_map(Self::fields_of_process);
+        let general = Self::default_view_items().chain(Self::OPTIONAL);
+        general.chain(per_process)
+    }
+
+    /// Returns one item for each field of `process`.
+    pub(crate) fn fields_of_process(process: ProcessId) -> impl Iterator<Item = Self> {
+        let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
+        fields.iter().map(move |field| Self::Field(process, *field))
+    }
+
+    /// Returns the items that make up the sandbox's view, in a cluster of any size.
+    fn default_view_items() -> impl Iterator<Item = Self> {
+        let concepts = HideableConcept::DEFAULT.into_iter().map(Self::Concept);
+        concepts.chain(ProcessGroup::ALL.into_iter().flat_map(ProcessGroup::field_view_items))
+    }
+}
+
+impl fmt::Display for ViewItem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Concept(concept) => concept.fmt(f),
+            Self::GroupField(group, field) => write!(f, "{group}.{field}"),
+            Self::Field(process, field) => write!(f, "{process}.{field}"),
+        }
+    }
+}
+
+impl FromStr for ViewItem {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let process = text.split_once('.').and_then(|(owner, _)| owner.parse::<ProcessId>().ok());
+        Self::default_view_items()
+            .chain(Self::OPTIONAL)
+            .chain(process.into_iter().flat_map(Self::fields_of_process))
+            .find(|item| item.to_string() == text)
+            .ok_or(ParseNameError { example: "chosen" })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::engine::protocol::{AcceptorId, ClientId, LeaderId};
+
+    #[test]
+    fn restricted_view_shows_only_the_listed_items() {
+        let items = ["acceptors.accepted", "L0.proposals"];
+        let view = ViewOptions {
+            visible: items.iter().map(|item| item.parse().unwrap()).collect(),
+            ..ViewOptions::default()
+        };
+        assert!(view.shows_field(AcceptorId(2).into(), ProcessField::Accepted));
+        assert!(!view.shows_field(AcceptorId(2).into(), ProcessField::BallotNum));
+        assert!(view.shows_process(LeaderId(0).into()));
+        assert!(!view.shows_process(LeaderId(1).into()));
+        assert!(!view.shows_concept(HideableConcept::Status));
+    }
+
+    #[test]
+    fn hiding_a_concept_keeps_the_rest_of_the_default_view() {
+        let mut view = ViewOptions::default();
+        view.hide_concept(HideableConcept::Chosen);
+        assert!(!view.shows_concept(HideableConcept::Chosen));
+        assert!(view.shows_concept(HideableConcept::Status));
+        assert!(view.shows_process(LeaderId(4).into()));
+        assert!(view.shows_process(ClientId(0).into()));
+    }
+
+    #[test]
+    fn every_item_parses_from_its_name() {
+        for item in ViewItem::all_in_cluster(Cluster::default()) {
+            assert_eq!(item.to_string().parse(), Ok(item));
+        }
+    }
+
+    #[test]
+    fn fields_of_another_role_are_rejected() {
+        for text in ["", "acceptor.accepted", "A0.log", "leaders.log", "C0.log"] {
+            assert!(text.parse::<ViewItem>().is_err(), "{text}");
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! The cost of each command and election, in messages and one-way message delays (slides: "What are
+//! the costs to using Paxos?").
+//!
+//! Delays are counted with logical clocks. A message arrives one time unit after it is sent, and
+//! advances its receiver's clock to that time. An action that no message causes, such as a request,
+//! happens at the latest time of any process.
+
+use std::sync::Arc;
+
+use imbl::OrdMap;
+
+use super::action::Action;
+use super::network::Envelope;
+use super::process::Event;
+use super::step::Step;
+use crate::engine::protocol::{
+    Ballot, ClientBranch, CommandId, CommanderBranch, HandlerBranch, LeaderBranch, Message,
+    PhaseRequest, ProcessId,
+};
+
+/// The cost of one command or election.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct MessageCost {
+    /// Number of messages sent for it, not counting those within a server. Repeating phase 2 for a
+    /// slot that was chosen in an earlier ballot counts toward the election.
+    pub messages: u64,
+    /// Message delays from the client's first request to the first response, or from the `p1a` to
+    /// the ballot's adoption. `None` until then.
+    pub message_delays: Option<u32>,
+    /// Those of a command's message delays that its proposal spent waiting for an election.
+    pub election_delays: u32,
+    started_at: Option<u32>,
+    /// The time at which the command's proposal first reached a leader.
+    proposed_at: Option<u32>,
+}
+
+impl MessageCost {
+    /// A retry doesn't restart the clock: the client has been waiting since its first request.
+    fn record_start_time(&mut self, now: u32) {
+        self.started_at.get_or_insert(now);
+    }
+
+    fn record_adoption_time(&mut self, now: u32) {
+        if let (None, Some(proposed_at)) = (self.message_delays, self.proposed_at) {
+            self.election_delays = now.saturating_sub(proposed_at);
+        }
+    }
+
+    fn record_finish_time(&mut self, now: u32) {
+        let elapsed = now.saturating_sub(self.started_at.unwrap_or(0));
+        self.message_delays.get_or_insert(elapsed);
+    }
+}
+
+/// The costs of a run so far. Cloning is cheap.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct RunCosts {
+    /// The cost of each command.
+    pub commands: OrdMap<CommandId, MessageCost>,
+    /// The cost of each ballot's election.
+    pub elections: OrdMap<Ballot, MessageCost>,
+    process_clocks: OrdMap<ProcessId, u32>,
+    /// The earliest time at which each message in flight can arrive.
+    arrival_times: OrdMap<Arc<Envelope>, u32>,
+    latest_time: u32,
+}
+
+impl RunCosts {
+    /// Adds the costs of `step`, which must be the next step of the run.
+    pub fn observe(&mut self, step: &Step) {
+        let world = &step.after.world;
+        let now = self.logical_time_of_action(&step.action);
+        self.latest_time = self.latest_time.max(now);
+        if let Action::Deliver(envelope) = &step.action {
+            self.process_clocks.insert(envelope.to, now);
+        }
+        if let Some(envelope) = step.action.envelope()
+            && !world.network().contains(envelope)
+        {
+            self.arrival_times.remove(envelope);
+        }
+        for event in &step.events {
+            match event {
+                Event::Sent(envelope) => {
+                    let arrival = self.record_sent(envelope, step, now);
+                    self.arrival_times.insert(Arc::new(envelope.clone()), arrival);
+                }
+                Event::Lost(envelope) => _ = self.record_sent(envelope, step, now),
+                Event::Executed { branch, .. } => self.record_start_or_finish(branch, step, now),
+            }
+        }
+    }
+
+    fn logical_time_of_action(&self, action: &Action) -> u32 {
+        let Action::Deliver(envelope) = action else {
+            return self.latest_time;
+        };
+        let receiver_clock = self.process_clocks.get(&envelope.to);
+        let arrival = self.arrival_times.get(envelope);
+        receiver_clock.max(arrival).copied().unwrap_or(0)
+    }
+
+    /// Counts `envelope`, and returns the earliest time at which it could arrive.
+    fn record_sent(&mut self, envelope: &Envelope, step: &Step, now: u32) -> u32 {
+        let hops = u32::from(!envelope.is_local(step.after.world.cluster()));
+        self.process_clocks.insert(envelope.from, now);
+        if let Some(cost) = self.cost_for_message_mut(&envelope.message, step) {
+            cost.messages += u64::from(hops);
+        }
+        now + hops
+    }
+
+    /// Returns the cost that `message`, which `step` sent, counts toward.
+    fn cost_for_message_mut(&mut self, message: &Message, step: &Step) -> Option<&mut MessageCost> {
+        // A decision belongs to the commander whose p2b was just delivered.
+        let cause = match (message, step.action.envelope()) {
+            (Message::Decision { .. }, Some(delivered)) => &delivered.message,
+            _ => message,
+        };
+        match cause.phase_request() {
+            Some(PhaseRequest::P1a(ballot)) => Some(self.election_cost_mut(ballot)),
+            Some(PhaseRequest::P2a(pvalue)) if step.before.history().is_reproposal(pvalue) => {
+                Some(self.election_cost_mut(pvalue.ballot))
+            }
+            Some(PhaseRequest::P2a(_)) | None => Some(self.command_cost_mut(message.command()?)),
+        }
+    }
+
+    fn record_start_or_finish(&mut self, branch: &HandlerBranch, step: &Step, now: u32) {
+        match *branch {
+            HandlerBranch::Client(ClientBranch::Request { command }) => {
+                self.command_cost_mut(command).record_start_time(now);
+            }
+            HandlerBranch::Client(ClientBranch::Response { command, .. }) => {
+                self.command_cost_mut(command).record_finish_time(now);
+            }
+            HandlerBranch::Leader(LeaderBranch::ProposeNew { command, .. }) => {
+                self.command_cost_mut(command).proposed_at.get_or_insert(now);
+            }
+            HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })
+                if step.handler_branches().any(is_adoption) =>
+            {
+                self.command_cost_mut(pvalue.command).record_adoption_time(now);
+            }
+            HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
+                self.election_cost_mut(ballot).record_start_time(now);
+            }
+            HandlerBranch::Leader(LeaderBranch::Adopted { ballot, .. }) => {
+                self.election_cost_mut(ballot).record_finish_time(now);
+            }
+            _ => {}
+        }
+    }
+
+    fn command_cost_mut(&mut self, command: CommandId) -> &mut MessageCost {
+        self.commands.entry(command).or_default()
+    }
+
+    fn election_cost_mut(&mut self, ballot: Ballot) -> &mut MessageCost {
+        self.elections.entry(ballot).or_default()
+    }
+}
+
+const fn is_adoption(branch: &HandlerBranch) -> bool {
+    matches!(branch, HandlerBranch::Leader(LeaderBranch::Adopted { .. }))
+}

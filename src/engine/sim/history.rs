@@ -1,0 +1,313 @@
+//! The votes, commanders and decisions of a run so far.
+//!
+//! These are history variables in Lamport's sense: no process can read them, they only grow, and
+//! they survive every crash. Invariants and predicates use them to talk about the past.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::Hash;
+use std::ops::RangeInclusive;
+
+use super::{Envelope, Event, World};
+use crate::engine::protocol::{
+    AcceptorBranch, AcceptorId, AcceptorSet, Ballot, CommandId, CommanderBranch, Configuration,
+    HandlerBranch, LeaderBranch, Message, MessageKind, PValue, Phase, ProcessId, ProtocolContext,
+    Quorum, SharedMap, SharedSet, Slot,
+};
+
+/// Everything that was accepted, promised, proposed to acceptors and decided in a run.
+///
+/// Cloning is cheap, and a query about one slot takes logarithmic time.
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
+pub struct History {
+    /// The votes that choose a pvalue in the initial configuration.
+    initial_quorum: Quorum,
+    /// The same for each later configuration that a proposal has named.
+    later_quorums: SharedMap<Configuration, Quorum>,
+    /// The acceptors that have accepted each pvalue.
+    votes: SharedMap<PValue, AcceptorSet>,
+    /// The number of commanders spawned for each pvalue.
+    commanders: SharedMap<PValue, u32>,
+    /// The number of scouts spawned for each ballot.
+    scout_counts: SharedMap<Ballot, u32>,
+    /// The contents of all `decision` messages sent.
+    decided_commands: SharedSet<(Slot, CommandId)>,
+    /// The acceptors that have answered the `p1a` of each ballot with a promise.
+    promises: SharedMap<Ballot, AcceptorSet>,
+    /// The highest slot ever proposed for each configuration.
+    configurations: SharedMap<Configuration, Slot>,
+    /// Whether state reduction has ever made an acceptor discard a pvalue.
+    has_discarded_pvalues: bool,
+    /// The number of messages sent, indexed by kind.
+    sent_counts: [u64; MessageKind::ALL.len()],
+}
+
+impl History {
+    /// Creates the history of a run that starts in `world`, where leaders may be in phase 1 already.
+    pub fn new(world: &World) -> Self {
+        let mut history = Self {
+            initial_quorum: world.context().quorum(Phase::Two, Configuration::Initial),
+            ..Self::default()
+        };
+        for leader in world.leaders() {
+            for ballot in leader.state.scouts.keys() {
+                *history.scout_counts.entry(*ballot).or_default() += 1;
+            }
+        }
+        for envelope in world.network().all_copies() {
+            history.record_sent(world.context(), envelope);
+        }
+        history
+    }
+
+    /// Records the events of one step.
+    pub(crate) fn record_events(&mut self, context: &ProtocolContext, events: &[Event]) {
+        for event in events {
+            match event {
+                Event::Executed { process, branch } => self.record_branch_effects(*process, branch),
+                Event::Sent(envelope) | Event::Lost(envelope) => {
+                    self.record_sent(context, envelope);
+                }
+            }
+        }
+    }
+
+    fn record_sent(&mut self, context: &ProtocolContext, envelope: &Envelope) {
+        let message = &envelope.message;
+        self.sent_counts[message.kind() as usize] += 1;
+        if let Message::P1b { ballot_num, to, .. } = *message
+            && let ProcessId::Acceptor(acceptor) = envelope.from
+            && ballot_num == Some(to)
+        {
+            self.promises.entry(to).or_default().insert(acceptor);
+        }
+        if let Message::Propose { slot, configuration, .. } = *message
+            && self.configurations.get(&configuration) < Some(&slot)
+        {
+            self.configurations.insert(configuration, slot);
+            if configuration != Configuration::Initial {
+                let quorum = context.quorum(Phase::Two, configuration);
+                self.later_quorums.insert(configuration, quorum);
+            }
+        }
+        if let Message::Decision { slot, command } = message {
+            self.decided_commands.insert((*slot, *command));
+        }
+    }
+
+    fn record_branch_effects(&mut self, process: ProcessId, branch: &HandlerBranch) {
+        match (process, *branch) {
+            (
+                ProcessId::Acceptor(acceptor),
+                HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }),
+            ) => {
+                self.votes.entry(pvalue).or_default().insert(acceptor);
+            }
+            (_, HandlerBranch::Acceptor(AcceptorBranch::PValueDiscarded { .. })) => {
+                self.has_discarded_pvalues = true;
+            }
+            (_, HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })) => {
+                *self.commanders.entry(pvalue).or_default() += 1;
+            }
+            (_, HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot })) => {
+                *self.scout_counts.entry(ballot).or_default() += 1;
+            }
+            _ => {}
+        }
+    }
+
+    /// Returns the part of the history that a search goal can depend on, for telling states apart.
+    pub(crate) fn state_dedup_key(&self, include_message_counts: bool) -> impl Hash {
+        (&self.votes, &self.decided_commands, include_message_counts.then_some(&self.sent_counts))
+    }
+
+    /// Returns the acceptors that have ever accepted `pvalue`.
+    pub fn voters(&self, pvalue: &PValue) -> AcceptorSet {
+        self.votes.get(pvalue).copied().unwrap_or_default()
+    }
+
+    /// Returns every pvalue that `acceptor` has ever accepted.
+    pub(super) fn votes_of(&self, acceptor: AcceptorId) -> impl Iterator<Item = &PValue> {
+        let votes = self.votes.iter();
+        votes.filter_map(move |(vote, voters)| voters.contains(acceptor).then_some(vote))
+    }
+
+    /// Returns the accepted pvalues of `slot` in ballot order, each with its voters.
+    pub fn votes_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, AcceptorSet)> {
+        let votes = self.votes.range(PValue::range_for_slot(slot));
+        votes.map(|(pvalue, voters)| (pvalue, *voters))
+    }
+
+    /// Returns the commands chosen for `slot`, each with the lowest ballot that chose it.
+    ///
+    /// A command is chosen once a quorum has accepted it in one ballot, even if no process knows
+    /// that yet. There is more than one only if agreement is violated.
+    pub fn chosen_commands_in_slot(&self, slot: Slot) -> impl Iterator<Item = (CommandId, Ballot)> {
+        let mut lowest = BTreeMap::new();
+        for (pvalue, voters) in self.votes_in_slot(slot) {
+            if self.includes_quorum(voters, slot) {
+                lowest.entry(pvalue.command).or_insert(pvalue.ballot);
+            }
+        }
+        lowest.into_iter()
+    }
+
+    /// Returns `true` if the command of `vote` is chosen for its slot, in any ballot.
+    pub(super) fn is_command_chosen_for_slot(&self, vote: PValue) -> bool {
+        let mut chosen = self.chosen_commands_in_slot(vote.slot);
+        chosen.any(|(command, _)| command == vote.command)
+    }
+
+    /// Returns `true` if the command of `pvalue` was already chosen for its slot in a lower ballot.
+    pub(crate) fn is_reproposal(&self, pvalue: PValue) -> bool {
+        let votes = self.votes_in_slot(pvalue.slot);
+        let mut earlier = votes.take_while(|(vote, _)| vote.ballot < pvalue.ballot);
+        earlier.any(|(vote, _)| vote.command == pvalue.command && self.is_pvalue_chosen(vote))
+    }
+
+    /// Returns `true` if a quorum has accepted exactly `pvalue`.
+    pub(crate) fn is_pvalue_chosen(&self, pvalue: &PValue) -> bool {
+        self.includes_quorum(self.voters(pvalue), pvalue.slot)
+    }
+
+    /// Returns the quorum that chooses a command for `slot`, in the configuration to which replicas
+    /// have assigned that slot.
+    pub(crate) fn quorum_for_slot(&self, slot: Slot) -> Quorum {
+        self.quorum_of(self.configurations_for_slot(slot).next().unwrap_or_default())
+    }
+
+    fn quorum_of(&self, configuration: Configuration) -> Quorum {
+        let later = self.later_quorums.get(&configuration);
+        later.copied().unwrap_or(self.initial_quorum)
+    }
+
+    /// Returns `true` if the votes of `voters` choose a command for `slot`.
+    fn includes_quorum(&self, voters: AcceptorSet, slot: Slot) -> bool {
+        let is_reached = |quorum: Quorum| quorum.with_replies(voters).is_reached();
+        if self.later_quorums.is_empty() {
+            return is_reached(self.initial_quorum);
+        }
+        // A slot has a second configuration only if D10 is violated.
+        let mut others = self.configurations_for_slot(slot).skip(1);
+        is_reached(self.quorum_for_slot(slot))
+            || others.any(|configuration| is_reached(self.quorum_of(configuration)))
+    }
+
+    /// Like [`Self::proposals_in_slot`], with the number of commanders of each.
+    pub(crate) fn commander_counts_in_slot(
+        &self,
+        slot: Slot,
+    ) -> impl Iterator<Item = (&PValue, u32)> {
+        let commanders = self.commanders.range(PValue::range_for_slot(slot));
+        commanders.map(|(pvalue, count)| (pvalue, *count))
+    }
+
+    /// Returns the pvalues of `slot` for which commanders were spawned, in ballot order.
+    pub fn proposals_in_slot(&self, slot: Slot) -> impl Iterator<Item = PValue> {
+        self.commander_counts_in_slot(slot).map(|(pvalue, _)| *pvalue)
+    }
+
+    /// Returns the configurations to which replicas have assigned `slot`, by proposing in it or in
+    /// a later slot. Invariant D10 says that there is at most one.
+    pub(crate) fn configurations_for_slot(
+        &self,
+        slot: Slot,
+    ) -> impl Iterator<Item = Configuration> {
+        self.configurations
+            .iter()
+            .filter(move |(configuration, last)| {
+                (configuration.first_slot()..=**last).contains(&slot)
+            })
+            .map(|(configuration, _)| *configuration)
+    }
+
+    /// Returns `true` if state reduction has ever made an acceptor discard a pvalue.
+    pub(super) fn has_discarded_pvalues(&self) -> bool {
+        self.has_discarded_pvalues
+    }
+
+    /// Returns the number of scouts spawned for `ballot`.
+    pub(crate) fn scout_count_for_ballot(&self, ballot: Ballot) -> u32 {
+        self.scout_counts.get(&ballot).copied().unwrap_or(0)
+    }
+
+    /// Returns the commands that `decision` messages have announced for `slot`.
+    pub fn decided_commands_in_slot(&self, slot: Slot) -> impl Iterator<Item = CommandId> {
+        let commands = (slot, CommandId::MIN)..=(slot, CommandId::MAX);
+        self.decided_commands.range(commands).map(|(_, command)| *command)
+    }
+
+    /// Returns the acceptors that have answered the `p1a` of `ballot` with a promise. One of them
+    /// may have adopted the ballot earlier, from a `p2a`.
+    pub fn acceptors_that_promised(&self, ballot: Ballot) -> AcceptorSet {
+        self.promises.get(&ballot).copied().unwrap_or_default()
+    }
+
+    /// Returns the number of messages of `kind` sent so far.
+    pub fn sent_count(&self, kind: MessageKind) -> u64 {
+        self.sent_counts[kind as usize]
+    }
+
+    /// Returns every slot that has had a commander, a vote or a decision, in order.
+    ///
+    /// This takes time proportional to the number of slots.
+    pub fn used_slots(&self) -> impl DoubleEndedIterator<Item = Slot> {
+        self.used_slots_in(Slot(0)..=Slot(u32::MAX)).into_iter()
+    }
+
+    pub(super) fn used_slots_in(&self, slots: RangeInclusive<Slot>) -> BTreeSet<Slot> {
+        if slots.is_empty() {
+            return BTreeSet::new();
+        }
+        let (first, last) = slots.into_inner();
+        let pvalues = *PValue::range_for_slot(first).start()..=*PValue::range_for_slot(last).end();
+        let decisions = (first, CommandId::MIN)..=(last, CommandId::MAX);
+        let commanded = self.commanders.range(pvalues.clone());
+        let commanded = commanded.map(|(pvalue, _)| pvalue.slot);
+        let voted = self.votes.range(pvalues).map(|(pvalue, _)| pvalue.slot);
+        let decided = self.decided_commands.range(decisions).map(|(slot, _)| *slot);
+        commanded.chain(voted).chain(decided).collect()
+    }
+
+    /// Returns the highest of [`Self::used_slots`], in logarithmic time.
+    pub fn last_slot(&self) -> Option<Slot> {
+        let commanded = self.commanders.last_key_value().map(|(pvalue, _)| pvalue.slot);
+        let decided = self.decided_commands.last().map(|(slot, _)| *slot);
+        commanded.max(self.last_voted_slot()).max(decided)
+    }
+
+    /// Returns the highest slot in which an acceptor has voted.
+    pub fn last_voted_slot(&self) -> Option<Slot> {
+        self.votes.last_key_value().map(|(pvalue, _)| pvalue.slot)
+    }
+
+    /// Returns the slots that have gained a commander, a vote or a decision since `earlier`, and
+    /// the used slots that have gained a configuration.
+    pub(super) fn slots_changed_since<'a>(
+        &'a self,
+        earlier: &'a Self,
+    ) -> impl Iterator<Item = Slot> {
+        let commanded = self.commanders.keys_changed_since(&earlier.commanders);
+        let voted = self.votes.keys_changed_since(&earlier.votes);
+        let decided =
+            self.decided_commands.difference(&earlier.decided_commands).map(|(slot, _)| *slot);
+        let extended = self.configurations.keys_changed_since(&earlier.configurations);
+        let configured = extended.flat_map(|configuration| {
+            let previous_last = earlier.configurations.get(configuration);
+            let first = previous_last.map_or(configuration.first_slot(), |slot| slot.next());
+            self.used_slots_in(first..=self.configurations[configuration])
+        });
+        let slots = commanded.chain(voted).map(|pvalue| pvalue.slot);
+        slots.chain(decided).chain(configured)
+    }
+
+    /// Returns the pvalues that `acceptor` has accepted for the first time since `earlier`.
+    pub(super) fn new_votes_of<'a>(
+        &'a self,
+        acceptor: AcceptorId,
+        earlier: &'a Self,
+    ) -> impl Iterator<Item = &'a PValue> {
+        self.votes.keys_changed_since(&earlier.votes).filter(move |vote| {
+            self.voters(vote).contains(acceptor) && !earlier.voters(vote).contains(acceptor)
+        })
+    }
+}

@@ -1,0 +1,491 @@
+//! Checks the invariants that constrain a single state.
+//!
+//! Each invariant is a method that returns `None` if it holds in one [`InvariantScope`], and
+//! otherwise a [`Violation`]. If you add one, or make one depend on more of the state, make sure
+//! that the incremental check below selects its scope whenever a step could affect it.
+
+use std::collections::BTreeSet;
+use std::iter::zip;
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use super::{CommandConflict, ConflictKind, Violation};
+use crate::engine::protocol::{
+    Acceptor, AcceptorId, Ballot, CommandId, Leader, LeaderId, Message, PValue, Phase, Replica,
+    ReplicaId, SharedMap, SharedSet, Slot,
+};
+use crate::engine::sim::{Envelope, Event, History, World};
+
+/// The process or slot for which an invariant is checked.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum InvariantScope {
+    Replica(ReplicaId),
+    Leader(LeaderId),
+    Acceptor(AcceptorId),
+    Slot(Slot),
+}
+
+/// The violations in one state, at most one per invariant and scope. No list is empty.
+pub(super) type Violations = SharedMap<InvariantScope, Vec<Violation>>;
+
+/// Returns `true` if R1 or D2 is violated in any slot.
+pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
+    let slots = InvariantCheck::new(world, history).slots_to_check();
+    let is_violated = |slot| violates_agreement_in(world, history, slot);
+    slots.into_iter().any(is_violated)
+}
+
+/// Returns `true` if R1 or D2 is violated in `slot`.
+pub(crate) fn violates_agreement_in(world: &World, history: &History, slot: Slot) -> bool {
+    let check = InvariantCheck::new(world, history);
+    let chosen = check.chosen_commands(slot);
+    check.check_one_command_chosen(slot, &chosen).is_some()
+        || check.check_same_decisions(slot).is_some()
+}
+
+/// A state whose invariants can be checked.
+#[derive(Clone, Copy)]
+pub(super) struct InvariantCheck<'a> {
+    pub(super) world: &'a World,
+    pub(super) history: &'a History,
+}
+
+impl<'a> InvariantCheck<'a> {
+    pub(super) fn new(world: &'a World, history: &'a History) -> Self {
+        Self { world, history }
+    }
+
+    /// Returns every scope in which an invariant could be violated.
+    pub(super) fn all_scopes(&self) -> BTreeSet<InvariantScope> {
+        let cluster = self.world.cluster();
+        let mut scopes: BTreeSet<_> =
+            self.slots_to_check().into_iter().map(InvariantScope::Slot).collect();
+        scopes.extend(cluster.replicas().map(InvariantScope::Replica));
+        scopes.extend(cluster.leaders().map(InvariantScope::Leader));
+        scopes.extend(cluster.acceptors().map(InvariantScope::Acceptor));
+        scopes
+    }
+
+    /// Returns the violations in `scope`, at most one per invariant.
+    pub(super) fn violations_in_scope(&self, scope: InvariantScope) -> Vec<Violation> {
+        match scope {
+            InvariantScope::Replica(id) => {
+                self.check_newly_performed_slots(self.world.replica_state(id), &Replica::default())
+            }
+            InvariantScope::Leader(id) => {
+                let leader = self.world.leader_state(id);
+                self.check_leader(leader, leader.scouts.keys(), leader.commanders.keys())
+            }
+            InvariantScope::Acceptor(id) => {
+                let replies = self.world.network().sent_by(id.into());
+                self.check_acceptor(id, self.history.votes_of(id), replies)
+            }
+            InvariantScope::Slot(slot) => self.check_slot(slot),
+        }
+    }
+
+    /// Checks the slots that `replica` has performed since it was in the state `earlier`.
+    fn check_newly_performed_slots(&self, replica: &Replica, earlier: &Replica) -> Vec<Violation> {
+        flatten_violations([
+            self.check_no_decision_gaps(replica, earlier),
+            self.check_performed_in_order(replica, earlier),
+        ])
+    }
+
+    /// Checks `leader`, and the given `scouts` and `commanders` of it.
+    fn check_leader<'b>(
+        &self,
+        leader: &Leader,
+        scouts: impl Iterator<Item = &'b Ballot>,
+        commanders: impl Iterator<Item = &'b PValue>,
+    ) -> Vec<Violation> {
+        let ballots = scouts.chain(commanders.map(|pvalue| &pvalue.ballot));
+        flatten_violations([
+            self.check_leader_has_majority(leader),
+            self.check_ballots_used_once(leader),
+            check_no_ballot_ahead(leader, ballots.copied()),
+        ])
+    }
+
+    /// Checks the given `votes` and `replies` of an acceptor.
+    fn check_acceptor<'b>(
+        &self,
+        id: AcceptorId,
+        votes: impl Iterator<Item = &'b PValue>,
+        replies: impl Iterator<Item = &'b Envelope>,
+    ) -> Vec<Violation> {
+        let (mut false_p1b, mut false_p2b) = (None, None);
+        for Envelope { message, .. } in replies {
+            false_p1b = false_p1b.or_else(|| self.check_p1b_is_truthful(id, message));
+            false_p2b = false_p2b.or_else(|| self.check_p2b_is_truthful(id, message));
+        }
+        flatten_violations([self.check_accepted_is_kept(id, votes), false_p1b, false_p2b])
+    }
+
+    fn check_slot(&self, slot: Slot) -> Vec<Violation> {
+        let chosen = &self.chosen_commands(slot);
+        flatten_violations([
+            self.check_same_decisions(slot),
+            self.check_one_command_per_ballot(slot),
+            self.check_no_vote_against_chosen(slot, chosen),
+            self.check_one_commander_per_ballot(slot),
+            self.check_leaders_keep_chosen(slot, chosen),
+            self.check_decided_is_chosen(slot, chosen),
+            self.check_one_command_chosen(slot, chosen),
+            self.check_decided_was_requested(slot),
+            self.check_proposals_are_safe(slot),
+            self.check_one_configuration_per_slot(slot),
+        ])
+    }
+
+    fn chosen_commands(&self, slot: Slot) -> Vec<(CommandId, Ballot)> {
+        self.history.chosen_commands_in_slot(slot).collect()
+    }
+
+    /// Returns the slots that appear in the history or in a replica's decisions.
+    fn slots_to_check(&self) -> BTreeSet<Slot> {
+        let mut slots: BTreeSet<Slot> = self.history.used_slots().collect();
+        for replica in self.world.replicas() {
+            slots.extend(replica.state.decisions.keys());
+        }
+        slots
+    }
+
+    fn check_same_decisions(&self, slot: Slot) -> Option<Violation> {
+        let mut decisions =
+            self.world.replicas().iter().filter_map(|replica| {
+                Some((replica.state.id, *replica.state.decisions.get(&slot)?))
+            });
+        let (first, known) = decisions.next()?;
+        let (second, other) = decisions.find(|(_, command)| *command != known)?;
+        Some(Violation::Conflict(CommandConflict {
+            slot,
+            commands: [known, other],
+            kind: ConflictKind::Learned([first, second]),
+        }))
+    }
+
+    fn check_no_decision_gaps(&self, replica: &Replica, earlier: &Replica) -> Option<Violation> {
+        let first = earlier.slot_out.max(self.world.context().options.first_slot);
+        let mut slots = (first.0..replica.slot_out.0).map(Slot);
+        Some(Violation::MissingDecision {
+            replica: replica.id,
+            slot: slots.find(|slot| !replica.decisions.contains_key(slot))?,
+        })
+    }
+
+    fn check_performed_in_order(&self, replica: &Replica, earlier: &Replica) -> Option<Violation> {
+        let (mut app, mut log) = (earlier.app.clone(), earlier.log.clone());
+        for (&slot, &id) in replica.decisions.range(earlier.slot_out..replica.slot_out) {
+            if replica.decisions.first_slot_of(id) != Some(slot) {
+                continue;
+            }
+            log.push(id);
+            if let Some(command) = self.world.context().command(id) {
+                command.op.perform(&mut app);
+            }
+        }
+        if replica.app == app && replica.log == log {
+            return None;
+        }
+        Some(Violation::WrongLog {
+            replica: replica.id,
+            performed: replica.log.to_vec(),
+            expected: log.to_vec(),
+        })
+    }
+
+    /// Section 4 weakens A3: a vote may be garbage collected, and with state reduction a pvalue with
+    /// a higher ballot may take its place.
+    fn check_accepted_is_kept<'b>(
+        &self,
+        acceptor: AcceptorId,
+        mut votes: impl Iterator<Item = &'b PValue>,
+    ) -> Option<Violation> {
+        let Acceptor { accepted, gc_slot, .. } = self.world.acceptor_state(acceptor);
+        let is_kept = |vote: &PValue| {
+            accepted.contains(vote)
+                || vote.slot < *gc_slot
+                || (self.history.has_discarded_pvalues()
+                    && contains_or_supersedes_vote(accepted, vote))
+        };
+        let vote = *votes.find(|vote| !is_kept(vote))?;
+        Some(Violation::LostVote { acceptor, vote })
+    }
+
+    fn check_one_command_per_ballot(&self, slot: Slot) -> Option<Violation> {
+        let votes = self.history.votes_in_slot(slot).map(|(vote, _)| *vote);
+        first_pair_with_same_ballot(votes).map(Violation::TwoVotesInBallot)
+    }
+
+    fn check_no_vote_against_chosen(
+        &self,
+        slot: Slot,
+        chosen: &[(CommandId, Ballot)],
+    ) -> Option<Violation> {
+        chosen.iter().find_map(|&(chosen, ballot)| {
+            let mut cast = self.history.votes_in_slot(slot);
+            let (&vote, voters) =
+                cast.find(|(it, _)| it.ballot > ballot && it.command != chosen)?;
+            Some(Violation::VoteAgainstChosen { chosen, vote, voters })
+        })
+    }
+
+    fn check_one_commander_per_ballot(&self, slot: Slot) -> Option<Violation> {
+        let mut counts = self.history.commander_counts_in_slot(slot);
+        if let Some((pvalue, _)) = counts.find(|(_, count)| *count > 1) {
+            return Some(Violation::RepeatedCommander(*pvalue));
+        }
+        first_pair_with_same_ballot(self.history.proposals_in_slot(slot))
+            .map(Violation::TwoProposalsInBallot)
+    }
+
+    fn check_leaders_keep_chosen(
+        &self,
+        slot: Slot,
+        chosen: &[(CommandId, Ballot)],
+    ) -> Option<Violation> {
+        chosen.iter().find_map(|&(chosen, ballot)| {
+            let mut proposals = self.history.proposals_in_slot(slot);
+            let proposal = proposals.find(|it| it.ballot > ballot && it.command != chosen)?;
+            Some(Violation::ProposalAgainstChosen { chosen, proposal })
+        })
+    }
+
+    fn check_decided_is_chosen(
+        &self,
+        slot: Slot,
+        chosen: &[(CommandId, Ballot)],
+    ) -> Option<Violation> {
+        let mut decided = self.history.decided_commands_in_slot(slot);
+        let command = decided.find(|decided| chosen.iter().all(|(known, _)| known != decided))?;
+        Some(Violation::DecidedButNotChosen { slot, command })
+    }
+
+    fn check_one_command_chosen(
+        &self,
+        slot: Slot,
+        chosen: &[(CommandId, Ballot)],
+    ) -> Option<Violation> {
+        let mut decided = self.history.decided_commands_in_slot(slot);
+        let (commands, kind) = match *chosen {
+            [(first, _), (second, _), ..] => ([first, second], ConflictKind::Chosen),
+            _ => ([decided.next()?, decided.next()?], ConflictKind::Decided),
+        };
+        Some(Violation::Conflict(CommandConflict { slot, commands, kind }))
+    }
+
+    fn check_decided_was_requested(&self, slot: Slot) -> Option<Violation> {
+        let context = self.world.context();
+        let mut decided = self.history.decided_commands_in_slot(slot);
+        let command = decided.find(|command| context.command(*command).is_none())?;
+        Some(Violation::DecidedButNotRequested { slot, command })
+    }
+
+    /// Returns the violation if `message` is a `p1b` that contradicts the acceptor's state or
+    /// votes.
+    fn check_p1b_is_truthful(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
+        let Message::P1b { ballot_num: promised, accepted: reported, gc_slot, .. } = message else {
+            return None;
+        };
+        let (acceptor, promised) = (id, *promised);
+        let ballot_num = self.world.promised_ballot(id);
+        if promised > ballot_num {
+            return Some(Violation::BrokenPromise { acceptor, promised, ballot_num });
+        }
+        let is_invented = |pvalue: &&PValue| !self.history.voters(pvalue).contains(id);
+        if let Some(&pvalue) = reported.iter().find(is_invented) {
+            return Some(Violation::InventedReport { acceptor, pvalue });
+        }
+        let mut votes = self.history.votes_of(id).filter(|vote| vote.slot >= *gc_slot);
+        let vote = *votes.find(|vote| {
+            Some(vote.ballot) < promised && !contains_or_supersedes_vote(reported, vote)
+        })?;
+        Some(Violation::UnreportedVote { acceptor, vote })
+    }
+
+    /// Returns the violation if `message` is a `p2b` that reports a vote that was never cast.
+    fn check_p2b_is_truthful(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
+        let Message::P2b { ballot_num, to } = message else {
+            return None;
+        };
+        if *ballot_num != Some(to.ballot) || self.history.voters(to).contains(id) {
+            return None;
+        }
+        Some(Violation::InventedVote { acceptor: id, pvalue: *to })
+    }
+
+    fn check_leader_has_majority(&self, leader: &Leader) -> Option<Violation> {
+        let ballot = leader.ballot_num;
+        let is_at_or_above = |acceptor| self.world.promised_ballot(acceptor) >= Some(ballot);
+        let quorum = leader
+            .active_configurations()
+            .map(|configuration| self.world.context().quorum(Phase::One, configuration))
+            .map(|quorum| quorum.with_replies_where(is_at_or_above))
+            .find(|quorum| !quorum.is_reached())?;
+        Some(Violation::ActiveWithoutQuorum {
+            leader: leader.id,
+            ballot,
+            promises: quorum.replies().count(),
+            needed: quorum.size(),
+        })
+    }
+
+    fn check_ballots_used_once(&self, leader: &Leader) -> Option<Violation> {
+        let (id, ballot) = (leader.id, leader.ballot_num);
+        if ballot.leader != id {
+            return Some(Violation::ForeignBallot { leader: id, ballot });
+        }
+        (self.history.scout_count_for_ballot(ballot) > 1).then_some(Violation::ReusedBallot(ballot))
+    }
+
+    fn check_proposals_are_safe(&self, slot: Slot) -> Option<Violation> {
+        let proposals = || self.history.proposals_in_slot(slot);
+        let overrides = |higher: &PValue, lower: &PValue| {
+            higher.ballot > lower.ballot && higher.command != lower.command
+        };
+        // A duel has thousands of ballots, too many to compare in pairs. If any proposal overrides
+        // another, then so does the highest, or the highest with a different command.
+        let highest = proposals().last()?;
+        let runner_up = proposals().filter(|it| it.command != highest.command).last()?;
+        let lower = proposals().find(|lower| {
+            (overrides(&highest, lower) || overrides(&runner_up, lower))
+                && self.could_be_chosen(lower)
+        })?;
+        let higher = proposals().find(|higher| overrides(higher, &lower))?;
+        Some(Violation::UnsafeProposal { lower, higher })
+    }
+
+    /// Returns `true` if a quorum has accepted `pvalue` or could still do so.
+    fn could_be_chosen(&self, pvalue: &PValue) -> bool {
+        let voters = self.history.voters(pvalue);
+        let may_vote = |acceptor| {
+            voters.contains(acceptor) || self.world.promised_ballot(acceptor) <= Some(pvalue.ballot)
+        };
+        let quorum = self.history.quorum_for_slot(pvalue.slot);
+        quorum.with_replies_where(may_vote).is_reached()
+    }
+
+    fn check_one_configuration_per_slot(&self, slot: Slot) -> Option<Violation> {
+        let mut configurations = self.history.configurations_for_slot(slot);
+        let configurations = [configurations.next()?, configurations.next()?];
+        Some(Violation::TwoConfigurations { slot, configurations })
+    }
+}
+
+fn flatten_violations<const N: usize>(results: [Option<Violation>; N]) -> Vec<Violation> {
+    results.into_iter().flatten().collect()
+}
+
+fn check_no_ballot_ahead(
+    leader: &Leader,
+    mut ballots: impl Iterator<Item = Ballot>,
+) -> Option<Violation> {
+    Some(Violation::BallotAhead {
+        leader: leader.id,
+        ahead: ballots.find(|ballot| *ballot > leader.ballot_num)?,
+        ballot_num: leader.ballot_num,
+    })
+}
+
+/// Returns the first two of `pvalues` that share a ballot. They must be sorted by ballot.
+fn first_pair_with_same_ballot(pvalues: impl Iterator<Item = PValue>) -> Option<[PValue; 2]> {
+    let mut pairs = pvalues.tuple_windows().map(|(first, second)| [first, second]);
+    pairs.find(|[first, second]| first.ballot == second.ballot)
+}
+
+/// Returns `true` if `reported` contains `vote`, or a pvalue for its slot with a ballot at least as
+/// high.
+fn contains_or_supersedes_vote(reported: &SharedSet<PValue>, vote: &PValue) -> bool {
+    // Pvalues are sorted by slot, then by ballot.
+    let highest = reported.range(PValue::range_for_slot(vote.slot)).next_back();
+    reported.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
+}
+
+// Narrows down what has to be checked after a step, so that its cost doesn't grow with the run.
+//
+// No invariant is stated here. A slot is rechecked if the step changed it. A process is rechecked
+// if [`super::state_check`] finds fault with the part of it that the step changed.
+//
+// The changes come from comparing the two states instead of trusting the handlers, which may be
+// buggy. That is cheap, because it skips the memory that both states share.
+
+/// A step that changes no option and violates no step invariant. Ballots therefore only grow, and
+/// a new vote can't contradict an earlier promise.
+pub(super) struct Transition<'a> {
+    pub(super) before: InvariantCheck<'a>,
+    pub(super) after: InvariantCheck<'a>,
+    pub(super) events: &'a [Event],
+}
+
+impl Transition<'_> {
+    /// Returns the scopes whose violations may differ from `violations`, those before the step.
+    pub(super) fn scopes_to_recheck(&self, violations: &Violations) -> BTreeSet<InvariantScope> {
+        let (before, after) = (self.before.world, self.after.world);
+        let slots = self.after.history.slots_changed_since(self.before.history);
+        let mut scopes: BTreeSet<_> = slots.map(InvariantScope::Slot).collect();
+        if self.may_end_violations() {
+            scopes.extend(violations.keys());
+        }
+        for (old, new) in zip(before.replicas(), after.replicas()) {
+            let (old, new) = (&old.state, &new.state);
+            if Arc::ptr_eq(old, new) {
+                continue;
+            }
+            let slots = new.decisions.keys_changed_since(&old.decisions);
+            scopes.extend(slots.copied().map(InvariantScope::Slot));
+            let scope = InvariantScope::Replica(new.id);
+            if violations.contains_key(&scope) || !self.is_safe_replica_change(old, new) {
+                scopes.insert(scope);
+            }
+        }
+        for (old, new) in zip(before.leaders(), after.leaders()) {
+            let scope = InvariantScope::Leader(new.state.id);
+            if violations.contains_key(&scope)
+                || !self.is_safe_leader_change(&old.state, &new.state)
+            {
+                scopes.insert(scope);
+            }
+        }
+        let acceptors = zip(before.acceptors(), after.acceptors());
+        for (id, (old, new)) in zip(after.cluster().acceptors(), acceptors) {
+            let scope = InvariantScope::Acceptor(id);
+            if violations.contains_key(&scope)
+                || !self.is_safe_acceptor_change(id, &old.state, &new.state)
+            {
+                scopes.insert(scope);
+            }
+        }
+        scopes
+    }
+
+    /// A higher `ballot_num` can end a violation of D9 in any slot, and a new command one of D3.
+    fn may_end_violations(&self) -> bool {
+        let (before, after) = (self.before.world, self.after.world);
+        before.context().commands.len() != after.context().commands.len()
+            || zip(before.acceptors(), after.acceptors())
+                .any(|(old, new)| new.state.ballot_num > old.state.ballot_num)
+    }
+
+    fn is_safe_replica_change(&self, old: &Replica, new: &Replica) -> bool {
+        let mut changed_slots = new.decisions.keys_changed_since(&old.decisions);
+        let extends_old =
+            new.slot_out >= old.slot_out && changed_slots.all(|slot| *slot >= old.slot_out);
+        extends_old && self.after.check_newly_performed_slots(new, old).is_empty()
+    }
+
+    fn is_safe_leader_change(&self, old: &Leader, new: &Leader) -> bool {
+        let scouts = new.scouts.keys_changed_since(&old.scouts);
+        let commanders = new.commanders.keys_changed_since(&old.commanders);
+        self.after.check_leader(new, scouts, commanders).is_empty()
+    }
+
+    fn is_safe_acceptor_change(&self, id: AcceptorId, old: &Acceptor, new: &Acceptor) -> bool {
+        let cast = self.after.history.new_votes_of(id, self.before.history);
+        let votes = cast.chain(old.accepted.difference(&new.accepted));
+        let sent = self.events.iter().filter_map(Event::sent_message);
+        let replies = sent.filter(|envelope| envelope.from == id.into());
+        new.gc_slot >= old.gc_slot && self.after.check_acceptor(id, votes, replies).is_empty()
+    }
+}

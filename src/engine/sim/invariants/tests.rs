@@ -1,0 +1,148 @@
+//! Every invariant fires when a step breaks it. No injectable bug breaks some of them, so the
+//! faulty steps here are made by hand.
+
+use super::{Monitor, Violation};
+use crate::engine::protocol::{
+    AcceptorBranch, AcceptorId, Ballot, ClientBranch, ClientId, CommandId, CommanderBranch,
+    Configuration, HandlerBranch, HandlerOutput, Invariant, LeaderId, Message, Op, OpResult,
+    PValue, ProcessId, ReplicaId, SharedSet, Slot,
+};
+use crate::engine::sim::{Action, Envelope, Event, Setup, State, World};
+
+const A0: ProcessId = ProcessId::Acceptor(AcceptorId(0));
+const A1: ProcessId = ProcessId::Acceptor(AcceptorId(1));
+const L0: ProcessId = ProcessId::Leader(LeaderId(0));
+const R0: ProcessId = ProcessId::Replica(ReplicaId(0));
+const SLOT: Slot = Slot(1);
+const B: CommandId = CommandId::lettered(1);
+
+/// Returns a state in which A is decided for slot 1 in ballot 0.0, and B has been requested.
+/// A writes a key, and B reads it.
+fn correct_state() -> State {
+    let mut state = State::new(&Setup::default()).unwrap();
+    let (key, value) = ("k".to_owned(), "v".to_owned());
+    let get = Action::Submit(ClientId(0), Op::Get { key: key.clone() });
+    let put = Action::Submit(ClientId(0), Op::Put { key, value });
+    state.apply(&put).unwrap();
+    state.apply(&Action::StartElection(LeaderId(0))).unwrap();
+    while let Some(envelope) = { state.world.deliverable_messages().next().cloned() } {
+        state.apply(&Action::Deliver(envelope)).unwrap();
+    }
+    state.apply(&get).unwrap();
+    state
+}
+
+/// A step that no handler would take.
+struct FaultyStep {
+    after: World,
+    events: Vec<Event>,
+}
+
+impl FaultyStep {
+    /// Breaks `invariant`, starting from [`correct_state`]. It may break others too.
+    fn violate(&mut self, invariant: Invariant) {
+        let replica = self.after.replicas[0].state_mut();
+        let leader = self.after.leaders[0].state_mut();
+        let acceptor = self.after.acceptors[0].state_mut();
+        let ballot = leader.ballot_num;
+        let higher = Ballot { seqnum: 1, ..ballot };
+        let [same_ballot, higher_ballot] =
+            [ballot, higher].map(|ballot| PValue { ballot, slot: SLOT, command: B });
+        match invariant {
+            Invariant::SameDecisions => replica.decisions.insert(SLOT, B),
+            Invariant::NoGaps => replica.slot_out = replica.slot_out.next(),
+            Invariant::PerformedInOrder => replica.log.push(B),
+            Invariant::SlotOutGrows => replica.slot_out = SLOT,
+            // The default window is 5, so slots 2 to 6 are allowed.
+            Invariant::WithinWindow => replica.slot_in = Slot(8),
+            Invariant::BallotNeverDecreases => acceptor.ballot_num = None,
+            Invariant::AcceptedIsKept => acceptor.accepted = SharedSet::new(),
+            Invariant::AcceptsOnlyPromised | Invariant::ChosenStaysChosen => {
+                self.vote(A0, higher_ballot);
+            }
+            Invariant::OneCommandPerBallot => self.vote(A0, same_ballot),
+            Invariant::OneCommandChosen => {
+                self.vote(A0, higher_ballot);
+                self.vote(A1, higher_ballot);
+            }
+            Invariant::OneCommander => self.spawn_commander(same_ballot),
+            Invariant::LeadersKeepChosen | Invariant::ProposalsAreSafe => {
+                self.spawn_commander(higher_ballot);
+            }
+            Invariant::DecidedIsChosen => self.decide(B),
+            Invariant::DecidedWasRequested => self.decide(CommandId::lettered(2)),
+            Invariant::PromiseReportsVotes => {
+                acceptor.ballot_num = Some(higher);
+                let promise = Message::P1b {
+                    ballot_num: Some(higher),
+                    accepted: SharedSet::new(),
+                    gc_slot: Slot(0),
+                    to: higher,
+                };
+                self.send(A0, L0, promise);
+            }
+            Invariant::ReportedVotesAreReal => {
+                let vote = Message::P2b { ballot_num: Some(ballot), to: same_ballot };
+                self.send(A0, L0, vote);
+            }
+            Invariant::LeaderHasMajority => leader.ballot_num = higher,
+            Invariant::BallotsUsedOnce => leader.ballot_num.leader = LeaderId(1),
+            Invariant::NoBallotAhead => {
+                let mut ahead = leader.clone();
+                ahead.start_phase1(&self.after.context, higher, &mut HandlerOutput::default());
+                leader.scouts = ahead.scouts;
+            }
+            Invariant::CollectedIsPerformed => acceptor.gc_slot = Slot(3),
+            Invariant::ReadsAreFresh => self.receive_response(OpResult::Absent),
+            Invariant::OneConfiguration => {
+                let configuration = Configuration::Installed { first_slot: SLOT, command: B };
+                let proposal = Message::Propose { slot: SLOT, command: B, configuration };
+                self.send(R0, L0, proposal);
+            }
+        }
+    }
+
+    fn receive_response(&mut self, result: OpResult) {
+        let client = self.after.clients[0].state_mut();
+        client.responses.insert(B, result);
+        let branch = ClientBranch::Response { command: B, first: true };
+        self.events.push(Event::Executed { process: ClientId(0).into(), branch: branch.into() });
+    }
+
+    fn vote(&mut self, process: ProcessId, pvalue: PValue) {
+        let branch = HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue });
+        self.events.push(Event::Executed { process, branch });
+    }
+
+    fn spawn_commander(&mut self, pvalue: PValue) {
+        let branch = HandlerBranch::Commander(CommanderBranch::Spawn { pvalue });
+        self.events.push(Event::Executed { process: L0, branch });
+    }
+
+    fn decide(&mut self, command: CommandId) {
+        self.send(L0, R0, Message::Decision { slot: SLOT, command });
+    }
+
+    fn send(&mut self, from: ProcessId, to: ProcessId, message: Message) {
+        let envelope = Envelope { from, to, message };
+        self.after.network.add(envelope.clone());
+        self.events.push(Event::Sent(envelope));
+    }
+}
+
+#[test]
+fn every_invariant_fires_in_the_step_that_breaks_it() {
+    let state = correct_state();
+    assert!(state.monitor.ever_violated_invariants().is_empty());
+    for invariant in Invariant::ALL {
+        let mut step = FaultyStep { after: state.world.clone(), events: Vec::new() };
+        step.violate(invariant);
+        let mut monitor = Monitor::clone(&state.monitor);
+        monitor.record_and_check_step(&state.world, &Action::Wait, &step.events, &step.after);
+        let violations = monitor.new_violations();
+        assert!(
+            violations.iter().map(Violation::invariant).any(|found| found == invariant),
+            "{invariant} is not among {violations:?}"
+        );
+    }
+}

@@ -1,0 +1,100 @@
+//! Machines: the units of failure.
+
+use std::fmt;
+use std::str::FromStr;
+
+use super::ParseNameError;
+use crate::engine::protocol::{AcceptorId, Cluster, LeaderId, ProcessId, ReplicaId, ServerId};
+
+/// A machine. All processes on it crash and restart together.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub enum Machine {
+    /// A machine that runs a single process.
+    Process(ProcessId),
+    /// A server that runs a replica, a leader and an acceptor: `S0` runs `R0`, `L0` and `A0`.
+    Server(ServerId),
+}
+
+impl Machine {
+    /// Returns the machine that `process` runs on.
+    pub fn hosting(process: ProcessId, cluster: Cluster) -> Self {
+        match process {
+            ProcessId::Client(_) => Self::Process(process),
+            _ if cluster.is_colocated => Self::Server(ServerId(process.index())),
+            _ => Self::Process(process),
+        }
+    }
+
+    /// Returns the machines of `cluster`, in the order of their first processes.
+    pub fn all(cluster: Cluster) -> impl Iterator<Item = Self> {
+        let mut machines = Vec::new();
+        for process in cluster.processes() {
+            let machine = Self::hosting(process, cluster);
+            if !machines.contains(&machine) {
+                machines.push(machine);
+            }
+        }
+        machines.into_iter()
+    }
+
+    /// Returns the processes on this machine, in the order in which they restart. The leader is
+    /// last because it may start an election at once.
+    pub fn processes(self) -> impl Iterator<Item = ProcessId> {
+        let all = match self {
+            Self::Process(process) => [Some(process), None, None],
+            Self::Server(ServerId(index)) => [
+                Some(ReplicaId(index).into()),
+                Some(AcceptorId(index).into()),
+                Some(LeaderId(index).into()),
+            ],
+        };
+        all.into_iter().flatten()
+    }
+
+    /// Returns the acceptor on this machine, if there is one.
+    pub fn hosted_acceptor(self) -> Option<AcceptorId> {
+        self.processes().find_map(|process| match process {
+            ProcessId::Acceptor(id) => Some(id),
+            _ => None,
+        })
+    }
+
+    /// Returns `true` if `cluster` has this process or server.
+    pub fn exists_in(self, cluster: Cluster) -> bool {
+        match self {
+            Self::Process(process) => cluster.contains(process),
+            Self::Server(server) => cluster.colocated_servers().any(|known| known == server),
+        }
+    }
+
+    /// Returns `true` if `process` runs on this machine.
+    pub fn hosts(self, process: ProcessId) -> bool {
+        self.processes().any(|running| running == process)
+    }
+}
+
+impl<T: Into<ProcessId>> From<T> for Machine {
+    fn from(process: T) -> Self {
+        Self::Process(process.into())
+    }
+}
+
+impl fmt::Display for Machine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Process(process) => process.fmt(f),
+            Self::Server(server) => server.fmt(f),
+        }
+    }
+}
+
+impl FromStr for Machine {
+    type Err = ParseNameError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        if let Ok(server) = text.parse() {
+            return Ok(Self::Server(server));
+        }
+        text.parse().map(Self::Process)
+    }
+}

@@ -1,0 +1,234 @@
+//! Network partitions.
+
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+
+use itertools::Itertools;
+
+use super::Machine;
+use crate::engine::protocol::{Cluster, ProcessId, ServerId};
+use crate::engine::wording::comma_separated;
+
+/// A non-empty set of cut links. A cut link loses the messages that are sent over it, and holds
+/// those that are already in flight.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Partition {
+    /// Pairs of a sender and a receiver.
+    cut_links: BTreeSet<(Machine, Machine)>,
+}
+
+/// Disjoint groups of machines that can't reach one another.
+pub type PartitionGroups = Vec<BTreeSet<Machine>>;
+
+impl Partition {
+    /// Creates a partition that cuts every link between different `groups`.
+    ///
+    /// Returns `None` if there are fewer than two groups, a group is empty, or two groups overlap.
+    pub fn new(groups: impl IntoIterator<Item = BTreeSet<Machine>>) -> Option<Self> {
+        let mut links = BTreeSet::new();
+        let mut earlier: BTreeSet<Machine> = BTreeSet::new();
+        for group in groups {
+            if group.is_empty() || !group.is_disjoint(&earlier) {
+                return None;
+            }
+            links.extend(links_between(&earlier, &group));
+            links.extend(links_between(&group, &earlier));
+            earlier.extend(group);
+        }
+        Self::from_links(links)
+    }
+
+    /// Creates a partition that cuts the links from `senders` to `receivers`, but not those in the
+    /// other direction.
+    ///
+    /// Returns `None` if a group is empty or the groups overlap.
+    pub fn one_way(senders: &BTreeSet<Machine>, receivers: &BTreeSet<Machine>) -> Option<Self> {
+        if !senders.is_disjoint(receivers) {
+            return None;
+        }
+        Self::from_links(links_between(senders, receivers).collect())
+    }
+
+    fn from_links(cut_links: BTreeSet<(Machine, Machine)>) -> Option<Self> {
+        (!cut_links.is_empty()).then_some(Self { cut_links })
+    }
+
+    /// Returns the partition that also cuts the links of `other`.
+    #[must_use]
+    pub fn union(mut self, other: &Self) -> Self {
+        self.cut_links.extend(&other.cut_links);
+        self
+    }
+
+    /// Restores the links that `other` cuts. Returns `None` if no cut link remains.
+    pub fn difference(&self, other: &Self) -> Option<Self> {
+        Self::from_links(&self.cut_links - &other.cut_links)
+    }
+
+    /// Returns `true` if this partition cuts every link that `other` cuts.
+    pub fn cuts_all_links_of(&self, other: &Self) -> bool {
+        other.cut_links.is_subset(&self.cut_links)
+    }
+
+    /// Returns `true` unless the link from `from` to `to` is cut.
+    pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
+        let hosts = |process: ProcessId| {
+            let machines = [process.into(), Machine::Server(ServerId(process.index()))];
+            machines.into_iter().filter(move |it| it.hosts(process))
+        };
+        let mut links = hosts(from).cartesian_product(hosts(to));
+        !links.any(|link| self.cut_links.contains(&link))
+    }
+
+    /// Returns the partition of `cluster` in which each machine has the links that `like` of it has
+    /// here. Returns `None` if no cut link remains.
+    pub(crate) fn extended_to(
+        &self,
+        cluster: Cluster,
+        like: impl Fn(Machine) -> Machine,
+    ) -> Option<Self> {
+        let machines = Machine::all(cluster).collect();
+        let links = links_between(&machines, &machines);
+        Self::from_links(
+            links.filter(|&(from, to)| self.cut_links.contains(&(like(from), like(to)))).collect(),
+        )
+    }
+
+    /// Returns the machines that have at least one cut link.
+    pub(crate) fn machines_with_cut_links(&self) -> BTreeSet<Machine> {
+        self.cut_links.iter().flat_map(|(left, right)| [*left, *right]).collect()
+    }
+
+    fn unreachable_from(&self, machine: Machine) -> BTreeSet<Machine> {
+        let mut all = self.machines_with_cut_links();
+        all.retain(|other| self.cut_links.contains(&(machine, *other)));
+        all
+    }
+
+    /// Returns the groups, largest first, or no groups if one grouping can't describe the cut
+    /// links.
+    pub fn groups_by_size(&self) -> PartitionGroups {
+        let ([groups], []) = (&self.two_way_cuts()[..], &self.one_way_cuts()[..]) else {
+            return Vec::new();
+        };
+        let mut groups = groups.clone();
+        groups.sort_by_key(|group| Reverse(group.len()));
+        groups
+    }
+
+    /// Returns the links that are cut in one direction only, as pairs of senders and receivers.
+    pub(crate) fn one_way_cuts(&self) -> Vec<[BTreeSet<Machine>; 2]> {
+        let mut senders_by_receivers: BTreeMap<_, BTreeSet<Machine>> = BTreeMap::new();
+        for sender in self.machines_with_cut_links() {
+            let mut receivers = self.unreachable_from(sender);
+            receivers.retain(|&receiver| !self.cut_links.contains(&(receiver, sender)));
+            if !receivers.is_empty() {
+                let senders = senders_by_receivers.entry(receivers).or_default();
+                senders.insert(sender);
+            }
+        }
+        let cuts = senders_by_receivers.into_iter();
+        cuts.map(|(receivers, senders)| [senders, receivers]).collect()
+    }
+
+    /// Returns groupings that together cover the links that are cut in both directions.
+    ///
+    /// Usually there is one. Links that were cut one at a time may need several, chosen greedily.
+    pub(crate) fn two_way_cuts(&self) -> Vec<PartitionGroups> {
+        let mut links = self.cut_links.clone();
+        links.retain(|&(from, to)| self.cut_links.contains(&(to, from)));
+        let mut groupings = Vec::new();
+        let mut rest = Self::from_links(links);
+        while let Some(remaining) = rest {
+            let groups = remaining.groups_approximating_cut_links();
+            rest = Self::new(groups.clone()).and_then(|cut| remaining.difference(&cut));
+            groupings.push(groups);
+        }
+        groupings
+    }
+
+    /// Returns the grouping that equals this partition, or else two groups that cover many of its
+    /// links.
+    fn groups_approximating_cut_links(&self) -> PartitionGroups {
+        let machines = self.machines_with_cut_links();
+        // Machines that are cut off from the same machines form a group.
+        let groups: BTreeSet<BTreeSet<Machine>> = machines
+            .iter()
+            .map(|machine| {
+                let unreachable = self.unreachable_from(*machine);
+                &machines - &unreachable
+            })
+            .collect();
+        if Self::new(groups.clone()).as_ref() == Some(self) {
+            return groups.into_iter().collect();
+        }
+        let pairs = machines.iter().map(|machine| {
+            let others = self.unreachable_from(*machine);
+            let group = machines
+                .iter()
+                .copied()
+                .filter(|candidate| others.is_subset(&self.unreachable_from(*candidate)))
+                .collect();
+            vec![group, others]
+        });
+        pairs.max_by_key(|pair: &PartitionGroups| pair[0].len() * pair[1].len()).unwrap_or_default()
+    }
+}
+
+fn links_between(
+    senders: &BTreeSet<Machine>,
+    receivers: &BTreeSet<Machine>,
+) -> impl Iterator<Item = (Machine, Machine)> {
+    let from = |&sender| receivers.iter().map(move |&receiver| (sender, receiver));
+    senders.iter().flat_map(from)
+}
+
+impl fmt::Display for Partition {
+    /// Formats the cuts as in the action language, separated by commas: `A0 L0 | A1 A2, A1 > L1`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (two_way, one_way) = (self.two_way_cuts(), self.one_way_cuts());
+        let two_way = two_way.iter().map(|groups| format_groups(groups, " | "));
+        let one_way = one_way.iter().map(|groups| format_groups(groups, " > "));
+        f.write_str(&comma_separated(two_way.chain(one_way)))
+    }
+}
+
+fn format_groups(groups: &[BTreeSet<Machine>], separator: &str) -> String {
+    let mut names = groups.iter().map(|group| group.iter().join(" "));
+    names.join(separator)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn cut(groups: &str) -> Partition {
+        let machines =
+            |group: &str| group.split_whitespace().map(|name| name.parse().unwrap()).collect();
+        Partition::new(groups.split('|').map(machines)).unwrap()
+    }
+
+    #[test]
+    fn links_can_be_cut_and_restored_individually() {
+        let both = cut("L0 | A0").union(&cut("L1 | A2"));
+        assert_eq!(both.two_way_cuts().len(), 2);
+        let other = both.difference(&cut("L0 | A0")).unwrap();
+        assert_eq!(other, cut("L1 | A2"));
+        assert_eq!(other.difference(&cut("A2 | L1")), None);
+    }
+
+    #[test]
+    fn cut_links_that_form_groups_are_shown_as_one_partition() {
+        assert_eq!(cut("L0 | A0").union(&cut("L0 | A1")).two_way_cuts().len(), 1);
+        assert_eq!(cut("R0 | R1 | C0").to_string(), "C0 | R0 | R1");
+        let island = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));
+        assert_eq!(island.two_way_cuts().len(), 2);
+        assert!(!island.connects(process("A2"), process("L1")));
+        assert!(island.connects(process("A1"), process("L1")));
+    }
+
+    fn process(name: &str) -> ProcessId {
+        name.parse().unwrap()
+    }
+}

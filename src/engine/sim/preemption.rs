@@ -1,0 +1,243 @@
+//! Plans the steps by which a rival takes over from a leader.
+//!
+//! The plan is built by running the real protocol on a copy of the world, so every step is an
+//! ordinary action and is enabled when its turn comes.
+
+use super::when_idle::next_client_request;
+use super::world::MAX_ROUND;
+use super::{Action, Envelope, Event, World};
+use crate::engine::protocol::{AcceptorId, Ballot, Leader, LeaderId, Message, Phase, ProcessId};
+
+/// The length at which planning is abandoned. Only an injected bug makes a plan this long.
+const MAX_PLAN_STEPS: usize = 1_000;
+
+/// The reason why a leader cannot be preempted.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum CannotPreempt {
+    /// The target has no ballot to lose. A crashed leader is neither active nor scouting.
+    #[error("{0} is neither active nor in phase 1, so there is nothing to preempt")]
+    NotLeading(LeaderId),
+    /// All other leaders have crashed, or there are none.
+    #[error("no other leader is up to preempt {0}")]
+    NoRival(LeaderId),
+    /// Crashes or a partition keep every other leader from completing phase 1 in the latest
+    /// configuration that it knows.
+    #[error("no rival of {0} can reach a quorum of its acceptors")]
+    NoQuorum(LeaderId),
+    /// An injected bug keeps the rival from winning. This never happens in correct Paxos.
+    #[error("with a protocol rule turned off, no rival gets a ballot above {0} adopted")]
+    BrokenProtocol(Ballot),
+}
+
+/// Returns the actions by which a rival gets a ballot above that of `target` adopted by a quorum.
+///
+/// A rival that is already scouting with a higher ballot continues that election. The plan then
+/// takes the shortest way to the rejection of `target`, for which a client submits a command if
+/// there is none to propose. If no acceptor can reject it, `target` still believes that it is
+/// active, and the plan is empty if a rival had already taken over.
+///
+/// # Errors
+///
+/// Returns the reason if `target` is not leading, or if no rival can complete phase 1.
+pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, CannotPreempt> {
+    let leader = world.leader(target).map(|node| &node.state);
+    let leader = leader.filter(|leader| leader.active || leader.is_scouting());
+    let ballot = leader.ok_or(CannotPreempt::NotLeading(target))?.ballot_num;
+    let takeover = TakeoverGoal { target, ballot, rival: pick_rival(world, target)? };
+    let mut world = world.clone();
+    let mut plan = Vec::new();
+    while let Some(action) = takeover.next_action(&world) {
+        if plan.len() == MAX_PLAN_STEPS || world.apply(&action).is_err() {
+            return Err(CannotPreempt::BrokenProtocol(ballot));
+        }
+        plan.push(action);
+    }
+    Ok(plan)
+}
+
+/// Picks the leader that already leads with a ballot above that of `target`, or else the first one.
+pub(crate) fn pick_rival(world: &World, target: LeaderId) -> Result<LeaderId, CannotPreempt> {
+    let ballot = world.leader_state(target).ballot_num;
+    let mut rivals: Vec<LeaderId> = world.cluster().leaders().collect();
+    rivals.retain(|&rival| rival != target && world.is_up(rival.into()));
+    if rivals.is_empty() {
+        return Err(CannotPreempt::NoRival(target));
+    }
+    rivals.retain(|&rival| {
+        let configuration = world.leader_state(rival).latest_configuration();
+        world.can_reach_quorum_of(rival, configuration, Phase::One)
+    });
+    let ahead = world
+        .current_leader_among(rivals.iter().copied())
+        .filter(|rival| rival.ballot_num > ballot);
+    let rival = ahead.map(|rival| rival.id).or(rivals.first().copied());
+    rival.ok_or(CannotPreempt::NoQuorum(target))
+}
+
+/// The goal of a plan: `rival` replaces `target`, which leads with `ballot`.
+struct TakeoverGoal {
+    target: LeaderId,
+    ballot: Ballot,
+    rival: LeaderId,
+}
+
+impl TakeoverGoal {
+    /// Returns the next step toward the goal, or `None` once it is reached.
+    fn next_action(&self, world: &World) -> Option<Action> {
+        let rival = world.leader_state(self.rival);
+        if rival.active && rival.ballot_num > self.ballot {
+            return self.next_action_preempting_target(world);
+        }
+        let step = find_leader_internal_delivery(world, self.rival)
+            .or_else(|| self.next_rival_scout_action(world));
+        Some(step.unwrap_or_else(|| self.rival_election_action(rival)))
+    }
+
+    /// Returns the rival's next election. If it is far behind and no acceptor can tell it so, it
+    /// skips to the target's round instead of counting up to it.
+    fn rival_election_action(&self, rival: &Leader) -> Action {
+        let seqnum = self.ballot.seqnum.min(MAX_ROUND);
+        let is_unopposed = rival.is_scouting() && rival.preempted_by.is_none();
+        if is_unopposed && rival.ballot_num.seqnum.saturating_add(1) < seqnum {
+            let leader = rival.id;
+            return Action::StartElectionWith(Ballot { seqnum, leader });
+        }
+        Action::StartElection(rival.id)
+    }
+
+    /// Advances the rival's scout, or returns `None` if the rival needs a new election.
+    fn next_rival_scout_action(&self, world: &World) -> Option<Action> {
+        let rival = world.leader_state(self.rival);
+        let ballot = rival.ballot_num;
+        // A preempted leader ignores its adoption if another configuration has adopted it before.
+        let scout = rival.scouts.get(&ballot).filter(|_| rival.is_active_or_campaigning())?;
+        let (higher, willing): (Vec<_>, Vec<_>) = scout
+            .waitfor
+            .iter()
+            .filter(|&acceptor| world.can_reach(self.rival, acceptor))
+            .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
+        let can_win = willing.len() >= scout.quorum(world.context()).missing();
+        let acceptor = if ballot > self.ballot && can_win {
+            // Acceptors that the target waits for come first, so that one of them can reject it.
+            // Then come those that its next command would go to.
+            let is_awaited =
+                |acceptor| self.target_request_awaiting_reply(world, acceptor).is_some();
+            let members = world.current_acceptors();
+            willing.into_iter().min_by_key(|&id| (!is_awaited(id), !members.contains(id)))?
+        } else {
+            // The rejection tells the rival which ballot it has to beat.
+            let ballot_num = |&acceptor: &AcceptorId| world.promised_ballot(acceptor);
+            higher.into_iter().rev().max_by_key(ballot_num)?
+        };
+        let request = Message::P1a { ballot };
+        Some(next_round_trip_action(world, self.rival, acceptor, &request))
+    }
+
+    /// Advances the rejection of the target, or returns `None` if it is preempted or cannot be.
+    fn next_action_preempting_target(&self, world: &World) -> Option<Action> {
+        if let Some(delivery) = find_leader_internal_delivery(world, self.target) {
+            return Some(delivery);
+        }
+        let target = world.leader_state(self.target);
+        if !target.is_active_or_campaigning() || target.ballot_num != self.ballot {
+            return None;
+        }
+        let acceptors = world.cluster().acceptors();
+        let steps = acceptors
+            .filter(|&acceptor| world.promised_ballot(acceptor) > Some(self.ballot))
+            .filter_map(|acceptor| {
+                let request = self.target_request_awaiting_reply(world, acceptor)?;
+                Some(next_round_trip_action(world, self.target, acceptor, &request))
+            });
+        // A reply comes before a request, and a request in flight before a retransmission.
+        let step = steps.min_by_key(|step| match step {
+            Action::Deliver(envelope) if envelope.to == self.target.into() => 0,
+            Action::Deliver(_) => 1,
+            _ => 2,
+        });
+        step.or_else(|| self.next_action_giving_target_work(world))
+    }
+
+    /// Returns the first step on the shortest way to a p2a of the target that will be rejected.
+    fn next_action_giving_target_work(&self, world: &World) -> Option<Action> {
+        let messages = world.deliverable_messages();
+        let mut feeding: Vec<&Envelope> = messages.filter(|it| self.may_feed_target(it)).collect();
+        feeding.sort_by_key(|envelope| envelope.to != self.target.into());
+        let deliveries = feeding.into_iter().cloned().map(Action::Deliver);
+        let request = next_client_request(world).map(|it| Action::Submit(it.client, it.op));
+        let mut candidates = deliveries.chain(request);
+        candidates.find(|action| self.leads_to_rejected_p2a(world, action))
+    }
+
+    fn may_feed_target(&self, envelope: &Envelope) -> bool {
+        let is_request = matches!(envelope.message, Message::Request { .. });
+        let is_proposal = matches!(envelope.message, Message::Propose { .. });
+        is_request || is_proposal && envelope.to == self.target.into()
+    }
+
+    /// Follows the requests and proposals that `action` sends, on a copy of `world`.
+    fn leads_to_rejected_p2a(&self, world: &World, action: &Action) -> bool {
+        let mut world = world.clone();
+        let events = world.apply(action).unwrap_or_default();
+        let mut sent = events.iter().filter_map(Event::message_in_flight);
+        sent.any(|envelope| match (envelope.to, &envelope.message) {
+            (ProcessId::Acceptor(acceptor), Message::P2a { .. }) => {
+                world.can_reach(self.target, acceptor)
+                    && world.promised_ballot(acceptor) > Some(self.ballot)
+            }
+            _ => {
+                self.may_feed_target(envelope)
+                    && self.leads_to_rejected_p2a(&world, &Action::Deliver(envelope.clone()))
+            }
+        })
+    }
+
+    /// Returns a request for which the target awaits a reply from `acceptor`, if it can reach it.
+    fn target_request_awaiting_reply(
+        &self,
+        world: &World,
+        acceptor: AcceptorId,
+    ) -> Option<Message> {
+        if !world.can_reach(self.target, acceptor) {
+            return None;
+        }
+        let leader = world.leader_state(self.target);
+        let ballot = leader.ballot_num;
+        if let Some(scout) = leader.scouts.get(&ballot)
+            && scout.waitfor.contains(acceptor)
+        {
+            return Some(Message::P1a { ballot });
+        }
+        let mut commanders = leader.commanders.iter();
+        let (&pvalue, _) =
+            commanders.find(|(_, commander)| commander.waitfor.contains(acceptor))?;
+        Some(Message::P2a { pvalue })
+    }
+}
+
+/// Returns the next step that gets `leader` a current reply from `acceptor` to `request`.
+///
+/// A reply that was sent before the acceptor's latest promise is left in flight.
+fn next_round_trip_action(
+    world: &World,
+    leader: LeaderId,
+    acceptor: AcceptorId,
+    request: &Message,
+) -> Action {
+    let promised = world.promised_ballot(acceptor);
+    let is_reply = |message: &Message| {
+        message.phase_request() == request.phase_request() && message.ballot() == promised
+    };
+    let network = world.network();
+    let reply = network.find_on_link(acceptor, leader, is_reply);
+    match reply.or_else(|| network.find_on_link(leader, acceptor, |sent| sent == request)) {
+        Some(envelope) => Action::Deliver(envelope.clone()),
+        None => Action::Resend(leader.into()),
+    }
+}
+
+/// Returns an action that delivers a pending `adopted` or `preempted` message to `leader`.
+fn find_leader_internal_delivery(world: &World, leader: LeaderId) -> Option<Action> {
+    let local = world.network().find_on_link(leader, leader, Message::is_leader_internal);
+    local.cloned().map(Action::Deliver)
+}

@@ -1,0 +1,196 @@
+//! Finds the missing link in the chain that a new command needs: a leader, its quorums, a replica
+//! and a client. Unlike a [`Wait`](crate::engine::sim::Wait), it is there before anybody is waiting.
+
+use itertools::{Itertools, iproduct};
+
+use super::outlook::Outlook;
+use crate::engine::protocol::{
+    AcceptorId, Bug, Leader, LeaderId, OnLowerP2b, PValue, Phase, Quorum, Replica, ReplicaId, Slot,
+};
+use crate::engine::sim::World;
+
+/// What may keep a new command from being decided.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Blocker {
+    /// The network loses this percentage of all messages.
+    Loss(u8),
+    /// Every leader is down.
+    NoLeader,
+    /// This leader can't complete this phase. The quorum's replies are the acceptors that it reaches.
+    NoQuorum(LeaderId, Phase, Quorum),
+    /// This leader has its quorums, but reaches no replica.
+    NoReplica(LeaderId),
+    /// This replica has missed slots that were garbage collected or belong to a retired
+    /// configuration, and reaches no replica that has them.
+    ReplicaBehind(ReplicaId),
+    /// This replica could get a command decided, but reaches no client.
+    NoClient(ReplicaId),
+    /// This leader is active, but its commander for this slot has exited without a decision.
+    Abandoned(LeaderId, Slot),
+    /// A quorum for this slot needs this acceptor, which a bug keeps from changing its vote.
+    VoteRefused(AcceptorId, Slot),
+    /// The first leader could decide, but won't take over while the second answers its pings. The
+    /// second has a blocker of its own.
+    HeldBack(LeaderId, LeaderId, Box<Self>),
+    /// These leaders may keep preempting each other.
+    Rivals(LeaderId, LeaderId),
+    /// A bug or the option `lower_p2b: exit` has turned off a rule that progress needs.
+    RuleOff,
+}
+
+impl Blocker {
+    /// Returns `None` if every leader that may end up in charge can get a new command decided.
+    pub(super) fn find(outlook: &Outlook<'_>) -> Option<Self> {
+        let loss = outlook.loss_percent();
+        if loss == 100 {
+            return Some(Self::Loss(100));
+        }
+        let (able, blocked): (Vec<_>, Vec<_>) = outlook
+            .running_leaders()
+            .map(|leader| match check_leader(outlook, leader) {
+                Ok(()) => Ok(leader),
+                Err(blocker) => Err((leader, blocker)),
+            })
+            .partition_result();
+        if able.is_empty() {
+            let closest = blocked.into_iter().rev().max_by_key(|(leader, blocker)| {
+                let ballot = leader.is_active_or_campaigning().then_some(leader.ballot_num);
+                (blocker.links_in_place(), ballot)
+            });
+            return Some(closest.map_or(Self::NoLeader, |(_, blocker)| blocker));
+        }
+        let held_back = iproduct!(&able, &blocked)
+            .filter(|(leader, (rival, _))| outlook.world.can_reach(leader.id, rival.id))
+            .max_by_key(|(_, (rival, _))| rival.is_active_or_campaigning())
+            .map(|(leader, (rival, why))| Self::HeldBack(leader.id, rival.id, why.clone().into()));
+        let rivals = iproduct!(&able, outlook.running_leaders())
+            .find(|(leader, rival)| {
+                outlook.shares_acceptor(leader, rival) && !outlook.defers_to(rival, leader.id)
+            })
+            .map(|(leader, rival)| Self::Rivals(leader.id, rival.id));
+        let is_settled = || able.iter().any(|leader| outlook.stays_in_charge(leader));
+        let risk = held_back.or(rivals).filter(|_| !is_settled());
+        risk.or(lacks_rule_for_progress(outlook.world).then_some(Self::RuleOff))
+            .or((loss > 0).then_some(Self::Loss(loss)))
+    }
+
+    /// Returns `true` if nothing is broken yet, and it takes an unlucky order of messages to stall.
+    pub const fn is_matter_of_luck(&self) -> bool {
+        matches!(self, Self::Rivals(..) | Self::RuleOff | Self::Loss(..100))
+    }
+
+    /// Returns the slot at which the log has stopped, although later slots may still be decided.
+    pub fn stalled_slot(&self) -> Option<Slot> {
+        match self {
+            Self::Abandoned(_, slot) | Self::VoteRefused(_, slot) => Some(*slot),
+            Self::HeldBack(.., cause) => cause.stalled_slot(),
+            Self::Loss(_)
+            | Self::NoLeader
+            | Self::NoQuorum(..)
+            | Self::NoReplica(_)
+            | Self::ReplicaBehind(_)
+            | Self::NoClient(_)
+            | Self::Rivals(..)
+            | Self::RuleOff => None,
+        }
+    }
+
+    /// Returns how much of the chain is there.
+    const fn links_in_place(&self) -> u8 {
+        match self {
+            Self::Loss(_) | Self::NoLeader => 0,
+            Self::NoQuorum(_, Phase::Two, _) => 1,
+            Self::NoQuorum(_, Phase::One, _) => 2,
+            Self::NoReplica(_) => 3,
+            Self::ReplicaBehind(_) | Self::NoClient(_) => 4,
+            Self::Abandoned(..)
+            | Self::VoteRefused(..)
+            | Self::HeldBack(..)
+            | Self::Rivals(..)
+            | Self::RuleOff => 5,
+        }
+    }
+}
+
+fn lacks_rule_for_progress(world: &World) -> bool {
+    let options = &world.context().options;
+    options.lower_p2b == OnLowerP2b::Exit
+// A preempted leader then monitors the wrong rival.
+|| options.has_bug(Bug::NoTiebreak)
+        || options
+            .bugs
+            .iter()
+            .any(|bug| bug.violated_invariants().is_empty())
+}
+
+/// Checks that `leader` could get a new command decided if it were in charge.
+fn check_leader(outlook: &Outlook<'_>, leader: &Leader) -> Result<(), Blocker> {
+    let world = outlook.world;
+    for &configuration in &outlook.configurations {
+        let [promises, votes] =
+            [Phase::One, Phase::Two].map(|it| world.reachable_quorum(leader.id, configuration, it));
+        if !votes.is_reached() {
+            return Err(Blocker::NoQuorum(leader.id, Phase::Two, votes));
+        }
+        // With flexible quorums, a leader can keep an office that nobody could win again.
+        let is_adopted = leader.active_configurations().contains(&configuration);
+        if !(promises.is_reached() || is_adopted && outlook.stays_in_charge(leader)) {
+            return Err(Blocker::NoQuorum(leader.id, Phase::One, promises));
+        }
+    }
+    let replicas = world.cluster().replicas();
+    replicas
+        .filter(|&replica| world.can_reach(replica, leader.id))
+        .map(|replica| check_replica(world, world.replica_state(replica)))
+        .find_or_first(Result::is_ok)
+        .unwrap_or(Err(Blocker::NoReplica(leader.id)))?;
+    outlook.open_proposals(leader).try_for_each(|pvalue| check_proposal(outlook, leader, pvalue))
+}
+
+fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
+    // A leader can decide any later slot again.
+    let of_leaders = world.leaders().iter().map(|node| node.state.gc_slot);
+    let of_acceptors = world.acceptors().iter().map(|node| node.state.gc_slot);
+    let first_slot = world.current_configuration().first_slot();
+    let oldest_slot = of_leaders.chain(of_acceptors).fold(first_slot, Slot::max);
+    let mut peers = world.replicas().iter().map(|node| &node.state);
+    if !peers.any(|peer| peer.slot_out >= oldest_slot && world.can_reach(replica.id, peer.id)) {
+        return Err(Blocker::ReplicaBehind(replica.id));
+    }
+    let mut clients = world.cluster().clients();
+    if !clients.any(|client| world.can_reach(client, replica.id)) {
+        return Err(Blocker::NoClient(replica.id));
+    }
+    Ok(())
+}
+
+fn check_proposal(outlook: &Outlook<'_>, leader: &Leader, pvalue: PValue) -> Result<(), Blocker> {
+    let world = outlook.world;
+    let (context, slot) = (world.context(), pvalue.slot);
+    let configuration = leader.phase2_configuration(context, slot);
+    let Some(configuration) = configuration else {
+        return Ok(());
+    };
+    if leader.active
+        && !leader.commanders.contains_key(&pvalue)
+        && !outlook.has_pending_report(leader)
+    {
+        return Err(Blocker::Abandoned(leader.id, slot));
+    }
+    if !context.options.has_bug(Bug::KeepFirstAccepted) {
+        return Ok(());
+    }
+    let quorum = world.reachable_quorum(leader.id, configuration, Phase::Two);
+    let votes_of =
+        |acceptor| world.acceptor_state(acceptor).accepted.range(PValue::range_for_slot(slot));
+    // A leader that has yet to be elected will propose what `pmax` finds.
+    let reported = quorum.replies().iter().flat_map(votes_of).max_by_key(|vote| vote.ballot);
+    let command = reported.filter(|_| !leader.active).unwrap_or(&pvalue).command;
+    let refusing = quorum.replies().filter(|it| votes_of(it).any(|vote| vote.command != command));
+    match refusing.iter().next() {
+        Some(acceptor) if quorum.replies().count() - refusing.count() < quorum.size() => {
+            Err(Blocker::VoteRefused(acceptor, slot))
+        }
+        Some(_) | None => Ok(()),
+    }
+}

@@ -1,0 +1,123 @@
+//! The verdict on progress: whether the cluster will decide a new command if it is left alone.
+//!
+//! "Left alone" means that the timers fire and the clients keep submitting, but nothing else fails
+//! and nothing is repaired. Two rules bound the answer. [`Blocker::find`] assumes the worst of every
+//! race, so if it finds nothing, the cluster can decide. [`Outlook::may_decide_new_command`] assumes
+//! the best, so if it sees no way, the cluster is stuck. In between, the verdict only names the risk.
+
+mod blocker;
+mod outlook;
+
+pub use blocker::Blocker;
+use outlook::Outlook;
+
+use super::{Action, Clock, OptionChange, SetChange, State};
+use crate::engine::protocol::{Bug, Slot};
+
+/// Whether a command that is submitted from now on will be decided.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Progress {
+    /// It will.
+    CanDecide,
+    /// Leaders have taken turns to start this many elections, and this slot is still undecided.
+    Duel(usize, Slot),
+    /// That depends on a race.
+    AtRisk(Blocker),
+    /// It won't without a repair, although a slot that is already open may still be finished.
+    Stuck(Blocker),
+}
+
+impl Progress {
+    /// Returns the verdict on `state`. Without a `clock`, a leader never suspects a rival that
+    /// answers its pings.
+    pub fn of(state: &State, clock: Option<&Clock>) -> Self {
+        let outlook = Outlook::new(state, clock);
+        // In an ordinary takeover, each leader starts at most one election.
+        let elections = state.monitor.elections_in_a_row();
+        let is_duel = elections > state.world.leaders().len();
+        match (Blocker::find(&outlook), outlook.first_open_slot()) {
+            (None, _) => Self::CanDecide,
+            (Some(Blocker::Rivals(..)), Some(slot)) if is_duel => Self::Duel(elections, slot),
+            (Some(blocker), _) if outlook.may_decide_new_command() => Self::AtRisk(blocker),
+            (Some(blocker), _) => Self::Stuck(blocker),
+        }
+    }
+
+    /// Returns `true` if a leader may still decide a slot for which a process holds a proposal or a
+    /// vote. That can happen even in a cluster that is stuck.
+    pub fn may_finish_open_slot(state: &State, clock: Option<&Clock>) -> bool {
+        Outlook::new(state, clock).may_finish_open_slot()
+    }
+
+    /// Returns the blocker, unless it is only a matter of luck.
+    pub fn fault(&self) -> Option<&Blocker> {
+        match self {
+            Self::CanDecide | Self::Duel(..) => None,
+            Self::AtRisk(blocker) | Self::Stuck(blocker) => {
+                Some(blocker).filter(|it| !it.is_matter_of_luck())
+            }
+        }
+    }
+
+    /// Returns `true` if no new command will be decided without a repair.
+    pub const fn is_stuck(&self) -> bool {
+        matches!(self, Self::Stuck(_))
+    }
+}
+
+/// The actions that would remove every [`Blocker`], except for a matter of luck.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Repair {
+    /// Any one of these is enough.
+    AnyOf(Vec<Action>),
+    /// These are enough together, and none of them can be left out.
+    AllOf(Vec<Action>),
+}
+
+impl Repair {
+    /// Tries the repairs on copies of `state`. Returns `None` if none is needed, or none helps.
+    pub fn find(state: &State, clock: Option<&Clock>) -> Option<Self> {
+        if helps(state, clock, &[]) {
+            return None;
+        }
+        let mut needed = possible_repairs(state);
+        let mut sufficient = needed.clone();
+        sufficient.retain(|action| helps(state, clock, std::slice::from_ref(action)));
+        if !sufficient.is_empty() {
+            return Some(Self::AnyOf(sufficient));
+        }
+        if !helps(state, clock, &needed) {
+            return None;
+        }
+        for index in (0..needed.len()).rev() {
+            let action = needed.remove(index);
+            if !helps(state, clock, &needed) {
+                needed.insert(index, action);
+            }
+        }
+        Some(Self::AllOf(needed))
+    }
+}
+
+fn possible_repairs(state: &State) -> Vec<Action> {
+    let world = &state.world;
+    let restarts = world.crashed_machines().map(Action::Restart);
+    let heal = world.partition().map(|_| Action::Heal);
+    let fix = |bug: &Bug| Action::SetOption(OptionChange::Bugs(SetChange::Remove(*bug)));
+    let fixes = world.context().options.bugs.iter().map(fix);
+    let leaders = world.cluster().leaders();
+    let elections = leaders.map(Action::StartElection);
+    restarts.chain(heal).chain(fixes).chain(elections).collect()
+}
+
+fn helps(state: &State, clock: Option<&Clock>, actions: &[Action]) -> bool {
+    // No repair decides anything, so the history needs no update.
+    let mut state = state.clone();
+    for action in actions {
+        if state.world.apply(action).is_err() {
+            return false;
+        }
+    }
+    let blocker = Blocker::find(&Outlook::new(&state, clock));
+    blocker.is_none_or(|it| it.is_matter_of_luck())
+}

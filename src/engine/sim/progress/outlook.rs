@@ -1,0 +1,259 @@
+//! What may still happen in a cluster that is left alone. "May" errs on the side of yes.
+
+use itertools::{Itertools, chain};
+
+use crate::engine::protocol::{
+    AcceptorId, Ballot, Bug, Configuration, Leader, LeaderId, Message, OnPreempted, PValue, Phase,
+    ProcessId, Quorum, Slot,
+};
+use crate::engine::sim::{Clock, Envelope, History, State, World};
+
+/// A state, with the clock that drives its timers.
+pub(super) struct Outlook<'a> {
+    pub(super) world: &'a World,
+    history: &'a History,
+    clock: Option<&'a Clock>,
+    /// The first slot that no replica has performed.
+    slot_out: Slot,
+    /// The configuration of that slot, and the later ones that have been decided.
+    pub(super) configurations: Vec<Configuration>,
+}
+
+impl<'a> Outlook<'a> {
+    pub(super) fn new(state: &'a State, clock: Option<&'a Clock>) -> Self {
+        let (world, history) = (&state.world, state.history());
+        let (context, replica) = (world.context(), world.most_advanced_replica());
+        let mut configurations = world.configurations_in_use();
+        for slot in history.used_slots_in(replica.slot_out..=Slot(u32::MAX)) {
+            let decided = history.decided_commands_in_slot(slot);
+            let new = decided.filter(|&it| replica.earlier_slot_deciding(slot, it).is_none());
+            configurations
+                .extend(new.filter_map(|it| context.configuration_installed_by(slot, it)));
+        }
+        Self { world, history, clock, slot_out: replica.slot_out, configurations }
+    }
+
+    pub(super) fn loss_percent(&self) -> u8 {
+        self.clock.map_or(0, |clock| clock.settings().loss_percent)
+    }
+
+    pub(super) fn running_leaders(&self) -> impl Iterator<Item = &'a Leader> + Clone {
+        let running = self.world.leaders().iter().filter(|node| node.up);
+        running.map(|node| &*node.state)
+    }
+
+    /// Returns the proposals of `leader` for slots that have not been decided.
+    pub(super) fn open_proposals(&self, leader: &Leader) -> impl Iterator<Item = PValue> {
+        let ballot = leader.ballot_num;
+        let proposals = leader.proposals.range(self.slot_out..);
+        proposals
+            .map(move |(&slot, &command)| PValue { slot, ballot, command })
+            .filter(|pvalue| self.is_open(pvalue.slot))
+    }
+
+    /// Returns the first slot that a running leader has a proposal for, and that is not decided.
+    pub(super) fn first_open_slot(&self) -> Option<Slot> {
+        let leaders = self.running_leaders();
+        let firsts = leaders.filter_map(|leader| self.open_proposals(leader).next());
+        firsts.map(|pvalue| pvalue.slot).min()
+    }
+
+    /// Returns `true` if a scout or commander has exited, and `leader` has yet to hear why.
+    pub(super) fn has_pending_report(&self, leader: &Leader) -> bool {
+        self.world
+            .network()
+            .find_on_link(leader.id, leader.id, Message::is_leader_internal)
+            .is_some()
+    }
+
+    fn is_open(&self, slot: Slot) -> bool {
+        self.history.decided_commands_in_slot(slot).next().is_none()
+    }
+
+    /// Returns the deliverable messages for `process`.
+    fn inbox(&self, process: impl Into<ProcessId>) -> impl Iterator<Item = &'a Envelope> {
+        let (world, to) = (self.world, process.into());
+        let senders = world.cluster().processes();
+        senders
+            .filter(move |&from| world.can_send(from, to))
+            .flat_map(move |from| world.network().messages_on_link(from, to))
+    }
+}
+
+// Who will be in charge.
+impl Outlook<'_> {
+    /// Returns `true` if `leader` is active or in phase 1, and nothing will preempt it.
+    pub(super) fn stays_in_charge(&self, leader: &Leader) -> bool {
+        let is_threat = |rival| self.shares_acceptor(leader, rival) && self.may_run(rival);
+        leader.is_active_or_campaigning()
+            && self.preemptors(leader).next().is_none()
+            && !self.running_leaders().any(is_threat)
+    }
+
+    /// Returns `true` if the p1a of `rival` can get to an acceptor that `leader` hears from.
+    pub(super) fn shares_acceptor(&self, leader: &Leader, rival: &Leader) -> bool {
+        let hears_rival = |it: AcceptorId| self.world.can_send(rival.id.into(), it.into());
+        rival.id != leader.id && self.acceptors_heard_by(leader).any(hears_rival)
+    }
+
+    /// Returns `true` if `leader` would stay passive for as long as `rival` is in charge.
+    pub(super) fn defers_to(&self, leader: &Leader, rival: LeaderId) -> bool {
+        self.world.context().options.on_preempted == OnPreempted::Wait
+            && self.world.can_reach(leader.id, rival)
+            && self.clock.is_none_or(|clock| clock.waits_for_pongs(leader.id, rival, self.world))
+    }
+
+    /// Returns `true` if `leader` may start an election, even if no other leader starts one first.
+    fn may_run(&self, leader: &Leader) -> bool {
+        let keeps_trusting = |rival| {
+            !self.world.leader_state(rival).is_idle()
+                && self.clock.is_none_or(|it| !it.may_miss_pongs(leader.id, rival, self.world))
+        };
+        let is_content = leader.is_active_or_campaigning()
+            || self.world.answering_rival(leader.id).is_some_and(keeps_trusting);
+        let is_deferred_to = |rival| self.defers_to(leader, rival) && keeps_trusting(rival);
+        let may_be_preempted = !leader.is_idle() || self.has_pending_report(leader);
+        !is_content || may_be_preempted && !self.preemptors(leader).all(is_deferred_to)
+    }
+
+    /// Returns the owners of the existing ballots that may preempt `leader`.
+    fn preemptors(&self, leader: &Leader) -> impl Iterator<Item = LeaderId> {
+        let acceptors = || self.acceptors_heard_by(leader);
+        let promised = acceptors().filter_map(|it| self.world.promised_ballot(it));
+        let messages = chain(self.inbox(leader.id), acceptors().flat_map(|it| self.inbox(it)));
+        let in_flight = messages
+            .filter(|it| !matches!(it.message, Message::Ping { .. } | Message::Pong { .. }))
+            .filter_map(|it| it.message.ballot());
+        let resent = self
+            .running_leaders()
+            .filter(|rival| !rival.is_idle() && self.shares_acceptor(leader, rival))
+            .map(|rival| rival.ballot_num);
+        let known = leader.preempted_by.filter(|_| !leader.active);
+        chain!(promised, in_flight, resent)
+            .filter(move |&ballot| ballot > known.unwrap_or(leader.ballot_num))
+            .map(|ballot| ballot.leader)
+            .unique()
+    }
+
+    fn acceptors_heard_by(&self, leader: &Leader) -> impl Iterator<Item = AcceptorId> {
+        let acceptors = self.world.cluster().acceptors();
+        acceptors.filter(|&it| {
+            self.world.is_up(it.into()) && self.world.can_send(it.into(), leader.id.into())
+        })
+    }
+}
+
+// What can still be decided.
+impl<'a> Outlook<'a> {
+    /// Returns `false` if no order of messages and timers leads to the decision of a command that
+    /// is submitted from now on.
+    pub(super) fn may_decide_new_command(&self) -> bool {
+        // The votes that are under way may still bring in other acceptors.
+        let context = self.world.context();
+        let reconfigures = |it: &PValue| context.reconfiguration_acceptors(it.command).is_some();
+        let may_decide = |leader| {
+            self.may_lead(leader) && self.may_get_new_command(leader)
+                || self.finishable_pvalues(leader).any(reconfigures)
+        };
+        self.loss_percent() < 100 && self.running_leaders().any(may_decide)
+    }
+
+    pub(super) fn may_finish_open_slot(&self) -> bool {
+        let may_finish = |leader| {
+            self.may_lead(leader) && self.may_get_open_slot(leader)
+                || self.finishable_pvalues(leader).next().is_some()
+        };
+        self.loss_percent() < 100 && self.running_leaders().any(may_finish)
+    }
+
+    /// Returns the pvalues for open slots whose commanders at `leader` may reach their quorums.
+    fn finishable_pvalues(&self, leader: &'a Leader) -> impl Iterator<Item = &'a PValue> {
+        leader.commanders.iter().filter_map(|(pvalue, commander)| {
+            let quorum = commander.quorum(self.world.context());
+            let may_finish = self.is_open(pvalue.slot)
+                && self.may_complete(leader, quorum, pvalue.ballot, Some(pvalue.slot));
+            may_finish.then_some(pvalue)
+        })
+    }
+
+    /// Returns `true` if `leader` has a proposal for an open slot, or may get one from a replica or
+    /// in a promise.
+    fn may_get_open_slot(&self, leader: &Leader) -> bool {
+        let replicas = self.world.replicas().iter().map(|node| &node.state);
+        let heard = replicas.filter(|it| self.world.can_reach(it.id, leader.id));
+        let mut slots = heard.flat_map(|it| it.proposals.keys().copied()).collect_vec();
+        if !(leader.active && self.stays_in_charge(leader)) {
+            slots.extend(self.history.used_slots_in(self.slot_out..=Slot(u32::MAX)));
+        }
+        self.open_proposals(leader).next().is_some() || slots.iter().any(|it| self.is_open(*it))
+    }
+
+    /// Returns `true` if the scout for `ballot`, or its commander for `slot`, may reach `quorum`.
+    fn may_complete(
+        &self,
+        leader: &Leader,
+        quorum: Quorum,
+        ballot: Ballot,
+        slot: Option<Slot>,
+    ) -> bool {
+        let replies = self.inbox(leader.id).filter(|envelope| {
+            envelope.message.request_ballot() == Some(ballot) && envelope.message.slot() == slot
+        });
+        let senders = replies.map(|envelope| envelope.from).collect_vec();
+        let silent = quorum.waitfor().filter(|acceptor| {
+            !senders.contains(&acceptor.into()) && !self.world.can_reach(leader.id, acceptor)
+        });
+        quorum.waiting_for(silent).is_reached()
+    }
+
+    /// Returns `true` if `leader` may be active at some time, with a quorum for phase 2.
+    fn may_lead(&self, leader: &Leader) -> bool {
+        let (world, ballot) = (self.world, leader.ballot_num);
+        // The duplicates of any one reply then stand in for all the others.
+        if world.context().options.has_bug(Bug::CountDuplicates) {
+            return self.acceptors_heard_by(leader).next().is_some();
+        }
+        let reaches = |phase| {
+            let mut configurations = self.configurations.iter();
+            configurations.any(|&it| world.can_reach_quorum_of(leader.id, it, phase))
+        };
+        if !reaches(Phase::Two) {
+            return false;
+        }
+        let scout = leader.scouts.get(&ballot);
+        leader.active
+            || self.has_pending_report(leader)
+            || scout.is_some_and(|it| {
+                self.may_complete(leader, it.quorum(world.context()), ballot, None)
+            })
+            || reaches(Phase::One) && (scout.is_some() || self.may_run(leader))
+    }
+
+    /// Returns `true` if a new command may get to `leader`, from a replica or in a promise.
+    fn may_get_new_command(&self, leader: &Leader) -> bool {
+        if self.hears_from_client(leader) {
+            return true;
+        }
+        if leader.active && leader.scouts.is_empty() && self.stays_in_charge(leader) {
+            return false;
+        }
+        // Phase 1 reports the votes for a rival's command, which that rival may have learned likewise.
+        let rivals_of = |leader| {
+            let leaders = self.running_leaders();
+            leaders.filter(move |rival| self.shares_acceptor(leader, rival))
+        };
+        let mut sources = rivals_of(leader).flat_map(|rival| chain([rival], rivals_of(rival)));
+        sources.any(|source| self.hears_from_client(source))
+    }
+
+    /// Returns `true` if a request can get from a client to a replica, and its proposal to `leader`.
+    fn hears_from_client(&self, leader: &Leader) -> bool {
+        let world = self.world;
+        let hears_client = |replica: ProcessId| {
+            let mut clients = world.cluster().clients().map(ProcessId::from);
+            clients.any(|client| world.is_up(client) && world.can_send(client, replica))
+        };
+        let mut replicas = world.cluster().replicas().map(ProcessId::from);
+        replicas.any(|replica| hears_client(replica) && world.can_send(replica, leader.id.into()))
+    }
+}

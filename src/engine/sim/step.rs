@@ -1,0 +1,167 @@
+//! A state of a run, and the step from one state to the next.
+
+use std::sync::Arc;
+
+use super::invariants::violates_agreement;
+use super::{
+    Action, ClientRequest, Envelope, Event, History, Monitor, NotEnabled, Setup, SetupError, World,
+};
+use crate::engine::protocol::{
+    AcceptorId, Ballot, HandlerBranch, LeaderBranch, Message, ProcessId,
+};
+
+/// A state of a run: the cluster, and what has been observed on the way to it. Cloning is cheap.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct State {
+    /// The processes and the network.
+    pub world: World,
+    /// The history of the run and its invariant violations.
+    pub monitor: Arc<Monitor>,
+}
+
+/// A transition between two states.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Step {
+    /// The state before the step.
+    pub before: State,
+    /// The action that was applied.
+    pub action: Action,
+    /// The events, in order.
+    pub events: Vec<Event>,
+    /// The resulting state.
+    pub after: State,
+}
+
+impl State {
+    /// Returns the initial state of `setup`.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
+    pub fn new(setup: &Setup) -> Result<Self, SetupError> {
+        let world = World::new(setup)?;
+        let monitor = Arc::new(Monitor::new(&world));
+        Ok(Self { world, monitor })
+    }
+
+    /// Applies `action`, checks the invariants, and returns the events in order.
+    ///
+    /// An invariant violation is not an error: it is recorded in the monitor.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` can't be applied, for example because it delivers a
+    /// message that is not in flight. The state is then unchanged.
+    pub fn apply(&mut self, action: &Action) -> Result<Vec<Event>, NotEnabled> {
+        let before = self.world.clone();
+        let events = self.world.apply(action)?;
+        Arc::make_mut(&mut self.monitor).record_and_check_step(
+            &before,
+            action,
+            &events,
+            &self.world,
+        );
+        Ok(events)
+    }
+
+    /// Applies `action` to a copy of this state, and returns both states as a [`Step`].
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` can't be applied.
+    pub fn step(&self, action: Action) -> Result<Step, NotEnabled> {
+        let mut after = self.clone();
+        let events = after.apply(&action)?;
+        Ok(Step { before: self.clone(), action, events, after })
+    }
+
+    /// Returns `true` if agreement is violated in any slot.
+    ///
+    /// That is, two different commands were chosen or two were decided (D2), or two replicas hold
+    /// different decisions (the paper's invariant R1).
+    pub fn violates_agreement(&self) -> bool {
+        violates_agreement(&self.world, self.history())
+    }
+
+    /// Replaces the remaining workload, from which searches take their requests, with `requests`.
+    #[must_use]
+    pub fn with_workload(mut self, requests: Vec<ClientRequest>) -> Self {
+        (self.world.workload, self.world.requests_issued) = (Arc::new(requests), 0);
+        self
+    }
+
+    /// Returns the votes and decisions up to this state.
+    pub fn history(&self) -> &History {
+        self.monitor.history()
+    }
+}
+
+impl Step {
+    /// Returns the sender and the `ballot_num` of the `p1b` or `p2b` that this step delivers.
+    pub(crate) fn delivered_reply(&self) -> Option<(AcceptorId, Option<Ballot>)> {
+        let envelope = self.action.envelope()?;
+        let ProcessId::Acceptor(from) = envelope.from else {
+            return None;
+        };
+        Some((from, envelope.message.ballot()))
+    }
+
+    /// Returns the step that correct Paxos would take from the same state, or `None` if it is no
+    /// different or the action is not enabled there.
+    pub fn replay_without_bugs(&self) -> Option<Self> {
+        let (world, action) = (&self.before.world, &self.action);
+        if !world.step_deviates(action, &self.events, &self.after.world) {
+            return None;
+        }
+        let before = State {
+            world: world.with_correct_paxos_options(),
+            monitor: Arc::clone(&self.before.monitor),
+        };
+        before.step(action.to_tolerated()).ok()
+    }
+
+    /// Returns the handler branches that ran, in order.
+    pub fn handler_branches(&self) -> impl Iterator<Item = &HandlerBranch> {
+        self.events.iter().filter_map(Event::handler_branch)
+    }
+
+    /// Returns the messages that were sent, in order, including those that were lost.
+    pub fn sent_messages(&self) -> impl Iterator<Item = &Envelope> {
+        self.events.iter().filter_map(Event::sent_message)
+    }
+
+    /// Returns those of the sent messages that were put in flight.
+    pub fn messages_put_in_flight(&self) -> impl Iterator<Item = &Envelope> {
+        self.events.iter().filter_map(Event::message_in_flight)
+    }
+
+    /// Returns those of the sent messages that a crash or a cut link has lost.
+    pub fn lost_messages(&self) -> impl Iterator<Item = &Envelope> {
+        self.events.iter().filter_map(|event| match event {
+            Event::Lost(envelope) => Some(envelope),
+            Event::Sent(_) | Event::Executed { .. } => None,
+        })
+    }
+
+    /// Returns `true` if a leader answers its preemption with another election, as in Figure 7.
+    pub fn retries_at_once(&self) -> bool {
+        matches!(self.action, Action::Deliver(_)) && self.started_election_ballot().is_some()
+    }
+
+    /// Returns `true` if an acceptor rejects a p2a only because it has not adopted that ballot yet.
+    pub fn rejects_higher_p2a(&self) -> bool {
+        self.sent_messages().any(|sent| {
+            matches!(sent.message, Message::P2b { ballot_num, to } if ballot_num < Some(to.ballot))
+        })
+    }
+
+    /// Returns the ballot for which a leader started phase 1 in this step, if any.
+    ///
+    /// The ballot has not been adopted yet, and may never be.
+    pub(crate) fn started_election_ballot(&self) -> Option<Ballot> {
+        self.handler_branches().find_map(|branch| match branch {
+            HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => Some(*ballot),
+            _ => None,
+        })
+    }
+}

@@ -1,0 +1,420 @@
+//! The virtual clock and its timers, and a simulation that runs it without a screen.
+
+use std::ops::Range;
+use std::sync::Arc;
+use std::time::Duration;
+
+use imbl::OrdSet;
+
+use super::failure_detector::{FailureDetector, FailureDetectors};
+use super::metrics::{Measurements, Metrics, TimeAxisMark};
+use super::queues::ArrivalQueue;
+use super::retransmission::RetransmissionTimers;
+use super::settings::{BackOff, InvalidTiming, TimingSettings, truncate_to_millis};
+use crate::engine::protocol::{AcceptorBranch, HandlerBranch, LeaderId, Message, ProcessId};
+use crate::engine::sim::when_idle::{clients_in_turn_order, is_before_first_election};
+use crate::engine::sim::{
+    Action, ActionClass, Envelope, Event, Machine, NotEnabled, State, Wait, World,
+};
+
+/// The virtual time, timers and metrics that belong to one state of a run.
+///
+/// A clock is a function of its settings and of the timed steps that it has observed, whether it
+/// scheduled them or not. Cloning it takes constant time, so every state can keep its own.
+#[derive(Clone, Debug)]
+pub struct Clock {
+    now: Duration,
+    step_count: u64,
+    settings: Arc<TimingSettings>,
+    /// The leaders that have yet to start their initial election, as in Figure 7.
+    starting: OrdSet<LeaderId>,
+    /// A leader's reaction to the last step, which is due at once.
+    reaction: Option<Action>,
+    arrivals: ArrivalQueue,
+    detectors: FailureDetectors,
+    retransmissions: RetransmissionTimers,
+    metrics: Metrics,
+}
+
+impl Clock {
+    /// Starts a clock at time zero. The messages in flight in `world` count as just sent. If there
+    /// has been no election yet, every leader starts one.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range.
+    pub fn new(settings: TimingSettings, world: &World) -> Result<Self, InvalidTiming> {
+        settings.validate()?;
+        let mut clock = Self {
+            now: Duration::ZERO,
+            step_count: 0,
+            starting: OrdSet::new(),
+            reaction: None,
+            arrivals: ArrivalQueue::new(settings.seed, world.cluster()),
+            detectors: FailureDetectors::default(),
+            retransmissions: RetransmissionTimers::default(),
+            metrics: Metrics::new(world),
+            settings: Arc::new(settings),
+        };
+        clock.mark_changes_since(&TimingSettings::default());
+        if is_before_first_election(world) {
+            clock.starting = world.cluster().leaders().collect();
+        }
+        for envelope in world.network().all_copies() {
+            clock.transmit(envelope, Duration::ZERO, world);
+        }
+        for process in world.cluster().processes() {
+            clock.sync_timers(process, world);
+        }
+        Ok(clock)
+    }
+
+    /// Returns this clock with other settings. Messages in flight keep their arrival times. A new
+    /// back-off policy or base timeout restarts the countdowns. The metrics go on, and mark the change.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range.
+    pub fn with_settings(
+        &self,
+        settings: TimingSettings,
+        world: &World,
+    ) -> Result<Self, InvalidTiming> {
+        if self.step_count == 0 {
+            return Self::new(settings, world);
+        }
+        settings.validate()?;
+        let old = &self.settings;
+        let mut clock = self.clone();
+        if settings.seed != old.seed {
+            clock.arrivals.reseed(settings.seed);
+        }
+        if (settings.back_off, settings.timeout) != (old.back_off, old.timeout) {
+            for leader in world.cluster().leaders() {
+                clock.detectors.reset(leader);
+                clock.detectors.sync_with_leader_state(leader, self.now, world);
+            }
+        }
+        clock.settings = Arc::new(settings);
+        clock.mark_changes_since(old);
+        Ok(clock)
+    }
+
+    fn mark_changes_since(&mut self, earlier: &TimingSettings) {
+        for change in self.settings.changes_since(earlier) {
+            let mark = TimeAxisMark::Setting(change);
+            self.metrics.record_mark(self.now, mark);
+        }
+    }
+
+    /// Returns the time of the last step.
+    pub fn now(&self) -> Duration {
+        self.now
+    }
+
+    /// Returns the number of steps since the clock started.
+    pub fn step_count(&self) -> u64 {
+        self.step_count
+    }
+
+    /// Returns the settings in effect.
+    pub fn settings(&self) -> &TimingSettings {
+        &self.settings
+    }
+
+    /// Returns the measurements so far.
+    pub fn metrics(&self) -> &Metrics {
+        &self.metrics
+    }
+
+    /// Returns the figures for `interval`, which may end after the last step.
+    ///
+    /// This takes time in proportion to the length of the interval, not of the run.
+    pub fn measure(&self, interval: Range<Duration>) -> Measurements {
+        self.metrics.measure(interval, &self.arrivals.processors)
+    }
+
+    /// Returns `true` if commands have stopped completing at `now`: none has for twice the usual
+    /// latency or, before the first one, for a retransmission interval.
+    pub fn is_stalled(&self, now: Duration) -> bool {
+        let interval = self.settings.retransmission_interval();
+        let patience = match self.metrics.usual_latency() {
+            // The commands that sat out an earlier stall must not hide the next one.
+            Some(latency) => (latency * 2).min(interval * 4),
+            None => interval,
+        };
+        self.metrics.time_since_last_response(now) > patience
+    }
+
+    /// Returns the wait that keeps the run [stalled](Self::is_stalled) at `now`, if it is.
+    pub fn diagnose_stall(&self, world: &World, now: Duration) -> Option<Wait> {
+        if !self.is_stalled(now) {
+            return None;
+        }
+        Wait::find_timed(world)
+    }
+
+    /// Returns the time at which the first copy of `envelope` arrives or is dropped, or `None` if
+    /// it is not in flight.
+    pub fn arrival_time(&self, envelope: &Envelope) -> Option<Duration> {
+        self.arrivals.arrival_time(envelope)
+    }
+
+    /// Returns the failure detector of `leader`, or `None` if it is leading or has crashed.
+    pub fn failure_detector_of_leader(&self, leader: LeaderId) -> Option<FailureDetector> {
+        self.detectors.get(leader, &self.settings)
+    }
+
+    /// Returns `true` if `leader`, once preempted, waits long enough for the pongs of `rival`.
+    pub(in crate::engine::sim) fn waits_for_pongs(
+        &self,
+        leader: LeaderId,
+        rival: LeaderId,
+        world: &World,
+    ) -> bool {
+        let silence =
+            self.longest_round_trip(leader, rival, world).max(self.settings.ping_interval);
+        self.settings.back_off != BackOff::AtOnce && self.settings.timeout > silence
+    }
+
+    /// Returns `true` if `leader` may time out although `rival` answers its pings from now on.
+    pub(in crate::engine::sim) fn may_miss_pongs(
+        &self,
+        leader: LeaderId,
+        rival: LeaderId,
+        world: &World,
+    ) -> bool {
+        let detector = self.failure_detector_of_leader(leader);
+        let time_left = detector.map_or(self.settings.timeout, |it| it.time_left(self.now));
+        let silence = self.settings.ping_interval + self.longest_round_trip(leader, rival, world);
+        self.starting.contains(&leader) || self.settings.loss_percent > 0 || time_left <= silence
+    }
+
+    fn longest_round_trip(&self, leader: LeaderId, rival: LeaderId, world: &World) -> Duration {
+        let delay = self.settings.delay * (100 + u32::from(self.settings.jitter_percent)) / 100;
+        if world.is_slow(leader.into()) || world.is_slow(rival.into()) {
+            return 2 * delay * TimingSettings::SLOWDOWN;
+        }
+        2 * delay
+    }
+
+    /// Returns the action that is due next in `world`, and its time. Returns `None` if nothing will
+    /// ever happen.
+    ///
+    /// `world` must be the result of the last step that this clock observed.
+    pub fn next_action(&self, world: &World) -> Option<(Duration, Action)> {
+        let reaction = self.reaction.clone();
+        if let Some(action) = reaction.or_else(|| self.immediate_action(world)) {
+            return Some((self.now, action));
+        }
+        let arrival = self.arrivals.next_delivery_or_drop(world);
+        let detection = self.detectors.next_ping_or_timeout(world, &self.settings);
+        let busy_until = |process| {
+            let machine = Machine::hosting(process, world.cluster());
+            self.arrivals.processors.busy_until(machine)
+        };
+        let interval = self.settings.retransmission_interval();
+        let retry = self.retransmissions.next_expiry(interval, busy_until);
+        // In a tie the first wins, so a machine empties its queue before it retransmits.
+        let candidates = [arrival, detection, retry].into_iter().flatten();
+        let (time, action) = candidates.min_by_key(|(time, _)| self.now.max(*time))?;
+        Some((self.now.max(time), action))
+    }
+
+    /// Returns a startup election, or the next command of a client with no outstanding request.
+    fn immediate_action(&self, world: &World) -> Option<Action> {
+        if let Some(&leader) = self.starting.get_min() {
+            return Some(Action::StartElection(leader));
+        }
+        let is_ready = |process| world.is_up(process) && !self.retransmissions.is_waiting(process);
+        let client = clients_in_turn_order(world).find(|&client| is_ready(client.into()))?;
+        Some(Action::Submit(client, world.next_op()))
+    }
+
+    /// Returns the time at which a step requested for `time` takes place: rounded down to whole
+    /// milliseconds, and never in the past.
+    pub(crate) fn effective_step_time(&self, time: Duration) -> Duration {
+        self.now.max(truncate_to_millis(time))
+    }
+
+    /// Advances to `time` and records a step in which `action` caused `events` and led to `world`.
+    pub fn observe(&mut self, time: Duration, action: &Action, events: &[Event], world: &World) {
+        self.now = self.effective_step_time(time);
+        self.step_count += 1;
+        self.metrics.advance_to(self.now, &self.arrivals.processors);
+        self.metrics.observe(action, events, world);
+        self.observe_action(action, world);
+        self.reaction = reaction_to_missed_p1a(action, world);
+        let disk_wait = if events.iter().any(is_disk_write) {
+            self.settings.disk_delay
+        } else {
+            Duration::ZERO
+        };
+        for event in events {
+            match event {
+                Event::Sent(envelope) => {
+                    let ready = self.arrivals.occupy_sender(envelope, self.now, &self.settings);
+                    self.transmit(envelope, ready + disk_wait, world);
+                }
+                // The sender can't know that its work is wasted.
+                Event::Lost(envelope) => {
+                    self.arrivals.occupy_sender(envelope, self.now, &self.settings);
+                }
+                Event::Executed { process: ProcessId::Leader(leader), branch } => {
+                    self.detectors.observe_branch(*leader, branch, self.now, &self.settings)
+                }
+                Event::Executed { .. } => {}
+            }
+        }
+        for process in action.involved_processes() {
+            self.sync_timers(process, world);
+        }
+    }
+
+    fn observe_action(&mut self, action: &Action, world: &World) {
+        match action.class() {
+            ActionClass::Delivery(envelope) => {
+                self.arrivals.receive(envelope, self.now, &self.settings);
+            }
+            ActionClass::Loss(envelope) => self.arrivals.remove(envelope),
+            ActionClass::Duplication(envelope) => self.transmit(envelope, self.now, world),
+            ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
+                self.reset_machine_timers(machine, world);
+            }
+            ActionClass::Ping(leader) => self.detectors.observe_ping_sent(leader, self.now),
+            ActionClass::Retransmission(process) => {
+                self.retransmissions.observe_retry(process, self.now, world);
+            }
+            ActionClass::Initiative(_)
+            | ActionClass::LinkCut
+            | ActionClass::Slowdown(_)
+            | ActionClass::NetworkRepair
+            | ActionClass::Bookkeeping => {}
+        }
+    }
+
+    fn transmit(&mut self, envelope: &Envelope, departure: Duration, world: &World) {
+        self.arrivals.transmit(envelope, departure, &self.settings, world);
+    }
+
+    fn reset_machine_timers(&mut self, machine: Machine, world: &World) {
+        self.arrivals.observe_crash(machine, self.now, world);
+        for process in machine.processes() {
+            self.retransmissions.cancel(process);
+            if let ProcessId::Leader(leader) = process {
+                self.detectors.reset(leader);
+            }
+        }
+    }
+
+    fn sync_timers(&mut self, process: ProcessId, world: &World) {
+        self.retransmissions.sync_with_process_state(process, self.now, world);
+        let ProcessId::Leader(leader) = process else {
+            return;
+        };
+        self.detectors.sync_with_leader_state(leader, self.now, world);
+        if !world.is_up(process) || world.leader_state(leader).has_scouted {
+            self.starting.remove(&leader);
+        }
+    }
+}
+
+/// Repeats an active leader's p1a if `action` has just told it that an acceptor has a lower ballot.
+fn reaction_to_missed_p1a(action: &Action, world: &World) -> Option<Action> {
+    let Action::Deliver(Envelope {
+        from: ProcessId::Acceptor(acceptor),
+        to: ProcessId::Leader(leader),
+        message: Message::P2b { ballot_num, to },
+    }) = *action
+    else {
+        return None;
+    };
+    let is_behind = world.leader_state(leader).active && ballot_num < Some(to.ballot);
+    is_behind.then_some(Action::ResendP1a(leader, acceptor))
+}
+
+/// Returns `true` if an acceptor adopts a ballot or accepts a pvalue. A rejection writes nothing.
+fn is_disk_write(event: &Event) -> bool {
+    matches!(
+        event.handler_branch(),
+        Some(HandlerBranch::Acceptor(
+            AcceptorBranch::P1aAdopt { .. } | AcceptorBranch::P2aAccept { .. }
+        ))
+    )
+}
+
+/// A timed run without undo. Invariants are checked after every step.
+///
+/// # Examples
+///
+/// ```
+/// use std::time::Duration;
+/// use paxoscope::engine::sim::{Setup, Simulation, State, TimingSettings};
+/// use paxoscope::engine::timeline::TimedRun;
+///
+/// let settings = TimingSettings {
+///     jitter_percent: 0,
+///     service_time: Duration::ZERO,
+///     disk_delay: Duration::ZERO,
+///     ..TimingSettings::default()
+/// };
+/// let mut simulation = Simulation::new(State::new(&Setup::default())?, settings)?;
+/// let end = Duration::from_millis(3_100);
+/// simulation.run_before(end)?;
+/// // A command takes six message delays of 100 ms.
+/// assert_eq!(simulation.clock().measure(Duration::ZERO..end).commands, 5);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+#[derive(Clone, Debug)]
+pub struct Simulation {
+    state: State,
+    clock: Clock,
+}
+
+impl Simulation {
+    /// Starts a run in `state` at time zero.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range.
+    pub fn new(state: State, settings: TimingSettings) -> Result<Self, InvalidTiming> {
+        let clock = Clock::new(settings, &state.world)?;
+        Ok(Self { state, clock })
+    }
+
+    /// Continues a run from `state`, which must be the result of the last step that `clock` saw.
+    pub fn resume(state: State, clock: Clock) -> Self {
+        Self { state, clock }
+    }
+
+    /// Returns the current state.
+    pub fn state(&self) -> &State {
+        &self.state
+    }
+
+    /// Returns the clock, which has the metrics.
+    pub fn clock(&self) -> &Clock {
+        &self.clock
+    }
+
+    /// Changes the settings from now on, like [`Clock::with_settings`].
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range.
+    pub fn set_timing(&mut self, settings: TimingSettings) -> Result<(), InvalidTiming> {
+        self.clock = self.clock.with_settings(settings, &self.state.world)?;
+        Ok(())
+    }
+
+    /// Applies `action` at `time`, or now if that is later.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` is not enabled. The run is then unchanged.
+    pub fn apply_at(&mut self, time: Duration, action: &Action) -> Result<(), NotEnabled> {
+        let events = self.state.apply(action)?;
+        self.clock.observe(time, action, &events, &self.state.world);
+        Ok(())
+    }
+}

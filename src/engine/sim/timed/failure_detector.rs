@@ -1,0 +1,184 @@
+//! Pings, timeouts and back-off (section 3 of the paper).
+
+use std::time::Duration;
+
+use imbl::OrdMap;
+
+use super::settings::{BackOff, TimingSettings};
+use crate::engine::protocol::{
+    Ballot, CommanderBranch, HandlerBranch, LeaderBranch, LeaderId, Slot,
+};
+use crate::engine::sim::{Action, World};
+
+/// The additive decrease of an AIMD timeout, per command chosen. It must be small compared with a
+/// round trip, or one command undoes a doubling.
+const AIMD_DECREASE: Duration = Duration::from_millis(10);
+
+/// The limit of an AIMD timeout, as a multiple of the base timeout.
+const MAX_AIMD_FACTOR: u32 = 64;
+
+/// The failure detector of a passive leader.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FailureDetector {
+    /// The leader that it pings, or `None` if it knows no rival and pings all its peers.
+    pub rival: Option<LeaderId>,
+    /// Number of pings sent since the last pong.
+    pub unanswered_pings: u32,
+    /// The full length of the countdown.
+    pub timeout: Duration,
+    /// The time at which it starts an election, unless a pong arrives first.
+    pub deadline: Duration,
+}
+
+impl FailureDetector {
+    /// Returns the time remaining until the deadline, as of `now`.
+    pub fn time_left(&self, now: Duration) -> Duration {
+        self.deadline.saturating_sub(now)
+    }
+}
+
+#[derive(Clone, Copy, Debug)]
+struct RivalPingState {
+    rival: Option<Ballot>,
+    unanswered_pings: u32,
+    /// The time of the last pong, or the time monitoring began if there has been none.
+    last_heard: Duration,
+    last_ping: Option<Duration>,
+}
+
+/// The failure detectors of all leaders.
+#[derive(Clone, Debug, Default)]
+pub(super) struct FailureDetectors {
+    /// Has an entry for each leader that is up and not leading.
+    watches: OrdMap<LeaderId, RivalPingState>,
+    /// The timeouts that AIMD has changed.
+    timeouts: OrdMap<LeaderId, Duration>,
+    /// A new leader repeats phase 2 for all slots up to here, which does not count as progress.
+    last_chosen: Option<Slot>,
+}
+
+impl FailureDetectors {
+    fn timeout_of(&self, leader: LeaderId, settings: &TimingSettings) -> Duration {
+        self.timeouts.get(&leader).copied().unwrap_or(settings.timeout)
+    }
+
+    pub(super) fn get(
+        &self,
+        leader: LeaderId,
+        settings: &TimingSettings,
+    ) -> Option<FailureDetector> {
+        let watch = self.watches.get(&leader)?;
+        let timeout = match (settings.back_off, watch.rival) {
+            (BackOff::AtOnce, Some(_)) => Duration::ZERO,
+            _ => self.timeout_of(leader, settings),
+        };
+        Some(FailureDetector {
+            rival: watch.rival.map(|ballot| ballot.leader),
+            unanswered_pings: watch.unanswered_pings,
+            timeout,
+            deadline: watch.last_heard + timeout,
+        })
+    }
+
+    /// Returns the earliest ping or timeout.
+    pub(super) fn next_ping_or_timeout(
+        &self,
+        world: &World,
+        settings: &TimingSettings,
+    ) -> Option<(Duration, Action)> {
+        let events = self.watches.iter().filter_map(|(&leader, watch)| {
+            let deadline = self.get(leader, settings)?.deadline;
+            let monitored = world.leader_state(leader).monitored_ballots(world.context());
+            if monitored.is_empty() {
+                return Some((deadline, Action::StartElection(leader)));
+            }
+            let next_ping = watch.last_ping.map(|time| time + settings.ping_interval);
+            let next_ping = next_ping.unwrap_or(watch.last_heard);
+            if next_ping < deadline {
+                return Some((next_ping, Action::Ping(leader)));
+            }
+            Some((deadline, Action::Timeout(leader)))
+        });
+        events.min_by_key(|(time, _)| *time)
+    }
+
+    /// Starts, retargets or stops the failure detector of `leader` to match its state.
+    pub(super) fn sync_with_leader_state(
+        &mut self,
+        leader: LeaderId,
+        now: Duration,
+        world: &World,
+    ) {
+        let state = world.leader_state(leader);
+        let watched = self.watches.get(&leader).map(|watch| watch.rival);
+        if !world.is_up(leader.into()) || state.is_active_or_campaigning() {
+            if watched.is_some() {
+                self.watches.remove(&leader);
+            }
+        } else if watched != Some(state.preempted_by) {
+            let watch = RivalPingState {
+                rival: state.preempted_by,
+                unanswered_pings: 0,
+                last_heard: now,
+                last_ping: None,
+            };
+            self.watches.insert(leader, watch);
+        }
+    }
+
+    /// Clears the volatile state of a leader that crashes or restarts.
+    pub(super) fn reset(&mut self, leader: LeaderId) {
+        self.watches.remove(&leader);
+        self.timeouts.remove(&leader);
+    }
+
+    pub(super) fn observe_ping_sent(&mut self, leader: LeaderId, now: Duration) {
+        if let Some(watch) = self.watches.get_mut(&leader) {
+            watch.unanswered_pings += 1;
+            watch.last_ping = Some(now);
+        }
+    }
+
+    /// Records a protocol branch that `leader` executed. Call this before
+    /// [`Self::sync_with_leader_state`].
+    pub(super) fn observe_branch(
+        &mut self,
+        leader: LeaderId,
+        branch: &HandlerBranch,
+        now: Duration,
+        settings: &TimingSettings,
+    ) {
+        let is_aimd = settings.back_off == BackOff::Adaptive;
+        let timeout = self.timeout_of(leader, settings);
+        match *branch {
+            HandlerBranch::Leader(LeaderBranch::PongReceived { ballot, rival })
+                if rival.is_none_or(|rival| rival == ballot) =>
+            {
+                if let Some(watch) = self.watches.get_mut(&leader) {
+                    watch.unanswered_pings = 0;
+                    watch.last_heard = now;
+                }
+            }
+            HandlerBranch::Leader(LeaderBranch::Preempted { .. })
+                if is_aimd && !self.is_watching_rival(leader) =>
+            {
+                let limit = settings.timeout * MAX_AIMD_FACTOR;
+                self.timeouts.insert(leader, limit.min(timeout * 2));
+            }
+            HandlerBranch::Commander(CommanderBranch::P2bQuorum { pvalue })
+                if Some(pvalue.slot) > self.last_chosen =>
+            {
+                self.last_chosen = Some(pvalue.slot);
+                if timeout > settings.timeout {
+                    let shorter = timeout.saturating_sub(AIMD_DECREASE);
+                    self.timeouts.insert(leader, shorter.max(settings.timeout));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn is_watching_rival(&self, leader: LeaderId) -> bool {
+        self.watches.get(&leader).is_some_and(|watch| watch.rival.is_some())
+    }
+}

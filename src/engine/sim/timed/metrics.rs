@@ -1,0 +1,373 @@
+//! Throughput, latency and cost of a timed run.
+
+use std::fmt;
+use std::ops::Range;
+use std::time::Duration;
+
+use imbl::OrdMap;
+
+use super::queues::{Processors, has_cost};
+use super::settings::TimingSetting;
+use crate::engine::protocol::{
+    Ballot, ClientBranch, Cluster, CommandId, HandlerBranch, LeaderBranch, ProcessId,
+};
+use crate::engine::sim::{Action, ActionClass, Event, Machine, OptionChange, World};
+
+/// The running totals are saved this often, so they are exact at its multiples.
+const CHECKPOINT_MILLIS: u32 = 100;
+
+/// The number of recent commands that define the usual latency.
+const USUAL_LATENCY_SAMPLES: usize = 15;
+
+/// An event to mark on the time axis.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TimeAxisMark {
+    /// A leader spawned a scout for this ballot.
+    Election(Ballot),
+    /// A node crashed.
+    Crash(Machine),
+    /// A node restarted.
+    Restart(Machine),
+    /// Links were cut.
+    LinkCut,
+    /// A node became slow.
+    Slowdown(Machine),
+    /// The network was healed.
+    NetworkRepair,
+    /// A setting took this value.
+    Setting(TimingSetting),
+    /// An option of the protocol changed.
+    Option(OptionChange),
+}
+
+/// The quantity that a plot shows over time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, serde::Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PlotQuantity {
+    /// The number of commands that completed in each second.
+    #[default]
+    Throughput,
+    /// The latency of the command that completed last, in milliseconds.
+    Latency,
+}
+
+/// The figures for one interval of a timed run.
+///
+/// A command is complete when its client receives the first response. The figures that are per
+/// command are `None` if no command completed.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Measurements {
+    /// The number of commands that completed.
+    pub commands: u32,
+    /// The commands per second.
+    pub throughput: f64,
+    /// The median time from submission to completion.
+    pub median_latency: Option<Duration>,
+    /// The longest time in which no command completed, including at either end of the interval.
+    pub longest_gap: Duration,
+    /// The number of scouts spawned.
+    pub elections: u32,
+    /// The messages sent per command, except for pings, pongs and messages within a machine.
+    pub messages_per_command: Option<f64>,
+    /// The slots used per command. Replicas that propose a command for different slots raise it.
+    pub slots_per_command: Option<f64>,
+    /// The utilization of the busiest replica, from 0 to 1.
+    pub replica_utilization: f64,
+    /// The utilization of the busiest leader.
+    pub leader_utilization: f64,
+    /// The utilization of the busiest acceptor.
+    pub acceptor_utilization: f64,
+    /// Whether the roles share servers, so that the three utilizations are one.
+    is_colocated: bool,
+}
+
+impl Measurements {
+    /// Returns the figures by name: the number of commands, and then the most important first.
+    pub fn figures(&self) -> Vec<Figure> {
+        let figure = |name, value, unit, decimals| Figure { name, value, unit, decimals };
+        let count = |name, count: u32| figure(name, Some(count.into()), "", 0);
+        let ratio = |name, ratio| figure(name, ratio, "", 1);
+        let time = |name, time: Option<Duration>| {
+            figure(name, time.map(|time| time.as_millis() as f64), " ms", 0)
+        };
+        let percent = |name, fraction: f64| figure(name, Some(fraction * 100.0), "%", 0);
+        let mut figures = vec![
+            count("Commands", self.commands),
+            ratio("Commands per second", Some(self.throughput)),
+            time("Median latency", self.median_latency),
+            time(Figure::LONGEST_GAP, Some(self.longest_gap)),
+            count("Elections", self.elections),
+        ];
+        if self.is_colocated {
+            figures.push(percent("Server utilization", self.leader_utilization));
+        } else {
+            figures.push(percent("Leader utilization", self.leader_utilization));
+            figures.push(percent("Acceptor utilization", self.acceptor_utilization));
+            figures.push(percent("Replica utilization", self.replica_utilization));
+        }
+        figures.push(ratio("Slots per command", self.slots_per_command));
+        figures.push(ratio("Messages per command", self.messages_per_command));
+        figures
+    }
+}
+
+/// One of the [`Measurements`]. It is displayed as its value: `709 ms`, or `-` if it has none.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Figure {
+    /// The name in tables. Assertions use it in lowercase.
+    pub name: &'static str,
+    /// The value, in milliseconds for a time and in percent for a utilization.
+    pub value: Option<f64>,
+    /// What follows the value when it is displayed.
+    pub unit: &'static str,
+    /// The number of decimals that are displayed.
+    pub decimals: usize,
+}
+
+impl Figure {
+    /// The name of [`Measurements::longest_gap`].
+    pub const LONGEST_GAP: &str = "Longest gap";
+}
+
+impl fmt::Display for Figure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.value {
+            Some(value) => write!(f, "{value:.*}{}", self.decimals, self.unit),
+            None => f.write_str("-"),
+        }
+    }
+}
+
+/// The counters at one point in time.
+#[derive(Clone, Debug)]
+struct Totals {
+    messages: u64,
+    /// The highest `slot_out` that a replica has reached.
+    slot_out: u32,
+    processors: Processors,
+}
+
+/// The record of a timed run, from which [`Measurements`] and the plot are made.
+///
+/// Methods that take `now` accept any time at or after the last step, so a screen can animate
+/// between steps.
+#[derive(Clone, Debug)]
+pub struct Metrics {
+    /// The time of the last step.
+    now: Duration,
+    cluster: Cluster,
+    /// The submission time of each command that is not yet complete.
+    submitted: OrdMap<CommandId, Duration>,
+    /// The latency of each completed command, keyed by time and then by the number of earlier ones.
+    /// It is unknown for a command that was submitted before the clock started.
+    completions: OrdMap<(Duration, usize), Option<Duration>>,
+    messages: u64,
+    slot_out: u32,
+    /// The totals of the steps before each of these times.
+    checkpoints: OrdMap<Duration, Totals>,
+    /// Keyed by time, then by the order of occurrence.
+    marks: OrdMap<(Duration, usize), TimeAxisMark>,
+}
+
+impl Metrics {
+    /// Returns the time since the last command completed, or since the clock started if none has.
+    pub fn time_since_last_response(&self, now: Duration) -> Duration {
+        now.saturating_sub(self.last_response_time())
+    }
+
+    /// Returns how long `command` has been waiting, or `None` if it is complete or was submitted
+    /// before the clock started.
+    pub fn pending_command_age(&self, command: CommandId, now: Duration) -> Option<Duration> {
+        Some(now.saturating_sub(*self.submitted.get(&command)?))
+    }
+
+    /// Returns the height of the bar that stands for `interval` in a plot of `quantity`.
+    ///
+    /// Throughput is counted in whole seconds: those that begin in the interval, or else the one
+    /// that contains it. Nothing is smoothed, so it is zero exactly if no command completed.
+    pub fn bar_height(&self, quantity: PlotQuantity, interval: Range<Duration>) -> f64 {
+        match quantity {
+            PlotQuantity::Throughput => {
+                let next_second = |time: Duration| time.as_secs_f64().ceil() as u64;
+                let end = next_second(interval.end).max(1);
+                let start = next_second(interval.start).min(end - 1);
+                let keys = (Duration::from_secs(start), 0)..(Duration::from_secs(end), 0);
+                self.completions.range(keys).count() as f64 / (end - start) as f64
+            }
+            PlotQuantity::Latency => {
+                let last = self.completions.get_prev(&(interval.end, usize::MAX));
+                let latency = last.and_then(|(_, latency)| *latency);
+                latency.unwrap_or_default().as_millis() as f64
+            }
+        }
+    }
+
+    /// Returns the faults, elections and changes of settings from `start` on, oldest first.
+    pub fn marks_since(
+        &self,
+        start: Duration,
+    ) -> impl DoubleEndedIterator<Item = (Duration, TimeAxisMark)> {
+        let marks = self.marks.range((start, 0)..);
+        marks.map(|(&(time, _), &mark)| (time, mark))
+    }
+
+    fn last_response_time(&self) -> Duration {
+        let last = self.completions.get_max();
+        last.map_or(Duration::ZERO, |((time, _), _)| *time)
+    }
+
+    /// Returns the median latency of the latest commands.
+    pub(super) fn usual_latency(&self) -> Option<Duration> {
+        let newest_first = self.completions.iter().rev();
+        let latencies = newest_first.filter_map(|(_, latency)| *latency);
+        median(latencies.take(USUAL_LATENCY_SAMPLES).collect())
+    }
+
+    /// Returns the figures for `interval`, given the current state of the `processors`.
+    pub(super) fn measure(
+        &self,
+        interval: Range<Duration>,
+        processors: &Processors,
+    ) -> Measurements {
+        let (start, end) = (interval.start, interval.end.max(interval.start));
+        let keys = (start, 0)..(end, 0);
+        let completions = || self.completions.range(keys.clone());
+        let commands = completions().count() as u32;
+        let mut times = vec![start];
+        times.extend(completions().map(|(&(time, _), _)| time));
+        times.push(end);
+        let gaps = times.windows(2).map(|pair| pair[1].saturating_sub(pair[0]));
+        let marks = self.marks.range(keys.clone());
+        let elections = marks.filter(|(_, mark)| matches!(mark, TimeAxisMark::Election(_)));
+
+        let [before, after] = [start, end].map(|time| self.totals_before(time, processors));
+        let seconds = end.saturating_sub(start).as_secs_f64().max(f64::EPSILON);
+        let per_command = |total: f64| (commands > 0).then(|| total / f64::from(commands));
+        let utilization = |process: ProcessId| {
+            let machine = Machine::hosting(process, self.cluster);
+            let earlier = before.processors.busy_time(machine, start);
+            let busy = after.processors.busy_time(machine, end).saturating_sub(earlier);
+            (busy.as_secs_f64() / seconds).min(1.0)
+        };
+        let busiest = |is_in_role: fn(&ProcessId) -> bool| {
+            let processes = self.cluster.processes().filter(is_in_role);
+            processes.map(utilization).fold(0.0, f64::max)
+        };
+        Measurements {
+            commands,
+            throughput: f64::from(commands) / seconds,
+            median_latency: median(completions().filter_map(|(_, latency)| *latency).collect()),
+            longest_gap: gaps.max().unwrap_or_default(),
+            elections: elections.count() as u32,
+            messages_per_command: per_command((after.messages - before.messages) as f64),
+            slots_per_command: per_command(f64::from(after.slot_out - before.slot_out)),
+            replica_utilization: busiest(|process| matches!(process, ProcessId::Replica(_))),
+            leader_utilization: busiest(|process| matches!(process, ProcessId::Leader(_))),
+            acceptor_utilization: busiest(|process| matches!(process, ProcessId::Acceptor(_))),
+            is_colocated: self.cluster.is_colocated,
+        }
+    }
+
+    fn totals_before(&self, time: Duration, processors: &Processors) -> Totals {
+        match self.checkpoints.get_prev(&time) {
+            Some((_, totals)) if time <= self.now => totals.clone(),
+            _ => self.current_totals(processors),
+        }
+    }
+
+    fn current_totals(&self, processors: &Processors) -> Totals {
+        Totals { messages: self.messages, slot_out: self.slot_out, processors: processors.clone() }
+    }
+}
+
+// Recording.
+impl Metrics {
+    pub(super) fn new(world: &World) -> Self {
+        let mut metrics = Self {
+            now: Duration::ZERO,
+            cluster: world.cluster(),
+            submitted: OrdMap::new(),
+            completions: OrdMap::new(),
+            messages: 0,
+            slot_out: world.most_advanced_replica().slot_out.0,
+            checkpoints: OrdMap::new(),
+            marks: OrdMap::new(),
+        };
+        let totals = metrics.current_totals(&Processors::default());
+        metrics.checkpoints.insert(Duration::ZERO, totals);
+        metrics
+    }
+
+    /// Moves to the time of the next step, and saves the totals if a checkpoint lies on the way.
+    pub(super) fn advance_to(&mut self, now: Duration, processors: &Processors) {
+        let millis = (self.now.subsec_millis() / CHECKPOINT_MILLIS + 1) * CHECKPOINT_MILLIS;
+        let checkpoint = Duration::new(self.now.as_secs(), millis * 1_000_000);
+        if checkpoint <= now {
+            self.checkpoints.insert(checkpoint, self.current_totals(processors));
+        }
+        self.now = now;
+    }
+
+    pub(super) fn observe(&mut self, action: &Action, events: &[Event], world: &World) {
+        if let Some(mark) = mark_for(action) {
+            self.record_mark(self.now, mark);
+        }
+        self.slot_out = self.slot_out.max(world.most_advanced_replica().slot_out.0);
+        for event in events {
+            match event {
+                Event::Sent(envelope) | Event::Lost(envelope) => {
+                    self.messages += u64::from(has_cost(envelope, self.cluster));
+                }
+                Event::Executed { branch, .. } => self.observe_branch(action, branch),
+            }
+        }
+    }
+
+    fn observe_branch(&mut self, action: &Action, branch: &HandlerBranch) {
+        match *branch {
+            HandlerBranch::Client(ClientBranch::Request { command })
+                if matches!(action, Action::Submit(..)) =>
+            {
+                self.submitted.insert(command, self.now);
+            }
+            HandlerBranch::Client(ClientBranch::Response { command, first: true }) => {
+                let latency = self.pending_command_age(command, self.now);
+                self.submitted.remove(&command);
+                self.completions.insert((self.now, self.completions.len()), latency);
+            }
+            HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {
+                self.record_mark(self.now, TimeAxisMark::Election(ballot));
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn record_mark(&mut self, now: Duration, mark: TimeAxisMark) {
+        self.marks.insert((now, self.marks.len()), mark);
+    }
+}
+
+fn mark_for(action: &Action) -> Option<TimeAxisMark> {
+    if let Action::SetOption(change) = *action {
+        return Some(TimeAxisMark::Option(change));
+    }
+    match action.class() {
+        ActionClass::Crash(machine) => Some(TimeAxisMark::Crash(machine)),
+        ActionClass::Restart(machine) => Some(TimeAxisMark::Restart(machine)),
+        ActionClass::LinkCut => Some(TimeAxisMark::LinkCut),
+        ActionClass::Slowdown(machine) => Some(TimeAxisMark::Slowdown(machine)),
+        ActionClass::NetworkRepair => Some(TimeAxisMark::NetworkRepair),
+        ActionClass::Initiative(_)
+        | ActionClass::Retransmission(_)
+        | ActionClass::Ping(_)
+        | ActionClass::Delivery(_)
+        | ActionClass::Loss(_)
+        | ActionClass::Duplication(_)
+        | ActionClass::Bookkeeping => None,
+    }
+}
+
+fn median(mut values: Vec<Duration>) -> Option<Duration> {
+    values.sort_unstable();
+    values.get(values.len().saturating_sub(1) / 2).copied()
+}

@@ -1,0 +1,217 @@
+//! The path of each message: the sender's processor, the network, and the receiver's queue.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use imbl::OrdMap;
+
+use super::settings::{TimingSettings, truncate_to_millis};
+use crate::engine::protocol::{Cluster, Message};
+use crate::engine::sim::rng::Rng;
+use crate::engine::sim::{Action, Envelope, Machine, World};
+
+/// A lower bound on the network delay. Without it, virtual time might never advance.
+const MIN_DELAY: Duration = Duration::from_millis(1);
+
+#[derive(Clone, Debug)]
+struct Arrival {
+    envelope: Envelope,
+    is_lost: bool,
+}
+
+/// Keyed by arrival time, then by send order.
+type Inbox = OrdMap<(Duration, u64), Arc<Arrival>>;
+
+/// One entry for each copy of each message in flight.
+#[derive(Clone, Debug)]
+pub(super) struct ArrivalQueue {
+    /// The messages for each machine. Those that take no service time are under `None`.
+    inboxes: OrdMap<Option<Machine>, Inbox>,
+    pub(super) processors: Processors,
+    cluster: Cluster,
+    sent: u64,
+    rng: Rng,
+}
+
+impl ArrivalQueue {
+    pub(super) fn new(seed: u64, cluster: Cluster) -> Self {
+        Self {
+            inboxes: OrdMap::new(),
+            processors: Processors::default(),
+            cluster,
+            sent: 0,
+            rng: Rng::new(seed),
+        }
+    }
+
+    pub(super) fn reseed(&mut self, seed: u64) {
+        self.rng = Rng::new(seed);
+    }
+
+    /// Adds `envelope` to its sender's work, and returns the time at which it is ready to leave.
+    pub(super) fn occupy_sender(
+        &mut self,
+        envelope: &Envelope,
+        now: Duration,
+        settings: &TimingSettings,
+    ) -> Duration {
+        if !has_cost(envelope, self.cluster) {
+            return now;
+        }
+        let sender = Machine::hosting(envelope.from, self.cluster);
+        self.processors.occupy(sender, now, settings.service_time)
+    }
+
+    /// Picks the network delay and loss of a message. Local messages arrive immediately.
+    pub(super) fn transmit(
+        &mut self,
+        envelope: &Envelope,
+        departure: Duration,
+        settings: &TimingSettings,
+        world: &World,
+    ) {
+        let (delay, is_lost) = if envelope.is_local(self.cluster) {
+            (Duration::ZERO, false)
+        } else {
+            let is_lost = self.rng.next_below(100) < usize::from(settings.loss_percent);
+            (self.sample_delay(envelope, settings, world), is_lost)
+        };
+        let arrival = Arrival { envelope: envelope.clone(), is_lost };
+        let inbox = self.inboxes.entry(self.queue_of(envelope)).or_default();
+        inbox.insert((departure + delay, self.sent), Arc::new(arrival));
+        self.sent += 1;
+    }
+
+    fn sample_delay(
+        &mut self,
+        envelope: &Envelope,
+        settings: &TimingSettings,
+        world: &World,
+    ) -> Duration {
+        let jitter = truncate_to_millis(settings.delay * u32::from(settings.jitter_percent) / 100);
+        let spread = 2 * jitter.as_millis() as usize;
+        let extra = Duration::from_millis(self.rng.next_below(spread + 1) as u64);
+        let delay = (settings.delay.saturating_sub(jitter) + extra).max(MIN_DELAY);
+        if world.is_slow(envelope.from) || world.is_slow(envelope.to) {
+            return delay * TimingSettings::SLOWDOWN;
+        }
+        delay
+    }
+
+    /// Removes the earliest copy of `envelope`, and occupies its receiver.
+    pub(super) fn receive(
+        &mut self,
+        envelope: &Envelope,
+        now: Duration,
+        settings: &TimingSettings,
+    ) {
+        self.remove(envelope);
+        if let Some(receiver) = self.queue_of(envelope) {
+            self.processors.occupy(receiver, now, settings.service_time);
+        }
+    }
+
+    /// Removes the earliest copy of `envelope`. In a scheduled step, it is the first in its inbox.
+    pub(super) fn remove(&mut self, envelope: &Envelope) {
+        if let Some(key) = self.key_of_earliest_copy(envelope) {
+            let queue = self.queue_of(envelope);
+            self.inboxes[&queue].remove(&key);
+        }
+    }
+
+    /// Ends the work of `machine`, and forgets the messages that were lost inside it.
+    pub(super) fn observe_crash(&mut self, machine: Machine, now: Duration, world: &World) {
+        self.processors.abort(machine, now);
+        for (queue, inbox) in &self.inboxes.clone() {
+            for (key, arrival) in inbox {
+                if !world.network().contains(&arrival.envelope) {
+                    self.inboxes[queue].remove(key);
+                }
+            }
+        }
+    }
+
+    pub(super) fn arrival_time(&self, envelope: &Envelope) -> Option<Duration> {
+        self.key_of_earliest_copy(envelope).map(|(time, _)| time)
+    }
+
+    fn key_of_earliest_copy(&self, envelope: &Envelope) -> Option<(Duration, u64)> {
+        let mut entries = self.inboxes.get(&self.queue_of(envelope))?.iter();
+        let (key, _) = entries.find(|(_, arrival)| arrival.envelope == *envelope)?;
+        Some(*key)
+    }
+
+    /// Returns the next message that has arrived at an idle machine. A held message waits, as it
+    /// does without a clock.
+    pub(super) fn next_delivery_or_drop(&self, world: &World) -> Option<(Duration, Action)> {
+        let heads = self.inboxes.iter().filter_map(|(queue, inbox)| {
+            let mut arrivals = inbox.iter();
+            let (&(time, order), arrival) =
+                arrivals.find(|(_, it)| it.is_lost || !world.is_held(&it.envelope))?;
+            let idle = queue.map_or(time, |machine| self.processors.busy_until(machine));
+            Some(((time.max(idle), order), arrival))
+        });
+        let ((time, _), arrival) = heads.min_by_key(|(key, _)| *key)?;
+        let envelope = arrival.envelope.clone();
+        if arrival.is_lost {
+            return Some((time, Action::Drop(envelope)));
+        }
+        Some((time, Action::Deliver(envelope)))
+    }
+
+    /// Returns the machine in whose queue `envelope` waits, if any.
+    fn queue_of(&self, envelope: &Envelope) -> Option<Machine> {
+        has_cost(envelope, self.cluster).then(|| Machine::hosting(envelope.to, self.cluster))
+    }
+}
+
+/// Returns `true` if `envelope` takes service time, and counts as a message in the metrics.
+///
+/// Pings and pongs skip the queues, as if they had a thread of their own. Otherwise a new leader
+/// with a long log would be suspected before it had caught up, and so would the next.
+pub(super) fn has_cost(envelope: &Envelope, cluster: Cluster) -> bool {
+    let is_heartbeat = matches!(envelope.message, Message::Ping { .. } | Message::Pong { .. });
+    !is_heartbeat && !envelope.is_local(cluster)
+}
+
+/// A single server, which receives or sends one message at a time.
+#[derive(Clone, Copy, Debug, Default)]
+struct Processor {
+    busy_until: Duration,
+    /// The total service time, including the part that lies in the future.
+    work: Duration,
+}
+
+/// The processor of each machine.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Processors(OrdMap<Machine, Processor>);
+
+impl Processors {
+    /// Adds `service_time` to the work of `machine`, and returns the time at which it is done.
+    fn occupy(&mut self, machine: Machine, now: Duration, service_time: Duration) -> Duration {
+        let processor = self.0.entry(machine).or_default();
+        processor.busy_until = processor.busy_until.max(now) + service_time;
+        processor.work += service_time;
+        processor.busy_until
+    }
+
+    /// Discards the unfinished work of a machine that crashes.
+    fn abort(&mut self, machine: Machine, now: Duration) {
+        let processor = Processor { busy_until: now, work: self.busy_time(machine, now) };
+        self.0.insert(machine, processor);
+    }
+
+    pub(super) fn busy_until(&self, machine: Machine) -> Duration {
+        self.get(machine).busy_until
+    }
+
+    /// Returns how long `machine` has been busy in all, up to `now`.
+    pub(super) fn busy_time(&self, machine: Machine, now: Duration) -> Duration {
+        let Processor { busy_until, work } = self.get(machine);
+        work.saturating_sub(busy_until.saturating_sub(now))
+    }
+
+    fn get(&self, machine: Machine) -> Processor {
+        self.0.get(&machine).copied().unwrap_or_default()
+    }
+}

@@ -1,0 +1,158 @@
+//! What happens in a run without a clock when no message is deliverable: a timer or a new command.
+//!
+//! The timers are those of timed mode, and they do the same things. But a run without a clock has
+//! no "later", and each futile retry would cost the user key presses. So a timer fires only if it
+//! ends a [`Wait`]. Nothing here restarts a node or heals the network.
+
+use super::diagnosis::follow_client;
+use super::{Action, ClientRequest, Wait, WaitCause, World};
+use crate::engine::protocol::{ClientId, Leader, LeaderId, P2aRule, Phase};
+
+/// Returns the action that keeps the cluster going, assuming that no message is deliverable.
+///
+/// `pinger` is the leader that has just sent a ping, if any. The result is `None` if there is
+/// nothing left to do, or if every wait [is lasting](Wait::is_lasting).
+pub(crate) fn recovery_action(
+    world: &World,
+    workload: CommandSubmissionMode,
+    pinger: Option<LeaderId>,
+) -> Option<Action> {
+    if let Some(action) = missed_p1a_action(world) {
+        return Some(action);
+    }
+    let timer = match Wait::most_promising(world).map(|wait| wait.cause) {
+        Some(WaitCause::Delayed(retry)) => Some(retry),
+        Some(WaitCause::NoLeader(leader)) => {
+            Some(next_action_toward_election(world, leader, pinger))
+        }
+        _ => takeover_action(world, pinger),
+    };
+    if timer.is_some() {
+        return timer;
+    }
+    if workload == CommandSubmissionMode::Manual {
+        return None;
+    }
+    let client = clients_in_turn_order(world).find(|&client| can_submit(world, client))?;
+    Some(Action::Submit(client, world.next_op()))
+}
+
+/// Returns the next step toward an election, if no leader that can reach a quorum is leading.
+pub(crate) fn takeover_action(world: &World, pinger: Option<LeaderId>) -> Option<Action> {
+    let candidate = next_candidate(world)?;
+    Some(next_action_toward_election(world, candidate, pinger))
+}
+
+/// Repeats the p1a of an active leader for an acceptor that would keep rejecting its p2a messages.
+fn missed_p1a_action(world: &World) -> Option<Action> {
+    let context = world.context();
+    if context.options.p2a == P2aRule::AtLeast {
+        return None;
+    }
+    let leaders = world.leaders().iter().map(|node| &node.state);
+    // Garbage collection removes the proposals that would show that phase 2 has begun.
+    let has_collected = |leader: &Leader| leader.gc_slot > context.options.first_slot;
+    let mut in_phase2 =
+        leaders.filter(|leader| !leader.proposals.is_empty() || has_collected(leader));
+    in_phase2.find_map(|leader| {
+        let configurations = leader.active_configurations();
+        let mut acceptors = configurations.flat_map(|it| context.acceptors_of(it).iter());
+        let behind = acceptors.find(|&id| {
+            world.can_reach(leader.id, id) && world.promised_ballot(id) < Some(leader.ballot_num)
+        })?;
+        Some(Action::ResendP1a(leader.id, behind))
+    })
+}
+
+/// Returns the leader that runs for office because none with a quorum leads, even if no command
+/// waits.
+fn next_candidate(world: &World) -> Option<LeaderId> {
+    let configuration = world.current_configuration();
+    let leaders = world.cluster().leaders();
+    let able: Vec<LeaderId> = leaders
+        .filter(|&leader| world.can_reach_quorum_of(leader, configuration, Phase::One))
+        .collect();
+    let is_led = world.current_leader_among(able.iter().copied()).is_some();
+    if is_led {
+        return None;
+    }
+    able.into_iter().find(|&leader| world.answering_rival(leader).is_none())
+}
+
+/// A client submits one command at a time, but abandons one that no replica will answer again.
+fn can_submit(world: &World, client: ClientId) -> bool {
+    let is_abandoned = |&command| {
+        let mut waits = follow_client(world, client, command).into_iter();
+        waits.any(|(_, wait)| matches!(wait.cause, WaitCause::AlreadyAnswered(_)))
+    };
+    let node = world.client(client);
+    node.is_some_and(|node| node.up && node.state.pending.iter().all(is_abandoned))
+}
+
+pub(crate) fn is_before_first_election(world: &World) -> bool {
+    let mut leaders = world.leaders().iter();
+    leaders.all(|node| node.up && !node.state.has_scouted)
+}
+
+/// Returns the next step toward an election by `candidate`: a ping that goes unanswered, and then
+/// the timeout.
+fn next_action_toward_election(
+    world: &World,
+    candidate: LeaderId,
+    pinger: Option<LeaderId>,
+) -> Action {
+    if ElectionReason::find(world, candidate).is_some() {
+        return Action::StartElection(candidate);
+    }
+    if pinger != Some(candidate) {
+        return Action::Ping(candidate);
+    }
+    Action::Timeout(candidate)
+}
+
+/// The reason why a schedule makes a leader start an election without a timeout.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ElectionReason {
+    /// No leader has run for office yet.
+    First,
+    /// The leader is idle, and there is no other.
+    OnlyLeader,
+}
+
+impl ElectionReason {
+    /// Returns the reason why `leader` has to start an election in `world`, if there is one.
+    pub fn find(world: &World, leader: LeaderId) -> Option<Self> {
+        let state = &world.leader(leader)?.state;
+        if is_before_first_election(world) {
+            return Some(Self::First);
+        }
+        let is_alone = world.cluster().leaders == 1 && !state.is_active_or_campaigning();
+        is_alone.then_some(Self::OnlyLeader)
+    }
+}
+
+/// Whether a schedule makes clients submit new commands.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum CommandSubmissionMode {
+    /// A client submits the next command whenever none is waiting.
+    Continuous,
+    /// Only the caller submits commands.
+    Manual,
+}
+
+/// Returns the next request of the continuous workload: `put k1 v1`, `put k1 v2` and so on, from
+/// the clients in turn. A client that is waiting for a response is skipped unless all are, and
+/// `None` means that no client is up.
+pub fn next_client_request(world: &World) -> Option<ClientRequest> {
+    let running = clients_in_turn_order(world).filter(|&client| world.is_up(client.into()));
+    let client = running.min_by_key(|&client| !can_submit(world, client))?;
+    let op = world.next_op();
+    Some(ClientRequest { client, op })
+}
+
+/// Returns all clients, starting with the one whose turn it is.
+pub(crate) fn clients_in_turn_order(world: &World) -> impl Iterator<Item = ClientId> + use<> {
+    let count = world.clients().len();
+    let submitted = world.context().commands.len();
+    (0..count).map(move |offset| ClientId(((submitted + offset) % count) as u8))
+}

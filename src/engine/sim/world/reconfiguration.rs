@@ -1,0 +1,179 @@
+//! Queries about reconfiguration, and the validation of reconfiguration commands.
+//!
+//! The queries follow the replica that has performed the most slots.
+
+use std::collections::BTreeSet;
+
+use strum::{Display, VariantArray};
+
+use super::{NotEnabled, World};
+use crate::engine::protocol::{
+    AcceptorId, AcceptorSet, Configuration, Op, Phase, Quorum, Replica, Slot,
+};
+use crate::engine::sim::InvalidReconfiguration;
+
+/// An acceptor's part in the current configuration. It displays in lowercase.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Display)]
+#[strum(serialize_all = "lowercase")]
+pub enum AcceptorStatus {
+    /// It belongs to the current configuration.
+    Member,
+    /// It has never been a member, or belongs to a configuration that has yet to take over.
+    Standby,
+    /// All slots of its configurations are decided. It can be shut down once enough replicas know
+    /// those decisions.
+    Retired,
+}
+
+/// A way to change the set of acceptors. It displays in lowercase.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Display, VariantArray)]
+#[strum(serialize_all = "lowercase")]
+pub enum MembershipChange {
+    /// Swaps one member, preferably a crashed one, for a running acceptor outside.
+    Replace,
+    /// Adds every running acceptor outside.
+    Grow,
+    /// Removes two members, preferably crashed ones, but never the last.
+    Shrink,
+}
+
+impl World {
+    /// Returns the configurations that reconfiguration commands have installed, oldest first,
+    /// including those that have yet to take effect.
+    pub fn installed_configurations(&self) -> Vec<Configuration> {
+        let replica = self.most_advanced_replica();
+        replica.installed_configurations(self.context())
+    }
+
+    /// Returns the slots at which a new configuration takes effect, in order.
+    pub fn new_configuration_start_slots(&self) -> Vec<Slot> {
+        let installed = self.installed_configurations().into_iter();
+        installed.map(Configuration::first_slot).collect()
+    }
+
+    /// Returns the configuration of the first slot that no replica has performed.
+    pub fn current_configuration(&self) -> Configuration {
+        self.configurations_in_use()[0]
+    }
+
+    /// Returns the members of [`Self::current_configuration`].
+    pub fn current_acceptors(&self) -> AcceptorSet {
+        self.context().acceptors_of(self.current_configuration())
+    }
+
+    /// Returns the quorum that `phase` needs in [`Self::current_configuration`].
+    pub fn current_quorum(&self, phase: Phase) -> Quorum {
+        self.context().quorum(phase, self.current_configuration())
+    }
+
+    /// Returns whether `acceptor` is a member, a standby or retired.
+    pub fn acceptor_status(&self, acceptor: AcceptorId) -> AcceptorStatus {
+        let includes = |&configuration: &Configuration| {
+            let members = self.context().acceptors_of(configuration);
+            members.contains(acceptor)
+        };
+        let in_use = self.configurations_in_use();
+        if includes(&in_use[0]) {
+            return AcceptorStatus::Member;
+        }
+        let is_named = includes(&Configuration::Initial)
+            || self.installed_configurations().iter().any(includes);
+        if is_named && !in_use.iter().any(includes) {
+            AcceptorStatus::Retired
+        } else {
+            AcceptorStatus::Standby
+        }
+    }
+
+    /// Returns the command that makes `change` to the latest configuration, or `None` if there is
+    /// no acceptor to add or to remove.
+    pub fn suggested_reconfiguration(&self, change: MembershipChange) -> Option<Op> {
+        let latest = self.installed_configurations().pop().unwrap_or_default();
+        let old = self.context().acceptors_of(latest);
+        let mut outsiders: Vec<AcceptorId> = self.cluster().acceptors().collect();
+        outsiders.retain(|&id| !old.contains(id) && self.is_up(id.into()));
+        outsiders.sort_by_key(|&id| self.acceptor_status(id) == AcceptorStatus::Retired);
+        // The members that are first to go come first.
+        let mut members: Vec<AcceptorId> = old.iter().collect();
+        members.sort_by_key(|&id| self.is_up(id.into()));
+        match change {
+            MembershipChange::Replace => members[0] = *outsiders.first()?,
+            MembershipChange::Grow => members.extend(outsiders),
+            MembershipChange::Shrink => members = members.split_off((members.len() - 1).min(2)),
+        }
+        let new: BTreeSet<AcceptorId> = members.into_iter().collect();
+        new.iter().copied().ne(old.iter()).then_some(Op::Reconfigure(new))
+    }
+
+    /// Returns the current configuration, followed by those that have yet to take effect.
+    pub(crate) fn configurations_in_use(&self) -> Vec<Configuration> {
+        let slot_out = self.most_advanced_replica().slot_out;
+        let mut in_use = vec![Configuration::Initial];
+        for configuration in self.installed_configurations() {
+            if configuration.first_slot() <= slot_out {
+                in_use.clear();
+            }
+            in_use.push(configuration);
+        }
+        in_use
+    }
+
+    /// Checks that `op`, if it is a reconfiguration, names a possible configuration.
+    pub(super) fn check_reconfiguration_op(&self, op: &Op) -> Result<(), InvalidReconfiguration> {
+        let Op::Reconfigure(acceptors) = op else {
+            return Ok(());
+        };
+        let cluster = self.cluster();
+        if cluster.is_colocated {
+            return Err(InvalidReconfiguration::Colocated);
+        }
+        if acceptors.is_empty() {
+            return Err(InvalidReconfiguration::NoAcceptors);
+        }
+        let last = cluster.acceptors().last().unwrap_or_default();
+        if let Some(&acceptor) = acceptors.iter().find(|&&id| id > last) {
+            return Err(InvalidReconfiguration::UnknownAcceptor { acceptor, last });
+        }
+        let (expected, actual) = (cluster.acceptors.into(), acceptors.len());
+        let options = &self.context.options;
+        if actual != expected && options.phase1_quorum.or(options.phase2_quorum).is_some() {
+            return Err(InvalidReconfiguration::WrongSize { expected, actual });
+        }
+        match self.last_unchecked_slot {
+            Some(slot) if slot >= self.end_of_window() => {
+                Err(InvalidReconfiguration::SlotInUse(slot))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Notes that a leader gets a proposal for `slot` that no replica's window has limited.
+    pub(super) fn note_unchecked_proposal(&mut self, slot: Slot) {
+        self.last_unchecked_slot = self.last_unchecked_slot.max(Some(slot));
+    }
+
+    /// Checks that the window may change, and notes how far the old one has let replicas propose.
+    pub(super) fn prepare_window_change(&mut self) -> Result<(), NotEnabled> {
+        if self.context.has_reconfiguration() {
+            return Err(NotEnabled::WindowIsFixed);
+        }
+        if !self.context.commands.is_empty() {
+            self.note_unchecked_proposal(Slot(self.end_of_window().0 - 1));
+        }
+        Ok(())
+    }
+
+    /// Returns the first slot that no replica may propose for. A reconfiguration that is requested
+    /// now takes effect there at the earliest.
+    fn end_of_window(&self) -> Slot {
+        let slot_out = self.most_advanced_replica().slot_out;
+        slot_out.plus(self.context.options.window)
+    }
+
+    /// Returns a replica that has performed the most slots.
+    pub(crate) fn most_advanced_replica(&self) -> &Replica {
+        let replicas = self.replicas().iter().map(|process| &process.state);
+        let replica = replicas.max_by_key(|replica| replica.slot_out);
+        replica.expect("a cluster has at least one replica")
+    }
+}

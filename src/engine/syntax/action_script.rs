@@ -1,0 +1,275 @@
+//! Parses input that stands for several actions: `;`-separated statements, `deliver all`, and the
+//! round trips `phase1` and `phase2`.
+//!
+//! The meaning of a statement depends on the ones before it, so each action is tried on a copy of
+//! the world as soon as it is parsed.
+
+use super::action::{EXPECTED_LEADER, check_case_of_name, format_action, parse_action};
+use super::error::{ActionError, quote_user_input};
+use super::lexer::{Lexer, parse_process};
+use crate::engine::protocol::{AcceptorId, LeaderId, Message, ProcessId, Slot};
+use crate::engine::sim::{Action, Envelope, Event, Step, World};
+
+/// Stops `deliver all` in a run that never settles, such as one with dueling leaders.
+const MAX_DELIVER_ALL_STEPS: usize = 2000;
+
+/// Parses statements separated by `;` or newlines into actions that can be applied to `world` in
+/// order.
+///
+/// Besides single actions, a statement can be:
+/// - `deliver all`, which delivers messages until none is deliverable;
+/// - `phase1 L1 A0 A1`, which delivers L1's latest `p1a` to A0 and A1, and then their replies;
+/// - `phase2 L1 A0 A1`, which does the same for `p2a`, or `phase2 L1 3 A0 A1` for slot 3 only.
+///
+/// # Errors
+///
+/// Returns an [`ActionError`] if `text` has no statement, or if any statement is malformed or not
+/// enabled when its turn comes. A caller therefore applies either all of the input or none of it.
+pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
+    let mut statements: Vec<&str> = text.split([';', '\n', '\r']).map(str::trim).collect();
+    statements.retain(|statement| !statement.is_empty());
+    if statements.is_empty() {
+        return parse_action("", world).map(|action| vec![action]);
+    }
+    let mut dry_run = DryRun { world: world.clone(), actions: Vec::new() };
+    for statement in &statements {
+        dry_run.run_statement(statement).map_err(|mut error| {
+            if statements.len() > 1 {
+                error.message = format!("in {}: {error}", quote_user_input(statement));
+            }
+            error
+        })?;
+    }
+    Ok(dry_run.actions)
+}
+
+/// Like [`parse_actions`], for a line that the user has just typed.
+///
+/// # Errors
+///
+/// Also fails if `propose` would create a command `a` beside an existing `A`. A file may do that,
+/// because a saved run must load whatever its commands are called.
+pub fn parse_typed_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
+    let actions = parse_actions(text, world)?;
+    let mut world = world.clone();
+    for action in &actions {
+        if let Some(name) = action.proposed_name() {
+            check_case_of_name(name, world.context())?;
+        }
+        world.apply(action).map_err(ActionError::new)?;
+    }
+    Ok(actions)
+}
+
+/// The requests that a round trip delivers.
+#[derive(Clone, Copy)]
+enum PhaseRoundTrip {
+    Phase1,
+    /// `None` stands for all slots.
+    Phase2(Option<Slot>),
+}
+
+impl PhaseRoundTrip {
+    fn matches_request(self, message: &Message) -> bool {
+        match (self, message) {
+            (Self::Phase1, Message::P1a { .. }) => true,
+            (Self::Phase2(slot), Message::P2a { pvalue }) => {
+                slot.is_none_or(|slot| slot == pvalue.slot)
+            }
+            _ => false,
+        }
+    }
+
+    fn describe_missing_request(self, leader: LeaderId, acceptor: AcceptorId) -> String {
+        let link = format!("is in flight from {leader} to {acceptor}");
+        match self {
+            Self::Phase1 => format!("no p1a {link}; start phase 1 with `elect {leader}`"),
+            Self::Phase2(Some(slot)) => format!("no p2a for slot {slot} {link}"),
+            Self::Phase2(None) => {
+                format!("no p2a {link}; a leader sends one once it is active and has a proposal")
+            }
+        }
+    }
+}
+
+/// A scratch copy of the world, and the actions that have been applied to it.
+struct DryRun {
+    world: World,
+    actions: Vec<Action>,
+}
+
+impl DryRun {
+    fn run_statement(&mut self, statement: &str) -> Result<(), ActionError> {
+        let mut lexer = Lexer::new(statement)?;
+        match lexer.next_token().to_ascii_lowercase().as_str() {
+            "deliver" if lexer.peek().eq_ignore_ascii_case("all") => {
+                lexer.next_token();
+                lexer.expect_end()?;
+                self.deliver_until_quiescent()
+            }
+            "phase1" => {
+                let leader = parse_process(lexer.next_token(), &self.world, EXPECTED_LEADER)?;
+                self.deliver_requests_and_replies(PhaseRoundTrip::Phase1, leader, &mut lexer)
+            }
+            "phase2" => {
+                let leader = parse_process(lexer.next_token(), &self.world, EXPECTED_LEADER)?;
+                let slot = lexer.peek().parse().ok();
+                if slot.is_some() {
+                    lexer.next_token();
+                }
+                self.deliver_requests_and_replies(PhaseRoundTrip::Phase2(slot), leader, &mut lexer)
+            }
+            _ => {
+                let action = parse_action(statement, &self.world)?;
+                self.apply(action).map(drop)
+            }
+        }
+    }
+
+    /// Applies and records `action`.
+    fn apply(&mut self, action: Action) -> Result<Vec<Event>, ActionError> {
+        let events = self.world.apply(&action).map_err(ActionError::new)?;
+        self.actions.push(action);
+        Ok(events)
+    }
+
+    /// Delivers in rounds: first everything that is deliverable now, then the replies, and so on.
+    fn deliver_until_quiescent(&mut self) -> Result<(), ActionError> {
+        if self.world.deliverable_messages().next().is_none() {
+            return Err(ActionError::new("no message can be delivered"));
+        }
+        let max_len = self.actions.len() + MAX_DELIVER_ALL_STEPS;
+        while self.actions.len() <= max_len {
+            let round: Vec<Envelope> = self.world.deliverable_messages().cloned().collect();
+            if round.is_empty() {
+                return Ok(());
+            }
+            for envelope in round {
+                self.apply(Action::Deliver(envelope))?;
+            }
+        }
+        let message = format!("messages are still in flight after {MAX_DELIVER_ALL_STEPS} steps");
+        Err(ActionError::new(message))
+    }
+
+    /// Delivers the requests of `leader` to each acceptor that `lexer` yields, then their replies.
+    fn deliver_requests_and_replies(
+        &mut self,
+        round_trip: PhaseRoundTrip,
+        leader: LeaderId,
+        lexer: &mut Lexer<'_>,
+    ) -> Result<(), ActionError> {
+        let mut replies = Vec::new();
+        loop {
+            let token = lexer.next_token();
+            let acceptor = parse_process(token, &self.world, "an acceptor, such as `A0`")?;
+            let requests = self.highest_ballot_requests(round_trip, leader, acceptor);
+            if requests.is_empty() {
+                let message = round_trip.describe_missing_request(leader, acceptor);
+                return Err(ActionError::new(message));
+            }
+            for request in requests {
+                for event in self.apply(Action::Deliver(request))? {
+                    if let Event::Sent(reply) = event {
+                        replies.push(reply);
+                    }
+                }
+            }
+            if lexer.is_at_end() {
+                break;
+            }
+        }
+        for reply in replies {
+            self.apply(Action::Deliver(reply))?;
+        }
+        Ok(())
+    }
+
+    /// Returns the matching in-flight requests that carry the highest ballot.
+    fn highest_ballot_requests(
+        &self,
+        round_trip: PhaseRoundTrip,
+        leader: LeaderId,
+        acceptor: AcceptorId,
+    ) -> Vec<Envelope> {
+        let mut requests: Vec<Envelope> = self
+            .world
+            .network()
+            .messages_on_link(leader.into(), acceptor.into())
+            .filter(|envelope| round_trip.matches_request(&envelope.message))
+            .cloned()
+            .collect();
+        let ballot = |envelope: &Envelope| envelope.message.request_ballot();
+        let highest = requests.iter().filter_map(ballot).max();
+        requests.retain(|envelope| ballot(envelope) == highest);
+        requests
+    }
+}
+
+/// Returns lines of the action language that lead through `steps`, which must be consecutive.
+///
+/// A line such as `phase1 L0 A0 A1` stands for several steps if it ends in the same state, even
+/// though it may deliver their messages in another order.
+pub fn format_steps(mut steps: &[&Step]) -> Vec<String> {
+    let mut lines = Vec::new();
+    while let Some(first) = steps.first() {
+        let shorthands = shorthand_candidates(steps).into_iter();
+        let longest = shorthands
+            .filter_map(|line| Some((steps_replaced_by(&line, steps)?, line)))
+            .max_by_key(|(count, _)| *count);
+        let single = || (1, format_action(&first.action, &first.before.world));
+        let (count, line) = longest.unwrap_or_else(single);
+        lines.push(line);
+        steps = &steps[count..];
+    }
+    lines
+}
+
+/// Returns the lines that might stand for the first few of `steps`.
+fn shorthand_candidates(steps: &[&Step]) -> Vec<String> {
+    let mut candidates = vec!["deliver all".to_owned()];
+    let Some((verb, leader, _)) = delivered_request(steps[0]) else {
+        return candidates;
+    };
+    let deliveries = steps.iter().take_while(|step| matches!(step.action, Action::Deliver(_)));
+    let mut acceptors = Vec::new();
+    let mut line = format!("{verb} {leader}");
+    for (other_verb, other_leader, acceptor) in
+        deliveries.filter_map(|step| delivered_request(step))
+    {
+        if (other_verb, other_leader) == (verb, leader) && !acceptors.contains(&acceptor) {
+            acceptors.push(acceptor);
+            line += &format!(" {acceptor}");
+            candidates.push(line.clone());
+        }
+    }
+    candidates
+}
+
+/// If `step` delivers a p1a or p2a, returns the verb for its round trip, its sender and its receiver.
+fn delivered_request(step: &Step) -> Option<(&'static str, LeaderId, AcceptorId)> {
+    let Action::Deliver(envelope) = &step.action else {
+        return None;
+    };
+    match (&envelope.message, envelope.from, envelope.to) {
+        (Message::P1a { .. }, ProcessId::Leader(leader), ProcessId::Acceptor(acceptor)) => {
+            Some(("phase1", leader, acceptor))
+        }
+        (Message::P2a { .. }, ProcessId::Leader(leader), ProcessId::Acceptor(acceptor)) => {
+            Some(("phase2", leader, acceptor))
+        }
+        _ => None,
+    }
+}
+
+/// Returns how many of `steps` can be written as `line`, or `None` if that is fewer than two.
+fn steps_replaced_by(line: &str, steps: &[&Step]) -> Option<usize> {
+    let mut world = steps[0].before.world.clone();
+    let actions = parse_actions(line, &world).ok()?;
+    let last = steps.get(actions.len() - 1).filter(|_| actions.len() > 1)?;
+    for action in &actions {
+        world.apply(action).ok()?;
+    }
+    // A page narrates its last step, so that one has to be the same.
+    (actions.last() == Some(&last.action) && world == last.after.world).then_some(actions.len())
+}

@@ -1,0 +1,257 @@
+//! Diagnostics. Each one says where the problem is, what was found and what was expected.
+
+use std::fmt;
+
+use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
+
+use crate::engine::wording::truncate;
+
+/// Longer messages are truncated, because they may quote arbitrary input.
+const MAX_MESSAGE_WIDTH: usize = 500;
+
+/// Longer quotations are truncated, so that the rest of the message stays visible.
+const MAX_QUOTE_WIDTH: usize = 40;
+
+/// An error in a line of the action language.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{message}")]
+pub struct ActionError {
+    /// A one-line description of the problem, which quotes the offending word.
+    pub message: String,
+}
+
+impl ActionError {
+    pub(crate) fn new(message: impl fmt::Display) -> Self {
+        let message = message.to_string();
+        Self { message }
+    }
+
+    /// Says that `expected` should have come instead of `found`, which is empty at the end.
+    pub(super) fn unexpected(found: &str, expected: &str) -> Self {
+        if found.is_empty() {
+            return Self::new(format!("expected {expected}"));
+        }
+        let found = quote_user_input(found);
+        Self::new(format!("expected {expected}, but found {found}"))
+    }
+
+    /// Says that `typed` is not one of the valid `names` of its `kind`.
+    pub(super) fn unknown_name<'a>(
+        kind: &str,
+        typed: &str,
+        names: impl IntoIterator<Item = &'a str>,
+    ) -> Self {
+        let message = match typed.to_ascii_lowercase().as_str() {
+            "prepare" => "we call prepare `p1a`: try `elect L0; deliver L0>A0 p1a`",
+            "promise" => "we call a promise `p1b`, as in `deliver A0>L0 p1b`",
+            "accept" => "we call an accept request `p2a`, as in `deliver L0>A0 p2a`",
+            "accepted" => "we call the accepted reply `p2b`, as in `deliver A0>L0 p2b`",
+            "reach" | "save" | "preempt" if kind == "action" => &format!(
+                "`{typed}` works only by itself on the command line; enter the other actions first"
+            ),
+            _ => &unknown_name_message(kind, typed, names),
+        };
+        Self::new(message)
+    }
+}
+
+/// An error in a file. It displays as `FILE:line:column: message`.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct FileError {
+    /// The name of the file, as the user gave it.
+    pub file: String,
+    /// The position of the problem, or `None` if it concerns the whole file.
+    pub position: Option<Position>,
+    /// A one-line description of the problem, without the position.
+    pub message: String,
+}
+
+impl FileError {
+    /// Creates an error, truncating `message` if it is very long.
+    pub fn new(file: &str, position: Option<Position>, message: impl AsRef<str>) -> Self {
+        Self {
+            file: file.to_owned(),
+            position,
+            message: truncate(message.as_ref(), MAX_MESSAGE_WIDTH),
+        }
+    }
+
+    /// Formats the error, followed by the offending line of `source` with a caret under the column.
+    ///
+    /// `source` is the text of the file. The excerpt is omitted if the error has no position.
+    pub fn format_with_excerpt(&self, source: &str) -> String {
+        let Some(Position { line, column }) = self.position else {
+            return self.to_string();
+        };
+        let source = source.trim_start_matches('\u{feff}');
+        let Some(text) = line.checked_sub(1).and_then(|n| source.lines().nth(n)) else {
+            return self.to_string();
+        };
+        let text = text.replace(|char| is_unprintable(char) && char != '\t', "\u{fffd}");
+        let offset = text
+            .char_indices()
+            .nth(column.saturating_sub(1))
+            .map_or(text.len(), |(offset, _)| offset);
+        let snippet = Snippet::source(&text)
+            .line_start(line)
+            .annotation(AnnotationKind::Primary.span(offset..offset));
+        let excerpt = Renderer::plain().render(&[Group::with_level(Level::ERROR).element(snippet)]);
+        format!("{self}\n{excerpt}")
+    }
+}
+
+impl fmt::Display for FileError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&escape_unprintable(&self.file))?;
+        if let Some(Position { line, column }) = self.position {
+            write!(f, ":{line}:{column}")?;
+        }
+        write!(f, ": {}", self.message)
+    }
+}
+
+impl std::error::Error for FileError {}
+
+/// Puts user input in backticks, truncated and safe to print to a terminal.
+pub(crate) fn quote_user_input(text: &str) -> String {
+    format!("`{}`", truncate(&escape_unprintable(text), MAX_QUOTE_WIDTH))
+}
+
+/// Returns `true` for control characters, invisible characters and bidirectional overrides.
+///
+/// The zero-width joiner and non-joiner are allowed, because Persian and emoji need them.
+pub fn is_unprintable(char: char) -> bool {
+    let is_invisible = matches!(
+        char,
+        '\u{ad}' | '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}'
+            | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{206f}'
+            | '\u{feff}' | '\u{fff9}'..='\u{fffb}'
+    );
+    char.is_control() || is_invisible
+}
+
+/// Replaces each unprintable character with its `\u{…}` escape.
+pub fn escape_unprintable(text: &str) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    for char in text.chars() {
+        if is_unprintable(char) {
+            escaped.extend(char.escape_unicode());
+        } else {
+            escaped.push(char);
+        }
+    }
+    escaped
+}
+
+/// Formats `names` as `` `a`, `b` or `c` ``.
+pub(super) fn format_or_list<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
+    let quoted: Vec<String> = names.into_iter().map(|name| format!("`{name}`")).collect();
+    match quoted.as_slice() {
+        [] => "nothing".to_owned(),
+        [only] => only.clone(),
+        [first @ .., last] => format!("{} or {last}", first.join(", ")),
+    }
+}
+
+/// Returns the end of an "unknown name" message: the closest of `names`, or else all of them.
+pub fn suggestion_suffix<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
+    let names: Vec<&str> = names.into_iter().collect();
+    match did_you_mean(typed, names.iter().copied()) {
+        Some(closest) => format!("; did you mean `{closest}`?"),
+        None => format!(": expected {}", format_or_list(names)),
+    }
+}
+
+/// Returns a message saying that `typed` is not one of the valid `names` of its `kind`.
+pub(super) fn unknown_name_message<'a>(
+    kind: &str,
+    typed: &str,
+    names: impl IntoIterator<Item = &'a str>,
+) -> String {
+    format!("unknown {kind} {}{}", quote_user_input(typed), suggestion_suffix(typed, names))
+}
+
+/// A position in a text. Lines and columns start at 1, and columns count characters.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
+pub struct Position {
+    /// The line number.
+    pub line: usize,
+    /// The column number.
+    pub column: usize,
+}
+
+impl Position {
+    /// Returns the position of byte `offset` in `text`, or of its end if `offset` is invalid.
+    pub fn from_byte_offset(text: &str, offset: usize) -> Self {
+        let before = text.get(..offset).unwrap_or(text);
+        let last_line = before.rsplit('\n').next().unwrap_or_default();
+        Self { line: before.matches('\n').count() + 1, column: last_line.chars().count() + 1 }
+    }
+}
+
+impl From<ron::error::Position> for Position {
+    fn from(position: ron::error::Position) -> Self {
+        Self { line: position.line, column: position.col }
+    }
+}
+
+/// Longer input is truncated, because edit distance takes quadratic time.
+const MAX_COMPARED_CHARS: usize = 200;
+
+/// A shorter prefix is too ambiguous to complete.
+const MIN_PREFIX_LEN: usize = 3;
+
+/// Returns the name that the user probably meant, ignoring case.
+///
+/// This is the closest name that differs in at most a third of the typed characters, or else the
+/// first name that starts with `typed`.
+pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    let typed = lowercase_and_truncate(typed);
+    let names: Vec<&str> = names.into_iter().collect();
+    let max_edits = (typed.chars().count() / 3).max(1);
+    let closest = names
+        .iter()
+        // With another initial, a short word is another word: `set` is not a typo for `get`.
+        .filter(|name| {
+            typed.len() > MIN_PREFIX_LEN
+                || lowercase_and_truncate(name).chars().next() == typed.chars().next()
+        })
+        .map(|name| (strsim::osa_distance(&typed, &lowercase_and_truncate(name)), *name))
+        .filter(|(edits, _)| *edits <= max_edits)
+        .min_by_key(|(edits, _)| *edits);
+    if let Some((_, name)) = closest {
+        return Some(name);
+    }
+    if typed.len() < MIN_PREFIX_LEN {
+        return None;
+    }
+    names.into_iter().find(|name| lowercase_and_truncate(name).starts_with(&typed))
+}
+
+fn lowercase_and_truncate(text: &str) -> String {
+    let lowercase = text.chars().flat_map(char::to_lowercase);
+    lowercase.take(MAX_COMPARED_CHARS).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const VERBS: [&str; 3] = ["deliver", "drop", "elect"];
+
+    #[test]
+    fn typos_and_prefixes_get_a_suggestion() {
+        assert_eq!(did_you_mean("delivr", VERBS), Some("deliver"));
+        assert_eq!(did_you_mean("dorp", VERBS), Some("drop"));
+        assert_eq!(did_you_mean("Elect", VERBS), Some("elect"));
+        assert_eq!(did_you_mean("Del", VERBS), Some("deliver"));
+    }
+
+    #[test]
+    fn distant_names_and_short_prefixes_get_no_suggestion() {
+        for typed in ["explode", "de", ""] {
+            assert_eq!(did_you_mean(typed, VERBS), None, "{typed}");
+        }
+        assert_eq!(did_you_mean("set", ["get"]), None);
+    }
+}

@@ -1,0 +1,289 @@
+//! The lesson file format.
+//!
+//! A lesson never spells out a state. It lists actions, and every state shown is their result.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use serde::Deserialize;
+
+use super::error::{FileError, did_you_mean};
+use super::page::{LessonText, Page, PageStart, QuestionSpec};
+use super::ron_file::{
+    FieldError, FieldPath, FormatVersion, PathSegment, lesson_format, parse_ron, root_struct_name,
+};
+use super::scenario::check_setup;
+use crate::engine::narration::{ViewItem, ViewOptions};
+use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions};
+use crate::engine::sim::Setup;
+use crate::engine::wording::truncate;
+
+/// Leaves room for every step of the longest run that can be saved.
+const MAX_FILE_BYTES: usize = 4 << 20;
+const MAX_PAGES: usize = 200;
+/// With the right answer, each has a digit.
+const MAX_WRONG_ANSWERS: usize = 8;
+const MAX_PANELS: usize = 2;
+const MAX_ID_LEN: usize = 64;
+const MAX_QUOTED_TITLE_WIDTH: usize = 60;
+
+/// A parsed lesson file.
+///
+/// Its actions are still text, because they can only be resolved against the state in which they
+/// run. The `lesson` module does that.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Lesson {
+    /// The version of the file format.
+    #[serde(deserialize_with = "lesson_format")]
+    pub format: FormatVersion<1>,
+    /// The name of the file, for error messages.
+    #[serde(skip)]
+    pub file: String,
+    /// The contents of the file, for [locating](Self::to_file_error) errors.
+    #[serde(skip)]
+    source: Arc<str>,
+    /// The lesson's identity, such as `log-gaps`. Progress is saved under it, and it names the lesson
+    /// on the command line.
+    pub id: String,
+    /// The name shown on screen.
+    pub title: LessonText,
+    /// A one-sentence summary for the list of lessons.
+    #[serde(default)]
+    pub about: LessonText,
+    /// The section of the home screen that lists the lesson.
+    pub track: Option<LessonTrack>,
+    /// The estimated duration in minutes.
+    #[serde(default)]
+    pub minutes: u16,
+    /// The terms that the lesson introduces.
+    #[serde(default)]
+    pub new_terms: Vec<LessonText>,
+    /// The names of the first commands in each of the lesson's runs. Later commands get letters.
+    #[serde(default)]
+    pub names: Vec<CommandName>,
+    /// The processes, fields and concepts to display, or `None` for all of them.
+    pub shows: Option<Vec<ViewItem>>,
+    /// The kinds of message to hide.
+    #[serde(default)]
+    pub hides: BTreeSet<MessageKind>,
+    /// The number of processes of each role.
+    #[serde(default)]
+    pub cluster: Cluster,
+    /// The initial protocol options.
+    #[serde(default)]
+    pub options: ProtocolOptions,
+    /// Actions applied silently before the first page.
+    #[serde(default)]
+    pub setup: Vec<LessonText>,
+    /// The pages, in order.
+    pub pages: Vec<Page>,
+}
+
+/// Returns `true` if `id` is safe to use as a command-line argument and as a file name.
+pub fn is_valid_lesson_id(id: &str) -> bool {
+    let is_allowed = |char: char| char.is_ascii_lowercase() || char.is_ascii_digit() || char == '-';
+    !id.is_empty() && id.len() <= MAX_ID_LEN && id.chars().all(is_allowed)
+}
+
+fn check_choices(question: &QuestionSpec, path: &FieldPath) -> Result<(), FieldError> {
+    if question.wrong.len() > MAX_WRONG_ANSWERS {
+        let message = format!("a question can have at most {MAX_WRONG_ANSWERS} wrong answers");
+        return Err(path.join_field("wrong").error(message));
+    }
+    let count = question.wrong.len() + 1;
+    if question.position.is_some_and(|it| !(1..=count).contains(&it)) {
+        let message = format!("expected a position from 1 to {count}, the number of answers");
+        return Err(path.join_field("position").error(message));
+    }
+    Ok(())
+}
+
+/// A group of lessons on the home screen.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum LessonTrack {
+    /// Presentations for a class.
+    Lecture,
+    /// The introduction for beginners.
+    Intro,
+    /// The main course, in the notation of the slides.
+    Course,
+    /// Lessons for implementers.
+    Implement,
+    /// Topics beyond the lecture.
+    Further,
+}
+
+/// Returns `true` if the RON document `text` starts with `Lesson` or a misspelling of it.
+pub fn is_lesson_source(text: &str) -> bool {
+    match root_struct_name(text) {
+        Some(name) => did_you_mean(name, ["Lesson", "Scenario"]) == Some("Lesson"),
+        None => false,
+    }
+}
+
+impl Lesson {
+    /// Parses and validates a lesson, except for its actions. `file` is used in error messages.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if `text` is too large or malformed, if the id, cluster or options
+    /// are invalid, or if `shows` names a process that does not exist.
+    pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
+        if text.len() > MAX_FILE_BYTES {
+            let max_kib = MAX_FILE_BYTES / 1024;
+            let message = format!("the file is too large: a lesson can be at most {max_kib} KiB");
+            return Err(FileError::new(file, None, message));
+        }
+        let mut lesson: Self = parse_ron(file, text)?;
+        file.clone_into(&mut lesson.file);
+        lesson.source = text.into();
+        lesson.check_structure().map_err(|error| lesson.to_file_error(error))?;
+        Ok(lesson)
+    }
+
+    /// Returns the contents of the lesson's file.
+    pub fn source(&self) -> &str {
+        &self.source
+    }
+
+    /// Returns the path of the page at `index`, for reporting an error in it.
+    pub fn page_field_path(index: usize) -> FieldPath {
+        FieldPath::ROOT.join_field("pages").join_index(index)
+    }
+
+    /// Adds the position in the lesson's file to `error`, and names the page that it is on.
+    pub fn to_file_error(&self, mut error: FieldError) -> FileError {
+        if let [PathSegment::Field("pages"), PathSegment::Index(index), ..] = error.path.0[..]
+            && let Some(page) = self.pages.get(index)
+        {
+            let title = truncate(&page.title, MAX_QUOTED_TITLE_WIDTH);
+            error.message = format!("page {} ({title}): {error}", index + 1);
+        }
+        error.to_file_error(&self.file, &self.source)
+    }
+
+    fn check_structure(&self) -> Result<(), FieldError> {
+        check_setup(&self.initial_setup())?;
+        if !is_valid_lesson_id(&self.id) {
+            return Err(FieldPath::ROOT.join_field("id").error(format!(
+                "invalid id: expected up to {MAX_ID_LEN} lowercase letters, digits and hyphens, \
+                 such as \"my-lesson\""
+            )));
+        }
+        let count = self.pages.len();
+        if count == 0 || count > MAX_PAGES {
+            let message = format!("the lesson has {count} pages: expected 1 to {MAX_PAGES}");
+            return Err(FieldPath::ROOT.join_field("pages").error(message));
+        }
+        if self.shown_pages().next().is_none() {
+            let message = "every page is hidden: remove `hidden: true` from at least one";
+            return Err(FieldPath::ROOT.join_field("pages").error(message));
+        }
+        self.check_page_limits()?;
+        self.check_shown_items_exist()
+    }
+
+    /// Limits the lists that a page lays out, which takes more than linear time.
+    fn check_page_limits(&self) -> Result<(), FieldError> {
+        for (index, page) in self.pages.iter().enumerate() {
+            let path = Self::page_field_path(index);
+            if let Some(question) = page.question() {
+                check_choices(question, &path.join_field("kind"))?;
+            }
+            if page.panels.len() > MAX_PANELS {
+                let message = format!("a page can have at most {MAX_PANELS} panels");
+                return Err(path.join_field("panels").error(message));
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that every entry of a `shows` list exists in one of the lesson's clusters.
+    fn check_shown_items_exist(&self) -> Result<(), FieldError> {
+        let mut existing: BTreeSet<ViewItem> = ViewItem::all_in_cluster(self.cluster).collect();
+        let mut lists = vec![(FieldPath::ROOT, &self.shows)];
+        for (index, page) in self.pages.iter().enumerate() {
+            lists.push((Self::page_field_path(index), &page.shows));
+            if let PageStart::NewRun(run) = &page.start {
+                existing.extend(ViewItem::all_in_cluster(run.cluster));
+            }
+        }
+        for (owner, shows) in lists {
+            let mut items = shows.iter().flatten().enumerate();
+            if let Some((index, item)) = items.find(|(_, item)| !existing.contains(item)) {
+                let message = format!("can't show `{item}`: the lesson has no such process");
+                return Err(owner.join_field("shows").join_index(index).error(message));
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the cluster, options and names from which the lesson's initial state is built.
+    pub fn initial_setup(&self) -> Setup {
+        Setup { names: self.names.clone(), ..Setup::new(self.cluster, self.options.clone()) }
+    }
+
+    /// Returns the pages that are not [hidden](Page::hidden), each with its number (from 1).
+    pub fn shown_pages(&self) -> impl Iterator<Item = (usize, &Page)> {
+        (1..).zip(&self.pages).filter(|(_, page)| !page.hidden)
+    }
+
+    /// Returns the number of the first shown page after page `number`, if there is one.
+    pub fn page_after(&self, number: usize) -> Option<usize> {
+        let mut shown = self.shown_pages().map(|(number, _)| number);
+        shown.find(|other| *other > number)
+    }
+
+    /// Returns `number` if that page is shown. For a hidden page, returns the next one that is shown,
+    /// or else the last one. Returns `None` if the lesson has no such page.
+    pub fn shown_page_near(&self, number: usize) -> Option<usize> {
+        let index = number.checked_sub(1).filter(|it| *it < self.pages.len())?;
+        let last = || self.shown_pages().last().map(|(number, _)| number);
+        self.page_after(index).or_else(last)
+    }
+
+    /// Returns the pages that count toward the lesson's result, each with its number (from 1): the
+    /// questions and tasks. A lecture has none, because its questions are for the class.
+    pub fn exercises(&self) -> impl Iterator<Item = (usize, &Page)> {
+        let is_lecture = self.track == Some(LessonTrack::Lecture);
+        let pages = self.shown_pages().filter(move |_| !is_lecture);
+        pages.filter(|(_, page)| page.question().is_some() || page.task().is_some())
+    }
+
+    /// Returns the index of the page that the page at `index` takes its starting state from.
+    ///
+    /// Returns `None` if the page starts a run, or names a page that does not precede it.
+    pub fn continued_page_index(&self, index: usize) -> Option<usize> {
+        match &self.pages.get(index)?.start {
+            PageStart::Previous => index.checked_sub(1),
+            PageStart::SameAs(title) => {
+                let mut earlier = self.pages[..index].iter();
+                earlier.position(|page| page.title == *title)
+            }
+            PageStart::NewRun(_) => None,
+        }
+    }
+
+    /// Returns `index`, its parent page and so on, back to the page that starts their run.
+    pub fn page_ancestry(&self, index: usize) -> impl Iterator<Item = usize> {
+        std::iter::successors(Some(index), |&index| self.continued_page_index(index))
+    }
+
+    /// Returns the display settings for the page at `index`.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `index` is out of range.
+    pub fn view_options_for_page(&self, index: usize) -> ViewOptions {
+        let page = &self.pages[index];
+        let shows = page.shows.as_ref().or(self.shows.as_ref());
+        let default = ViewOptions::default();
+        ViewOptions {
+            visible: shows.map_or(default.visible, |shows| shows.iter().copied().collect()),
+            hidden_messages: page.hides.as_ref().unwrap_or(&self.hides).clone(),
+            ..default
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! The action language, scenario and lesson files, and their diagnostics.
+//!
+//! - [`parse_actions`] turns typed input into [`Action`](crate::engine::sim::Action)s, and
+//!   [`format_action`] turns an action back into text.
+//! - [`Scenario`] and [`Lesson`] are the two file formats. Both are loaded by [`parse_ron`].
+//! - A [`FileError`] has a line and a column. An error that is found after parsing is a
+//!   [`FieldError`], which can be converted to one.
+//!
+//! This module works on strings and does no I/O. `paxoscope help formats` prints the reference.
+
+mod action;
+mod action_script;
+mod error;
+mod lesson;
+mod lexer;
+mod markdown;
+mod message_description;
+mod page;
+mod predicate;
+mod reach;
+mod ron_file;
+mod scenario;
+
+pub use action::{format_action, parse_action};
+pub use action_script::{format_steps, parse_actions, parse_typed_actions};
+pub(crate) use error::quote_user_input;
+pub use error::{
+    ActionError, FileError, Position, did_you_mean, escape_unprintable, is_unprintable,
+    suggestion_suffix,
+};
+pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};
+pub use markdown::{
+    Paragraph, SpanStyle, StyledSpan, escape_markdown, parse_markdown, strip_markdown,
+};
+pub use message_description::format_message;
+pub use page::{
+    ChoiceSpec, CodeLineName, DeadEnd, DemoStage, FaqListing, LessonText, NewRunSpec, Page,
+    PageKind, PagePanel, PageStart, QuestionSpec, SlotStripSpec, TaskSpec, TimedPartSpec,
+    TimedSpec,
+};
+pub use predicate::format_predicate;
+pub use reach::{parse_reach, reach_example, resembles_reach};
+pub use ron_file::{FieldError, FieldPath, FormatVersion, parse_ron};
+pub use scenario::{
+    Autosave, Branch, Caption, RunPosition, SavedExperiment, SavedFrame, Scenario, TimedLine,
+    format_cluster_and_options,
+};

@@ -1,0 +1,396 @@
+//! The pages of a lesson file.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::ops::Deref;
+
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
+
+use super::error::{is_unprintable, quote_user_input, unknown_name_message};
+use super::markdown;
+use super::scenario::TimedLine;
+use crate::engine::narration::ViewItem;
+use crate::engine::narration::pseudocode::{CodeLine, Listing};
+use crate::engine::protocol::{Cluster, MessageKind, ProtocolOptions};
+use crate::engine::sim::{ActionKind, PlotQuantity, Predicate};
+
+/// One page of a lesson.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+#[expect(clippy::struct_excessive_bools, reason = "they mirror the file")]
+pub struct Page {
+    /// The heading. For a task, it states the goal.
+    pub title: LessonText,
+    /// The body text, in Markdown. It may be empty if the page asks a question.
+    #[serde(default)]
+    pub say: LessonText,
+    /// Whether `say` is set at the top of the screen, with room around it, above as much of the
+    /// cluster as fits. Questions and tasks keep the usual layout.
+    #[serde(default)]
+    pub statement: bool,
+    /// Speaker notes, which only the lecturer sees.
+    pub notes: Option<LessonText>,
+    /// Whether the page is left out. It keeps its number, and its actions still run, so the pages
+    /// that continue from it are not affected.
+    #[serde(default)]
+    pub hidden: bool,
+
+    /// The state that the page starts from.
+    #[serde(default)]
+    pub start: PageStart,
+    /// Actions applied silently before the page is shown.
+    #[serde(default)]
+    pub setup: Vec<LessonText>,
+    /// What happens on the page.
+    #[serde(default)]
+    pub kind: PageKind,
+    /// Assertions about the state after the page's actions, such as `A0.ballot_num: 0.1`.
+    #[serde(default)]
+    pub expect: Vec<LessonText>,
+    /// A timetable in timed mode, which follows the rest of the page.
+    pub timed: Option<TimedSpec>,
+    /// Whether Enter lists the pseudocode of all roles on this page.
+    #[serde(default)]
+    pub lists_pseudocode: bool,
+    /// Whether to neither describe nor highlight the last step, which could answer a question.
+    #[serde(default)]
+    pub hides_last_step: bool,
+
+    /// Overrides [`Lesson::shows`](super::Lesson::shows) for this page.
+    pub shows: Option<Vec<ViewItem>>,
+    /// Overrides [`Lesson::hides`](super::Lesson::hides) for this page.
+    pub hides: Option<BTreeSet<MessageKind>>,
+    /// The panels that are drawn with the cluster, or in its place.
+    #[serde(default)]
+    pub panels: Vec<PagePanel>,
+
+    /// Lists the page in the FAQ, with its title as the question.
+    pub faq: Option<FaqListing>,
+    /// The titles of FAQ entries to list first while this page is shown.
+    #[serde(default)]
+    pub related_questions: Vec<LessonText>,
+    /// The lines of pseudocode that lead to this page, because it shows why they are needed.
+    #[serde(default)]
+    pub explains: Vec<CodeLineName>,
+}
+
+impl Page {
+    /// Returns `true` if the page is listed in the FAQ.
+    pub fn is_faq_entry(&self) -> bool {
+        self.faq.is_some()
+    }
+
+    /// Returns the page's question, if it asks one.
+    pub fn question(&self) -> Option<&QuestionSpec> {
+        match &self.kind {
+            PageKind::Question(question) => Some(question),
+            _ => None,
+        }
+    }
+
+    /// Returns the page's task, if it sets one.
+    pub fn task(&self) -> Option<&TaskSpec> {
+        match &self.kind {
+            PageKind::Task(task) => Some(task),
+            _ => None,
+        }
+    }
+}
+
+/// What happens on a [`Page`], besides showing its text.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub enum PageKind {
+    /// Nothing.
+    #[default]
+    Text,
+    /// Actions are applied all at once, and the text describes the result.
+    Demo {
+        /// The actions applied before the text is shown.
+        #[serde(default)]
+        actions: Vec<LessonText>,
+        /// Further text and actions under the same title, one key press each.
+        #[serde(default)]
+        stages: Vec<DemoStage>,
+    },
+    /// The text is shown first, and then each key press applies one action.
+    Walkthrough {
+        /// The label of the key that starts the actions, instead of the usual one.
+        press: Option<LessonText>,
+        /// The actions.
+        actions: Vec<LessonText>,
+        /// The text shown after the last action; by default, the page's text stays.
+        after: Option<LessonText>,
+    },
+    /// The learner answers a multiple-choice question.
+    Question(QuestionSpec),
+    /// The learner steers the run to a goal.
+    Task(TaskSpec),
+}
+
+/// A panel that a [`Page`] can show.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum PagePanel {
+    /// The sequence diagram of the steps after the page's `setup`, and of the messages in flight.
+    Sequence,
+    /// The messages and message delays of each command and election.
+    Costs,
+    /// The handlers that the page's last step ran, or the one that is about to run.
+    Code,
+    /// The replicas' logs, each as a strip of slots.
+    Log(SlotStripSpec),
+}
+
+impl PagePanel {
+    /// Returns `true` if the panel takes the place of the cluster, instead of being drawn with it.
+    pub const fn replaces_cluster(self) -> bool {
+        match self {
+            Self::Sequence | Self::Costs => true,
+            Self::Code | Self::Log(_) => false,
+        }
+    }
+}
+
+/// What [`PagePanel::Log`] shows of each replica, besides its proposals and decisions.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct SlotStripSpec {
+    /// Its `slot_in`, its `slot_out`, and the requests that wait for a slot.
+    pub counters: bool,
+    /// The slots for which it may propose.
+    pub window: bool,
+    /// The acceptors that it expects to decide each slot.
+    pub acceptors: bool,
+}
+
+/// The state that a [`Page`] starts from.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+pub enum PageStart {
+    /// The state in which the previous page ended.
+    #[default]
+    Previous,
+    /// The state after the `setup` of the earlier page with this title.
+    SameAs(LessonText),
+    /// The initial state of a new run.
+    NewRun(NewRunSpec),
+}
+
+/// A run that starts in the middle of a lesson.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct NewRunSpec {
+    /// The number of processes of each role.
+    pub cluster: Cluster,
+    /// The initial protocol options.
+    pub options: ProtocolOptions,
+    /// Actions applied silently before the run's first page.
+    pub setup: Vec<LessonText>,
+}
+
+/// Where a page is listed in the FAQ, and how it is found.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct FaqListing {
+    /// The heading that the page is listed under, such as `Reconfiguration`.
+    pub topic: LessonText,
+    /// Other words that a student might use for the question.
+    #[serde(default)]
+    pub keywords: Vec<LessonText>,
+    /// Other ways to ask the question. They are searched, but never shown.
+    #[serde(default)]
+    pub phrasings: Vec<LessonText>,
+}
+
+/// Names a line of pseudocode by the beginning of its listing's heading and by its own text, as in
+/// `("Scout", "if b' = b:")`.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+pub struct CodeLineName(String, String);
+
+impl CodeLineName {
+    /// Returns `true` if this names `line` of `listing`.
+    pub fn matches(&self, listing: &Listing, line: &CodeLine) -> bool {
+        let Self(heading, text) = self;
+        line.name() == text && listing.title.is_some_and(|title| title.starts_with(heading))
+    }
+}
+
+/// A continuation of a demo, like the next build of a slide. It starts where the last one ended.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DemoStage {
+    /// The text, which replaces the previous text.
+    pub say: LessonText,
+    /// Like [`Page::statement`], for this stage.
+    #[serde(default)]
+    pub statement: bool,
+    /// Overrides [`Page::shows`] from this stage on.
+    pub shows: Option<Vec<ViewItem>>,
+    /// The actions, all applied before the text is shown.
+    #[serde(default)]
+    pub actions: Vec<LessonText>,
+    /// Assertions about the state after `actions`.
+    #[serde(default)]
+    pub expect: Vec<LessonText>,
+}
+
+/// A timetable in a cluster of its own, shown as a plot that grows with each key press.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TimedSpec {
+    /// The number of processes of each role.
+    #[serde(default)]
+    pub cluster: Cluster,
+    /// The initial protocol options.
+    #[serde(default)]
+    pub options: ProtocolOptions,
+    /// The quantity on the plot.
+    #[serde(default)]
+    pub plot: PlotQuantity,
+    /// The parts, each of which starts where the last one ended.
+    pub parts: Vec<TimedPartSpec>,
+    /// A text that follows the last part, and has the screen to itself.
+    pub conclusion: Option<LessonText>,
+}
+
+/// The part of a timetable that one key press plays.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TimedPartSpec {
+    /// The text, which replaces the previous text.
+    pub say: LessonText,
+    /// The lines of the timetable. The part ends at the time of the last one.
+    pub timetable: Vec<TimedLine>,
+    /// Assertions about the final state, or about the part's figures: `elections: 0 to 2`. The
+    /// plot's caption shows the first two figures that they name.
+    #[serde(default)]
+    pub expect: Vec<LessonText>,
+}
+
+/// A multiple-choice question, as its author wrote it.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct QuestionSpec {
+    /// The question.
+    pub ask: LessonText,
+    /// The correct answer.
+    pub right: ChoiceSpec,
+    /// The other answers, in the order in which they are shown: one to eight.
+    pub wrong: Vec<ChoiceSpec>,
+    /// The place of the right answer among all of them, from 1. By default, it looks random.
+    pub position: Option<usize>,
+    /// Actions that run once the question has been answered.
+    #[serde(default)]
+    pub actions: Vec<LessonText>,
+}
+
+/// An answer to a multiple-choice question, as its author wrote it.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ChoiceSpec {
+    /// The answer as it is shown.
+    pub text: LessonText,
+    /// The explanation shown when the learner picks this answer.
+    pub why: LessonText,
+}
+
+/// A task, as its author wrote it.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct TaskSpec {
+    /// The state that the learner must reach.
+    pub goal: Predicate,
+    /// The condition that ends a task whose goal is deliberately unreachable. Validating the lesson
+    /// confirms by search that it is.
+    pub ends: Option<Predicate>,
+    /// The kinds of action that the learner may use; by default, only `deliver`.
+    #[serde(default = "deliver_only")]
+    pub allow: BTreeSet<ActionKind>,
+    /// How often the learner may use a kind of action. Those not listed are unlimited.
+    #[serde(default)]
+    pub limits: BTreeMap<ActionKind, u16>,
+    /// States from which the goal is no longer reachable.
+    #[serde(default)]
+    pub dead_ends: Vec<DeadEnd>,
+    /// Hints, revealed one at a time. The last one should nearly give the solution away.
+    #[serde(default)]
+    pub hints: Vec<LessonText>,
+    /// Actions that solve the task. The goal must first hold after the last one.
+    pub solution: Vec<LessonText>,
+    /// The text shown once the task is solved.
+    pub after: Option<LessonText>,
+    /// Whether to end by replaying the first faulty step with the injected bug disabled.
+    #[serde(default)]
+    pub replay_without_bug: bool,
+}
+
+fn deliver_only() -> BTreeSet<ActionKind> {
+    BTreeSet::from([ActionKind::Deliver])
+}
+
+/// A situation in which a task can no longer be solved.
+#[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DeadEnd {
+    /// The condition that identifies the situation.
+    pub when: Predicate,
+    /// The explanation shown to the learner.
+    pub say: LessonText,
+}
+
+// An item is written as a string, because its name may contain a dot.
+impl<'de> Deserialize<'de> for ViewItem {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let name = String::deserialize(deserializer)?;
+        name.parse().map_err(|_| {
+            let items = Self::all_in_cluster(Cluster::default());
+            let names: Vec<String> = items.map(|item| item.to_string()).collect();
+            let names = names.iter().map(String::as_str);
+            D::Error::custom(unknown_name_message("item", &name, names))
+        })
+    }
+}
+
+/// A string from a lesson file: safe to print, and without unclosed Markdown delimiters.
+///
+/// Lines that are wrapped in the file are joined, leaving one per paragraph or list item.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct LessonText(String);
+
+impl LessonText {
+    /// Returns the text as a string slice.
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+impl Deref for LessonText {
+    type Target = str;
+
+    fn deref(&self) -> &str {
+        &self.0
+    }
+}
+
+impl fmt::Display for LessonText {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+impl<'de> Deserialize<'de> for LessonText {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let text = markdown::join_wrapped_lines(&String::deserialize(deserializer)?);
+        if text.contains(|char| is_unprintable(char) && char != '\n') {
+            let message =
+                format!("{} contains a control character; remove it", quote_user_input(&text));
+            return Err(D::Error::custom(message));
+        }
+        if let Some(delimiter) = markdown::unclosed_delimiter_name(&text) {
+            let message = format!("{delimiter} is never closed in {}", quote_user_input(&text));
+            return Err(D::Error::custom(message));
+        }
+        Ok(Self(text))
+    }
+}

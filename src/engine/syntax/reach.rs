@@ -1,0 +1,329 @@
+//! The question that a user can type for the model checker: `reach A0 1.0 A, A1 2.1 B, A2 none`, or
+//! in Lamport's notation, `reach A0 (1, v1), A1 (5, v2), A2 none`.
+
+use std::collections::BTreeMap;
+use std::{fmt, mem};
+
+use itertools::Itertools;
+
+use super::action::{check_case_of_name, parse_command_name};
+use super::error::ActionError;
+use super::lexer::{CLOSING_BRACKETS, OPENING_BRACKETS, parse_id, words};
+use crate::engine::protocol::{AcceptorId, Ballot, Cluster, CommandName, LeaderId, Slot};
+use crate::engine::sim::{AskedVotes, LastVotes, MAX_ROUND, State, World};
+use crate::engine::wording::comma_separated;
+
+/// The ways to say that an acceptor has not voted.
+const NO_VOTE: [&str; 8] = ["none", "nothing", "null", "nil", "-", "—", "⊥", "∅"];
+
+/// Words that only connect the parts of a question: `A0 has accepted (3, red) and A1 nothing`.
+const FILLERS: [&str; 3] = ["accepted", "and", "has"];
+
+const EXPECTED_ACCEPTOR: &str = "an acceptor named A0, A1 and so on";
+
+const HOW_TO_START_AFRESH: &str =
+    "To ask about a fresh start, write the ballots as whole numbers, or open a new sandbox.";
+
+/// A ballot as it was typed.
+#[derive(Clone, Copy, Debug)]
+enum TypedBallot {
+    Whole(u32),
+    Dotted(Ballot),
+}
+
+/// A word, or the parts between a pair of brackets.
+enum Part<'a> {
+    Word(&'a str),
+    Tuple(Vec<Self>),
+}
+
+/// Parses what follows `reach`: acceptors, each with a pvalue such as `0.1 A`, `(5, v1)`,
+/// `((1, 0), X)` or `<0.1, 1, A>`, or with `none`.
+///
+/// # Errors
+///
+/// Returns an [`ActionError`] that ends with a corrected question or an example if `text` is
+/// malformed, mixes whole and dotted ballots, lists an acceptor twice, or names a later slot or an
+/// acceptor that `state` lacks. A question with dotted ballots is also rejected if a likely typo would
+/// change its meaning: a missing leader once the run has votes, or a name in the wrong case.
+pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError> {
+    let world = &state.world;
+    let first_slot = world.context().options.first_slot;
+    let votes = parse_votes(text, first_slot).map_err(|error| with_example(&error, world))?;
+    check_acceptors(&votes, world)?;
+    let (mut whole, mut dotted) = (LastVotes::new(), LastVotes::new());
+    for (&acceptor, &vote) in &votes {
+        match vote {
+            Some((TypedBallot::Whole(number), name)) => {
+                whole.insert(acceptor, Some((number, name)));
+            }
+            Some((TypedBallot::Dotted(ballot), name)) => {
+                dotted.insert(acceptor, Some((ballot, name)));
+            }
+            None => {
+                whole.insert(acceptor, None);
+                dotted.insert(acceptor, None);
+            }
+        }
+    }
+    if dotted.len() == votes.len() {
+        check_fits_run(&dotted, state)
+            .map_err(|error| ActionError::new(format!("{error}. {HOW_TO_START_AFRESH}")))?;
+        return Ok(AskedVotes::Dotted(dotted));
+    }
+    if whole.len() == votes.len() {
+        return Ok(AskedVotes::Whole(whole));
+    }
+    let problem = "the question mixes two kinds of ballot. Write all of them as whole numbers to ask \
+        about a fresh start, or all of them as round.leader to ask about this run";
+    Err(with_example(&ActionError::new(problem), world))
+}
+
+/// Fails if a typo would silently turn `votes` into another question than one about the run in `state`.
+fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), ActionError> {
+    let has_votes = state.history().last_voted_slot().is_some();
+    let mut context = state.world.context().clone();
+    for &(ballot, name) in votes.values().flatten() {
+        // A missing leader takes a fresh start, which would ignore the votes.
+        if has_votes {
+            state.world.check_exists(ballot.leader).map_err(ActionError::new)?;
+        }
+        let effective = context.effective_ballot(ballot);
+        if effective != ballot && state.history().scout_count_for_ballot(ballot) == 0 {
+            return Err(ActionError::new(format!(
+                "with this bug, there is no ballot {ballot}: every leader uses {effective}"
+            )));
+        }
+        check_case_of_name(name, &context)?;
+        context.find_or_add_command(name);
+    }
+    Ok(())
+}
+
+/// Returns `true` if `text` begins with `reach` and an acceptor, or with an acceptor and its vote.
+pub fn resembles_reach(text: &str) -> bool {
+    let is_vote = |word| is_no_vote(word) || parse_ballot(word).is_ok();
+    words(text).next_tuple().is_some_and(|(first, second)| {
+        first.eq_ignore_ascii_case("reach") && is_acceptor(second)
+            || is_acceptor(first) && is_vote(second)
+    })
+}
+
+/// Returns a whole question that is valid in `cluster`.
+pub fn reach_example(cluster: Cluster) -> String {
+    let parts = (0..cluster.acceptors.min(3)).map(|index| {
+        let (round, leader) = (index + 1, index % cluster.leaders);
+        let command = ["A", "B"][usize::from(index % 2)];
+        format!("A{index} {round}.{leader} {command}")
+    });
+    format!("reach {}", comma_separated(parts))
+}
+
+fn with_example(error: &ActionError, world: &World) -> ActionError {
+    let acceptors = (0..world.cluster().acceptors).map(AcceptorId);
+    let votes = ["1 v1", "5 v2"].into_iter().chain(std::iter::repeat("none"));
+    let example = comma_separated(acceptors.zip(votes).map(|(id, it)| format!("{id} {it}")));
+    ActionError::new(format!(
+        "{error}. List each acceptor with the ballot and the command that it accepted last. \
+         Promises can't be asked about. Example: reach {example}"
+    ))
+}
+
+impl fmt::Display for TypedBallot {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Whole(number) => number.fmt(f),
+            Self::Dotted(ballot) => ballot.fmt(f),
+        }
+    }
+}
+
+impl fmt::Display for Part<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Word(word) => f.write_str(word),
+            Self::Tuple(parts) => write!(f, "({})", comma_separated(parts)),
+        }
+    }
+}
+
+impl Part<'_> {
+    fn as_acceptor(&self) -> Option<AcceptorId> {
+        match self {
+            Self::Word(word) => parse_id(word),
+            Self::Tuple(_) => None,
+        }
+    }
+
+    fn to_ballot(&self) -> Result<TypedBallot, ActionError> {
+        match self {
+            Self::Word(word) => parse_ballot(word),
+            Self::Tuple(pair) => parse_ballot_pair(pair),
+        }
+    }
+
+    fn is_no_vote(&self) -> bool {
+        matches!(self, Self::Word(word) if is_no_vote(word))
+    }
+}
+
+fn is_acceptor(word: &str) -> bool {
+    parse_id::<AcceptorId>(word).is_some()
+}
+
+fn is_no_vote(word: &str) -> bool {
+    NO_VOTE.contains(&word.to_lowercase().as_str())
+}
+
+fn words_without_fillers(text: &str) -> impl Iterator<Item = &str> {
+    words(text).filter(|word| !FILLERS.contains(&word.to_lowercase().as_str()))
+}
+
+/// Splits `text` into parts. Brackets around one part or around an acceptor form no tuple, and empty
+/// ones mean `none`.
+fn parse_parts(text: &str) -> Result<Vec<Part<'_>>, ActionError> {
+    const MAX_DEPTH: usize = 5;
+    let unbalanced = || ActionError::new("the brackets don't match");
+    let is_bracket = |char| OPENING_BRACKETS.contains(&char) || CLOSING_BRACKETS.contains(&char);
+    let (mut parts, mut enclosing) = (Vec::new(), Vec::new());
+    for piece in text.split_inclusive(is_bracket) {
+        parts.extend(words_without_fillers(piece).map(Part::Word));
+        if piece.ends_with(OPENING_BRACKETS) {
+            enclosing.push(mem::take(&mut parts));
+        } else if piece.ends_with(CLOSING_BRACKETS) {
+            let inner = mem::replace(&mut parts, enclosing.pop().ok_or_else(unbalanced)?);
+            if inner.is_empty() {
+                parts.push(Part::Word("none"));
+            } else if inner.len() == 1 || inner.iter().any(|it| it.as_acceptor().is_some()) {
+                parts.extend(inner);
+            } else {
+                parts.push(Part::Tuple(inner));
+            }
+        }
+        if enclosing.len() > MAX_DEPTH {
+            return Err(ActionError::new("the brackets are nested too deeply"));
+        }
+    }
+    if !enclosing.is_empty() {
+        return Err(unbalanced());
+    }
+    Ok(parts)
+}
+
+fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, ActionError> {
+    // Otherwise an action that follows the question could pass for a value.
+    let statements = text.split(';');
+    let mut starts = statements.filter_map(|it| words_without_fillers(it).next());
+    if let Some(word) = starts.find(|it| !is_acceptor(it)) {
+        return Err(ActionError::unexpected(word, EXPECTED_ACCEPTOR));
+    }
+    let text = text.trim_end_matches(['.', '?']);
+    // The end of `<-, ->` is not an arrow.
+    let text = text.replace(", ->", ",->").replace(",->", ",- >");
+    let text = text.replace("->", " ").replace("=>", " ").replace('→', " ");
+    let parts = parse_parts(&text)?;
+    check_no_node_as_command(&parts)?;
+    let mut parts = parts.into_iter().peekable();
+    let mut votes = BTreeMap::new();
+    while let Some(acceptor) = parts.next().and_then(|it| it.as_acceptor()) {
+        let fields = parts.peeking_take_while(|it| it.as_acceptor().is_none());
+        let vote = parse_vote(&fields.collect_vec(), first_slot)?;
+        if votes.insert(acceptor, vote).is_some() {
+            return Err(ActionError::new(format!(
+                "{acceptor} is listed twice. Give only its highest pvalue, or first play its \
+                 earlier votes with `propose`, `elect`, `phase1` and `phase2`"
+            )));
+        }
+    }
+    if votes.is_empty() {
+        return Err(ActionError::unexpected("", EXPECTED_ACCEPTOR));
+    }
+    Ok(votes)
+}
+
+/// Fails on the `a1` of `A0 (1, a1)`: an acceptor's name that follows a ballot and has no vote of its own.
+fn check_no_node_as_command(parts: &[Part<'_>]) -> Result<(), ActionError> {
+    let entries = parts.chunk_by(|_, next| next.as_acceptor().is_none());
+    for pair in entries.tuple_windows() {
+        if let ([.., before], [name]) = pair
+            && before.to_ballot().is_ok()
+        {
+            return Err(ActionError::new(format!(
+                "`{name}` is a node's name, so it can't name a command"
+            )));
+        }
+    }
+    Ok(())
+}
+
+fn parse_vote(
+    fields: &[Part<'_>],
+    first_slot: Slot,
+) -> Result<Option<(TypedBallot, CommandName)>, ActionError> {
+    use Part::{Tuple, Word};
+    let (ballot, name) = match fields {
+        [] => return Err(ActionError::unexpected("", "a ballot or `none`")),
+        [Tuple(fields)] => return parse_vote(fields, first_slot),
+        _ if fields.iter().all(Part::is_no_vote) => return Ok(None),
+        [Word("0" | "-1"), value] if value.is_no_vote() => return Ok(None),
+        [ballot, Word(name)] => (ballot, *name),
+        [ballot, Word(slot), Word(name)] if slot.parse() == Ok(first_slot) => (ballot, *name),
+        [_, Word(slot), Word(_)] if slot.parse::<Slot>().is_ok() => {
+            let expected = format!("slot {first_slot}, the only one that `reach` asks about");
+            return Err(ActionError::unexpected(slot, &expected));
+        }
+        _ => {
+            let found = fields.iter().join(" ");
+            return Err(ActionError::unexpected(&found, "a ballot and a command"));
+        }
+    };
+    Ok(Some((ballot.to_ballot()?, parse_command_name(name)?)))
+}
+
+/// Parses the paper's `(1, 0)`, or `(1, L0)`.
+fn parse_ballot_pair(pair: &[Part<'_>]) -> Result<TypedBallot, ActionError> {
+    if let [Part::Word(round), Part::Word(leader)] = pair
+        && let Ok(seqnum) = round.parse()
+        && let Some(leader) = leader.parse().map(LeaderId).ok().or(parse_id(leader))
+    {
+        return parse_ballot(&Ballot { seqnum, leader }.to_string());
+    }
+    let found = format!("({})", comma_separated(pair));
+    let expected = "a round and the number of a leader, such as `(1, 0)`";
+    Err(ActionError::unexpected(&found, expected))
+}
+
+fn parse_ballot(word: &str) -> Result<TypedBallot, ActionError> {
+    let (typed, round, leader) = match (word.parse::<Ballot>(), word.parse()) {
+        (Ok(ballot), _) => (TypedBallot::Dotted(ballot), ballot.seqnum, ballot.leader.0),
+        (_, Ok(number)) => (TypedBallot::Whole(number), number, 0),
+        (Err(_), Err(_)) => return Err(ActionError::unexpected(word, "a ballot or `none`")),
+    };
+    let last_leader = Cluster::MAX_PER_ROLE - 1;
+    if round > MAX_ROUND || leader > last_leader {
+        return Err(ActionError::new(format!(
+            "ballot {word} is out of range: the last round is {MAX_ROUND}, and the last leader is \
+             L{last_leader}"
+        )));
+    }
+    Ok(typed)
+}
+
+/// Fails if `votes` names an acceptor that `world` lacks, and suggests a question that starts at A0.
+fn check_acceptors(votes: &LastVotes<TypedBallot>, world: &World) -> Result<(), ActionError> {
+    let Err(error) = votes.keys().try_for_each(|&it| world.check_exists(it)) else {
+        return Ok(());
+    };
+    let advice = if votes.len() > world.cluster().acceptors().count() {
+        format!("Press <kbd>Esc</kbd> and <kbd>o</kbd> to get {} acceptors, and ask", votes.len())
+    } else {
+        "If you count from 1, ask".to_owned()
+    };
+    let from_zero = (0..=u8::MAX).map(AcceptorId).zip(votes.values());
+    let corrected = comma_separated(from_zero.map(|(acceptor, vote)| match vote {
+        Some((ballot, name)) => format!("{acceptor} {ballot} {name}"),
+        None => format!("{acceptor} none"),
+    }));
+    let message = format!("{error}. {advice}: reach {corrected}");
+    Err(ActionError::new(message))
+}

@@ -1,0 +1,473 @@
+//! The scenario file format: a setup and a list of actions. Saved runs use it too, with branches.
+
+use std::str::FromStr;
+use std::sync::Arc;
+use std::time::Duration;
+use std::{fmt, iter};
+
+use itertools::Itertools;
+use ron::ser::PrettyConfig;
+use ron::value::RawValue;
+use serde::de::Error as _;
+use serde::ser::SerializeStruct;
+use serde::{Deserialize, Deserializer, Serialize, Serializer, ser};
+
+use super::action::parse_workload_request;
+use super::error::{ActionError, FileError, is_unprintable, quote_user_input};
+use super::ron_file::{FieldError, FieldPath, FormatVersion, parse_ron, ron_options};
+use crate::engine::protocol::{Cluster, CommandName, ProtocolOptions};
+use crate::engine::sim::{ClientRequest, Setup, TimingSetting, World};
+
+/// A parsed scenario file.
+///
+/// Its actions are still text, because they can only be resolved against the state in which they
+/// run. [`RunTree`](crate::engine::timeline::RunTree) does that. Fields with default values are not written.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Scenario {
+    /// The version of the file format. In version 1, a crash or a partition lost no messages.
+    pub format: FormatVersion<2>,
+    /// A one-line title.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub title: String,
+    /// The number of processes of each role.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub cluster: Cluster,
+    /// The initial protocol options.
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[serde(serialize_with = "serialize_changed_options")]
+    pub options: ProtocolOptions,
+    /// The requests that searches and random runs may submit, such as `C0 put k1 v1`.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub workload: Vec<String>,
+    /// The names of the first commands that are not given one. Later commands get letters.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub names: Vec<CommandName>,
+    /// The texts that are attached to steps, in the order in which they were written.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub captions: Vec<Caption>,
+    /// The step that was on screen when the run was saved.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub at: Option<RunPosition>,
+    /// The timing settings for new steps from `at`, such as `delay=100`, or none if timed mode is
+    /// off. `None` leaves the mode as the steps imply.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub timing: Option<Vec<String>>,
+    /// Present in a run that was saved automatically.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub autosave: Option<Box<Autosave>>,
+
+    // The long lists come last, so that `parse_head` can stop here.
+    /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub actions: Vec<Arc<str>>,
+    /// The events of a timetable that follows `actions`. The clock runs between them.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub timetable: Vec<TimedLine>,
+    /// The other runs of a saved tree, numbered from 1.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub branches: Vec<Branch>,
+    /// The first step of each intervention of the user, such as a fault. After it is undone, the
+    /// run goes on without it.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub interventions: Vec<RunPosition>,
+}
+
+/// What it takes to list a saved run without playing it, and to resume it as it was left.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct Autosave {
+    /// The time of the save, in seconds since the Unix epoch.
+    pub time: u64,
+    /// A summary of the step at [`Scenario::at`], or an empty string in the initial state.
+    pub last_step: String,
+    /// The number of steps in all branches.
+    pub steps: usize,
+    /// The step of the main run at which the intervention begins that was undone last.
+    #[serde(skip_serializing_if = "is_default")]
+    pub undone_step: Option<u32>,
+    /// Whether [`Scenario::names`] comes from a what-if that left out a command, so that a reset drops it.
+    #[serde(skip_serializing_if = "is_default")]
+    pub skips_names: bool,
+    /// `None` for a sandbox.
+    #[serde(skip_serializing_if = "is_default")]
+    pub experiment: Option<SavedExperiment>,
+}
+
+/// Where an experiment began, and the parts of the cluster that it shows.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SavedExperiment {
+    /// The step at which the experiment first appeared.
+    pub start: u32,
+    /// The names of the visible items, as in a lesson's `shows`.
+    pub shows: Vec<String>,
+    /// The names of the hidden kinds of message, as in a lesson's `hides`.
+    pub hides: Vec<String>,
+    /// The frame of a lesson on which the experiment began, if any.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub origin: Option<SavedFrame>,
+    /// The model checker's "Yes" that the run demonstrates, if any.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub verdict: Option<String>,
+}
+
+/// Identifies a frame of a lesson.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SavedFrame {
+    /// The lesson's id.
+    pub lesson: String,
+    /// The title of the page.
+    pub page: String,
+    /// The number of the step that the frame shows.
+    pub step: u32,
+    /// The step of the experiment at which the page begins, or `None` if it is the same as in the lesson.
+    #[serde(default)]
+    pub first_step: Option<u32>,
+    /// Whether the experiment has switched to the layout of the sandbox.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub has_left_picture: bool,
+}
+
+/// A run that forks from an earlier one.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Branch {
+    /// The number of the parent run.
+    pub run: usize,
+    /// The last step shared with the parent, counted from the start of the main run.
+    pub after: u32,
+    /// A one-line name, or an empty string.
+    #[serde(default)]
+    pub title: String,
+    /// The actions after the fork.
+    pub actions: Vec<Arc<str>>,
+}
+
+/// A text that is shown when a run reaches a step.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Caption {
+    /// The number of the run: 0 for the main run, and 1 for the first branch.
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub run: usize,
+    /// The step number, counted from the start of the main run. Step 0 is the initial state.
+    pub step: u32,
+    /// One line of text.
+    pub text: String,
+}
+
+/// A position in a tree of runs.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RunPosition {
+    /// The number of the run: 0 for the main run, and 1 for the first branch.
+    pub run: usize,
+    /// The step number, counted from the start of the main run. Step 0 is the initial state.
+    pub step: u32,
+}
+
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
+impl Scenario {
+    /// Returns the number of action lines in the main run and all branches.
+    pub fn action_count(&self) -> usize {
+        let in_branches = self.branches.iter().map(|branch| branch.actions.len());
+        self.actions.len() + in_branches.sum::<usize>()
+    }
+
+    /// Parses and validates a scenario, except for its actions. `file` is used in error messages.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if `text` is malformed or describes an invalid setup.
+    pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
+        let mut scenario: Self = parse_ron(file, text)?;
+        let checked = scenario.setup().and_then(|setup| check_setup(&setup));
+        checked.map_err(|error| error.to_file_error(file, text))?;
+        scenario.sanitize_texts();
+        Ok(scenario)
+    }
+
+    /// Like [`Self::parse`], but may leave out the fields after `autosave`. That is enough to list a
+    /// saved run, and much faster for a long one.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if the part that is read is malformed.
+    pub fn parse_head(file: &str, text: &str) -> Result<Self, FileError> {
+        // RON can't stop in the middle of a struct, so the text is cut instead.
+        let long_lists = ["\n    actions: [", "\n    branches: ["];
+        let head = long_lists.iter().find_map(|start| text.split_once(start));
+        match head.map(|(head, _)| Self::parse(file, &format!("{head})"))) {
+            Some(Ok(head)) if head.autosave.is_some() => Ok(head),
+            // The fields may be in another order.
+            _ => Self::parse(file, text),
+        }
+    }
+
+    /// Returns the cluster, the options, the parsed workload and the names.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FieldError`] for the first malformed request of the workload.
+    pub fn setup(&self) -> Result<Setup, FieldError> {
+        Ok(Setup {
+            cluster: self.cluster,
+            options: self.options.clone(),
+            workload: parse_workload(&self.workload)?,
+            names: self.names.clone(),
+        })
+    }
+
+    /// Removes unprintable characters, which [`parse_ron`] would reject, from what users wrote.
+    fn sanitize_texts(&mut self) {
+        strip_unprintable(&mut self.title);
+        for branch in &mut self.branches {
+            strip_unprintable(&mut branch.title);
+        }
+        for caption in &mut self.captions {
+            strip_unprintable(&mut caption.text);
+        }
+        if let Some(autosave) = &mut self.autosave {
+            strip_unprintable(&mut autosave.last_step);
+        }
+    }
+
+    /// Serializes the scenario, with one action per line, in a form that [`Self::parse`] accepts.
+    #[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "serialization cannot fail")]
+    pub fn to_ron(&self) -> String {
+        let mut scenario = self.clone();
+        scenario.sanitize_texts();
+
+        let pretty = PrettyConfig::new().new_line("\n");
+        let text = ron_options().to_string_pretty(&scenario, pretty);
+        format!("Scenario{}\n", text.expect("a scenario has only strings, numbers and lists"))
+    }
+}
+
+fn strip_unprintable(name: &mut String) {
+    *name = name.replace(char::is_whitespace, " ").replace(is_unprintable, "");
+}
+
+fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
+    let path = FieldPath::ROOT.join_field("workload");
+    let parse_line = |(index, line): (usize, &String)| {
+        parse_workload_request(line).map_err(|error| {
+            path.join_index(index).error(format!("{}: {error}", quote_user_input(line)))
+        })
+    };
+    lines.iter().enumerate().map(parse_line).collect()
+}
+
+/// Checks that a run can start from `setup`, which the fields of a file describe.
+///
+/// The options are blamed for an error only if the setup is valid with the default options.
+pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
+    if let Some(name) = setup.names.iter().duplicates().next() {
+        let message = format!("`{name}` is listed twice, but each command needs a name of its own");
+        return Err(FieldPath::ROOT.join_field("names").error(message));
+    }
+    let Err(error) = World::new(setup) else {
+        return Ok(());
+    };
+    let with_default_options = Setup { options: ProtocolOptions::default(), ..setup.clone() };
+    let field = match World::new(&with_default_options) {
+        Ok(_) => "options",
+        Err(_) => "cluster",
+    };
+    Err(FieldPath::ROOT.join_field(field).error(error))
+}
+
+// The `cluster` and `options` fields of scenario and lesson files.
+//
+// Missing fields take their default values, and fields with default values are not written.
+
+/// A cluster size as a file gives it. Counts that are `None` take their default values.
+#[derive(Default, Deserialize)]
+#[serde(rename = "Cluster", deny_unknown_fields, default)]
+struct ClusterSpec {
+    acceptors: Option<u8>,
+    standby: Option<u8>,
+    leaders: Option<u8>,
+    replicas: Option<u8>,
+    clients: Option<u8>,
+    /// The number of servers in a colocated cluster. Only `clients` can be given with it.
+    servers: Option<u8>,
+}
+
+impl<'de> Deserialize<'de> for Cluster {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let spec = ClusterSpec::deserialize(deserializer)?;
+        let default = Self::default();
+        let clients = spec.clients.unwrap_or(default.clients);
+        if let Some(servers) = spec.servers {
+            let role_counts = [spec.acceptors, spec.standby, spec.leaders, spec.replicas];
+            if role_counts.iter().any(Option::is_some) {
+                return Err(D::Error::custom(
+                    "each server runs an acceptor, a leader and a replica, so only clients can be \
+                     added: try `servers: 3, clients: 1`",
+                ));
+            }
+            return Ok(Self::new_colocated(servers, clients));
+        }
+        Ok(Self {
+            acceptors: spec.acceptors.unwrap_or(default.acceptors),
+            standby: spec.standby.unwrap_or(default.standby),
+            leaders: spec.leaders.unwrap_or(default.leaders),
+            replicas: spec.replicas.unwrap_or(default.replicas),
+            clients,
+            is_colocated: false,
+        })
+    }
+}
+
+impl Serialize for Cluster {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let default = Self::default();
+        let mut fields = if self.is_colocated {
+            vec![("servers", self.acceptors, 0)]
+        } else {
+            vec![
+                ("acceptors", self.acceptors, default.acceptors),
+                ("standby", self.standby, default.standby),
+                ("leaders", self.leaders, default.leaders),
+                ("replicas", self.replicas, default.replicas),
+            ]
+        };
+        fields.push(("clients", self.clients, default.clients));
+        fields.retain(|(_, count, default)| count != default);
+        let mut output = serializer.serialize_struct("Cluster", fields.len())?;
+        for (name, count, _) in fields {
+            output.serialize_field(name, &count)?;
+        }
+        output.end()
+    }
+}
+
+/// Returns the `cluster` and `options` fields of a file that describes `setup`, on one line.
+#[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "serialization cannot fail")]
+pub fn format_cluster_and_options(setup: &Setup) -> String {
+    let one_line = PrettyConfig::new().depth_limit(0);
+    let cluster = ron_options().to_string_pretty(&setup.cluster, one_line);
+    let cluster = cluster.expect("a cluster has only numbers");
+    let options =
+        format_changed_options(&setup.options).expect("options have only names and numbers");
+    format!("cluster: {cluster}, options: {options}")
+}
+
+/// Serializes the options that differ from their defaults, on one line.
+fn serialize_changed_options<S: Serializer>(
+    options: &ProtocolOptions,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    let changed = format_changed_options(options).map_err(ser::Error::custom)?;
+    changed.serialize(serializer)
+}
+
+fn format_changed_options(options: &ProtocolOptions) -> ron::Result<Box<RawValue>> {
+    let one_field_per_line = |options: &ProtocolOptions| {
+        ron_options().to_string_pretty(options, PrettyConfig::new().depth_limit(1))
+    };
+    let fields = one_field_per_line(options)?;
+    let defaults = one_field_per_line(&ProtocolOptions::default())?;
+    let changed: Vec<&str> = iter::zip(fields.lines(), defaults.lines())
+        .filter(|(field, default)| field != default)
+        .map(|(field, _)| field.trim_matches([' ', ',']))
+        .collect();
+    Ok(RawValue::from_boxed_ron(format!("({})", changed.join(", ")).into())?)
+}
+
+// A line with a virtual time: a step of a saved timed run, or an event of a timetable.
+//
+// ```text
+// at 93ms: deliver L0>A1 p1a(0.0)
+// at 5s with back-off=at-once timeout=500
+// at 20s: crash leader
+// ```
+
+/// A time, the settings that change at that time, and the actions that follow.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct TimedLine {
+    /// The virtual time.
+    pub time: Duration,
+    /// The settings that change. The others keep their values.
+    pub settings: Vec<TimingSetting>,
+    /// The text of the actions, which may be empty.
+    pub actions: String,
+}
+
+impl TimedLine {
+    /// The word that a timed line begins with.
+    pub const PREFIX: &str = "at ";
+}
+
+impl FromStr for TimedLine {
+    type Err = ActionError;
+
+    fn from_str(line: &str) -> Result<Self, Self::Err> {
+        let malformed = || {
+            ActionError::new(
+                "expected a time in s or ms, then settings or actions, as in \
+                 `at 5s with back-off=at-once` or `at 1250ms: crash L0`",
+            )
+        };
+        let rest = line.strip_prefix(Self::PREFIX).ok_or_else(malformed)?;
+        let (timing, actions) = rest.split_once(':').unwrap_or((rest, ""));
+        let (time, settings) = timing.split_once(" with ").unwrap_or((timing, ""));
+        let parse_setting = |word: &str| {
+            word.parse().map_err(|error| {
+                let word = quote_user_input(word);
+                ActionError::new(format!("{word} is not a timing setting; {error}"))
+            })
+        };
+        Ok(Self {
+            time: parse_time(time.trim()).ok_or_else(malformed)?,
+            settings: settings.split_whitespace().map(parse_setting).collect::<Result<_, _>>()?,
+            actions: actions.trim().to_owned(),
+        })
+    }
+}
+
+/// Parses `1250ms`, `5 s` or `2.5s`.
+fn parse_time(text: &str) -> Option<Duration> {
+    if let Some(millis) = text.strip_suffix("ms") {
+        return millis.trim_end().parse().ok().map(Duration::from_millis);
+    }
+    let seconds: f64 = text.strip_suffix('s')?.trim_end().parse().ok()?;
+    (seconds >= 0.0).then(|| Duration::from_millis((seconds * 1_000.0).round() as u64))
+}
+
+impl fmt::Display for TimedLine {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}ms", Self::PREFIX, self.time.as_millis())?;
+        if !self.settings.is_empty() {
+            f.write_str(" with")?;
+        }
+        for setting in &self.settings {
+            write!(f, " {setting}")?;
+        }
+        if !self.actions.is_empty() {
+            write!(f, ": {}", self.actions)?;
+        }
+        Ok(())
+    }
+}
+
+impl TryFrom<String> for TimedLine {
+    type Error = ActionError;
+
+    fn try_from(line: String) -> Result<Self, Self::Error> {
+        line.parse()
+    }
+}
+
+impl From<TimedLine> for String {
+    fn from(line: TimedLine) -> Self {
+        line.to_string()
+    }
+}

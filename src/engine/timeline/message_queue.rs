@@ -1,0 +1,125 @@
+//! The messages in flight: the order in which Space delivers them, and the digits that pick them.
+//!
+//! The network is an unordered multiset, so a message's age is tracked here. Each state's queue is
+//! derived from the previous one and shares most of its memory.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use imbl::OrdMap;
+
+use super::digits::Digits;
+use super::rows::Rows;
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::{Envelope, Step, World};
+
+/// A message in flight, standing for all its identical copies.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct InFlightMessage<'a> {
+    /// The message with its sender and receiver.
+    pub envelope: &'a Envelope,
+    /// The step that sent the newest copy, or 0 if it was in flight in the initial state.
+    pub sent_at_step: u32,
+}
+
+/// The distinct messages in flight.
+#[derive(Clone, Debug, Default)]
+pub(super) struct MessageQueue {
+    /// Keyed by the step that sent the message, and by its order within that step.
+    messages: OrdMap<(u32, usize), Arc<Envelope>>,
+    pub(super) digits: Digits,
+    pub(super) rows: Rows,
+}
+
+/// The classes of links, in the order in which their messages are delivered.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum LinkPriority {
+    /// From an acceptor to a leader in phase 1.
+    ElectionReply,
+    /// From a leader in phase 1 to an acceptor.
+    ElectionRequest,
+    Ordinary,
+    /// These wait for the reply to the previous request, which keeps few messages in flight.
+    ToAcceptor,
+}
+
+impl LinkPriority {
+    fn of(from: ProcessId, to: ProcessId, world: &World) -> Self {
+        use ProcessId::{Acceptor, Leader};
+        let is_scouting = |leader| world.leader_state(leader).is_scouting();
+        match (from, to) {
+            (Acceptor(_), Leader(leader)) if is_scouting(leader) => Self::ElectionReply,
+            (Leader(leader), Acceptor(_)) if is_scouting(leader) => Self::ElectionRequest,
+            (_, Acceptor(_)) => Self::ToAcceptor,
+            _ => Self::Ordinary,
+        }
+    }
+}
+
+impl MessageQueue {
+    /// Returns the queue of an initial state.
+    pub(super) fn new(world: &World) -> Self {
+        let mut queue = Self::default();
+        queue.push_messages(0, world.network().all_copies());
+        queue.renumber(world, |_| true);
+        queue
+    }
+
+    /// Returns the queue after `step`, which is step `number` of its run.
+    pub(super) fn after_step(&self, number: u32, step: &Step) -> Self {
+        let world = &step.after.world;
+        let target = step.action.envelope();
+        let resent: BTreeSet<_> = step.messages_put_in_flight().collect();
+        let mut next = self.clone();
+        for (key, envelope) in &self.messages {
+            let envelope = &**envelope;
+            // An action on one message removes no other, which saves a lookup for each of them.
+            let may_be_gone = target.is_none_or(|target| target == envelope);
+            let is_gone = may_be_gone && !world.network().contains(envelope);
+            if is_gone || resent.contains(envelope) {
+                next.messages.remove(key);
+            }
+        }
+        next.push_messages(number, step.messages_put_in_flight());
+        let messages = next.messages.iter().filter(|(_, it)| !world.is_held(it));
+        let deliverable = messages.map(|((sent, _), envelope)| (envelope, *sent == number));
+        next.digits.update(deliverable.collect());
+        next.rows = self.rows.followed_by(&next.digits);
+        next
+    }
+
+    pub(super) fn oldest_first(&self) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
+        let messages = self.messages.iter();
+        messages.map(|(&(sent_at_step, _), envelope)| InFlightMessage { envelope, sent_at_step })
+    }
+
+    /// Returns the oldest deliverable message of the highest [`LinkPriority`]. The messages of a
+    /// slow node come after the others, and those from a node that has crashed come last.
+    ///
+    /// The priority depends only on the sender and the receiver, so every link stays in order.
+    pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
+        let messages = self.messages.values().map(Arc::as_ref);
+        let deliverable = messages.filter(|envelope| !world.is_held(envelope));
+        deliverable.min_by_key(|&&Envelope { from, to, .. }| {
+            let is_slow = world.is_slow(from) || world.is_slow(to);
+            (!world.is_up(from), is_slow, LinkPriority::of(from, to, world))
+        })
+    }
+
+    fn push_messages<'a>(&mut self, step: u32, sent: impl Iterator<Item = &'a Envelope>) {
+        let mut seen = BTreeSet::new();
+        for (index, envelope) in sent.filter(|envelope| seen.insert(*envelope)).enumerate() {
+            let envelope = Arc::new(envelope.clone());
+            self.messages.insert((step, index), envelope);
+        }
+    }
+
+    /// Numbers the messages that are `shown` from 1, oldest first.
+    pub(super) fn renumber(&mut self, world: &World, is_shown: impl Fn(&Envelope) -> bool) {
+        let messages = self.messages.values();
+        let deliverable = messages.filter(|it| is_shown(it) && !world.is_held(it));
+        self.digits = Digits::default();
+        self.digits.update(deliverable.map(|it| (it, true)).collect());
+        self.rows = Rows::default().followed_by(&self.digits);
+    }
+}

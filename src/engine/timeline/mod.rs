@@ -1,0 +1,39 @@
+//! The tree of runs: undo and redo, branches, saving.
+//!
+//! Every run from one initial state is a path in a [`RunTree`]. Applying a new action to an earlier
+//! state starts a branch and keeps the old one. The tree stores every [`Step`](crate::engine::sim::Step),
+//! so moving around in it never replays anything. Consecutive states share most of their memory.
+//!
+//! The tree only records and navigates. [`suggested_action()`] and [`next_timed_action`] choose its
+//! next step, and [`scenario_from_run`] and [`run_from_scenario`] save and load it.
+
+mod annotations;
+mod bug_free_replay;
+mod cursor_tree;
+mod digits;
+mod marks;
+mod message_queue;
+mod plan;
+mod replay;
+mod rival_commands;
+mod rows;
+mod run_tree;
+mod scenario;
+mod suggested_action;
+mod timetable;
+mod twins;
+
+pub use annotations::BranchInfo;
+pub use bug_free_replay::BugFreeReplayPlan;
+pub use cursor_tree::NodeId;
+pub use digits::{Bundle, Digits};
+pub use marks::{MarkKind, TimelineMark};
+pub use message_queue::InFlightMessage;
+pub use plan::Plan;
+pub use replay::{Replay, RoundTrip, Shortfall};
+pub use rival_commands::{Contender, NoRivalCommands, RivalCommands};
+pub use rows::{Rows, anchor_in_flight};
+pub use run_tree::RunTree;
+pub use scenario::{run_from_scenario, run_from_scenario_until_error, scenario_from_run};
+pub use suggested_action::{next_timed_action, run_until_idle, suggested_action};
+pub use timetable::{MAX_TIMETABLE_TIME, TimedRun, TimetableError};

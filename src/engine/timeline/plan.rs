@@ -1,0 +1,51 @@
+//! Steps that are chosen in advance, in order to show something.
+
+use std::collections::BTreeMap;
+
+use super::run_tree::RunTree;
+use crate::engine::sim::Action;
+
+/// The steps that are to follow the current state of a run.
+#[derive(Clone, Debug, Default)]
+pub struct Plan {
+    /// The actions that happen at once, and are undone together.
+    pub immediate: Vec<Action>,
+    /// The actions after those, which are recorded ahead for the user to step through.
+    pub queued: Vec<Action>,
+    /// Captions, by their index in `queued`.
+    pub captions: BTreeMap<usize, String>,
+}
+
+impl Plan {
+    /// Returns the plan in which all `actions` happen at once.
+    pub fn immediate(actions: Vec<Action>) -> Self {
+        Self { immediate: actions, ..Self::default() }
+    }
+
+    /// Returns the plan in which the user steps through all `actions`.
+    pub fn queued(actions: Vec<Action>) -> Self {
+        Self { queued: actions, ..Self::default() }
+    }
+
+    /// Returns the plan in which the first `count` of `actions` happen at once.
+    pub fn split_at(mut actions: Vec<Action>, count: usize) -> Self {
+        Self { queued: actions.split_off(count.min(actions.len())), ..Self::immediate(actions) }
+    }
+
+    /// Returns the plan that stages the steps ahead in `run` again, with their captions.
+    pub fn of_steps_ahead(run: &RunTree) -> Self {
+        let mut plan = Self::default();
+        let nodes = (run.step_number() + 1..).map_while(|step| run.node_at_step(step));
+        for (index, node) in nodes.enumerate() {
+            plan.queued.extend(run.action_at_node(node).cloned());
+            plan.captions.extend(run.caption_at_node(node).map(|text| (index, text.to_owned())));
+        }
+        plan
+    }
+
+    /// Adds `text` to the caption of the last queued step.
+    pub fn conclude(&mut self, text: &str) {
+        let caption = self.captions.entry(self.queued.len().saturating_sub(1));
+        caption.and_modify(|it| *it += &format!(" {text}")).or_insert_with(|| text.to_owned());
+    }
+}

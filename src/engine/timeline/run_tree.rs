@@ -1,0 +1,544 @@
+//! The run tree and navigation in it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use indexmap::IndexMap;
+use rustc_hash::FxBuildHasher;
+
+use super::cursor_tree::{NodeId, ROOT, Tree};
+use super::digits::Digits;
+use super::marks::{MarkKind, TimelineMark, marks_of};
+use super::message_queue::{InFlightMessage, MessageQueue};
+use super::rows::Rows;
+use crate::engine::protocol::PValue;
+use crate::engine::sim::{
+    Action, Clock, Envelope, History, InvalidTiming, NotEnabled, RunCosts, Setup, SetupError,
+    State, Step, TimingSettings, World,
+};
+use crate::engine::syntax::{TimedLine, format_action};
+
+/// The number of steps between two nodes that store their costs.
+const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
+
+/// Maximum number of steps in all branches together, which limits a tree to about 300 MB.
+const MAX_STEPS: usize = 25_000;
+
+/// Maximum number of events in all branches together. A typical step has three, but a single
+/// election or resend can have thousands.
+const MAX_EVENTS: usize = 250_000;
+
+/// Maximum number of messages in flight, summed over all steps. A step takes time in proportion to
+/// their number, so this limits how long a file takes to load.
+const MAX_BACKLOG: usize = 20_000_000;
+
+/// All runs tried from one initial state, and the current position among them.
+///
+/// The *current branch* is the path from the initial state through the current state to where
+/// repeated [`Self::forward`] calls would end. Moving along it and looking up its steps take
+/// constant time.
+///
+/// # Examples
+///
+/// ```
+/// use paxoscope::engine::sim::Setup;
+/// use paxoscope::engine::timeline::RunTree;
+///
+/// let mut run = RunTree::new(Setup::default())?;
+/// run.apply_line("elect L0")?;
+/// run.apply_line("deliver L0>A0")?;
+/// run.back();
+/// run.apply_line("drop L0>A0")?;
+/// assert_eq!((run.step_number(), run.branches().len()), (2, 2));
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+#[derive(Clone, Debug)]
+pub struct RunTree {
+    setup: Setup,
+    start: State,
+    pub(super) nodes: Tree<Node>,
+    /// Number of events in all branches.
+    event_count: usize,
+    /// See [`MAX_BACKLOG`].
+    backlog: usize,
+    /// Keyed by the first node of the branch.
+    pub(super) branch_names: BTreeMap<NodeId, String>,
+    /// In the order in which they were first written.
+    pub(super) captions: IndexMap<NodeId, String, FxBuildHasher>,
+    /// Counts the changes to the branch names and the captions.
+    pub(super) text_revision: u64,
+}
+
+impl RunTree {
+    /// Creates a tree that contains only the initial state of `setup`.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SetupError`] if `setup` doesn't describe a valid cluster.
+    pub fn new(setup: Setup) -> Result<Self, SetupError> {
+        let start = State::new(&setup)?;
+        Ok(Self {
+            setup,
+            nodes: Tree::new(Node::root(&start.world)),
+            start,
+            event_count: 0,
+            backlog: 0,
+            branch_names: BTreeMap::new(),
+            captions: IndexMap::default(),
+            text_revision: 0,
+        })
+    }
+
+    /// Applies `action` to the current state and moves to the result.
+    ///
+    /// If the same action was applied here before, its step is reused. Otherwise the new step
+    /// starts a branch, and any steps that were ahead remain in the tree.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` is not enabled or the run is full. The tree is then
+    /// unchanged.
+    pub fn apply(&mut self, action: Action) -> Result<(), NotEnabled> {
+        self.apply_at_time(Duration::ZERO, action)
+    }
+
+    /// Like [`Self::apply`], but in timed mode first advances the clock to `time` if it is later.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` is not enabled or the run is full.
+    pub fn apply_at_time(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
+        if self.move_to_existing_child(time, &action) {
+            return Ok(());
+        }
+        if self.is_full() {
+            return Err(NotEnabled::RunIsFull(self.step_count()));
+        }
+        let step = self.state().step(action)?;
+        self.push_step(time, Arc::new(step));
+        Ok(())
+    }
+
+    /// Returns `true` if the tree has reached its size limit, and takes no new steps.
+    pub fn is_full(&self) -> bool {
+        self.step_count() >= MAX_STEPS
+            || self.event_count >= MAX_EVENTS
+            || self.backlog >= MAX_BACKLOG
+    }
+
+    /// Returns `true` if the tree has used at least half of its size limit.
+    pub fn is_half_full(&self) -> bool {
+        self.step_count() >= MAX_STEPS / 2
+            || self.event_count >= MAX_EVENTS / 2
+            || self.backlog >= MAX_BACKLOG / 2
+    }
+
+    /// Returns a number that grows with every change to the tree, or to the position in it.
+    pub fn revision(&self) -> u64 {
+        self.nodes.revision() + self.text_revision
+    }
+
+    /// Returns the number of steps in all branches.
+    pub fn step_count(&self) -> usize {
+        self.nodes.node_count() - 1
+    }
+
+    /// Advances along the current run of `other` up to step `until`, sharing its steps instead of
+    /// recomputing them. Both runs must be identical up to this tree's current step.
+    pub fn copy_steps_from(&mut self, other: &Self, until: u32) {
+        let end = other.nodes.ancestor_at(other.current_node_id(), until);
+        for node in other.nodes.path_below_depth(self.step_number(), end) {
+            if let Some(step) = &other.nodes[node].step
+                && !self.move_to_existing_child(Duration::ZERO, &step.action)
+            {
+                self.push_step(Duration::ZERO, Arc::clone(step));
+            }
+        }
+    }
+
+    /// Moves to the child that `action` leads to at `time`, and returns `false` if there is none.
+    fn move_to_existing_child(&mut self, time: Duration, action: &Action) -> bool {
+        let timing = self.clock().map(|clock| (clock.effective_step_time(time), clock.settings()));
+        let is_same = |child: &NodeId| {
+            let child = &self.nodes[*child];
+            let clock = child.clock.as_deref();
+            child.action() == Some(action)
+                && clock.map(|clock| (clock.now(), clock.settings())) == timing
+        };
+        let Some(child) = self.children_of_current_node().find(is_same) else {
+            return false;
+        };
+        self.jump(child);
+        true
+    }
+
+    fn push_step(&mut self, time: Duration, step: Arc<Step>) {
+        let number = self.step_number() + 1;
+        self.event_count += step.events.len();
+        self.backlog += step.after.world.network().messages_with_copy_counts().len();
+        let child = self.nodes.current().new_child(number, time, step);
+        self.nodes.push_child_and_descend(child);
+        if number.is_multiple_of(COSTS_CHECKPOINT_INTERVAL) {
+            self.nodes.current_mut().costs_checkpoint = Some(Arc::new(self.costs()));
+        }
+    }
+
+    /// Returns the setup that all runs in the tree start from.
+    pub fn setup(&self) -> &Setup {
+        &self.setup
+    }
+
+    /// Returns the id of the current state.
+    pub fn current_node_id(&self) -> NodeId {
+        self.nodes.cursor()
+    }
+
+    /// Returns the current state.
+    pub fn state(&self) -> &State {
+        self.state_at_node(self.current_node_id())
+    }
+
+    /// Returns the cluster in the current state.
+    pub fn world(&self) -> &World {
+        &self.state().world
+    }
+
+    /// Returns the votes and decisions up to the current state.
+    pub fn history(&self) -> &History {
+        self.state().history()
+    }
+
+    /// Returns the distinct messages in flight, oldest first.
+    pub fn messages_in_flight(&self) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
+        self.nodes.current().message_queue.oldest_first()
+    }
+
+    /// Returns the digits of the messages in flight.
+    pub fn digits(&self) -> &Digits {
+        &self.nodes.current().message_queue.digits
+    }
+
+    /// Returns the rows in which the messages with a digit wait.
+    pub fn rows(&self) -> &Rows {
+        &self.nodes.current().message_queue.rows
+    }
+
+    /// Numbers the messages in flight from 1, leaving out those that are not shown. New steps from
+    /// this state go on from these digits.
+    pub fn renumber_messages(&mut self, is_shown: impl Fn(&Envelope) -> bool) {
+        let mut queue = self.nodes.current().message_queue.clone();
+        queue.renumber(self.world(), is_shown);
+        self.nodes.current_mut().message_queue = queue;
+    }
+
+    /// Returns the messages and message delays spent up to the current state.
+    pub fn costs(&self) -> RunCosts {
+        let mut ancestors = self.nodes.ancestors(self.current_node_id());
+        let checkpoint = ancestors.find_map(|node| {
+            let costs = self.nodes[node].costs_checkpoint.as_deref()?;
+            Some((self.step_number_of(node), costs.clone()))
+        });
+        let (step_number, mut costs) = checkpoint.unwrap_or_default();
+        for (_, step) in self.steps_after_step_number(step_number) {
+            costs.observe(step);
+        }
+        costs
+    }
+
+    /// Returns the number of steps that led to the current state.
+    pub fn step_number(&self) -> u32 {
+        self.step_number_of(self.current_node_id())
+    }
+
+    /// Returns the number of steps that lead to `node`, which must be from this tree.
+    pub fn step_number_of(&self, node: NodeId) -> u32 {
+        self.nodes.depth(node)
+    }
+
+    /// Returns the step that led to the current state, or `None` in the initial state.
+    pub fn last_step(&self) -> Option<&Step> {
+        self.nodes.current().step.as_deref()
+    }
+
+    /// Returns the action of [`Self::last_step`].
+    pub fn last_action(&self) -> Option<&Action> {
+        self.nodes.current().action()
+    }
+
+    /// Returns the actions that led to the current state, in order.
+    pub fn actions(&self) -> Vec<Action> {
+        let steps = self.steps_after_step_number(0);
+        steps.map(|(_, step)| step.action.clone()).collect()
+    }
+
+    /// Returns the steps that led to the current state, newest first, each with its resulting node.
+    pub fn past_steps_newest_first(&self) -> impl Iterator<Item = (NodeId, &Step)> {
+        let ancestors = self.nodes.ancestors(self.current_node_id());
+        ancestors.map_while(|id| Some((id, self.nodes[id].step.as_deref()?)))
+    }
+
+    /// Returns the steps from `from` to the current state, oldest first, each with its resulting
+    /// node. Returns `None` if the current run doesn't pass through `from`.
+    pub fn steps_since_node(&self, from: NodeId) -> Option<Vec<(NodeId, &Step)>> {
+        let step = self.step_number_of(from);
+        let is_reached = self.nodes.is_on_branch(from) && step <= self.step_number();
+        is_reached.then(|| self.steps_after_step_number(step).collect())
+    }
+
+    /// Returns the steps from the initial state to `node`, which must be from this tree.
+    pub fn steps_to_node(&self, node: NodeId) -> Vec<&Step> {
+        let path = self.nodes.path_below_depth(0, node).into_iter();
+        path.filter_map(|node| self.nodes[node].step.as_deref()).collect()
+    }
+
+    fn steps_after_step_number(&self, step: u32) -> impl Iterator<Item = (NodeId, &Step)> {
+        let path = self.path_after_step(step).into_iter();
+        path.filter_map(|node| Some((node, self.nodes[node].step.as_deref()?)))
+    }
+
+    /// Returns the nodes after step number `step`, up to the current one.
+    pub(super) fn path_after_step(&self, step: u32) -> Vec<NodeId> {
+        self.nodes.path_below_depth(step, self.current_node_id())
+    }
+
+    /// Returns the votes so far that completed a quorum for a new command, newest first.
+    pub fn quorum_completing_votes(&self) -> impl Iterator<Item = PValue> {
+        let marks = self.nodes.current().marks.iter();
+        marks.rev().filter_map(|mark| match mark.kind {
+            MarkKind::Chosen(pvalue) => Some(pvalue),
+            _ => None,
+        })
+    }
+
+    /// Returns the number of steps on the current branch, including those ahead.
+    pub fn branch_length(&self) -> u32 {
+        self.step_number_of(self.branch_end())
+    }
+
+    /// Returns the last node of the current branch.
+    pub(crate) fn branch_end(&self) -> NodeId {
+        self.nodes.current_branch().last().copied().unwrap_or(ROOT)
+    }
+
+    /// Returns how many times [`Self::forward`] can advance.
+    pub fn steps_ahead(&self) -> u32 {
+        self.branch_length() - self.step_number()
+    }
+
+    /// Returns step `number` of the current branch. The first step is number 1.
+    pub fn step_at(&self, number: u32) -> Option<&Step> {
+        let node = self.nodes.current_branch().get(number as usize)?;
+        self.nodes[*node].step.as_deref()
+    }
+
+    /// Returns the virtual time of step `number` of the current branch, or `None` if it is untimed.
+    pub fn time_of_step(&self, number: u32) -> Option<Duration> {
+        self.time_at_node(*self.nodes.current_branch().get(number as usize)?)
+    }
+
+    /// Returns the action that leads to `node`, or `None` for the initial state.
+    pub fn action_at_node(&self, node: NodeId) -> Option<&Action> {
+        self.nodes[node].action()
+    }
+
+    /// Returns the virtual time of the step that leads to `node`, or `None` if it is untimed. Time
+    /// starts at zero whenever timed mode is turned on.
+    pub fn time_at_node(&self, node: NodeId) -> Option<Duration> {
+        Some(self.nodes[node].clock.as_ref()?.now())
+    }
+
+    /// Returns the node that [`Self::forward`] would move to.
+    pub fn redo_node(&self) -> Option<NodeId> {
+        self.nodes.redo_child(self.current_node_id())
+    }
+
+    /// Returns the action that [`Self::forward`] would redo.
+    pub fn next_action(&self) -> Option<&Action> {
+        self.nodes[self.redo_node()?].action()
+    }
+
+    /// Returns the marks of the current branch, in order, including those ahead.
+    pub fn marks(&self) -> Vec<TimelineMark> {
+        let marks = &self.nodes[self.branch_end()].marks;
+        marks.iter().copied().collect()
+    }
+
+    /// Returns the children of the current node, in creation order.
+    pub fn children_of_current_node(&self) -> impl Iterator<Item = NodeId> + '_ {
+        self.nodes.children(self.current_node_id()).iter().copied()
+    }
+
+    /// Moves one step back. Returns `false` in the initial state.
+    pub fn back(&mut self) -> bool {
+        if self.current_node_id() == ROOT {
+            return false;
+        }
+        self.jump(self.nodes.parent(self.current_node_id()));
+        true
+    }
+
+    /// Moves one step forward on the current branch. Returns `false` at its end.
+    pub fn forward(&mut self) -> bool {
+        let Some(next) = self.redo_node() else {
+            return false;
+        };
+        self.jump(next);
+        true
+    }
+
+    /// Moves to the end of the current branch.
+    pub fn jump_to_end(&mut self) {
+        self.jump(self.branch_end());
+    }
+
+    /// Moves to the state after step `number` of the current branch, clamped to the branch's end.
+    pub fn jump_to_step(&mut self, number: u32) {
+        let node = self.nodes.current_branch().get(number as usize).copied();
+        self.jump(node.unwrap_or_else(|| self.branch_end()));
+    }
+
+    /// Moves to `target`, switching the current branch if necessary. Ignores an unknown id.
+    pub fn jump(&mut self, target: NodeId) {
+        self.nodes.jump(target);
+    }
+
+    /// Ends the current branch at the current state, so that [`Self::forward`] does nothing. The
+    /// steps that were ahead remain in the tree.
+    pub fn clear_redo(&mut self) {
+        self.nodes.clear_redo();
+    }
+
+    fn state_at_node(&self, node: NodeId) -> &State {
+        match &self.nodes[node].step {
+            Some(step) => &step.after,
+            None => &self.start,
+        }
+    }
+}
+
+/// The position of a step in a group of steps that are undone together.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum UndoGroupPosition {
+    Ungrouped,
+    First,
+    Continuation,
+}
+
+/// A step, and what follows from the path that ends with it.
+#[derive(Clone, Debug)]
+pub(super) struct Node {
+    /// `None` for the root.
+    pub(super) step: Option<Arc<Step>>,
+    /// The step in the action language. Naming a message takes a search of its link, which is too
+    /// slow to repeat for every step on every save.
+    pub(super) line: Arc<str>,
+    pub(super) undo_position: UndoGroupPosition,
+    /// The marks since the root.
+    marks: imbl::Vector<TimelineMark>,
+    /// The costs since the root. Only some nodes store them, to save memory.
+    costs_checkpoint: Option<Arc<RunCosts>>,
+    /// The clock after `step`, or `None` if the step is untimed.
+    pub(super) clock: Option<Arc<Clock>>,
+    /// The clock for new steps from this node. Equal to `clock` unless the timing was changed here.
+    pub(super) next_clock: Option<Arc<Clock>>,
+    pub(super) message_queue: MessageQueue,
+}
+
+impl Node {
+    pub(super) fn root(world: &World) -> Self {
+        Self {
+            step: None,
+            line: Arc::default(),
+            undo_position: UndoGroupPosition::Ungrouped,
+            marks: imbl::Vector::new(),
+            costs_checkpoint: None,
+            clock: None,
+            next_clock: None,
+            message_queue: MessageQueue::new(world),
+        }
+    }
+
+    /// Creates the child that `step`, which is step `number` of its run, leads to at `time`.
+    fn new_child(&self, number: u32, time: Duration, step: Arc<Step>) -> Self {
+        let mut line = format_action(&step.action, &step.before.world);
+        let mut clock = self.next_clock.clone();
+        if let Some(clock) = clock.as_mut().map(Arc::make_mut) {
+            clock.observe(time, &step.action, &step.events, &step.after.world);
+            line = self.timed_line_of_child(clock, line).to_string();
+        }
+        let mut marks = self.marks.clone();
+        marks.extend(marks_of(number, &step));
+        Self {
+            line: line.into(),
+            undo_position: UndoGroupPosition::Ungrouped,
+            marks,
+            costs_checkpoint: None,
+            next_clock: clock.clone(),
+            message_queue: self.message_queue.after_step(number, &step),
+            clock,
+            step: Some(step),
+        }
+    }
+
+    /// The first timed step lists every setting, so that the run doesn't depend on the defaults.
+    fn timed_line_of_child(&self, clock: &Clock, actions: String) -> TimedLine {
+        let settings = match &self.clock {
+            Some(earlier) => clock.settings().changes_since(earlier.settings()),
+            None => clock.settings().all().to_vec(),
+        };
+        TimedLine { time: clock.now(), settings, actions }
+    }
+
+    pub(super) fn action(&self) -> Option<&Action> {
+        self.step.as_ref().map(|step| &step.action)
+    }
+}
+
+// Timed mode in a run tree. Each node keeps its own clock, so going back restores it.
+impl RunTree {
+    /// Enables timed mode or changes its settings, or disables it if `settings` is `None`. This
+    /// affects new steps from the current state; recorded steps keep their timing.
+    ///
+    /// See [`Clock::new`] and [`Clock::with_settings`] for the effects.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range. The tree is then unchanged.
+    pub fn set_timing(&mut self, settings: Option<TimingSettings>) -> Result<(), InvalidTiming> {
+        if settings.as_ref() == self.clock().map(Clock::settings) {
+            return Ok(());
+        }
+        let clock = match (settings, &self.nodes.current().clock) {
+            (None, _) => None,
+            (Some(settings), None) => Some(Arc::new(Clock::new(settings, self.world())?)),
+            (Some(settings), Some(clock)) if settings == *clock.settings() => {
+                Some(Arc::clone(clock))
+            }
+            (Some(settings), Some(clock)) => {
+                Some(Arc::new(clock.with_settings(settings, self.world())?))
+            }
+        };
+        self.nodes.current_mut().next_clock = clock;
+        Ok(())
+    }
+
+    /// Returns the number of the first step so far that jumps past a step that was due earlier.
+    pub fn first_step_that_skips_time(&self) -> Option<u32> {
+        let mut path = self.path_after_step(0).into_iter();
+        let late = path.find(|&id| {
+            let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes.parent(id)]);
+            let (Some(step), Some(before)) = (&node.step, &parent.next_clock) else {
+                return false;
+            };
+            let due = before.next_action(&step.before.world);
+            due.is_some_and(|(due, _)| Some(due) < self.time_at_node(id))
+        });
+        late.map(|id| self.step_number_of(id))
+    }
+
+    /// Returns the clock of the current state, or `None` in untimed mode.
+    pub fn clock(&self) -> Option<&Clock> {
+        self.nodes.current().next_clock.as_deref()
+    }
+}

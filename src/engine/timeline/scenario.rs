@@ -1,0 +1,257 @@
+//! Conversion between a run tree and text: lines of actions, and scenario files.
+
+use std::sync::Arc;
+
+use super::annotations::BranchInfo;
+use super::cursor_tree::NodeId;
+use super::run_tree::RunTree;
+use super::timetable::TimedRun;
+use crate::engine::sim::{ClientRequest, TimingSetting, TimingSettings};
+use crate::engine::syntax::{
+    ActionError, Branch, Caption, FieldError, FieldPath, FormatVersion, RunPosition, Scenario,
+    TimedLine, parse_action, parse_actions, quote_user_input,
+};
+
+/// Replays every branch of `scenario` and moves to its saved position. Without one, the tree is
+/// at the initial state, with the scenario's actions and the steps of its timetable ahead.
+///
+/// # Errors
+///
+/// Returns a [`FieldError`] if the setup is invalid, an action can't be
+/// applied, or a branch, a caption or the saved position refers to a step that doesn't exist.
+pub fn run_from_scenario(scenario: &Scenario) -> Result<RunTree, FieldError> {
+    let (run, error) = run_from_scenario_until_error(scenario)?;
+    error.map_or(Ok(run), Err)
+}
+
+/// Like [`run_from_scenario`], but stops before an action that can't be applied, and returns
+/// the partial tree along with that error.
+///
+/// # Errors
+///
+/// Returns a [`FieldError`] for any other problem, or if the first action fails.
+pub fn run_from_scenario_until_error(
+    scenario: &Scenario,
+) -> Result<(RunTree, Option<FieldError>), FieldError> {
+    let root = FieldPath::ROOT;
+    let mut run = RunTree::new(scenario.setup()?).map_err(|error| root.error(error))?;
+    run.set_branch_name(run.current_node_id(), &scenario.title);
+    let replayed = replay_saved_lines(&mut run, &root, &scenario.actions);
+    match replayed.and_then(|()| run.play_timetable(&root, &scenario.timetable)) {
+        Ok(()) => {}
+        Err(error) if run.step_number() == 0 => return Err(error),
+        Err(error) => return Ok((run, Some(error))),
+    }
+    let mut ends = vec![run.current_node_id()];
+    for (index, branch) in scenario.branches.iter().enumerate() {
+        let path = root.join_field("branches").join_index(index);
+        let fork = RunPosition { run: branch.run, step: branch.after };
+        run.jump(find_node_at_saved_position(&run, &path, &ends, fork)?);
+        let start = run.nodes.next_id();
+        if let Err(error) = replay_saved_lines(&mut run, &path, &branch.actions) {
+            return Ok((run, Some(error)));
+        }
+        if run.nodes.next_id() > start {
+            run.set_branch_name(start, &branch.title);
+        }
+        ends.push(run.current_node_id());
+    }
+    for (index, caption) in scenario.captions.iter().enumerate() {
+        let path = root.join_field("captions").join_index(index);
+        let position = RunPosition { run: caption.run, step: caption.step };
+        let node = find_node_at_saved_position(&run, &path, &ends, position)?;
+        run.set_caption(node, &caption.text);
+    }
+    // One that was deleted from the file by hand is not worth an error.
+    for &position in &scenario.interventions {
+        if let Ok(node) = find_node_at_saved_position(&run, &root, &ends, position) {
+            run.start_undo_group_at(node);
+        }
+    }
+    let position = scenario.at.unwrap_or_default();
+    let current = find_node_at_saved_position(&run, &root.join_field("at"), &ends, position)?;
+    run.jump(ends[position.run]);
+    run.clear_redo();
+    run.jump(current);
+    if let Some(settings) = &scenario.timing {
+        restore_timing(&mut run, &root.join_field("timing"), settings)?;
+    }
+    Ok((run, None))
+}
+
+/// Turns timed mode on with `settings`, the list at `path`, or off if there are none.
+fn restore_timing(
+    run: &mut RunTree,
+    path: &FieldPath,
+    settings: &[String],
+) -> Result<(), FieldError> {
+    let parsed: Result<Vec<TimingSetting>, _> = settings.iter().map(|text| text.parse()).collect();
+    let settings = parsed.map_err(|error| path.error(error))?;
+    let timing = (!settings.is_empty()).then(|| TimingSettings::default().with(&settings));
+    run.set_timing(timing).map_err(|error| path.error(error))
+}
+
+/// Returns the whole tree and the current position as a scenario, whose main line is the current
+/// branch.
+pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
+    let branches = run.branches_with_current_first();
+    let side_branches = branches[1..].iter().map(|branch| Branch {
+        run: branch.parent,
+        after: branch.fork_step,
+        title: run.name_of_branch_containing(branch.start).unwrap_or_default().to_owned(),
+        actions: branch_action_lines(run, branch),
+    });
+    let settings = run.clock().into_iter().flat_map(|clock| clock.settings().all());
+    let requests = run.setup().workload.iter();
+    let workload = requests.map(|ClientRequest { client, op }| format!("{client} {op}"));
+    Scenario {
+        format: FormatVersion,
+        title: title.to_owned(),
+        cluster: run.setup().cluster,
+        options: run.setup().options.clone(),
+        workload: workload.collect(),
+        names: run.setup().names.clone(),
+        actions: branch_action_lines(run, &branches[0]),
+        timetable: Vec::new(),
+        branches: side_branches.collect(),
+        captions: saved_captions(run, &branches),
+        interventions: saved_interventions(run, &branches),
+        at: Some(RunPosition { run: 0, step: run.step_number() }),
+        timing: Some(settings.map(|setting| setting.to_string()).collect()),
+        autosave: None,
+    }
+}
+
+/// Returns the position of every step that begins an undo group.
+fn saved_interventions(run: &RunTree, branches: &[BranchInfo]) -> Vec<RunPosition> {
+    let mut positions = Vec::new();
+    for (index, branch) in branches.iter().enumerate() {
+        for node in run.nodes.path_below_depth(branch.fork_step, branch.end) {
+            if run.is_in_undo_group(node) && !run.continues_undo_group(node) {
+                let step = run.step_number_of(node);
+                positions.push(RunPosition { run: index, step });
+            }
+        }
+    }
+    positions
+}
+
+/// Returns every caption, placed in the first of `branches` that passes through its step.
+fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
+    let place = |(&node, text): (&NodeId, &String)| {
+        let step = run.step_number_of(node);
+        let index = branches.iter().position(|branch| {
+            step <= branch.length && run.nodes.ancestor_at(branch.end, step) == node
+        })?;
+        Some(Caption { run: index, step, text: text.clone() })
+    };
+    run.captions.iter().filter_map(place).collect()
+}
+
+/// Returns the node at `position`, given the last node of each branch loaded so far.
+fn find_node_at_saved_position(
+    run: &RunTree,
+    path: &FieldPath,
+    ends: &[NodeId],
+    position: RunPosition,
+) -> Result<NodeId, FieldError> {
+    let RunPosition { run: index, step } = position;
+    match ends.get(index) {
+        Some(&end) if step <= run.step_number_of(end) => Ok(run.nodes.ancestor_at(end, step)),
+        _ => Err(path.error(format!("run {index} has no step {step}"))),
+    }
+}
+
+/// Applies `lines`, the `actions` list of the struct at `owner`.
+fn replay_saved_lines(
+    run: &mut RunTree,
+    owner: &FieldPath,
+    lines: &[Arc<str>],
+) -> Result<(), FieldError> {
+    for (index, line) in lines.iter().enumerate() {
+        if let Err(error) = run.replay_saved_line(line) {
+            let message = format!("action {}, {}: {error}", index + 1, quote_user_input(line));
+            return Err(owner.join_field("actions").join_index(index).error(message));
+        }
+    }
+    Ok(())
+}
+
+fn branch_action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
+    let path = run.nodes.path_below_depth(branch.fork_step, branch.end).into_iter();
+    path.map(|node| run.saved_line(node)).collect()
+}
+
+/// Marks every step of an undo group except the first.
+const CONTINUATION_PREFIX: &str = "and ";
+
+impl RunTree {
+    /// Parses `line` as one or more actions and applies them.
+    ///
+    /// A line that begins with `and ` joins the undo group of the previous step. A
+    /// [`TimedLine`] is a timed step; any other happens now, in the current mode.
+    ///
+    /// # Errors
+    ///
+    /// Returns an [`ActionError`] if the line doesn't parse or the action is not enabled. The
+    /// tree is then unchanged.
+    pub fn apply_line(&mut self, line: &str) -> Result<(), ActionError> {
+        let continuation = line.strip_prefix(CONTINUATION_PREFIX);
+        let text = continuation.unwrap_or(line);
+        if text.starts_with(TimedLine::PREFIX) {
+            self.apply_timed_line(&text.parse()?)?;
+        } else if let Ok(action) = parse_action(text, self.world()) {
+            // A saved run has one action per line, which is faster to load without a dry run.
+            self.apply(action).map_err(ActionError::new)?;
+        } else {
+            for action in parse_actions(text, self.world())? {
+                self.apply(action).map_err(ActionError::new)?;
+            }
+        }
+        if continuation.is_some() {
+            self.group_with_previous_step();
+        }
+        Ok(())
+    }
+
+    fn apply_timed_line(&mut self, line: &TimedLine) -> Result<(), ActionError> {
+        let action = parse_action(&line.actions, self.world())?;
+        let node = self.nodes.current();
+        let old_clock = node.next_clock.clone();
+        let inherited = node.clock.as_ref().map(|clock| clock.settings().clone());
+        let settings = inherited.unwrap_or_default().with(&line.settings);
+        self.set_timing(Some(settings)).map_err(ActionError::new)?;
+        if let Err(error) = self.apply_at_time(line.time, action) {
+            self.nodes.current_mut().next_clock = old_clock;
+            return Err(ActionError::new(error));
+        }
+        Ok(())
+    }
+
+    /// Applies a line of a file, in which a step is timed only if it has a timestamp.
+    fn replay_saved_line(&mut self, line: &str) -> Result<(), ActionError> {
+        let parent = self.current_node_id();
+        let is_fork = self.children_of_current_node().next().is_some();
+        let old_clock = self.nodes[parent].next_clock.take();
+        let result = self.apply_line(line);
+        // A fork keeps the mode of the branch that was loaded first, which is the current one.
+        if is_fork || result.is_err() {
+            self.nodes[parent].next_clock = old_clock;
+        }
+        result
+    }
+
+    /// Returns the steps after step number `step`, as lines for [`Self::apply_line`].
+    pub fn action_lines_after_step(&self, step: u32) -> Vec<String> {
+        let path = self.path_after_step(step).into_iter();
+        path.map(|node| self.saved_line(node).to_string()).collect()
+    }
+
+    fn saved_line(&self, node: NodeId) -> Arc<str> {
+        let line = &self.nodes[node].line;
+        if self.continues_undo_group(node) {
+            return format!("{CONTINUATION_PREFIX}{line}").into();
+        }
+        Arc::clone(line)
+    }
+}

@@ -1,0 +1,77 @@
+//! The step that a run takes when the user does not pick one, in timed and in untimed mode.
+
+use std::time::Duration;
+
+use super::run_tree::RunTree;
+use crate::engine::protocol::{LeaderId, Message};
+use crate::engine::sim::{
+    Action, CommandSubmissionMode, Envelope, Progress, recovery_action, takeover_action,
+};
+
+/// Bounds the wait for an idle cluster, which a duel puts off forever.
+const MAX_STEPS_UNTIL_IDLE: usize = 500;
+
+/// Returns the action that the clock schedules next, and its time. Returns `None` in untimed
+/// mode, or if nothing will ever happen.
+pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
+    run.clock()?.next_action(run.world())
+}
+
+/// Returns the next step of the default schedule, regardless of any recorded steps ahead.
+///
+/// The oldest message is delivered first, except that an election's messages go first, other
+/// messages to acceptors go late, and those of a slow node go after those. No message overtakes
+/// another on its link.
+///
+/// Every message is delivered, even one that changes nothing. Only when none is deliverable does
+/// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
+/// leader is replaced only after a ping and a timeout.
+///
+/// The messages that a node sent before it crashed go last of all, even after that ping and that
+/// timeout, so that the new leader finds the votes as they were at the crash.
+///
+/// The schedule never restarts a node or heals the network. In a cluster that is
+/// [stuck](Progress::Stuck), it only delivers what is in flight, unless a leader can still finish an
+/// open slot. It returns `None` after that, and once every client is waiting for something that can't
+/// arrive.
+pub fn suggested_action(run: &RunTree, workload: CommandSubmissionMode) -> Option<Action> {
+    let (world, queue) = (run.world(), &run.nodes.current().message_queue);
+    let next = queue.next_to_deliver(world);
+    let initiative = match next {
+        None => recovery_action(world, workload, sender_of_latest_ping(run)),
+        Some(envelope) if world.is_up(envelope.from) => None,
+        Some(_) => takeover_action(world, sender_of_latest_ping(run)),
+    };
+    let initiative = initiative.filter(|action| !is_futile(run, action));
+    initiative.or_else(|| next.cloned().map(Action::Deliver))
+}
+
+/// Returns a copy of `run` that has followed the schedule to its end, without new commands. Returns
+/// `None` if that takes too many steps.
+pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
+    let mut run = run.clone();
+    for _ in 0..MAX_STEPS_UNTIL_IDLE {
+        match suggested_action(&run, CommandSubmissionMode::Manual) {
+            Some(action) => run.apply(action).ok()?,
+            None => return Some(run),
+        }
+    }
+    None
+}
+
+fn is_futile(run: &RunTree, initiative: &Action) -> bool {
+    let progress = Progress::of(run.state(), None);
+    let has_stalled_slot = progress.fault().is_some_and(|it| it.stalled_slot().is_some());
+    let is_hopeless = progress.is_stuck() && !Progress::may_finish_open_slot(run.state(), None);
+    is_hopeless || has_stalled_slot && matches!(initiative, Action::Resend(_))
+}
+
+/// Returns the leader that sent the latest ping, if only pings have been handled since.
+fn sender_of_latest_ping(run: &RunTree) -> Option<LeaderId> {
+    let is_ping = |envelope: &Envelope| matches!(envelope.message, Message::Ping { .. });
+    let mut actions = run.past_steps_newest_first().map(|(_, step)| &step.action);
+    match actions.find(|action| !action.envelope().is_some_and(is_ping))? {
+        Action::Ping(leader) => Some(*leader),
+        _ => None,
+    }
+}

@@ -1,0 +1,160 @@
+//! Timetables: a few timed events, with the clock running in between.
+//!
+//! A saved run lists every step, and fails to load if one of them is no longer possible. An
+//! timetable lists only the interventions, so it is short, but its steps depend on the scheduler.
+
+use std::time::Duration;
+
+use super::run_tree::RunTree;
+use crate::engine::sim::{
+    Action, Clock, InvalidTiming, NotEnabled, Simulation, TimingSettings, World,
+};
+use crate::engine::syntax::{ActionError, FieldError, FieldPath, TimedLine, parse_actions};
+
+/// The time by which a timetable must end.
+pub const MAX_TIMETABLE_TIME: Duration = Duration::from_secs(3_600);
+
+/// The reason why a line of a timetable could not be played.
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+pub enum TimetableError {
+    /// The line's time has passed, or is beyond [`MAX_TIMETABLE_TIME`].
+    #[error(
+        "expected a time from {} to {} s; list the lines in order, as in \
+         [\"at 5s: crash leader\", \"at 10s\"]",
+        .0.as_secs_f64(),
+        MAX_TIMETABLE_TIME.as_secs()
+    )]
+    TimeOutOfRange(Duration),
+    /// A setting is out of range.
+    #[error("{0}; a line that works is `at 5s with delay=50 jitter=10`")]
+    Timing(#[from] InvalidTiming),
+    /// An action is malformed or not enabled.
+    #[error("{0}; a line that works is `at 5s: crash leader`")]
+    Action(#[from] ActionError),
+    /// The run became too long before the line's time.
+    #[error("at {:.1} s: {reason}", .time.as_secs_f64())]
+    TooLong {
+        /// The time of the step that was refused.
+        time: Duration,
+        /// The limit that was reached.
+        reason: NotEnabled,
+    },
+}
+
+/// A run that can play a timetable: a [`RunTree`], which keeps its steps, or a [`Simulation`],
+/// which doesn't. Both take the same steps.
+pub trait TimedRun {
+    /// Returns the cluster in the current state, and its clock unless timed mode is off.
+    fn world_and_clock(&self) -> (&World, Option<&Clock>);
+
+    /// Changes the settings from now on, and starts the clock if there is none.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`InvalidTiming`] if a setting is out of range.
+    fn change_timing(&mut self, settings: TimingSettings) -> Result<(), InvalidTiming>;
+
+    /// Applies `action` at `time`.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`NotEnabled`] if `action` is not enabled or the run is full.
+    fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled>;
+
+    /// Takes the next step if it is due before `end`, and returns its time.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`TimetableError::TooLong`] if the run is full.
+    fn step_before(&mut self, end: Duration) -> Result<Option<Duration>, TimetableError> {
+        let (world, clock) = self.world_and_clock();
+        let next = clock.and_then(|clock| clock.next_action(world));
+        let Some((time, action)) = next.filter(|(time, _)| *time < end) else {
+            return Ok(None);
+        };
+        self.take_step(time, action).map_err(|reason| TimetableError::TooLong { time, reason })?;
+        Ok(Some(time))
+    }
+
+    /// Takes every step that is due before `end`.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`TimetableError::TooLong`] if the run is full.
+    fn run_before(&mut self, end: Duration) -> Result<(), TimetableError> {
+        while self.step_before(end)?.is_some() {}
+        Ok(())
+    }
+
+    /// Runs until the time of `line`, then changes its settings and takes its actions.
+    ///
+    /// # Errors
+    ///
+    /// Returns an [`TimetableError`] if that is not possible. The steps so far remain.
+    fn play_line(&mut self, line: &TimedLine) -> Result<(), TimetableError> {
+        let clock = self.world_and_clock().1;
+        let now = clock.map(Clock::now).unwrap_or_default();
+        let settings = clock.map(Clock::settings).cloned().unwrap_or_default();
+        let time = line.time;
+        if !(now..=MAX_TIMETABLE_TIME).contains(&time) {
+            return Err(TimetableError::TimeOutOfRange(now));
+        }
+        if clock.is_none() {
+            self.change_timing(settings.clone())?;
+        }
+        self.run_before(time)?;
+        let too_long = |reason| TimetableError::TooLong { time, reason };
+        if time > now {
+            self.take_step(time, Action::Wait).map_err(too_long)?;
+        }
+        self.change_timing(settings.with(&line.settings))?;
+        if line.actions.is_empty() {
+            return Ok(());
+        }
+        for action in parse_actions(&line.actions, self.world_and_clock().0)? {
+            self.take_step(time, action).map_err(too_long)?;
+        }
+        Ok(())
+    }
+
+    /// Plays `lines`, the `timetable` field of the struct at `owner`.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FieldError`] for the first line that can't be played.
+    fn play_timetable(&mut self, owner: &FieldPath, lines: &[TimedLine]) -> Result<(), FieldError> {
+        for (index, line) in lines.iter().enumerate() {
+            self.play_line(line)
+                .map_err(|error| owner.join_field("timetable").join_index(index).error(error))?;
+        }
+        Ok(())
+    }
+}
+
+impl TimedRun for RunTree {
+    fn world_and_clock(&self) -> (&World, Option<&Clock>) {
+        (self.world(), self.clock())
+    }
+
+    fn change_timing(&mut self, settings: TimingSettings) -> Result<(), InvalidTiming> {
+        self.set_timing(Some(settings))
+    }
+
+    fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
+        self.apply_at_time(time, action)
+    }
+}
+
+impl TimedRun for Simulation {
+    fn world_and_clock(&self) -> (&World, Option<&Clock>) {
+        (&self.state().world, Some(self.clock()))
+    }
+
+    fn change_timing(&mut self, settings: TimingSettings) -> Result<(), InvalidTiming> {
+        self.set_timing(settings)
+    }
+
+    fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
+        self.apply_at(time, &action)
+    }
+}

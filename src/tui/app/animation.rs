@@ -1,0 +1,149 @@
+//! The animation of a step: its message arrives, the receiver changes, and the replies leave.
+//!
+//! The step itself has been taken by then, so the animation only delays what is drawn.
+
+use std::time::Duration;
+
+use super::session::Session;
+use super::session::guide::Guide;
+use crate::engine::protocol::ProcessId;
+use crate::engine::timeline::RunTree;
+use crate::tui::scene::picture::Motion;
+use crate::tui::scene::{Illustration, SceneInput, illustration, new_messages, shown_delivery};
+
+/// The time that an acceptor's reply takes to cross the lane to its leader.
+const REPLY_ARRIVAL_TIME: Duration = Duration::from_millis(240);
+
+/// The time that any other message takes to arrive. It already waits at its receiver.
+const ARRIVAL_TIME: Duration = Duration::from_millis(120);
+
+/// The time that new messages take from their sender to the places at which they wait.
+const DEPARTURE_TIME: Duration = Duration::from_millis(280);
+
+/// Steps that follow each other faster than this, as they do while a key is held, are not animated.
+const MIN_STEP_INTERVAL: Duration = Duration::from_millis(150);
+
+/// Decides which steps are animated, and how far their messages have come. It never changes a run.
+#[derive(Default)]
+pub(super) struct Animator {
+    /// The time since the app was created.
+    now: Duration,
+    /// When the picture last moved on by a step.
+    last_step_time: Option<Duration>,
+    animation: Option<StepAnimation>,
+}
+
+impl Animator {
+    pub(super) const fn is_running(&self) -> bool {
+        self.animation.is_some()
+    }
+
+    pub(super) fn tick(&mut self, elapsed: Duration) {
+        self.now += elapsed;
+        self.animation.take_if(|animation| self.now >= animation.end);
+    }
+
+    pub(super) fn stop(&mut self) {
+        self.animation = None;
+    }
+
+    /// Starts an animation if `session` is one step past `before`, whatever took that step. Of a
+    /// lesson's frame that takes several steps, the last is animated.
+    pub(super) fn start_if_stepped(&mut self, before: Position, session: &Session) {
+        if !Position::of(session).is_one_step_after(before) {
+            return;
+        }
+        self.animation = match self.last_step_time.replace(self.now) {
+            Some(time) if self.now < time + MIN_STEP_INTERVAL => None,
+            _ => StepAnimation::new(session, self.now),
+        };
+    }
+
+    /// While the message of the last step is on its way, returns what to show in place of `after`.
+    pub(super) fn before_arrival<'a>(&'a self, after: &SceneInput<'a>) -> Option<SceneInput<'a>> {
+        let animation = self.animation.as_ref().filter(|animation| self.now < animation.arrival)?;
+        let elapsed = self.now.saturating_sub(animation.start);
+        let duration = animation.arrival.saturating_sub(animation.start);
+        let delivery = after.run.last_action()?;
+        let motion = Motion::Arriving {
+            envelope: delivery.envelope()?,
+            progress: elapsed.div_duration_f32(duration),
+        };
+        Some(SceneInput {
+            screen: after.screen,
+            is_playing: after.is_playing,
+            next_action: after.next_action.and(Some(delivery)),
+            shows_outcome: after.shows_outcome,
+            is_choosing_messages: after.is_choosing_messages,
+            motion: Some(motion),
+            ..SceneInput::new(animation.earlier.as_ref()?, after.view)
+        })
+    }
+
+    /// Returns the motion of the messages that the last step sent, once they have started to leave.
+    pub(super) fn leaving_motion(&self) -> Option<Motion<'static>> {
+        let elapsed = self.now.checked_sub(self.animation.as_ref()?.arrival)?;
+        let progress = elapsed.div_duration_f32(DEPARTURE_TIME);
+        Some(Motion::Leaving { progress })
+    }
+}
+
+/// The place that the session on screen has reached.
+#[derive(Clone, Copy)]
+pub(super) struct Position {
+    step: u32,
+    /// `None` in free play.
+    frame: Option<usize>,
+}
+
+impl Position {
+    pub(super) fn of(session: &Session) -> Self {
+        Self { step: session.run().step_number(), frame: session.guide().map(Guide::frame_index) }
+    }
+
+    fn is_one_step_after(self, before: Self) -> bool {
+        let is_next_frame = before.frame.is_some_and(|frame| self.frame == Some(frame + 1));
+        self.step == before.step + 1 || is_next_frame && self.step > before.step
+    }
+}
+
+/// The animation that is running. Its times are values of [`Animator::now`].
+struct StepAnimation {
+    /// The run without its last step, if that step delivered a message.
+    earlier: Option<RunTree>,
+    start: Duration,
+    arrival: Duration,
+    end: Duration,
+}
+
+impl StepAnimation {
+    /// Starts the animation of the last step of `session` at `now`, unless it has nothing to move.
+    fn new(session: &Session, now: Duration) -> Option<Self> {
+        let input = &session.scene_input();
+        if !matches!(illustration(input), Illustration::Cluster) {
+            return None;
+        }
+        let delivered = shown_delivery(input);
+        let arrival = match delivered.map(|envelope| envelope.from) {
+            Some(ProcessId::Acceptor(_)) => now + REPLY_ARRIVAL_TIME,
+            Some(_) => now + ARRIVAL_TIME,
+            None => now,
+        };
+        let end = if new_messages(input).is_empty() { arrival } else { arrival + DEPARTURE_TIME };
+        (end > now).then(|| Self {
+            earlier: delivered.map(|_| without_last_step(input.run)),
+            start: now,
+            arrival,
+            end,
+        })
+    }
+}
+
+fn without_last_step(run: &RunTree) -> RunTree {
+    let mut earlier = run.clone();
+    earlier.back();
+    if run.steps_ahead() == 0 {
+        earlier.clear_redo();
+    }
+    earlier
+}

@@ -1,0 +1,126 @@
+//! Whether a command means something on this screen, and would give no answer away.
+
+use super::input::faults::{plan_rival_commands, toggle_duel};
+use super::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
+use super::session::Session;
+use super::session::free_play::{Flaw, options};
+use super::workspace::Workspace;
+use crate::engine::sim::next_client_request;
+use crate::engine::timeline::RunTree;
+use crate::tui::scene::{SceneInput, ScreenKind, displayed_messages};
+
+/// Checks that `command` means something on this screen, and has something to act on.
+pub(super) fn check_available(
+    workspace: &Workspace,
+    command: &AppCommand,
+) -> Result<(), InputError> {
+    let is_presenting = workspace.sessions().iter().any(|session| session.guide().is_some());
+    match (command, workspace.session()) {
+        (AppCommand::Blank, _) if !is_presenting => Err(InputError::Unsupported(AppCommand::Blank)),
+        (_, Err(_)) if works_at_home(command) => Ok(()),
+        (_, Err(no_run)) => Err(no_run),
+        // A page may lack the second leader that its experiment has.
+        (AppCommand::Duel | AppCommand::RivalCommands, Ok(session)) => {
+            session.with_free_play(|play| check_has_target(command, &play.scene_input()))
+        }
+        (_, Ok(session)) => check_has_target(command, &session.scene_input()),
+    }
+}
+
+const fn works_at_home(command: &AppCommand) -> bool {
+    matches!(
+        command,
+        AppCommand::Move(_)
+            | AppCommand::Open(Menu::Help | Menu::Faq | Menu::Lessons | Menu::SavedRuns)
+            | AppCommand::OpenHelp(_)
+            | AppCommand::OpenLesson(_)
+            | AppCommand::OpenAnswer(..)
+            | AppCommand::OpenSavedRun(_)
+            | AppCommand::ReturnToSavedRuns
+            | AppCommand::NewSandbox
+            | AppCommand::RestartLesson(_)
+            | AppCommand::AskToDeleteRun(_)
+            | AppCommand::DeleteSavedRun(_)
+            | AppCommand::Cancel
+            | AppCommand::Quit
+    )
+}
+
+/// Checks that `command` has something to act on in the current state.
+fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), InputError> {
+    let world = input.run.world();
+    match command {
+        AppCommand::Open(Menu::Target(fault)) => match &fault.targets {
+            Targets::Nodes(targets) if fault.eligible_nodes(world).is_empty() => {
+                Err(InputError::NoTarget(targets.if_none))
+            }
+            Targets::Messages { .. }
+                if displayed_messages(input.run, input.view).next().is_none() =>
+            {
+                Err(InputError::NoMessageInFlight)
+            }
+            Targets::Nodes(_) | Targets::Messages { .. } | Targets::Side => Ok(()),
+        },
+        AppCommand::Move(Move::Digit(_))
+            if !matches!(input.screen, ScreenKind::Page(_))
+                && world.deliverable_messages().next().is_none() =>
+        {
+            Err(InputError::NoMessageInFlight)
+        }
+        AppCommand::Duel => Ok(toggle_duel(input.run.state()).map(drop)?),
+        AppCommand::RivalCommands => Ok(plan_rival_commands(input.run).map(drop)?),
+        AppCommand::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
+        AppCommand::Open(Menu::Submit) if world.cluster().clients == 0 => Err(InputError::NoClient),
+        AppCommand::Open(Menu::Submit) if next_client_request(world).is_none() => {
+            Err(InputError::NoClientIsUp)
+        }
+        AppCommand::ReplayWithoutBug if input.view.conceals_bug(world.context()) => {
+            Err(InputError::BugIsConcealed)
+        }
+        AppCommand::ReplayWithoutBug if !world.context().quorums_intersect() => {
+            Err(InputError::UnsafeQuorums)
+        }
+        AppCommand::ReplayWithoutBug if !has_faulty_step(input.run) => {
+            Err(InputError::NoFaultyStep)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A run that was faulty from its start has no step to blame.
+fn has_faulty_step(run: &RunTree) -> bool {
+    let has_correct_start = run.step_at(1).is_some_and(|step| !step.before.monitor.has_deviated());
+    has_correct_start && run.state().monitor.has_deviated()
+}
+
+/// Returns the bug or the unsafe quorums whose counterexample the user may see.
+pub(super) fn flaw_to_demonstrate(workspace: &Workspace) -> Result<Flaw, InputError> {
+    let session = workspace.session()?;
+    // A question or task stays open below an experiment.
+    let mut frames = workspace.sessions().iter().filter_map(Session::frame);
+    let is_open = frames.any(|frame| frame.is_exercise());
+    let context = session.run().world().context();
+    if is_open || session.scene_input().view.conceals_bug(context) {
+        return Err(InputError::CounterexampleWouldSpoil);
+    }
+    Flaw::of(session.run()).ok_or(InputError::NoBug)
+}
+
+/// Returns the flaw whose counterexample can be opened and is not on screen already.
+pub(super) fn counterexample_on_offer(workspace: &Workspace) -> Option<Flaw> {
+    let flaw = flaw_to_demonstrate(workspace).ok()?;
+    let play = workspace.session().ok()?.free_play();
+    (!play.is_some_and(|play| play.is_counterexample_of(flaw))).then_some(flaw)
+}
+
+/// Returns what the options menu starts with. On a page, those are the options of its experiment.
+pub(super) fn current_options(
+    workspace: &Workspace,
+    shows_outcome: bool,
+) -> Result<OptionsMenuValues, InputError> {
+    let session = workspace.session()?;
+    if session.has_open_task() {
+        return Err(InputError::RulesAreFixed);
+    }
+    Ok(session.with_free_play(|play| options::menu_values(play, shows_outcome)))
+}

@@ -1,0 +1,99 @@
+//! The commands by which the user changes the course of a run: deliveries, faults and takeovers.
+
+use std::collections::BTreeSet;
+
+use crate::engine::protocol::LeaderId;
+use crate::engine::sim::{Action, Envelope, Machine, plan_preemption};
+use crate::engine::timeline::Plan;
+use crate::tui::app::availability::counterexample_on_offer;
+use crate::tui::app::effect::{Outcome, Reply};
+use crate::tui::app::input::InputError;
+use crate::tui::app::input::faults::{self, is_duel_on, plan_rival_commands};
+use crate::tui::app::session::free_play::FreePlay;
+use crate::tui::app::workspace::Workspace;
+use crate::tui::scene::displayed_messages;
+
+/// Delivers the message that the user has picked. On a page without a task, that forks an experiment.
+pub(crate) fn deliver(workspace: &mut Workspace, envelope: Envelope) -> Result<(), InputError> {
+    let session = workspace.session_mut()?;
+    let delivery = Action::Deliver(envelope);
+    if session.has_open_task() {
+        return session.play_in_task(vec![delivery]);
+    }
+    workspace.change_run_or_fork(|play| {
+        play.pause();
+        play.take_step(&delivery)
+    })?;
+    workspace.session_mut()?.set_choosing_messages(true);
+    Ok(())
+}
+
+/// Forks an experiment in which the user can pick a message. It delivers none, because the page has
+/// not shown which digit is whose.
+pub(crate) fn show_digits(workspace: &mut Workspace) -> Outcome {
+    workspace.change_run_or_fork(|play| {
+        let world = play.run().world();
+        if displayed_messages(play.run(), play.view()).all(|envelope| world.is_held(envelope)) {
+            return Err(InputError::NothingToDeliver);
+        }
+        play.reveal_digits();
+        Ok(())
+    })?;
+    workspace.session_mut()?.set_choosing_messages(true);
+    Ok(Reply::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
+}
+
+/// Applies `actions` to the run. In a lesson, that forks an experiment, unless they are a move that
+/// the open task allows.
+pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> Outcome {
+    let injects_bug = actions.iter().any(|action| action.injected_bug().is_some());
+    let session = workspace.session_mut()?;
+    if session.guide().is_some_and(|guide| guide.is_task_move(&actions)) {
+        session.play_in_task(actions)?;
+    } else {
+        workspace.change_run_or_fork(|play| play.apply_plan(&Plan::immediate(actions)))?;
+    }
+    let notice = "Press <kbd>B</kbd> to see a run in which this bug breaks Paxos.";
+    Ok(Reply::notice_if(injects_bug && counterexample_on_offer(workspace).is_some(), notice))
+}
+
+/// Takes the first step by which a rival takes over from `leader`, and queues the others.
+pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> Result<(), InputError> {
+    let steps = plan_preemption(play.run().world(), leader)?;
+    if steps.is_empty() {
+        return Err(InputError::AlreadyPreempted);
+    }
+    play.apply_plan(&Plan::split_at(steps, 1))
+}
+
+/// Gives two leaders different commands for one slot, and queues the steps by which the second
+/// takes over. Returns a notice that introduces them.
+pub(crate) fn start_rival_commands(play: &mut FreePlay) -> Outcome {
+    let rivals = plan_rival_commands(play.run())?;
+    play.pause();
+    play.apply_plan(&rivals.plan)?;
+
+    let [first, second] = rivals.contenders;
+    Ok(Reply::Notice(format!(
+        "{} wants {} in slot {}. {} has heard only of {}, and will take over. Press <kbd>Space</kbd>.",
+        first.leader,
+        play.view().command_name(first.command),
+        rivals.slot,
+        second.leader,
+        play.view().command_name(second.command),
+    )))
+}
+
+pub(crate) fn isolate(play: &mut FreePlay, side: &BTreeSet<Machine>) -> Result<(), InputError> {
+    let partition = faults::isolate(play.run().world(), side)?;
+    play.apply_plan(&Plan::immediate(vec![partition]))
+}
+
+pub(crate) fn toggle_duel(play: &mut FreePlay) -> Outcome {
+    play.apply_plan(&faults::toggle_duel(play.run().state())?)?;
+    Ok(Reply::notice(if is_duel_on(play.run().world()) {
+        "Two leaders compete for an open slot. <kbd>Space</kbd> follows the duel; <kbd>D</kbd> ends it."
+    } else {
+        "The duel is over: the next leader that is preempted stays passive."
+    }))
+}

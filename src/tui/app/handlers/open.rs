@@ -1,0 +1,78 @@
+//! The commands that open another session: a lesson, a fresh run, or a run that the program has made.
+
+use std::sync::Arc;
+
+use crate::engine::sim::Setup;
+use crate::engine::syntax::Lesson;
+use crate::tui::app::availability::flaw_to_demonstrate;
+use crate::tui::app::effect::{Outcome, Reply};
+use crate::tui::app::input::InputError;
+use crate::tui::app::overlay::SearchAnswer;
+use crate::tui::app::session::Session;
+use crate::tui::app::session::free_play::{experiment, options};
+use crate::tui::app::workspace::Workspace;
+use crate::tui::scene::SceneInput;
+
+/// Resumes `lesson`, and lets `open` put it on the stack.
+pub(crate) fn resumed_lesson(
+    workspace: &mut Workspace,
+    lesson: &Arc<Lesson>,
+    open: fn(&mut Workspace, Session),
+) -> Outcome {
+    let session = Session::resume_lesson(lesson, workspace.library())?;
+    let notice = session.outdated_work_notice();
+    open(workspace, session);
+    Ok(notice.into())
+}
+
+pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -> Outcome {
+    let reply = resumed_lesson(workspace, lesson, Workspace::push)?;
+    workspace.session_mut()?.seek(0);
+    Ok(reply)
+}
+
+/// Replaces a run that can't be reset in place with a sandbox that has the same settings.
+pub(crate) fn fresh_run(workspace: &mut Workspace) -> Outcome {
+    let fresh = workspace.session()?.with_free_play(|play| {
+        let context = play.run().world().context();
+        options::fresh_sandbox(play, Setup::new(context.cluster, context.options.clone()))
+    })?;
+    let notice = options::reset_notice(&fresh, "among the saved runs");
+    workspace.replace(fresh.into());
+    Ok(Reply::Notice(notice))
+}
+
+/// Opens the counterexample on top or, if it is on screen already, starts it over.
+pub(crate) fn counterexample(workspace: &mut Workspace) -> Outcome {
+    let flaw = flaw_to_demonstrate(workspace)?;
+    let counterexample = experiment::counterexample(flaw)?.into();
+    let on_screen = workspace.session()?.free_play();
+    if on_screen.is_some_and(|play| play.is_counterexample_of(flaw)) {
+        workspace.replace(counterexample);
+    } else {
+        workspace.push(counterexample);
+    }
+    Ok(Reply::notice(
+        "<kbd>Space</kbd> takes a step, <kbd>></kbd> goes to the next milestone, and <kbd>End</kbd> shows the harm.",
+    ))
+}
+
+pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputError> {
+    let SceneInput { run, view, .. } = workspace.session()?.scene_input();
+    let replay = experiment::replay_without_bug(run, view)?;
+    workspace.push(replay.into());
+    Ok(())
+}
+
+/// Shows the verdict of the model checker, and opens the run that it has found, if any.
+pub(crate) fn search_answer(workspace: &mut Workspace, answer: SearchAnswer) -> Outcome {
+    match answer {
+        SearchAnswer::Run { verdict, title, run, view, plan } => {
+            workspace.push(
+                experiment::generated(&title, *run, view, &plan, Some(verdict.clone()))?.into(),
+            );
+            Ok(Reply::Notice(verdict))
+        }
+        SearchAnswer::Text(verdict) => Ok(Reply::Notice(verdict)),
+    }
+}

@@ -1,0 +1,187 @@
+//! The home screen: where to go on, the sandbox, the slides, the lessons and the saved runs.
+
+use std::sync::Arc;
+
+use strum::VariantArray;
+
+use super::cycle::CycleDirection;
+use super::input::{AppCommand, InputError, KeyHint, Menu, Move};
+use super::library::ContentLibrary;
+use crate::engine::narration::{ViewItem, ViewOptions};
+use crate::engine::sim::Setup;
+use crate::engine::syntax::parse_actions;
+use crate::engine::timeline::RunTree;
+use crate::tui::scene::picture::Picture;
+use crate::tui::scene::{self, SceneInput};
+
+/// A home menu item. Its position determines its number key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, VariantArray)]
+pub enum HomeItem {
+    /// The [suggested lesson](ContentLibrary::suggested_lesson).
+    Continue,
+    /// The free-play sandbox.
+    Sandbox,
+    /// The lecture slides.
+    Slides,
+    /// The list of lessons.
+    Lessons,
+    /// The list of saved runs.
+    SavedRuns,
+}
+
+impl HomeItem {
+    /// Returns the item's name.
+    pub fn label(self, library: &ContentLibrary) -> &'static str {
+        match self {
+            Self::Continue if library.latest_lesson().is_none() => "Start here",
+            Self::Continue => "Continue",
+            Self::Sandbox => "Sandbox",
+            Self::Slides => "Slides",
+            Self::Lessons => "Lessons",
+            Self::SavedRuns => "Saved runs",
+        }
+    }
+
+    /// Returns a one-line description. `save_error` is why saving fails at the moment, if it does.
+    pub fn summary(self, library: &ContentLibrary, save_error: Option<&str>) -> String {
+        let summary = match self {
+            Self::Continue => return library.describe_suggested_lesson(),
+            Self::Sandbox => "Step through elections and proposals; inject faults.",
+            Self::Slides => "The 39 PMMC lecture slides, on a live cluster.",
+            Self::Lessons => "Guided: dueling leaders, stable storage, costs and more.",
+            Self::SavedRuns => match save_error {
+                Some(error) => return format!("Saving fails: {error}."),
+                None => "Your own runs and experiments are saved as you go.",
+            },
+        };
+        summary.to_owned()
+    }
+
+    /// Returns the command that opens the item.
+    fn command(self, library: &ContentLibrary) -> AppCommand {
+        match self {
+            Self::Continue => AppCommand::OpenLesson(Arc::clone(library.suggested_lesson())),
+            Self::Sandbox => match library.latest_resumable_run() {
+                Some(run) => AppCommand::OpenSavedRun(run.file_stem.clone()),
+                None => AppCommand::NewSandbox,
+            },
+            Self::Slides => AppCommand::OpenLesson(Arc::clone(library.slides())),
+            Self::Lessons => Menu::Lessons.into(),
+            Self::SavedRuns => Menu::SavedRuns.into(),
+        }
+    }
+
+    fn with_digit(digit: u8) -> Option<Self> {
+        Self::VARIANTS.get(usize::from(digit) - 1).copied()
+    }
+
+    const fn neighbor(self, direction: CycleDirection) -> Self {
+        Self::VARIANTS[direction.neighbor_index(self as usize, Self::VARIANTS.len())]
+    }
+
+    /// Returns the actions and visible fields for the item's preview.
+    const fn preview_script_and_fields(self) -> (&'static str, &'static str) {
+        match self {
+            Self::Slides => (
+                "elect L1; phase1 L1 A0 A1; propose L1 1 Put k1 v1",
+                "L1.active L1.ballot_num A0.ballot_num A0.accepted",
+            ),
+            Self::Lessons => (
+                "elect L0; phase1 L0 A0 A1 A2; elect L1",
+                "leaders.active leaders.ballot_num acceptors.ballot_num",
+            ),
+            Self::Continue | Self::Sandbox | Self::SavedRuns => (
+                "elect L1; phase1 L1 A0 A1 A2; put k1 v1; deliver C0>R0; deliver R0>L1",
+                "L1.ballot_num L1.proposals acceptors.ballot_num",
+            ),
+        }
+    }
+}
+
+/// The main menu. Its preview is always that of the selected item.
+pub struct Home {
+    selected_item: HomeItem,
+    preview: (RunTree, ViewOptions),
+}
+
+impl Default for Home {
+    fn default() -> Self {
+        Self::new(HomeItem::Continue)
+    }
+}
+
+impl Home {
+    fn new(selected: HomeItem) -> Self {
+        let (script, fields) = selected.preview_script_and_fields();
+        let mut run = RunTree::new(Setup::default()).expect("the default cluster is valid");
+        for action in parse_actions(script, run.world()).expect("the previews are valid scripts") {
+            run.apply(action).expect("parsed actions are enabled");
+        }
+        let fields = fields
+            .split(' ')
+            .map(|field| field.parse::<ViewItem>().expect("the previews name real fields"));
+        let view = ViewOptions { visible: fields.collect(), ..ViewOptions::default() };
+        Self { selected_item: selected, preview: (run, view) }
+    }
+
+    /// Returns the selected item.
+    pub const fn selected_item(&self) -> HomeItem {
+        self.selected_item
+    }
+
+    /// Moves the selection. If `movement` also opens the item, returns the command that does so.
+    pub(super) fn handle_move(
+        &mut self,
+        movement: Move,
+        library: &ContentLibrary,
+    ) -> Result<Option<AppCommand>, InputError> {
+        let unsupported = InputError::Unsupported(movement.into());
+        let opening = |item: HomeItem| (item, Some(item.command(library)));
+        let (item, command) = match (movement, self.selected_item) {
+            (Move::Up | Move::Back, item) => (item.neighbor(CycleDirection::Previous), None),
+            (Move::Down | Move::Forward, item) => (item.neighbor(CycleDirection::Next), None),
+            (Move::Confirm | Move::Step | Move::ClickerNext, item) => opening(item),
+            (Move::Digit(digit), _) => opening(HomeItem::with_digit(digit).ok_or(unsupported)?),
+            (Move::Reset, item @ HomeItem::Sandbox) => (item, Some(AppCommand::NewSandbox)),
+            (Move::Reset, item @ HomeItem::Slides) => {
+                (item, Some(AppCommand::RestartLesson(Arc::clone(library.slides()))))
+            }
+            _ => return Err(unsupported),
+        };
+        *self = Self::new(item);
+        Ok(command)
+    }
+
+    /// Selects the item that leads back to a lesson or a run, so that Space undoes an accidental `q`.
+    pub(super) fn offer_to_resume(&mut self, is_lesson: bool) {
+        if self.selected_item != HomeItem::SavedRuns {
+            *self = Self::new(if is_lesson { HomeItem::Continue } else { HomeItem::Sandbox });
+        }
+    }
+
+    /// Returns the picture of the selected item.
+    pub fn preview(&self) -> Picture<'_> {
+        let (run, view) = &self.preview;
+        scene::preview(&SceneInput::new(run, view))
+    }
+
+    pub(super) fn key_hints(&self, library: &ContentLibrary) -> Vec<KeyHint> {
+        let slide = library.resume_page_number(library.slides());
+        let (open, reset) = match (self.selected_item, library.latest_resumable_run(), slide) {
+            (HomeItem::Sandbox, Some(run), _) => {
+                (format!("resume at step {}", run.step), Some("new run"))
+            }
+            (HomeItem::Slides, _, Some(page @ 2..)) => {
+                (format!("resume at page {page}"), Some("page 1"))
+            }
+            _ => ("open".to_owned(), None),
+        };
+        let can_open =
+            self.selected_item != HomeItem::SavedRuns || !library.saved_runs().is_empty();
+        let mut hints = vec![KeyHint::labeled(Move::Confirm, open).available_if(can_open)];
+        hints.extend(reset.map(|label| KeyHint::labeled(Move::Reset, label)));
+        hints.push(KeyHint::new(Move::Up));
+        hints.extend([Menu::Faq, Menu::Help].map(KeyHint::new));
+        hints
+    }
+}

@@ -1,0 +1,339 @@
+//! Everything that the user can ask for.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use super::key::{Key, KeyGroup, KeyScope};
+use super::option_values::OptionsMenuValues;
+use crate::engine::checker::{Goal, ReachQuestion};
+use crate::engine::protocol::{LeaderId, ProcessId};
+use crate::engine::sim::{Action, Envelope, Machine, World};
+use crate::engine::syntax::Lesson;
+use crate::engine::timeline::{NoRivalCommands, NodeId};
+use crate::tui::app::cycle::CycleDirection;
+use crate::tui::app::help::HelpPage;
+use crate::tui::app::panel::PanelTab;
+
+/// The meaning of a key, a click or the result of an overlay.
+#[derive(Clone, PartialEq, Debug)]
+pub enum AppCommand {
+    /// Move through the run, the lesson or the home menu.
+    Move(Move),
+    /// Go to this step of the current branch.
+    GoToStep(u32),
+    /// Go to a state on any branch.
+    GoToNode(NodeId),
+    /// Go to this page of the lesson, from 1.
+    GoToPage(usize),
+
+    /// Apply these actions at once, to be undone together.
+    Apply(Vec<Action>),
+    /// Let a rival take over from this leader, one step at a time.
+    Preempt(LeaderId),
+    /// Start a duel between two leaders, or end it.
+    Duel,
+    /// Make two leaders want different commands for one slot, and let the rival take over.
+    RivalCommands,
+    /// Cut these machines off from all others except the clients.
+    Isolate(BTreeSet<Machine>),
+    /// Deliver this message.
+    Deliver(Envelope),
+    /// Open an experiment on the page, in which the messages show their digits.
+    ShowDigits,
+    /// Restore all links.
+    Heal,
+    /// Apply the settings of the options menu.
+    ApplyOptions(Box<OptionsMenuValues>),
+    /// Replace the caption of the current step. An empty text removes it.
+    Caption(String),
+    /// Name the run, and write it to a file of that name.
+    SaveAs {
+        /// The name or path, with or without `.ron`.
+        name: String,
+        /// Whether the user has agreed to replace an existing file.
+        may_replace: bool,
+    },
+    /// Open the prompt for the name to save the run under, with this name in it.
+    ChangeFileName(String),
+    /// Start over in a new run with the same settings, because this one has too little room left.
+    FreshRun,
+
+    /// Toggle autoplay.
+    Autoplay,
+    /// Double the autoplay speed.
+    Faster,
+    /// Halve the autoplay speed.
+    Slower,
+    /// Toggle timed mode.
+    Timed,
+
+    /// Open a menu or a prompt.
+    Open(Menu),
+    /// Open the help at this page.
+    OpenHelp(HelpPage),
+    /// Open a sandbox at its first step.
+    NewSandbox,
+    /// Open a lesson at its first page.
+    RestartLesson(Arc<Lesson>),
+    /// Open a lesson where the user left off.
+    OpenLesson(Arc<Lesson>),
+    /// Close the lesson, and open this one.
+    NextLesson(Arc<Lesson>),
+    /// Ask whether to erase the learner's work in the open lesson.
+    AskToStartOver,
+    /// Erase the learner's work in the open lesson, and go to its start.
+    StartOver,
+    /// Open one page of a lesson (from 1) as the answer to a question.
+    OpenAnswer(Arc<Lesson>, usize),
+    /// Open the saved run with this file stem.
+    OpenSavedRun(String),
+    /// Open the list of saved runs as it was before the question whether to delete one.
+    ReturnToSavedRuns,
+    /// Ask whether to delete the saved run with this file stem.
+    AskToDeleteRun(String),
+    /// Delete the saved run with this file stem.
+    DeleteSavedRun(String),
+    /// Ask the model checker this `reach` question.
+    Reach(String),
+    /// Search for a run that reaches the goal.
+    Search(DescribedGoal),
+    /// Replay the first faulty step with all bugs disabled.
+    ReplayWithoutBug,
+    /// Open the counterexample of the bug that was switched on last.
+    Counterexample,
+
+    /// Show the next panel.
+    NextPanel,
+    /// Show the previous panel.
+    PreviousPanel,
+    /// Show this panel.
+    ShowPanel(PanelTab),
+    /// Show a node in the State panel.
+    Inspect(ProcessId),
+    /// Maximize or restore the panel.
+    Maximize,
+    /// Show this text until the next key.
+    Notify(String),
+    /// Blank the screen until the next key.
+    Blank,
+    /// Close the overlay or the panel. It never leaves a session.
+    Cancel,
+    /// Leave the session, or quit from the home screen. It closes no overlay but a list.
+    Quit,
+}
+
+/// A way to move through a run, a lesson or a list.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Move {
+    /// Take the next step, or show the next frame.
+    Step,
+    /// Confirm the selection. Where nothing else is selected, this is [`Self::Step`].
+    Confirm,
+    /// Like [`Self::Step`], but never wait for a choice, so that a presenter needs only a clicker.
+    ClickerNext,
+    /// Undo [`Self::ClickerNext`].
+    ClickerBack,
+    /// Go back one step, or decrease the selected value.
+    Back,
+    /// Redo one recorded step or else take a new one, or increase the selected value.
+    Forward,
+    /// Go to the next milestone of a run, or the next page of a lesson.
+    NextMilestone,
+    /// Go to the previous milestone of a run, or the previous page of a lesson.
+    PreviousMilestone,
+    /// Deliver the message, or pick the item, that has this digit (1 to 9).
+    Digit(u8),
+    /// Select the previous item.
+    Up,
+    /// Select the next item.
+    Down,
+    /// Go to the first step or page.
+    First,
+    /// Go to the last step or page.
+    Last,
+    /// Start the run or the page over.
+    Reset,
+    /// Show the next hint of a task.
+    Hint,
+}
+
+/// A menu or prompt that a key opens.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Menu {
+    /// The help.
+    Help,
+    /// The FAQ.
+    Faq,
+    /// The list of steps, branches or pages.
+    Jump,
+    /// The list of lessons.
+    Lessons,
+    /// The list of saved runs.
+    SavedRuns,
+    /// The fault menu.
+    Faults,
+    /// The list of injectable bugs.
+    Bugs,
+    /// The options.
+    Options,
+    /// The pseudocode of all roles.
+    Pseudocode,
+    /// The prompt for the target of a fault.
+    Target(&'static Fault),
+    /// The command line.
+    CommandLine,
+    /// The prompt for a client's command.
+    Submit,
+    /// The prompt for a state of the acceptors to search for.
+    Reach,
+    /// The prompt for the caption of the current step.
+    Caption,
+    /// The prompt for the name to save the run under.
+    Save,
+}
+
+/// A fault, or something else that becomes an [`AppCommand`] once the user has picked its target.
+#[derive(Debug)]
+pub struct Fault {
+    pub(crate) key: char,
+    pub(crate) scope: KeyScope,
+    pub(crate) group: KeyGroup,
+    /// The verb in the key bar.
+    pub(crate) label: &'static str,
+    /// The entry in the help and the fault menu.
+    pub(crate) help: &'static str,
+    /// The sentence below the fault menu.
+    pub(crate) explanation: &'static str,
+    /// The prompt for the target.
+    pub(crate) question: &'static str,
+    pub(crate) targets: Targets,
+}
+
+/// The things that a fault can be applied to, and the result of picking one.
+#[derive(Debug)]
+pub(crate) enum Targets {
+    Nodes(NodeTargets),
+    Messages {
+        /// The label of Enter in the prompt.
+        confirmation: &'static str,
+        action: fn(&World, Envelope) -> Result<Action, FaultError>,
+    },
+    /// Any set of machines, which becomes one side of a partition.
+    Side,
+}
+
+#[derive(Debug)]
+pub(crate) struct NodeTargets {
+    /// Whether the colocated roles of a server are hit together.
+    pub(crate) are_whole_machines: bool,
+    pub(crate) is_eligible: fn(&World, Machine) -> bool,
+    /// The error if no node is eligible.
+    pub(crate) if_none: &'static str,
+    pub(crate) command: fn(&World, Machine) -> Result<AppCommand, FaultError>,
+}
+
+/// The reason why a fault can't be applied to a target.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum FaultError {
+    #[error("{0} is not a leader.")]
+    NotALeader(Machine),
+    #[error("{0} is not down.")]
+    NotDown(Machine),
+    #[error("{0} has nothing to resend.")]
+    NothingToResend(Machine),
+    #[error("This message stays within one node, so it has no link to cut.")]
+    NoLink,
+    #[error("A partition needs at least one node on each side.")]
+    EmptySide,
+    #[error("A duel needs a client, a replica, and two leaders that can reach a quorum.")]
+    NoDuel,
+    #[error("End the duel first: press <kbd>D</kbd>.")]
+    DuelIsOn,
+    #[error("Can't set up rival commands: {0}.")]
+    NoRivalCommands(#[from] NoRivalCommands),
+}
+
+impl PartialEq for Fault {
+    fn eq(&self, other: &Self) -> bool {
+        self.key == other.key
+    }
+}
+
+/// A goal that the user can search for.
+#[derive(Clone, PartialEq, Debug)]
+pub struct DescribedGoal {
+    /// The goal as a clause, such as "L1 becomes active".
+    pub(crate) text: String,
+    pub(crate) goal: Goal,
+    /// The question that the user has typed, unless the goal was picked from a list.
+    pub(crate) typed: Option<Box<ReachQuestion>>,
+}
+
+impl Move {
+    /// Returns `true` for the moves that go forward by one step or frame.
+    pub(crate) const fn is_forward(self) -> bool {
+        matches!(self, Self::Step | Self::Confirm | Self::ClickerNext | Self::Forward)
+    }
+
+    /// Returns `true` for the moves that go back by one step or frame.
+    pub(crate) const fn is_backward(self) -> bool {
+        matches!(self, Self::Back | Self::ClickerBack)
+    }
+
+    /// Returns the direction in which [`Self::Up`] or [`Self::Down`] goes through a list.
+    pub(crate) const fn vertical_direction(self) -> Option<CycleDirection> {
+        match self {
+            Self::Up => Some(CycleDirection::Previous),
+            Self::Down => Some(CycleDirection::Next),
+            _ => None,
+        }
+    }
+}
+
+impl From<Move> for AppCommand {
+    fn from(movement: Move) -> Self {
+        Self::Move(movement)
+    }
+}
+
+impl From<Menu> for AppCommand {
+    fn from(menu: Menu) -> Self {
+        Self::Open(menu)
+    }
+}
+
+impl From<Action> for AppCommand {
+    fn from(action: Action) -> Self {
+        Self::Apply(vec![action])
+    }
+}
+
+/// The target of a mouse click or a tap.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum ClickTarget {
+    /// An element that acts as a key press when clicked.
+    Key(Key),
+    /// A row of the open menu, by 0-based index.
+    Row(usize),
+    /// A choice that has no digit, by its number from 1.
+    Choice(u8),
+    /// A tab of the panel.
+    Tab(PanelTab),
+    /// A message in flight.
+    Message(Envelope),
+    /// The box of a process.
+    Node(ProcessId),
+}
+
+impl ClickTarget {
+    /// Returns the command of a click while no overlay is open. A [`Self::Key`] is handled as a key.
+    pub(crate) fn command(&self) -> Option<AppCommand> {
+        match self {
+            Self::Message(envelope) => Some(AppCommand::Deliver(envelope.clone())),
+            Self::Node(process) => Some(AppCommand::Inspect(*process)),
+            Self::Choice(number) => Some(Move::Digit(*number).into()),
+            Self::Tab(tab) => Some(AppCommand::ShowPanel(*tab)),
+            Self::Key(_) | Self::Row(_) => None,
+        }
+    }
+}

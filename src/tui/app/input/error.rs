@@ -1,0 +1,158 @@
+//! The reasons why an input is rejected.
+
+use super::command::{AppCommand, FaultError};
+use super::key::Key;
+use super::keymap::KeyBinding;
+use crate::engine::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError};
+use crate::engine::syntax::{ActionError, FileError};
+use crate::lesson::ActionNotAllowed;
+
+/// A rejected input. Its message is shown as a notice, and any open overlay stays open.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum InputError {
+    // Keys.
+    #[error("Unknown key {0}. Press ? for help.")]
+    UnboundKey(Key),
+    #[error("Unknown key {0}. Is Caps Lock on? Press ? for help.")]
+    UnboundCapital(Key),
+    #[error("Unknown key {0}. The keys need a Latin keyboard layout.")]
+    UnboundNonLatinLetter(Key),
+    #[error("To {}, press f for the fault menu, and then {}.", .0.help, .0.key)]
+    KeyNeedsFaultMenu(&'static KeyBinding),
+    #[error("To undo a step, press ←.")]
+    GuessedUndo,
+    #[error("{} {}", Self::GuessedUndo, Self::KeyNeedsFaultMenu(.0))]
+    GuessedUndoOrFault(&'static KeyBinding),
+    #[error("{} is not available here.", describe_command(.0))]
+    Unsupported(AppCommand),
+    #[error("That needs a run. Open the sandbox, the slides or a lesson first.")]
+    NoRun,
+    #[error("Press Esc to close this first.")]
+    OverlayIsOpen,
+
+    // Targets and the command line.
+    #[error("Type the action first, then the node. For example, c A2 crashes A2.")]
+    NodeWithoutAction,
+    #[error("Type the node's full name, such as A2 or L0.")]
+    IncompleteNodeName,
+    #[error("This cluster has no {0}.")]
+    NoSuchNode(String),
+    #[error("{0}")]
+    NoTarget(&'static str),
+    #[error(transparent)]
+    Fault(#[from] FaultError),
+    #[error("No message is numbered {0}. ↑ and ↓ reach every message.")]
+    NoSuchDigit(char),
+    #[error("This needs a message, not a node. Type its digit, or select it with ↑ and ↓.")]
+    NameInsteadOfDigit,
+    #[error("No message is in flight.")]
+    NoMessageInFlight,
+    #[error("Expected a name, as in `save next-year`.")]
+    ExpectedName,
+    #[error("Expected a leader, as in: preempt L0")]
+    ExpectedLeader,
+    #[error(transparent)]
+    InvalidAction(#[from] ActionError),
+
+    // Moving through a run.
+    #[error("This is the start of the run.")]
+    AtFirstStep,
+    #[error("This is the latest step. Press <kbd>></kbd> to go on to the next milestone.")]
+    AtLatestStep,
+    #[error("This is the latest step, and no other follows on its own.")]
+    AtFinalStep,
+    #[error("There is no step {step}: this branch ends at step {last}.")]
+    NoSuchStep { step: u32, last: u32 },
+    #[error("{0}")]
+    NoNextAction(String),
+
+    #[error("No milestone came within {0} steps.")]
+    NoMilestone(usize),
+
+    // Changing a run.
+    // Its key, `h`, is a common guess for help.
+    #[error("No link is cut. Press <kbd>?</kbd> for help.")]
+    NoLinkIsCut,
+    #[error("This cluster has no client.")]
+    NoClient,
+    #[error("No client is up.")]
+    NoClientIsUp,
+    #[error(
+        "No bug has affected this run, or one did from the start, so there is no step to replay."
+    )]
+    NoFaultyStep,
+    #[error(
+        "A replay in correct Paxos needs quorums that overlap. Press <kbd>o</kbd> to change them."
+    )]
+    UnsafeQuorums,
+    #[error(
+        "No bug is on. Press <kbd>!</kbd> to switch one on, and then <kbd>B</kbd> to see what it breaks."
+    )]
+    NoBug,
+    #[error(
+        "A reconfiguration needs a running client, and a standby to add or an acceptor to spare."
+    )]
+    CannotReconfigure,
+    #[error(
+        "This run's reconfiguration names its acceptors, so their number can't change. Go back to before it, or press <kbd>z</kbd> to start over."
+    )]
+    AcceptorsAreNamed,
+    #[error(
+        "Nothing has changed, because step {number} can't happen in that cluster: {action} Go back to before it, or press <kbd>z</kbd> to start over."
+    )]
+    StepDoesNotCarryOver { number: u32, action: String },
+    #[error("A rival has already taken over.")]
+    AlreadyPreempted,
+    #[error("{}", format_as_sentence(.0))]
+    CannotPreempt(#[from] CannotPreempt),
+    #[error("{}", format_as_sentence(.0))]
+    NotEnabled(#[from] NotEnabled),
+    #[error("{}", format_as_sentence(.0))]
+    InvalidTiming(#[from] InvalidTiming),
+    #[error("{}", format_as_sentence(.0))]
+    InvalidSetup(#[from] SetupError),
+
+    // Lessons and tasks.
+    #[error("This is the first page.")]
+    AtFirstPage,
+    #[error("This is the last page.")]
+    AtLastPage,
+    #[error("Type the number of your answer, or press PgDn to see the correct one.")]
+    NoAnswerSelected,
+    #[error("No choice is numbered {0}.")]
+    NoSuchChoice(u8),
+    #[error("This page shows no message that could be delivered.")]
+    NothingToDeliver,
+    #[error("Pick a message first: type its digit, or select it with the arrows.")]
+    NoMessageSelected,
+    #[error("The rules are fixed during this task.")]
+    RulesAreFixed,
+    #[error("The replay would give away what this page hides.")]
+    BugIsConcealed,
+    #[error("The model checker could give away the answer. Finish this question or task first.")]
+    SearchWouldSpoil,
+    #[error("A counterexample could give away an answer here. Try it in the sandbox.")]
+    CounterexampleWouldSpoil,
+    #[error("{}", format_as_sentence(.0))]
+    NotAllowed(#[from] ActionNotAllowed),
+
+    // Files.
+    #[error("There are no saved runs yet.")]
+    NoSavedRuns,
+    #[error(transparent)]
+    InvalidFile(#[from] FileError),
+}
+
+fn describe_command(command: &AppCommand) -> String {
+    let describe = |binding: &KeyBinding| format!("[{}] {}", binding.key_text(), binding.label);
+    command.binding().map_or_else(|| "That".to_owned(), describe)
+}
+
+/// Capitalizes the message of `error`, and ends it with a period.
+fn format_as_sentence(error: &impl ToString) -> String {
+    let mut sentence = format!("{}.", error.to_string().trim_end_matches('.'));
+    if let Some(first) = sentence.get_mut(..1) {
+        first.make_ascii_uppercase();
+    }
+    sentence
+}

@@ -1,0 +1,428 @@
+//! The table of faults: each with its key, its texts, its targets, and what it does to one.
+//!
+//! The key bindings, the fault menu, the help and the prompt for a target are all made from it.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+use itertools::{Itertools, chain};
+
+use super::command::{AppCommand, Fault, FaultError, NodeTargets, Targets};
+use super::key::{KeyGroup, KeyScope};
+use crate::engine::protocol::{
+    CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId, ProtocolOptions, Slot,
+};
+use crate::engine::sim::{
+    Action, ClientRequest, CommandArgument, DirectProposal, Envelope, Machine, OptionChange,
+    Partition, ProcessRef, State, World, next_client_request,
+};
+use crate::engine::timeline::{Plan, RivalCommands, RunTree};
+
+/// Every fault, in the order of the fault menu.
+pub(crate) const FAULTS: &[&Fault] = &[
+    &CRASH,
+    &RESTART,
+    &WIPE,
+    &SLOW,
+    &RESEND,
+    &PREEMPT,
+    &ELECT,
+    &DROP,
+    &DUPLICATE,
+    &CUT_LINK,
+    &CUT_ONE_WAY,
+    &PARTITION,
+    &INSPECT,
+];
+
+pub(crate) const CRASH: Fault = Fault {
+    key: 'c',
+    scope: KeyScope::Screen,
+    group: KeyGroup::Nodes,
+    label: "crash",
+    help: "crash a node",
+    explanation: "The node loses what isn't on disk. New messages to it are lost.",
+    question: "Crash which node?",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: true,
+        is_eligible: |world, machine| world.is_machine_up(machine) && !is_client(machine),
+        if_none: "Every node is already down.",
+        command: |_, machine| Ok(Action::Crash(machine).into()),
+    }),
+};
+
+pub(crate) const RESTART: Fault = Fault {
+    key: 'r',
+    scope: KeyScope::Screen,
+    group: KeyGroup::Nodes,
+    label: "restart",
+    help: "restart a node",
+    explanation: "A restarted node recovers its state from disk.",
+    question: "Restart which node?",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: true,
+        is_eligible: |world, machine| !world.is_machine_up(machine),
+        if_none: "No node is down.",
+        command: |world, machine| {
+            if world.is_machine_up(machine) {
+                return Err(FaultError::NotDown(machine));
+            }
+            Ok(Action::Restart(machine).into())
+        },
+    }),
+};
+
+const WIPE: Fault = Fault {
+    key: 'w',
+    scope: KeyScope::FaultMenu,
+    group: KeyGroup::Nodes,
+    label: "wipe disk",
+    help: "wipe a disk",
+    explanation: "The acceptor restarts with an empty disk. Paxos does not tolerate this.",
+    question: "Wipe which acceptor's disk?",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: true,
+        is_eligible: |_, machine| machine.hosted_acceptor().is_some(),
+        if_none: "This cluster has no acceptor.",
+        command: |_, machine| Ok(Action::Wipe(machine).into()),
+    }),
+};
+
+const SLOW: Fault = Fault {
+    key: 'l',
+    scope: KeyScope::FaultMenu,
+    group: KeyGroup::Nodes,
+    label: "slow",
+    help: "slow down a node",
+    explanation: "The node's messages arrive last. In timed mode they take ten times as long.",
+    question: "Slow down which node?",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: true,
+        is_eligible: |world, machine| {
+            !is_client(machine) && !machine.processes().any(|id| world.is_slow(id))
+        },
+        if_none: "Every node is already slow.",
+        command: |_, machine| Ok(Action::Slow(machine).into()),
+    }),
+};
+
+const RESEND: Fault = Fault {
+    key: 'y',
+    scope: KeyScope::FaultMenu,
+    group: KeyGroup::Nodes,
+    label: "resend",
+    help: "resend requests",
+    explanation: "The node sends its unanswered requests again.",
+    question: "Which node resends?",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: false,
+        is_eligible: |world, machine| {
+            world.is_machine_up(machine) && resend_or_ping(world, machine).is_ok()
+        },
+        if_none: "No node is waiting for a reply.",
+        command: |world, machine| Ok(resend_or_ping(world, machine)?.into()),
+    }),
+};
+
+pub(crate) const PREEMPT: Fault = Fault {
+    key: 'p',
+    scope: KeyScope::Screen,
+    group: KeyGroup::Leaders,
+    label: "preempt",
+    help: "preempt a leader",
+    explanation: "A rival gets a higher ballot adopted. <kbd>Space</kbd> delivers each message.",
+    question: "Preempt which leader?",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: false,
+        is_eligible: |world, machine| active_or_scouting_leader(world, machine).is_some(),
+        if_none: "No leader is active or in phase 1. Press <kbd>e</kbd> to start an election.",
+        command: |_, machine| Ok(AppCommand::Preempt(leader_on(machine)?)),
+    }),
+};
+
+pub(crate) const ELECT: Fault = Fault {
+    key: 'e',
+    scope: KeyScope::Screen,
+    group: KeyGroup::Leaders,
+    label: "elect",
+    help: "start an election",
+    explanation: "The leader starts phase 1 with a new ballot.",
+    question: "Which leader starts an election?",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: false,
+        is_eligible: |world, machine| world.is_machine_up(machine) && leader_on(machine).is_ok(),
+        if_none: "No leader is up.",
+        command: |_, machine| Ok(Action::StartElection(leader_on(machine)?).into()),
+    }),
+};
+
+const DROP: Fault = Fault {
+    key: 'd',
+    scope: KeyScope::Screen,
+    group: KeyGroup::Messages,
+    label: "drop",
+    help: "drop a message",
+    explanation: "The network loses a message.",
+    question: "Drop which message?",
+    targets: Targets::Messages {
+        confirmation: "drop the selected message",
+        action: |_, envelope| Ok(Action::Drop(envelope)),
+    },
+};
+
+const DUPLICATE: Fault = Fault {
+    key: 'u',
+    scope: KeyScope::FaultMenu,
+    group: KeyGroup::Messages,
+    label: "duplicate",
+    help: "duplicate a message",
+    explanation: "The network makes a second copy of a message.",
+    question: "Duplicate which message?",
+    targets: Targets::Messages {
+        confirmation: "duplicate the selected message",
+        action: |_, envelope| Ok(Action::Duplicate(envelope)),
+    },
+};
+
+const CUT_LINK: Fault = Fault {
+    key: 'x',
+    scope: KeyScope::Screen,
+    group: KeyGroup::Messages,
+    label: "cut link",
+    help: "cut a link",
+    explanation: "Cuts a message's link, or restores it. The message waits; new ones are lost.",
+    question: "Cut or restore which message's link?",
+    targets: Targets::Messages {
+        confirmation: "cut or restore its link",
+        action: |world, envelope| toggle_link(world, Partition::new(ends(world, &envelope))),
+    },
+};
+
+const CUT_ONE_WAY: Fault = Fault {
+    key: 'X',
+    scope: KeyScope::FaultMenu,
+    label: "one way",
+    help: "cut a link one way",
+    explanation: "Cuts a link only in the direction of a message, or restores that direction.",
+    targets: Targets::Messages {
+        confirmation: "cut or restore its link in that direction",
+        action: |world, envelope| {
+            let [from, to] = ends(world, &envelope);
+            toggle_link(world, Partition::one_way(&from, &to))
+        },
+    },
+    ..CUT_LINK
+};
+
+const PARTITION: Fault = Fault {
+    key: 'n',
+    scope: KeyScope::Screen,
+    group: KeyGroup::Network,
+    label: "partition",
+    help: "make a partition",
+    explanation: "New messages between the two sides are lost. Those in flight wait until <kbd>h</kbd>.",
+    question: "Which nodes are on one side?",
+    targets: Targets::Side,
+};
+
+/// Not a fault, but its target is picked in the same way.
+const INSPECT: Fault = Fault {
+    key: 'i',
+    scope: KeyScope::Screen,
+    group: KeyGroup::View,
+    label: "inspect",
+    help: "inspect a node",
+    explanation: "The State panel shows all variables of the node.",
+    question: "Inspect which node?",
+    targets: Targets::Nodes(NodeTargets {
+        are_whole_machines: false,
+        is_eligible: |_, _| true,
+        if_none: "This cluster is empty.",
+        command: |_, machine| {
+            Ok(machine.processes().next().map_or(AppCommand::Cancel, AppCommand::Inspect))
+        },
+    }),
+};
+
+impl Fault {
+    /// Returns the nodes that the fault can be applied to, the most likely target first.
+    pub(crate) fn eligible_nodes(&self, world: &World) -> Vec<Machine> {
+        let all_machines = Machine::all(world.cluster());
+        let mut nodes: Vec<Machine> = match &self.targets {
+            Targets::Messages { .. } => Vec::new(),
+            Targets::Side => all_machines.filter(|machine| !is_client(*machine)).collect(),
+            Targets::Nodes(targets) if targets.are_whole_machines => all_machines.collect(),
+            Targets::Nodes(_) => world.cluster().processes().map(Machine::from).collect(),
+        };
+        if let Targets::Nodes(targets) = &self.targets {
+            nodes.retain(|node| (targets.is_eligible)(world, *node));
+        }
+        nodes.sort_by_key(|&node| {
+            let rank = active_or_scouting_leader(world, node)
+                .map(|leader| (leader.active, leader.ballot_num));
+            // An election is most interesting for a leader that is not in charge.
+            let is_pointless = *self == ELECT && rank.is_some();
+            (is_pointless, Reverse(rank), is_client(node), leader_on(node).is_err())
+        });
+        nodes
+    }
+}
+
+/// Returns the action that cuts `side` off from all other machines except the clients.
+pub(crate) fn isolate(world: &World, side: &BTreeSet<Machine>) -> Result<Action, FaultError> {
+    let others = Machine::all(world.cluster())
+        .filter(|machine| !side.contains(machine) && !is_client(*machine));
+    let links = Partition::new([side.clone(), others.collect()]).ok_or(FaultError::EmptySide)?;
+    Ok(cut_as_well(world, links))
+}
+
+/// Returns `true` if preempted leaders retry at once, as in Figure 7.
+pub(crate) fn is_duel_on(world: &World) -> bool {
+    world.context().options.on_preempted == OnPreempted::Rescout
+}
+
+/// Plans the start of a duel or, if one is on, its end.
+///
+/// Once two leaders have a command to propose, the default schedule keeps the duel going by itself,
+/// because it delivers each election before the rival's p2a messages.
+pub(crate) fn toggle_duel(state: &State) -> Result<Plan, FaultError> {
+    let world = &state.world;
+    if is_duel_on(world) {
+        return Ok(Plan::immediate(set_on_preempted(world, OnPreempted::Wait)));
+    }
+    let configuration = world.current_configuration();
+    let leaders = world.cluster().leaders();
+    let mut able = leaders.filter(|&id| {
+        world.hears_a_replica(id) && world.can_reach_quorum_of(id, configuration, Phase::One)
+    });
+    let (first, second) = able.next_tuple().ok_or(FaultError::NoDuel)?;
+    let mut actions = set_on_preempted(world, OnPreempted::Rescout);
+    let open = first_open_proposal(state, [first, second]);
+    if let Some((slot, command)) = open {
+        let lacks_it = |id: &LeaderId| !world.leader_state(*id).proposals.contains_key(&slot);
+        for leader in [first, second].into_iter().filter(lacks_it) {
+            let command = CommandArgument::Named(command.name());
+            actions.push(Action::Propose(DirectProposal { leader, slot, command }));
+        }
+    } else {
+        actions.push(submit_new_command(world).ok_or(FaultError::NoDuel)?);
+    }
+    // Replicas propose to the first leader first, so its p2a must be the one that is rejected.
+    if world.current_leader().is_none_or(|leader| leader.id != first) {
+        actions.push(Action::StartElection(first));
+    }
+    actions.push(Action::StartElection(second));
+    let mut plan = Plan::immediate(actions);
+    // The schedule would let a p2a that is under way overtake this election, and finish the slot.
+    if open.is_some() {
+        plan.queued = p1a_deliveries(world.clone(), &plan.immediate, second);
+    }
+    Ok(plan)
+}
+
+/// Returns the deliveries of the p1a messages that `leader` has in flight after `actions`.
+fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec<Action> {
+    // An action that fails here fails again, with its reason, when the plan is applied.
+    _ = actions.iter().try_for_each(|it| world.apply(it).map(drop));
+    let ballot = world.leader_state(leader).ballot_num;
+    let p1as = world.deliverable_messages().filter(|it| it.message == Message::P1a { ballot });
+    p1as.cloned().map(Action::Deliver).collect()
+}
+
+/// Returns the first slot that has a proposal but no chosen command, with that proposal. Only
+/// what `leaders` hold or can hear of counts.
+fn first_open_proposal(state: &State, leaders: [LeaderId; 2]) -> Option<(Slot, CommandId)> {
+    let world = &state.world;
+    let of_leaders = leaders.map(|id| &world.leader_state(id).proposals);
+    let replicas = world.cluster().replicas();
+    let heard = replicas.filter(|&id| leaders.iter().all(|&leader| world.can_reach(id, leader)));
+    let of_replicas = heard.map(|id| &world.replica_state(id).proposals);
+    let slot_out = world.most_advanced_replica().slot_out;
+    let proposals = chain(of_leaders, of_replicas).flat_map(|it| it.range(slot_out..));
+    let history = state.history();
+    let open = proposals.filter(|(slot, _)| history.chosen_commands_in_slot(**slot).count() == 0);
+    open.map(|(slot, command)| (*slot, *command)).min()
+}
+
+fn submit_new_command(world: &World) -> Option<Action> {
+    let ClientRequest { client, op } = next_client_request(world)?;
+    let mut replicas = world.cluster().replicas();
+    let is_heard = replicas.any(|replica| world.can_send(client.into(), replica.into()));
+    is_heard.then_some(Action::Submit(client, op))
+}
+
+/// Plans a takeover in which the two leaders want different commands.
+pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, FaultError> {
+    if is_duel_on(run.world()) {
+        return Err(FaultError::DuelIsOn);
+    }
+    Ok(RivalCommands::plan(run)?)
+}
+
+fn set_on_preempted(world: &World, on_preempted: OnPreempted) -> Vec<Action> {
+    let old = &world.context().options;
+    let new = ProtocolOptions { on_preempted, ..old.clone() };
+    let changes = OptionChange::between(old, &new).into_iter();
+    changes.map(Action::SetOption).collect()
+}
+
+fn ends(world: &World, envelope: &Envelope) -> [BTreeSet<Machine>; 2] {
+    [envelope.from, envelope.to].map(|end| [Machine::hosting(end, world.cluster())].into())
+}
+
+/// Returns the action that restores `link` if it is cut, and otherwise cuts it.
+fn toggle_link(world: &World, link: Option<Partition>) -> Result<Action, FaultError> {
+    let link = link.ok_or(FaultError::NoLink)?;
+    Ok(match world.partition() {
+        Some(cut) if cut.cuts_all_links_of(&link) => {
+            cut.difference(&link).map_or(Action::Heal, Action::Partition)
+        }
+        Some(_) | None => cut_as_well(world, link),
+    })
+}
+
+/// Returns the action that cuts `links` in addition to those that are already cut.
+fn cut_as_well(world: &World, links: Partition) -> Action {
+    Action::Partition(match world.partition() {
+        Some(cut) => links.union(cut),
+        None => links,
+    })
+}
+
+/// Returns the action by which a process on `machine` repeats its unanswered requests, or pings the
+/// leader that has preempted it.
+fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, FaultError> {
+    let action_of = |process| {
+        let is_waiting = match world.process(process)? {
+            ProcessRef::Client(client) => !client.state.pending.is_empty(),
+            ProcessRef::Replica(replica) => replica.state.awaits_decision(),
+            ProcessRef::Leader(leader) if leader.state.preempted_by.is_some() => {
+                return Some(Action::Ping(leader.state.id));
+            }
+            ProcessRef::Leader(leader) => {
+                !leader.state.scouts.is_empty() || !leader.state.commanders.is_empty()
+            }
+            ProcessRef::Acceptor(_) => false,
+        };
+        is_waiting.then_some(Action::Resend(process))
+    };
+    machine.processes().find_map(action_of).ok_or(FaultError::NothingToResend(machine))
+}
+
+/// Returns the leader on `machine` if it is active or in phase 1.
+fn active_or_scouting_leader(world: &World, machine: Machine) -> Option<&Leader> {
+    let leader = &world.leader(leader_on(machine).ok()?)?.state;
+    (leader.active || leader.is_scouting()).then_some(leader)
+}
+
+pub(crate) fn leader_on(machine: Machine) -> Result<LeaderId, FaultError> {
+    let leader = machine.processes().find_map(|process| match process {
+        ProcessId::Leader(leader) => Some(leader),
+        ProcessId::Client(_) | ProcessId::Replica(_) | ProcessId::Acceptor(_) => None,
+    });
+    leader.ok_or(FaultError::NotALeader(machine))
+}
+
+pub(crate) const fn is_client(machine: Machine) -> bool {
+    matches!(machine, Machine::Process(ProcessId::Client(_)))
+}

@@ -1,0 +1,32 @@
+//! The values that the options menu edits.
+
+use crate::engine::protocol::{Cluster, ProtocolOptions};
+use crate::engine::sim::{MembershipChange, TimingSettings};
+
+/// Everything that the options menu can change.
+#[derive(Clone, PartialEq, Debug)]
+pub struct OptionsMenuValues {
+    /// The size of the cluster.
+    pub cluster: Cluster,
+    /// The protocol variants.
+    pub protocol: ProtocolOptions,
+    /// Whether timed mode is on, so that the virtual clock schedules the steps.
+    pub is_timed: bool,
+    /// The settings of timed mode, which are remembered while it is off.
+    pub timing: TimingSettings,
+    /// The reconfiguration that a client submits, if any.
+    pub reconfiguration: Option<MembershipChange>,
+    /// Whether the Next line reveals the outcome of the step.
+    pub shows_outcome: bool,
+}
+
+impl OptionsMenuValues {
+    /// Returns `true` if the cluster or a quorum size differs from that in `other`. Those are fixed
+    /// when a run starts.
+    pub(crate) fn needs_another_run_than(&self, other: &Self) -> bool {
+        let (own, others) = (&self.protocol, &other.protocol);
+        self.cluster != other.cluster
+            || own.phase1_quorum != others.phase1_quorum
+            || own.phase2_quorum != others.phase2_quorum
+    }
+}

@@ -1,0 +1,82 @@
+//! The key bar of the sandbox and of experiments, with the most important keys first.
+
+use crate::engine::sim::{Progress, pick_rival};
+use crate::tui::app::input::faults::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
+use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move};
+use crate::tui::app::session::free_play::FreePlay;
+
+pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
+    let mut hints = playback_hints(play);
+    hints.push(KeyHint::new(AppCommand::Counterexample));
+    hints.extend(repairs().map(KeyHint::new));
+    if play.is_finished_experiment() && !play.is_playing() {
+        // If the cluster is stuck, the repairs come first. On a phone, one of them is the main button.
+        let is_stuck = Progress::of(play.run().state(), play.run().clock()).is_stuck();
+        let place = if is_stuck { hints.len() } else { 0 };
+        hints.insert(place, KeyHint::labeled(Move::ClickerNext, "leave"));
+    }
+    hints.extend(other_hints(play));
+    hints
+}
+
+/// Returns the keys that move through the run.
+fn playback_hints(play: &FreePlay) -> Vec<KeyHint> {
+    if play.is_playing() {
+        let speed = KeyHint::labeled(AppCommand::Faster, "speed").with_keys("+/-");
+        return vec![KeyHint::labeled(AppCommand::Autoplay, "pause"), speed];
+    }
+    if play.is_finished_experiment() {
+        return vec![KeyHint::new(Move::Back)];
+    }
+    let has_next = play.next_action().is_some();
+    let step = if play.run().is_full() && play.run().steps_ahead() == 0 {
+        KeyHint::labeled(Move::Reset, "fresh run")
+    } else {
+        KeyHint::new(Move::Step).available_if(has_next)
+    };
+    // In timed mode, running the clock is the usual way forward.
+    let faster = if play.is_timed() {
+        KeyHint::new(AppCommand::Autoplay)
+    } else {
+        KeyHint::labeled(Move::NextMilestone, "milestone").available_if(has_next)
+    };
+    let back = KeyHint::new(Move::Back).available_if(play.run().step_number() > 0);
+    vec![step, faster, back]
+}
+
+fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
+    let mut hints = Vec::new();
+    if is_duel_on(play.run().world()) {
+        hints.push(KeyHint::labeled(AppCommand::Duel, "end duel"));
+    }
+    if play.is_timed() {
+        hints.push(KeyHint::labeled(AppCommand::Timed, "untimed"));
+    }
+    hints.push(KeyHint::new(Menu::Faults));
+    // At 80 columns, only the first of these fits.
+    let world = play.run().world();
+    let can_preempt = world.leaders().iter().any(|leader| {
+        leader.up && leader.state.active && pick_rival(world, leader.state.id).is_ok()
+    });
+    let faults = if can_preempt { [&PREEMPT, &CRASH, &ELECT] } else { [&CRASH, &PREEMPT, &ELECT] };
+    hints.extend(faults.map(Menu::Target).map(KeyHint::new));
+    if play.is_timed() {
+        hints.push(KeyHint::labeled(Move::NextMilestone, "milestone"));
+    }
+    hints.push(KeyHint::new(Move::Digit(1)));
+    hints.extend([Menu::Faq, Menu::Bugs].map(KeyHint::new));
+    if !play.is_timed() {
+        hints.extend((!play.is_playing()).then(|| KeyHint::new(AppCommand::Autoplay)));
+        hints.push(KeyHint::new(AppCommand::Timed));
+    }
+    hints.push(KeyHint::new(Move::Reset));
+    let menus =
+        [Menu::Submit, Menu::Options, Menu::Caption, Menu::Save, Menu::Jump, Menu::CommandLine];
+    hints.extend(menus.map(KeyHint::new));
+    hints
+}
+
+/// Returns the commands that undo a fault.
+pub(super) fn repairs() -> [AppCommand; 3] {
+    [Menu::Target(&RESTART).into(), AppCommand::Heal, AppCommand::ReplayWithoutBug]
+}

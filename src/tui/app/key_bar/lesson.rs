@@ -1,0 +1,131 @@
+//! The key bar of a lesson or a slide, with the most important keys first.
+
+use crate::engine::sim::Action;
+use crate::engine::syntax::LessonTrack;
+use crate::lesson::FrameKind;
+use crate::tui::app::input::faults::{CRASH, FAULTS, PREEMPT};
+use crate::tui::app::input::{AppCommand, Fault, KeyHint, Menu, Move, Targets};
+use crate::tui::app::session::guide::{Choice, Ending, Guide};
+use crate::tui::scene::{SceneInput, displayed_messages};
+
+pub(crate) fn lesson_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
+    let frame = guide.frame();
+    let mut hints = match &frame.kind {
+        FrameKind::Task(_) => return task_hints(guide, screen),
+        FrameKind::Result => return result_hints(guide, screen),
+        FrameKind::Question(choices) => question_hints(guide.choice(), choices.len()),
+        FrameKind::Answer(choices) => {
+            vec![step_hint(guide, screen), KeyHint::for_digit_range(choices.len(), "other answers")]
+        }
+        FrameKind::Read | FrameKind::TaskSolved => vec![step_hint(guide, screen)],
+    };
+    if frame.page_spec().lists_pseudocode {
+        hints.insert(0, KeyHint::labeled(Move::Confirm, "pseudocode"));
+    }
+    hints.push(back_hint(guide));
+    hints.push(KeyHint::new(Menu::Faults));
+    if frame.lesson.track == Some(LessonTrack::Lecture) {
+        hints.push(KeyHint::labeled(Menu::Options, "what if"));
+    }
+    hints.extend([Menu::Faq, Menu::Jump].map(KeyHint::new));
+    hints.push(KeyHint::new(AppCommand::NextPanel));
+    hints.extend([&CRASH, &PREEMPT].map(Menu::Target).map(KeyHint::new));
+    hints
+}
+
+/// Returns the hint for Space, which says where it leads.
+fn step_hint(guide: &Guide, screen: &SceneInput<'_>) -> KeyHint {
+    let step = |label: &str| KeyHint::labeled(Move::Step, label);
+    let Some(next) = guide.next_frame() else {
+        return match guide.ending() {
+            Ending::Stop => step("next").available_if(false),
+            Ending::NextLesson(_) => step("next lesson"),
+            Ending::Close => step("done"),
+        };
+    };
+    let frame = guide.frame();
+    let is_one_step = next.run.step_number() == frame.run.step_number() + 1;
+    match (&frame.next_label, screen.next_action) {
+        _ if next.is_result() => step("your result"),
+        (Some(label), _) => step(label),
+        (None, Some(Action::Deliver(_))) if is_one_step => step("deliver"),
+        (None, _) => step("next"),
+    }
+}
+
+fn back_hint(guide: &Guide) -> KeyHint {
+    KeyHint::new(Move::Back).available_if(guide.can_go_back())
+}
+
+fn question_hints(choice: Choice, choice_count: usize) -> Vec<KeyHint> {
+    match choice {
+        Choice::Untouched => vec![
+            KeyHint::for_digit_range(choice_count, "answer"),
+            KeyHint::labeled(Move::ClickerNext, "show the answer"),
+        ],
+        Choice::Highlighted(_) => {
+            vec![KeyHint::labeled(Move::Step, "answer"), KeyHint::new(Move::Up)]
+        }
+        Choice::Picked(_) => vec![
+            KeyHint::labeled(Move::Step, "the answer"),
+            KeyHint::for_digit_range(choice_count, "try again"),
+            KeyHint::labeled(Move::Up, "choices"),
+        ],
+    }
+}
+
+fn result_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
+    let count = guide.frame().lesson.exercises().count();
+    let step = if guide.is_result_row_selected() {
+        KeyHint::labeled(Move::Step, "go there")
+    } else {
+        step_hint(guide, screen)
+    };
+    vec![
+        step,
+        KeyHint::for_digit_range(count.min(9), "revisit"),
+        KeyHint::labeled(Move::Reset, "start over"),
+        KeyHint::new(Move::Up),
+        back_hint(guide),
+    ]
+}
+
+fn task_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
+    let step = |label| KeyHint::labeled(Move::Step, label);
+    let mut messages = displayed_messages(screen.run, screen.view);
+    let can_deliver = messages.any(|message| !screen.run.world().is_held(message));
+    let digits = KeyHint::new(Move::Digit(1)).available_if(can_deliver);
+    let mut hints = match screen.next_message() {
+        Some(_) => vec![step("deliver")],
+        None if guide.mistake().is_some() => vec![step("undo the mistake"), digits],
+        None => vec![digits],
+    };
+    let faults = FAULTS.iter().filter(|fault| is_allowed_in_task(fault, guide, screen));
+    hints.extend(faults.map(|fault| KeyHint::new(Menu::Target(fault))));
+    hints.extend([KeyHint::new(Move::Hint), back_hint(guide)]);
+    hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));
+    hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));
+    hints.push(KeyHint::labeled(Move::ClickerNext, "show next step"));
+    hints.push(KeyHint::new(Move::Up).available_if(can_deliver));
+    hints
+}
+
+/// Returns `true` if the open task currently allows `fault` on some target.
+fn is_allowed_in_task(fault: &Fault, guide: &Guide, screen: &SceneInput<'_>) -> bool {
+    let world = screen.run.world();
+    let is_allowed = |command| match command {
+        Ok(AppCommand::Apply(actions)) => guide.is_task_move(&actions),
+        _ => false,
+    };
+    match &fault.targets {
+        Targets::Nodes(targets) => {
+            let mut nodes = fault.eligible_nodes(world).into_iter();
+            nodes.any(|node| is_allowed((targets.command)(world, node)))
+        }
+        Targets::Messages { action, .. } => {
+            let mut messages = displayed_messages(screen.run, screen.view);
+            messages.any(|message| is_allowed(action(world, message.clone()).map(AppCommand::from)))
+        }
+        Targets::Side => false,
+    }
+}

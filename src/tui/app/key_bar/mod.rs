@@ -1,0 +1,58 @@
+//! The keys that the bottom row offers in a session. The most important come first, because a narrow
+//! screen drops the last ones. An overlay and the home menu list their own.
+
+mod free_play;
+mod lesson;
+
+use free_play::{free_play_hints, repairs};
+use lesson::lesson_hints;
+
+use super::availability::{check_available, counterexample_on_offer};
+use super::input::{AppCommand, KeyAvailability, KeyHint, Menu, Move};
+use super::session::{Mode, Session};
+use super::workspace::Workspace;
+use crate::engine::syntax::LessonTrack;
+
+/// Returns the keys for `session`, which is the one on top of `workspace`.
+pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec<KeyHint> {
+    let input = &session.scene_input();
+    let mut hints = match session.mode() {
+        Mode::FreePlay(play) => free_play_hints(play),
+        Mode::Guided(guide) => lesson_hints(guide, input),
+    };
+    if counterexample_on_offer(workspace).is_none() {
+        hints.retain(|hint| hint.command != AppCommand::Counterexample);
+    }
+    let quit = KeyHint::labeled(AppCommand::Quit, quit_label(workspace));
+    hints.extend([KeyHint::new(Menu::Help), quit]);
+    let is_next_held = input.next_message().is_some_and(|next| input.run.world().is_held(next));
+    for hint in &mut hints {
+        let is_blocked = is_next_held && hint.command == Move::Step.into();
+        if is_blocked || check_available(workspace, &hint.command).is_err() {
+            hint.availability = availability_without_target(&hint.command);
+        }
+    }
+    hints
+}
+
+/// Returns where leaving the session on top leads.
+fn quit_label(workspace: &Workspace) -> &'static str {
+    let Some(below) = workspace.sessions().iter().nth_back(1) else {
+        return "home";
+    };
+    match below.frame() {
+        Some(frame) if frame.lesson.track == Some(LessonTrack::Lecture) => "back to slide",
+        Some(_) => "back to lesson",
+        None => "return",
+    }
+}
+
+/// Returns how to show a key that has nothing to act on. "Restart" and the other repairs are the
+/// first to go if room is short. Any other key keeps its place, so that its neighbors don't shift.
+fn availability_without_target(command: &AppCommand) -> KeyAvailability {
+    if repairs().contains(command) {
+        KeyAvailability::Irrelevant
+    } else {
+        KeyAvailability::Unavailable
+    }
+}

@@ -1,0 +1,358 @@
+//! The lessons, the saved runs and the user's progress, and the form in which they are saved.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use crate::engine::narration::join_with_and;
+use crate::engine::syntax::{FileError, Lesson, LessonTrack, Scenario};
+use crate::engine::wording::format_count;
+use crate::lesson::{LessonProgress, built_in_lessons};
+
+/// The id of the built-in slides.
+const SLIDES_ID: &str = "slides";
+
+/// A run in the data directory.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct SavedRun {
+    /// The name of its file, without directory or extension.
+    pub file_stem: String,
+    /// Its title.
+    pub title: String,
+    /// The step at which the user left off.
+    pub step: u32,
+    /// A summary of that step, or an empty string if there is none.
+    pub last_step: String,
+    /// The time of its last save in seconds since the Unix epoch, if its file says.
+    pub saved_at: Option<u64>,
+    /// The number of actions in all its branches.
+    pub action_count: usize,
+    /// The texts of its captions.
+    pub captions: Vec<String>,
+    /// Whether it is an experiment, which the sandbox doesn't resume.
+    pub is_experiment: bool,
+}
+
+impl SavedRun {
+    /// Creates an entry for the file `file_stem`, from `scenario` or just its head.
+    fn new(file_stem: String, scenario: &Scenario) -> Self {
+        let cluster = scenario.cluster;
+        let title = match scenario.title.as_str() {
+            "" | DEFAULT_RUN_TITLE => {
+                format!("{} acceptors, {} leaders", cluster.acceptors, cluster.leaders)
+            }
+            title => title.to_owned(),
+        };
+        let captions = scenario.captions.iter();
+        let autosave = scenario.autosave.as_deref();
+        Self {
+            file_stem,
+            title,
+            step: scenario.at.unwrap_or_default().step,
+            last_step: autosave.map_or_else(String::new, |saved| saved.last_step.clone()),
+            saved_at: autosave.map(|saved| saved.time),
+            action_count: scenario.action_count().max(autosave.map_or(0, |saved| saved.steps)),
+            is_experiment: autosave.is_some_and(|saved| saved.experiment.is_some()),
+            captions: captions.map(|caption| caption.text.clone()).collect(),
+        }
+    }
+
+    /// Returns the title, and what happened last.
+    pub(super) fn label(&self) -> String {
+        if self.last_step.is_empty() {
+            return self.title.clone();
+        }
+        format!("{}: {}", self.title, self.last_step)
+    }
+}
+
+/// The lessons, the saved runs and the user's progress. The default has only the built-in lessons.
+///
+/// It has one entry per saved file, which each save replaces.
+#[derive(Clone, Debug, Default)]
+pub struct ContentLibrary {
+    /// The saved runs, newest first.
+    saved_runs: Vec<SavedRun>,
+    /// Lessons loaded from files, in addition to the built-in ones.
+    custom_lessons: Vec<Arc<Lesson>>,
+    /// The progress in each lesson, most recently saved first.
+    lesson_progress: Vec<LessonProgress>,
+}
+
+impl ContentLibrary {
+    /// Returns the saved runs, newest first.
+    pub fn saved_runs(&self) -> &[SavedRun] {
+        &self.saved_runs
+    }
+
+    /// Returns the lessons that were loaded from files.
+    pub fn custom_lessons(&self) -> &[Arc<Lesson>] {
+        &self.custom_lessons
+    }
+
+    /// Returns every lesson, including the FAQ.
+    pub fn all_lessons(&self) -> impl Iterator<Item = &Arc<Lesson>> {
+        self.custom_lessons.iter().chain(built_in_lessons())
+    }
+
+    /// Returns the lessons that menus list, in course order.
+    pub fn menu_lessons(&self) -> impl Iterator<Item = &Arc<Lesson>> {
+        let mut built_in: Vec<_> =
+            built_in_lessons().iter().filter(|lesson| lesson.track.is_some()).collect();
+        built_in.sort_by_key(|lesson| lesson.track);
+        self.custom_lessons.iter().chain(built_in)
+    }
+
+    /// Returns the heading under which `lesson` is listed.
+    pub fn lesson_group(&self, lesson: &Arc<Lesson>) -> &'static str {
+        let is_custom = self.custom_lessons.iter().any(|it| Arc::ptr_eq(it, lesson));
+        match lesson.track.filter(|_| !is_custom) {
+            None => "From your lecturer",
+            Some(LessonTrack::Lecture) => "In class",
+            Some(LessonTrack::Course) => "Main course",
+            Some(LessonTrack::Intro) => "For complete beginners",
+            Some(LessonTrack::Implement) => "For implementers",
+            Some(LessonTrack::Further) => "Going further",
+        }
+    }
+
+    /// Returns the lesson with the id `id`.
+    pub fn find_lesson(&self, id: &str) -> Option<&Arc<Lesson>> {
+        self.all_lessons().find(|lesson| lesson.id == id)
+    }
+
+    pub(super) fn slides(&self) -> &Arc<Lesson> {
+        self.find_lesson(SLIDES_ID).expect("the slides are built in")
+    }
+
+    /// Returns the built-in lesson that follows `lesson` in the course. A deck leads nowhere.
+    pub(super) fn lesson_after(&self, lesson: &Lesson) -> Option<&Arc<Lesson>> {
+        let built_in = self.menu_lessons().skip(self.custom_lessons.len());
+        let course = built_in.filter(|other| other.track != Some(LessonTrack::Lecture));
+        course.skip_while(|other| other.id != lesson.id).nth(1)
+    }
+
+    /// Adds `lesson` as the new version of any custom lesson with its id, and returns it.
+    pub fn add_custom_lesson(&mut self, lesson: Lesson) -> Arc<Lesson> {
+        let added = self.insert_custom_lesson(lesson);
+        self.custom_lessons.retain(|other| other.id != added.id || Arc::ptr_eq(other, &added));
+        added
+    }
+
+    /// Adds `lesson` as the new version of its file, and returns it. If another file has the same
+    /// id, both are kept, and [`Self::id_clash`] reports them.
+    pub fn add_lesson_file(&mut self, lesson: Lesson) -> Arc<Lesson> {
+        self.custom_lessons.retain(|other| other.file != lesson.file);
+        self.insert_custom_lesson(lesson)
+    }
+
+    /// A lesson with the id of a built-in one gets another id, so that it has its own progress.
+    fn insert_custom_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
+        if built_in_lessons().iter().any(|built_in| built_in.id == lesson.id) {
+            lesson.id += "-2";
+        }
+        let lesson = Arc::new(lesson);
+        self.custom_lessons.insert(0, Arc::clone(&lesson));
+        lesson
+    }
+
+    /// Returns the sentences that name the files with the id `id`, if there is more than one.
+    pub fn id_clash(&self, id: &str) -> Option<String> {
+        let with_id = self.custom_lessons.iter().filter(|lesson| lesson.id == id);
+        let files: Vec<_> = with_id.map(|lesson| lesson.file.clone()).sorted().collect();
+        (files.len() > 1).then(|| {
+            format!(
+                "{} have the same id, `{id}`, so they share one record of progress. Give each \
+                 lesson its own `id`.",
+                join_with_and(files)
+            )
+        })
+    }
+
+    /// Returns the [`Self::id_clash`] of each id that has one.
+    pub fn id_clashes(&self) -> impl Iterator<Item = String> {
+        let ids = self.custom_lessons.iter().map(|lesson| &lesson.id);
+        ids.sorted().dedup().filter_map(|id| self.id_clash(id))
+    }
+
+    /// Returns the user's progress in every lesson that was ever opened.
+    pub fn all_progress(&self) -> &[LessonProgress] {
+        &self.lesson_progress
+    }
+
+    /// Returns the user's progress in `lesson`, if it was ever opened.
+    pub fn lesson_progress(&self, lesson: &Lesson) -> Option<&LessonProgress> {
+        let mut all = self.lesson_progress.iter();
+        all.find(|progress| progress.lesson == lesson.id)
+    }
+
+    /// Returns how far the user is in `lesson`, or how long it is if they have never opened it.
+    pub fn lesson_status(&self, lesson: &Lesson) -> String {
+        match self.lesson_progress(lesson) {
+            Some(progress) => progress.status(lesson),
+            None if lesson.minutes > 0 => format!("{} min", lesson.minutes),
+            None => format_count(lesson.pages.len(), "page", "pages"),
+        }
+    }
+
+    /// Returns the 1-based page at which `lesson` resumes.
+    ///
+    /// Returns `None` if the lesson starts over, because it was never opened or the user is done
+    /// with it and left off at its end. A lecture always resumes.
+    pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
+        let progress = self.lesson_progress(lesson)?;
+        let index = progress.page_index_in(lesson);
+        let is_over = progress.is_done(lesson) && lesson.page_after(index + 1).is_none();
+        (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
+    }
+
+    /// Returns the lesson or deck that the user had open last.
+    pub(super) fn latest_lesson(&self) -> Option<&Arc<Lesson>> {
+        let mut all = self.lesson_progress.iter();
+        all.find_map(|progress| self.find_lesson(&progress.lesson))
+    }
+
+    /// Returns the lesson to go on with: the latest lesson or deck if it can be resumed, otherwise
+    /// the next lesson that isn't done, and finally the slides.
+    pub fn suggested_lesson(&self) -> &Arc<Lesson> {
+        let latest = self.latest_lesson();
+        if let Some(lesson) = latest.filter(|lesson| self.resume_page_number(lesson).is_some()) {
+            return lesson;
+        }
+        let mut lessons: Vec<_> = self.menu_lessons().collect();
+        lessons.retain(|lesson| lesson.track != Some(LessonTrack::Lecture));
+        let position = lessons.iter().position(|lesson| Some(*lesson) == latest);
+        lessons.rotate_left(position.unwrap_or(0));
+        let is_done = |lesson: &Lesson| {
+            self.lesson_progress(lesson).is_some_and(|progress| progress.is_done(lesson))
+        };
+        let next = lessons.into_iter().find(|lesson| !is_done(lesson));
+        next.unwrap_or_else(|| self.slides())
+    }
+
+    /// Returns the title of the suggested lesson, and the page at which it resumes or its length.
+    pub(super) fn describe_suggested_lesson(&self) -> String {
+        let lesson = self.suggested_lesson();
+        let place = match self.lesson_progress(lesson) {
+            Some(progress) => progress.place(lesson),
+            None => self.lesson_status(lesson),
+        };
+        format!("{} ({place})", lesson.title)
+    }
+
+    /// Returns the newest sandbox run that has any steps or captions, on any branch.
+    pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
+        let mut sandbox_runs = self.saved_runs.iter().filter(|run| !run.is_experiment);
+        sandbox_runs.find(|run| run.action_count > 0 || !run.captions.is_empty())
+    }
+
+    pub(super) fn find_run(&self, file_stem: &str) -> Option<&SavedRun> {
+        let mut runs = self.saved_runs.iter();
+        runs.find(|run| run.file_stem == file_stem)
+    }
+
+    /// Takes note that the saved run `file_stem` has been deleted.
+    pub fn forget_run(&mut self, file_stem: &str) {
+        self.saved_runs.retain(|run| run.file_stem != file_stem);
+    }
+
+    /// Takes note that the steps of the saved run `file_stem` don't parse, although its head did, so
+    /// that the sandbox no longer tries to resume it.
+    pub(super) fn mark_unreadable(&mut self, file_stem: &str) {
+        if self.find_run(file_stem).is_some() {
+            self.record_save(&SaveData::unreadable_run(file_stem));
+        }
+    }
+
+    /// Updates the library with `data`. A run is placed by the time in it, which copying its file
+    /// doesn't change. Progress counts as the newest.
+    pub fn record_save(&mut self, data: &SaveData) {
+        match data {
+            SaveData::Run(file_stem, scenario) => {
+                self.forget_run(file_stem);
+                let saved = SavedRun::new(file_stem.clone(), scenario);
+                let runs = &mut self.saved_runs;
+                let newer_count = runs.partition_point(|run| run.saved_at > saved.saved_at);
+                runs.insert(newer_count, saved);
+            }
+            SaveData::LessonProgress(progress) => {
+                self.lesson_progress.retain(|other| other.lesson != progress.lesson);
+                self.lesson_progress.insert(0, progress.clone());
+            }
+        }
+    }
+}
+
+/// The title of a run that the user has not named.
+pub const DEFAULT_RUN_TITLE: &str = "Sandbox";
+
+/// The contents of one saved file.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum SaveData {
+    /// A run, with its file stem.
+    Run(String, Scenario),
+    /// The progress in one lesson.
+    LessonProgress(LessonProgress),
+}
+
+/// Identifies a saved file.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum SaveFileKey {
+    /// The run with this file stem.
+    Run(String),
+    /// The progress in the lesson with this id.
+    LessonProgress(String),
+}
+
+impl SaveData {
+    /// The number of steps up to which a run is saved after every key press. A longer run would
+    /// delay the next key, and is saved twice a second.
+    pub const MAX_IMMEDIATE_STEPS: usize = 1000;
+
+    /// Returns what is listed for the file `file_stem` if it can't be read. It must never be written.
+    pub fn unreadable_run(file_stem: &str) -> Self {
+        let scenario =
+            Scenario { title: format!("Unreadable file: {file_stem}"), ..Scenario::default() };
+        Self::Run(file_stem.to_owned(), scenario)
+    }
+
+    /// Records in a run that it is being saved at `unix_time`.
+    pub(super) fn set_time(&mut self, unix_time: u64) {
+        if let Self::Run(_, scenario) = self
+            && let Some(autosave) = &mut scenario.autosave
+        {
+            autosave.time = unix_time;
+        }
+    }
+
+    /// Returns the key of the file that stores this data.
+    pub fn file_key(&self) -> SaveFileKey {
+        match self {
+            Self::Run(stem, _) => SaveFileKey::Run(stem.clone()),
+            Self::LessonProgress(progress) => SaveFileKey::LessonProgress(progress.lesson.clone()),
+        }
+    }
+
+    /// Serializes the data as the contents of its file.
+    pub fn to_ron(&self) -> String {
+        match self {
+            Self::Run(_, run) => run.to_ron(),
+            Self::LessonProgress(progress) => progress.to_ron(),
+        }
+    }
+}
+
+impl SaveFileKey {
+    /// Parses `text` as the contents of this file.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `text` is malformed. The file must then be set aside before it is written, because
+    /// another version of Paxoscope may be able to read it.
+    pub fn parse(&self, text: &str) -> Result<SaveData, FileError> {
+        Ok(match self {
+            Self::Run(stem) => SaveData::Run(stem.clone(), Scenario::parse(stem, text)?),
+            Self::LessonProgress(id) => SaveData::LessonProgress(LessonProgress::parse(id, text)?),
+        })
+    }
+}

@@ -1,0 +1,195 @@
+//! The command line, which accepts actions, and the other prompts for one line of text.
+
+use itertools::Itertools;
+
+use super::reachability_search::described_pvalues_goal;
+use super::text_input::TextInput;
+use crate::engine::checker::ReachQuestion;
+use crate::engine::sim::{Action, ClientRequest, State};
+use crate::engine::syntax::{parse_reach, parse_typed_actions};
+use crate::tui::app::input::faults::leader_on;
+use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
+
+/// What a line is typed for.
+pub(crate) enum LinePurpose {
+    /// Any actions of the action language.
+    Actions,
+    /// A command of this request's client. Enter submits its operation if nothing is typed.
+    Submit(ClientRequest),
+    /// A `reach` question for the model checker. Enter asks this example if nothing is typed.
+    Reach(String),
+    /// The caption of the current step. The line starts out as this text, the existing caption.
+    Caption(String),
+    /// The name to save the run under. The line starts out as this text.
+    Save(String),
+}
+
+/// A prompt for one line of text. It recalls earlier lines of actions.
+pub struct CommandLine {
+    purpose: LinePurpose,
+    input: TextInput,
+    state: State,
+    /// The earlier lines, oldest first, and then the unfinished one. Each keeps its edits until the
+    /// prompt closes.
+    lines: Vec<String>,
+    /// The index in `lines` of the one that is being edited.
+    line_index: usize,
+}
+
+impl CommandLine {
+    pub(crate) fn new(purpose: LinePurpose, state: &State, history: &[String]) -> Self {
+        let mut input = TextInput::default();
+        if let LinePurpose::Caption(text) | LinePurpose::Save(text) = &purpose {
+            input.set_text(text);
+        }
+        Self {
+            purpose,
+            input,
+            state: state.clone(),
+            lines: [history, &[String::new()]].concat(),
+            line_index: history.len(),
+        }
+    }
+
+    pub(super) const fn input(&self) -> &TextInput {
+        &self.input
+    }
+
+    pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
+        edit(&mut self.input);
+    }
+
+    /// Returns the default text, which Enter submits if the input is empty.
+    pub fn default_input(&self) -> Option<String> {
+        match &self.purpose {
+            LinePurpose::Submit(request) => Some(request.op.to_string()),
+            LinePurpose::Reach(example) => Some(example.clone()),
+            LinePurpose::Actions | LinePurpose::Caption(_) | LinePurpose::Save(_) => None,
+        }
+    }
+
+    /// Returns the text in front of the input field.
+    pub fn prompt(&self) -> String {
+        match &self.purpose {
+            LinePurpose::Actions | LinePurpose::Reach(_) => ": ".to_owned(),
+            LinePurpose::Submit(request) => format!("{} submits: ", request.client),
+            LinePurpose::Caption(_) => "Caption: ".to_owned(),
+            LinePurpose::Save(_) => "Save as: ".to_owned(),
+        }
+    }
+
+    pub(super) const fn usage_hint(&self) -> &'static str {
+        match self.purpose {
+            LinePurpose::Actions => {
+                "Type actions, or reach, preempt, save, help or quit. Separate the actions with semicolons: put k1 v1; crash A2; elect L1; deliver all."
+            }
+            LinePurpose::Submit(_) => {
+                "Submit a command: put KEY VALUE, get KEY or append KEY VALUE. Type your own, or press <kbd>Enter</kbd> to take the suggestion."
+            }
+            LinePurpose::Reach(_) => {
+                "Type reach, then each acceptor with the ballot and command of its highest pvalue for the first slot, or with none. Whole-number ballots ask about a fresh start."
+            }
+            LinePurpose::Caption(_) => {
+                "Type or edit the caption of this step. An empty line removes it."
+            }
+            LinePurpose::Save(_) => {
+                "Type a name for this run. It is listed under that name in Saved runs, and written to NAME.ron."
+            }
+        }
+    }
+
+    pub(super) fn key_hints(&self) -> Vec<KeyHint> {
+        let confirm = |label| KeyHint::labeled(Move::Confirm, label);
+        match self.purpose {
+            LinePurpose::Actions | LinePurpose::Reach(_) => {
+                vec![confirm("run"), KeyHint::labeled(Move::Up, "history")]
+            }
+            LinePurpose::Submit(_) => vec![confirm("submit")],
+            LinePurpose::Caption(_) => vec![confirm("caption")],
+            LinePurpose::Save(_) => vec![confirm("save")],
+        }
+    }
+
+    /// Makes the line the newest entry of `history`, if it is a line of actions.
+    pub(super) fn add_to_history(&self, history: &mut Vec<String>) {
+        let line = self.input.text();
+        if self.takes_actions() && !line.trim().is_empty() {
+            history.retain(|earlier| earlier != line);
+            history.push(line.to_owned());
+        }
+    }
+
+    pub(super) const fn takes_actions(&self) -> bool {
+        matches!(self.purpose, LinePurpose::Actions | LinePurpose::Reach(_))
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        match key {
+            Key::Enter => return self.to_command().map(Some),
+            Key::Up | Key::Down if !self.takes_actions() => {}
+            Key::Up => self.recall_line(self.line_index.saturating_sub(1)),
+            Key::Down => self.recall_line(self.line_index + 1),
+            _ if self.input.handle_key(key) => {}
+            _ => return Err(InputError::OverlayIsOpen),
+        }
+        Ok(None)
+    }
+
+    fn recall_line(&mut self, index: usize) {
+        if index == self.line_index || index >= self.lines.len() {
+            return;
+        }
+        self.lines[self.line_index] = self.input.text().to_owned();
+        self.input.set_text(&self.lines[index]);
+        self.line_index = index;
+    }
+
+    /// Returns the command that the line stands for.
+    fn to_command(&self) -> Result<AppCommand, InputError> {
+        match (&self.purpose, self.input.text().trim()) {
+            (LinePurpose::Caption(_), text) => Ok(AppCommand::Caption(text.to_owned())),
+            (LinePurpose::Actions | LinePurpose::Save(_), "") => Ok(AppCommand::Cancel),
+            (LinePurpose::Save(_), name) => Ok(save_as(name)),
+            (LinePurpose::Submit(ClientRequest { client, op }), "") => {
+                Ok(Action::Submit(*client, op.clone()).into())
+            }
+            (LinePurpose::Submit(request), op) => {
+                self.parse_actions(&format!("submit {} {op}", request.client))
+            }
+            (LinePurpose::Reach(example), "") => self.parse_actions(example),
+            (LinePurpose::Actions | LinePurpose::Reach(_), line) => self.parse_actions(line),
+        }
+    }
+
+    fn parse_actions(&self, line: &str) -> Result<AppCommand, InputError> {
+        // The guides print each line with the key that opens the prompt.
+        let statements = line.split(';').map(|it| it.trim_start_matches([':', ' ']));
+        let line = &statements.filter(|it| !it.is_empty()).join("; ");
+        if let Some(command) = Key::for_habitual_word(line).and_then(AppCommand::from_key) {
+            return Ok(command);
+        }
+        let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));
+        let argument = argument.trim();
+        match verb.to_lowercase().as_str() {
+            "" => Ok(AppCommand::Cancel),
+            "save" if argument.is_empty() => Err(InputError::ExpectedName),
+            "save" | "w" if !line.contains(';') => Ok(save_as(argument)),
+            "reach" => {
+                let votes = parse_reach(argument, &self.state)?;
+                let question = ReachQuestion::new(&votes, &self.state.world);
+                Ok(AppCommand::Search(described_pvalues_goal(question)))
+            }
+            "preempt" => {
+                let leader = argument.to_uppercase().parse();
+                let leader = leader.map_err(|_| InputError::ExpectedLeader)?;
+                self.state.world.check_exists(leader)?;
+                Ok(AppCommand::Preempt(leader_on(leader)?))
+            }
+            _ => Ok(AppCommand::Apply(parse_typed_actions(line, &self.state.world)?)),
+        }
+    }
+}
+
+fn save_as(name: &str) -> AppCommand {
+    AppCommand::SaveAs { name: name.to_owned(), may_replace: false }
+}

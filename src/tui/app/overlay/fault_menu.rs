@@ -1,0 +1,81 @@
+//! The fault menu: the bindings that change a run, with an explanation of each.
+
+use crate::tui::app::cycle::CycleDirection;
+use crate::tui::app::input::{
+    AppCommand, BINDINGS, InputError, Key, KeyBinding, KeyGroup, KeyScope, Menu, Move,
+};
+
+/// The fault menu. It lists every binding of the [`KeyGroup::FAULTS`], even one that is disabled now.
+pub struct FaultMenu {
+    rows: Vec<(&'static KeyBinding, Option<String>)>,
+    selected: usize,
+}
+
+impl FaultMenu {
+    pub(crate) fn new(check_available: impl Fn(&AppCommand) -> Result<(), InputError>) -> Self {
+        let bindings = BINDINGS.iter().filter(|binding| KeyGroup::FAULTS.contains(&binding.group));
+        let rows = bindings.map(|binding| {
+            let obstacle = check_available(&binding.command).err();
+            (binding, obstacle.map(|error| error.to_string()))
+        });
+        Self { rows: rows.collect(), selected: 0 }
+    }
+
+    /// Returns each binding, with the reason why it is disabled, if it is.
+    pub fn rows(&self) -> &[(&'static KeyBinding, Option<String>)] {
+        &self.rows
+    }
+
+    /// Returns the index of the selected row.
+    pub const fn selected(&self) -> usize {
+        self.selected
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        let len = self.rows.len();
+        match AppCommand::from_key(key) {
+            Some(AppCommand::Move(Move::Up)) => {
+                self.selected = CycleDirection::Previous.neighbor_index(self.selected, len);
+            }
+            Some(AppCommand::Move(Move::Down)) => {
+                self.selected = CycleDirection::Next.neighbor_index(self.selected, len);
+            }
+            Some(AppCommand::Move(Move::Confirm | Move::Step)) => {
+                return Ok(Some(self.rows[self.selected].0.command.clone()));
+            }
+            Some(command) if self.rows.iter().any(|(binding, _)| binding.command == command) => {
+                return Ok(Some(command));
+            }
+            _ => return Err(InputError::OverlayIsOpen),
+        }
+        Ok(None)
+    }
+
+    pub(super) fn explain_selected_fault(&self) -> Vec<String> {
+        let (binding, obstacle) = &self.rows[self.selected];
+        let second = obstacle.as_deref().unwrap_or(match binding.scope {
+            KeyScope::Screen => {
+                "Type its key, then the target. This key also works without the menu."
+            }
+            KeyScope::FaultMenu => "Type its key, then the target.",
+        });
+        vec![fault_explanation(&binding.command).to_owned(), second.to_owned()]
+    }
+}
+
+const fn fault_explanation(command: &AppCommand) -> &'static str {
+    match command {
+        AppCommand::Open(Menu::Target(fault)) => fault.explanation,
+        AppCommand::Heal => "Restores all links, and makes slow nodes fast again.",
+        AppCommand::Open(Menu::Submit) => "A client sends a command to every replica.",
+        AppCommand::Duel => "Preempted leaders retry at once, so they keep preempting each other.",
+        AppCommand::RivalCommands => {
+            "Two leaders want different commands. The new one must propose the old one's."
+        }
+        AppCommand::Open(Menu::Bugs) => {
+            "Turns off one rule of Paxos, so that you can see what it is for."
+        }
+        AppCommand::ReplayWithoutBug => "Replays the first faulty step without the bug.",
+        _ => "",
+    }
+}

@@ -1,0 +1,117 @@
+//! Holds the open overlay, and what the overlays remember from one use to the next.
+
+use super::picker::PickerPosition;
+use super::reachability_search::SearchAnswer;
+use super::{CommandLine, LinePurpose, Overlay, Picker};
+use crate::engine::sim::State;
+use crate::tui::app::input::{AppCommand, ClickTarget, InputError, Key};
+
+/// The open overlay, if there is one.
+///
+/// An overlay closes as soon as it yields a command. It stays open after an error, so that the user
+/// can correct it.
+#[derive(Default)]
+pub(crate) struct OverlayHost {
+    open: Option<Overlay>,
+    /// The lines entered on the command line, oldest first.
+    command_history: Vec<String>,
+    /// Where the list of saved runs was when the user asked to delete one.
+    place_in_saved_runs: PickerPosition,
+}
+
+impl OverlayHost {
+    pub(crate) const fn current(&self) -> Option<&Overlay> {
+        self.open.as_ref()
+    }
+
+    pub(crate) fn command_history(&self) -> &[String] {
+        &self.command_history
+    }
+
+    pub(crate) fn open(&mut self, overlay: impl Into<Overlay>) {
+        self.open = Some(overlay.into());
+    }
+
+    pub(crate) fn close(&mut self) {
+        self.open = None;
+    }
+
+    /// Opens `saved_runs` with the filter and the row that it had before the question whether to
+    /// delete a run.
+    pub(crate) fn return_to_saved_runs(&mut self, saved_runs: Picker) {
+        self.open(saved_runs.at(&self.place_in_saved_runs));
+    }
+
+    /// Passes `key` to the open overlay, and returns the command that it completes, if any.
+    pub(crate) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        let Some(overlay) = &mut self.open else {
+            return Ok(None);
+        };
+        let Some(command) = overlay.handle_key(key)? else {
+            return Ok(None);
+        };
+        match (self.open.take(), &command) {
+            (Some(Overlay::CommandLine(line)), _) if key == Key::Enter => {
+                line.add_to_history(&mut self.command_history);
+            }
+            (Some(Overlay::Picker(list)), AppCommand::AskToDeleteRun(_)) => {
+                self.place_in_saved_runs = list.position();
+            }
+            _ => {}
+        }
+        // Esc has closed the overlay, and must not close the panel as well.
+        Ok(Some(command).filter(|command| *command != AppCommand::Cancel))
+    }
+
+    /// Passes a click to the open overlay, and returns the command that it completes, if any.
+    pub(crate) fn handle_click(
+        &mut self,
+        target: &ClickTarget,
+    ) -> Result<Option<AppCommand>, InputError> {
+        let Some(overlay) = &mut self.open else {
+            return Ok(None);
+        };
+        let command = overlay.handle_click(target)?;
+        if command.is_some() {
+            self.close();
+        }
+        Ok(command)
+    }
+
+    /// Enters the `reach` question `text` as if it had been typed on the command line, and returns
+    /// its command. If it has an error, leaves it there to be corrected.
+    pub(crate) fn enter_reach_question(
+        &mut self,
+        text: &str,
+        state: &State,
+    ) -> Result<Option<AppCommand>, InputError> {
+        let purpose = LinePurpose::Reach(text.to_owned());
+        self.open(CommandLine::new(purpose, state, &self.command_history));
+        self.set_input_text(text);
+        self.handle_key(Key::Enter)
+    }
+
+    /// Inserts `text` into the line that is being typed, if there is one.
+    pub(crate) fn paste(&mut self, text: &str) {
+        if let Some(overlay) = &mut self.open {
+            overlay.paste(text);
+        }
+    }
+
+    /// Replaces the line that is being typed, if there is one.
+    pub(crate) fn set_input_text(&mut self, text: &str) {
+        if let Some(overlay) = &mut self.open {
+            overlay.edit_input(|input| input.set_text(text));
+        }
+    }
+
+    /// Runs the open search, if there is one, for a moment. Returns its answer once it has one.
+    pub(crate) fn advance_search(&mut self) -> Option<SearchAnswer> {
+        let Some(Overlay::Search(search)) = &mut self.open else {
+            return None;
+        };
+        let answer = search.run_time_slice()?;
+        self.close();
+        Some(answer)
+    }
+}

@@ -1,0 +1,222 @@
+//! The FAQ: questions about the run on screen, then the lesson pages that answer general ones.
+//! Its search also finds the legend, the glossary and the lessons.
+
+use std::sync::Arc;
+
+use itertools::Itertools;
+
+use crate::engine::narration::join_with_and;
+use crate::engine::sim::{Action, Machine};
+use crate::engine::syntax::{
+    Lesson, LessonText, LessonTrack, PageKind, escape_markdown, reach_example, resembles_reach,
+};
+use crate::lesson::built_in_lessons;
+use crate::tui::app::help::{GLOSSARY, HelpPage, LEGEND};
+use crate::tui::app::input::{AppCommand, Menu};
+use crate::tui::app::library::ContentLibrary;
+use crate::tui::app::overlay::{Picker, PickerEntry, suggested_goals};
+use crate::tui::scene::{RunHistory, SceneInput, Secret};
+
+const CURRENT_RUN_GROUP: &str = "About this run";
+const CURRENT_PAGE_GROUP: &str = "About this page";
+const TOPICS_GROUP: &str = "Topics";
+const SEARCH_GROUP: &str = "Model checker";
+/// Maximum number of slots listed in the answer about chosen commands. The newest are kept.
+const MAX_LISTED_SLOTS: usize = 5;
+
+/// Returns the FAQ picker. `screen` is the run on screen, if any, and `suggested` holds the
+/// titles of the entries to list first for the current lesson page.
+pub(crate) fn faq_picker(
+    library: &ContentLibrary,
+    screen: Option<&SceneInput<'_>>,
+    suggested: &[LessonText],
+) -> Picker {
+    let answers = library.all_lessons().flat_map(faq_answers_in_lesson);
+    let (related, others): (Vec<_>, Vec<_>) =
+        answers.partition(|(_, entry)| suggested.iter().any(|title| title.as_str() == entry.label));
+    let mut entries: Vec<PickerEntry> =
+        related.into_iter().map(|(_, entry)| entry.with_group(CURRENT_PAGE_GROUP)).collect();
+    // A typed question is more often about Paxos in general than about this run.
+    let about_run = screen.into_iter().flat_map(current_run_question_entries);
+    let searches = screen.into_iter().flat_map(reachability_questions);
+    entries.extend(about_run.map(PickerEntry::secondary));
+    entries.extend(group_into_topic_folders(others));
+    entries.extend(searches.map(PickerEntry::secondary));
+    entries.extend(reference_entries().map(|entry| entry.secondary().search_only()));
+    Picker::new("Type a question, or browse", entries)
+        .with_typed_entry(typed_reach_entry)
+        .taking_questions()
+}
+
+/// Returns an entry that passes `text` to the model checker, if it begins like a `reach` question.
+fn typed_reach_entry(text: &str) -> Option<PickerEntry> {
+    if !resembles_reach(text) {
+        return None;
+    }
+    let words = text.trim_start_matches(':').split_whitespace();
+    let mut state = words.skip_while(|word| word.eq_ignore_ascii_case("reach"));
+    let line = format!("reach {}", state.join(" "));
+    let detail = "Enter asks the model checker whether the acceptors can get into this state.";
+    Some(PickerEntry::new(line.clone(), AppCommand::Reach(line)).with_detail(detail))
+}
+
+/// Returns the topic and the entry of each page of `lesson` that answers a question.
+fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, PickerEntry)> {
+    lesson.shown_pages().filter_map(|(number, page)| {
+        let faq = page.faq.as_ref()?;
+        let mut detail = page.say.to_string();
+        if matches!(page.kind, PageKind::Demo { .. } | PageKind::Walkthrough { .. }) {
+            detail.push_str("\n\nEnter shows it in a run.");
+        }
+        let phrasings = faq.phrasings.iter().map(LessonText::to_string);
+        let event = AppCommand::OpenAnswer(Arc::clone(lesson), number);
+        let entry = PickerEntry::new(page.title.as_str(), event)
+            .with_detail(detail)
+            .with_keywords(faq.keywords.iter().join(" "))
+            .with_phrasings(phrasings.collect());
+        Some((&*faq.topic, entry))
+    })
+}
+
+/// Returns the entries for what the help and the lessons explain. A lecturer's own lessons are left
+/// out, because only their `faq` pages are meant to be read out of order.
+fn reference_entries() -> impl Iterator<Item = PickerEntry> {
+    let is_for_students =
+        |lesson: &&Arc<Lesson>| lesson.track.is_some_and(|it| it != LessonTrack::Lecture);
+    let lessons = built_in_lessons().iter().filter(is_for_students);
+    definition_entries(HelpPage::Legend, LEGEND)
+        .chain(definition_entries(HelpPage::Glossary, GLOSSARY))
+        .chain(lessons.flat_map(lesson_entries))
+}
+
+fn definition_entries(
+    page: HelpPage,
+    definitions: &[(&str, &str)],
+) -> impl Iterator<Item = PickerEntry> {
+    definitions.iter().map(move |(term, meaning)| {
+        PickerEntry::new(format!("{page}: {term}"), AppCommand::OpenHelp(page))
+            .with_detail(escape_markdown(meaning))
+    })
+}
+
+/// Returns an entry for `lesson`, and one for each of its pages that explains rather than asks.
+fn lesson_entries(lesson: &Arc<Lesson>) -> Vec<PickerEntry> {
+    let open = |number| AppCommand::OpenAnswer(Arc::clone(lesson), number);
+    let Lesson { title, about, .. } = &**lesson;
+    let detail =
+        format!("{about}\n\nEnter shows its first page. The home screen has the whole lesson.");
+    let mut entries =
+        vec![PickerEntry::new(format!("Lesson: {title}"), open(1)).with_detail(detail)];
+    for (page, number) in lesson.pages.iter().zip(1..) {
+        if page.question().is_none() && page.task().is_none() && !page.say.is_empty() {
+            let detail = format!("{}\n\nFrom \"{title}\".", page.say);
+            let entry = PickerEntry::new(format!("Page: {}", page.title), open(number));
+            entries.push(entry.with_detail(detail));
+        }
+    }
+    entries
+}
+
+/// Returns a folder for each topic, in order of first appearance, each followed by its questions.
+fn group_into_topic_folders(mut answers: Vec<(&str, PickerEntry)>) -> Vec<PickerEntry> {
+    let mut entries = Vec::new();
+    while let Some(&(topic, _)) = answers.first() {
+        let questions: Vec<PickerEntry> = answers
+            .extract_if(.., |(other, _)| *other == topic)
+            .map(|(_, entry)| entry.in_folder(topic).with_group(TOPICS_GROUP))
+            .collect();
+        let preview: String =
+            questions.iter().flat_map(|question| ["- ", &question.label, "\n"]).collect();
+        let folder = PickerEntry::new_folder(topic)
+            .with_group(TOPICS_GROUP)
+            .with_status(questions.len().to_string())
+            .with_detail(preview);
+        entries.push(folder);
+        entries.extend(questions);
+    }
+    entries
+}
+
+fn current_run_question_entries(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
+    let experiment = |question: &str, keywords: &str, command| {
+        PickerEntry::new(question, command)
+            .with_detail("Enter tries it on this run. Space then shows what happens next.")
+            .with_keywords(keywords)
+    };
+    let mut entries = Vec::new();
+    if let Some(leader) = screen.run.world().current_leader() {
+        let crash =
+            Action::Crash(Machine::hosting(leader.id.into(), screen.run.world().cluster())).into();
+        let preempt = AppCommand::Preempt(leader.id);
+        entries.push(experiment("What if the leader crashes now?", "fails dies failover", crash));
+        entries.push(experiment(
+            "What if the leader is preempted now?",
+            "rival election takeover",
+            preempt,
+        ));
+    }
+    if let Some(Action::Deliver(envelope)) = screen.next_action {
+        entries.push(experiment(
+            "What if this message is dropped?",
+            "lost loss",
+            Action::Drop(envelope.clone()).into(),
+        ));
+        entries.push(experiment(
+            "What if this message is duplicated?",
+            "twice",
+            Action::Duplicate(envelope.clone()).into(),
+        ));
+    }
+    let question = "Is anything chosen yet?";
+    let answer = describe_chosen_commands(screen);
+    entries.push(
+        PickerEntry::new(question, AppCommand::Notify(format!("{question} {answer}")))
+            .with_detail(answer)
+            .with_keywords("decided already"),
+    );
+    entries.push(
+        PickerEntry::new("What is the pseudocode of each role?", Menu::Pseudocode.into())
+            .with_detail("Enter lists it. Each line leads to a run that shows why it is needed.")
+            .with_keywords("code listing algorithm"),
+    );
+    entries.into_iter().map(|entry| entry.with_group(CURRENT_RUN_GROUP)).collect()
+}
+
+fn describe_chosen_commands(screen: &SceneInput<'_>) -> String {
+    if RunHistory::new(screen).secret == Some(Secret::Answer) {
+        return "Answer the question on this page first.".to_owned();
+    }
+    let votes = screen.run.quorum_completing_votes().take(MAX_LISTED_SLOTS);
+    let mut chosen: Vec<String> = votes
+        .map(|vote| format!("{} for slot {}", screen.view.command_name(vote.command), vote.slot))
+        .collect();
+    chosen.reverse();
+    match chosen.len() {
+        0 => "Not yet: no quorum has accepted a command in one ballot.".to_owned(),
+        MAX_LISTED_SLOTS => format!("Yes, most recently {}.", join_with_and(chosen)),
+        _ => format!("Yes: {}.", join_with_and(chosen)),
+    }
+}
+
+/// Returns the reachability questions, unless a search would give away the answer to a task or
+/// quiz.
+fn reachability_questions(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
+    if RunHistory::new(screen).secret.is_some() {
+        return Vec::new();
+    }
+    let goals = suggested_goals(screen.run, screen.view).into_iter();
+    let entries = goals.map(|goal| {
+        PickerEntry::new(format!("Can it happen that {}?", goal.text), AppCommand::Search(goal))
+            .with_group(SEARCH_GROUP)
+            .with_detail("Enter searches for a run from here that gets there.")
+    });
+    let example = reach_example(screen.run.world().cluster());
+    let typed = PickerEntry::new(format!("Type: {example}"), Menu::Reach.into())
+        .with_group(SEARCH_GROUP)
+        .with_keywords("acceptors state possible exam happen")
+        .with_detail(
+            "Can the acceptors be in this state? It gives the ballot and command of each one's \
+             highest pvalue for the first slot.\n\nEnter lets you type your own question.",
+        );
+    entries.chain([typed]).collect()
+}

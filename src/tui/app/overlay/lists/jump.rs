@@ -1,0 +1,111 @@
+//! The jump list: the pages of a lesson, or the events and branches of a run.
+
+use super::saved_run_entry;
+use crate::engine::narration::ViewOptions;
+use crate::engine::timeline::{MarkKind, RunTree, TimelineMark};
+use crate::lesson::LessonFrame;
+use crate::tui::app::input::{AppCommand, Move};
+use crate::tui::app::library::{ContentLibrary, SaveFileKey, SavedRun};
+use crate::tui::app::overlay::{Picker, PickerEntry};
+use crate::tui::app::session::free_play::FreePlay;
+use crate::tui::app::session::guide::Guide;
+use crate::tui::app::session::{Mode, Session};
+
+/// Maximum number of events, and of other runs, in the list.
+const MAX_ENTRIES: usize = 200;
+
+pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time: u64) -> Picker {
+    let play = match session.mode() {
+        Mode::FreePlay(play) => play,
+        Mode::Guided(guide) => return page_picker(guide),
+    };
+    let mut entries = event_entries(play);
+    entries.extend(caption_entries(play.run()));
+    entries.extend(branch_entries(play.run()));
+    if !session.is_experiment() {
+        let others = other_runs(session, library).take(MAX_ENTRIES);
+        entries.extend(others.map(|run| saved_run_entry(run, unix_time).with_group("Other runs")));
+    }
+    Picker::new("Jump to a step number or event", entries)
+        .with_typed_entry(typed_step_entry)
+        .with_filtering_enabled()
+}
+
+fn page_picker(guide: &Guide) -> Picker {
+    let pages = guide.frames().chunk_by(|frame, next| frame.page == next.page);
+    let earlier_pages = pages.clone().filter(|frames| frames[0].page < guide.frame().page);
+    let selected = earlier_pages.count();
+    let entry = |frames: &[LessonFrame]| {
+        let (number, title) = (frames[0].page, &frames[0].page_spec().title);
+        PickerEntry::new(format!("{number} {title}"), AppCommand::GoToPage(number))
+    };
+    let mut entries: Vec<_> = pages.map(entry).collect();
+    if guide.frames().iter().any(LessonFrame::is_result) {
+        entries.push(PickerEntry::new("Your result", Move::Last.into()));
+        entries.push(PickerEntry::new("Start over", AppCommand::AskToStartOver));
+    }
+    Picker::new("Jump to a page", entries).with_filtering_enabled().with_selected(selected)
+}
+
+fn typed_step_entry(text: &str) -> Option<PickerEntry> {
+    let step = text.parse().ok()?;
+    Some(PickerEntry::new(format!("Step {step}"), AppCommand::GoToStep(step)))
+}
+
+fn other_runs<'a>(
+    session: &Session,
+    library: &'a ContentLibrary,
+) -> impl Iterator<Item = &'a SavedRun> {
+    let runs = library.saved_runs().iter();
+    runs.filter(|run| session.file() != Some(&SaveFileKey::Run(run.file_stem.clone())))
+}
+
+/// Returns the start, and then the events of the current branch.
+fn event_entries(play: &FreePlay) -> Vec<PickerEntry> {
+    let start = play.first_step();
+    let marks = play.run().marks();
+    let newest = &marks[marks.len().saturating_sub(MAX_ENTRIES)..];
+    let mut events = vec![(start, "Start".to_owned())];
+    for mark in newest.iter().filter(|mark| mark.step > start) {
+        events.push((mark.step, describe_mark(play.view(), mark)));
+    }
+    events.sort_by_key(|(step, _)| *step);
+    let entry = |(step, label)| {
+        PickerEntry::new(label, AppCommand::GoToStep(step))
+            .with_group("This branch")
+            .with_status(format!("step {step}"))
+    };
+    events.into_iter().map(entry).collect()
+}
+
+/// Returns the captions of all branches.
+fn caption_entries(run: &RunTree) -> impl Iterator<Item = PickerEntry> {
+    run.captioned_nodes().filter_map(|node| {
+        let label = format!("\"{}\"", run.caption_at_node(node)?);
+        let entry = PickerEntry::new(label, AppCommand::GoToNode(node)).with_group("Captions");
+        Some(entry.with_status(format!("step {}", run.step_number_of(node))))
+    })
+}
+
+fn branch_entries(run: &RunTree) -> impl Iterator<Item = PickerEntry> {
+    run.branches().into_iter().map(|branch| {
+        let name = run.branch_name(branch.start).unwrap_or("First branch");
+        let marker = if branch.is_current { " (current)" } else { "" };
+        PickerEntry::new(format!("{name}{marker}"), AppCommand::GoToNode(branch.end))
+            .with_group("Ends of branches")
+            .with_status(format!("step {}", branch.length))
+    })
+}
+
+fn describe_mark(view: &ViewOptions, mark: &TimelineMark) -> String {
+    match &mark.kind {
+        MarkKind::Election(ballot) => format!("Election for {ballot}"),
+        MarkKind::Chosen(vote) => {
+            let command = view.command_name(vote.command);
+            format!("Slot {}: {command} is chosen", vote.slot)
+        }
+        MarkKind::Crash(machine) => format!("{machine} crashes"),
+        MarkKind::NetworkFault => "Network fault".to_owned(),
+        MarkKind::Violation => "Invariant violation".to_owned(),
+    }
+}

@@ -1,0 +1,172 @@
+//! The entries of every [`Picker`]. This file has the lessons, the saved runs, the bugs, the
+//! pseudocode and the yes-or-no questions.
+
+pub(super) mod faq;
+pub(super) mod jump;
+
+use std::sync::Arc;
+
+use super::{Picker, PickerEntry};
+use crate::engine::protocol::{Bug, ProtocolOptions};
+use crate::engine::sim::{Action, OptionChange, SetChange};
+use crate::engine::syntax::{Lesson, escape_markdown};
+use crate::engine::timeline::RunTree;
+use crate::engine::wording::format_age;
+use crate::lesson::pseudocode_with_lesson_links;
+use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint};
+use crate::tui::app::library::{ContentLibrary, SavedRun};
+
+/// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
+pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
+    let lessons = library.menu_lessons().filter(|lesson| !Arc::ptr_eq(lesson, library.slides()));
+    let lessons: Vec<&Arc<Lesson>> = lessons.collect();
+    let suggested = library.suggested_lesson();
+    let selected = lessons.iter().position(|lesson| Arc::ptr_eq(suggested, lesson));
+    let entries = lessons.into_iter().map(|lesson| {
+        let (status, detail) = match library.id_clash(&lesson.id) {
+            Some(clash) => ("same id".to_owned(), escape_markdown(&clash)),
+            None => (library.lesson_status(lesson), lesson.about.to_string()),
+        };
+        PickerEntry::new(lesson.title.as_str(), AppCommand::OpenLesson(Arc::clone(lesson)))
+            .with_group(library.lesson_group(lesson))
+            .with_status(status)
+            .with_detail(detail)
+    });
+    Picker::new("Lessons", entries.collect()).with_selected(selected.unwrap_or(0))
+}
+
+/// Returns the saved runs in the order of their list. Those with captions come first, so that no
+/// number of quick experiments buries them.
+fn listed_runs(library: &ContentLibrary) -> Vec<&SavedRun> {
+    let mut runs: Vec<_> = library.saved_runs().iter().collect();
+    runs.sort_by_key(|run| run_group(run));
+    runs
+}
+
+/// Returns the rank and the heading of the group that lists `run`.
+fn run_group(run: &SavedRun) -> (u8, &'static str) {
+    match (run.captions.is_empty(), run.is_experiment) {
+        (false, _) => (0, "With captions"),
+        (true, false) => (1, "Sandbox runs"),
+        (true, true) => (2, "Experiments"),
+    }
+}
+
+/// Returns a picker of the [`listed_runs`], with their ages as of `unix_time`.
+pub(crate) fn saved_run_picker(
+    library: &ContentLibrary,
+    unix_time: u64,
+) -> Result<Picker, InputError> {
+    if library.saved_runs().is_empty() {
+        return Err(InputError::NoSavedRuns);
+    }
+    let entries = listed_runs(library).into_iter().map(|run| {
+        let ask = AppCommand::AskToDeleteRun(run.file_stem.clone());
+        let delete = KeyHint::shortcut(Key::Delete, "delete", ask);
+        saved_run_entry(run, unix_time)
+            .with_group(run_group(run).1)
+            .with_detail(describe_run(run))
+            .with_shortcuts(vec![delete])
+    });
+    Ok(Picker::new("Saved runs, newest first", entries.collect()).with_filtering_enabled())
+}
+
+/// Returns the entry that opens `run`, with its age as of `unix_time`.
+pub(crate) fn saved_run_entry(run: &SavedRun, unix_time: u64) -> PickerEntry {
+    let age = |saved_at| format_age(unix_time.saturating_sub(saved_at));
+    PickerEntry::new(run.label(), AppCommand::OpenSavedRun(run.file_stem.clone()))
+        .with_status(run.saved_at.map(age).unwrap_or_default())
+}
+
+/// Returns Markdown that says where `run` was left, and lists its captions.
+fn describe_run(run: &SavedRun) -> String {
+    let mut text = format!("Left at step {}", run.step);
+    if run.action_count > run.step as usize {
+        text += &format!(" ({} recorded)", run.action_count);
+    }
+    if !run.last_step.is_empty() {
+        text += &format!(": {}", escape_markdown(&run.last_step));
+    }
+    for caption in &run.captions {
+        text += &format!("\n- {}", escape_markdown(caption));
+    }
+    text
+}
+
+/// Returns the question whether to delete `run`.
+pub(crate) fn delete_run_picker(run: &SavedRun) -> Picker {
+    let delete = AppCommand::DeleteSavedRun(run.file_stem.clone());
+    confirmation_picker(
+        &format!("Delete \"{}\"?", run.label()),
+        ("No, keep it", AppCommand::ReturnToSavedRuns),
+        ("Yes, delete it for good", delete),
+    )
+}
+
+/// Returns the question whether to erase the work in the open lesson.
+pub(crate) fn start_over_picker() -> Picker {
+    confirmation_picker(
+        "Erase the answers and solutions in this lesson, and start over?",
+        ("No, keep them", AppCommand::Cancel),
+        ("Yes, erase them", AppCommand::StartOver),
+    )
+}
+
+/// Returns the question whether to replace the run in the file `name`.
+pub(crate) fn replace_file_picker(name: &str) -> Picker {
+    let keep = AppCommand::ChangeFileName(name.to_owned());
+    let replace = AppCommand::SaveAs { name: name.to_owned(), may_replace: true };
+    confirmation_picker(
+        &format!("Replace the run in {name}?"),
+        ("No, choose another name", keep),
+        ("Yes, replace it", replace),
+    )
+}
+
+/// Returns a question that `n` or `y` answers, given the label and the command of each answer.
+/// Enter alone answers no.
+fn confirmation_picker(question: &str, no: (&str, AppCommand), yes: (&str, AppCommand)) -> Picker {
+    let shortcuts = vec![
+        KeyHint::shortcut(Key::Char('y'), "yes", yes.1.clone()),
+        KeyHint::shortcut(Key::Char('n'), "no", no.1.clone()),
+    ];
+    let entry = |(label, command): (&str, AppCommand)| {
+        PickerEntry::new(label, command).with_shortcuts(shortcuts.clone())
+    };
+    Picker::new(question, vec![entry(no), entry(yes)])
+}
+
+/// Returns a picker of the injectable bugs. Picking a bug toggles it.
+pub(crate) fn bug_picker(options: &ProtocolOptions) -> Picker {
+    let mut bugs = Bug::ALL.to_vec();
+    bugs.sort_by_key(|bug| bug.group());
+    let entries = bugs.iter().map(|bug| {
+        let (change, status) = if options.has_bug(*bug) {
+            (SetChange::Remove(*bug), "ON")
+        } else {
+            (SetChange::Add(*bug), "off")
+        };
+        PickerEntry::new(bug.title(), Action::SetOption(OptionChange::Bugs(change)).into())
+            .with_status(status)
+            .with_group(bug.group().to_string())
+            .with_phrasings(vec![bug.name().to_owned()])
+            .with_keywords(bug.name().replace('_', " "))
+            .with_detail(format!("`{bug}`: {}\n\n{}", bug.help_text(), bug.group().harm()))
+    });
+    Picker::new("Turn a bug on or off", entries.collect()).with_filtering_enabled()
+}
+
+/// Returns a picker of pseudocode lines. Each links to the lesson page that shows why it is needed.
+pub(crate) fn pseudocode_line_picker(run: &RunTree) -> Picker {
+    let mut role = "";
+    let mut entries = Vec::new();
+    for line in pseudocode_with_lesson_links(&run.world().context().options) {
+        let Some((lesson, page)) = line.page else {
+            role = line.text;
+            continue;
+        };
+        let entry = PickerEntry::new(line.text, AppCommand::OpenAnswer(Arc::clone(lesson), page));
+        entries.push(entry.with_group(role));
+    }
+    Picker::new("Pseudocode: open a line to see why it is needed", entries).paged()
+}

@@ -1,0 +1,117 @@
+//! Builds the [`Overlay`] that a command opens, from the state of the workspace.
+
+use super::lists::faq::faq_picker;
+use super::lists::jump::jump_picker;
+use super::lists::{bug_picker, lesson_picker, pseudocode_line_picker, saved_run_picker};
+use super::{
+    CommandLine, FaultMenu, HelpScreen, LinePurpose, OptionsMenu, Overlay, ReachabilitySearch,
+    TargetPrompt,
+};
+use crate::engine::narration::HideableConcept;
+use crate::engine::sim::next_client_request;
+use crate::engine::syntax::reach_example;
+use crate::tui::app::availability::{check_available, current_options};
+use crate::tui::app::help::HelpPage;
+use crate::tui::app::input::{DescribedGoal, InputDevice, InputError, Menu};
+use crate::tui::app::session::Session;
+use crate::tui::app::workspace::Workspace;
+use crate::tui::scene::{RunHistory, SceneInput};
+
+/// Returns the overlay of `menu`. The options menu starts with `shows_outcome`, and a prompt
+/// recalls the lines of `history`.
+pub(crate) fn overlay_for(
+    menu: Menu,
+    workspace: &Workspace,
+    input_device: InputDevice,
+    shows_outcome: bool,
+    history: &[String],
+) -> Result<Overlay, InputError> {
+    let (library, unix_time) = (workspace.library(), workspace.unix_time());
+    let session = || workspace.session();
+    let line = |purpose| command_line(purpose, workspace, history);
+    Ok(match menu {
+        Menu::Help => match input_device {
+            InputDevice::Keyboard => HelpScreen::new(HelpPage::Keys).into(),
+            InputDevice::Touch => HelpScreen::new(HelpPage::Legend).into(),
+        },
+        Menu::Faq => faq_overlay(workspace),
+        Menu::Jump => jump_picker(session()?, library, unix_time).into(),
+        Menu::Lessons => lesson_picker(library).into(),
+        Menu::SavedRuns => saved_run_picker(library, unix_time)?.into(),
+        Menu::Faults => {
+            Overlay::FaultMenu(FaultMenu::new(|command| check_available(workspace, command)))
+        }
+        Menu::Bugs => bug_overlay(session()?)?,
+        Menu::Options => {
+            let values = current_options(workspace, shows_outcome)?;
+            Overlay::Options(Box::new(OptionsMenu::new(values)))
+        }
+        Menu::Pseudocode => pseudocode_line_picker(session()?.run()).into(),
+        Menu::Target(fault) => {
+            Overlay::Prompt(Box::new(TargetPrompt::new(fault, &session()?.scene_input())))
+        }
+        Menu::CommandLine => line(LinePurpose::Actions)?,
+        Menu::Submit => {
+            let request = next_client_request(session()?.run().world());
+            line(LinePurpose::Submit(request.ok_or(InputError::NoClientIsUp)?))?
+        }
+        Menu::Reach => {
+            let example = reach_example(session()?.run().world().cluster());
+            line(LinePurpose::Reach(example))?
+        }
+        Menu::Caption => {
+            let caption = session()?.run().caption().unwrap_or_default();
+            line(LinePurpose::Caption(caption.to_owned()))?
+        }
+        Menu::Save => file_name_prompt("", workspace)?,
+    })
+}
+
+/// Returns the prompt for the name of the run's file, with `path` in it.
+pub(crate) fn file_name_prompt(path: &str, workspace: &Workspace) -> Result<Overlay, InputError> {
+    let name = path.strip_suffix(".ron").unwrap_or(path);
+    command_line(LinePurpose::Save(name.to_owned()), workspace, &[])
+}
+
+fn command_line(
+    purpose: LinePurpose,
+    workspace: &Workspace,
+    history: &[String],
+) -> Result<Overlay, InputError> {
+    let state = workspace.session()?.run().state();
+    Ok(CommandLine::new(purpose, state, history).into())
+}
+
+fn bug_overlay(session: &Session) -> Result<Overlay, InputError> {
+    let SceneInput { run, view, .. } = session.scene_input();
+    // The list says which bug is on, which would give away a task that hides its rules.
+    if session.has_open_task() && !view.shows_concept(HideableConcept::Rules) {
+        return Err(InputError::RulesAreFixed);
+    }
+    Ok(bug_picker(&run.world().context().options).into())
+}
+
+/// Returns the model checker's search for `goal`, from the state on screen.
+pub(crate) fn search_overlay(
+    goal: DescribedGoal,
+    session: &Session,
+) -> Result<Overlay, InputError> {
+    let history = RunHistory::new(&session.scene_input());
+    if history.secret.is_some() {
+        return Err(InputError::SearchWouldSpoil);
+    }
+    let search = ReachabilitySearch::new(goal, history.run, history.view.clone())?;
+    Ok(Overlay::Search(Box::new(search)))
+}
+
+fn faq_overlay(workspace: &Workspace) -> Overlay {
+    let frame = workspace.session().ok().and_then(Session::frame);
+    // On an open question or task, the related questions could give the answer away.
+    let frame = frame.filter(|frame| !frame.is_exercise());
+    let related = frame.map_or(&[][..], |frame| &frame.page_spec().related_questions);
+    Overlay::Picker(faq_picker(
+        workspace.library(),
+        workspace.session().ok().map(Session::scene_input).as_ref(),
+        related,
+    ))
+}

@@ -1,0 +1,208 @@
+//! Menus and prompts. At most one is open at a time. It captures all key input, and Esc closes it.
+//! So does `q`, unless the overlay has a text field.
+
+mod command_line;
+mod fault_menu;
+mod help_screen;
+mod host;
+pub(super) mod lists;
+pub(super) mod menus;
+mod options;
+mod picker;
+mod ranking;
+mod reachability_search;
+mod target_prompt;
+mod text_input;
+
+use super::help::HelpPage;
+use super::input::{AppCommand, ClickTarget, InputDevice, InputError, Key, KeyHint, Menu, Move};
+use crate::tui::scene::Scene;
+pub use command_line::CommandLine;
+pub(super) use command_line::LinePurpose;
+pub use fault_menu::FaultMenu;
+pub use help_screen::HelpScreen;
+pub(super) use host::OverlayHost;
+pub use options::OptionsMenu;
+pub use picker::{Picker, PickerEntry};
+pub use reachability_search::ReachabilitySearch;
+pub(super) use reachability_search::{SearchAnswer, suggested_goals};
+pub use target_prompt::TargetPrompt;
+pub use text_input::TextInput;
+
+/// A menu or prompt on top of a screen.
+pub enum Overlay {
+    /// The help.
+    Help(HelpScreen),
+    /// The fault menu.
+    FaultMenu(FaultMenu),
+    /// A prompt for the target of an operation.
+    Prompt(Box<TargetPrompt>),
+    /// A list to pick from.
+    Picker(Picker),
+    /// The command line for entering actions.
+    CommandLine(Box<CommandLine>),
+    /// The options menu.
+    Options(Box<OptionsMenu>),
+    /// A "Can it happen that…?" search.
+    Search(Box<ReachabilitySearch>),
+}
+
+impl From<HelpScreen> for Overlay {
+    fn from(help: HelpScreen) -> Self {
+        Self::Help(help)
+    }
+}
+
+impl From<Picker> for Overlay {
+    fn from(picker: Picker) -> Self {
+        Self::Picker(picker)
+    }
+}
+
+impl From<CommandLine> for Overlay {
+    fn from(line: CommandLine) -> Self {
+        Self::CommandLine(Box::new(line))
+    }
+}
+
+impl Overlay {
+    /// Returns `true` if the help can be opened from here. In a text field, its key is text.
+    fn offers_help(&self) -> bool {
+        self.text_input().is_none() && !matches!(self, Self::Help(_))
+    }
+
+    /// Returns the overlay's input field, if it has one.
+    pub fn text_input(&self) -> Option<&TextInput> {
+        match self {
+            Self::Picker(picker) => picker.filter(),
+            Self::CommandLine(line) => Some(line.input()),
+            _ => None,
+        }
+    }
+
+    /// Handles a key press. Returning a command closes the overlay.
+    fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        if self.offers_help() && AppCommand::from_key(key) == Some(Menu::Help.into()) {
+            let covered = std::mem::replace(self, HelpScreen::new(HelpPage::Keys).into());
+            *self = HelpScreen::covering(covered).into();
+            return Ok(None);
+        }
+        let command = self.command_for_key(key)?;
+        if command == Some(AppCommand::Cancel)
+            && let Self::Help(help) = self
+            && let Some(covered) = help.take_covered()
+        {
+            *self = covered;
+            return Ok(None);
+        }
+        Ok(command)
+    }
+
+    fn command_for_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        if self.text_input().is_none() && AppCommand::from_key(key) == Some(AppCommand::Quit) {
+            return Ok(Some(AppCommand::Cancel));
+        }
+        match (self, key) {
+            (Self::Picker(picker), Key::PageUp | Key::PageDown) if picker.is_paged() => {
+                picker.handle_key(key)
+            }
+            // A presenter with only a clicker must be able to get out of anything.
+            (_, Key::PageUp | Key::PageDown | Key::Esc)
+            | (Self::Search(_), Key::SPACE | Key::Enter) => Ok(Some(AppCommand::Cancel)),
+            (Self::Search(_), _) => Err(InputError::OverlayIsOpen),
+            (Self::Help(help), _) => help.handle_key(key),
+            (Self::FaultMenu(menu), _) => menu.handle_key(key),
+            (Self::Prompt(prompt), _) => prompt.handle_key(key),
+            (Self::Picker(picker), _) => picker.handle_key(key),
+            (Self::CommandLine(line), _) => line.handle_key(key),
+            (Self::Options(menu), _) => menu.handle_key(key),
+        }
+    }
+
+    fn handle_click(&mut self, target: &ClickTarget) -> Result<Option<AppCommand>, InputError> {
+        match (self, target) {
+            (Self::Prompt(prompt), ClickTarget::Node(process)) => {
+                prompt.pick_node((*process).into())
+            }
+            (Self::Prompt(prompt), ClickTarget::Message(envelope)) => prompt.pick_message(envelope),
+            (Self::Picker(picker), ClickTarget::Row(row)) => Ok(picker.activate_row(*row)),
+            (Self::Options(menu), ClickTarget::Row(row)) => {
+                menu.select_row(*row);
+                Ok(None)
+            }
+            _ => Ok(None),
+        }
+    }
+
+    /// Applies `edit` to the line that is being typed, if there is one.
+    fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
+        match self {
+            Self::Picker(picker) => picker.edit_input(edit),
+            Self::CommandLine(line) => line.edit_input(edit),
+            _ => {}
+        }
+    }
+
+    /// Inserts pasted `text` into the line that is being typed, if there is one.
+    fn paste(&mut self, text: &str) {
+        let after_prompt = text.trim_start().strip_prefix(':').unwrap_or_default();
+        let starts_action =
+            text.starts_with(['\n', '\r']) || after_prompt.starts_with(char::is_alphabetic);
+        let takes_actions = matches!(self, Self::CommandLine(line) if line.takes_actions());
+        self.edit_input(|input| {
+            // One pasted action must not run into another.
+            if takes_actions && starts_action && !input.text().is_empty() {
+                input.insert("; ");
+            }
+            input.insert(text);
+            if takes_actions && text.ends_with(['\n', '\r']) {
+                input.insert("; ");
+            }
+        });
+    }
+
+    pub(super) fn key_hints(&self, device: InputDevice) -> Vec<KeyHint> {
+        let select = KeyHint::new(Move::Up);
+        let confirm = |label| KeyHint::labeled(Move::Confirm, label);
+        let (mut hints, close) = match self {
+            Self::Help(_) => (vec![KeyHint::labeled(AppCommand::NextPanel, "next page")], "close"),
+            Self::Search(_) => (Vec::new(), "cancel"),
+            Self::FaultMenu(_) => (vec![select, confirm("open")], "close"),
+            Self::Picker(picker) => {
+                let mut hints = vec![select, confirm("open")];
+                hints.extend_from_slice(picker.shortcuts());
+                (hints, "close")
+            }
+            Self::Prompt(prompt) => (prompt.key_hints(device), "cancel"),
+            Self::CommandLine(line) => (line.key_hints(), "cancel"),
+            Self::Options(_) => {
+                let change = KeyHint::labeled(Move::Forward, "change").with_keys("←→");
+                (vec![select, change, confirm("apply")], "cancel")
+            }
+        };
+        hints.extend(self.offers_help().then(|| KeyHint::new(Menu::Help)));
+        hints.push(KeyHint::labeled(AppCommand::Cancel, close));
+        hints
+    }
+
+    /// Returns the explanatory text that replaces the narration while the overlay is open.
+    pub(super) fn explanation_lines(
+        &self,
+        device: InputDevice,
+        scene: Option<&Scene<'_>>,
+    ) -> Vec<String> {
+        match self {
+            Self::Help(_) | Self::Picker(_) => Vec::new(),
+            // A tap picks a fault without selecting it first.
+            Self::FaultMenu(_) if device == InputDevice::Touch => Vec::new(),
+            Self::FaultMenu(menu) => menu.explain_selected_fault(),
+            Self::Prompt(prompt) => {
+                let has_shared_label = scene.is_some_and(|scene| scene.picture.has_shared_label());
+                prompt.question_and_preview(device, has_shared_label)
+            }
+            Self::CommandLine(line) => vec![line.usage_hint().to_owned()],
+            Self::Options(menu) => menu.selected_setting_explanation(),
+            Self::Search(search) => vec![search.progress_line()],
+        }
+    }
+}

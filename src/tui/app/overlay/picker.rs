@@ -1,0 +1,390 @@
+//! A list to pick from, optionally filtered as the user types.
+
+use super::ranking::{Document, Match, SECONDARY_WEIGHT, rank};
+use super::text_input::TextInput;
+use crate::engine::syntax::escape_markdown;
+use crate::tui::app::cycle::CycleDirection;
+use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
+
+/// The number of entries by which Page Up and Page Down move. That many fit on any screen.
+const PAGE_LENGTH: usize = 15;
+/// The largest number of entries that are listed for a question.
+const MAX_ANSWERS: usize = 8;
+/// An entry is listed for a question only if it has this share of the best entry's score.
+const MIN_SHARE_OF_BEST_SCORE: f32 = 0.4;
+
+/// A list with one selected entry. Typing into its filter selects the best match.
+#[derive(Default)]
+pub struct Picker {
+    title: String,
+    selected: usize,
+    is_paged: bool,
+    takes_questions: bool,
+    entries: Vec<PickerEntry>,
+    /// The indices of the entries that match the filter, best first. Empty if it selects nothing.
+    matches: Vec<usize>,
+    filter: Option<TextInput>,
+    /// The searchable text of each entry, if the list has a filter.
+    documents: Vec<Document>,
+    open_folder: Option<String>,
+    typed_entry: Option<fn(&str) -> Option<PickerEntry>>,
+}
+
+/// The text in the filter of a [`Picker`], and its selected row.
+#[derive(Default)]
+pub(super) struct PickerPosition {
+    filter: String,
+    row: usize,
+}
+
+/// An entry of a [`Picker`].
+#[derive(Default)]
+pub struct PickerEntry {
+    /// The text in the list.
+    pub label: String,
+    /// The heading above it. Consecutive entries of one group share the heading.
+    pub group: String,
+    /// A short right-aligned status, such as the progress in a lesson.
+    pub status: String,
+    /// Markdown that is shown while the entry is selected.
+    pub detail: String,
+    /// Additional search keywords for the filter.
+    keywords: String,
+    /// Other ways to ask the question in `label`.
+    phrasings: Vec<String>,
+    /// Whether the filter ranks the entry below others that match about as well.
+    is_secondary: bool,
+    /// Whether the entry is listed only when it matches the filter.
+    is_search_only: bool,
+    /// The label of the folder that contains the entry.
+    pub folder: Option<String>,
+    /// The result of picking the entry, or `None` if it is a folder.
+    command: Option<AppCommand>,
+    /// Further keys that work while the entry is selected.
+    shortcuts: Vec<KeyHint>,
+}
+
+impl PickerEntry {
+    pub(crate) fn new(label: impl Into<String>, command: AppCommand) -> Self {
+        Self { command: Some(command), ..Self::new_folder(label) }
+    }
+
+    /// Creates a folder that expands to show the entries added to it with [`Self::in_folder`].
+    pub(crate) fn new_folder(label: impl Into<String>) -> Self {
+        Self { label: label.into(), ..Self::default() }
+    }
+
+    /// Returns `true` if the entry is an expandable folder.
+    pub const fn is_folder(&self) -> bool {
+        self.command.is_none()
+    }
+
+    pub(crate) fn in_folder(mut self, label: impl Into<String>) -> Self {
+        self.folder = Some(label.into());
+        self
+    }
+
+    pub(crate) fn with_group(mut self, group: impl Into<String>) -> Self {
+        self.group = group.into();
+        self
+    }
+
+    pub(crate) fn with_status(mut self, status: impl Into<String>) -> Self {
+        self.status = status.into();
+        self
+    }
+
+    pub(crate) fn with_shortcuts(mut self, shortcuts: Vec<KeyHint>) -> Self {
+        self.shortcuts = shortcuts;
+        self
+    }
+
+    pub(crate) fn with_detail(mut self, detail: impl Into<String>) -> Self {
+        self.detail = detail.into();
+        self
+    }
+
+    pub(crate) fn with_keywords(mut self, keywords: impl Into<String>) -> Self {
+        self.keywords = keywords.into();
+        self
+    }
+
+    pub(crate) fn with_phrasings(mut self, phrasings: Vec<String>) -> Self {
+        self.phrasings = phrasings;
+        self
+    }
+
+    pub(crate) const fn secondary(mut self) -> Self {
+        self.is_secondary = true;
+        self
+    }
+
+    pub(crate) const fn search_only(mut self) -> Self {
+        self.is_search_only = true;
+        self
+    }
+
+    /// Returns `true` if `query` is the beginning of the label, or a whole phrasing. So `1` names
+    /// page 1, and `what is a slot` its definition, although many entries mention slots more often.
+    fn is_named_by(&self, query: &str) -> bool {
+        let normalize = |text: &str| text.trim().trim_end_matches('?').to_lowercase();
+        let query = normalize(query);
+        normalize(&self.label).starts_with(&query)
+            || self.phrasings.iter().any(|text| normalize(text) == query)
+    }
+
+    /// Returns the text by which the filter finds the entry. A folder is found through its entries.
+    fn document(&self) -> Document {
+        if self.is_folder() {
+            return Document::new(&[]);
+        }
+        let heading = self.folder.as_ref().unwrap_or(&self.group);
+        let mut document = Document::new(&[
+            (&self.label, 3.0),
+            (&self.keywords, 2.0),
+            (&self.phrasings.join(" "), 2.0),
+            (heading, 1.0),
+            (&self.detail, 1.0),
+        ]);
+        if self.is_secondary {
+            document.weight = SECONDARY_WEIGHT;
+        }
+        document
+    }
+}
+
+impl Picker {
+    pub(crate) fn new(title: impl Into<String>, entries: Vec<PickerEntry>) -> Self {
+        Self { title: title.into(), entries, ..Self::default() }
+    }
+
+    pub(crate) fn with_filtering_enabled(mut self) -> Self {
+        self.filter = Some(TextInput::default());
+        self.documents = self.entries.iter().map(PickerEntry::document).collect();
+        self
+    }
+
+    /// Enables a filter that [takes questions](Self::takes_questions).
+    pub(crate) fn taking_questions(mut self) -> Self {
+        self.takes_questions = true;
+        self.with_filtering_enabled()
+    }
+
+    pub(crate) const fn with_selected(mut self, index: usize) -> Self {
+        self.selected = index;
+        self
+    }
+
+    /// Makes the list [paged](Self::is_paged).
+    pub(crate) const fn paged(mut self) -> Self {
+        self.is_paged = true;
+        self
+    }
+
+    /// Lets `build` make an entry from the text in the filter. If it does, that entry is listed first.
+    pub(crate) fn with_typed_entry(mut self, build: fn(&str) -> Option<PickerEntry>) -> Self {
+        self.typed_entry = Some(build);
+        self
+    }
+
+    /// Returns all entries, whether or not they match the filter.
+    pub fn entries(&self) -> &[PickerEntry] {
+        &self.entries
+    }
+
+    /// Returns the index of the selected entry among [`Self::visible_entries`].
+    pub const fn selected(&self) -> usize {
+        self.selected
+    }
+
+    /// Returns `true` if the list is read like a document: on the whole screen, and page by page.
+    pub const fn is_paged(&self) -> bool {
+        self.is_paged
+    }
+
+    /// Returns `true` if the filter takes a question. The best match may then answer a different
+    /// one, so the reader must see what it answers.
+    pub const fn takes_questions(&self) -> bool {
+        self.takes_questions
+    }
+
+    pub(super) const fn filter(&self) -> Option<&TextInput> {
+        self.filter.as_ref()
+    }
+
+    /// Restores `position`. If its row is gone, selects the last one.
+    pub(super) fn at(mut self, position: &PickerPosition) -> Self {
+        self.edit_input(|filter| filter.set_text(&position.filter));
+        let last_row = self.visible_indices().len().saturating_sub(1);
+        self.with_selected(position.row.min(last_row))
+    }
+
+    pub(super) fn position(&self) -> PickerPosition {
+        PickerPosition {
+            filter: self.filter.as_ref().map_or("", TextInput::text).to_owned(),
+            row: self.selected,
+        }
+    }
+
+    /// Returns the entries that match the filter. Without a filter, returns all entries that are
+    /// neither search-only nor in a collapsed folder. If nothing matches, only the folders are left.
+    pub fn visible_entries(&self) -> Vec<&PickerEntry> {
+        let indices = self.visible_indices().into_iter();
+        indices.map(|index| &self.entries[index]).collect()
+    }
+
+    fn visible_indices(&self) -> Vec<usize> {
+        if self.has_filter_matches() {
+            return self.matches.clone();
+        }
+        let is_shown = |&index: &usize| {
+            let entry = &self.entries[index];
+            match entry.folder {
+                Some(_) => entry.folder == self.open_folder,
+                None if entry.is_search_only => false,
+                None => entry.is_folder() || !self.has_unmatched_filter(),
+            }
+        };
+        (0..self.entries.len()).filter(is_shown).collect()
+    }
+
+    /// Returns `true` if the visible entries are ranked by relevance instead of grouped.
+    pub fn has_filter_matches(&self) -> bool {
+        !self.matches.is_empty()
+    }
+
+    /// Returns the heading of the list: its title, unless a question was typed or nothing matches.
+    pub fn heading(&self) -> &str {
+        if self.has_unmatched_filter() && self.entries.iter().any(PickerEntry::is_folder) {
+            "No match. Try other words, or browse"
+        } else if self.has_unmatched_filter() {
+            "No match. Try other words"
+        } else if self.takes_questions && self.has_filter_matches() {
+            "Nearest questions"
+        } else {
+            &self.title
+        }
+    }
+
+    /// Returns `true` if text has been typed that matches no entry.
+    fn has_unmatched_filter(&self) -> bool {
+        let is_typed = |filter: &TextInput| !filter.text().trim().is_empty();
+        self.matches.is_empty() && self.filter.as_ref().is_some_and(is_typed)
+    }
+
+    /// Returns `true` if `entry` is the expanded folder.
+    pub fn is_folder_expanded(&self, entry: &PickerEntry) -> bool {
+        entry.is_folder() && self.open_folder.as_ref() == Some(&entry.label)
+    }
+
+    /// Returns the selected entry, or `None` if the list is empty.
+    pub fn selected_entry(&self) -> Option<&PickerEntry> {
+        self.visible_entries().get(self.selected).copied()
+    }
+
+    /// Returns the Markdown that describes the selected entry. An answer comes below its own
+    /// question, so that a "No" isn't read as the reply to the one that was typed.
+    pub fn selected_detail(&self) -> String {
+        let Some(entry) = self.selected_entry() else {
+            return String::new();
+        };
+        if !self.takes_questions {
+            return entry.detail.clone();
+        }
+        format!("**{}**\n\n{}", escape_markdown(&entry.label), entry.detail)
+    }
+
+    /// Returns the keys that the selected entry adds to those of every list.
+    pub(super) fn shortcuts(&self) -> &[KeyHint] {
+        self.selected_entry().map_or(&[], |entry| &entry.shortcuts)
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        if let Some(shortcut) = self.shortcuts().iter().find(|hint| hint.key == key) {
+            return Ok(Some(shortcut.command.clone()));
+        }
+        if self.filter.as_mut().is_some_and(|filter| filter.handle_key(key)) {
+            self.apply_filter();
+            return Ok(None);
+        }
+        let len = self.visible_indices().len();
+        self.selected = match AppCommand::from_key(key) {
+            Some(AppCommand::Move(Move::Up)) => {
+                CycleDirection::Previous.neighbor_index(self.selected, len)
+            }
+            Some(AppCommand::Move(Move::Down)) => {
+                CycleDirection::Next.neighbor_index(self.selected, len)
+            }
+            Some(AppCommand::Move(Move::ClickerBack)) if self.selected > 0 => {
+                self.selected.saturating_sub(PAGE_LENGTH)
+            }
+            Some(AppCommand::Move(Move::ClickerNext)) if self.selected + 1 < len => {
+                (self.selected + PAGE_LENGTH).min(len - 1)
+            }
+            Some(AppCommand::Move(Move::First)) => 0,
+            Some(AppCommand::Move(Move::Last)) => len.saturating_sub(1),
+            Some(AppCommand::Move(Move::Confirm | Move::Step)) => {
+                return Ok(self.activate_row(self.selected));
+            }
+            Some(AppCommand::Move(Move::ClickerBack | Move::ClickerNext)) => {
+                return Ok(Some(AppCommand::Cancel));
+            }
+            _ => return Err(InputError::OverlayIsOpen),
+        };
+        Ok(None)
+    }
+
+    /// Toggles the folder in `row`, or hands over the command of the entry, which closes the picker.
+    pub(super) fn activate_row(&mut self, row: usize) -> Option<AppCommand> {
+        let index = *self.visible_indices().get(row)?;
+        if self.entries[index].is_folder() {
+            self.toggle_folder(index);
+            return None;
+        }
+        self.entries[index].command.take()
+    }
+
+    /// Expands or collapses the folder at `index`, and selects it. At most one folder is expanded.
+    fn toggle_folder(&mut self, index: usize) {
+        let folder = &self.entries[index];
+        self.open_folder = (!self.is_folder_expanded(folder)).then(|| folder.label.clone());
+        self.selected = self.visible_indices().partition_point(|&other| other < index);
+    }
+
+    pub(super) fn edit_input(&mut self, edit: impl FnOnce(&mut TextInput)) {
+        if let Some(filter) = &mut self.filter {
+            edit(filter);
+        }
+        self.apply_filter();
+    }
+
+    /// Returns the indices of the entries to list for `query`. Those that it names come first, and
+    /// the others follow by relevance.
+    fn matching_entries(&self, query: &str) -> Vec<usize> {
+        let mut matches = rank(&self.documents, query);
+        let best_score = matches.first().map_or(0.0, |best| best.score);
+        matches.sort_by_cached_key(|&Match { index, .. }| {
+            if self.entries[index].is_named_by(query) { index } else { usize::MAX }
+        });
+        if self.takes_questions {
+            matches.retain(|found| found.score >= MIN_SHARE_OF_BEST_SCORE * best_score);
+            matches.truncate(MAX_ANSWERS);
+        }
+        matches.into_iter().map(|found| found.index).collect()
+    }
+
+    fn apply_filter(&mut self) {
+        let Some(query) = self.filter.as_ref().map(TextInput::text) else {
+            return;
+        };
+        // Removes the entry for the text that was typed before.
+        self.entries.truncate(self.documents.len());
+        self.matches = self.matching_entries(query);
+        if let Some(entry) = self.typed_entry.and_then(|build| build(query.trim())) {
+            self.matches.insert(0, self.entries.len());
+            self.entries.push(entry);
+        }
+        self.open_folder = None;
+        self.selected = 0;
+    }
+}

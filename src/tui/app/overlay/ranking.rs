@@ -1,0 +1,269 @@
+//! Ranks a picker's entries against the text typed into it, using Okapi BM25.
+//!
+//! The query may be a whole question, and its last word is often unfinished. A query word matches
+//! the words that have the same stem. An unfinished one also matches those that begin with it, but
+//! more weakly.
+
+use itertools::Itertools;
+use rust_stemmers::{Algorithm, Stemmer};
+
+use crate::engine::protocol::Ballot;
+
+/// BM25's k1, which limits how much the repetitions of a word add to a score.
+const SATURATION: f32 = 3.0;
+/// BM25's b, which sets how much a long text is penalized.
+const LENGTH_PENALTY: f32 = 0.75;
+/// The weight of a word that only begins with the query word, relative to one with the same stem.
+const PREFIX_WEIGHT: f32 = 0.3;
+/// The factor by which the score of a secondary entry is multiplied.
+pub(super) const SECONDARY_WEIGHT: f32 = 0.7;
+
+/// Words that say nothing about the subject of a question. `s` and `t` are left from contractions.
+const STOP_WORDS: &str = "a about an and are as at be been by can could did do does for from had \
+    actually happen happens has have how i if in is it its just me mean means my \
+    need needs of on or paxos really s should so t that the their them then there they this to \
+    use uses was we were what when which who why will with would you";
+
+/// Terms from Lamport's papers and from other courses, each with the term that we use for it.
+const SYNONYMS: [(&str, &str); 5] = [
+    ("prepare", "p1a"),
+    ("proposer", "leader"),
+    ("learner", "replica"),
+    ("value", "command"),
+    ("instance", "slot"),
+];
+
+/// The searchable text of one entry.
+pub(super) struct Document {
+    words: Vec<Word>,
+    /// The factor by which the document's score is multiplied.
+    pub(super) weight: f32,
+}
+
+struct Word {
+    /// The word in lowercase.
+    text: String,
+    stem: String,
+    /// How many occurrences the word counts as.
+    weight: f32,
+}
+
+/// A word of the query.
+struct Term {
+    word: Word,
+    /// Our own word for the same thing.
+    synonym: Option<&'static str>,
+    /// Whether nothing follows the word, so that it may be the beginning of a longer one.
+    is_unfinished: bool,
+}
+
+/// A document that contains a word of the query.
+pub(super) struct Match {
+    pub(super) index: usize,
+    /// Its relevance, which means something only in comparison with the other matches.
+    pub(super) score: f32,
+}
+
+impl Document {
+    /// Creates a document from its fields, each with the weight of its words.
+    pub(super) fn new(fields: &[(&str, f32)]) -> Self {
+        let fields = fields.iter();
+        let words = fields.flat_map(|&(text, weight)| split_words(text, weight));
+        Self { words: words.collect(), weight: 1.0 }
+    }
+
+    fn length(&self) -> f32 {
+        self.words.iter().map(|word| word.weight).sum()
+    }
+
+    fn frequency(&self, term: &Term) -> f32 {
+        let frequencies = self.words.iter().map(|word| {
+            if word.stem == term.word.stem || term.synonym == Some(&word.stem) {
+                word.weight
+            } else if term.is_unfinished && word.text.starts_with(&term.word.text) {
+                word.weight * PREFIX_WEIGHT
+            } else {
+                0.0
+            }
+        });
+        frequencies.sum()
+    }
+}
+
+/// Returns the documents that match any significant word of `query`, best first. Documents with
+/// equal scores keep their order.
+pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
+    let count = documents.len() as f32;
+    let average_length = documents.iter().map(Document::length).sum::<f32>() / count;
+    let mut scores = vec![0.0; documents.len()];
+    for term in query_terms(query) {
+        let frequencies = documents.iter().map(|document| document.frequency(&term));
+        let matches: Vec<(usize, f32)> =
+            frequencies.enumerate().filter(|&(_, frequency)| frequency > 0.0).collect();
+        let match_count = matches.len() as f32;
+        let rarity = ((count - match_count + 0.5) / (match_count + 0.5)).ln_1p();
+        for (index, frequency) in matches {
+            let relative_length = documents[index].length() / average_length;
+            let damping = SATURATION * (1.0 - LENGTH_PENALTY + LENGTH_PENALTY * relative_length);
+            scores[index] += rarity * frequency / (frequency + damping);
+        }
+    }
+    let matching = (0..scores.len()).filter(|&index| scores[index] > 0.0);
+    let matches =
+        matching.map(|index| Match { index, score: documents[index].weight * scores[index] });
+    let ranked = matches.sorted_by(|first, second| second.score.total_cmp(&first.score));
+    ranked.collect()
+}
+
+/// Returns the distinct words of `query` other than stop words. If there are only stop words,
+/// returns those, because `a` may be the beginning of `acceptor`.
+fn query_terms(query: &str) -> Vec<Term> {
+    let words = split_words(query, 1.0).into_iter();
+    let mut terms: Vec<Term> = words
+        .map(|word| Term { synonym: synonym_of(&word.text), is_unfinished: false, word })
+        .collect();
+    if let Some(last) = terms.last_mut() {
+        last.is_unfinished = query.ends_with(is_word_char);
+    }
+    let is_significant = |term: &Term| !STOP_WORDS.split(' ').contains(&term.word.text.as_str());
+    if terms.iter().any(is_significant) {
+        terms.retain(is_significant);
+    }
+    let meaning = |term: &Term| term.synonym.unwrap_or(&term.word.stem).to_owned();
+    terms.into_iter().unique_by(meaning).collect()
+}
+
+fn synonym_of(word: &str) -> Option<&'static str> {
+    if is_ballot(word) {
+        return Some("ballot");
+    }
+    let singular = word.trim_end_matches('s');
+    let (_, ours) = SYNONYMS.iter().find(|(other, _)| *other == singular)?;
+    Some(ours)
+}
+
+/// Returns the words of `text`. A ballot is one word, and `phase 1` yields `phase` and `phase1`.
+/// Symbols count as words too, and come first.
+fn split_words(text: &str, weight: f32) -> Vec<Word> {
+    let text = text.to_lowercase();
+    let text = text.replace("phase 1", "phase phase1");
+    let text = text.replace("phase 2", "phase phase2");
+    // The first half of `no-op` must not match the word "no".
+    let text = text.replace("no-op", "noop");
+    let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
+    // The legend shows most marks as part of an example, such as `2▾`.
+    words.extend(text.matches(is_mark));
+    for chunk in text.split(|char| !is_word_char(char) && char != '.') {
+        let chunk = chunk.trim_end_matches('.');
+        if is_ballot(chunk) {
+            words.push(chunk);
+        } else {
+            words.extend(chunk.split('.').filter(|word| !word.is_empty()));
+        }
+    }
+    let words =
+        words.into_iter().map(|word| Word { text: word.to_owned(), stem: stem_of(word), weight });
+    words.collect()
+}
+
+/// Returns `chunk` without the punctuation around it, if the rest is a symbol such as `>=`, `⊘` or
+/// `(a)`: one letter or digit at most, and something else.
+fn as_symbol(chunk: &str) -> Option<&str> {
+    let chunk = chunk.trim_matches(['.', ',', ':', ';', '"', '`', '*']);
+    match chunk.matches(is_word_char).count() {
+        0 => Some(chunk.trim_end_matches('?')).filter(|symbol| !symbol.is_empty()),
+        // The log shows a command that is only proposed as `A?`.
+        1 if !chunk.chars().all(is_word_char) => Some(chunk),
+        _ => None,
+    }
+}
+
+/// Returns `true` for an arrowhead, a dot or another of Unicode's geometric shapes.
+const fn is_mark(char: char) -> bool {
+    matches!(char, '\u{25a0}'..='\u{25ff}')
+}
+
+fn stem_of(word: &str) -> String {
+    // The stemmer would turn a commander into a command.
+    if word.starts_with("commander") {
+        return "commander".to_owned();
+    }
+    Stemmer::create(Algorithm::English).stem(word).into_owned()
+}
+
+fn is_word_char(char: char) -> bool {
+    char.is_alphanumeric() || char == '_'
+}
+
+fn is_ballot(word: &str) -> bool {
+    word.parse::<Ballot>().is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ranked<'a>(query: &str, texts: &[&'a str]) -> Vec<&'a str> {
+        let documents = texts.iter().map(|text| Document::new(&[(text, 1.0)]));
+        let matches = rank(&documents.collect::<Vec<_>>(), query).into_iter();
+        matches.map(|found| texts[found.index]).collect()
+    }
+
+    #[test]
+    fn a_word_matches_its_other_forms_and_then_the_words_that_begin_with_it() {
+        let texts = ["already", "ready", "Reads"];
+        assert_eq!(ranked("read", &texts), ["Reads", "ready"]);
+        assert_eq!(ranked("reading", &texts), ["Reads"]);
+    }
+
+    #[test]
+    fn a_finished_word_does_not_match_longer_words() {
+        for query in ["read ", "read?", "read locally"] {
+            assert_eq!(ranked(query, &["ready", "Reads"]), ["Reads"]);
+        }
+    }
+
+    #[test]
+    fn a_commander_is_not_a_command() {
+        let texts = ["command", "commander"];
+        assert_eq!(ranked("commanders", &texts), ["commander"]);
+    }
+
+    #[test]
+    fn a_repeated_word_counts_once() {
+        let texts = ["lease", "leader"];
+        assert_eq!(ranked("leader leaders proposer lease", &texts), texts);
+    }
+
+    #[test]
+    fn a_ballot_matches_itself_and_the_word_ballot() {
+        let texts = ["slot 1", "ballot 0.1.", "ballot 1.0."];
+        assert_eq!(ranked("1.0", &texts), ["ballot 1.0.", "ballot 0.1."]);
+    }
+
+    #[test]
+    fn the_number_of_a_phase_does_not_match_other_numbers() {
+        let texts = ["slot 2", "phase 1", "Phase 2"];
+        assert_eq!(ranked("phase 2", &texts), ["Phase 2", "phase 1"]);
+    }
+
+    #[test]
+    fn a_symbol_matches_only_itself() {
+        let texts = ["Is it A or B?", "`>=`, not >", "A?"];
+        assert_eq!(ranked("Is it >=?", &texts), [texts[1]]);
+        assert_eq!(ranked("what is A? for", &texts), [texts[2]]);
+    }
+
+    #[test]
+    fn a_rare_word_counts_more_than_a_common_one() {
+        let texts = ["leader crash", "leader election", "acceptor lease"];
+        assert_eq!(ranked("leader lease", &texts)[0], "acceptor lease");
+    }
+
+    #[test]
+    fn stop_words_match_only_when_nothing_else_has_been_typed() {
+        let texts = ["What is a slot?", "acceptors"];
+        assert!(ranked("What is a toaster?", &texts).is_empty());
+        assert_eq!(ranked("a", &texts).len(), 2);
+    }
+}

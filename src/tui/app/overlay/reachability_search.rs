@@ -1,0 +1,199 @@
+//! "Can it happen that…?": goals that fit the current state, and the search that answers them.
+
+use itertools::{Itertools, chain};
+
+use crate::engine::checker::{Answer, Goal, Inquiry, ReachQuestion, WordedAnswer, Wording};
+use crate::engine::narration::ViewOptions;
+use crate::engine::protocol::Slot;
+use crate::engine::sim::{Action, Pattern, Predicate, SetupError};
+use crate::engine::timeline::{Plan, RunTree};
+use crate::engine::wording::format_count;
+use crate::tui::app::STEPS_PER_SLICE;
+use crate::tui::app::input::DescribedGoal;
+
+/// Goals are suggested for this many of the newest commands.
+const MAX_SUGGESTED_COMMANDS: usize = 3;
+
+/// A search for a run that reaches a goal, from the current state or from a fresh start. It works on
+/// a copy of the run.
+pub struct ReachabilitySearch {
+    question: DescribedGoal,
+    /// The run that the search starts from.
+    run: RunTree,
+    view: ViewOptions,
+    inquiry: Inquiry,
+    /// Whether the run on screen has votes for the first slot, which a fresh start ignores.
+    has_votes: bool,
+}
+
+/// The result of a [`ReachabilitySearch`].
+pub(crate) enum SearchAnswer {
+    /// The run that the question was about, and the plan by which it reaches the goal.
+    Run { verdict: String, title: String, run: Box<RunTree>, plan: Plan, view: ViewOptions },
+    /// The verdict, if there is no run to show.
+    Text(String),
+}
+
+impl ReachabilitySearch {
+    pub(crate) fn new(
+        question: DescribedGoal,
+        current: &RunTree,
+        view: ViewOptions,
+    ) -> Result<Self, SetupError> {
+        let run = match question.typed.as_ref().and_then(|it| it.fresh_start.clone()) {
+            Some(setup) => RunTree::new(setup)?,
+            None => current.clone(),
+        };
+        let first_slot = current.world().context().options.first_slot;
+        Ok(Self {
+            inquiry: Inquiry::new(run.state(), &question.goal),
+            has_votes: current.history().votes_in_slot(first_slot).next().is_some(),
+            question,
+            run,
+            view,
+        })
+    }
+
+    pub(super) fn progress_line(&self) -> String {
+        let goal = &self.question.text;
+        let states = format_count(self.inquiry.state_count(), "state", "states");
+        format!("Can it happen that {goal}? Searching… {states} so far.")
+    }
+
+    /// Runs the search for one time slice, and returns the answer if that ends it.
+    pub(crate) fn run_time_slice(&mut self) -> Option<SearchAnswer> {
+        let mut answer = self.inquiry.advance(STEPS_PER_SLICE)?;
+        if let Answer::Yes(actions) = &mut answer {
+            self.retell(actions);
+        }
+        let mut verdict = self.wording().verdict(&answer);
+        verdict.summary += &self.remark_on_fresh_start(&answer);
+        if let Answer::Yes(actions) = answer
+            && !actions.is_empty()
+        {
+            return Some(self.answer_with_run(actions, verdict));
+        }
+        Some(SearchAnswer::Text(verdict.summary))
+    }
+
+    /// Replaces `actions` and the question with their [retold](ReachQuestion::retold) versions, if any.
+    fn retell(&mut self, actions: &mut Vec<Action>) {
+        if let Some((typed, retold)) =
+            self.question.typed.as_ref().and_then(|it| it.retold(actions))
+            && let Some(Ok(run)) = typed.fresh_start.clone().map(RunTree::new)
+        {
+            self.question = described_pvalues_goal(typed);
+            self.run = run;
+            *actions = retold;
+        }
+    }
+
+    fn remark_on_fresh_start(&self, answer: &Answer) -> String {
+        let typed = self.question.typed.as_deref();
+        let Some(typed) = typed.filter(|it| it.fresh_start.is_some()) else {
+            return String::new();
+        };
+        let options = &self.run.world().context().options;
+        let quorums = if options.has_any_bug() { ", quorums and bugs" } else { " and quorums" };
+        let mut remark =
+            format!(" This is from a fresh start, with this cluster's acceptors{quorums}.");
+        let is_whole = typed.numbering.is_some();
+        if !is_whole {
+            let last = self.run.world().cluster().leaders - 1;
+            remark += &format!(" It adds leaders, because the question names L{last}.");
+        }
+        if self.has_votes {
+            remark += " It ignores the votes on screen.";
+            remark += " A question with dotted ballots, such as 1.0, asks about this run.";
+        } else if is_whole && matches!(answer, Answer::Inconclusive(_)) {
+            remark +=
+                " With dotted ballots, such as 1.0 and 2.1, you can pick the leaders yourself.";
+        }
+        remark
+    }
+
+    fn wording(&self) -> Wording<'_> {
+        Wording {
+            goal: &self.question.goal,
+            clause: &self.question.text,
+            start: self.run.state(),
+            typed: self.question.typed.as_deref(),
+        }
+    }
+
+    fn answer_with_run(&self, actions: Vec<Action>, verdict: WordedAnswer) -> SearchAnswer {
+        let goal = &self.question.text;
+        // The verdict is shown only at the start of the run, so its lines are also captions.
+        let mut plan = Plan::queued(actions);
+        plan.captions.extend(verdict.ballot_lines.clone());
+        let conclusion = format!("So it can happen that {goal}.");
+        plan.conclude(&chain([&conclusion], &verdict.conclusions).join(" "));
+        // The title stays while other questions are asked, so it must not read as their answer.
+        let title = match &self.question.typed {
+            Some(typed) => format!("Run to {typed}"),
+            None => format!("Run in which {goal}"),
+        };
+        let lines = verdict.ballot_lines.into_iter().map(|(_, line)| line);
+        SearchAnswer::Run {
+            verdict: chain!([verdict.summary], lines, verdict.conclusions).join("\n"),
+            title,
+            run: Box::new(self.run.clone()),
+            plan,
+            view: self.view.clone(),
+        }
+    }
+}
+
+/// Returns the goals to offer in the current state of `run`.
+pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<DescribedGoal> {
+    let world = run.world();
+    let commands = world.context().command_ids();
+    let newest = commands.sorted().tail(MAX_SUGGESTED_COMMANDS).collect_vec();
+    let chosen_goals = |slot: Slot, suffix: &'static str| {
+        newest.iter().map(move |&command| {
+            let predicate = Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command.name()));
+            (format!("{command} is chosen for slot {slot}{suffix}"), predicate)
+        })
+    };
+    let mut predicates = Vec::new();
+    if let Some(vote) = run.quorum_completing_votes().next() {
+        predicates.extend(chosen_goals(vote.slot, ", too"));
+    }
+    for leader in world.cluster().leaders() {
+        if view.shows_process(leader.into()) {
+            let predicate = Predicate::Active(Pattern::Exact(leader));
+            predicates.push((format!("{leader} becomes active"), predicate));
+        }
+    }
+    let next_slot = world.replicas()[0].state.slot_out;
+    if run.history().chosen_commands_in_slot(next_slot).count() == 0 {
+        predicates.extend(chosen_goals(next_slot, ""));
+    }
+    predicates.retain(|(_, predicate)| !predicate.holds(run.state()));
+    let mut goals: Vec<_> = predicates
+        .into_iter()
+        .map(|(text, predicate)| DescribedGoal {
+            text,
+            goal: Goal::Predicate(predicate),
+            typed: None,
+        })
+        .collect();
+    // The answer would make no sense while the lesson hides a bug.
+    if !view.conceals_bug(world.context()) {
+        goals.push(DescribedGoal {
+            text: "two commands are chosen or decided for one slot".to_owned(),
+            goal: Goal::AgreementViolated,
+            typed: None,
+        });
+    }
+    goals
+}
+
+/// Words a typed question.
+pub(super) fn described_pvalues_goal(question: ReachQuestion) -> DescribedGoal {
+    DescribedGoal {
+        text: format!("the highest pvalues are {question}"),
+        goal: Goal::HighestPValues(question.wanted.clone()),
+        typed: Some(Box::new(question)),
+    }
+}

@@ -1,0 +1,266 @@
+//! The prompt for the target of a fault: a node, a message or one side of a partition.
+
+use std::collections::BTreeSet;
+
+use crate::engine::narration::{
+    ViewOptions, describe_action, join_with_and, preview_action_narration,
+};
+use crate::engine::sim::{Action, Envelope, Machine, State};
+use crate::tui::app::cycle::CycleDirection;
+use crate::tui::app::input::faults::is_client;
+use crate::tui::app::input::{
+    AppCommand, Fault, InputDevice, InputError, Key, KeyHint, Move, Targets,
+};
+use crate::tui::scene::{SceneInput, Selection, displayed_messages, suggested_message};
+
+/// A fault that is waiting for its target. It keeps the candidates that it opened with.
+pub struct TargetPrompt {
+    fault: &'static Fault,
+    /// The candidates, if the target is a node or a side.
+    nodes: Vec<Machine>,
+    /// The candidates with their digits, if the target is a message.
+    messages: Vec<(Envelope, Option<u8>)>,
+    /// The index of the suggested candidate.
+    selected: usize,
+    /// The nodes of a side that have been picked so far.
+    side: BTreeSet<Machine>,
+    /// The partial node name typed so far.
+    typed: String,
+    state: State,
+    view: ViewOptions,
+}
+
+impl TargetPrompt {
+    /// Creates a prompt for `fault`, which must have a candidate on `screen`.
+    pub(crate) fn new(fault: &'static Fault, screen: &SceneInput<'_>) -> Self {
+        let SceneInput { run, view, .. } = *screen;
+        let mut nodes = fault.eligible_nodes(run.world());
+        nodes.sort_by_key(|node| !view.shows_machine(*node));
+        let messages = match fault.targets {
+            Targets::Messages { .. } => displayed_messages(run, view).collect(),
+            Targets::Nodes(_) | Targets::Side => Vec::new(),
+        };
+        let suggested = suggested_message(screen);
+        let selected = messages.iter().position(|&message| Some(message) == suggested);
+        let with_digit = |message: &Envelope| (message.clone(), run.digits().of(message));
+        Self {
+            fault,
+            nodes,
+            messages: messages.into_iter().map(with_digit).collect(),
+            selected: selected.unwrap_or(0),
+            side: BTreeSet::new(),
+            typed: String::new(),
+            state: run.state().clone(),
+            view: view.clone(),
+        }
+    }
+
+    /// Returns the nodes to pick from. There are none if the target is a message.
+    pub fn nodes(&self) -> &[Machine] {
+        &self.nodes
+    }
+
+    /// Returns the targets to mark in the cluster.
+    pub(crate) fn selection(&self, device: InputDevice) -> Selection<'_> {
+        match self.fault.targets {
+            Targets::Messages { .. } => Selection::Message(&self.messages[self.selected].0),
+            Targets::Nodes(_) | Targets::Side => Selection::Machines {
+                candidates: &self.nodes,
+                selected: match device {
+                    InputDevice::Keyboard => self.selected_nodes(),
+                    InputDevice::Touch => self.side.clone(),
+                },
+            },
+        }
+    }
+
+    /// Returns the side that has been picked so far, or else the suggested node.
+    fn selected_nodes(&self) -> BTreeSet<Machine> {
+        if self.side.is_empty() {
+            return [self.nodes[self.selected]].into();
+        }
+        self.side.clone()
+    }
+
+    pub(super) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        let count = self.nodes.len() + self.messages.len();
+        match key {
+            Key::Up => {
+                self.selected = CycleDirection::Previous.neighbor_index(self.selected, count);
+            }
+            Key::Down => self.selected = CycleDirection::Next.neighbor_index(self.selected, count),
+            Key::Enter | Key::SPACE if self.typed.chars().count() > 1 => {
+                return self.pick_typed_node();
+            }
+            Key::Enter => return self.suggested_command().map(Some),
+            Key::Char(' ' | ',') => {}
+            Key::Backspace => _ = self.typed.pop(),
+            Key::Char('q') => return Err(InputError::OverlayIsOpen),
+            Key::Char(symbol) if self.nodes.is_empty() => return self.pick_digit(symbol),
+            Key::Char(symbol) => return self.type_node_name(symbol),
+            _ => return Err(InputError::OverlayIsOpen),
+        }
+        Ok(None)
+    }
+
+    fn suggested_command(&self) -> Result<AppCommand, InputError> {
+        match &self.fault.targets {
+            Targets::Nodes(targets) => {
+                Ok((targets.command)(&self.state.world, self.nodes[self.selected])?)
+            }
+            Targets::Messages { action, .. } => {
+                Ok(action(&self.state.world, self.messages[self.selected].0.clone())?.into())
+            }
+            Targets::Side => Ok(AppCommand::Isolate(self.selected_nodes())),
+        }
+    }
+
+    fn pick_digit(&mut self, symbol: char) -> Result<Option<AppCommand>, InputError> {
+        // The 1 of `A1` is not the digit of a message.
+        let follows_letter = self.typed.pop().is_some();
+        if symbol.is_alphabetic() {
+            self.typed.push(symbol);
+        }
+        if follows_letter || symbol.is_alphabetic() {
+            return Err(InputError::NameInsteadOfDigit);
+        }
+        let typed = symbol.to_digit(10).map(|digit| digit as u8);
+        let mut messages = self.messages.iter();
+        let found = messages.find(|(_, digit)| typed.is_some() && *digit == typed);
+        let (envelope, _) = found.ok_or(InputError::NoSuchDigit(symbol))?;
+        self.pick_message(envelope)
+    }
+
+    pub(super) fn pick_message(
+        &self,
+        envelope: &Envelope,
+    ) -> Result<Option<AppCommand>, InputError> {
+        let Targets::Messages { action, .. } = self.fault.targets else {
+            return Ok(None);
+        };
+        Ok(Some(action(&self.state.world, envelope.clone())?.into()))
+    }
+
+    fn type_node_name(&mut self, symbol: char) -> Result<Option<AppCommand>, InputError> {
+        if "ACLRS".contains(symbol.to_ascii_uppercase()) {
+            self.typed = symbol.to_ascii_uppercase().to_string();
+            return Ok(None);
+        }
+        if self.typed.is_empty() {
+            self.typed.extend(self.implied_letter());
+        }
+        if self.typed.is_empty() || !symbol.is_ascii_digit() {
+            self.typed.clear();
+            return Err(InputError::IncompleteNodeName);
+        }
+        self.typed.push(symbol);
+        // In a large cluster, A1 may be the beginning of A10.
+        let longer = format!("{}0", self.typed).parse::<Machine>();
+        if symbol != '0' && longer.is_ok_and(|longer| longer.exists_in(self.state.world.cluster()))
+        {
+            return Ok(None);
+        }
+        self.pick_typed_node()
+    }
+
+    /// Returns the letter with which the names of all candidates begin, if they have one role.
+    fn implied_letter(&self) -> Option<char> {
+        let mut letters = self.nodes.iter().map(|node| node.to_string().remove(0));
+        let first = letters.next()?;
+        letters.all(|letter| letter == first).then_some(first)
+    }
+
+    fn pick_typed_node(&mut self) -> Result<Option<AppCommand>, InputError> {
+        let name = std::mem::take(&mut self.typed);
+        match name.parse::<Machine>() {
+            Ok(machine) if machine.exists_in(self.state.world.cluster()) => self.pick_node(machine),
+            _ => Err(InputError::NoSuchNode(name)),
+        }
+    }
+
+    /// Picks `named`, or the server that hosts it, as the target.
+    pub(super) fn pick_node(&mut self, named: Machine) -> Result<Option<AppCommand>, InputError> {
+        let host = match named {
+            Machine::Process(process) => Machine::hosting(process, self.state.world.cluster()),
+            Machine::Server(_) => named,
+        };
+        match &self.fault.targets {
+            Targets::Nodes(targets) => {
+                let node = if targets.are_whole_machines { host } else { named };
+                return Ok(Some((targets.command)(&self.state.world, node)?));
+            }
+            Targets::Side if self.side.contains(&host) => _ = self.side.remove(&host),
+            Targets::Side => _ = self.side.insert(host),
+            Targets::Messages { .. } => {}
+        }
+        Ok(None)
+    }
+
+    /// Returns `true` if the pick has to be confirmed. A tap picks a single target at once, and a
+    /// suggested one would look like advice.
+    fn needs_confirmation(&self, device: InputDevice) -> bool {
+        device == InputDevice::Keyboard || !self.side.is_empty()
+    }
+
+    pub(super) fn key_hints(&self, device: InputDevice) -> Vec<KeyHint> {
+        if !self.needs_confirmation(device) {
+            return Vec::new();
+        }
+        let verb = self.fault.label;
+        let label = match self.fault.targets {
+            Targets::Nodes(_) => {
+                format!("{verb} {}", self.nodes[self.selected])
+            }
+            Targets::Messages { confirmation, .. } => confirmation.to_owned(),
+            Targets::Side => format!("isolate {}", join_with_and(self.selected_nodes())),
+        };
+        vec![KeyHint::labeled(Move::Confirm, label), KeyHint::new(Move::Up)]
+    }
+
+    pub(super) fn question_and_preview(
+        &self,
+        device: InputDevice,
+        has_shared_label: bool,
+    ) -> Vec<String> {
+        let how = match (&self.fault.targets, device) {
+            (Targets::Nodes(_), InputDevice::Keyboard) => {
+                &format!("Type its name, such as {}.", self.nodes[0])
+            }
+            (Targets::Nodes(_), InputDevice::Touch) => "Tap its name.",
+            (Targets::Messages { .. }, InputDevice::Keyboard) => "Type its digit.",
+            (Targets::Messages { .. }, InputDevice::Touch) => "Tap it.",
+            (Targets::Side, InputDevice::Keyboard) => "Type them, such as L0 A0, then Enter.",
+            (Targets::Side, InputDevice::Touch) => "Tap their names.",
+        };
+        let remark = if has_shared_label && !self.messages.is_empty() {
+            " A shared label gives only its oldest."
+        } else {
+            ""
+        };
+        let mut lines = vec![format!("{} {how}{remark} {}", self.fault.question, self.typed)];
+        if self.needs_confirmation(device) {
+            lines.push(format!("<kbd>Enter</kbd>: {}", self.describe_suggested_command()));
+        }
+        lines
+    }
+
+    fn describe_suggested_command(&self) -> String {
+        let describe = |action: &Action| match action {
+            Action::Crash(_) => preview_action_narration(&self.view, &self.state, action),
+            _ => describe_action(&self.view, &self.state.world, action),
+        };
+        match self.suggested_command() {
+            Ok(AppCommand::Apply(actions)) => actions.iter().map(describe).collect(),
+            Ok(AppCommand::Preempt(leader)) => {
+                format!("another leader starts an election with a ballot above {leader}'s.")
+            }
+            Ok(AppCommand::Isolate(side)) => {
+                let has_client = side.iter().copied().any(is_client);
+                let clients = if has_client { "" } else { " Clients reach both sides." };
+                format!("cut {} off from the rest.{clients}", join_with_and(side))
+            }
+            Ok(_) => self.fault.explanation.to_owned(),
+            Err(error) => error.to_string(),
+        }
+    }
+}

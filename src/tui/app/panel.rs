@@ -1,0 +1,166 @@
+//! The state of the tabbed panel next to, or below, the cluster.
+
+use strum::VariantArray;
+
+use super::cycle::CycleDirection;
+use crate::engine::protocol::ProcessId;
+
+/// A tab of the panel.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, strum::Display, VariantArray)]
+pub enum PanelTab {
+    /// One line per step.
+    #[default]
+    Events,
+    /// The sequence diagram.
+    Sequence,
+    /// The pseudocode that the last step ran.
+    Code,
+    /// All fields of one node, and the invariants.
+    State,
+    /// Messages, message delays and, in timed mode, throughput.
+    Costs,
+    /// The log grid and the vote grids.
+    Log,
+}
+
+/// The requested size of the panel.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum PanelSize {
+    /// Shown only in a run, and only if the cluster leaves enough space.
+    #[default]
+    Automatic,
+    /// Shown even if the cluster has to collapse into tables.
+    Open,
+    /// Shown instead of the cluster.
+    Maximized,
+}
+
+/// The room that a screen has for the panel. It holds no choice of the user's.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct PanelFit {
+    /// Whether the screen has the panel even at [`PanelSize::Automatic`].
+    pub is_shown_by_default: bool,
+    /// Whether the two grids are drawn above the panel, so that the Log tab would repeat them.
+    pub is_below_grids: bool,
+    /// Whether the panel is wide enough to show the sequence diagram by default.
+    pub is_wide: bool,
+}
+
+/// The tab, size and scroll position of the panel.
+///
+/// It remembers the tab that the user chose, even while the screen has no use for that tab.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct PanelState {
+    /// The tab that the user has chosen. The one on screen also depends on `fit`.
+    chosen_tab: PanelTab,
+    size: PanelSize,
+    inspected: Option<ProcessId>,
+    scroll: isize,
+    fit: PanelFit,
+}
+
+impl PanelState {
+    /// Returns the tab on screen.
+    pub const fn tab(&self) -> PanelTab {
+        match (self.chosen_tab, self.size) {
+            (PanelTab::Events, PanelSize::Automatic) if self.fit.is_wide => PanelTab::Sequence,
+            (PanelTab::Log, _) if self.fit.is_below_grids => PanelTab::Events,
+            (tab, _) => tab,
+        }
+    }
+
+    /// Returns the tabs that are on offer.
+    pub fn tabs(&self) -> Vec<PanelTab> {
+        let mut tabs = PanelTab::VARIANTS.to_vec();
+        tabs.retain(|tab| *tab != PanelTab::Log || !self.fit.is_below_grids);
+        tabs
+    }
+
+    /// Returns `true` if the panel takes room that the default screen gives to the cluster.
+    pub const fn can_close(&self) -> bool {
+        match self.size {
+            PanelSize::Automatic => false,
+            PanelSize::Open => !self.fit.is_shown_by_default,
+            PanelSize::Maximized => true,
+        }
+    }
+
+    /// Returns the requested size.
+    pub const fn size(&self) -> PanelSize {
+        self.size
+    }
+
+    /// Returns the node in the State tab. `None` follows the node that acted last.
+    pub const fn inspected(&self) -> Option<ProcessId> {
+        self.inspected
+    }
+
+    /// Returns the offset in lines from the tab's default position. Negative values scroll up. Only
+    /// the widget knows the line count, so it may be out of range until the next frame is drawn.
+    pub const fn scroll(&self) -> isize {
+        self.scroll
+    }
+
+    /// Returns the panel as it is on a screen with this `fit`.
+    #[must_use]
+    pub const fn fitted(self, fit: PanelFit) -> Self {
+        Self { fit, ..self }
+    }
+
+    pub(super) const fn set_fit(&mut self, fit: PanelFit, scroll: isize) {
+        (self.fit, self.scroll) = (fit, scroll);
+    }
+
+    pub(super) const fn scroll_by(&mut self, lines: isize) {
+        self.scroll += lines;
+    }
+
+    /// Chooses `tab` without opening the panel.
+    pub(super) const fn select_tab(&mut self, tab: PanelTab) {
+        self.chosen_tab = tab;
+    }
+
+    pub(super) fn inspect(&mut self, process: ProcessId) {
+        self.inspected = Some(process);
+        self.open_tab(PanelTab::State);
+    }
+
+    pub(super) fn open_tab(&mut self, tab: PanelTab) {
+        self.chosen_tab = tab;
+        self.scroll = 0;
+        if self.size == PanelSize::Automatic {
+            self.size = PanelSize::Open;
+        }
+    }
+
+    /// Goes one place on in a cycle of the tabs and, unless that has a panel too, the default screen.
+    pub(super) fn cycle_tab(&mut self, direction: CycleDirection) {
+        let tabs = self.tabs();
+        let (first, last) = (tabs[0], tabs[tabs.len() - 1]);
+        let is_hidden = self.size == PanelSize::Automatic && !self.fit.is_shown_by_default;
+        let end = match direction {
+            CycleDirection::Next if is_hidden => return self.open_tab(self.tab()),
+            CycleDirection::Next => last,
+            CycleDirection::Previous => first,
+        };
+        if self.tab() == end && self.can_close() {
+            self.chosen_tab = first;
+            return self.reset_size_and_scroll();
+        }
+        self.open_tab(tabs[direction.neighbor_index(self.tab() as usize, tabs.len())]);
+    }
+
+    pub(super) fn toggle_maximized(&mut self) {
+        self.scroll = 0;
+        self.chosen_tab = self.tab();
+        self.size = match self.size {
+            PanelSize::Maximized => PanelSize::Open,
+            _ => PanelSize::Maximized,
+        };
+    }
+
+    pub(super) fn reset_size_and_scroll(&mut self) {
+        self.size = PanelSize::Automatic;
+        self.scroll = 0;
+    }
+}

@@ -1,0 +1,69 @@
+//! The state of autoplay, in which free play takes its steps by itself.
+
+use std::fmt;
+use std::time::Duration;
+
+use crate::tui::app::cycle::CycleDirection;
+
+/// Whether autoplay is on, and how long it has waited for the next step.
+///
+/// A pause keeps the time waited, so that the virtual time on screen doesn't jump back.
+#[derive(Default)]
+pub(super) struct Autoplay {
+    is_on: bool,
+    /// Measured at normal speed.
+    waited: Duration,
+}
+
+impl Autoplay {
+    pub(super) const fn is_on(&self) -> bool {
+        self.is_on
+    }
+
+    pub(super) const fn pause(&mut self) {
+        self.is_on = false;
+    }
+
+    pub(super) const fn toggle(&mut self) {
+        self.is_on = !self.is_on;
+    }
+
+    pub(super) const fn waited(&self) -> Duration {
+        self.waited
+    }
+
+    pub(super) fn wait(&mut self, elapsed: Duration) {
+        self.waited += elapsed;
+    }
+
+    pub(super) const fn restart_wait(&mut self) {
+        self.waited = Duration::ZERO;
+    }
+}
+
+/// An autoplay speed: a power of two from 1/8 to 16.
+#[derive(Clone, Copy, Default)]
+pub(crate) struct AutoplaySpeed {
+    exponent: i32,
+}
+
+impl AutoplaySpeed {
+    /// Returns twice or half the speed, within its limits.
+    pub(crate) fn changed(self, direction: CycleDirection) -> Self {
+        let exponent = (self.exponent + i32::from(direction.sign())).clamp(-3, 4);
+        Self { exponent }
+    }
+
+    /// Returns the time at normal speed that passes during `elapsed`.
+    pub(crate) fn scale(self, elapsed: Duration) -> Duration {
+        elapsed.mul_f64(2_f64.powi(self.exponent))
+    }
+}
+
+impl fmt::Display for AutoplaySpeed {
+    /// Writes the speed, such as `2×` or `1/4×`.
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let factor = 1 << self.exponent.abs();
+        if self.exponent < 0 { write!(f, "1/{factor}×") } else { write!(f, "{factor}×") }
+    }
+}

@@ -1,0 +1,96 @@
+//! The ways in which an experiment begins.
+
+use super::framing::Framing;
+use super::origin::Origin;
+use super::{Flaw, FreePlay};
+use crate::engine::narration::{HideableConcept, ViewItem, ViewOptions};
+use crate::engine::protocol::LeaderStart;
+use crate::engine::syntax::{FileError, Scenario};
+use crate::engine::timeline::{BugFreeReplayPlan, Plan, Replay, RunTree, run_from_scenario};
+use crate::lesson::LessonFrame;
+use crate::tui::app::input::InputError;
+
+/// Creates an experiment on `frame`, which shows `run`.
+pub(crate) fn on_page(frame: &LessonFrame, run: &RunTree) -> FreePlay {
+    use HideableConcept::{Chosen, Details, Rules, Status};
+    let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
+    let is_task = frame.task().is_some();
+
+    // Show what the user needs to follow their own steps, unless that would give a task away.
+    let mut view = frame.view.clone();
+    if !is_task && frame.timed_part.is_none() {
+        view.visible.extend([Chosen, Rules, Status].map(ViewItem::Concept));
+        view.hidden_messages.clear();
+    }
+
+    let looks_like_sandbox = frame.view.shows_concept(Details);
+    let mut origin = Origin::Page {
+        start: run.step_number(),
+        frame: Box::new(frame.clone()),
+        keeps_page_layout: !is_task && !looks_like_sandbox,
+    };
+    // If the page has only one leader, add another that can take over after a crash.
+    let run = match replay_with_second_leader(run) {
+        Some(replay) => {
+            origin.renumber_steps_for(&replay);
+            replay.run
+        }
+        None => run.clone(),
+    };
+    FreePlay::new(&title, run, Framing::new(view, origin))
+}
+
+/// Creates an experiment on a `run` that the program has made, with the steps of `plan` ahead.
+pub(crate) fn generated(
+    title: &str,
+    run: RunTree,
+    view: ViewOptions,
+    plan: &Plan,
+    verdict: Option<String>,
+) -> Result<FreePlay, InputError> {
+    let origin = Origin::Generated { start: run.step_number(), flaw: None, verdict };
+    let mut experiment = FreePlay::new(title, run, Framing::new(view, origin));
+    experiment.apply_plan(plan)?;
+    Ok(experiment)
+}
+
+/// Opens the counterexample of `flaw`, paused before its first step.
+pub(crate) fn counterexample(flaw: Flaw) -> Result<FreePlay, FileError> {
+    let (title, text) = (&flaw.title(), flaw.counterexample());
+    let scenario = Scenario::parse(title, text)?;
+    let mut run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(title, text))?;
+    if let Flaw::Bug(bug) = flaw {
+        run.set_caption(run.current_node_id(), bug.help_text());
+    }
+    let origin = Origin::Generated { start: run.step_number(), flaw: Some(flaw), verdict: None };
+    Ok(FreePlay::new(title, run, Framing::new(ViewOptions::default(), origin)))
+}
+
+/// Creates an experiment that replays `run` in correct Paxos, paused before the step in which
+/// the bug first mattered.
+pub(crate) fn replay_without_bug(
+    run: &RunTree,
+    view: &ViewOptions,
+) -> Result<FreePlay, InputError> {
+    let replay = BugFreeReplayPlan::new(run).ok_or(InputError::NoFaultyStep)?;
+    let mut plan = Plan::queued(replay.actions);
+    plan.conclude(&format!("The rule that prevents this failure: {}.", replay.restored_rule));
+    let mut view = view.clone();
+    view.reveal_everything();
+    generated("Replay without the bug", replay.run, view, &plan, None)
+}
+
+/// Replays `run` with a passive second leader. Returns `None` if it already has one, or if adding
+/// one would change the scenario.
+fn replay_with_second_leader(run: &RunTree) -> Option<Replay> {
+    let mut setup = run.setup().clone();
+    let has_lone_leader = setup.cluster.leaders == 1 && !setup.cluster.is_colocated;
+    // In timed mode, the new leader would time out and start an election.
+    let would_be_passive = setup.options.start == LeaderStart::Idle && run.clock().is_none();
+    if !has_lone_leader || !would_be_passive {
+        return None;
+    }
+    setup.cluster.leaders += 1;
+    let replay = Replay::new(run, &setup).ok()?;
+    replay.reaches_step(run.step_number()).then_some(replay)
+}

@@ -1,0 +1,48 @@
+//! The bugs and unsafe quorums for which a stored run shows how they break Paxos.
+
+use crate::engine::protocol::Bug;
+use crate::engine::timeline::RunTree;
+
+/// A departure from correct Paxos that has a stored counterexample.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Flaw {
+    Bug(Bug),
+    UnsafeQuorums,
+}
+
+impl Flaw {
+    /// Returns the flaw of `run` whose counterexample the `B` key opens: a bug if there is one,
+    /// and otherwise unsafe quorums.
+    pub(crate) fn of(run: &RunTree) -> Option<Self> {
+        let has_unsafe_quorums = !run.world().context().quorums_intersect();
+        let bug = latest_bug(run).map(Self::Bug);
+        bug.or(has_unsafe_quorums.then_some(Self::UnsafeQuorums))
+    }
+
+    pub(super) fn title(self) -> String {
+        match self {
+            Self::Bug(bug) => format!("Counterexample: {bug}"),
+            // The header says "unsafe quorums" beside it.
+            Self::UnsafeQuorums => "Counterexample".to_owned(),
+        }
+    }
+
+    /// Returns the text of the scenario file.
+    pub(super) const fn counterexample(self) -> &'static str {
+        match self {
+            Self::Bug(bug) => bug.counterexample(),
+            Self::UnsafeQuorums => {
+                include_str!("../../../../../assets/counterexamples/unsafe_quorums.ron")
+            }
+        }
+    }
+}
+
+/// Returns the enabled bug that was switched on last, or else one that the run started with.
+fn latest_bug(run: &RunTree) -> Option<Bug> {
+    let enabled = &run.world().context().options.bugs;
+    let first = enabled.first().copied()?;
+    let steps = run.past_steps_newest_first();
+    let mut injected = steps.filter_map(|(_, step)| step.action.injected_bug());
+    injected.find(|bug| enabled.contains(bug)).or(Some(first))
+}

@@ -1,0 +1,137 @@
+//! Which boxes and fields free play shows.
+//!
+//! A lesson's page often shows only part of the cluster, such as one leader and the acceptors. An
+//! experiment on it keeps that *page layout*, and adds boxes and fields as its steps involve them.
+//! If a step needs a role for which the page has no row, it switches to the full *sandbox layout*.
+
+use itertools::{Itertools, chain};
+
+use super::origin::Origin;
+use crate::engine::narration::ViewOptions;
+use crate::engine::protocol::{Cluster, MessageKind, ProcessId};
+use crate::engine::sim::{Action, Envelope, ProcessField};
+
+/// What is visible, and the page whose layout that may follow. It only ever reveals more.
+pub(super) struct Framing {
+    view: ViewOptions,
+    origin: Origin,
+}
+
+impl Framing {
+    pub(super) const fn new(view: ViewOptions, origin: Origin) -> Self {
+        Self { view, origin }
+    }
+
+    pub(super) const fn view(&self) -> &ViewOptions {
+        &self.view
+    }
+
+    pub(super) const fn origin(&self) -> &Origin {
+        &self.origin
+    }
+
+    pub(super) const fn set_experiment_start(&mut self, step: u32) {
+        self.origin.set_experiment_start(step);
+    }
+
+    /// Shows what the user needs to follow `action`, even if that takes the sandbox layout.
+    pub(super) fn reveal_taken_step(&mut self, action: &Action, cluster: Cluster) {
+        self.reveal_step(action, cluster, Self::reveal_process);
+    }
+
+    /// Like [`Self::reveal_taken_step`], but keeps the page layout: the step may never be taken.
+    pub(super) fn reveal_upcoming_step(&mut self, action: &Action, cluster: Cluster) {
+        self.reveal_step(action, cluster, |framing, process| {
+            framing.view.reveal_like_peers(process);
+        });
+    }
+
+    fn reveal_step(
+        &mut self,
+        action: &Action,
+        cluster: Cluster,
+        reveal_process: fn(&mut Self, ProcessId),
+    ) {
+        if !self.origin.keeps_page_layout() {
+            self.view.reveal_participants(action);
+            return;
+        }
+        // On a page with a plot, the plot shows what happens.
+        if self.origin.frame().is_some_and(|frame| frame.timed_part.is_some()) {
+            return;
+        }
+        for process in boxes_needed_for(action, cluster) {
+            reveal_process(self, process);
+        }
+        if let Some((process, field)) = field_changed_by(action) {
+            self.view.reveal_field(process, field);
+        }
+    }
+
+    /// Gives `process` a box like those of its peers. If none of them has one, switches to the
+    /// sandbox layout.
+    pub(super) fn reveal_process(&mut self, process: ProcessId) {
+        self.view.reveal_like_peers(process);
+        if !matches!(process, ProcessId::Client(_)) && !self.view.shows_process(process) {
+            self.switch_to_sandbox_layout();
+        }
+    }
+
+    pub(super) fn switch_to_sandbox_layout(&mut self) {
+        if self.origin.keeps_page_layout() {
+            self.origin.leave_page_layout();
+            self.view.reveal_everything();
+        }
+    }
+}
+
+/// Returns the processes that need a box for `action` to be followed. A replica's row of the log
+/// grid is enough, unless the replica itself fails.
+fn boxes_needed_for(action: &Action, cluster: Cluster) -> Vec<ProcessId> {
+    let leaders = cluster.leaders().map(ProcessId::from);
+    let acceptors = cluster.acceptors().map(ProcessId::from);
+    let mut processes = action.involved_processes().collect_vec();
+    match action {
+        Action::Crash(machine)
+        | Action::Restart(machine)
+        | Action::Wipe(machine)
+        | Action::Slow(machine) => {
+            return machine.processes().collect();
+        }
+        Action::Deliver(envelope) | Action::Drop(envelope) | Action::Duplicate(envelope) => {
+            processes.push(envelope.to);
+        }
+        Action::StartElection(_) | Action::StartElectionWith(_) | Action::ResendP1a(..) => {
+            processes.extend(acceptors);
+        }
+        Action::Ping(_) => processes.extend(leaders),
+        Action::Timeout(_) | Action::Partition(_) => processes.extend(chain(leaders, acceptors)),
+        Action::Submit(..)
+        | Action::Resubmit(..)
+        | Action::Propose(_)
+        | Action::Resend(_)
+        | Action::Heal
+        | Action::SetOption(_)
+        | Action::Wait => {}
+    }
+    processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
+    processes
+}
+
+/// Returns the variable of a leader or an acceptor in which `action` leaves a proposal, a promise
+/// or a vote.
+fn field_changed_by(action: &Action) -> Option<(ProcessId, ProcessField)> {
+    if let Action::Propose(proposal) = action {
+        return Some((proposal.leader.into(), ProcessField::Proposals));
+    }
+    let Action::Deliver(Envelope { to, message, .. }) = action else {
+        return None;
+    };
+    let field = match message.kind() {
+        MessageKind::Propose => ProcessField::Proposals,
+        MessageKind::P1a => ProcessField::BallotNum,
+        MessageKind::P2a => ProcessField::Accepted,
+        _ => return None,
+    };
+    Some((*to, field))
+}

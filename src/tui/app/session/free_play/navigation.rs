@@ -1,0 +1,166 @@
+//! Moving through the run: by one step, to a milestone, or to either end.
+//!
+//! A [`Milestone`] is a step that changes the big picture, such as an election or a decision.
+
+use super::FreePlay;
+use super::options::{actions_to_set, protocol_options, reset_notice};
+use crate::engine::narration::Milestone;
+use crate::engine::sim::Progress;
+use crate::engine::timeline::{Plan, RunTree};
+use crate::tui::app::input::{AppCommand, InputError, Move};
+
+/// Bounds the search for the next milestone, which a bug can put off forever.
+const MAX_STEPS_TO_MILESTONE: usize = 1000;
+
+/// Returns the command that `movement` stands for, if it leaves the run instead of moving within it.
+pub(crate) fn command_for_move(
+    play: &FreePlay,
+    movement: Move,
+    has_session_below: bool,
+) -> Option<AppCommand> {
+    match movement {
+        // Moving past either end of an experiment closes it.
+        Move::ClickerNext if play.is_finished_experiment() => Some(AppCommand::Quit),
+        // One that was reopened from the saved runs has no page below it to go back to.
+        Move::Back | Move::ClickerBack if play.is_at_experiment_start() && has_session_below => {
+            Some(AppCommand::Quit)
+        }
+        // A reset keeps the old branches, which would leave the new one too little room.
+        Move::Reset if play.run().is_half_full() => Some(AppCommand::FreshRun),
+        // All branches of a run name their commands alike, so only a fresh run can use B again.
+        Move::Reset if play.skips_names() => Some(AppCommand::FreshRun),
+        _ => None,
+    }
+}
+
+/// Pauses autoplay and carries out `movement`. Returns a notice, if the move has one.
+pub(crate) fn handle_move(
+    play: &mut FreePlay,
+    movement: Move,
+) -> Result<Option<String>, InputError> {
+    play.pause();
+    match movement {
+        Move::Forward if play.run().steps_ahead() > 0 => play.go(|run| _ = run.redo()),
+        Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => play.take_next_step()?,
+        Move::Back | Move::ClickerBack => {
+            check_can_go_back(play)?;
+            play.undo();
+        }
+        Move::First => {
+            if let Some(verdict) = play.verdict_at_start() {
+                return Ok(Some(verdict.to_owned()));
+            }
+            check_can_go_back(play)?;
+            play.seek(play.first_step());
+        }
+        Move::Last if play.run().steps_ahead() > 0 => play.go(RunTree::jump_to_end),
+        Move::Last if play.next_action().is_some() => return Err(InputError::AtLatestStep),
+        Move::Last => return Err(InputError::AtFinalStep),
+        Move::NextMilestone => return go_to_next_milestone(play),
+        Move::PreviousMilestone => return go_to_previous_milestone(play),
+        Move::Reset => return reset(play),
+        Move::Digit(_) | Move::Up | Move::Down | Move::Hint => {
+            return Err(InputError::Unsupported(movement.into()));
+        }
+    }
+    Ok(None)
+}
+
+/// Goes to the `step` that the user has typed.
+pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputError> {
+    let last = play.run().branch_length();
+    if step > last {
+        return Err(InputError::NoSuchStep { step, last });
+    }
+    play.seek(step.max(play.first_step()));
+    Ok(())
+}
+
+/// Returns to the first step, and keeps the current options and timing. Space then starts a new
+/// branch instead of repeating the recorded steps. An experiment's first step is the state after the
+/// fault that opened it.
+///
+/// A long run never gets here: [`command_for_move`] replaces it with a fresh one, which has a notice
+/// of its own.
+fn reset(play: &mut FreePlay) -> Result<Option<String>, InputError> {
+    let (options, timing) = (protocol_options(play).clone(), play.timing().clone());
+    let (is_timed, first_step) = (play.is_timed(), play.first_step());
+    play.go(|run| {
+        run.jump_to_step(first_step);
+        run.clear_redo();
+    });
+    play.set_timing(timing, is_timed)?;
+    play.apply_plan(&Plan::immediate(actions_to_set(play, &options)))?;
+    Ok(Some(reset_notice(play, "in the jump list (<kbd>j</kbd>)")))
+}
+
+fn check_can_go_back(play: &FreePlay) -> Result<(), InputError> {
+    if play.run().step_number() <= play.first_step() {
+        return Err(InputError::AtFirstStep);
+    }
+    Ok(())
+}
+
+fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {
+    for _ in 0..MAX_STEPS_TO_MILESTONE {
+        play.take_next_step()?;
+        if is_at_milestone_or_caption(play.run()) {
+            return Ok(milestone_notice(play));
+        }
+        if play.next_action().is_none() {
+            return Ok(Some(play.reason_for_no_step()));
+        }
+        if is_retrying_in_vain(play.run()) {
+            return Err(InputError::NoNextAction(play.reason_for_no_step()));
+        }
+    }
+    Err(InputError::NoMilestone(MAX_STEPS_TO_MILESTONE))
+}
+
+fn go_to_previous_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {
+    check_can_go_back(play)?;
+    let first_step = play.first_step();
+    play.go(|run| {
+        run.back();
+        while run.step_number() > first_step && !is_at_milestone_or_caption(run) {
+            run.back();
+        }
+    });
+    Ok(milestone_notice(play))
+}
+
+fn is_at_milestone_or_caption(run: &RunTree) -> bool {
+    let is_milestone = match run.last_step().and_then(Milestone::of) {
+        // In timed mode, timers retransmit all the time, and mostly repair nothing.
+        Some(Milestone::Retransmission(_)) => run.clock().is_none(),
+        Some(_) => true,
+        None => false,
+    };
+    is_milestone || run.caption().is_some()
+}
+
+/// Announces a reconfiguration. Any other milestone is evident from the "Last:" line.
+fn milestone_notice(play: &FreePlay) -> Option<String> {
+    let milestone = play.run().last_step().and_then(Milestone::of)?;
+    let is_reconfiguration = matches!(milestone, Milestone::Reconfigured(..));
+    is_reconfiguration.then(|| format!("{}.", milestone.describe(play.view())))
+}
+
+/// Returns `true` if a timed run is stuck for good. Its timers keep firing, so it would never
+/// run out of steps.
+fn is_retrying_in_vain(run: &RunTree) -> bool {
+    let Some(clock) = run.clock() else {
+        return false;
+    };
+    if run.steps_ahead() > 0 {
+        // The recorded steps come to an end, unlike the timers.
+        return false;
+    }
+    let (state, now) = (run.state(), clock.now());
+    if Progress::of(state, Some(clock)).is_stuck() {
+        clock.is_stalled(now) && !Progress::may_finish_open_slot(state, Some(clock))
+    } else {
+        let stall = clock.diagnose_stall(&state.world, now);
+        stall.is_some_and(|stall| stall.is_lasting())
+    }
+}

@@ -1,0 +1,95 @@
+//! Changing the settings of a run in mid-run: timed mode and the protocol's options.
+
+use itertools::{Itertools, chain};
+
+use super::FreePlay;
+use crate::engine::narration::join_with_and;
+use crate::engine::protocol::ProtocolOptions;
+use crate::engine::sim::{Action, OptionChange, Setup, next_client_request};
+use crate::engine::timeline::{Plan, RunTree};
+use crate::tui::app::input::{InputError, OptionsMenuValues};
+use crate::tui::app::library::DEFAULT_RUN_TITLE;
+
+/// Turns timed mode on or off, and pauses autoplay. Returns `true` if timed mode is on.
+pub(crate) fn toggle_timed_mode(play: &mut FreePlay) -> Result<bool, InputError> {
+    play.pause();
+    play.set_timing(play.timing().clone(), !play.is_timed())?;
+    Ok(play.is_timed())
+}
+
+pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuValues {
+    OptionsMenuValues {
+        cluster: play.run().world().cluster(),
+        protocol: protocol_options(play).clone(),
+        is_timed: play.is_timed(),
+        timing: play.timing().clone(),
+        reconfiguration: None,
+        shows_outcome,
+    }
+}
+
+/// Applies the protocol and timing options. For the cluster and the quorum sizes, see
+/// [`what_if`](super::what_if).
+pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(), InputError> {
+    let mut actions = actions_to_set(play, &values.protocol);
+    if let Some(change) = values.reconfiguration {
+        let world = play.run().world();
+        let (Some(request), Some(op)) =
+            (next_client_request(world), world.suggested_reconfiguration(change))
+        else {
+            return Err(InputError::CannotReconfigure);
+        };
+        actions.push(Action::Submit(request.client, op));
+    }
+    if values.timing != *play.timing() || values.is_timed != play.is_timed() {
+        play.set_timing(values.timing.clone(), values.is_timed)?;
+    }
+    play.apply_plan(&Plan::immediate(actions))
+}
+
+/// Returns a new sandbox for `setup`, with the timing of `play`.
+pub(crate) fn fresh_sandbox(play: &FreePlay, setup: Setup) -> Result<FreePlay, InputError> {
+    let mut sandbox = FreePlay::sandbox(DEFAULT_RUN_TITLE, RunTree::new(setup)?);
+    sandbox.set_timing(play.timing().clone(), play.is_timed())?;
+    Ok(sandbox)
+}
+
+/// Returns a sentence for each setting that breaks Paxos, with the key that repairs it. Settings
+/// outlast a reset and a restart, by which time the user may have forgotten them.
+pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
+    let context = play.run().world().context();
+    if context.is_correct_paxos() || play.view().conceals_bug(context) {
+        return None;
+    }
+    let mut sentences = Vec::new();
+    let bugs = join_with_and(&context.options.bugs);
+    match context.options.bugs.len() {
+        0 => {}
+        1 => sentences.push(format!("The bug {bugs} is still on: <kbd>!</kbd> turns it off.")),
+        _ => sentences.push(format!("The bugs {bugs} are still on: <kbd>!</kbd> turns them off.")),
+    }
+    let lost = join_with_and(context.options.missing_stable_fields());
+    if !lost.is_empty() {
+        sentences.push(format!("A crash still loses {lost}: <kbd>o</kbd> changes that."));
+    }
+    if !context.quorums_intersect() {
+        sentences.push("The quorums are still unsafe: <kbd>o</kbd> changes them.".to_owned());
+    }
+    Some(sentences.join(" "))
+}
+
+/// Returns the notice after a reset, which says where to find the `earlier_run`.
+pub(crate) fn reset_notice(play: &FreePlay, earlier_run: &str) -> String {
+    let notice = format!("Started over with the same settings. The earlier run is {earlier_run}.");
+    chain([notice], unsafe_settings_reminder(play)).join(" ")
+}
+
+/// Returns the actions that change the protocol options of `play` to `options`.
+pub(super) fn actions_to_set(play: &FreePlay, options: &ProtocolOptions) -> Vec<Action> {
+    let changes = OptionChange::between(protocol_options(play), options);
+    changes.into_iter().map(Action::SetOption).collect()
+}
+
+pub(super) fn protocol_options(play: &FreePlay) -> &ProtocolOptions {
+    &play.run().world().context().options
+}

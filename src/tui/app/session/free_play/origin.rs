@@ -1,0 +1,93 @@
+//! Where a run of free play comes from, which tells a sandbox from an experiment.
+
+use super::flaw::Flaw;
+use crate::engine::timeline::Replay;
+use crate::lesson::LessonFrame;
+
+/// Where a run of free play comes from. `start` is the step at which an experiment was opened.
+#[derive(Clone)]
+pub(super) enum Origin {
+    Sandbox {
+        /// Whether a what-if has left out a command, so that the others are called A and C, say.
+        skips_names: bool,
+    },
+    /// An experiment that the user began by intervening on a lesson's page.
+    Page {
+        start: u32,
+        frame: Box<LessonFrame>,
+        /// Whether it is still laid out like `frame`, and not like the sandbox.
+        keeps_page_layout: bool,
+    },
+    /// An experiment whose run the program has made, such as a counterexample.
+    Generated {
+        start: u32,
+        /// The flaw whose stored counterexample it is.
+        flaw: Option<Flaw>,
+        /// The model checker's "Yes" that the run demonstrates.
+        verdict: Option<String>,
+    },
+}
+
+impl Origin {
+    /// Returns the step at which the experiment was opened, or `None` for a sandbox.
+    pub(super) const fn experiment_start(&self) -> Option<u32> {
+        match *self {
+            Self::Sandbox { .. } => None,
+            Self::Page { start, .. } | Self::Generated { start, .. } => Some(start),
+        }
+    }
+
+    pub(super) const fn set_experiment_start(&mut self, step: u32) {
+        match self {
+            Self::Sandbox { .. } => {}
+            Self::Page { start, .. } | Self::Generated { start, .. } => *start = step,
+        }
+    }
+
+    /// Returns the frame of the lesson on which the experiment began, if it began on one.
+    pub(super) fn frame(&self) -> Option<&LessonFrame> {
+        match self {
+            Self::Page { frame, .. } => Some(frame),
+            Self::Sandbox { .. } | Self::Generated { .. } => None,
+        }
+    }
+
+    pub(super) fn verdict(&self) -> Option<&str> {
+        match self {
+            Self::Generated { verdict, .. } => verdict.as_deref(),
+            Self::Sandbox { .. } | Self::Page { .. } => None,
+        }
+    }
+
+    pub(super) const fn keeps_page_layout(&self) -> bool {
+        match *self {
+            Self::Page { keeps_page_layout, .. } => keeps_page_layout,
+            Self::Sandbox { .. } | Self::Generated { .. } => false,
+        }
+    }
+
+    pub(super) const fn leave_page_layout(&mut self) {
+        if let Self::Page { keeps_page_layout, .. } = self {
+            *keeps_page_layout = false;
+        }
+    }
+
+    /// Translates the step numbers into those of `replay`, which may have added or dropped steps.
+    pub(super) fn renumber_steps_for(&mut self, replay: &Replay) {
+        let end = replay.run.step_number();
+        let renumber = |step: u32| match replay.steps_before.get(step as usize) {
+            Some(&new_step) => new_step.min(end),
+            None => end,
+        };
+        match self {
+            Self::Sandbox { .. } => {}
+            Self::Generated { start, .. } => {
+                *self = Self::Generated { start: renumber(*start), flaw: None, verdict: None }
+            }
+            Self::Page { start, frame, .. } => {
+                *start = renumber(*start);
+                frame.first_step = renumber(frame.first_step - 1) + 1;
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! What an automatic save holds besides the run, so that free play resumes as it was left.
+
+use super::FreePlay;
+use super::framing::Framing;
+use super::origin::Origin;
+use crate::engine::narration::{ViewOptions, summarize_step};
+use crate::engine::syntax::{Autosave, SavedExperiment, SavedFrame};
+use crate::engine::timeline::RunTree;
+use crate::lesson::{LessonFrame, frames_for_page};
+use crate::tui::app::library::ContentLibrary;
+
+/// Returns the state of free play, without the time of the save.
+pub(crate) fn capture(play: &FreePlay) -> Autosave {
+    let last_step = play.run().last_step();
+    let last_step = last_step.map(|step| summarize_step(play.view(), step));
+    Autosave {
+        last_step: last_step.unwrap_or_default(),
+        steps: play.run().step_count(),
+        undone_step: play.undone_step(),
+        skips_names: play.skips_names(),
+        experiment: play.origin().experiment_start().map(|start| saved_experiment(play, start)),
+        ..Autosave::default()
+    }
+}
+
+fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
+    let hidden = play.view().hidden_messages.iter();
+    SavedExperiment {
+        start,
+        verdict: play.origin().verdict().map(str::to_owned),
+        shows: play.view().visible.iter().map(ToString::to_string).collect(),
+        hides: hidden.map(|kind| kind.name().to_owned()).collect(),
+        origin: play.origin().frame().map(|frame| SavedFrame {
+            lesson: frame.lesson.id.clone(),
+            page: frame.page_spec().title.to_string(),
+            step: frame.shown_run().step_number(),
+            first_step: Some(frame.first_step),
+            has_left_picture: !play.origin().keeps_page_layout(),
+        }),
+    }
+}
+
+/// Resumes `run` with what [`capture`] returned for it.
+///
+/// If an experiment's page is no longer in `library`, it shows the same parts of the cluster in
+/// the layout of the sandbox.
+pub(crate) fn restore(
+    title: &str,
+    run: RunTree,
+    saved: &Autosave,
+    library: &ContentLibrary,
+) -> FreePlay {
+    let mut view = ViewOptions::default();
+    let mut origin = Origin::Sandbox { skips_names: saved.skips_names };
+    if let Some(experiment) = &saved.experiment {
+        view.visible = experiment.shows.iter().flat_map(|name| name.parse()).collect();
+        view.hidden_messages = experiment.hides.iter().flat_map(|name| name.parse()).collect();
+        let start = experiment.start.min(run.branch_length());
+        let page = experiment.origin.as_ref().and_then(|frame| find_page(frame, start, library));
+        origin = page.unwrap_or(Origin::Generated {
+            start,
+            flaw: None,
+            verdict: experiment.verdict.clone(),
+        });
+    }
+    let mut play = FreePlay::new(title, run, Framing::new(view, origin));
+    play.restore_undone_step(saved.undone_step);
+    play
+}
+
+/// Finds the frame that `saved` identifies. If its page has been edited since, falls back to that
+/// page's last frame.
+fn find_page(saved: &SavedFrame, start: u32, library: &ContentLibrary) -> Option<Origin> {
+    let lesson = library.find_lesson(&saved.lesson)?;
+    let mut pages = lesson.pages.iter();
+    let index = pages.position(|page| page.title.as_str() == saved.page)?;
+    let frames = frames_for_page(lesson, index + 1).ok()?;
+    let is_saved = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
+    let mut frame = Box::new(frames.iter().find(is_saved).or(frames.last())?.clone());
+    frame.first_step = saved.first_step.unwrap_or(frame.first_step).clamp(1, start + 1);
+    Some(Origin::Page { start, frame, keeps_page_layout: !saved.has_left_picture })
+}

@@ -1,0 +1,86 @@
+//! Picks the step that Space and autoplay take.
+//!
+//! That is the recorded step, if the run has one ahead. Otherwise it is the clock's next event in
+//! timed mode, and the default schedule's choice outside it.
+//!
+//! The exception is an undone *intervention*: a crash or another fault that the user injected,
+//! recorded as one undo group. Whoever undoes a crash doesn't want Space to crash the node again,
+//! so the run goes on as it would have without it.
+
+use std::time::Duration;
+
+use crate::engine::sim::{Action, CommandSubmissionMode};
+use crate::engine::timeline::{NodeId, RunTree, next_timed_action, suggested_action};
+
+/// The next step and its time, as [`Self::pick_next_step`] last picked them.
+pub(super) struct Scheduler {
+    workload: CommandSubmissionMode,
+    next_action: Option<Action>,
+    due: Option<Duration>,
+    /// The first node of the intervention that was undone last.
+    undone_intervention: Option<NodeId>,
+}
+
+impl Scheduler {
+    pub(super) const fn new(workload: CommandSubmissionMode) -> Self {
+        Self { workload, next_action: None, due: None, undone_intervention: None }
+    }
+
+    /// Returns the action that Space or autoplay takes next.
+    pub(super) const fn next_action(&self) -> Option<&Action> {
+        self.next_action.as_ref()
+    }
+
+    /// Returns the virtual time of the next action. A time in the past means at once.
+    pub(super) fn due_time(&self) -> Duration {
+        self.due.unwrap_or_default()
+    }
+
+    /// Returns `true` if `action` repeats the recorded step after the current state of `run`.
+    pub(super) fn is_recorded_step(&self, run: &RunTree, action: &Action) -> bool {
+        self.next_recorded_node(run).and_then(|node| run.action_at_node(node)) == Some(action)
+    }
+
+    /// Undoes the last step, or the whole intervention that it belongs to.
+    pub(super) fn undo(&mut self, run: &mut RunTree) {
+        run.undo();
+        if let Some(node) = run.redo_node()
+            && run.is_in_undo_group(node)
+        {
+            self.undone_intervention = Some(node);
+        }
+    }
+
+    /// Returns the first step of the intervention that was undone last, if it is on this branch.
+    pub(super) fn undone_step(&self, run: &RunTree) -> Option<u32> {
+        let node = self.undone_intervention?;
+        let step = run.step_number_of(node);
+        (run.node_at_step(step) == Some(node)).then_some(step)
+    }
+
+    /// Restores what [`Self::undone_step`] returned.
+    pub(super) fn restore_undone_step(&mut self, run: &RunTree, step: Option<u32>) {
+        self.undone_intervention = step.and_then(|step| run.node_at_step(step));
+    }
+
+    /// Picks the next step from the current state of `run`.
+    pub(super) fn pick_next_step(&mut self, run: &RunTree) {
+        (self.due, self.next_action) = if let Some(node) = self.next_recorded_node(run) {
+            (run.time_at_node(node), run.action_at_node(node).cloned())
+        } else if run.clock().is_some() {
+            next_timed_action(run).unzip()
+        } else {
+            (None, suggested_action(run, self.workload))
+        };
+    }
+
+    /// Returns the node of the recorded step to repeat, bypassing an undone intervention.
+    fn next_recorded_node(&self, run: &RunTree) -> Option<NodeId> {
+        let next = run.redo_node()?;
+        if Some(next) != self.undone_intervention {
+            return Some(next);
+        }
+        let children = run.children_of_current_node();
+        children.filter(|node| !run.is_in_undo_group(*node)).last()
+    }
+}

@@ -1,0 +1,306 @@
+//! The state of free play, and the few ways in which it can change.
+
+use std::time::Duration;
+
+use itertools::chain;
+
+use super::autoplay::Autoplay;
+use super::flaw::Flaw;
+use super::framing::Framing;
+use super::origin::Origin;
+use super::stepper::Stepper;
+use crate::engine::narration::ViewOptions;
+use crate::engine::sim::{Action, CommandSubmissionMode, TimingSettings};
+use crate::engine::timeline::{Plan, RunTree};
+use crate::tui::app::input::InputError;
+use crate::tui::scene::{
+    Illustration, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
+    illustration, reports_new_violation,
+};
+
+/// The time between two steps of autoplay at normal speed, outside timed mode.
+const STEP_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Bounds the work of one tick, so that keys are answered even if autoplay falls behind.
+const MAX_STEPS_PER_TICK: usize = 200;
+
+/// A sandbox or an experiment.
+///
+/// After every change to the run, it reveals the boxes that the steps involve and restarts the wait
+/// of autoplay.
+pub(crate) struct FreePlay {
+    title: String,
+    stepper: Stepper,
+    framing: Framing,
+    autoplay: Autoplay,
+}
+
+impl FreePlay {
+    pub(super) fn new(title: &str, run: RunTree, framing: Framing) -> Self {
+        // The sandbox's clients submit commands forever. An experiment should come to an end.
+        let workload = match framing.origin() {
+            Origin::Sandbox { .. } => CommandSubmissionMode::Continuous,
+            Origin::Page { .. } | Origin::Generated { .. } => CommandSubmissionMode::Manual,
+        };
+        Self {
+            title: title.to_owned(),
+            stepper: Stepper::new(run, workload),
+            framing,
+            autoplay: Autoplay::default(),
+        }
+    }
+
+    /// Creates a sandbox that continues `run` from its current step.
+    pub(crate) fn sandbox(title: &str, run: RunTree) -> Self {
+        Self::new(
+            title,
+            run,
+            Framing::new(ViewOptions::default(), Origin::Sandbox { skips_names: false }),
+        )
+    }
+
+    pub(crate) const fn run(&self) -> &RunTree {
+        self.stepper.run()
+    }
+
+    pub(crate) fn scene_input(&self) -> SceneInput<'_> {
+        SceneInput {
+            screen: ScreenKind::FreePlay(self.source_page()),
+            is_playing: self.is_playing(),
+            now: self.virtual_time(),
+            next_action: self.next_action(),
+            ..SceneInput::new(self.run(), self.view())
+        }
+    }
+
+    pub(crate) fn title(&self) -> &str {
+        &self.title
+    }
+
+    pub(crate) fn set_title(&mut self, title: String) {
+        self.title = title;
+    }
+
+    pub(crate) const fn view(&self) -> &ViewOptions {
+        self.framing.view()
+    }
+
+    pub(super) const fn origin(&self) -> &Origin {
+        self.framing.origin()
+    }
+
+    /// Returns the action that Space or autoplay takes next.
+    pub(crate) const fn next_action(&self) -> Option<&Action> {
+        self.stepper.next_action()
+    }
+
+    pub(super) fn undone_step(&self) -> Option<u32> {
+        self.stepper.undone_step()
+    }
+
+    pub(super) fn timing(&self) -> &TimingSettings {
+        self.stepper.timing()
+    }
+
+    pub(crate) fn is_timed(&self) -> bool {
+        self.run().clock().is_some()
+    }
+
+    /// Returns the earliest step that the user can rewind to.
+    pub(crate) fn first_step(&self) -> u32 {
+        self.origin().experiment_start().unwrap_or(0)
+    }
+
+    pub(crate) const fn is_experiment(&self) -> bool {
+        self.origin().experiment_start().is_some()
+    }
+
+    pub(super) const fn skips_names(&self) -> bool {
+        matches!(self.origin(), Origin::Sandbox { skips_names: true })
+    }
+
+    pub(crate) const fn is_generated(&self) -> bool {
+        matches!(self.origin(), Origin::Generated { .. })
+    }
+
+    pub(crate) fn is_at_experiment_start(&self) -> bool {
+        self.is_experiment() && self.run().step_number() <= self.first_step()
+    }
+
+    /// Returns the model checker's "Yes", if it has found this run and the user is at its start.
+    pub(crate) fn verdict_at_start(&self) -> Option<&str> {
+        self.origin().verdict().filter(|_| self.is_at_experiment_start())
+    }
+
+    pub(crate) fn is_counterexample_of(&self, flaw: Flaw) -> bool {
+        matches!(self.origin(), Origin::Generated { flaw: Some(own), .. } if *own == flaw)
+    }
+
+    /// Returns `true` if this is an experiment with no next step, which a presenter's clicker leaves.
+    pub(crate) const fn is_finished_experiment(&self) -> bool {
+        self.is_experiment() && self.next_action().is_none()
+    }
+
+    pub(super) fn reason_for_no_step(&self) -> String {
+        explain_stall(&self.scene_input()).unwrap_or_else(|| "Nothing is left to do.".to_owned())
+    }
+
+    /// Takes the step that the "Next:" line announces.
+    pub(super) fn take_next_step(&mut self) -> Result<(), InputError> {
+        match self.next_action().cloned() {
+            Some(action) => self.take_step(&action),
+            None => Err(InputError::NoNextAction(self.reason_for_no_step())),
+        }
+    }
+
+    pub(crate) fn take_step(&mut self, action: &Action) -> Result<(), InputError> {
+        self.stepper.take_step(action, self.virtual_time(), self.framing.view())?;
+        self.follow_run([action]);
+        Ok(())
+    }
+
+    /// Takes the immediate steps of `plan` and queues the others. A plan with captions pauses autoplay.
+    pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
+        let result = self.stepper.apply_plan(plan, self.virtual_time(), self.framing.view());
+        // If an action fails, the steps before it have been taken.
+        self.follow_run(chain(&plan.immediate, &plan.queued));
+        result?;
+        if !plan.captions.is_empty() {
+            self.pause();
+        }
+        Ok(())
+    }
+
+    /// Pauses autoplay, and lets `movement` go to another recorded state.
+    pub(crate) fn go(&mut self, movement: impl FnOnce(&mut RunTree)) {
+        self.pause();
+        self.stepper.go(movement);
+        self.follow_run([]);
+    }
+
+    /// Goes to `step` of the current branch, or to its last step if it has fewer.
+    pub(crate) fn seek(&mut self, step: u32) {
+        self.go(|run| run.jump_to_step(step));
+    }
+
+    pub(super) fn undo(&mut self) {
+        self.stepper.undo();
+        self.follow_run([]);
+    }
+
+    pub(super) fn restore_undone_step(&mut self, step: Option<u32>) {
+        self.stepper.restore_undone_step(step);
+        self.follow_run([]);
+    }
+
+    /// Makes the current step the start of the experiment, so that stepping back closes it.
+    pub(crate) fn start_experiment_here(&mut self) {
+        self.framing.set_experiment_start(self.run().step_number());
+        self.follow_run([]);
+    }
+
+    /// Makes the messages and their digits visible in an experiment that has just been forked.
+    pub(crate) fn reveal_digits(&mut self) {
+        if !matches!(illustration(&self.scene_input()), Illustration::Cluster) {
+            self.framing.switch_to_sandbox_layout();
+        }
+        // The page gave no digits to the messages that it hid, which the experiment shows.
+        let (run, view) = (self.stepper.run(), self.framing.view());
+        let lacks_digit =
+            |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
+        if displayed_messages(run, view).any(lacks_digit) {
+            self.stepper.go(|run| run.renumber_messages(|envelope| view.shows_message(envelope)));
+        }
+    }
+
+    /// Captions the current step, and pauses autoplay.
+    pub(crate) fn set_caption(&mut self, text: &str) {
+        self.pause();
+        self.stepper.set_caption(text);
+    }
+
+    /// Turns timed mode on or off, with these settings.
+    pub(super) fn set_timing(
+        &mut self,
+        timing: TimingSettings,
+        is_on: bool,
+    ) -> Result<(), InputError> {
+        if is_on != self.is_timed() {
+            self.framing.switch_to_sandbox_layout();
+        }
+        let remaining_steps = self.stepper.set_timing(timing, is_on)?;
+        self.apply_plan(&remaining_steps)
+    }
+
+    pub(crate) const fn is_playing(&self) -> bool {
+        self.autoplay.is_on()
+    }
+
+    pub(crate) const fn pause(&mut self) {
+        self.autoplay.pause();
+    }
+
+    pub(crate) const fn toggle_autoplay(&mut self) {
+        self.autoplay.toggle();
+    }
+
+    /// Lets `elapsed` pass at normal speed, and takes the steps of autoplay that are due. Pauses at a
+    /// caption and at a violation.
+    pub(crate) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
+        if !self.is_playing() {
+            return Ok(());
+        }
+        self.autoplay.wait(elapsed);
+        for _ in 0..MAX_STEPS_PER_TICK {
+            let Some(overdue) = self.autoplay.waited().checked_sub(self.time_between_steps())
+            else {
+                return Ok(());
+            };
+            let result = self.take_next_step();
+            if result.is_err()
+                || self.run().caption().is_some()
+                || reports_new_violation(&self.scene_input())
+            {
+                self.pause();
+                return result;
+            }
+            // The step has restarted the wait. The time that was left over counts toward the next.
+            self.autoplay.wait(overdue);
+        }
+        // Autoplay can't keep up, so it gives up on the backlog.
+        self.autoplay.restart_wait();
+        Ok(())
+    }
+
+    /// Follows every change to the run: reveals what the `taken` steps and the next one involve, and
+    /// starts to wait for that one.
+    fn follow_run<'a>(&mut self, taken: impl IntoIterator<Item = &'a Action>) {
+        let cluster = self.run().world().cluster();
+        for action in taken {
+            self.framing.reveal_taken_step(action, cluster);
+        }
+        if let Some(action) = self.stepper.next_action() {
+            self.framing.reveal_upcoming_step(action, cluster);
+        }
+        self.autoplay.restart_wait();
+    }
+
+    fn source_page(&self) -> Option<SourcePage<'_>> {
+        Some(SourcePage {
+            frame: self.origin().frame()?,
+            keeps_page_layout: self.origin().keeps_page_layout(),
+            is_at_start: self.is_at_experiment_start(),
+        })
+    }
+
+    /// Returns the time in timed mode, including what has passed since the last step.
+    fn virtual_time(&self) -> Option<Duration> {
+        let time_of_last_step = self.run().clock()?.now();
+        Some(time_of_last_step + self.autoplay.waited().min(self.time_between_steps()))
+    }
+
+    /// Returns the time from the last step to the next one, at normal speed.
+    fn time_between_steps(&self) -> Duration {
+        self.stepper.time_between_steps().unwrap_or(STEP_INTERVAL)
+    }
+}

@@ -1,0 +1,86 @@
+//! The cluster and the quorum sizes can't change in mid-run, so the run is replayed from the start
+//! with the new ones. That is called a *what-if*.
+
+use super::framing::Framing;
+use super::origin::Origin;
+use super::{FreePlay, options, what_if_caption};
+use crate::engine::narration::describe_action;
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::Setup;
+use crate::engine::timeline::Replay;
+use crate::tui::app::input::{InputError, OptionsMenuValues};
+
+/// Returns the run of `play` as it would be with the cluster, the quorums and the options of `values`.
+pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
+    if play.is_timed() {
+        // A replay adds steps for the new processes, which would falsify the recorded times.
+        let mut other =
+            options::fresh_sandbox(play, Setup::new(values.cluster, values.protocol.clone()))?;
+        options::apply(&mut other, values)?;
+        return Ok(other);
+    }
+
+    let replay = replay_with(play, values)?;
+    let mut other = continue_from(play, &replay);
+    other.apply_plan(&replay.plan)?;
+    options::apply(&mut other, values)?;
+    let is_empty_sandbox = play.run().branch_length() == 0 && !play.is_experiment();
+    if !is_empty_sandbox {
+        other.set_caption(&what_if_caption::describe_difference(play.view(), play.run(), &replay));
+    }
+    Ok(other)
+}
+
+/// Replays the run with the cluster and the quorum sizes of `values`.
+fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, InputError> {
+    let mut setup = play.run().setup().clone();
+    let changes_acceptors = values.cluster.acceptors != setup.cluster.acceptors;
+    if changes_acceptors && play.run().world().context().has_reconfiguration() {
+        return Err(InputError::AcceptorsAreNamed);
+    }
+    setup.cluster = values.cluster;
+    setup.options.phase1_quorum = values.protocol.phase1_quorum;
+    setup.options.phase2_quorum = values.protocol.phase2_quorum;
+    let replay = Replay::new(play.run(), &setup)?;
+
+    // Stopping early for lack of a quorum is a result worth showing. Any other stop is an error.
+    let first_missing = replay.steps_before.len() as u32 + 1;
+    if first_missing <= play.run().step_number()
+        && replay.shortfall.is_none()
+        && let Some(step) = play.run().step_at(first_missing)
+    {
+        return Err(InputError::StepDoesNotCarryOver {
+            number: first_missing,
+            action: describe_action(play.view(), &step.before.world, &step.action),
+        });
+    }
+    Ok(replay)
+}
+
+/// Returns free play at the end of `replay`, with the current view and the new processes in it.
+fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
+    let mut origin = play.origin().clone();
+    // The page's own steps have turned out differently, so let the user rewind through them.
+    if let Some(frame) = play.origin().frame()
+        && frame.narrates_last_step
+        && play.is_at_experiment_start()
+    {
+        origin.set_experiment_start(frame.first_step.saturating_sub(1));
+    }
+    origin.renumber_steps_for(replay);
+    if let Origin::Sandbox { skips_names } = &mut origin {
+        *skips_names |= replay.run.setup().names != play.run().setup().names;
+    }
+
+    let mut framing = Framing::new(play.view().clone(), origin);
+    let old_cluster = play.run().setup().cluster;
+    for process in replay.run.setup().cluster.processes() {
+        // The caption counts all acceptors, so all get a box, even if the page shows only one.
+        if matches!(process, ProcessId::Acceptor(_)) || !old_cluster.contains(process) {
+            framing.reveal_process(process);
+        }
+    }
+    // A title such as "Run to A0 1 X" promises an outcome that the replay may not have.
+    let title = if play.is_generated() { "What-if" } else { play.title() };
+    FreePlay::new(title, replay.run.clone(), framing)
+}

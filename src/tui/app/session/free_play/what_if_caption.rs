@@ -1,0 +1,143 @@
+//! The caption that compares a run with its replay in a different cluster, such as:
+//!
+//! > With 5 acceptors, a quorum is 3, so the cluster tolerates 2 crashes. L0 has 2 promises, but
+//! > now needs 3.
+
+use crate::engine::narration::{HideableConcept, ViewOptions, join_with_and};
+use crate::engine::protocol::{CommandId, Configuration, Phase, ProcessId, Quorum};
+use crate::engine::sim::World;
+use crate::engine::timeline::{Replay, RunTree, Shortfall, run_until_idle};
+use crate::engine::wording::format_count;
+
+pub(super) fn describe_difference(
+    view: &ViewOptions,
+    original: &RunTree,
+    replay: &Replay,
+) -> String {
+    let mut sentences = Vec::from_iter(describe_new_quorums(original, &replay.run));
+    let shortfall =
+        replay.shortfall.map(|shortfall| describe_shortfall(shortfall, original.world()));
+    if replay.reaches_step(original.step_number()) {
+        sentences.extend(shortfall);
+        sentences.extend(describe_other_choice(view, original, &replay.run));
+        sentences.extend(describe_other_cost(view, original, &replay.run));
+        if !replay.reaches_step(original.branch_length()) {
+            sentences.push("Not all of the steps ahead carry over.".to_owned());
+        }
+    } else {
+        sentences.extend(shortfall.map(|reason| format!("The replay stops early: {reason}")));
+    }
+    if !replay.left_out.is_empty() {
+        let names = join_with_and(&replay.left_out);
+        sentences.push(format!("The steps of {names} are left out."));
+    }
+    if sentences.is_empty() {
+        return "These are the same steps in the new cluster.".to_owned();
+    }
+    sentences.join(" ")
+}
+
+/// Describes the initial configuration of `replayed`, unless it is that of `original`.
+fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String> {
+    let [old, new] = [original, replayed].map(|run| {
+        let context = run.world().context();
+        [Phase::One, Phase::Two].map(|phase| context.quorum(phase, Configuration::Initial))
+    });
+    if old == new {
+        return None;
+    }
+    let acceptors = format_count(new[0].members().count(), "acceptor", "acceptors");
+    let [phase1, phase2] = new.map(Quorum::size);
+    let crashes = format_count(new[0].spare().min(new[1].spare()), "crash", "crashes");
+    let sizes = if phase1 == phase2 {
+        format!("a quorum is {phase1}")
+    } else {
+        format!("phase 1 needs {phase1} and phase 2 needs {phase2}")
+    };
+    if !replayed.world().context().quorums_intersect() {
+        return Some(format!("With {acceptors}, {sizes}. They need not overlap."));
+    }
+    Some(format!("With {acceptors}, {sizes}, so the cluster tolerates {crashes}."))
+}
+
+/// Compares the number of messages that the newest completed command takes, once both runs have
+/// been played to their end. Returns `None` if it is the same.
+fn describe_other_cost(
+    view: &ViewOptions,
+    original: &RunTree,
+    replayed: &RunTree,
+) -> Option<String> {
+    if !view.shows_concept(HideableConcept::Clients) {
+        return None;
+    }
+    let [original, replayed] = &[run_until_idle(original)?, run_until_idle(replayed)?];
+    let costs = original.costs().commands;
+    let (&command, _) = costs.iter().rfind(|(_, cost)| cost.message_delays.is_some())?;
+    let [before, now] = [original, replayed].map(|run| count_messages(view, run, command));
+    let (name, before, now) = (view.command_name(command), before?, now?);
+    (now != before).then(|| format!("{name} takes {now} messages instead of {before}."))
+}
+
+/// Returns the number of messages that `command` took, or `None` if it has had no response.
+fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Option<u64> {
+    let command = run.world().context().command_named(command.name())?;
+    let cost = run.costs().commands.remove(&command)?;
+    let has_response = cost.message_delays.is_some();
+    if !has_response {
+        return None;
+    }
+    // An experiment adds a hidden second leader to a page that has only one. Leave out the
+    // messages to that leader, so that the count matches the page's.
+    let is_hidden_idle_leader = |process| match process {
+        ProcessId::Leader(id) => {
+            !view.shows_process(process) && run.world().leader_state(id).is_idle()
+        }
+        _ => false,
+    };
+    let hidden = run
+        .past_steps_newest_first()
+        .flat_map(|(_, step)| step.sent_messages())
+        .filter(|sent| sent.message.command() == Some(command) && is_hidden_idle_leader(sent.to))
+        .count();
+    cost.messages.checked_sub(hidden as u64)
+}
+
+/// Describes a quorum that the replay has not reached: "L0 has 2 promises, but now needs 3."
+fn describe_shortfall(Shortfall { round_trip, quorum }: Shortfall, original: &World) -> String {
+    let (leader, count) = (round_trip.ballot.leader, quorum.replies().count());
+    let (phase, replies) = match round_trip.slot {
+        None => (Phase::One, format_count(count, "promise", "promises")),
+        Some(slot) => {
+            let votes = format_count(count, "vote", "votes");
+            (Phase::Two, format!("received {votes} for slot {slot}"))
+        }
+    };
+    let size = quorum.size();
+    let is_new_size = size != original.current_quorum(phase).size();
+    let needs = if is_new_size { "now needs" } else { "needs" };
+    format!("{leader} has {replies}, but {needs} {size}.")
+}
+
+/// Describes the first slot in which `replayed` has not chosen what `original` has.
+fn describe_other_choice(
+    view: &ViewOptions,
+    original: &RunTree,
+    replayed: &RunTree,
+) -> Option<String> {
+    original.history().used_slots().find_map(|slot| {
+        let [before, now] = [original, replayed].map(|run| {
+            let chosen = run.history().chosen_commands_in_slot(slot);
+            let names = chosen.map(|(command, _)| view.command_name(command));
+            names.collect::<Vec<_>>()
+        });
+        if now == before {
+            return None;
+        }
+        Some(match (&before[..], &now[..]) {
+            (_, []) => format!("Nothing is chosen for slot {slot} yet."),
+            ([_, _, ..], [only]) => format!("So far, only {only} is chosen for slot {slot}."),
+            (_, [only]) => format!("Now {only} is chosen for slot {slot}."),
+            (_, all) => format!("Now {} are chosen for slot {slot}.", join_with_and(all)),
+        })
+    })
+}

@@ -1,0 +1,211 @@
+//! A lesson's frames, and the runs that the learner has made from them.
+//!
+//! Runs are replayed from action lines once, when the lesson opens, and are turned back into lines
+//! only to be saved.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use crate::engine::timeline::RunTree;
+use crate::lesson::{
+    Help, LessonFrame, LessonProgress, OutdatedAttempt, QuizChoice, frames_after_task,
+};
+
+/// The learner's answers, attempts and solutions in one lesson. Frames are identified by index.
+///
+/// The first answer to a question is the one that counts. Work that no longer fits the lesson is set
+/// aside, and never dropped.
+#[derive(Default)]
+pub(super) struct LearnerWork {
+    frames: Vec<LessonFrame>,
+    /// The learner's run in each task, keyed by the task's frame.
+    attempts: BTreeMap<usize, RunTree>,
+    /// The frames that show the learner's solution to each task, keyed by the task's frame.
+    solutions: BTreeMap<usize, Vec<LessonFrame>>,
+    /// See [`LessonProgress::answers`].
+    answers: BTreeMap<String, bool>,
+    /// See [`LessonProgress::wrong_answers`].
+    wrong_answers: BTreeMap<String, String>,
+    /// See [`LessonProgress::help`].
+    help: BTreeMap<String, Help>,
+    outdated: BTreeSet<OutdatedAttempt>,
+    /// The titles of the pages whose work was set aside when the lesson was opened.
+    newly_outdated_pages: BTreeSet<String>,
+}
+
+impl LearnerWork {
+    pub(super) fn new(frames: Vec<LessonFrame>) -> Self {
+        Self { frames, ..Self::default() }
+    }
+
+    /// Returns the frames as the author wrote them.
+    pub(super) fn frames(&self) -> &[LessonFrame] {
+        &self.frames
+    }
+
+    pub(super) const fn newly_outdated_pages(&self) -> &BTreeSet<String> {
+        &self.newly_outdated_pages
+    }
+
+    pub(super) fn clear(&mut self) {
+        *self = Self::new(std::mem::take(&mut self.frames));
+    }
+
+    /// Replaces all work with that in `saved`. Sets aside what no longer fits the lesson, and takes
+    /// back what was set aside if it fits again and no newer work has taken its place.
+    pub(super) fn restore(&mut self, saved: &LessonProgress) {
+        self.clear();
+        self.answers.clone_from(&saved.answers);
+        self.wrong_answers.clone_from(&saved.wrong_answers);
+        self.help.clone_from(&saved.help);
+        // Solutions come first, because a task starts over when it is solved.
+        for (current, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
+            for (page, actions) in current {
+                let work =
+                    OutdatedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
+                if !self.take_back(&work) {
+                    self.newly_outdated_pages.insert(page.clone());
+                    self.outdated.insert(work);
+                }
+            }
+            for work in &saved.outdated {
+                if work.is_solution == is_solution && !self.take_back(work) {
+                    self.outdated.insert(work.clone());
+                }
+            }
+        }
+    }
+
+    /// Makes `work` the solution or the attempt of its task. Returns `false` if it doesn't fit the
+    /// task, or if the task has one already.
+    fn take_back(&mut self, work: &OutdatedAttempt) -> bool {
+        let Some((index, run)) = self.replay(&work.page, &work.actions) else {
+            return false;
+        };
+        let has_steps = |attempt| self.saved_steps(index, attempt).is_some();
+        let has_attempt = self.attempts.get(&index).is_some_and(has_steps);
+        match (work.is_solution, self.is_solved(index, &run)) {
+            (true, true) if self.solution(index).is_none() => self.set_solution(index, run),
+            (false, false) if !has_attempt => self.set_attempt(index, run),
+            _ => return false,
+        }
+        true
+    }
+
+    /// Returns the frame of the task on the page titled `page`, and its run after the action `lines`.
+    fn replay(&self, page: &str, lines: &[String]) -> Option<(usize, RunTree)> {
+        let is_task = |frame: &LessonFrame| {
+            frame.task().is_some() && frame.page_spec().title.as_str() == page
+        };
+        let index = self.frames.iter().position(is_task)?;
+        let mut run = self.frames[index].run.clone();
+        for line in lines {
+            run.apply_line(line).ok()?;
+        }
+        Some((index, run))
+    }
+
+    fn is_solved(&self, index: usize, run: &RunTree) -> bool {
+        self.frames[index].task().is_some_and(|task| task.is_solved(run))
+    }
+
+    /// Returns the work in the form in which it is saved, with frame `index` as the position.
+    pub(super) fn to_progress(&self, index: usize) -> LessonProgress {
+        let frame = &self.frames[index];
+        let solutions = self.solutions.iter();
+        let attempts = self.attempts.iter();
+        LessonProgress {
+            lesson: frame.lesson.id.clone(),
+            page: frame.page_spec().title.to_string(),
+            page_number: frame.page,
+            frame: index - self.page_frame_range(index).start,
+            solutions: solutions
+                .filter_map(|(task, frames)| self.saved_steps(*task, &frames[0].run))
+                .collect(),
+            attempts: attempts.filter_map(|(task, run)| self.saved_steps(*task, run)).collect(),
+            answers: self.answers.clone(),
+            wrong_answers: self.wrong_answers.clone(),
+            help: self.help.clone(),
+            outdated: self.outdated.clone(),
+            ..LessonProgress::default()
+        }
+    }
+
+    /// Returns the title of the task on frame `index` and the learner's steps in `run`, if any.
+    fn saved_steps(&self, index: usize, run: &RunTree) -> Option<(String, Vec<String>)> {
+        let frame = &self.frames[index];
+        let lines = run.action_lines_after_step(frame.run.step_number());
+        (!lines.is_empty()).then(|| (frame.page_spec().title.to_string(), lines))
+    }
+
+    /// Returns frame `index`. If it follows a solved task, it shows the learner's solution.
+    pub(super) fn frame(&self, index: usize) -> &LessonFrame {
+        let solved_before = self.solutions.range(..index).next_back();
+        solved_before
+            .and_then(|(task, frames)| frames.get(index - task - 1))
+            .unwrap_or(&self.frames[index])
+    }
+
+    /// Returns the run to show on frame `index`. That of a task includes the learner's steps.
+    pub(super) fn run_for_frame(&self, index: usize) -> &RunTree {
+        self.attempts.get(&index).unwrap_or_else(|| self.frame(index).shown_run())
+    }
+
+    /// Returns `true` if the learner has taken steps in the task on frame `index`.
+    pub(super) fn has_steps_in_task(&self, index: usize) -> bool {
+        self.run_for_frame(index).step_number() > self.frame(index).shown_run().step_number()
+    }
+
+    /// Records an answer to the question on frame `index`, unless it has had one before.
+    pub(super) fn record_answer(&mut self, index: usize, choice: QuizChoice) {
+        let title = self.frames[index].page_spec().title.to_string();
+        if self.answers.contains_key(&title) {
+            return;
+        }
+        self.answers.insert(title.clone(), choice.is_correct);
+        if !choice.is_correct {
+            self.wrong_answers.insert(title, choice.text);
+        }
+    }
+
+    /// Returns `true` if the question on frame `index` has had an answer.
+    pub(super) fn is_answered(&self, index: usize) -> bool {
+        let title = self.frames[index].page_spec().title.as_str();
+        self.answers.contains_key(title)
+    }
+
+    /// Records `help` with the page of frame `index`, unless it is already answered or solved.
+    pub(super) fn record_help(&mut self, index: usize, help: Help) {
+        let title = self.frames[index].page_spec().title.to_string();
+        if !self.answers.contains_key(&title) && !self.solutions.contains_key(&index) {
+            let most = self.help.entry(title).or_insert(help);
+            *most = help.max(*most);
+        }
+    }
+
+    /// Keeps `run` as the attempt at the task on frame `index`.
+    pub(super) fn set_attempt(&mut self, index: usize, run: RunTree) {
+        self.attempts.insert(index, run);
+    }
+
+    /// Keeps `run` as the solution of the task on frame `index`. The task starts over, with the
+    /// solution's steps ahead to be redone.
+    pub(super) fn set_solution(&mut self, index: usize, mut run: RunTree) {
+        let following = &self.frames[index + 1..self.page_frame_range(index).end];
+        self.solutions.insert(index, frames_after_task(following, run.clone()));
+        run.jump_to_step(self.frames[index].run.step_number());
+        self.set_attempt(index, run);
+    }
+
+    /// Returns the learner's solution of the task on frame `index`.
+    pub(super) fn solution(&self, index: usize) -> Option<&RunTree> {
+        Some(&self.solutions.get(&index)?[0].run)
+    }
+
+    /// Returns the frames of the page that frame `index` is on.
+    pub(super) fn page_frame_range(&self, index: usize) -> Range<usize> {
+        let page = self.frames[index].page;
+        self.frames.partition_point(|frame| frame.page < page)
+            ..self.frames.partition_point(|frame| frame.page <= page)
+    }
+}

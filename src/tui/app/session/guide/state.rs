@@ -1,0 +1,495 @@
+//! The [`Guide`]: the learner's place in a lesson, and the moves that change it.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::choice::{Choice, quiz_choices, revealed_choice};
+use super::learner_work::LearnerWork;
+use super::playback::Playback;
+use super::task::OpenTask;
+use crate::engine::sim::Action;
+use crate::engine::syntax::Lesson;
+use crate::engine::timeline::RunTree;
+use crate::lesson::{FrameKind, Help, LessonFrame, LessonProgress};
+use crate::tui::app::cycle::CycleDirection;
+use crate::tui::app::input::{AppCommand, InputError, Menu, Move};
+use crate::tui::scene::{SceneInput, ScreenKind};
+
+/// The lesson and frame that supply a session's text and decide its next step.
+///
+/// The choice, the open task and the playback belong to the current frame. `go_to_frame` is the only
+/// way to change frames, and it resets all three.
+pub struct Guide {
+    work: LearnerWork,
+    ending: Ending,
+    frame_index: usize,
+    /// Whether the learner has ever reached the last frame.
+    is_finished: bool,
+    /// Whether the learner has come to this page from the result, to which it then leads back.
+    is_revisiting: bool,
+    choice: Choice,
+    task: Option<OpenTask>,
+    playback: Option<Playback>,
+}
+
+/// What follows the last frame.
+pub(crate) enum Ending {
+    /// Nothing.
+    Stop,
+    /// Space opens this lesson.
+    NextLesson(Arc<Lesson>),
+    /// The session closes, as it does before the first frame.
+    Close,
+}
+
+/// What is on screen.
+impl Guide {
+    /// Creates a guide at the first of `frames`, of which there is at least one.
+    pub(crate) fn new(frames: Vec<LessonFrame>, ending: Ending) -> Self {
+        let mut guide = Self {
+            work: LearnerWork::new(frames),
+            ending,
+            frame_index: 0,
+            is_finished: false,
+            is_revisiting: false,
+            choice: Choice::Untouched,
+            task: None,
+            playback: None,
+        };
+        guide.go_to_frame(0);
+        guide
+    }
+
+    /// Returns all frames as the author wrote them.
+    pub fn frames(&self) -> &[LessonFrame] {
+        self.work.frames()
+    }
+
+    /// Returns the current frame, which shows the learner's solution if it follows a solved task.
+    pub fn frame(&self) -> &LessonFrame {
+        self.work.frame(self.frame_index)
+    }
+
+    /// Returns the index of the current frame.
+    pub const fn frame_index(&self) -> usize {
+        self.frame_index
+    }
+
+    pub(super) const fn work(&self) -> &LearnerWork {
+        &self.work
+    }
+
+    pub(crate) const fn ending(&self) -> &Ending {
+        &self.ending
+    }
+
+    /// Returns the run to show. That of a task includes the learner's steps.
+    pub(crate) fn run(&self) -> &RunTree {
+        match &self.playback {
+            Some(playback) => playback.run(),
+            None => self.work.run_for_frame(self.frame_index),
+        }
+    }
+
+    pub(crate) fn scene_input(&self) -> SceneInput<'_> {
+        let frame = self.frame();
+        let screen = match &self.task {
+            Some(task) => ScreenKind::Task { frame, has_had_help: task.has_had_help() },
+            None => ScreenKind::Page(frame),
+        };
+        SceneInput {
+            screen,
+            next_action: self.action_toward_next_frame(),
+            ..SceneInput::new(self.run(), &frame.view)
+        }
+    }
+
+    /// Returns the action that leads to the next frame, unless the learner is to find it.
+    fn action_toward_next_frame(&self) -> Option<&Action> {
+        let next = self.next_frame().filter(|next| self.task.is_none() && !next.is_result())?;
+        self.frame().first_action_toward(next)
+    }
+
+    /// Returns the [report](LessonProgress::result_report) to hand in, if the result is on screen.
+    pub fn result_report(&self) -> Option<String> {
+        let frame = self.frame();
+        frame.is_result().then(|| self.progress().result_report(&frame.lesson))
+    }
+
+    /// Returns `true` if the screen changes without input.
+    pub(crate) fn is_busy(&self) -> bool {
+        self.playback.is_some() || self.task.as_ref().is_some_and(OpenTask::is_searching)
+    }
+
+    /// Lets `elapsed` pass, for the search of a task and for the playback of a plot.
+    pub(crate) fn tick(&mut self, elapsed: Duration) {
+        if let Some(task) = &mut self.task {
+            task.advance_search(&mut self.work);
+        }
+        if let Some(playback) = &mut self.playback {
+            playback.advance(elapsed);
+        }
+        self.playback.take_if(|playback| playback.is_over());
+    }
+}
+
+/// Where the frames lead.
+impl Guide {
+    /// Returns the frame that follows this one, or `None` at the end.
+    pub(crate) fn next_frame(&self) -> Option<&LessonFrame> {
+        (!self.is_at_last_frame()).then(|| self.work.frame(self.next_frame_index()))
+    }
+
+    /// Returns `true` if a page or the result follows this page.
+    pub(crate) fn has_next_page(&self) -> bool {
+        self.next_page_start() < self.frames().len()
+    }
+
+    /// Returns `true` if there is a frame or a step to go back to, or if going back closes the guide.
+    pub(crate) fn can_go_back(&self) -> bool {
+        !self.is_at_start() || self.is_closed_by(Move::Back)
+    }
+
+    /// Returns the index of the first frame of `page` (from 1), if there is such a page. A page
+    /// nearby stands in for a hidden one.
+    pub(crate) fn first_frame_of_page(&self, page: usize) -> Option<usize> {
+        let page = self.frame().lesson.shown_page_near(page)?;
+        self.frames().iter().position(|frame| frame.page == page)
+    }
+
+    fn is_at_start(&self) -> bool {
+        self.frame_index == 0 && !self.has_steps_in_task()
+    }
+
+    fn is_at_last_frame(&self) -> bool {
+        self.frame_index + 1 == self.frames().len()
+    }
+
+    /// Returns the index of the result's frame, if the lesson has one.
+    fn result_index(&self) -> Option<usize> {
+        self.frames().iter().rposition(LessonFrame::is_result)
+    }
+
+    /// Returns the index of the frame that the current page leads to, which may be the result.
+    fn next_page_start(&self) -> usize {
+        let end = self.work.page_frame_range(self.frame_index).end;
+        let result = self.result_index();
+        match result.filter(|index| *index > self.frame_index) {
+            Some(result) if self.is_revisiting => result,
+            Some(result) => result.min(end),
+            None => end,
+        }
+    }
+
+    fn next_frame_index(&self) -> usize {
+        let (next, page) = (self.frame_index + 1, self.work.page_frame_range(self.frame_index));
+        if page.contains(&next) {
+            return next;
+        }
+        self.next_page_start()
+    }
+
+    fn previous_frame_index(&self) -> Result<usize, InputError> {
+        self.frame_index.checked_sub(1).ok_or(InputError::AtFirstPage)
+    }
+
+    /// Returns `true` if `movement` leads past either end of an FAQ answer, which closes it.
+    fn is_closed_by(&self, movement: Move) -> bool {
+        let is_past_end = movement.is_forward() && self.is_at_last_frame()
+            || movement.is_backward() && self.is_at_start();
+        is_past_end && matches!(self.ending, Ending::Close)
+    }
+
+    /// Returns the lesson that Space opens, if this one is over.
+    fn next_lesson(&self) -> Option<&Arc<Lesson>> {
+        match &self.ending {
+            Ending::NextLesson(lesson)
+                if self.is_at_last_frame() && !self.is_result_row_selected() =>
+            {
+                Some(lesson)
+            }
+            Ending::NextLesson(_) | Ending::Stop | Ending::Close => None,
+        }
+    }
+}
+
+/// Moving from frame to frame.
+impl Guide {
+    /// Returns the command that `movement` stands for, if it does more than move within the lesson.
+    pub(crate) fn command_for_move(&self, movement: Move) -> Option<AppCommand> {
+        let frame = self.frame();
+        match (movement, self.next_lesson()) {
+            (Move::Confirm, _) if frame.page_spec().lists_pseudocode && !frame.is_result() => {
+                Some(Menu::Pseudocode.into())
+            }
+            (Move::Step | Move::Confirm, Some(lesson)) => {
+                Some(AppCommand::NextLesson(Arc::clone(lesson)))
+            }
+            (Move::Digit(_), _) if self.choice_texts().is_empty() => Some(AppCommand::ShowDigits),
+            (Move::Reset, _) if frame.is_result() => Some(AppCommand::AskToStartOver),
+            _ if self.is_closed_by(movement) => Some(AppCommand::Quit),
+            _ => None,
+        }
+    }
+
+    /// Carries out `movement`. If it leads on to a frame with a plot and `animates`, plays that
+    /// frame's timed part.
+    pub(crate) fn handle_move(&mut self, movement: Move, animates: bool) -> Result<(), InputError> {
+        self.playback = None;
+        let next_frame = self.frame_index + 1;
+        self.move_within_lesson(movement)?;
+        if animates && self.frame_index == next_frame {
+            self.playback = self.frame().timed_part.as_deref().and_then(Playback::start);
+        }
+        Ok(())
+    }
+
+    fn move_within_lesson(&mut self, movement: Move) -> Result<(), InputError> {
+        let is_task = self.task.is_some();
+        let takes_choice = self.frame().is_awaiting_answer() || self.is_result_row_selected();
+        match movement {
+            Move::Step | Move::Confirm if is_task => self.change_task(OpenTask::undo_mistake),
+            Move::ClickerNext if is_task => self.change_task(OpenTask::take_solution_step),
+            Move::Hint if is_task => self.change_task(OpenTask::give_hint),
+            Move::Forward if is_task => self.change_task(OpenTask::redo),
+            Move::Reset if is_task => self.change_task(|task, work| {
+                task.restart(work);
+                Ok(())
+            }),
+            Move::Back | Move::ClickerBack if self.has_steps_in_task() => {
+                self.change_task(OpenTask::undo)
+            }
+            Move::Step | Move::Confirm if takes_choice => self.confirm_choice(),
+            Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => {
+                self.advance_to(self.next_frame_index())
+            }
+            Move::Back | Move::ClickerBack => self.go_to_previous_frame(),
+            Move::NextMilestone => self.advance_to(self.next_page_start()),
+            Move::PreviousMilestone => self.go_to_start_of_page(self.previous_frame_index()?),
+            Move::Reset => self.go_to_start_of_page(self.frame_index),
+            Move::First if self.frame_index == 0 => Err(InputError::AtFirstPage),
+            Move::First => self.go_to_start_of_page(0),
+            Move::Last if !self.has_next_page() => Err(InputError::AtLastPage),
+            Move::Last => match self.result_index() {
+                Some(result) => self.advance_to(result),
+                None => self.go_to_start_of_page(self.frames().len() - 1),
+            },
+            Move::Digit(digit) => self.choose_digit(digit),
+            Move::Up => self.highlight_neighbor(CycleDirection::Previous, movement),
+            Move::Down => self.highlight_neighbor(CycleDirection::Next, movement),
+            Move::Hint => Err(InputError::Unsupported(movement.into())),
+        }
+    }
+
+    /// Moves to frame `index`, clamped to the last frame.
+    pub(crate) fn go_to_frame(&mut self, index: usize) {
+        let page = self.work.page_frame_range(self.frame_index);
+        self.is_revisiting &= page.contains(&index);
+        self.frame_index = index.min(self.frames().len() - 1);
+        self.is_finished |= self.is_at_last_frame();
+        if matches!(self.frame().kind, FrameKind::Answer(_)) {
+            self.work.record_help(self.frame_index, Help::Solution);
+        }
+        self.choice = Choice::Untouched;
+        self.task = OpenTask::on_frame(&self.work, self.frame_index);
+        self.playback = None;
+    }
+
+    fn advance_to(&mut self, index: usize) -> Result<(), InputError> {
+        if index >= self.frames().len() {
+            return Err(InputError::AtLastPage);
+        }
+        self.go_to_frame(index);
+        Ok(())
+    }
+
+    fn go_to_start_of_page(&mut self, frame_index: usize) -> Result<(), InputError> {
+        self.advance_to(self.work.page_frame_range(frame_index).start)
+    }
+
+    fn go_to_previous_frame(&mut self) -> Result<(), InputError> {
+        let previous = self.previous_frame_index()?;
+        // A solved task is undone move by move.
+        if let Some(mut run) = self.work.solution(previous).cloned() {
+            run.undo();
+            self.work.set_attempt(previous, run);
+        }
+        self.go_to_frame(previous);
+        Ok(())
+    }
+}
+
+/// Questions, and the result's list of them.
+impl Guide {
+    pub(crate) const fn choice(&self) -> Choice {
+        self.choice
+    }
+
+    /// Returns the numbered choices of the current frame, in Markdown.
+    pub(super) fn choice_texts(&self) -> Vec<String> {
+        let frame = self.frame();
+        if frame.is_result() {
+            return self.progress().result_details(&frame.lesson);
+        }
+        let choices = quiz_choices(frame).iter();
+        choices.map(|choice| choice.text.clone()).collect()
+    }
+
+    /// Returns `true` if the learner has selected one of the questions and tasks that the result lists.
+    pub(crate) fn is_result_row_selected(&self) -> bool {
+        self.frame().is_result() && self.choice != Choice::Untouched
+    }
+
+    /// Picks the choice with `digit`. Once the answer is out, only highlights it, to show its feedback.
+    fn choose_digit(&mut self, digit: u8) -> Result<(), InputError> {
+        let index = usize::from(digit) - 1;
+        if index >= self.choice_texts().len() {
+            return Err(InputError::NoSuchChoice(digit));
+        }
+        match revealed_choice(self.frame()) {
+            Some(_) => self.choice = Choice::Highlighted(index),
+            None => self.pick(index),
+        }
+        Ok(())
+    }
+
+    fn highlight_neighbor(
+        &mut self,
+        direction: CycleDirection,
+        key: Move,
+    ) -> Result<(), InputError> {
+        let selected = self.choice.selected(self.frame());
+        let index = direction.next_selection(selected, self.choice_texts().len());
+        self.choice = Choice::Highlighted(index.ok_or(InputError::Unsupported(key.into()))?);
+        Ok(())
+    }
+
+    /// Picks the highlighted choice, or goes on to the answer after a wrong one.
+    fn confirm_choice(&mut self) -> Result<(), InputError> {
+        match self.choice {
+            Choice::Untouched => return Err(InputError::NoAnswerSelected),
+            Choice::Highlighted(index) => self.pick(index),
+            Choice::Picked(_) => self.go_to_frame(self.frame_index + 1),
+        }
+        Ok(())
+    }
+
+    fn pick(&mut self, index: usize) {
+        if self.frame().is_result() {
+            return self.revisit_exercise(index);
+        }
+        let choice = quiz_choices(self.frame())[index].clone();
+        let is_correct = choice.is_correct;
+        self.work.record_answer(self.frame_index, choice);
+        if is_correct {
+            self.go_to_frame(self.frame_index + 1);
+        }
+        self.choice = Choice::Picked(index);
+    }
+
+    /// Goes to the question or task that the result lists at `index`.
+    fn revisit_exercise(&mut self, index: usize) {
+        let exercise = self.frame().lesson.exercises().nth(index);
+        let frame = exercise.and_then(|(page, _)| self.first_frame_of_page(page));
+        self.go_to_frame(frame.unwrap_or(0));
+        self.is_revisiting = true;
+    }
+}
+
+/// Tasks.
+impl Guide {
+    /// Returns `true` if the learner has taken steps in the open task.
+    pub fn has_steps_in_task(&self) -> bool {
+        self.work.has_steps_in_task(self.frame_index)
+    }
+
+    /// Returns why the open task can no longer be solved, if that is so.
+    pub(crate) fn mistake(&self) -> Option<&str> {
+        self.task.as_ref()?.mistake()
+    }
+
+    pub(super) fn latest_hint(&self) -> Option<&str> {
+        self.task.as_ref()?.latest_hint()
+    }
+
+    /// Returns `true` if `actions` are a single move in the open task: they are allowed, and involve
+    /// at most one message.
+    pub(crate) fn is_task_move(&self, actions: &[Action]) -> bool {
+        let message = actions.first().and_then(Action::envelope);
+        let is_one_move = actions.iter().all(|action| action.envelope() == message);
+        let task = self.frame().task();
+        is_one_move && task.is_some_and(|task| task.check_allowed(self.run(), actions).is_ok())
+    }
+
+    /// Applies `actions` as one move, if the open task allows them.
+    pub(crate) fn play_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
+        self.change_task(|task, work| task.play(work, actions))
+    }
+
+    /// Applies `change` to the open task, if there is one, and goes to the next frame if that solves it.
+    fn change_task(
+        &mut self,
+        change: impl FnOnce(&mut OpenTask, &mut LearnerWork) -> Result<(), InputError>,
+    ) -> Result<(), InputError> {
+        let Some(task) = &mut self.task else {
+            return Ok(());
+        };
+        change(task, &mut self.work)?;
+        if task.is_solved() {
+            self.go_to_frame(self.frame_index + 1);
+        }
+        Ok(())
+    }
+}
+
+/// Saving.
+impl Guide {
+    pub(crate) fn progress(&self) -> LessonProgress {
+        LessonProgress { is_finished: self.is_finished, ..self.work.to_progress(self.frame_index) }
+    }
+
+    /// Resumes from `progress`. Work that no longer fits the lesson is set aside.
+    pub(crate) fn restore(&mut self, progress: &LessonProgress) {
+        self.work.restore(progress);
+        self.is_finished |= progress.is_finished;
+        let page = progress.page_index_in(&self.frame().lesson) + 1;
+        let frames = self.work.page_frame_range(self.first_frame_of_page(page).unwrap_or(0));
+        self.go_to_frame(frames.start + progress.frame.min(frames.len() - 1));
+    }
+
+    /// Takes over the answers that another window has `saved`, and stays on the same frame. Returns
+    /// `true` if they differ from this window's.
+    pub(crate) fn sync_progress(&mut self, saved: &LessonProgress) -> bool {
+        let own = self.progress();
+        // The other window has started the lesson over. If this one stayed on a frame that shows a
+        // solution, the fresh progress would record it as seen.
+        if own.has_work() && !saved.has_work() {
+            self.start_over();
+            return true;
+        }
+        let adopted = LessonProgress {
+            page: own.page.clone(),
+            page_number: own.page_number,
+            frame: own.frame,
+            ..saved.clone()
+        };
+        let has_changed = adopted != own;
+        if has_changed {
+            self.restore(&adopted);
+        }
+        has_changed
+    }
+
+    /// Erases the learner's work, and goes to the first frame.
+    pub(crate) fn start_over(&mut self) {
+        self.work.clear();
+        (self.is_finished, self.is_revisiting) = (false, false);
+        self.go_to_frame(0);
+    }
+
+    /// Returns the titles of the pages whose work [`Self::restore`] has set aside.
+    pub(crate) const fn newly_outdated_pages(&self) -> &BTreeSet<String> {
+        self.work.newly_outdated_pages()
+    }
+}

@@ -1,0 +1,197 @@
+//! The task that is on screen. The learner picks every step, while a search looks for a solution
+//! from there. If there is none, the learner is at a *dead end*, and is told of their mistake.
+
+use super::learner_work::LearnerWork;
+use crate::engine::checker::BreadthFirstSearch;
+use crate::engine::sim::Action;
+use crate::engine::timeline::RunTree;
+use crate::lesson::{Help, Task};
+use crate::tui::app::STEPS_PER_SLICE;
+use crate::tui::app::input::InputError;
+
+/// Bounds the search after each undone step to a fraction of a second.
+const MAX_SLICES_PER_UNDO: usize = 50;
+
+/// A task, the hints given for it, and whether it can still be solved.
+///
+/// The learner's steps are kept in the [`LearnerWork`], which is saved. Every change to them starts
+/// the search anew, so that its verdict is always about the state on screen.
+pub(super) struct OpenTask {
+    task: Task,
+    /// The frame that poses the task.
+    frame_index: usize,
+    hints_given: usize,
+    solvability: Solvability,
+}
+
+/// Whether the goal can be reached from the current state.
+enum Solvability {
+    Searching(Box<BreadthFirstSearch>),
+    /// The search found a solution, or gave up.
+    NotRuledOut,
+    DeadEnd {
+        reason: String,
+    },
+    Solved,
+}
+
+impl OpenTask {
+    /// Opens the task of frame `frame_index` where the learner left it, if that frame has a task.
+    pub(super) fn on_frame(work: &LearnerWork, frame_index: usize) -> Option<Self> {
+        let task = work.frame(frame_index).task()?;
+        let search = task.new_solution_search(work.run_for_frame(frame_index));
+        Some(Self {
+            task: task.clone(),
+            frame_index,
+            hints_given: 0,
+            solvability: Solvability::Searching(Box::new(search)),
+        })
+    }
+
+    pub(super) const fn is_searching(&self) -> bool {
+        matches!(self.solvability, Solvability::Searching(_))
+    }
+
+    pub(super) const fn is_solved(&self) -> bool {
+        matches!(self.solvability, Solvability::Solved)
+    }
+
+    /// Returns why the task can no longer be solved, if the learner is at a dead end.
+    pub(super) fn mistake(&self) -> Option<&str> {
+        match &self.solvability {
+            Solvability::DeadEnd { reason } => Some(reason),
+            Solvability::Searching(_) | Solvability::NotRuledOut | Solvability::Solved => None,
+        }
+    }
+
+    pub(super) fn latest_hint(&self) -> Option<&str> {
+        self.task.hints[..self.hints_given].last().map(String::as_str)
+    }
+
+    pub(super) fn has_had_help(&self) -> bool {
+        self.hints_given > 0 || self.mistake().is_some()
+    }
+
+    /// Applies `actions` as one move, if the task allows them.
+    pub(super) fn play(
+        &mut self,
+        work: &mut LearnerWork,
+        actions: Vec<Action>,
+    ) -> Result<(), InputError> {
+        let mut run = self.attempt(work).clone();
+        self.task.check_allowed(&run, &actions)?;
+        let before = run.step_number();
+        for action in actions {
+            run.apply(action)?;
+        }
+        run.group_steps_since(before);
+        self.replace_attempt(work, run);
+        Ok(())
+    }
+
+    pub(super) fn undo(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+        let mut run = self.attempt(work).clone();
+        if !run.undo() {
+            return Err(InputError::AtFirstStep);
+        }
+        self.replace_attempt(work, run);
+        Ok(())
+    }
+
+    pub(super) fn redo(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+        let mut run = self.attempt(work).clone();
+        if !run.redo() {
+            return Err(InputError::NoMessageSelected);
+        }
+        self.replace_attempt(work, run);
+        Ok(())
+    }
+
+    pub(super) fn restart(&mut self, work: &mut LearnerWork) {
+        let mut run = self.attempt(work).clone();
+        run.jump_to_step(work.frame(self.frame_index).run.step_number());
+        self.replace_attempt(work, run);
+    }
+
+    /// Shows the next hint, or takes a step of a solution once all hints have been shown.
+    pub(super) fn give_hint(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+        work.record_help(self.frame_index, Help::Hint);
+        if self.hints_given == self.task.hints.len() {
+            return self.take_solution_step(work);
+        }
+        self.hints_given += 1;
+        Ok(())
+    }
+
+    /// Takes the next step of a solution. If none is found from this state, restarts the task.
+    pub(super) fn take_solution_step(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+        work.record_help(self.frame_index, Help::Solution);
+        self.undo_to_solvable_state(work);
+        let mut recorded = self.attempt(work).clone();
+        recorded.jump_to_end();
+        if self.task.is_solved(&recorded) {
+            return self.redo(work);
+        }
+        match self.task.suggest_action(self.attempt(work)) {
+            Some(action) => self.play(work, vec![action])?,
+            None => self.restart(work),
+        }
+        Ok(())
+    }
+
+    /// Goes back to before the mistake. Without one, Space needs a selected message, and is refused.
+    pub(super) fn undo_mistake(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+        if self.mistake().is_none() {
+            return Err(InputError::NoMessageSelected);
+        }
+        self.undo_to_solvable_state(work);
+        Ok(())
+    }
+
+    /// Runs the search for a solution for one time slice.
+    pub(super) fn advance_search(&mut self, work: &mut LearnerWork) {
+        let Solvability::Searching(search) = &mut self.solvability else {
+            return;
+        };
+        let Some(outcome) = search.advance(STEPS_PER_SLICE) else {
+            return;
+        };
+        let run = work.run_for_frame(self.frame_index);
+        self.solvability = match self.task.dead_end_reason(run, outcome) {
+            Some(reason) => {
+                work.record_help(self.frame_index, Help::Correction);
+                Solvability::DeadEnd { reason }
+            }
+            None => Solvability::NotRuledOut,
+        };
+    }
+
+    fn undo_to_solvable_state(&mut self, work: &mut LearnerWork) {
+        while self.mistake().is_some() && work.has_steps_in_task(self.frame_index) {
+            let mut run = self.attempt(work).clone();
+            run.back();
+            // Forward must not repeat the mistake.
+            run.clear_redo();
+            self.replace_attempt(work, run);
+            for _ in 0..MAX_SLICES_PER_UNDO {
+                self.advance_search(work);
+            }
+        }
+    }
+
+    fn attempt<'a>(&self, work: &'a LearnerWork) -> &'a RunTree {
+        work.run_for_frame(self.frame_index)
+    }
+
+    /// Makes `run` the learner's attempt or, if it reaches the goal, their solution.
+    fn replace_attempt(&mut self, work: &mut LearnerWork, run: RunTree) {
+        if self.task.is_solved(&run) {
+            self.solvability = Solvability::Solved;
+            work.set_solution(self.frame_index, run);
+        } else {
+            self.solvability =
+                Solvability::Searching(Box::new(self.task.new_solution_search(&run)));
+            work.set_attempt(self.frame_index, run);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! The words around a lesson's picture: the text below it, and the position in the header.
+
+use itertools::{Itertools, chain, iproduct};
+
+use super::choice::{Choice, ChoiceRow, Verdict, quiz_choices};
+use super::state::{Ending, Guide};
+use crate::engine::narration::VoteTable;
+use crate::lesson::{FrameKind, LessonFrame};
+use crate::tui::scene::{SceneInput, vote_grid};
+
+/// The text of a frame, and the answers to pick from.
+#[derive(Clone, Default)]
+pub struct TextPanel {
+    /// The text, in the Markdown subset of lessons.
+    pub markdown: String,
+    /// The numbered choices.
+    pub choices: Vec<ChoiceRow>,
+    /// How the learner has just done, if they have answered a question or finished a task.
+    pub verdict: Option<Verdict>,
+    /// Whether the text poses a task, whose narration has one row more, for "Next:".
+    pub is_task: bool,
+}
+
+impl TextPanel {
+    /// Returns `true` if the text explains an answer. Only the choices with a verdict matter then.
+    pub fn explains_answer(&self) -> bool {
+        self.choices.iter().any(|choice| choice.verdict.is_some())
+    }
+}
+
+/// Returns the text of the current frame, with its choices.
+pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
+    let frame = guide.frame();
+    let panel = panel_of(frame, guide.choice());
+    match frame.kind {
+        FrameKind::Result => TextPanel {
+            markdown: guide.progress().result_summary(&frame.lesson),
+            choices: guide.choice().rows(frame, guide.choice_texts()),
+            ..panel
+        },
+        FrameKind::Task(_) => TextPanel {
+            markdown: task_text(guide),
+            verdict: guide.mistake().map(|_| Verdict::Mistake),
+            ..panel
+        },
+        FrameKind::Read | FrameKind::Question(_) | FrameKind::Answer(_) | FrameKind::TaskSolved => {
+            TextPanel { verdict: task_verdict(guide).or(panel.verdict), ..panel }
+        }
+    }
+}
+
+/// Returns the page's texts and explanations that go with the current boxes, each with its vote grid.
+/// If the panel has room for them all, no answer or solution moves a box. A hint may still do so.
+pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteTable>)> {
+    let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
+    let mut texts = Vec::new();
+    for frame in page.iter().filter(|frame| frame.has_same_boxes_as(guide.frame())) {
+        let runs = match frame.kind {
+            FrameKind::Task(_) => &frame.page_runs,
+            _ => std::slice::from_ref(&frame.run),
+        };
+        let wrong = quiz_choices(frame).iter().positions(|choice| !choice.is_correct);
+        let picks = wrong.map(Choice::Picked);
+        for (run, choice) in iproduct!(runs, chain([Choice::Untouched], picks)) {
+            let votes = vote_grid(&SceneInput::for_page(run, frame));
+            texts.push((panel_of(frame, choice), votes));
+        }
+    }
+    texts
+}
+
+/// Returns the author's text of `frame`, or the explanation of `choice`.
+fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
+    let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
+    TextPanel {
+        markdown: choice.explanation(frame).unwrap_or_else(|| frame.text.clone()),
+        choices: choice.rows(frame, texts.collect()),
+        verdict: choice.own_verdict(frame),
+        is_task: frame.task().is_some(),
+    }
+}
+
+/// Returns the verdict on the task that the current frame concludes, unless the learner skipped it.
+fn task_verdict(guide: &Guide) -> Option<Verdict> {
+    let frame = guide.frame();
+    let task = frame.page_spec().task().filter(|_| frame.concludes_task())?;
+    guide.work().solution(guide.frame_index().checked_sub(1)?)?;
+    if task.goal.holds(frame.run.state()) { Some(Verdict::Solved) } else { Some(Verdict::Done) }
+}
+
+/// Returns the latest hint and the instructions. A mistake takes the place of the instructions,
+/// which can't be followed until it is undone.
+fn task_text(guide: &Guide) -> String {
+    let hint = guide.latest_hint().map(|hint| format!("**Hint:** {hint}"));
+    match guide.mistake() {
+        Some(reason) => chain([format!("**Mistake:** {reason}")], hint).join("\n"),
+        None => chain(hint, [guide.frame().text.clone()]).join("\n"),
+    }
+}
+
+/// Returns the page number and the build, as in `23 of 39 (2/4)`, or the deliveries that a task
+/// has left.
+pub(crate) fn position_label(guide: &Guide) -> String {
+    let frame = guide.frame();
+    let allowance = frame.task().and_then(|task| task.deliveries_left_and_limit(guide.run()));
+    let position = match (allowance, guide.ending()) {
+        (Some((left, limit)), _) => format!("deliveries left: {left} of {limit}"),
+        (None, Ending::Close) => String::new(),
+        _ if frame.is_result() => String::new(),
+        (None, Ending::Stop | Ending::NextLesson(_)) => {
+            let page = format!("{} of {}", frame.page, frame.lesson.pages.len());
+            page + &build_label(guide).unwrap_or_default()
+        }
+    };
+    match earlier_work_label(guide) {
+        Some(label) => format!("{label}, {position}"),
+        None => position,
+    }
+}
+
+/// Returns a mark for a question or a task that looks new, but that the learner is done with.
+fn earlier_work_label(guide: &Guide) -> Option<&'static str> {
+    let (work, index) = (guide.work(), guide.frame_index());
+    if work.solution(index).is_some() {
+        return Some("already solved");
+    }
+    let is_open = guide.frame().is_awaiting_answer() && guide.choice() == Choice::Untouched;
+    (is_open && work.is_answered(index)).then_some("already answered")
+}
+
+/// Returns ` (2/4)` on the second of a page's four frames to read, which are its *builds*, as on a
+/// slide. Questions and tasks have no builds.
+fn build_label(guide: &Guide) -> Option<String> {
+    let page = guide.work().page_frame_range(guide.frame_index());
+    let build = guide.frame_index() - page.start + 1;
+    let frames = guide.frames()[page].iter();
+    let count = frames.take_while(|frame| matches!(frame.kind, FrameKind::Read)).count();
+    (count > 1).then(|| format!(" ({build}/{count})"))
+}

@@ -1,0 +1,504 @@
+//! A [`Session`] is one open run, together with whatever decides its next step.
+//!
+//! - In a lesson, that is a [`Guide`], which follows the lesson's script.
+//! - In the sandbox and in experiments, it is [`FreePlay`], which leaves the choice to the user.
+//!
+//! The session itself handles what both have in common: selecting a message, the speed of autoplay
+//! and the file that the work is saved to.
+
+pub(super) mod free_play;
+pub(super) mod guide;
+mod selector;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::cycle::CycleDirection;
+use super::input::{AppCommand, InputError, Move};
+use super::library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveFileKey};
+use crate::engine::narration::join_with_and;
+use crate::engine::protocol::{Cluster, OnDuplicateRequest, ProtocolOptions};
+use crate::engine::sim::{Action, Envelope, Setup, SetupError};
+use crate::engine::syntax::{FieldError, FileError, Lesson, Scenario};
+use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_from_run};
+use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
+use crate::tui::scene::SceneInput;
+use free_play::{AutoplaySpeed, FreePlay, experiment, navigation};
+use guide::{Ending, Guide, position_label};
+use selector::{MessageSelector, message_with_digit, neighbor_of_next_message};
+
+/// A run on screen.
+///
+/// Whatever may change the run also ends the selection, because its message may be gone.
+pub struct Session {
+    mode: Mode,
+    selector: MessageSelector,
+    /// The speed of autoplay. A lesson's page has none, and passes the speed on to its experiments.
+    speed: AutoplaySpeed,
+    /// The file that the session is saved to, or `None` if it isn't saved.
+    file: Option<SaveFileKey>,
+}
+
+/// What holds a session's run and decides its next step.
+pub(super) enum Mode {
+    /// A sandbox or an experiment.
+    FreePlay(Box<FreePlay>),
+    /// A lesson, the slides or an FAQ answer.
+    Guided(Box<Guide>),
+}
+
+/// The left and right parts of the header line.
+#[derive(Default)]
+pub struct Heading {
+    /// The title, at the left.
+    pub title: String,
+    /// The title of the lesson that the page belongs to, if any.
+    pub lesson: String,
+    /// The position within the lesson, at the right.
+    pub position: String,
+}
+
+/// Identifies a version of what a session saves. Comparing these is cheaper than serializing a run.
+#[derive(PartialEq, Eq)]
+pub(super) enum Revision {
+    /// The [revision](RunTree::revision) of a run, and its title. Everything else that free play
+    /// saves changes only together with the run.
+    Run(u64, String),
+    /// Progress is small enough to be compared as a whole.
+    Lesson(LessonProgress),
+}
+
+/// Creating a session.
+impl Session {
+    /// Creates a sandbox in its initial state.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`SetupError`] if `cluster` lacks a role or is too large.
+    pub fn sandbox(cluster: Cluster) -> Result<Self, SetupError> {
+        // Otherwise a client whose responses were all dropped would never get one.
+        let options = ProtocolOptions {
+            duplicate_request: OnDuplicateRequest::Answer,
+            ..ProtocolOptions::default()
+        };
+        let run = RunTree::new(Setup::new(cluster, options))?;
+        Ok(Self::from_run(DEFAULT_RUN_TITLE, run))
+    }
+
+    /// Creates the sandbox that the home screen opens.
+    pub fn default_sandbox() -> Self {
+        let cluster = Cluster { clients: 2, ..Cluster::default() };
+        Self::sandbox(cluster).expect("the default cluster is valid")
+    }
+
+    /// Creates a sandbox that continues `run` from its current step.
+    pub fn from_run(title: &str, run: RunTree) -> Self {
+        Self::from(FreePlay::sandbox(title, run))
+    }
+
+    /// Loads the scenario `text` into a sandbox, at its saved step or at the end of its experiment.
+    ///
+    /// If one of its actions fails, the run is truncated before that action and returned along with
+    /// the error.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] that names `file` if no part of the scenario can be run.
+    pub fn from_scenario_text(
+        file: &str,
+        text: &str,
+    ) -> Result<(Self, Option<FileError>), FileError> {
+        let scenario = Scenario::parse(file, text)?;
+        let (title, run, error) = load_scenario(&scenario, file, text)?;
+        Ok((Self::from_run(title, run), error))
+    }
+
+    /// Opens `lesson` at its start. The session knows nothing of the user's progress, and is
+    /// therefore never saved.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if any page cannot be run.
+    pub fn lesson(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
+        Ok(Guide::new(lesson_frames(lesson)?, Ending::Stop).into())
+    }
+
+    /// Resumes `lesson` where the user left off, or at its start if they are done with it.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if any page cannot be run.
+    pub fn resume_lesson(
+        lesson: &Arc<Lesson>,
+        library: &ContentLibrary,
+    ) -> Result<Self, FileError> {
+        let mut session =
+            Self::lesson_with_progress(lesson, library, library.lesson_progress(lesson))?;
+        if library.resume_page_number(lesson).is_none() {
+            session.seek(0);
+        }
+        Ok(session)
+    }
+
+    /// Opens `lesson` exactly where `progress` left off, or at its start if there is none.
+    ///
+    /// # Errors
+    ///
+    /// Returns a [`FileError`] if any page cannot be run.
+    pub fn lesson_with_progress(
+        lesson: &Arc<Lesson>,
+        library: &ContentLibrary,
+        progress: Option<&LessonProgress>,
+    ) -> Result<Self, FileError> {
+        let next = library.lesson_after(lesson).cloned();
+        let mut frames = lesson_frames(lesson)?;
+        if lesson.exercises().next().is_some() {
+            frames.extend(frames.last().map(LessonFrame::result_after));
+        }
+        let mut guide = Guide::new(frames, next.map_or(Ending::Stop, Ending::NextLesson));
+        if let Some(progress) = progress {
+            guide.restore(progress);
+        }
+        let mut session = Self::from(guide);
+        session.file = Some(SaveFileKey::LessonProgress(lesson.id.clone()));
+        Ok(session)
+    }
+
+    /// Opens `page` (from 1) of `lesson` as the answer to an FAQ. Moving past either end closes it.
+    pub(super) fn answer(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
+        Ok(Guide::new(frames_for_page(lesson, page)?, Ending::Close).into())
+    }
+
+    /// Returns a new experiment on the page that is on screen, or `None` in free play. If the page has
+    /// only one leader, the experiment has a second.
+    pub(super) fn fork(&self) -> Option<Self> {
+        let guide = self.guide()?;
+        let mut fork = Self::from(experiment::on_page(guide.frame(), guide.run()));
+        fork.speed = self.speed;
+        fork.selector.set_choosing(self.selector.is_choosing());
+        Some(fork)
+    }
+
+    fn new(mode: Mode) -> Self {
+        Self {
+            mode,
+            selector: MessageSelector::default(),
+            speed: AutoplaySpeed::default(),
+            file: None,
+        }
+    }
+}
+
+/// Reading a session.
+impl Session {
+    pub(super) const fn mode(&self) -> &Mode {
+        &self.mode
+    }
+
+    /// Returns the guide, or `None` in free play.
+    pub fn guide(&self) -> Option<&Guide> {
+        match &self.mode {
+            Mode::FreePlay(_) => None,
+            Mode::Guided(guide) => Some(guide),
+        }
+    }
+
+    pub(super) fn free_play(&self) -> Option<&FreePlay> {
+        match &self.mode {
+            Mode::FreePlay(play) => Some(play),
+            Mode::Guided(_) => None,
+        }
+    }
+
+    /// Calls `read` with the state of free play. On a lesson's page, it gets a temporary experiment,
+    /// so that a menu can offer what would be possible there.
+    pub(super) fn with_free_play<T>(&self, read: impl FnOnce(&FreePlay) -> T) -> T {
+        match &self.mode {
+            Mode::FreePlay(play) => read(play),
+            Mode::Guided(guide) => read(&experiment::on_page(guide.frame(), guide.run())),
+        }
+    }
+
+    pub(super) const fn file(&self) -> Option<&SaveFileKey> {
+        self.file.as_ref()
+    }
+
+    pub(super) const fn speed(&self) -> AutoplaySpeed {
+        self.speed
+    }
+
+    /// Returns the run that is on screen.
+    pub fn run(&self) -> &RunTree {
+        match &self.mode {
+            Mode::FreePlay(play) => play.run(),
+            Mode::Guided(guide) => guide.run(),
+        }
+    }
+
+    /// Returns the lesson's current frame, or `None` in free play.
+    pub fn frame(&self) -> Option<&LessonFrame> {
+        self.guide().map(Guide::frame)
+    }
+
+    /// Returns `true` if this is an experiment: free play on a copy of a page, or on a generated run.
+    pub fn is_experiment(&self) -> bool {
+        self.free_play().is_some_and(FreePlay::is_experiment)
+    }
+
+    /// Returns `true` if a lesson's task is on screen, and has yet to be solved.
+    pub(super) fn has_open_task(&self) -> bool {
+        self.frame().is_some_and(|frame| frame.task().is_some())
+    }
+
+    /// Returns `true` if the user picks the steps, as in free play and in a task.
+    pub fn is_interactive(&self) -> bool {
+        self.guide().is_none() || self.has_open_task()
+    }
+
+    /// Returns `true` if the session changes without input.
+    pub(super) fn is_busy(&self) -> bool {
+        match &self.mode {
+            Mode::FreePlay(play) => play.is_playing(),
+            Mode::Guided(guide) => guide.is_busy(),
+        }
+    }
+
+    /// Returns the text of the header line, such as `▸ 2× Sandbox (timed mode)`.
+    pub fn heading(&self) -> Heading {
+        match &self.mode {
+            Mode::FreePlay(play) => {
+                let playing = play.is_playing().then(|| format!("▸ {} ", self.speed));
+                let timed = if play.is_timed() { " (timed mode)" } else { "" };
+                Heading {
+                    title: playing.unwrap_or_default() + play.title() + timed,
+                    ..Heading::default()
+                }
+            }
+            Mode::Guided(guide) => {
+                let frame = guide.frame();
+                let title =
+                    if frame.is_result() { "Your result" } else { &frame.page_spec().title };
+                Heading {
+                    title: title.to_owned(),
+                    lesson: frame.lesson.title.to_string(),
+                    position: position_label(guide),
+                }
+            }
+        }
+    }
+
+    /// Returns the input for the current scene, without any open prompt or animation.
+    pub fn scene_input(&self) -> SceneInput<'_> {
+        self.selector.applied_to(&match &self.mode {
+            Mode::FreePlay(play) => play.scene_input(),
+            Mode::Guided(guide) => guide.scene_input(),
+        })
+    }
+
+    /// Returns the run with all its branches and captions as a scenario file.
+    pub fn to_scenario(&self) -> Scenario {
+        let title = match &self.mode {
+            Mode::FreePlay(play) => play.title(),
+            Mode::Guided(guide) => &guide.frame().page_spec().title,
+        };
+        scenario_from_run(self.run(), title)
+    }
+
+    pub(super) fn revision(&self) -> Revision {
+        match &self.mode {
+            Mode::FreePlay(play) => Revision::Run(play.run().revision(), play.title().to_owned()),
+            Mode::Guided(guide) => Revision::Lesson(guide.progress()),
+        }
+    }
+
+    /// Returns what to tell the learner if some of their work was set aside when this was opened.
+    pub(super) fn outdated_work_notice(&self) -> Option<String> {
+        let pages = self.guide()?.newly_outdated_pages();
+        if pages.is_empty() {
+            return None;
+        }
+        let titles = join_with_and(pages.iter().map(|title| format!("\"{title}\"")));
+        Some(format!(
+            "The lesson has changed. Your steps on {titles} are set aside until they fit it again."
+        ))
+    }
+
+    /// Returns the command that `movement` stands for here, such as delivering the selected message
+    /// or leaving an experiment. Any other move is for [`Self::handle_move`].
+    pub(super) fn command_for_move(
+        &self,
+        movement: Move,
+        has_session_below: bool,
+    ) -> Result<Option<AppCommand>, InputError> {
+        if let Some(envelope) = self.message_delivered_by(movement)? {
+            return Ok(Some(AppCommand::Deliver(envelope)));
+        }
+        Ok(match &self.mode {
+            Mode::FreePlay(play) => navigation::command_for_move(play, movement, has_session_below),
+            Mode::Guided(guide) => guide.command_for_move(movement),
+        })
+    }
+
+    /// Returns the message that `movement` delivers: that of a digit, or the selected one.
+    fn message_delivered_by(&self, movement: Move) -> Result<Option<Envelope>, InputError> {
+        let selected = self.selector.selected();
+        Ok(match movement {
+            Move::Digit(digit) if self.is_interactive() => {
+                Some(message_with_digit(&self.scene_input(), digit)?)
+            }
+            Move::Step | Move::Confirm => selected.cloned(),
+            Move::Forward if self.run().steps_ahead() == 0 => selected.cloned(),
+            _ => None,
+        })
+    }
+}
+
+/// Changing a session.
+impl Session {
+    /// Selects a message, or moves through the run or the lesson. Returns a notice, if the move has
+    /// one. If `animates`, a page with a plot draws it bit by bit.
+    pub(super) fn handle_move(
+        &mut self,
+        movement: Move,
+        animates: bool,
+    ) -> Result<Option<String>, InputError> {
+        if let Some(direction) = movement.vertical_direction()
+            && self.is_interactive()
+        {
+            self.select_neighbor(direction)?;
+            return Ok(None);
+        }
+        self.selector.deselect();
+        if movement.is_forward() || movement == Move::NextMilestone {
+            self.selector.set_choosing(false);
+        }
+        match &mut self.mode {
+            Mode::FreePlay(play) => navigation::handle_move(play, movement),
+            Mode::Guided(guide) => guide.handle_move(movement, animates).map(|()| None),
+        }
+    }
+
+    fn select_neighbor(&mut self, direction: CycleDirection) -> Result<(), InputError> {
+        let envelope = neighbor_of_next_message(&self.scene_input(), direction)?;
+        self.selector.select(envelope);
+        if let Mode::FreePlay(play) = &mut self.mode {
+            play.pause();
+        }
+        Ok(())
+    }
+
+    /// Records whether the user chooses the messages now, or lets the program pick them.
+    pub(super) const fn set_choosing_messages(&mut self, is_choosing: bool) {
+        self.selector.set_choosing(is_choosing);
+    }
+
+    /// Ends the selection and the choosing, because a [fork](Self::fork) has taken them over.
+    pub(super) fn stop_choosing_messages(&mut self) {
+        self.selector = MessageSelector::default();
+    }
+
+    /// Applies `change` to free play. A lesson has to be [forked](Self::fork) first.
+    pub(super) fn change_free_play<T>(
+        &mut self,
+        change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
+    ) -> Result<T, InputError> {
+        self.selector.deselect();
+        match &mut self.mode {
+            Mode::FreePlay(play) => change(play),
+            Mode::Guided(_) => unreachable!("a lesson is forked before its run is changed"),
+        }
+    }
+
+    /// Applies `actions` as one move in the open task, if there is one and it allows them.
+    pub(super) fn play_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
+        self.selector.deselect();
+        match &mut self.mode {
+            Mode::FreePlay(_) => Ok(()),
+            Mode::Guided(guide) => guide.play_in_task(actions),
+        }
+    }
+
+    /// Moves to `page` (from 1) of the lesson. Returns `false` if there is no such page.
+    pub fn go_to_page(&mut self, page: usize) -> bool {
+        let index = self.guide().and_then(|guide| guide.first_frame_of_page(page));
+        if let Some(index) = index {
+            self.seek(index);
+        }
+        index.is_some()
+    }
+
+    /// Moves to a frame of the lesson or a step of the run, stopping at the last one.
+    pub fn seek(&mut self, position: usize) {
+        self.selector.deselect();
+        match &mut self.mode {
+            Mode::FreePlay(play) => play.seek(position as u32),
+            Mode::Guided(guide) => guide.go_to_frame(position),
+        }
+    }
+
+    /// Erases the learner's work in the lesson, and goes to its start.
+    pub(super) fn start_lesson_over(&mut self) {
+        if let Mode::Guided(guide) = &mut self.mode {
+            guide.start_over();
+            self.selector.deselect();
+        }
+    }
+
+    /// Takes over the work in this lesson that another window has `saved`.
+    pub(super) fn sync_progress(&mut self, saved: &LessonProgress) {
+        if let Mode::Guided(guide) = &mut self.mode
+            && guide.sync_progress(saved)
+        {
+            self.selector.deselect();
+        }
+    }
+
+    /// Doubles or halves the speed of autoplay.
+    pub(super) fn change_speed(&mut self, direction: CycleDirection) {
+        self.speed = self.speed.changed(direction);
+    }
+
+    pub(super) fn set_file(&mut self, file: SaveFileKey) {
+        self.file = Some(file);
+    }
+
+    /// Lets `elapsed` pass. Nothing is selected while autoplay is on.
+    pub(super) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
+        match &mut self.mode {
+            Mode::FreePlay(play) => play.tick(self.speed.scale(elapsed))?,
+            Mode::Guided(guide) => guide.tick(elapsed),
+        }
+        Ok(())
+    }
+}
+
+impl From<Guide> for Session {
+    fn from(guide: Guide) -> Self {
+        Self::new(Mode::Guided(Box::new(guide)))
+    }
+}
+
+impl From<FreePlay> for Session {
+    fn from(play: FreePlay) -> Self {
+        Self::new(Mode::FreePlay(Box::new(play)))
+    }
+}
+
+/// Returns the title and the run of the `scenario` that was parsed from `text`, and the error of the
+/// action at which the run was cut short, if any.
+pub(super) fn load_scenario<'a>(
+    scenario: &'a Scenario,
+    file: &str,
+    text: &str,
+) -> Result<(&'a str, RunTree, Option<FileError>), FileError> {
+    let locate = |error: FieldError| error.to_file_error(file, text);
+    let (mut run, error) = run_from_scenario_until_error(scenario).map_err(locate)?;
+    if !scenario.timetable.is_empty() && scenario.at.is_none() {
+        run.jump_to_end();
+    }
+    let title = match scenario.title.as_str() {
+        "" => DEFAULT_RUN_TITLE,
+        title => title,
+    };
+    Ok((title, run, error.map(locate)))
+}

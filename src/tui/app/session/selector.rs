@@ -1,0 +1,74 @@
+//! The user's own choice of the next message, as opposed to the one that Space would deliver.
+
+use crate::engine::sim::{Action, Envelope};
+use crate::tui::app::cycle::CycleDirection;
+use crate::tui::app::input::InputError;
+use crate::tui::scene::{SceneInput, Selection, displayed_messages, messages_by_box};
+
+/// The message that is selected with the arrow keys, and whether the user is choosing messages.
+///
+/// A selection lasts only until the run changes. The user counts as choosing for longer, until they
+/// let the program pick a step again, and all that time no label is folded into a dot.
+#[derive(Default)]
+pub(crate) struct MessageSelector {
+    /// The delivery of the selected message.
+    selected: Option<Action>,
+    is_choosing: bool,
+}
+
+impl MessageSelector {
+    pub(crate) fn selected(&self) -> Option<&Envelope> {
+        self.selected.as_ref()?.envelope()
+    }
+
+    pub(crate) fn select(&mut self, envelope: Envelope) {
+        self.selected = Some(Action::Deliver(envelope));
+        self.is_choosing = true;
+    }
+
+    pub(crate) fn deselect(&mut self) {
+        self.selected = None;
+    }
+
+    pub(crate) const fn is_choosing(&self) -> bool {
+        self.is_choosing
+    }
+
+    pub(crate) const fn set_choosing(&mut self, is_choosing: bool) {
+        self.is_choosing = is_choosing;
+    }
+
+    /// Returns `input` with the selected message as its next step.
+    pub(crate) fn applied_to<'a>(&'a self, input: &SceneInput<'a>) -> SceneInput<'a> {
+        SceneInput {
+            next_action: self.selected.as_ref().or(input.next_action),
+            selection: self.selected().map(Selection::Message),
+            is_choosing_messages: self.is_choosing,
+            ..*input
+        }
+    }
+}
+
+/// Returns the message on `screen` that has `digit`.
+pub(crate) fn message_with_digit(
+    screen: &SceneInput<'_>,
+    digit: u8,
+) -> Result<Envelope, InputError> {
+    let SceneInput { run, view, .. } = *screen;
+    displayed_messages(run, view)
+        .find(|envelope| run.digits().of(envelope) == Some(digit))
+        .cloned()
+        .ok_or(InputError::NoSuchDigit((b'0' + digit).into()))
+}
+
+/// Returns the message on `screen` before or after the one that Space would deliver.
+pub(crate) fn neighbor_of_next_message(
+    screen: &SceneInput<'_>,
+    direction: CycleDirection,
+) -> Result<Envelope, InputError> {
+    let (messages, next) = (messages_by_box(screen), screen.next_message());
+    let position = messages.iter().position(|&message| Some(message) == next);
+    let index =
+        direction.next_selection(position, messages.len()).ok_or(InputError::NoMessageInFlight)?;
+    Ok(messages[index].clone())
+}

@@ -1,0 +1,765 @@
+//! The [`App`], which turns each input into a command, and runs that in `App::update`.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use super::animation::{Animator, Position};
+use super::availability::check_available;
+use super::cycle::CycleDirection;
+use super::effect::{Effect, Outcome, Reply};
+use super::handlers::{autoplay, interventions, open, options, save_as};
+use super::home::Home;
+use super::input::{
+    AppCommand, ClickTarget, InputDevice, InputError, Key, KeyHint, Menu, Move, OptionsMenuValues,
+    Targets, TypoGuard, check_key_scope, explain_unbound_key, replace_keys,
+};
+use super::key_bar::session_key_hints;
+use super::library::{ContentLibrary, SaveData};
+use super::notice::Notice;
+use super::overlay::lists::{
+    delete_run_picker, replace_file_picker, saved_run_picker, start_over_picker,
+};
+use super::overlay::{HelpScreen, Overlay, OverlayHost, menus};
+use super::panel::{PanelFit, PanelSize, PanelState, PanelTab};
+use super::session::free_play::options::unsafe_settings_reminder;
+use super::session::free_play::{FreePlay, navigation};
+use super::session::guide::{TextPanel, page_texts, text_panel};
+use super::session::{Heading, Session};
+use super::workspace::Workspace;
+use super::workspace::save_status::SaveStatus;
+use crate::engine::narration::VoteTable;
+use crate::engine::sim::Action;
+use crate::engine::syntax::{FileError, Lesson, is_lesson_source};
+use crate::tui::scene::{Scene, SceneInput, StatusLine, StatusLineTopic};
+
+/// Settings from the command line.
+#[derive(Clone, Debug, Default)]
+pub struct LaunchSettings {
+    /// Turns the step animation off.
+    pub no_animation: bool,
+    /// Whether the program captures the mouse instead of leaving it to the terminal.
+    pub mouse_enabled: bool,
+    /// Whether the app runs in a web page, which has no way to quit.
+    pub is_in_browser: bool,
+    /// A prefix, unique to this window, for the file names of saved runs.
+    pub window_id: String,
+    /// The base directory for user-supplied file names.
+    pub working_dir: PathBuf,
+}
+
+/// The whole state of the user interface. The default shows the home screen.
+///
+/// Every input passes through `handle_input`, which ends the notice and the animation of the previous
+/// one, and saves what has changed. Apart from its flags, the app leaves all state to its parts.
+#[derive(Default)]
+pub struct App {
+    settings: LaunchSettings,
+    input_device: InputDevice,
+    workspace: Workspace,
+    save_status: SaveStatus,
+    home: Home,
+    overlays: OverlayHost,
+    panel: PanelState,
+    notice: Notice,
+    animator: Animator,
+    typo_guard: TypoGuard,
+    /// Whether the "Next:" line says what the step will lead to. The options menu sets this.
+    shows_outcome: bool,
+    is_screen_blanked: bool,
+}
+
+/// Input and time.
+impl App {
+    /// Creates an app that shows the home screen.
+    pub fn new(library: ContentLibrary, settings: LaunchSettings) -> Self {
+        Self {
+            workspace: Workspace::new(library, settings.window_id.clone()),
+            settings,
+            ..Self::default()
+        }
+    }
+
+    /// Creates an app that shows `session`, for drawing the whole screen.
+    pub fn showing(session: Session) -> Self {
+        let mut app = Self::default();
+        _ = app.open(session);
+        app
+    }
+
+    /// Handles a key press.
+    #[must_use]
+    pub fn handle_key(&mut self, key: Key) -> Vec<Effect> {
+        match key {
+            Key::Ctrl('c') => return self.save_then_emit(self.save_status.quit_effect()),
+            Key::Ctrl('z') => return self.save_then_emit(Effect::Suspend),
+            Key::Ctrl('l') => return vec![Effect::RepaintAll],
+            _ => {}
+        }
+        let was_blanked = std::mem::take(&mut self.is_screen_blanked);
+        let is_ignored = was_blanked || std::mem::take(&mut self.typo_guard).ignores(key);
+        if is_ignored || self.overlay().is_none() && self.notice.scroll(key) {
+            return Vec::new();
+        }
+        self.handle_input(|app| match app.read_key(key)? {
+            Some(command) => app.update(command),
+            None => Ok(Reply::Done),
+        })
+    }
+
+    /// Returns the command that `key` is bound to. If an overlay is open, passes `key` to that
+    /// instead, and returns the command that it completes, if any.
+    fn read_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+        let Some(overlay) = self.overlay() else {
+            let has_run = self.session().is_some();
+            let command =
+                AppCommand::from_key(key).ok_or_else(|| explain_unbound_key(key, has_run))?;
+            check_key_scope(&command, has_run, || self.key_hints())?;
+            return Ok(Some(command));
+        };
+        let is_typing_target = matches!((overlay, key), (Overlay::Prompt(_), Key::Char(_)));
+        let command = self.overlays.handle_key(key)?;
+        if is_typing_target && command.is_some() {
+            self.typo_guard = TypoGuard::AgainstEnter;
+        }
+        Ok(command)
+    }
+
+    /// Handles a mouse click or a tap.
+    #[must_use]
+    pub fn handle_click(&mut self, target: &ClickTarget) -> Vec<Effect> {
+        if let ClickTarget::Key(key) = target {
+            return self.handle_key(*key);
+        }
+        self.handle_input(|app| {
+            let command = match app.overlay() {
+                Some(_) => app.overlays.handle_click(target)?,
+                None => target.command(),
+            };
+            command.map_or(Ok(Reply::Done), |command| app.update(command))
+        })
+    }
+
+    /// Inserts pasted text into the active input field. If there is none, it opens the command line
+    /// or, for a text that begins with `/`, the FAQ.
+    #[must_use]
+    pub fn paste(&mut self, text: &str) -> Vec<Effect> {
+        if self.overlay().and_then(Overlay::text_input).is_some() {
+            self.overlays.paste(text);
+            return Vec::new();
+        }
+        let menu = if text.starts_with('/') { Menu::Faq } else { Menu::CommandLine };
+        self.handle_input(|app| {
+            if let Some(Overlay::Options(_) | Overlay::Prompt(_)) = app.overlay() {
+                return Err(InputError::OverlayIsOpen);
+            }
+            if menu == Menu::CommandLine && app.session().is_none() {
+                app.update(AppCommand::NewSandbox)?;
+            }
+            let reply = app.update(menu.into())?;
+            app.overlays.paste(text.trim_start_matches(['/', ':', ' ']));
+            Ok(reply)
+        })
+    }
+
+    /// Replaces the contents of the active input field, if there is one.
+    pub fn set_input_text(&mut self, text: &str) {
+        self.overlays.set_input_text(text);
+    }
+
+    /// Advances time by `elapsed`, which drives autoplay, searches and the autosave of long runs.
+    #[must_use]
+    pub fn tick(&mut self, elapsed: Duration) -> Vec<Effect> {
+        self.animator.tick(elapsed);
+        let before = self.session().map(Position::of);
+        let outcome = if let Some(answer) = self.overlays.advance_search() {
+            open::search_answer(&mut self.workspace, answer)
+        } else if let (None, Ok(session)) = (self.overlays.current(), self.workspace.session_mut())
+        {
+            session.tick(elapsed).map(|()| Reply::Done)
+        } else {
+            // An open overlay pauses the session.
+            Ok(Reply::Done)
+        };
+        self.animate_step_from(before);
+        self.workspace.tick(elapsed);
+        self.report(outcome)
+    }
+
+    /// Runs `handler` for one input, with everything that precedes and follows any input.
+    fn handle_input(&mut self, handler: impl FnOnce(&mut Self) -> Outcome) -> Vec<Effect> {
+        self.notice = Notice::default();
+        self.typo_guard = TypoGuard::Off;
+        self.is_screen_blanked = false;
+        self.animator.stop();
+        let before = self.session().map(Position::of);
+        let verdict_before = self.verdict_at_start();
+
+        let outcome = handler(self);
+
+        // Coming back to the start of a run that the model checker has found brings back its verdict.
+        if let Some(verdict) = self.verdict_at_start()
+            && Some(&verdict) != verdict_before.as_ref()
+        {
+            self.notify(verdict);
+        }
+
+        if let Err(error) = &outcome {
+            self.typo_guard = self.typo_guard.after_error(error);
+        }
+        self.save_status.forget_warning();
+        self.animate_step_from(before);
+        self.workspace.save_unless_long();
+        self.report(outcome)
+    }
+
+    /// Shows the notice or the error of `outcome`. Returns the pending saves, and then its effect.
+    fn report(&mut self, outcome: Outcome) -> Vec<Effect> {
+        let mut effects = self.workspace.take_effects();
+        match outcome {
+            Ok(Reply::Done) => {}
+            Ok(Reply::Notice(text)) => self.notify(text),
+            Ok(Reply::Effect(effect)) => effects.push(effect),
+            Err(error) => self.notice = Notice::rejection(self.with_key_names(&error.to_string())),
+        }
+        effects
+    }
+
+    fn save_then_emit(&mut self, effect: Effect) -> Vec<Effect> {
+        self.workspace.save_if_changed();
+        self.report(Ok(Reply::Effect(effect)))
+    }
+
+    fn animate_step_from(&mut self, before: Option<Position>) {
+        if let (Some(before), Ok(session)) = (before, self.workspace.session())
+            && !self.settings.no_animation
+        {
+            self.animator.start_if_stepped(before, session);
+        }
+    }
+}
+
+/// Commands.
+impl App {
+    /// Runs `command` if it is available, whether it came from a key, a click or an overlay. A
+    /// command that has a notice or an effect returns it. For Space, the arrows, `z` and the other
+    /// moves, see `handle_move` in `free_play/navigation.rs` and in `guide/state.rs`.
+    #[allow(clippy::enum_glob_use, reason = "it keeps most commands to one line")]
+    fn update(&mut self, command: AppCommand) -> Outcome {
+        use AppCommand::*;
+        use CycleDirection::{Next, Previous};
+        check_available(&self.workspace, &command)?;
+        let workspace = &mut self.workspace;
+        match command {
+            Move(movement) => return self.handle_move(movement),
+            GoToStep(step) => {
+                workspace.change_run_or_fork(|play| navigation::go_to_step(play, step))?;
+            }
+            GoToNode(node) => workspace.change_run_or_fork(|play| {
+                play.go(|run| run.jump(node));
+                Ok(())
+            })?,
+            GoToPage(page) => _ = workspace.session_mut()?.go_to_page(page),
+
+            Deliver(envelope) => interventions::deliver(workspace, envelope)?,
+            ShowDigits => return interventions::show_digits(workspace),
+            Apply(actions) => return interventions::apply(workspace, actions),
+            Heal => return interventions::apply(workspace, vec![Action::Heal]),
+            Preempt(leader) => {
+                workspace.change_run_or_fork(|play| interventions::preempt(play, leader))?;
+            }
+            Duel => return workspace.change_run_or_fork(interventions::toggle_duel),
+            RivalCommands => {
+                return workspace.change_run_or_fork(interventions::start_rival_commands);
+            }
+            Isolate(side) => {
+                workspace.change_run_or_fork(|play| interventions::isolate(play, &side))?;
+            }
+            ApplyOptions(values) => return self.apply_options(&values),
+            Caption(text) => workspace.change_run_or_fork(|play| {
+                play.set_caption(&text);
+                Ok(())
+            })?,
+
+            Autoplay => autoplay::toggle(workspace)?,
+            Faster => return Ok(autoplay::change_speed(workspace.session_mut()?, Next)),
+            Slower => return Ok(autoplay::change_speed(workspace.session_mut()?, Previous)),
+            Timed => return self.toggle_timed_mode(),
+
+            NewSandbox => workspace.push(Session::default_sandbox()),
+            FreshRun => return open::fresh_run(workspace),
+            Counterexample => return open::counterexample(workspace),
+            ReplayWithoutBug => open::replay_without_bug(workspace)?,
+            OpenLesson(lesson) => return open::resumed_lesson(workspace, &lesson, Workspace::push),
+            NextLesson(next) => return open::resumed_lesson(workspace, &next, Workspace::replace),
+            RestartLesson(lesson) => return open::lesson_at_start(workspace, &lesson),
+            OpenAnswer(lesson, page) => workspace.push(Session::answer(&lesson, page)?),
+            StartOver => workspace.session_mut()?.start_lesson_over(),
+
+            SaveAs { name, may_replace } => {
+                return save_as::request_write(workspace, &name, may_replace);
+            }
+            OpenSavedRun(stem) => return Ok(Reply::Effect(Effect::OpenSavedRun(stem))),
+            DeleteSavedRun(stem) => return Ok(Reply::Effect(Effect::DeleteSavedRun(stem))),
+
+            Open(menu) => self.open_menu(menu)?,
+            OpenHelp(page) => self.overlays.open(HelpScreen::new(page)),
+            ChangeFileName(name) => self.overlays.open(menus::file_name_prompt(&name, workspace)?),
+            AskToStartOver => self.overlays.open(start_over_picker()),
+            AskToDeleteRun(stem) => self.ask_to_delete_run(&stem),
+            ReturnToSavedRuns => self.return_to_saved_runs()?,
+            Reach(question) => return self.ask_reach_question(&question),
+            Search(goal) => self.overlays.open(menus::search_overlay(goal, workspace.session()?)?),
+
+            NextPanel => self.panel.cycle_tab(Next),
+            PreviousPanel => self.panel.cycle_tab(Previous),
+            ShowPanel(tab) => self.panel.open_tab(tab),
+            Inspect(process) => self.panel.inspect(process),
+            Maximize => self.panel.toggle_maximized(),
+            Cancel => self.panel.reset_size_and_scroll(),
+
+            Notify(text) => return Ok(Reply::Notice(text)),
+            Blank => self.is_screen_blanked = true,
+            Quit if workspace.sessions().is_empty() => {
+                return Ok(Reply::Effect(self.save_status.quit_effect()));
+            }
+            Quit => self.close_sessions(Workspace::pop),
+        }
+        Ok(Reply::Done)
+    }
+
+    /// Passes `movement` to what is on screen: the home menu, a maximized panel or the session. There
+    /// it may stand for another command, as a digit stands for delivering its message.
+    fn handle_move(&mut self, movement: Move) -> Outcome {
+        let Some(session) = self.session() else {
+            let command = self.home.handle_move(movement, self.workspace.library())?;
+            return command.map_or(Ok(Reply::Done), |command| self.update(command));
+        };
+        if let Some(direction) = movement.vertical_direction()
+            && self.panel.size() == PanelSize::Maximized
+        {
+            self.panel.scroll_by(direction.sign().into());
+            return Ok(Reply::Done);
+        }
+        let has_session_below = self.workspace.sessions().len() > 1;
+        match session.command_for_move(movement, has_session_below)? {
+            Some(command) => self.update(command),
+            None => {
+                let animates = !self.settings.no_animation;
+                Ok(self.workspace.session_mut()?.handle_move(movement, animates)?.into())
+            }
+        }
+    }
+
+    fn toggle_timed_mode(&mut self) -> Outcome {
+        let reply = self.workspace.change_run_or_fork(autoplay::toggle_timed_mode)?;
+        if self.is_timed() {
+            self.panel.select_tab(PanelTab::Costs);
+        }
+        Ok(reply)
+    }
+
+    fn apply_options(&mut self, values: &OptionsMenuValues) -> Outcome {
+        self.shows_outcome = values.shows_outcome;
+        if values.is_timed && !self.is_timed() {
+            self.panel.select_tab(PanelTab::Costs);
+        }
+        options::apply(&mut self.workspace, values)
+    }
+
+    fn open_menu(&mut self, menu: Menu) -> Result<(), InputError> {
+        let history = self.overlays.command_history();
+        let overlay = menus::overlay_for(
+            menu,
+            &self.workspace,
+            self.input_device,
+            self.shows_outcome,
+            history,
+        )?;
+        self.overlays.open(overlay);
+        if let Menu::Target(fault) = menu
+            && let Targets::Messages { .. } = fault.targets
+        {
+            self.workspace.session_mut()?.set_choosing_messages(true);
+        }
+        Ok(())
+    }
+
+    fn ask_reach_question(&mut self, question: &str) -> Outcome {
+        let state = self.workspace.session()?.run().state();
+        let search = self.overlays.enter_reach_question(question, state)?;
+        search.map_or(Ok(Reply::Done), |search| self.update(search))
+    }
+
+    fn ask_to_delete_run(&mut self, file_stem: &str) {
+        if let Some(run) = self.workspace.library().find_run(file_stem) {
+            self.overlays.open(delete_run_picker(run));
+        }
+    }
+
+    fn return_to_saved_runs(&mut self) -> Result<(), InputError> {
+        let list = saved_run_picker(self.workspace.library(), self.workspace.unix_time())?;
+        self.overlays.return_to_saved_runs(list);
+        Ok(())
+    }
+
+    /// Lets `close` end one or all sessions, and closes the panel and the overlay that went with them.
+    fn close_sessions(&mut self, close: fn(&mut Workspace)) {
+        if let Some(bottom) = self.workspace.sessions().first() {
+            self.home.offer_to_resume(bottom.guide().is_some());
+        }
+        close(&mut self.workspace);
+        self.panel.reset_size_and_scroll();
+        self.overlays.close();
+    }
+}
+
+/// What the caller reports: files, the results of effects, and what fit on the screen.
+impl App {
+    /// Opens `session` in place of any that are open.
+    #[must_use]
+    pub fn open(&mut self, session: Session) -> Vec<Effect> {
+        self.handle_input(|app| Ok(app.open_alone(session)))
+    }
+
+    /// Opens `text`, the saved run `file_stem`, in answer to [`Effect::OpenSavedRun`].
+    ///
+    /// Changes are saved to the same file only if `is_ours`: no other window can write it. They go
+    /// to a copy otherwise, and also if the run can be loaded only in part.
+    #[must_use]
+    pub fn open_saved_run(&mut self, file_stem: &str, text: &str, is_ours: bool) -> Vec<Effect> {
+        self.handle_input(|app| {
+            let (session, error) = app.workspace.load_run(file_stem, text, is_ours)?;
+            let reminder = session.free_play().and_then(unsafe_settings_reminder);
+            app.open_alone(session);
+            Ok(error.map(|error| error.to_string()).or(reminder).into())
+        })
+    }
+
+    /// Opens `text`, the contents of the lesson or scenario file `name`, which is never changed. A lesson
+    /// opens exactly where it was left.
+    #[must_use]
+    pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
+        if !is_lesson_source(text) {
+            return self.open_saved_run(name, text, false);
+        }
+        self.handle_input(|app| {
+            let session = app.workspace.load_lesson(name, text)?;
+            Ok(app.open_alone(session))
+        })
+    }
+
+    fn open_alone(&mut self, session: Session) -> Reply {
+        let notice = session.outdated_work_notice();
+        self.close_sessions(Workspace::close_all);
+        self.workspace.push(session);
+        if self.is_timed() {
+            self.panel.open_tab(PanelTab::Costs);
+        }
+        notice.into()
+    }
+
+    /// Closes every session.
+    #[must_use]
+    pub fn go_home(&mut self) -> Vec<Effect> {
+        self.handle_input(|app| {
+            app.close_sessions(Workspace::close_all);
+            Ok(Reply::Done)
+        })
+    }
+
+    /// Moves the session on screen to a frame or step, as [`Session::seek`] does.
+    pub fn seek(&mut self, position: usize) {
+        if let Ok(session) = self.workspace.session_mut() {
+            session.seek(position);
+        }
+    }
+
+    /// Replaces the open lesson with a new version of its file, and stays on the same page. If that
+    /// version has an error, the old one stays open, and the error is shown with it.
+    ///
+    /// Any saves stay queued, and are returned with the effects of the next input or tick.
+    pub fn reload_lesson(&mut self, lesson: Result<Lesson, FileError>) {
+        self.notice = Notice::default();
+        if let Some(text) = self.workspace.reload_lesson(lesson) {
+            self.notify(text);
+        }
+    }
+
+    /// Returns the effects that save all unsaved work. Call it before the program ends.
+    #[must_use]
+    pub fn take_final_save_effects(&mut self) -> Vec<Effect> {
+        self.workspace.save_if_changed();
+        self.workspace.take_effects()
+    }
+
+    /// Asks the user whether [`Effect::WriteFile`] may replace the run in the file `path`.
+    pub fn ask_to_replace(&mut self, path: &str) {
+        self.overlays.open(replace_file_picker(path));
+    }
+
+    /// Opens the prompt for the name of the run's file again, with `path` in it.
+    pub fn ask_for_another_name(&mut self, path: &str) {
+        if let Ok(prompt) = menus::file_name_prompt(path, &self.workspace) {
+            self.overlays.open(prompt);
+        }
+    }
+
+    /// Lists the run under the name of `path`, to which [`Effect::WriteFile`] has written it.
+    #[must_use]
+    pub fn name_run_after(&mut self, path: &str) -> Vec<Effect> {
+        self.handle_input(|app| {
+            app.workspace.change_run_or_fork(|play| {
+                play.set_title(save_as::title_for_file(path));
+                Ok(Reply::Done)
+            })
+        })
+    }
+
+    /// Goes back to the list without the run that [`Effect::DeleteSavedRun`] has deleted.
+    pub fn confirm_run_deleted(&mut self, file_stem: &str) {
+        if let Some(run) = self.workspace.library().find_run(file_stem) {
+            self.notice = Notice::new(format!("Deleted \"{}\".", run.label()));
+        }
+        self.forget_run(file_stem);
+        // If that was the last run, the home menu stays on screen.
+        _ = self.return_to_saved_runs();
+    }
+
+    /// Takes note that the saved run `file_stem` is gone.
+    pub fn forget_run(&mut self, file_stem: &str) {
+        self.workspace.forget_run(file_stem);
+    }
+
+    /// Takes note of `data`, which another window has saved. If it is the progress in the open
+    /// lesson, it replaces this window's version of the work, which it must include.
+    pub fn adopt_save(&mut self, data: &SaveData) {
+        self.workspace.adopt_save(data);
+    }
+
+    /// Answers [`Effect::RequestQuit`] with the `error` that keeps the work from being saved. If the
+    /// next input quits again, it quits without another warning, even if autoplay has changed
+    /// the run since.
+    pub fn warn_before_quitting(&mut self, error: String) {
+        let warning = self.save_status.warn_before_quitting(error);
+        self.notify(warning);
+        self.is_screen_blanked = false;
+    }
+
+    /// Sets [`Self::save_error`], and tells the user when saving starts to fail and when it works
+    /// again. Returns `true` if the error has changed.
+    pub fn show_save_error(&mut self, error: Option<String>) -> bool {
+        if error.as_deref() == self.save_error() {
+            return false;
+        }
+        if let Some(notice) = self.save_status.change_to(error) {
+            self.notify(notice);
+        }
+        true
+    }
+
+    /// Sets [`Self::save_error`] without a notice, for a caller that tells the user by other means.
+    pub fn set_save_error(&mut self, error: Option<String>) {
+        self.save_status.change_to(error);
+    }
+
+    /// Shows `text`, such as the result of an [`Effect`], until the next key press.
+    pub fn notify(&mut self, text: impl Into<String>) {
+        self.notice = Notice::new(self.with_key_names(&text.into()));
+    }
+
+    /// Sets the current time in seconds since the Unix epoch. The app has no clock of its own.
+    pub const fn set_unix_time(&mut self, seconds: u64) {
+        self.workspace.set_unix_time(seconds);
+    }
+
+    /// Turns the animation of steps and plots on or off.
+    pub const fn set_animation(&mut self, is_on: bool) {
+        self.settings.no_animation = !is_on;
+    }
+
+    /// Sets whether advice names keys or buttons.
+    pub const fn set_input_device(&mut self, device: InputDevice) {
+        self.input_device = device;
+    }
+
+    /// Takes note of how the panel fit on the last frame, and of the `scroll` that its lines allowed.
+    pub const fn set_panel_fit(&mut self, fit: PanelFit, scroll: isize) {
+        self.panel.set_fit(fit, scroll);
+    }
+
+    /// Takes note of whether the last frame had no room for the end of the notice, so that ↓ scrolls it.
+    pub const fn set_notice_cut_off(&mut self, is_cut_off: bool) {
+        self.notice.set_cut_off(is_cut_off);
+    }
+}
+
+/// Reading the app, which changes nothing.
+impl App {
+    /// Returns the settings from the command line.
+    pub const fn settings(&self) -> &LaunchSettings {
+        &self.settings
+    }
+
+    /// Returns what the user operates the program with.
+    pub const fn input_device(&self) -> InputDevice {
+        self.input_device
+    }
+
+    /// Returns the library and the open sessions.
+    pub const fn workspace(&self) -> &Workspace {
+        &self.workspace
+    }
+
+    /// Returns the reason why saving fails at the moment, if it does.
+    pub fn save_error(&self) -> Option<&str> {
+        self.save_status.error()
+    }
+
+    /// Returns the home menu, which is on screen while no session is open.
+    pub const fn home(&self) -> &Home {
+        &self.home
+    }
+
+    /// Returns the session on screen.
+    pub fn session(&self) -> Option<&Session> {
+        self.workspace.sessions().last()
+    }
+
+    /// Returns the text of the header line.
+    pub fn heading(&self) -> Heading {
+        self.session().map_or_else(
+            || Heading { title: "Paxoscope".to_owned(), ..Heading::default() },
+            Session::heading,
+        )
+    }
+
+    /// Returns the text of the lesson on screen.
+    pub fn text_panel(&self) -> Option<TextPanel> {
+        self.session()?.guide().map(text_panel)
+    }
+
+    /// Returns every text that the lesson's page shows below its current boxes, with its vote grid.
+    pub fn page_texts(&self) -> Vec<(TextPanel, Option<VoteTable>)> {
+        let guide = self.session().and_then(Session::guide);
+        guide.map(page_texts).unwrap_or_default()
+    }
+
+    /// Returns the message that is shown until the next key press.
+    pub fn notice(&self) -> Option<&str> {
+        self.notice.text()
+    }
+
+    /// Returns the open menu or prompt.
+    pub const fn overlay(&self) -> Option<&Overlay> {
+        self.overlays.current()
+    }
+
+    /// Returns the state of the panel.
+    pub const fn panel_state(&self) -> &PanelState {
+        &self.panel
+    }
+
+    /// Returns `true` if the last key or click was refused. [`Self::notice`] then says why.
+    pub const fn was_input_rejected(&self) -> bool {
+        self.notice.is_rejection()
+    }
+
+    /// Returns `true` if the presenter has blanked the screen.
+    pub const fn is_screen_blanked(&self) -> bool {
+        self.is_screen_blanked
+    }
+
+    /// Returns the scene of the current run, with any open prompt and the messages that are leaving.
+    pub fn scene(&self) -> Option<Scene<'_>> {
+        Some(Scene::of(&self.scene_input()?))
+    }
+
+    /// Returns [`Self::scene`] or, while the message of the last step is on its way, the scene before it.
+    pub fn scene_to_draw(&self) -> Option<Scene<'_>> {
+        let after = self.scene_input()?;
+        let input = self.animator.before_arrival(&after).unwrap_or(after);
+        Some(Scene::of(&input))
+    }
+
+    fn scene_input(&self) -> Option<SceneInput<'_>> {
+        let mut input = self.session()?.scene_input();
+        if let Some(Overlay::Prompt(prompt)) = self.overlay() {
+            input.selection = Some(prompt.selection(self.input_device));
+        }
+        input.motion = self.animator.leaving_motion();
+        input.shows_outcome = self.shows_outcome;
+        Some(input)
+    }
+
+    /// Returns the status lines below the cluster of `scene`, in order.
+    pub fn status_lines(&self, scene: Option<&Scene<'_>>) -> Vec<StatusLine> {
+        let explanation = self
+            .overlay()
+            .map(|overlay| overlay.explanation_lines(self.input_device, scene))
+            .unwrap_or_default();
+        let mut lines = match scene {
+            _ if !explanation.is_empty() => explanation
+                .into_iter()
+                .map(|text| StatusLine::new(StatusLineTopic::Explanation, text))
+                .collect(),
+            Some(scene) => scene.narration.clone(),
+            None => Vec::new(),
+        };
+        for line in &mut lines {
+            line.text = self.with_key_names(&line.text);
+        }
+        let notice = self.notice.scrolled_text().or_else(|| self.workspace.stale_lesson_notice());
+        lines.retain(|line| Some(&line.text) != notice.as_ref());
+        lines.extend(notice.map(|notice| StatusLine::new(StatusLineTopic::Notice, notice)));
+        lines
+    }
+
+    /// Replaces each `<kbd>g</kbd>` in `text` with the name of that key.
+    fn with_key_names(&self, text: &str) -> String {
+        replace_keys(text, |key| self.name_of_key(key))
+    }
+
+    /// Returns what a sentence calls `key`. On a phone, that is the label of its button.
+    fn name_of_key(&self, key: Key) -> String {
+        let (InputDevice::Touch, Some(command)) = (self.input_device, AppCommand::from_key(key))
+        else {
+            return key.to_string();
+        };
+        let on_screen = self.key_hints().into_iter().find(|hint| hint.key == key);
+        let hint = on_screen.unwrap_or_else(|| KeyHint::new(command));
+        format!("“{}”", hint.label)
+    }
+
+    /// Returns the keys of the key bar, the most important first.
+    pub fn key_hints(&self) -> Vec<KeyHint> {
+        match (self.overlay(), self.session()) {
+            (Some(overlay), _) => overlay.key_hints(self.input_device),
+            (None, Some(session)) => session_key_hints(session, &self.workspace),
+            (None, None) => {
+                let mut hints = self.home.key_hints(self.workspace.library());
+                if !self.settings.is_in_browser {
+                    hints.push(KeyHint::new(AppCommand::Quit));
+                }
+                hints
+            }
+        }
+    }
+
+    /// Returns `true` if the screen is updating without input, so that [`Self::tick`] must be
+    /// called every frame.
+    pub fn needs_frequent_ticks(&self) -> bool {
+        let is_busy = match self.overlay() {
+            Some(overlay) => matches!(overlay, Overlay::Search(_)),
+            None => self.session().is_some_and(Session::is_busy),
+        };
+        is_busy || self.animator.is_running()
+    }
+
+    fn verdict_at_start(&self) -> Option<String> {
+        self.session()?.free_play()?.verdict_at_start().map(str::to_owned)
+    }
+
+    fn is_timed(&self) -> bool {
+        self.session().and_then(Session::free_play).is_some_and(FreePlay::is_timed)
+    }
+}

@@ -1,0 +1,82 @@
+//! Decides when the session on screen is saved, and under which name.
+//!
+//! Only that session can change, and it is saved before it is covered or closed. So one revision
+//! tells whether there is any unsaved work.
+
+use std::time::Duration;
+
+use crate::engine::syntax::Scenario;
+use crate::tui::app::library::{SaveData, SaveFileKey};
+use crate::tui::app::session::free_play::resume;
+use crate::tui::app::session::{Revision, Session};
+
+/// The interval between periodic saves. It leaves a slow disk the time to have every change within
+/// a second.
+const SAVE_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Knows the one revision that needs no saving. Any other revision of the session on screen does.
+#[derive(Default)]
+pub(crate) struct Autosaver {
+    /// The prefix of this window's run files, and their number.
+    window_id: String,
+    run_file_count: usize,
+    /// The revision that needs no saving: the one that was saved last, or one that holds no work of
+    /// the user's.
+    saved: Option<Revision>,
+    since_periodic_save: Duration,
+}
+
+impl Autosaver {
+    pub(crate) fn new(window_id: String) -> Self {
+        Self { window_id, ..Self::default() }
+    }
+
+    /// Returns a file that no session, in any window, has had.
+    pub(crate) fn new_run_file(&mut self) -> SaveFileKey {
+        self.run_file_count += 1;
+        let (window, number) = (&self.window_id, self.run_file_count);
+        SaveFileKey::Run(format!("{window}-{number}"))
+    }
+
+    pub(crate) fn mark_saved(&mut self, session: &Session) {
+        self.saved = Some(session.revision());
+    }
+
+    pub(crate) fn mark_unsaved(&mut self) {
+        self.saved = None;
+    }
+
+    /// Returns what to write if `session` has changed, and from then on counts it as saved.
+    pub(crate) fn take_changes(&mut self, session: &Session) -> Option<SaveData> {
+        let revision = Some(session.revision());
+        if self.saved == revision {
+            return None;
+        }
+        self.saved = revision;
+        save_data(session)
+    }
+
+    /// Lets `elapsed` pass, and returns `true` if a periodic save is due.
+    pub(crate) fn tick(&mut self, elapsed: Duration) -> bool {
+        self.since_periodic_save += elapsed;
+        let is_due = self.since_periodic_save >= SAVE_INTERVAL;
+        if is_due {
+            self.since_periodic_save = Duration::ZERO;
+        }
+        is_due
+    }
+}
+
+/// Returns the contents of the session's file, or `None` if it has no file.
+fn save_data(session: &Session) -> Option<SaveData> {
+    Some(match session.file()? {
+        SaveFileKey::Run(stem) => {
+            let scenario = Scenario {
+                autosave: Some(Box::new(resume::capture(session.free_play()?))),
+                ..session.to_scenario()
+            };
+            SaveData::Run(stem.clone(), scenario)
+        }
+        SaveFileKey::LessonProgress(_) => SaveData::LessonProgress(session.guide()?.progress()),
+    })
+}

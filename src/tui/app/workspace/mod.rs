@@ -1,0 +1,278 @@
+//! The user's work: the library, and the stack of open sessions.
+//!
+//! An intervention on a lesson's page, such as a crash, doesn't change the lesson:
+//! [`Workspace::change_run_or_fork`] copies its run into an experiment, which goes on top.
+
+mod autosaver;
+pub(super) mod save_status;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::effect::Effect;
+use super::input::InputError;
+use super::library::{ContentLibrary, SaveData, SaveFileKey};
+use super::session::free_play::{FreePlay, resume};
+use super::session::{Session, load_scenario};
+use crate::engine::syntax::{FileError, Lesson, Scenario};
+use autosaver::Autosaver;
+
+/// The library and the open sessions. No session is covered or closed without being saved.
+#[derive(Default)]
+pub struct Workspace {
+    library: ContentLibrary,
+    unix_time: u64,
+    /// The last one is on screen.
+    sessions: Vec<Session>,
+    autosaver: Autosaver,
+    /// Why the newest version of a lesson's file doesn't load.
+    reload_error: Option<FileError>,
+    /// The file operations that the caller has yet to receive.
+    effects: Vec<Effect>,
+}
+
+impl Workspace {
+    pub(super) fn new(library: ContentLibrary, window_id: String) -> Self {
+        Self { library, autosaver: Autosaver::new(window_id), ..Self::default() }
+    }
+
+    /// Returns the lessons, the saved runs and the progress.
+    pub const fn library(&self) -> &ContentLibrary {
+        &self.library
+    }
+
+    /// Returns the current time in seconds since the Unix epoch, which dates the saved runs.
+    pub const fn unix_time(&self) -> u64 {
+        self.unix_time
+    }
+
+    pub(super) const fn set_unix_time(&mut self, seconds: u64) {
+        self.unix_time = seconds;
+    }
+
+    pub(super) fn forget_run(&mut self, file_stem: &str) {
+        self.library.forget_run(file_stem);
+    }
+
+    /// Returns the open sessions. The last one is on screen.
+    pub fn sessions(&self) -> &[Session] {
+        &self.sessions
+    }
+
+    pub(super) fn session(&self) -> Result<&Session, InputError> {
+        self.sessions.last().ok_or(InputError::NoRun)
+    }
+
+    pub(super) fn session_mut(&mut self) -> Result<&mut Session, InputError> {
+        self.sessions.last_mut().ok_or(InputError::NoRun)
+    }
+
+    /// Returns the files to which the open sessions are saved.
+    pub fn open_save_files(&self) -> impl Iterator<Item = &SaveFileKey> {
+        let sessions = self.sessions.iter();
+        sessions.filter_map(Session::file)
+    }
+
+    /// Returns the file of the open lesson, unless that lesson is built in.
+    pub fn open_lesson_file(&self) -> Option<&String> {
+        let lesson = &self.sessions.first()?.frame()?.lesson;
+        let is_custom = self.library.custom_lessons().contains(lesson);
+        is_custom.then_some(&lesson.file)
+    }
+
+    /// Returns the file of the open run or lesson, not counting an experiment on top of it.
+    pub fn current_save_file_key(&self) -> Option<&SaveFileKey> {
+        let (bottom, above) = self.sessions.split_first()?;
+        let above = above.iter().rev().filter(|session| !session.is_experiment());
+        above.chain([bottom]).find_map(Session::file)
+    }
+
+    /// Opens `session` on top. A run isn't saved until it changes. A lesson is saved at once, so that
+    /// "Continue" on the home screen leads to it.
+    pub(super) fn push(&mut self, mut session: Session) {
+        self.save_if_changed();
+        if session.guide().is_some() {
+            self.autosaver.mark_unsaved();
+        } else {
+            self.autosaver.mark_saved(&session);
+            if session.file().is_none() {
+                session.set_file(self.autosaver.new_run_file());
+            }
+        }
+        self.sessions.push(session);
+    }
+
+    pub(super) fn pop(&mut self) {
+        self.save_if_changed();
+        self.sessions.pop();
+        self.mark_saved();
+    }
+
+    pub(super) fn replace(&mut self, session: Session) {
+        self.pop();
+        self.push(session);
+    }
+
+    /// Replaces the run on screen with its replay in another cluster, so that both can be opened again.
+    pub(super) fn replace_with_what_if(&mut self, replay: Session) {
+        // A generated run, such as a search result, is in no file or page, even if it is unchanged.
+        let original = self.sessions.last().and_then(Session::free_play);
+        if original.is_some_and(FreePlay::is_generated) {
+            self.autosaver.mark_unsaved();
+        }
+        let has_steps = replay.run().step_count() > 0;
+        self.replace(replay);
+        if has_steps {
+            self.autosaver.mark_unsaved();
+        }
+    }
+
+    pub(super) fn close_all(&mut self) {
+        self.save_if_changed();
+        self.sessions.clear();
+    }
+
+    /// Applies `change` to the run on screen. On a lesson's page, forks an experiment and applies it
+    /// there instead. The experiment opens only if `change` succeeds, and starts after the change, so
+    /// that one step back returns to the page.
+    pub(super) fn change_run_or_fork<T>(
+        &mut self,
+        change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
+    ) -> Result<T, InputError> {
+        let session = self.session_mut()?;
+        let Some(mut experiment) = session.fork() else {
+            return session.change_free_play(change);
+        };
+        let revision_of_page = experiment.revision();
+        let result = experiment.change_free_play(|play| {
+            let result = change(play)?;
+            play.start_experiment_here();
+            Ok(result)
+        })?;
+        let has_changed = experiment.revision() != revision_of_page;
+        session.stop_choosing_messages();
+        self.push(experiment);
+        if has_changed {
+            self.autosaver.mark_unsaved();
+        }
+        Ok(result)
+    }
+
+    /// Loads `text`, the saved run `file_stem`, up to its first error. Changes are saved to the same
+    /// file only if it `is_ours` and has no error.
+    pub(super) fn load_run(
+        &mut self,
+        file_stem: &str,
+        text: &str,
+        is_ours: bool,
+    ) -> Result<(Session, Option<FileError>), FileError> {
+        let parsed = Scenario::parse(file_stem, text);
+        let scenario = parsed.inspect_err(|_| self.library.mark_unreadable(file_stem))?;
+        let (title, run, error) = load_scenario(&scenario, file_stem, text)?;
+        let mut session = Session::from(match &scenario.autosave {
+            Some(saved) => resume::restore(title, run, saved, &self.library),
+            None => FreePlay::sandbox(title, run),
+        });
+        if is_ours && error.is_none() {
+            session.set_file(SaveFileKey::Run(file_stem.to_owned()));
+        }
+        Ok((session, error))
+    }
+
+    /// Adds the lesson `text` to the library, and loads it exactly where it was left.
+    pub(super) fn load_lesson(&mut self, name: &str, text: &str) -> Result<Session, FileError> {
+        let lesson = Lesson::parse(name, text)?;
+        // A version that doesn't run must not replace the one in the library.
+        Session::lesson(&Arc::new(lesson.clone()))?;
+        self.save_if_changed();
+        let lesson = self.library.add_custom_lesson(lesson);
+        Session::lesson_with_progress(&lesson, &self.library, self.library.lesson_progress(&lesson))
+    }
+
+    /// Returns the reason why the lesson on screen is older than its file, if it is.
+    pub(super) fn stale_lesson_notice(&self) -> Option<String> {
+        let (error, frame) = (self.reload_error.as_ref()?, self.sessions.last()?.frame()?);
+        (error.file == frame.lesson.file).then(|| format!("Not reloaded: {error}"))
+    }
+
+    /// Replaces the open lesson, if there is one, with a new version. Returns what to tell the user.
+    pub(super) fn reload_lesson(&mut self, lesson: Result<Lesson, FileError>) -> Option<String> {
+        let result = lesson.and_then(|lesson| self.swap_lesson(lesson));
+        self.reload_error = result.as_ref().err().cloned();
+        result.ok()?
+    }
+
+    fn swap_lesson(&mut self, lesson: Lesson) -> Result<Option<String>, FileError> {
+        self.save_if_changed();
+        let Some(old) = self.sessions.first().and_then(Session::guide) else {
+            return Ok(None);
+        };
+        // A version that doesn't run must not replace the one in the library.
+        Session::lesson(&Arc::new(lesson.clone()))?;
+        let own = old.progress();
+        let lesson = self.library.add_lesson_file(lesson);
+        // If the id has changed to that of another lesson, its progress must not be overwritten.
+        let progress = match self.library.lesson_progress(&lesson) {
+            Some(saved) if saved.lesson != own.lesson => saved.clone(),
+            Some(_) | None => own,
+        };
+        self.sessions[0] = Session::lesson_with_progress(&lesson, &self.library, Some(&progress))?;
+        self.mark_saved();
+        let notice = self.sessions[0].outdated_work_notice();
+        Ok(notice.or_else(|| Some(format!("Reloaded {}.", lesson.file))))
+    }
+
+    /// Takes note of `data`, which another window has saved. If it is the progress in the open
+    /// lesson, it replaces this window's version of the work, which it must include.
+    pub(super) fn adopt_save(&mut self, data: &SaveData) {
+        self.library.record_save(data);
+        let is_on_screen = self.sessions.len() == 1;
+        if let (SaveData::LessonProgress(progress), Some(session)) =
+            (data, self.sessions.first_mut())
+            && session.file() == Some(&data.file_key())
+        {
+            session.sync_progress(progress);
+            if is_on_screen {
+                self.mark_saved();
+            }
+        }
+    }
+
+    fn mark_saved(&mut self) {
+        if let Some(session) = self.sessions.last() {
+            self.autosaver.mark_saved(session);
+        }
+    }
+
+    pub(super) fn save_if_changed(&mut self) {
+        if let Some(session) = self.sessions.last()
+            && let Some(mut data) = self.autosaver.take_changes(session)
+        {
+            data.set_time(self.unix_time);
+            self.library.record_save(&data);
+            self.effects.push(Effect::Save(Box::new(data)));
+        }
+    }
+
+    /// Saves unless that would delay the next key press. The periodic save covers a long run.
+    pub(super) fn save_unless_long(&mut self) {
+        let is_long = |session: &Session| {
+            session.guide().is_none() && session.run().step_count() > SaveData::MAX_IMMEDIATE_STEPS
+        };
+        if !self.session().is_ok_and(is_long) {
+            self.save_if_changed();
+        }
+    }
+
+    /// Lets `elapsed` pass. Twice a second, saves and asks for the files to be polled.
+    pub(super) fn tick(&mut self, elapsed: Duration) {
+        if self.autosaver.tick(elapsed) {
+            self.save_if_changed();
+            self.effects.push(Effect::PollFiles);
+        }
+    }
+
+    pub(super) fn take_effects(&mut self) -> Vec<Effect> {
+        std::mem::take(&mut self.effects)
+    }
+}

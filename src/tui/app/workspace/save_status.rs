@@ -1,0 +1,51 @@
+//! Whether saving works, and the warning before quitting while it doesn't.
+
+use crate::tui::app::effect::Effect;
+
+/// The reason why saving fails, if it does.
+///
+/// Quitting discards unsaved work only if the previous input was an attempt to quit as well, which
+/// drew a warning.
+#[derive(Default)]
+pub(crate) struct SaveStatus {
+    error: Option<String>,
+    has_just_warned: bool,
+}
+
+impl SaveStatus {
+    pub(crate) fn error(&self) -> Option<&str> {
+        self.error.as_deref()
+    }
+
+    /// Returns the effect of an attempt to quit.
+    pub(crate) const fn quit_effect(&self) -> Effect {
+        if self.has_just_warned { Effect::Quit } else { Effect::RequestQuit }
+    }
+
+    /// Records that `error` has kept the program from quitting, and returns the warning.
+    pub(crate) fn warn_before_quitting(&mut self, error: String) -> String {
+        let warning = format!("Can't save: {error}. Quit again to discard your changes.");
+        self.error = Some(error);
+        self.has_just_warned = true;
+        warning
+    }
+
+    /// Lets the warning lapse, because the user has done something else.
+    pub(crate) const fn forget_warning(&mut self) {
+        self.has_just_warned = false;
+    }
+
+    /// Records a new `error`, or with `None` that saving works again. Returns what to tell the user.
+    pub(crate) fn change_to(&mut self, error: Option<String>) -> Option<String> {
+        self.error = error;
+        match &self.error {
+            // The warning says how to quit, so it stays on screen.
+            Some(_) if self.has_just_warned => None,
+            Some(error) => Some(format!("Can't save: {error}. Paxoscope will keep trying.")),
+            None => {
+                self.has_just_warned = false;
+                Some("Saving works again.".to_owned())
+            }
+        }
+    }
+}

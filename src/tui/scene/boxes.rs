@@ -1,0 +1,233 @@
+//! The processes of a picture: their boxes, and their sides of a partition.
+
+use std::time::Duration;
+
+use super::input::{SceneInput, Selection};
+use super::picture::{ClientView, NameView, NodeBadge, NodeView, SideView};
+use super::story::Story;
+use crate::engine::narration::HideableConcept::{Chosen, Clients};
+use crate::engine::narration::{
+    ProcessGroup, Tally, ViewOptions, VisibleField, outdated_leaders, process_status_wordings,
+    visible_fields,
+};
+use crate::engine::protocol::{Ballot, ClientId, LeaderId, Phase, ProcessId};
+use crate::engine::sim::{
+    AcceptorStatus, Action, FailureDetector, Machine, ProcessField, Step, World,
+};
+
+/// No box on screen has room for more entries of a list, and on paper they would fill a page.
+const MAX_LIST_ENTRIES: usize = 32;
+
+/// Returns the box of each replica, leader and acceptor that the view shows.
+pub(super) fn node_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<NodeView> {
+    let processes = input.run.world().cluster().processes();
+    let shown =
+        processes.filter(|&process| !is_client(process) && input.view.shows_process(process));
+    shown.map(|process| node_view(input, story, process)).collect()
+}
+
+pub(super) fn client_views<'a>(input: &SceneInput<'a>) -> Vec<ClientView<'a>> {
+    let clients = input.run.world().cluster().clients();
+    let shown = clients.filter(|_| input.view.shows_concept(Clients));
+    shown.filter_map(|id| client_view(input, id)).collect()
+}
+
+fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> NodeView {
+    let (run, world, step) = (input.run, input.run.world(), story.step);
+    let view = &input.view.marking_commands();
+    let is_up = world.is_up(process);
+    let world_before = step.map(|step| &step.before.world);
+    let fields = visible_fields(view, world_before, world, process, MAX_LIST_ENTRIES);
+    // Changes and selections are both drawn in reverse video, so a selection hides the changes.
+    let marks_changes =
+        input.selection.is_none() && step.is_some_and(|step| acts_in(step, process));
+    let mut node = NodeView {
+        name: name_view(input, process),
+        badge: badge(world, process),
+        adopted_ballot: None,
+        title_ballot: None,
+        changes: marks_changes.then(|| changed_fields(&fields)),
+        fields,
+        choosing_vote: None,
+        status: process_status_wordings(view, world, step, process),
+        tally: None,
+        countdown: None,
+        stored_and_lost: (!is_up).then(|| stored_and_lost(world, process)),
+    };
+    match process {
+        ProcessId::Leader(id) => {
+            let leader = world.leader_state(id);
+            // Like "chosen", "outdated" is something that no process can see, so one setting hides both.
+            let may_be_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
+            if may_be_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
+                node.badge = Some(NodeBadge::Outdated);
+            } else if is_up && leader.active {
+                node.title_ballot = Some(leader.ballot_num);
+            }
+            node.tally =
+                Tally::new(view, run.state(), step.filter(|_| story.gives_verdicts), leader);
+            node.countdown = countdown(input, id);
+        }
+        ProcessId::Acceptor(id) => {
+            if is_up && view.shows_field(process, ProcessField::BallotNum) {
+                node.adopted_ballot = world.promised_ballot(id);
+                node.title_ballot =
+                    node.adopted_ballot.filter(|&ballot| !is_abandoned(view, world, ballot));
+            }
+            if view.shows_concept(Chosen)
+                && let Some(step) = step
+                && let Some(chosen) = step.after.monitor.newly_chosen_pvalue()
+                && run.history().voters(&chosen).contains(id)
+            {
+                node.choosing_vote = Some((view.pvalue_notation(chosen), chosen.command));
+            }
+        }
+        ProcessId::Client(_) | ProcessId::Replica(_) => {}
+    }
+    node
+}
+
+/// Returns the failure detector of `leader` and the time until it expires, if one is running.
+fn countdown(input: &SceneInput<'_>, leader: LeaderId) -> Option<(FailureDetector, Duration)> {
+    let detector = input.run.clock()?.failure_detector_of_leader(leader)?;
+    Some((detector, detector.time_left(input.now?)))
+}
+
+/// Returns those of `fields` that the last step changed, the most telling first.
+fn changed_fields(fields: &[VisibleField]) -> Vec<ProcessField> {
+    use ProcessField::{Accepted, Active, App, BallotNum, Decisions, GcSlot, Log, Proposals};
+    // A leader's border already shows `active`, and a replica's state follows from its log.
+    let mut changed = vec![Accepted, Log, Decisions, Proposals, BallotNum, Active, GcSlot, App];
+    changed.retain(|wanted| {
+        let mut fields = fields.iter();
+        fields.any(|field| field.field == *wanted && field.last_changed_value().is_some())
+    });
+    changed
+}
+
+/// Returns `true` if the leader of `ballot` is on screen and has moved on to a higher ballot. An
+/// acceptor's title in that leader's color would then suggest a promise to the new ballot.
+fn is_abandoned(view: &ViewOptions, world: &World, ballot: Ballot) -> bool {
+    let owner = world.leader(ballot.leader);
+    view.shows_process(ballot.leader.into())
+        && owner.is_some_and(|owner| owner.state.ballot_num > ballot)
+}
+
+fn client_view<'a>(input: &SceneInput<'a>, id: ClientId) -> Option<ClientView<'a>> {
+    let client = &input.run.world().client(id)?.state;
+    let (context, clock) = (input.run.world().context(), input.run.clock());
+    let pending = client.pending.last().copied();
+    let last_answered = client.responses.keys().next_back().copied();
+    let latest = pending.or(last_answered);
+    Some(ClientView {
+        name: name_view(input, id.into()),
+        command: latest.and_then(|id| Some((id, &context.command(id)?.op))),
+        is_done: pending.is_none(),
+        waited: pending.and_then(|id| clock?.metrics().pending_command_age(id, input.now?)),
+    })
+}
+
+fn name_view(input: &SceneInput<'_>, process: ProcessId) -> NameView {
+    let machine = Machine::hosting(process, input.run.world().cluster());
+    let includes_process = |target: &Machine| [machine, process.into()].contains(target);
+    let (is_candidate, is_selected) = match &input.selection {
+        Some(Selection::Machines { candidates, selected }) => {
+            (candidates.iter().any(includes_process), selected.iter().any(includes_process))
+        }
+        Some(Selection::Message(_)) | None => (false, false),
+    };
+    NameView { process, is_candidate, is_selected }
+}
+
+/// Returns the sides of the partition from left to right. They are sorted by their first acceptor,
+/// so that A0, A1, A2 stay in order where possible.
+pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideView> {
+    let (view, world) = (input.view, input.run.world());
+    let side = |(index, processes): (usize, Vec<ProcessId>)| {
+        let is_here = |process| processes.contains(&process) && world.is_up(process);
+        let quorum = world.current_quorum(Phase::Two).with_replies_where(|id| is_here(id.into()));
+        SideView {
+            processes,
+            is_largest: index == 0,
+            quorum: story.gives_verdicts.then_some(quorum),
+        }
+    };
+    let by_size = partition_sides(view, world).into_iter().enumerate();
+    let mut sides: Vec<_> = by_size.map(side).collect();
+    let is_acceptor = |process: &ProcessId| matches!(process, ProcessId::Acceptor(_));
+    sides.sort_by_key(|side| side.processes.iter().copied().find(is_acceptor));
+    sides
+}
+
+/// Returns the processes on each side of the partition, the largest side first.
+///
+/// Returns a single side unless the cut links divide all servers into groups. Clients that
+/// reach everyone are on the first side.
+fn partition_sides(view: &ViewOptions, world: &World) -> Vec<Vec<ProcessId>> {
+    let cluster = world.cluster();
+    let groups = world.partition().map(|cut| cut.groups_by_size()).unwrap_or_default();
+    let mut sides = vec![Vec::new(); groups.len().max(1)];
+    for process in cluster.processes() {
+        let machine = Machine::hosting(process, cluster);
+        match groups.iter().position(|group| group.contains(&machine)) {
+            Some(side) => sides[side].push(process),
+            None if is_client(process) || !view.shows_process(process) => {
+                sides[0].push(process);
+            }
+            None => return vec![cluster.processes().collect()],
+        }
+    }
+    sides
+}
+
+fn badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
+    if !world.is_up(process) {
+        return Some(NodeBadge::Crashed);
+    }
+    if world.is_slow(process) {
+        return Some(NodeBadge::Slow);
+    }
+    match process {
+        ProcessId::Leader(id) => {
+            let leader = &world.leader(id)?.state;
+            if leader.active {
+                Some(NodeBadge::Active)
+            } else if leader.is_scouting() {
+                Some(NodeBadge::Scouting)
+            } else if leader.preempted_by.is_some() {
+                Some(NodeBadge::Preempted)
+            } else {
+                None
+            }
+        }
+        ProcessId::Acceptor(id) => match world.acceptor_status(id) {
+            AcceptorStatus::Member => None,
+            // A new acceptor can get work before the reconfiguration that adds it has taken
+            // effect for all earlier slots. "Standby" would then be wrong.
+            AcceptorStatus::Standby if world.promised_ballot(id).is_some() => None,
+            AcceptorStatus::Standby => Some(NodeBadge::Standby),
+            AcceptorStatus::Retired => Some(NodeBadge::Retired),
+        },
+        ProcessId::Client(_) | ProcessId::Replica(_) => None,
+    }
+}
+
+fn stored_and_lost(world: &World, process: ProcessId) -> (Vec<ProcessField>, Vec<ProcessField>) {
+    let collects_garbage = world.context().options.garbage_collection;
+    let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);
+    fields
+        .iter()
+        .filter(|field| collects_garbage || **field != ProcessField::GcSlot)
+        .partition(|field| field.is_on_disk(world, process))
+}
+
+/// Returns `true` if `process` did something in `step` that is worth marking. A crash already has
+/// its badge, and a ping changes nothing of interest.
+fn acts_in(step: &Step, process: ProcessId) -> bool {
+    let is_quiet = matches!(step.action, Action::Crash(_) | Action::Ping(_));
+    !is_quiet && step.action.actors().contains(&process)
+}
+
+const fn is_client(process: ProcessId) -> bool {
+    matches!(process, ProcessId::Client(_))
+}

@@ -1,0 +1,79 @@
+//! How much a screen may tell the user.
+//!
+//! The sandbox tells everything. Within a lesson, some of that would answer an open exercise or
+//! mention things that haven't been taught yet.
+
+use super::input::{SceneInput, ScreenKind};
+use crate::engine::narration::{HideableConcept, ViewOptions};
+
+/// What a screen shows besides the state of the cluster.
+#[derive(Clone, Copy)]
+pub(super) struct Disclosure {
+    pub(super) detail: DetailLevel,
+    /// What the side panels must not give away.
+    pub(super) secret: Option<Secret>,
+    /// Whether the "Next:" line says what the step will lead to.
+    pub(super) shows_outcome: bool,
+    /// Whether to say if the cluster is stuck, why, and which leaders have been replaced.
+    pub(super) shows_progress: bool,
+    /// Whether to add remarks, such as that a replica is lagging.
+    pub(super) shows_notes: bool,
+}
+
+/// What a learner has yet to find out.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Secret {
+    /// The solution of a task, which the outcome of a step or the model checker could give away.
+    Solution,
+    /// The answer to a question, which even a rejection or a quorum could give away.
+    Answer,
+}
+
+/// Whether a screen mentions what its view hides.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum DetailLevel {
+    /// Every step and every violated invariant is reported.
+    Full,
+    /// Steps about hidden messages are not reported, nor are invariants other than agreement.
+    Simplified,
+}
+
+impl DetailLevel {
+    pub(super) fn of(view: &ViewOptions) -> Self {
+        if view.shows_concept(HideableConcept::Details) { Self::Full } else { Self::Simplified }
+    }
+}
+
+impl Disclosure {
+    pub(super) fn of(input: &SceneInput<'_>) -> Self {
+        let detail = match input.screen {
+            // The user picks these steps, so each is narrated, whatever the page had left out.
+            ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => DetailLevel::Full,
+            _ => DetailLevel::of(input.view),
+        };
+        match input.screen {
+            ScreenKind::FreePlay(page) => Self {
+                detail,
+                secret: None,
+                shows_outcome: input.shows_outcome,
+                // If the page asks a question, "stuck" or "L0 is outdated" could be the answer.
+                shows_progress: !page.is_some_and(|page| page.frame.is_exercise()),
+                shows_notes: detail == DetailLevel::Full,
+            },
+            ScreenKind::Task { has_had_help, .. } => Self {
+                detail,
+                secret: (!has_had_help).then_some(Secret::Solution),
+                shows_outcome: has_had_help,
+                shows_progress: false,
+                shows_notes: has_had_help && detail == DetailLevel::Full,
+            },
+            ScreenKind::Page(frame) => Self {
+                detail,
+                secret: frame.is_exercise().then_some(Secret::Answer),
+                shows_outcome: false,
+                shows_progress: false,
+                shows_notes: false,
+            },
+        }
+    }
+}

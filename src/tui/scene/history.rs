@@ -1,0 +1,93 @@
+//! The whole run, for the side panels and the log grid.
+//!
+//! They show as many steps as fit, so the scene can't prepare their contents. Instead, they get the
+//! run together with the limits on what they may reveal.
+
+use std::time::Duration;
+
+use super::disclosure::{DetailLevel, Disclosure, Secret};
+use super::input::{SceneInput, ScreenKind};
+use crate::engine::narration::{ViewOptions, VoteTable, describe_violation};
+use crate::engine::protocol::{Ballot, Slot};
+use crate::engine::sim::{Envelope, Step, Violation, World};
+use crate::engine::timeline::RunTree;
+
+/// A run, and how much the panels and the log grid may tell about it.
+#[derive(Clone, Copy)]
+pub struct RunHistory<'a> {
+    /// The run, at the state that is on screen.
+    pub run: &'a RunTree,
+    /// The fields and concepts that are visible.
+    pub view: &'a ViewOptions,
+    /// The virtual time in timed mode.
+    pub now: Option<Duration>,
+    /// What the learner has yet to find out.
+    pub secret: Option<Secret>,
+    pub(super) has_vote_grids: bool,
+    pub(super) detail: DetailLevel,
+}
+
+impl<'a> RunHistory<'a> {
+    /// Returns the run of `input`, with the limits of its screen.
+    pub fn new(input: &SceneInput<'a>) -> Self {
+        let Disclosure { secret, detail, .. } = Disclosure::of(input);
+        Self {
+            run: input.run,
+            view: input.view,
+            now: input.now,
+            secret,
+            has_vote_grids: match input.screen {
+                ScreenKind::Page(frame) => frame.shows_vote_table,
+                ScreenKind::FreePlay(_) | ScreenKind::Task { .. } => true,
+            },
+            detail,
+        }
+    }
+
+    /// Returns the cluster in the current state.
+    pub fn world(&self) -> &'a World {
+        self.run.world()
+    }
+
+    /// Returns the ballot that `envelope` rejects, unless that is withheld.
+    pub fn rejected_ballot(&self, envelope: &Envelope) -> Option<Ballot> {
+        rejected_ballot(envelope).filter(|_| self.secret != Some(Secret::Answer))
+    }
+
+    /// Describes each invariant that `step` violated and that may be mentioned.
+    pub fn describe_violations_of(&self, step: &Step) -> Vec<String> {
+        let violations = step.after.monitor.new_violations();
+        violations
+            .iter()
+            .filter(|violation| {
+                self.detail == DetailLevel::Full || matches!(violation, Violation::Conflict(_))
+            })
+            .map(|violation| describe_violation(self.view, &step.after.world, violation))
+            .collect()
+    }
+
+    /// Returns the vote grid of `slot`, or `None` if it is withheld.
+    pub fn votes(&self, slot: Slot) -> Option<VoteTable> {
+        let table = || VoteTable::new(&self.view.marking_commands(), self.run.state(), slot);
+        self.has_vote_grids.then(table)
+    }
+}
+
+/// Returns the messages in flight that `view` shows, oldest first.
+pub fn displayed_messages<'a>(
+    run: &'a RunTree,
+    view: &ViewOptions,
+) -> impl Iterator<Item = &'a Envelope> {
+    let envelopes = run.messages_in_flight().map(|message| message.envelope);
+    envelopes.filter(|envelope| is_displayed(view, run.world(), envelope))
+}
+
+/// Returns `true` if `envelope` is drawn. Messages to a process that is both hidden and crashed are
+/// not: lessons crash a process to keep it out of the story, and its messages would pile up.
+pub(super) fn is_displayed(view: &ViewOptions, world: &World, envelope: &Envelope) -> bool {
+    view.shows_message(envelope) && (world.is_up(envelope.to) || view.shows_process(envelope.to))
+}
+
+pub(super) fn rejected_ballot(Envelope { message, .. }: &Envelope) -> Option<Ballot> {
+    message.request_ballot().filter(|_| message.is_rejection())
+}

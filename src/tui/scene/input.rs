@@ -1,0 +1,139 @@
+//! What a scene is built from.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use super::picture::Motion;
+use crate::engine::narration::ViewOptions;
+use crate::engine::sim::{Action, Clock, Envelope, Machine};
+use crate::engine::timeline::RunTree;
+use crate::lesson::LessonFrame;
+
+/// A state of a run, and what the user is doing with it.
+#[derive(Clone)]
+pub struct SceneInput<'a> {
+    /// The run, at that state.
+    pub run: &'a RunTree,
+    /// The fields and concepts that are visible.
+    pub view: &'a ViewOptions,
+    /// The kind of screen that shows the run.
+    pub screen: ScreenKind<'a>,
+    /// The virtual time in timed mode. During autoplay it runs ahead of the last step's time.
+    pub now: Option<Duration>,
+    /// Whether autoplay is on.
+    pub is_playing: bool,
+    /// The action that Space applies.
+    pub next_action: Option<&'a Action>,
+    /// Whether the user has turned on previews of what that action will lead to.
+    pub shows_outcome: bool,
+    /// What the user is picking, with the arrow keys or in a prompt.
+    pub selection: Option<Selection<'a>>,
+    /// Whether the user chooses the messages, and so has to read all their labels.
+    pub is_choosing_messages: bool,
+    /// The animation, or `None` if the picture is still.
+    pub motion: Option<Motion<'a>>,
+}
+
+/// The kinds of screen that show a run.
+#[derive(Clone, Copy)]
+pub enum ScreenKind<'a> {
+    /// The sandbox, or an experiment. It has a page if the experiment began on one.
+    FreePlay(Option<SourcePage<'a>>),
+    /// A lesson's task, until it is solved.
+    Task {
+        /// The frame that poses the task.
+        frame: &'a LessonFrame,
+        /// Whether the learner has had a hint or has been told of a mistake.
+        has_had_help: bool,
+    },
+    /// Any other frame of a lesson, on screen or in a handout.
+    Page(&'a LessonFrame),
+}
+
+/// The things in the cluster that the user is picking from.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Selection<'a> {
+    /// The message that Enter would confirm.
+    Message(&'a Envelope),
+    /// Nodes or servers.
+    Machines {
+        /// The valid targets.
+        candidates: &'a [Machine],
+        /// The targets that Enter would confirm.
+        selected: BTreeSet<Machine>,
+    },
+}
+
+impl<'a> SceneInput<'a> {
+    /// Returns the current state of `run` in a sandbox, at rest and with no next step.
+    pub fn new(run: &'a RunTree, view: &'a ViewOptions) -> Self {
+        Self {
+            run,
+            view,
+            screen: ScreenKind::FreePlay(None),
+            now: run.clock().map(Clock::now),
+            is_playing: false,
+            next_action: None,
+            shows_outcome: false,
+            selection: None,
+            is_choosing_messages: false,
+            motion: None,
+        }
+    }
+
+    /// Returns `frame` as a page to read, at the current state of `run`.
+    pub fn for_page(run: &'a RunTree, frame: &'a LessonFrame) -> Self {
+        Self { screen: ScreenKind::Page(frame), ..Self::new(run, &frame.view) }
+    }
+
+    /// Returns the message that moves next: the one that is being animated, the one that the user
+    /// has selected, or else the one that Space delivers.
+    pub const fn next_message(&self) -> Option<&'a Envelope> {
+        if let Some(Motion::Arriving { envelope, .. }) = self.motion {
+            return Some(envelope);
+        }
+        if let Some(Selection::Message(envelope)) = self.selection {
+            return Some(envelope);
+        }
+        match self.next_action {
+            Some(Action::Deliver(envelope)) => Some(envelope),
+            _ => None,
+        }
+    }
+
+    /// Returns `true` during autoplay in timed mode, when steps come too fast to be followed singly.
+    pub(super) const fn is_clock_running(&self) -> bool {
+        self.is_playing && self.now.is_some() && self.selection.is_none()
+    }
+
+    /// Returns `true` while a message is animated toward its receiver. `run` is then the state
+    /// before that delivery.
+    pub(super) const fn is_animating_delivery(&self) -> bool {
+        matches!(self.motion, Some(Motion::Arriving { .. }))
+    }
+
+    pub(super) const fn is_picking_message(&self) -> bool {
+        matches!(self.selection, Some(Selection::Message(_)))
+    }
+}
+
+/// The page of a lesson on which an experiment began.
+#[derive(Clone, Copy)]
+pub struct SourcePage<'a> {
+    /// The frame at which the user left the lesson.
+    pub frame: &'a LessonFrame,
+    /// Whether the experiment is still laid out like that frame, and not like the sandbox.
+    pub keeps_page_layout: bool,
+    /// Whether the experiment has yet to take a step.
+    pub is_at_start: bool,
+}
+
+impl SourcePage<'_> {
+    /// Returns `true` if the last step of `run` merely set the page up. The page didn't narrate
+    /// that step, so the experiment doesn't either, even after a replay in a different cluster.
+    pub(super) fn is_at_setup_step(self, run: &RunTree) -> bool {
+        self.is_at_start
+            && !self.frame.narrates_last_step
+            && run.last_action() == self.frame.run.last_action()
+    }
+}

@@ -1,0 +1,176 @@
+//! The messages of a picture. They are made in three steps, each a function of the last:
+//!
+//! 1. `list` states the facts about each message.
+//! 2. `merge_bundles` lets messages that differ only in their slot share a label.
+//! 3. `prominence` gives each message its one [`Prominence`], from which its looks follow.
+
+use itertools::{Itertools, chain};
+use rustc_hash::{FxHashMap, FxHashSet};
+
+use super::history::{is_displayed, rejected_ballot};
+use super::input::SceneInput;
+use super::picture::{MessageState, MessageView, Prominence};
+use super::story::{Highlight, Story, Subject};
+use crate::engine::narration::Milestone;
+use crate::engine::protocol::{Message, ProcessId};
+use crate::engine::sim::{Envelope, Step};
+use crate::engine::timeline::{Bundle, RunTree, anchor_in_flight};
+
+pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
+    let mut messages = list(input, story);
+    if story.merges_bundles {
+        messages = merge_bundles(messages, input.run);
+    }
+    let crowded = crowded_acceptors(&messages);
+    for message in messages.iter_mut().filter(|message| message.has_label()) {
+        message.prominence = prominence(message, input, story, &crowded);
+    }
+    messages
+}
+
+/// Returns the messages in flight, oldest first, then the lost ones, and last the delivered one.
+fn list<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
+    let (run, world) = (input.run, input.run.world());
+    // In a crowded network, one pass is much faster than a lookup for each message.
+    let copies = world.network().messages_with_copy_counts();
+    let duplicates: FxHashMap<_, _> = copies.filter(|(_, copies)| *copies > 1).collect();
+    // Under a running clock, no message is new, so hardly a label would be left.
+    let folds_crowd = story.is_interactive && !story.is_choosing && !input.is_clock_running();
+    let gone = |envelope, state| MessageView {
+        envelope,
+        state,
+        prominence: Prominence::Waiting,
+        copies: 0,
+        other_slots: Vec::new(),
+        newcomer: None,
+        is_new: false,
+        is_next: false,
+        is_subject: state == MessageState::JustDelivered,
+        rejects: rejected_ballot(envelope).filter(|_| story.gives_verdicts),
+        digit: None,
+        row: None,
+        is_in_crowd: false,
+        time_to_arrival: None,
+    };
+
+    let in_flight = run.messages_in_flight().map(|sent| {
+        let envelope = sent.envelope;
+        let state = MessageState::in_flight(world, envelope);
+        let arrival = run.clock().and_then(|clock| clock.arrival_time(envelope));
+        let digit = run.digits().of(envelope);
+        MessageView {
+            copies: duplicates.get(envelope).copied().unwrap_or(1),
+            is_new: sent.sent_at_step == run.step_number() && !input.is_clock_running(),
+            is_next: story.next == Some(envelope),
+            is_subject: story.subject == Some(Subject::InFlight(envelope)),
+            digit: digit.filter(|_| story.keeps_rows || input.is_picking_message()),
+            row: digit.filter(|_| story.keeps_rows).and_then(|it| run.rows().of(it)),
+            is_in_crowd: folds_crowd
+                && run.rows().is_crowded()
+                && state == MessageState::Deliverable
+                && matches!(anchor_in_flight(envelope), ProcessId::Acceptor(_)),
+            time_to_arrival: arrival.zip(input.now).map(|(at, now)| at.saturating_sub(now)),
+            ..gone(envelope, state)
+        }
+    });
+    let lost = story.lost.iter().map(|lost| gone(lost, MessageState::JustLost));
+    let delivered = match story.subject {
+        Some(Subject::Delivered(envelope)) => Some(gone(envelope, MessageState::JustDelivered)),
+        _ => None,
+    };
+    chain(in_flight, lost)
+        .filter(|message| is_displayed(input.view, world, message.envelope))
+        .chain(delivered)
+        .collect()
+}
+
+/// Merges each [`Bundle`] into the label of its oldest message, as in `p2a(0.1) slots 1–3`.
+fn merge_bundles<'a>(messages: Vec<MessageView<'a>>, run: &RunTree) -> Vec<MessageView<'a>> {
+    let step = run.last_step();
+    let mut merged: Vec<MessageView<'a>> = Vec::new();
+    let (mut owners, mut seen_slots) = (FxHashMap::default(), FxHashSet::default());
+    for mut message in messages {
+        let slot = message.envelope.message.slot();
+        // A list of slots can show neither "×2" nor two commands for one slot.
+        if let Some(bundle) = Bundle::of(message.envelope)
+            && message.copies <= 1
+            && !step
+                .is_some_and(|step| message.is_new && overrides_proposal(step, message.envelope))
+            && seen_slots.insert((bundle, message.state, slot))
+        {
+            let owner = *owners.entry((bundle, message.state)).or_insert(merged.len());
+            let needs_label = run.digits().of(message.envelope).is_some() || message.is_next;
+            if let Some(owner) = merged.get_mut(owner).filter(|_| !needs_label) {
+                message.prominence = Prominence::Merged;
+                owner.other_slots.extend(slot);
+                owner.is_subject |= std::mem::take(&mut message.is_subject);
+                if message.is_new && !owner.is_new {
+                    owner.is_new = true;
+                    owner.newcomer = Some(message.envelope);
+                }
+            }
+        }
+        merged.push(message);
+    }
+    merged
+}
+
+/// Returns `true` if `envelope` is a p2a for another command than its leader wanted before `step`.
+/// That is the key moment of Paxos, so the message keeps its own label.
+fn overrides_proposal(step: &Step, envelope: &Envelope) -> bool {
+    let (ProcessId::Leader(id), Message::P2a { pvalue }) = (envelope.from, &envelope.message)
+    else {
+        return false;
+    };
+    let proposals = &step.before.world.leader_state(id).proposals;
+    proposals.get(&pvalue.slot).is_some_and(|wanted| *wanted != pvalue.command)
+}
+
+/// Returns the first level that applies to `message`.
+fn prominence(
+    message: &MessageView<'_>,
+    input: &SceneInput<'_>,
+    story: &Story<'_>,
+    crowded: &[ProcessId],
+) -> Prominence {
+    let has_highlight = match story.highlight() {
+        Highlight::Subject => message.is_subject,
+        Highlight::Broadcast => message.is_new,
+        Highlight::Next => message.is_next && !message.is_held(),
+    };
+    // A highlight would compete with the selection, or make a crashed sender look alive.
+    let is_highlighted = has_highlight
+        && !input.is_picking_message()
+        && input.run.world().is_up(message.envelope.from);
+    let is_milestone = || story.step.and_then(Milestone::of).is_some();
+    match message.state {
+        _ if message.is_next && input.is_picking_message() => Prominence::Selected,
+        _ if is_highlighted => Prominence::Highlighted,
+        _ if message.is_next => Prominence::Next,
+        MessageState::JustDelivered if !story.is_interactive || is_milestone() => {
+            Prominence::Featured
+        }
+        MessageState::JustDelivered if story.is_choosing => Prominence::Picked,
+        MessageState::JustDelivered | MessageState::JustLost => Prominence::Recent,
+        MessageState::LinkCut | MessageState::ReceiverDown if story.is_interactive => {
+            Prominence::Minor
+        }
+        // Without a digit, a new message must not take the row of one that the user can pick.
+        _ if message.is_new && message.digit.is_none() && story.is_interactive => {
+            Prominence::Waiting
+        }
+        _ if message.is_new => Prominence::Recent,
+        MessageState::LinkCut | MessageState::ReceiverDown => Prominence::Held,
+        MessageState::Deliverable if crowded.contains(&anchor_in_flight(message.envelope)) => {
+            Prominence::Minor
+        }
+        MessageState::Deliverable => Prominence::Waiting,
+    }
+}
+
+/// Returns the acceptors at which a crowd has more than one label.
+fn crowded_acceptors(messages: &[MessageView<'_>]) -> Vec<ProcessId> {
+    let crowd = messages.iter().filter(|message| message.has_label() && message.is_in_crowd);
+    let anchors = crowd.map(|message| anchor_in_flight(message.envelope));
+    anchors.duplicates().collect()
+}

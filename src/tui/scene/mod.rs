@@ -1,0 +1,127 @@
+//! Decides *what* a screen shows of a run. The `ui` module then decides what fits, and draws it.
+//!
+//! ```text
+//! SceneInput ──▶ Scene::of ──▶ Scene ──▶ ui
+//! ```
+//!
+//! A [`Scene`] is plain data, and doesn't depend on the size of the terminal. Its main fields are:
+//!
+//! ```text
+//!  Sandbox             step 15  ✓ safe  ✓ can decide    safety, progress
+//! ╭ Leader L0 ───────────╮           A0 A1 A2
+//! │ proposals: [⟨1, A⟩]  │     0.0 A ✓  ·  ·            votes
+//! ╰──────────────────────╯
+//!  1▴ p2b(0.0, 1) to L0                                 picture (the boxes and messages)
+//! ╭ Acceptor A0 ─────────╮
+//! ╰──────────────────────╯
+//!  A majority has to accept A before it is chosen.      text (only in a lesson)
+//!  Next: L0 receives p2b(0.0, 1) from A0.               narration
+//! ```
+//!
+//! Start with `screens.rs`, which builds the scene of each kind of screen, and `story.rs`, which says
+//! what its picture points out. [`picture`] defines the terms for the parts of the cluster.
+
+mod boxes;
+mod disclosure;
+mod history;
+mod input;
+mod messages;
+pub mod picture;
+mod pointers;
+mod queries;
+mod screens;
+mod status_lines;
+mod story;
+mod votes;
+
+pub use disclosure::Secret;
+pub use history::{RunHistory, displayed_messages};
+pub use input::{SceneInput, ScreenKind, Selection, SourcePage};
+use picture::Picture;
+pub use queries::{
+    illustration, messages_by_box, new_messages, reports_new_violation, shown_delivery,
+};
+pub use screens::preview;
+pub use status_lines::{StatusLine, StatusLineTopic, explain_stall};
+use story::Story;
+pub use story::suggested_message;
+pub use votes::vote_grid;
+
+use crate::engine::narration::pseudocode::ExecutedLine;
+use crate::engine::narration::{SafetyStatus, VoteTable};
+use crate::engine::sim::{Action, Progress};
+use crate::engine::syntax::SlotStripSpec;
+use crate::lesson::{LessonFrame, TimedPart};
+
+/// Everything that one frame shows of a run.
+pub struct Scene<'a> {
+    /// The boxes, the messages and the wires.
+    pub picture: Picture<'a>,
+    /// What takes the middle of the screen.
+    pub illustration: Illustration<'a>,
+    /// The pseudocode panel, if the page has one. It is empty while no handler is running.
+    pub code: Option<Vec<ExecutedLine>>,
+    /// The strip of slots that a page draws above the illustration.
+    pub slot_strip: Option<SlotStripSpec>,
+    /// Where a lesson's text goes, or `None` if no rows are reserved for text.
+    pub text: Option<TextPlacement>,
+    /// Whether the scene grows with the terminal, as the sandbox does. A slide has a maximum size.
+    pub fills_screen: bool,
+    /// The vote grid, if there is one.
+    pub votes: Option<VoteTable>,
+    /// Whether to draw the log grid, which stands in for replicas that have no box.
+    pub shows_log: bool,
+    /// Whether any invariant is violated.
+    pub safety: SafetyStatus,
+    /// Whether the cluster can still decide, or `None` if that is withheld.
+    pub progress: Option<Progress>,
+    /// What is chosen in the task's slot, or else in the latest one, as in `slot 1: A is chosen`.
+    pub headline: Option<String>,
+    /// The lines below the cluster, in order.
+    pub narration: Vec<StatusLine>,
+    /// How those lines are formatted.
+    pub narration_style: NarrationStyle,
+    /// The action that Space applies.
+    pub next_action: Option<&'a Action>,
+    /// The whole run, for the side panels and the log grid.
+    pub history: RunHistory<'a>,
+    /// What the picture points out, which a figure of this scene repeats.
+    story: Story<'a>,
+}
+
+/// What takes the middle of the screen.
+#[derive(Clone, Copy)]
+pub enum Illustration<'a> {
+    /// The picture.
+    Cluster,
+    /// The plot of a part of a timetable, above the picture.
+    Plot(&'a TimedPart),
+    /// The panels that this frame lists.
+    Panels(&'a LessonFrame),
+}
+
+/// The place of a lesson's text.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TextPlacement {
+    /// Above the illustration, because the text is the point.
+    Above,
+    /// Below the illustration.
+    Below,
+    /// In the middle of a screen that has no cluster.
+    Alone,
+    /// There is no text, but its rows stay reserved, so that no box moves when a page turns into
+    /// an experiment. The grids may use them.
+    Blank,
+}
+
+/// How the lines of narration are formatted.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NarrationStyle {
+    /// With "Last:" and "Next:", in at least two rows.
+    Labeled,
+    /// As sentences, in at least one row.
+    Sentences,
+    /// Like `Sentences`, but without the last step, which the slide's text already describes.
+    /// Screen readers still get it.
+    WithoutLastStep,
+}

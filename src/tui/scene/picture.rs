@@ -1,0 +1,342 @@
+//! The cluster as it is to be drawn. This is all that the widgets in `widgets::cluster` get to see.
+//!
+//! ```text
+//! ╭ Leader L0 ───────────────────╮                 a box (NodeView)
+//! ╰──────────────────────────────╯
+//!  ▲                                               a wire
+//!  ┃1 p2b(0.0, 1) to L0 next     5▾ L0 p1a(0.0)    two labels (MessageView)
+//!  ┃                             +●●               two dots
+//! ╭ Acceptor A0 ─────────────╮  ╭ Acceptor A1 ─╮
+//! ```
+//!
+//! - A *label* is the text of a message. It starts with its *digit*, the key that delivers it, and
+//!   may end with a *tag*, such as "next".
+//! - A *dot* is a message for whose label there is no room.
+//! - A *wire* is a line from the sender to the receiver. Only a few messages get one.
+//! - The *anchor* of a message is the process beside whose box it is drawn.
+//! - The *subject* is the message that the picture is about, usually the one just delivered.
+//! - A *held* message is in flight but can't be delivered: its link is cut or its receiver is down.
+
+use std::time::Duration;
+
+use crate::engine::narration::{Tally, VisibleField};
+use crate::engine::protocol::{Ballot, Cluster, CommandId, Op, ProcessId, Quorum, Slot};
+use crate::engine::sim::{Envelope, FailureDetector, Notation, ProcessField, World};
+use crate::engine::timeline::anchor_in_flight;
+
+/// The cluster as it is drawn.
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub struct Picture<'a> {
+    /// The number of processes in each role, including those that are hidden.
+    pub cluster: Cluster,
+    /// How ballots, commands and messages are written.
+    pub notation: Notation,
+    /// The replicas, leaders and acceptors that have a box.
+    pub nodes: Vec<NodeView>,
+    /// The clients that are drawn if there is room.
+    pub clients: Vec<ClientView<'a>>,
+    /// The sides of a partition, from left to right. Without one, there is a single side.
+    pub sides: Vec<SideView>,
+    /// The links that are cut, in words.
+    pub cut_links: Option<String>,
+    /// The messages in flight, oldest first, then those that were just lost, and last the delivered one.
+    pub messages: Vec<MessageView<'a>>,
+    /// Whether the labels begin with their digits.
+    pub shows_digits: bool,
+    /// The animation, or `None` if the picture is still.
+    pub motion: Option<Motion<'a>>,
+    /// Whether the user is picking a node or a message.
+    pub has_selection: bool,
+    /// Whether a message may turn up in any lane, as in free play. On a page, only its own steps run.
+    pub is_open_ended: bool,
+    /// Whether a box may leave out its minor fields.
+    pub has_flexible_boxes: bool,
+    /// Every picture that the same page shows. The layout makes room for all of them, so that no box
+    /// moves from one to the next. The sandbox has none.
+    pub page_pictures: Vec<Self>,
+    /// Whether the user picks the steps, as in the sandbox or a task.
+    pub(super) is_interactive: bool,
+    /// Whether the new messages are one broadcast, which gets a branching wire.
+    pub(super) is_broadcast: bool,
+}
+
+impl Picture<'_> {
+    /// Returns `true` if several messages share one label.
+    pub fn has_shared_label(&self) -> bool {
+        self.messages.iter().any(|message| !message.has_label())
+    }
+
+    /// Returns `true` if a crowd has given up labels, which come back once the user selects a message.
+    pub fn has_folded_crowd(&self) -> bool {
+        let mut crowd = self.messages.iter().filter(|message| message.is_in_crowd);
+        crowd.any(|message| message.prominence == Prominence::Minor)
+    }
+
+    /// Returns the box of `process`, if it has one.
+    pub fn node(&self, process: ProcessId) -> Option<&NodeView> {
+        self.nodes.iter().find(|node| node.name.process == process)
+    }
+
+    /// Returns `true` if any box shows `field`.
+    pub fn shows_field(&self, field: ProcessField) -> bool {
+        self.nodes.iter().flat_map(|node| &node.fields).any(|visible| visible.field == field)
+    }
+}
+
+/// The name of a process, which a prompt may offer as a target.
+#[derive(Clone, Copy)]
+pub struct NameView {
+    /// The process.
+    pub process: ProcessId,
+    /// Whether it is a valid target.
+    pub is_candidate: bool,
+    /// Whether Enter would confirm it.
+    pub is_selected: bool,
+}
+
+/// The box of a replica, a leader or an acceptor.
+pub struct NodeView {
+    /// Its name.
+    pub name: NameView,
+    /// Its status in a word.
+    pub badge: Option<NodeBadge>,
+    /// The ballot that an acceptor has adopted.
+    pub adopted_ballot: Option<Ballot>,
+    /// The ballot whose color is the title's background.
+    pub title_ballot: Option<Ballot>,
+    /// Its variables, with the newest entries of each list.
+    pub fields: Vec<VisibleField>,
+    /// If it took part in the last step, the fields that changed, the most important first. The
+    /// first one that is visible is drawn in reverse video.
+    pub changes: Option<Vec<ProcessField>>,
+    /// If it voted for the pvalue that has just become chosen: that pvalue as written in
+    /// `accepted`, and its command.
+    pub choosing_vote: Option<(String, CommandId)>,
+    /// What it is waiting for or has heard. These are alternatives, the longest first.
+    pub status: Vec<String>,
+    /// The replies that a leader is counting.
+    pub tally: Option<Tally>,
+    /// A passive leader's failure detector, and the virtual time until it expires.
+    pub countdown: Option<(FailureDetector, Duration)>,
+    /// If it has crashed, the fields on its disk and those that it has lost, including hidden ones.
+    pub stored_and_lost: Option<(Vec<ProcessField>, Vec<ProcessField>)>,
+}
+
+/// A one-word status badge for a node's title.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NodeBadge {
+    /// The node is down.
+    Crashed,
+    /// The node's messages are slow.
+    Slow,
+    /// The leader believes that its ballot is adopted.
+    Active,
+    /// The leader believes that too, although a quorum has adopted a higher ballot.
+    Outdated,
+    /// The leader's scout is waiting for promises.
+    Scouting,
+    /// The leader has heard of a higher ballot, and is passive.
+    Preempted,
+    /// The acceptor has not been part of any configuration.
+    Standby,
+    /// A reconfiguration has replaced the acceptor.
+    Retired,
+}
+
+/// A client.
+pub struct ClientView<'a> {
+    /// Its name.
+    pub name: NameView,
+    /// Its latest command, if it has submitted any.
+    pub command: Option<(CommandId, &'a Op)>,
+    /// Whether that command has a response.
+    pub is_done: bool,
+    /// How long it has waited for the response, in timed mode.
+    pub waited: Option<Duration>,
+}
+
+/// One side of a partition.
+pub struct SideView {
+    /// Its processes, including those that are hidden.
+    pub processes: Vec<ProcessId>,
+    /// Whether it is the one side with the most machines.
+    pub is_largest: bool,
+    /// The votes that it can collect, unless that is withheld.
+    pub quorum: Option<Quorum>,
+}
+
+/// A message to draw.
+#[derive(Clone, PartialEq, Eq, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub struct MessageView<'a> {
+    /// The message with its sender and receiver.
+    pub envelope: &'a Envelope,
+    /// Whether it is in flight, and whether it can be delivered.
+    pub state: MessageState,
+    /// How much it stands out.
+    pub prominence: Prominence,
+    /// The number of its copies in flight.
+    pub copies: u32,
+    /// The slots of the messages that have been merged into its label.
+    pub other_slots: Vec<Slot>,
+    /// A message that the last step has added to its label, which is older.
+    pub newcomer: Option<&'a Envelope>,
+    /// Whether the last step sent it, or one of the merged messages.
+    pub is_new: bool,
+    /// Whether it moves next.
+    pub is_next: bool,
+    /// Whether the picture is about it.
+    pub is_subject: bool,
+    /// The ballot that it rejects, unless that is withheld.
+    pub rejects: Option<Ballot>,
+    /// The digit that picks it.
+    pub digit: Option<u8>,
+    /// The row that it keeps from step to step. Row 0 is the first that a column fills.
+    pub row: Option<u8>,
+    /// Whether it waits among so many others that most of them are [`Prominence::Minor`].
+    pub is_in_crowd: bool,
+    /// The virtual time until it arrives, in timed mode.
+    pub time_to_arrival: Option<Duration>,
+}
+
+/// The state of a message.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum MessageState {
+    /// It can be delivered.
+    Deliverable,
+    /// Its link is cut, so it waits at its sender.
+    LinkCut,
+    /// Its receiver has crashed.
+    ReceiverDown,
+    /// The last step delivered it.
+    JustDelivered,
+    /// The last step dropped it, or sent it to a node that is down or over a cut link.
+    JustLost,
+}
+
+impl MessageState {
+    /// Returns the state of `envelope`, which is in flight in `world`.
+    pub(super) fn in_flight(world: &World, envelope: &Envelope) -> Self {
+        if !world.are_connected(envelope.from, envelope.to) {
+            Self::LinkCut
+        } else if !world.is_up(envelope.to) {
+            Self::ReceiverDown
+        } else {
+            Self::Deliverable
+        }
+    }
+
+    /// Returns the two ends of `envelope`: first the one beside which it is drawn, then the other.
+    pub fn anchor_and_other_end(self, envelope: &Envelope) -> [ProcessId; 2] {
+        let Envelope { from, to, .. } = *envelope;
+        let anchor = match self {
+            Self::JustDelivered => to,
+            Self::LinkCut => from,
+            Self::Deliverable | Self::ReceiverDown | Self::JustLost => anchor_in_flight(envelope),
+        };
+        if anchor == to { [to, from] } else { [from, to] }
+    }
+}
+
+impl MessageView<'_> {
+    /// Returns `true` unless the message has been merged into the label of another.
+    pub const fn has_label(&self) -> bool {
+        !matches!(self.prominence, Prominence::Merged)
+    }
+
+    /// Returns `true` if the message is marked as a rejection.
+    pub const fn is_rejection(&self) -> bool {
+        self.rejects.is_some()
+    }
+
+    /// Returns `true` if the message can be delivered now.
+    pub const fn is_deliverable(&self) -> bool {
+        matches!(self.state, MessageState::Deliverable)
+    }
+
+    /// Returns `true` if the last step delivered the message.
+    pub const fn is_just_delivered(&self) -> bool {
+        matches!(self.state, MessageState::JustDelivered)
+    }
+
+    /// Returns `true` if the last step lost the message.
+    pub const fn is_just_lost(&self) -> bool {
+        matches!(self.state, MessageState::JustLost)
+    }
+
+    /// Returns `true` if the message is in flight, but can't be delivered.
+    pub const fn is_held(&self) -> bool {
+        matches!(self.state, MessageState::LinkCut | MessageState::ReceiverDown)
+    }
+
+    /// Returns `true` unless the last step removed the message from the network.
+    pub const fn is_in_flight(&self) -> bool {
+        self.is_deliverable() || self.is_held()
+    }
+}
+
+/// How much a message stands out. Where there is no room for all labels, the earlier level wins,
+/// and among equals the older message.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Prominence {
+    /// The user has selected it. It is in reverse video.
+    Selected,
+    /// It has a colored background, which means "look here", and a wire.
+    Highlighted,
+    /// It moves next.
+    Next,
+    /// The last step delivered it, and the waiting messages make way for it.
+    Featured,
+    /// The user has just delivered it. The waiting messages make way, unless one would become a dot.
+    Picked,
+    /// The last step sent, delivered or lost it.
+    Recent,
+    /// It waits to be delivered.
+    Waiting,
+    /// It can't be delivered. It is gray.
+    Held,
+    /// It would distract. It is a dot, or gray on a screen with rows to spare.
+    Minor,
+    /// It is part of the label of an older message.
+    Merged,
+}
+
+/// A wire that leads from a sender to its receivers.
+pub struct WireView<'a> {
+    /// What it is for.
+    pub kind: WireKind,
+    /// One message, or those of a broadcast.
+    pub messages: Vec<&'a MessageView<'a>>,
+}
+
+/// What a wire is for, which determines how it is drawn.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WireKind {
+    /// `┃` A heavy line that points out one message in flight.
+    Focus,
+    /// `╏` A dashed line along the way that a delivered message has come.
+    Trail,
+    /// `┬` A thin line that branches to the receivers of a broadcast, left of their labels.
+    Fan,
+    /// Like `Fan`, but it runs through the labels to the middle of each receiver.
+    CenteredFan,
+    /// `│` A thin line for an ordinary message. It alone may join another wire in the same lane.
+    Background,
+}
+
+/// How far the animation of a step has come. `progress` runs from 0.0 to 1.0.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Motion<'a> {
+    /// A message is on its way to its receiver, which has not changed yet.
+    Arriving {
+        /// The message that the step delivers.
+        envelope: &'a Envelope,
+        /// How far it has come from the place at which it waited.
+        progress: f32,
+    },
+    /// The messages that the last step sent are leaving their sender.
+    Leaving {
+        /// How far they have come toward the places at which they will wait.
+        progress: f32,
+    },
+}

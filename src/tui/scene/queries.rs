@@ -1,0 +1,96 @@
+//! Single facts about what a screen shows, so that the app never has to build a scene to make a
+//! decision.
+
+use itertools::Itertools;
+
+use super::Illustration;
+use super::disclosure::{DetailLevel, Disclosure};
+use super::history::{RunHistory, displayed_messages, is_displayed};
+use super::input::{SceneInput, ScreenKind};
+use super::picture::MessageState;
+use crate::engine::sim::{Action, Envelope, Step};
+use crate::engine::syntax::PagePanel;
+use crate::lesson::LessonFrame;
+
+/// Returns what takes the middle of the screen.
+pub fn illustration<'a>(input: &SceneInput<'a>) -> Illustration<'a> {
+    let frame = match input.screen {
+        ScreenKind::Page(frame) => frame,
+        ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => page.frame,
+        ScreenKind::FreePlay(_) | ScreenKind::Task { .. } => return Illustration::Cluster,
+    };
+    if let Some(part) = &frame.timed_part {
+        return Illustration::Plot(part);
+    }
+    let replaces_cluster = frame.panels.iter().any(|panel| panel.replaces_cluster());
+    // While the user picks a node or a message, they have to see the cluster.
+    if replaces_cluster && input.selection.is_none() {
+        Illustration::Panels(frame)
+    } else {
+        Illustration::Cluster
+    }
+}
+
+/// Returns the last step, unless the screen says nothing about it.
+pub(super) fn reported_step<'a>(input: &SceneInput<'a>) -> Option<&'a Step> {
+    let (run, view) = (input.run, input.view);
+    let step = run.last_step()?;
+    let message = step.action.envelope();
+    let is_hidden = Disclosure::of(input).detail == DetailLevel::Simplified
+        && message.is_some_and(|envelope| !view.shows_message(envelope));
+    let is_reported = match input.screen {
+        ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => !page.is_at_setup_step(run),
+        ScreenKind::FreePlay(_) => !is_hidden,
+        ScreenKind::Task { frame, .. } => {
+            let is_at_start = run.step_number() == frame.run.step_number();
+            !(is_hidden || is_at_start && frame.page_spec().hides_last_step)
+        }
+        ScreenKind::Page(frame) => page_reports_last_step(input, frame),
+    };
+    is_reported.then_some(step)
+}
+
+fn page_reports_last_step(input: &SceneInput<'_>, frame: &LessonFrame) -> bool {
+    // Before the page's first own step, a code panel previews that step instead.
+    let previews_next_step = frame.panels.contains(&PagePanel::Code)
+        && input.run.step_number() < frame.first_step
+        && input.next_action.is_some();
+    // While a delivery is animated, `input.run` is one step behind the page. Its last step may
+    // then belong to the previous page.
+    frame.narrates_last_step && !previews_next_step && !input.is_animating_delivery()
+}
+
+/// Returns the message that the last step delivered, if the picture marks that delivery.
+pub fn shown_delivery<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
+    let Action::Deliver(envelope) = &reported_step(input)?.action else {
+        return None;
+    };
+    (input.view.shows_message(envelope) && !input.is_clock_running()).then_some(envelope)
+}
+
+/// Returns the messages that the last step sent, if the picture marks them as new.
+pub fn new_messages<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
+    let Some(step) = input.run.last_step().filter(|_| !input.is_clock_running()) else {
+        return Vec::new();
+    };
+    let sent = step.messages_put_in_flight();
+    sent.filter(|envelope| is_displayed(input.view, input.run.world(), envelope)).collect()
+}
+
+/// Returns the messages in flight box by box, in the order in which the boxes are drawn.
+pub fn messages_by_box<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
+    let anchor = |envelope: &&Envelope| {
+        let state = MessageState::in_flight(input.run.world(), envelope);
+        state.anchor_and_other_end(envelope)[0]
+    };
+    let messages = displayed_messages(input.run, input.view);
+    messages.sorted_by_key(anchor).collect()
+}
+
+/// Returns `true` if the last step violated an invariant that the screen may mention.
+pub fn reports_new_violation(input: &SceneInput<'_>) -> bool {
+    let Some(step) = reported_step(input) else {
+        return false;
+    };
+    !RunHistory::new(input).describe_violations_of(step).is_empty()
+}

@@ -1,0 +1,239 @@
+//! The lines of narration below the cluster:
+//!
+//! ```text
+//! Last: L0 has one promise for ballot 0.0 and needs one more.
+//! Next: A1 receives p1a(0.0) from L0.
+//! Note: This starts a new branch. The earlier one is in the jump list (j).
+//! ```
+
+use StatusLineTopic::{Caption, Chosen, Explanation, Last, Next, Note, Violation};
+use itertools::chain;
+
+use super::disclosure::Disclosure;
+use super::history::RunHistory;
+use super::input::SceneInput;
+use crate::engine::narration::{
+    HideableConcept, describe_action, lagging_replica_remark, loss_remark, narrate_step,
+    outdated_leaders, pending_configuration_remark, preview_action_narration, repair_advice,
+    reproposal_remark, standstill_reason, takeover_remark, timed_stall_hint,
+};
+use crate::engine::protocol::CommandId;
+use crate::engine::sim::{Action, Step};
+
+const FIRST_STEP_ADVICE: &str =
+    "The cluster has just started. Press <kbd>Space</kbd> to take a step.";
+
+const FULL_RUN_ADVICE: &str =
+    "This run is full. Press <kbd>z</kbd> to go on in a fresh run with the same settings.";
+
+const RETRY_AT_ONCE_REMARK: &str =
+    "Preempted leaders retry at once, as in the PMMC paper. <kbd>D</kbd> ends the duel.";
+
+const NEW_BRANCH_REMARK: &str =
+    "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
+
+const NEW_COMMAND_REMARK: &str =
+    "The old leader needs a command to propose before it can be rejected.";
+
+const MISSED_P1A_REMARK: &str =
+    "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";
+
+/// A line of status text below the cluster.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct StatusLine {
+    /// The kind of line, which determines its label and style.
+    pub kind: StatusLineTopic,
+    /// The text, without its label. A scene writes a key as `<kbd>g</kbd>`, for the app to name.
+    pub text: String,
+}
+
+/// The kind of a [`StatusLine`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum StatusLineTopic {
+    /// The last step.
+    Last,
+    /// The last step, which made this command chosen.
+    Chosen(CommandId),
+    /// The invariant that the last step violated.
+    Violation,
+    /// The step that Space takes.
+    Next,
+    /// A note about the state, such as the lack of a quorum.
+    Note,
+    /// The caption of the current step.
+    Caption,
+    /// The explanation of an open menu or prompt, or of a stall. It is always shown in full.
+    Explanation,
+    /// Feedback on the last key press.
+    Notice,
+}
+
+impl StatusLineTopic {
+    /// Returns `true` if the line tells of the last step.
+    pub const fn is_last_step(self) -> bool {
+        matches!(self, Self::Last | Self::Chosen(_) | Self::Violation)
+    }
+
+    /// Returns the label that prefixes the line, or an empty string.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Last | Self::Chosen(_) | Self::Violation => "Last:",
+            Self::Next => "Next:",
+            Self::Note => "Note:",
+            Self::Caption | Self::Explanation | Self::Notice => "",
+        }
+    }
+}
+
+impl StatusLine {
+    pub(crate) fn new(kind: StatusLineTopic, text: impl Into<String>) -> Self {
+        Self { kind, text: text.into() }
+    }
+}
+
+/// Returns the caption, the narration of `step` and, on a page that `has_plot`, the reason for a stall.
+pub(super) fn page_lines(
+    input: &SceneInput<'_>,
+    history: &RunHistory<'_>,
+    step: Option<&Step>,
+    has_plot: bool,
+) -> Vec<StatusLine> {
+    let shows_rules = input.view.shows_concept(HideableConcept::Rules);
+    let step = step.filter(|step| shows_rules || !matches!(step.action, Action::SetOption(_)));
+    let mut lines = caption_and_last_step(history, step);
+    if has_plot {
+        lines.extend(stall_hint(input).map(|hint| StatusLine::new(Note, hint)));
+    }
+    lines
+}
+
+/// Returns the caption, the narration of `step`, the Next line and a note.
+pub(super) fn interactive_lines(
+    input: &SceneInput<'_>,
+    history: &RunHistory<'_>,
+    step: Option<&Step>,
+    disclosure: Disclosure,
+) -> Vec<StatusLine> {
+    let run = input.run;
+    let mut lines = caption_and_last_step(history, step);
+    if disclosure.shows_notes && run.step_number() == 0 {
+        lines.push(StatusLine::new(Last, FIRST_STEP_ADVICE));
+    }
+    if let Some(action) = input.next_action.filter(|_| !is_at_end_of_full_run(input)) {
+        lines.push(StatusLine::new(Next, describe_next(input, action, disclosure)));
+    }
+    if let Some(explanation) = explain_stall(input) {
+        lines.push(StatusLine::new(Explanation, explanation));
+    } else if disclosure.shows_notes
+        && let Some(note) = most_important_note(input, disclosure)
+    {
+        lines.push(StatusLine::new(Note, note));
+    }
+    if run.has_just_branched() {
+        lines.push(StatusLine::new(Note, NEW_BRANCH_REMARK));
+    }
+    lines
+}
+
+fn describe_next(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure) -> String {
+    let (view, world) = (&input.view.marking_commands(), input.run.world());
+    // The user can select a held message with the arrow keys.
+    if let Action::Deliver(envelope) = action
+        && let Err(obstacle) = world.check_deliverable(envelope)
+    {
+        return obstacle.to_string();
+    }
+    if disclosure.shows_outcome {
+        preview_action_narration(view, input.run.state(), action)
+    } else {
+        describe_action(view, world, action)
+    }
+}
+
+/// Returns why the run has come to a halt, if it has.
+fn stall_hint(input: &SceneInput<'_>) -> Option<String> {
+    match input.run.clock().zip(input.now) {
+        Some((clock, now)) => timed_stall_hint(input.run.state(), clock, now),
+        None if input.next_action.is_some() => None,
+        None => standstill_reason(input.run.state()),
+    }
+}
+
+/// Returns why the run has come to a halt, and what would help. Returns `None` if it hasn't, or if
+/// the screen withholds that.
+pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
+    let run = input.run;
+    if is_at_end_of_full_run(input) {
+        return Some(FULL_RUN_ADVICE.to_owned());
+    }
+    if !Disclosure::of(input).shows_progress {
+        return None;
+    }
+    if let Some(hint) = stall_hint(input) {
+        let sentences: Vec<_> = chain([hint], repair_advice(run.state(), run.clock())).collect();
+        return Some(sentences.join(" "));
+    }
+    if input.next_action.is_some() {
+        return None;
+    }
+    let leader = outdated_leaders(run.world()).next()?.id;
+    Some(format!("{leader} still thinks it is active. Only a rejected p2a will tell it otherwise."))
+}
+
+fn is_at_end_of_full_run(input: &SceneInput<'_>) -> bool {
+    input.run.is_full() && input.run.steps_ahead() == 0
+}
+
+fn most_important_note(input: &SceneInput<'_>, disclosure: Disclosure) -> Option<String> {
+    let (view, world) = (&input.view.marking_commands(), input.run.world());
+    let note = remark_on_last_step(input)
+        .or_else(|| pending_configuration_remark(view, world))
+        .or_else(|| lagging_replica_remark(world));
+    if note.is_none() && disclosure.shows_progress {
+        return remark_on_outdated_leader(input);
+    }
+    note
+}
+
+/// Explains why a command was just submitted while an outdated leader is still active.
+fn remark_on_outdated_leader(input: &SceneInput<'_>) -> Option<String> {
+    let has_outdated_leader = outdated_leaders(input.run.world()).next().is_some();
+    let has_just_submitted = matches!(input.run.last_action(), Some(Action::Submit(..)));
+    (has_outdated_leader && has_just_submitted).then(|| NEW_COMMAND_REMARK.to_owned())
+}
+
+fn remark_on_last_step(input: &SceneInput<'_>) -> Option<String> {
+    let step = input.run.last_step()?;
+    if step.retries_at_once() {
+        return Some(RETRY_AT_ONCE_REMARK.to_owned());
+    }
+    if step.rejects_higher_p2a() {
+        return Some(MISSED_P1A_REMARK.to_owned());
+    }
+    let steps = input.run.past_steps_newest_first().map(|(_, step)| step);
+    let view = &input.view.marking_commands();
+    let remarks = [takeover_remark(view, step), loss_remark(steps), reproposal_remark(view, step)];
+    remarks.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
+}
+
+fn caption_and_last_step(history: &RunHistory<'_>, step: Option<&Step>) -> Vec<StatusLine> {
+    let caption = history.run.caption().map(|text| StatusLine::new(Caption, text));
+    chain(caption, step.and_then(|step| last_step_line(history, step))).collect()
+}
+
+fn last_step_line(history: &RunHistory<'_>, step: &Step) -> Option<StatusLine> {
+    let view = &history.view.marking_commands();
+    if let Some(violation) = history.describe_violations_of(step).first() {
+        return Some(StatusLine::new(Violation, violation));
+    }
+    if let Some(envelope) = step.action.envelope()
+        && view.hidden_messages.contains(&envelope.message.kind())
+    {
+        return None;
+    }
+    let kind = match step.after.monitor.newly_chosen_pvalue() {
+        Some(vote) if view.shows_concept(HideableConcept::Chosen) => Chosen(vote.command),
+        Some(_) | None => Last,
+    };
+    Some(StatusLine::new(kind, narrate_step(view, step)))
+}

@@ -1,0 +1,193 @@
+//! The *story* of a screen: what its picture says about the last step and the next one.
+//!
+//! This is the only place where pictures differ by the kind of screen. Free play and tasks look
+//! ahead, to the message that moves next. A page looks back, to the message that its step delivered.
+
+use itertools::{Itertools, chain};
+
+use super::disclosure::Disclosure;
+use super::history::is_displayed;
+use super::input::{SceneInput, ScreenKind};
+use super::queries::{new_messages, reported_step, shown_delivery};
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::{Action, Envelope, Step};
+use crate::engine::syntax::PagePanel;
+use crate::lesson::LessonFrame;
+
+/// What a picture tells besides the state of the cluster. The default tells nothing.
+#[derive(Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "they are independent")]
+pub(super) struct Story<'a> {
+    /// The step whose changes the boxes mark.
+    pub(super) step: Option<&'a Step>,
+    /// The message that the picture is about.
+    pub(super) subject: Option<Subject<'a>>,
+    /// The message that moves next.
+    pub(super) next: Option<&'a Envelope>,
+    /// The messages that have just been lost.
+    pub(super) lost: Vec<&'a Envelope>,
+    /// Whether the new messages are one broadcast, which gets a branching wire.
+    pub(super) is_broadcast: bool,
+    /// Whether the user picks the steps, as in the sandbox or a task.
+    pub(super) is_interactive: bool,
+    /// Whether the run may go anywhere, as in free play, instead of following a page or a task.
+    pub(super) is_open_ended: bool,
+    /// Whether the user also picks each message, and so has to read all their labels.
+    pub(super) is_choosing: bool,
+    /// Whether rejections and quorums are marked. They could answer a lesson's question.
+    pub(super) gives_verdicts: bool,
+    /// Whether a leader that has been replaced, and doesn't know it yet, is marked.
+    pub(super) marks_outdated_leaders: bool,
+    /// Whether messages that differ only in their slot share a label.
+    pub(super) merges_bundles: bool,
+    /// Whether the messages keep their rows from step to step. Otherwise they are stacked by age.
+    pub(super) keeps_rows: bool,
+}
+
+/// The message that a picture is about.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Subject<'a> {
+    InFlight(&'a Envelope),
+    Delivered(&'a Envelope),
+}
+
+/// The messages that get a colored background.
+#[derive(Clone, Copy)]
+pub(super) enum Highlight {
+    Subject,
+    Broadcast,
+    Next,
+}
+
+impl<'a> Story<'a> {
+    pub(super) fn of(input: &SceneInput<'a>) -> Self {
+        match input.screen {
+            ScreenKind::FreePlay(_) => Self::interactive(input, input.is_choosing_messages),
+            ScreenKind::Task { .. } => Self::interactive(input, true),
+            ScreenKind::Page(frame) => Self::page(input, frame),
+        }
+    }
+
+    fn interactive(input: &SceneInput<'a>, is_choosing: bool) -> Self {
+        // Under a running clock, steps come too fast for their marks to be anything but flicker.
+        let step = reported_step(input).filter(|_| !input.is_clock_running());
+        let next = input.next_message().filter(|_| !input.is_clock_running());
+        Self {
+            step,
+            subject: if input.is_animating_delivery() {
+                next.map(Subject::InFlight)
+            } else {
+                subject_of_last_step(input)
+            },
+            next,
+            lost: lost_messages(input, 1),
+            is_broadcast: is_broadcast(input),
+            is_interactive: true,
+            is_open_ended: matches!(input.screen, ScreenKind::FreePlay(_)),
+            is_choosing: is_choosing || input.is_picking_message(),
+            gives_verdicts: true,
+            marks_outdated_leaders: Disclosure::of(input).shows_progress,
+            merges_bundles: true,
+            keeps_rows: true,
+        }
+    }
+
+    fn page(input: &SceneInput<'a>, frame: &LessonFrame) -> Self {
+        let (step, is_question) = (reported_step(input), frame.is_exercise());
+        // A code panel shows the last step, so the picture must not point at the next one.
+        let has_code = step.is_some() && frame.panels.contains(&PagePanel::Code);
+        let next = input.next_message().filter(|next| {
+            is_displayed(input.view, input.run.world(), next)
+                && (!has_code || input.is_picking_message())
+        });
+        Self {
+            step,
+            subject: match next {
+                // A question is about what happens next.
+                Some(next) if is_question => Some(Subject::InFlight(next)),
+                _ => subject_of_last_step(input),
+            },
+            next,
+            // A lesson may drop a whole broadcast in one frame, which takes several steps.
+            lost: lost_messages(input, usize::MAX),
+            is_broadcast: is_broadcast(input),
+            gives_verdicts: !is_question,
+            marks_outdated_leaders: !is_question,
+            // No label changes its row when a task is solved.
+            keeps_rows: frame.concludes_task(),
+            ..Self::default()
+        }
+    }
+
+    /// Returns the story of an exported figure, which has the same subject and labels, but doesn't
+    /// mark the last step.
+    pub(super) fn for_figure(&self, is_question: bool) -> Self {
+        Self {
+            subject: self.subject,
+            next: self.next.filter(|_| !self.is_interactive),
+            is_broadcast: self.is_broadcast,
+            gives_verdicts: !is_question,
+            marks_outdated_leaders: !is_question,
+            merges_bundles: self.merges_bundles,
+            ..Self::default()
+        }
+    }
+
+    /// A rejection that has arrived always has the highlight. Otherwise, a page highlights what has
+    /// just been sent, and an interactive screen what moves next.
+    pub(super) fn highlight(&self) -> Highlight {
+        match self.subject {
+            Some(Subject::Delivered(reply))
+                if self.gives_verdicts && reply.message.is_rejection() =>
+            {
+                Highlight::Subject
+            }
+            _ if self.is_interactive => Highlight::Next,
+            Some(Subject::InFlight(_)) => Highlight::Subject,
+            _ if self.is_broadcast => Highlight::Broadcast,
+            _ => Highlight::Next,
+        }
+    }
+}
+
+/// Returns the message in flight that the picture points out, which a prompt offers first.
+pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
+    let story = Story::of(input);
+    match (story.highlight(), story.subject) {
+        (Highlight::Subject, Some(Subject::InFlight(subject))) => Some(subject),
+        (Highlight::Broadcast, _) => new_messages(input).first().copied(),
+        (Highlight::Subject | Highlight::Next, _) => story.next,
+    }
+}
+
+/// Returns the message that the last step delivered or, if an acceptor has replied, that reply.
+fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
+    let is_from_acceptor = |envelope: &Envelope| matches!(envelope.from, ProcessId::Acceptor(_));
+    let delivered = shown_delivery(input)?;
+    // If the acceptor has no box, its reply would be drawn above the leader, on the wrong side.
+    if is_from_acceptor(delivered) && !input.view.shows_process(delivered.from) {
+        return None;
+    }
+    let reply = new_messages(input).into_iter().find(|sent| is_from_acceptor(sent));
+    Some(reply.map_or(Subject::Delivered(delivered), Subject::InFlight))
+}
+
+/// Returns the messages that the last step lost, and those of up to `max_drops` closing `drop` steps.
+fn lost_messages<'a>(input: &SceneInput<'a>, max_drops: usize) -> Vec<&'a Envelope> {
+    let Some(step) = reported_step(input) else {
+        return Vec::new();
+    };
+    let recent_steps = input.run.past_steps_newest_first().take(max_drops);
+    let dropped = recent_steps.map_while(|(_, step)| match &step.action {
+        Action::Drop(envelope) => Some(envelope),
+        _ => None,
+    });
+    chain(dropped, step.lost_messages()).collect()
+}
+
+/// Returns `true` if the last step sent the same message to several receivers, and nothing else.
+fn is_broadcast(input: &SceneInput<'_>) -> bool {
+    let sent = new_messages(input);
+    let is_one_message = sent.iter().map(|envelope| &envelope.message).all_equal();
+    sent.len() > 1 && is_one_message && !input.is_animating_delivery()
+}

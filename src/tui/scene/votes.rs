@@ -1,0 +1,91 @@
+//! Picks the slot that the vote grid and the header are about.
+
+use itertools::chain;
+
+use super::history::RunHistory;
+use super::input::{SceneInput, ScreenKind};
+use crate::engine::narration::{HideableConcept, VoteTable, join_with_and};
+use crate::engine::protocol::{MessageKind, ProcessId, Slot};
+use crate::engine::sim::{Action, Envelope, ProcessField};
+
+/// Returns the vote grid, or `None` if nobody has voted yet or the screen hides the votes.
+///
+/// Once the grid is on screen, it is about the task's slot or, in the sandbox, the current slot, even
+/// before the first vote there.
+pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteTable> {
+    let slot = match input.screen {
+        ScreenKind::Page(frame) if frame.task_slot.is_none() => return latest_votes(input),
+        ScreenKind::Page(frame) | ScreenKind::Task { frame, .. } => frame.task_slot,
+        ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => None,
+        ScreenKind::FreePlay(_) => current_slot(input),
+    };
+    let with_votes = slots_by_relevance(input).find_map(|slot| votes_in(input, slot))?;
+    slot.map_or(Some(with_votes), |slot| RunHistory::new(input).votes(slot))
+}
+
+/// Returns the grid of the slot that the run has come to. If that has no votes, there is no grid,
+/// because those of another slot would not match a page's text.
+pub(super) fn latest_votes(input: &SceneInput<'_>) -> Option<VoteTable> {
+    votes_in(input, slots_by_relevance(input).next()?)
+}
+
+/// Returns the grid of `slot`, if it has a vote and the view shows voting.
+fn votes_in(input: &SceneInput<'_>, slot: Slot) -> Option<VoteTable> {
+    let mut acceptors = input.run.world().cluster().acceptors();
+    // A page that hides p2a is about phase 1, so it has a grid only if it asks for the promises in it.
+    let is_about_votes = !input.view.hidden_messages.contains(&MessageKind::P2a)
+        || input.view.shows_concept(HideableConcept::Promises);
+    let shows_voting = is_about_votes
+        && acceptors.any(|id| input.view.shows_field(id.into(), ProcessField::Accepted));
+    let votes = RunHistory::new(input).votes(slot)?;
+    (shows_voting && !votes.rows.is_empty()).then_some(votes)
+}
+
+/// Returns a headline such as `slot 1: A is chosen`, for the task's slot or else the one that was
+/// chosen last. Returns `None` if nothing is chosen there, or the view hides that.
+pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
+    if !input.view.shows_concept(HideableConcept::Chosen) {
+        return None;
+    }
+    let task_slot = match input.screen {
+        ScreenKind::Page(frame) | ScreenKind::Task { frame, .. } => frame.task_slot,
+        ScreenKind::FreePlay(_) => None,
+    };
+    let slot = task_slot.or_else(|| Some(input.run.quorum_completing_votes().next()?.slot))?;
+    let view = input.view.marking_commands();
+    let chosen = input.run.history().chosen_commands_in_slot(slot);
+    let names: Vec<_> = chosen.map(|(command, _)| view.command_name(command)).collect();
+    let verb = if names.len() > 1 { "are" } else { "is" };
+    (!names.is_empty()).then(|| format!("slot {slot}: {} {verb} chosen", join_with_and(&names)))
+}
+
+/// Returns the candidates for the vote grid: the slot of the last message, that of the next
+/// message, the newest slot, and the newest slot with a vote.
+fn slots_by_relevance(input: &SceneInput<'_>) -> impl Iterator<Item = Slot> {
+    let last_message = input.run.last_action().and_then(Action::envelope);
+    let message_slots = chain(last_message, input.next_message()).filter_map(slot_of);
+    let history = input.run.history();
+    chain!(message_slots, history.last_slot(), history.last_voted_slot())
+}
+
+/// Returns the slot that the cluster is working on.
+fn current_slot(input: &SceneInput<'_>) -> Option<Slot> {
+    let step = input.run.last_step()?;
+    let handled_and_sent = chain(step.action.envelope(), step.sent_messages());
+    if let Some(highest) = handled_and_sent.filter_map(slot_of).max() {
+        return Some(highest);
+    }
+    if let Some(slot) = input.next_message().and_then(slot_of) {
+        return Some(slot);
+    }
+    // A request has no slot yet. Its replica will propose it for `slot_in`.
+    let world = input.run.world();
+    world.deliverable_messages().find_map(|envelope| match (envelope.message.kind(), envelope.to) {
+        (MessageKind::Request, ProcessId::Replica(id)) => Some(world.replica(id)?.state.slot_in),
+        _ => None,
+    })
+}
+
+fn slot_of(envelope: &Envelope) -> Option<Slot> {
+    envelope.message.slot()
+}

@@ -1,0 +1,215 @@
+//! The messages of one column for whose labels there is no room. Each is a dot in the color of its
+//! ballot:
+//!
+//! ```text
+//! 2● 5●       waiting, with their digits
+//! +●●         waiting, without digits
+//! ▿●● held    can't be delivered
+//! ```
+//!
+//! A message that is gone gets no dot. It would seem to be in flight, or to mark its neighbor as lost.
+
+use itertools::{Itertools, repeat_n};
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::text::Span;
+use ratatui::widgets::Widget;
+
+use super::labels::{Direction, Label};
+use crate::engine::sim::Envelope;
+use crate::tui::app::ClickTarget;
+use crate::tui::scene::picture::MessageState;
+use crate::tui::widgets::ClickAreas;
+use crate::tui::widgets::text::{clipped_column_areas, message_style};
+use crate::tui::widgets::theme::{DIM, PLAIN};
+
+/// More dots than this can't be told apart at a glance, so they are counted.
+const MAX_DOTS: usize = 6;
+
+/// The messages to draw as dots.
+#[derive(Default)]
+pub(super) struct Dots<'a> {
+    labels: Vec<Label<'a>>,
+}
+
+/// [`Dots`] that have been written in one of the formats.
+pub(super) struct DotRow<'a> {
+    /// Each span, with the message that a click on it picks.
+    pieces: Vec<(Span<'static>, Option<&'a Envelope>)>,
+}
+
+/// The ways to write dots, from the longest to the shortest.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd)]
+pub(super) enum DotFormat {
+    /// `2● 5● ▿● held`
+    Words,
+    /// `2● 5● ▿●`
+    Digits,
+    /// `+3`
+    Total,
+}
+
+impl<'a> Dots<'a> {
+    pub(super) fn new(mut labels: Vec<Label<'a>>) -> Self {
+        labels.retain(|label| label.message.is_in_flight());
+        Self { labels }
+    }
+
+    pub(super) const fn is_empty(&self) -> bool {
+        self.labels.is_empty()
+    }
+
+    pub(super) fn append(&mut self, other: Self) {
+        self.labels.extend(other.labels);
+    }
+
+    /// Returns `true` if a message is held by a wall in `direction`.
+    pub(super) fn touches_wall(&self, direction: Direction) -> bool {
+        self.labels.iter().any(|label| is_at_wall(label, direction))
+    }
+
+    /// Writes the dots in the first format, from `longest` on, that fits in `width` columns. If none
+    /// does, writes their total.
+    pub(super) fn format_to_fit(&self, longest: DotFormat, width: u16) -> DotRow<'a> {
+        use DotFormat::{Digits, Total, Words};
+        [Words, Digits]
+            .into_iter()
+            .skip_while(|format| *format != longest)
+            .map(|format| self.format(format))
+            .find(|row| row.width() <= width)
+            .unwrap_or_else(|| self.format(Total))
+    }
+
+    fn format(&self, format: DotFormat) -> DotRow<'a> {
+        // A merged label stands for several messages, each of which gets a dot.
+        let one_per_message =
+            |label: &Label<'a>| repeat_n(*label, 1 + label.message.other_slots.len());
+        let dots = self.labels.iter().flat_map(one_per_message);
+        let mut row = DotRow { pieces: Vec::new() };
+        if format == DotFormat::Total
+            && !self.labels.iter().map(|label| label.message.is_held()).all_equal()
+        {
+            row.push_text(format!("+{}", dots.count()));
+            return row;
+        }
+        // Held dots go on the side of the wall that holds them.
+        let is_held_first = !self.touches_wall(Direction::Right);
+        for is_held in [is_held_first, !is_held_first] {
+            let members = dots.clone().filter(|label| label.message.is_held() == is_held);
+            let members = members.collect_vec();
+            if members.is_empty() {
+                continue;
+            }
+            if !row.pieces.is_empty() {
+                // With a single blank, "held for L0 4●" would read as one phrase.
+                row.push_text(if format == DotFormat::Words { "  " } else { " " });
+            }
+            if is_held {
+                row.push_held(&members, format);
+            } else {
+                row.push_waiting(&members, format);
+            }
+        }
+        row
+    }
+}
+
+impl<'a> DotRow<'a> {
+    pub(super) fn width(&self) -> u16 {
+        self.pieces.iter().map(|(span, _)| span.width() as u16).sum()
+    }
+
+    pub(super) fn draw(&self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        let widths = self.pieces.iter().map(|(span, _)| span.width() as u16);
+        let cells = clipped_column_areas(widths, 0, area);
+        for ((span, envelope), cell) in self.pieces.iter().zip(cells) {
+            span.render(cell, buf);
+            if let Some(envelope) = *envelope {
+                clicks.push((cell, ClickTarget::Message(envelope.clone())));
+            }
+        }
+    }
+
+    /// Writes `2● 5●●● +●●`: the dots of each digit, and then those that have none.
+    fn push_waiting(&mut self, labels: &[Label<'a>], format: DotFormat) {
+        let digit_of = |label: &Label<'_>| label.digit().filter(|_| format <= DotFormat::Digits);
+        let mut labels = labels.to_vec();
+        labels.sort_by_key(|label| digit_of(label).unwrap_or(u8::MAX));
+        let groups = labels.chunk_by(|first, second| digit_of(first) == digit_of(second));
+        for (index, group) in groups.enumerate() {
+            if index > 0 {
+                self.push_text(" ");
+            }
+            if let Some(digit) = digit_of(&group[0]) {
+                self.pieces.push((Span::raw(digit.to_string()), None));
+                // The message that the digit delivers keeps its dot, even if the rest are counted.
+                self.push_dots(&group[..1], format);
+                self.push_dots(&group[1..], format);
+                continue;
+            }
+            if !shows_as_number(group.len(), format) {
+                self.push_text("+");
+            }
+            self.push_dots(group, format);
+        }
+    }
+
+    /// Writes `▿●● held`. At a wall on the right, writes `held ●●▹`, so that the arrowhead touches it.
+    fn push_held(&mut self, labels: &[Label<'a>], format: DotFormat) {
+        let Label { direction, message, .. } = labels[0];
+        let is_between_walls = labels.iter().any(|label| is_at_wall(label, direction.opposite()));
+        let arrowhead =
+            if is_between_walls { String::new() } else { direction.held_arrowhead(message.state) };
+        let (before, after) = match (direction, format) {
+            (Direction::Right, DotFormat::Words) => (format!("{} ", held_word(labels)), arrowhead),
+            (Direction::Right, _) => (String::new(), arrowhead),
+            (_, DotFormat::Words) => (arrowhead, format!(" {}", held_word(labels))),
+            (_, _) => (arrowhead, String::new()),
+        };
+        self.push_text(before);
+        self.push_dots(labels, format);
+        self.push_text(after);
+    }
+
+    fn push_dots(&mut self, labels: &[Label<'a>], format: DotFormat) {
+        if shows_as_number(labels.len(), format) {
+            // A bare number would look like the digit of a message.
+            let count = Span::styled(format!("+{}", labels.len()), PLAIN);
+            self.pieces.push((count, None));
+            return;
+        }
+        for Label { message, .. } in labels {
+            let dot = Span::styled("●", message_style(message.envelope, message.rejects));
+            self.pieces.push((dot, Some(message.envelope)));
+        }
+    }
+
+    fn push_text(&mut self, text: impl Into<String>) {
+        self.pieces.push((Span::styled(text.into(), DIM), None));
+    }
+}
+
+fn is_at_wall(label: &Label<'_>, direction: Direction) -> bool {
+    label.message.state == MessageState::LinkCut && label.direction == direction
+}
+
+/// Returns `true` if `count` dots are written as a number, such as `+7`.
+const fn shows_as_number(count: usize, format: DotFormat) -> bool {
+    match format {
+        DotFormat::Words | DotFormat::Digits => count > MAX_DOTS,
+        DotFormat::Total => count > 1,
+    }
+}
+
+/// Returns `held for L0` if all `labels` wait for the crashed L0 at some other box, and else `held`.
+fn held_word(labels: &[Label<'_>]) -> String {
+    let crashed_elsewhere = |label: &Label<'_>| {
+        let receiver = label.message.envelope.to;
+        (label.message.state == MessageState::ReceiverDown && receiver != label.anchor)
+            .then_some(receiver)
+    };
+    match labels.iter().map(crashed_elsewhere).all_equal_value() {
+        Ok(Some(receiver)) => format!("held for {receiver}"),
+        Ok(None) | Err(_) => "held".to_owned(),
+    }
+}

@@ -1,0 +1,260 @@
+//! Formats the fields of a process in the slides' notation, to fit the available space.
+
+use std::ops::Range;
+
+use ratatui::style::Style;
+use ratatui::text::Line;
+
+use crate::engine::narration::VisibleField;
+use crate::engine::sim::ProcessField;
+use crate::engine::wording::truncate;
+use crate::tui::scene::picture::NodeView;
+use crate::tui::widgets::text::{
+    display_width, first_fitting_text, highlight_chosen, highlight_notation,
+};
+use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, choosing_vote_style};
+
+/// A field of a process, and the one of its values that stands out.
+#[derive(Clone, Copy)]
+pub(super) struct StyledField<'a> {
+    field: &'a VisibleField,
+    /// The index of the value that has to be visible, and its style.
+    focus: Option<(usize, Style)>,
+}
+
+impl<'a> StyledField<'a> {
+    /// Styles `field`, which is one of the fields of `node` that are `drawn`.
+    pub(super) fn new(node: &NodeView, field: &'a VisibleField, drawn: &[&VisibleField]) -> Self {
+        let choosing_vote = node.choosing_vote.as_ref().and_then(|(text, command)| {
+            let index = field.values.iter().position(|(value, _)| value == text)?;
+            Some((index, choosing_vote_style(*command)))
+        });
+        let is_emphasized = emphasized_field(node, drawn) == Some(field.field);
+        let style = if is_emphasized { SELECTED.patch(BOLD) } else { BOLD };
+        let changed = field.last_changed_value().map(|index| (index, style));
+        Self { field, focus: choosing_vote.or(changed) }
+    }
+
+    /// Formats `name: value` in at most `max_rows` lines of `width` columns.
+    ///
+    /// A list that doesn't fit shows its last entries, or else starts at the one that has just
+    /// changed. In a narrow box, the name gives way to the value.
+    pub(super) fn lines(self, width: u16, max_rows: u16) -> Vec<Line<'static>> {
+        let name = self.field.field.name();
+        if self.field.is_lost {
+            let texts = [format!("{name}: lost"), "lost".to_owned()];
+            return vec![first_fitting_text(texts, width).into()];
+        }
+        if self.field.is_list {
+            let labels = [format!("{name}: "), format!("{name}:"), String::new()];
+            let lists = labels.each_ref().map(|label| ListFormatter {
+                styled: self,
+                label,
+                width,
+                max_rows,
+            });
+            let lines = lists.into_iter().find_map(ListFormatter::format);
+            return lines.unwrap_or_else(|| vec![lists[0].last_resort()]);
+        }
+        let value = self.single_value();
+        let mut texts = Vec::from_iter(self.change().map(|change| format!("{name}: {change}")));
+        texts.extend([
+            format!("{name}: {value}{}", self.field.remark),
+            format!("{name}: {value}"),
+            format!("{name}:{value}"),
+            format!("{}: {value}", name.trim_end_matches("_num")),
+            value.to_owned(),
+        ]);
+        vec![self.highlight(0, &first_fitting_text(texts, width))]
+    }
+
+    /// Returns the value without its name, in one line of `width` columns.
+    pub(super) fn value_line(self, width: u16) -> Line<'static> {
+        if self.field.is_lost {
+            return Line::styled("lost", DIM);
+        }
+        if !self.field.is_list {
+            let texts = self.change().into_iter().chain([self.single_value().to_owned()]);
+            return self.highlight(0, &first_fitting_text(texts, width));
+        }
+        let list = ListFormatter { styled: self, label: "", width, max_rows: 1 };
+        let line = list.format().and_then(|mut lines| lines.pop());
+        line.unwrap_or_else(|| list.last_resort())
+    }
+
+    fn single_value(self) -> &'a str {
+        self.field.values.first().map_or("", |(value, _)| value)
+    }
+
+    /// Returns `true → false` if the last step replaced the value.
+    fn change(self) -> Option<String> {
+        Some(format!("{} → {}", self.field.replaced.as_ref()?, self.single_value()))
+    }
+
+    /// Styles `text`, which stands for the value at `index`.
+    fn highlight(self, index: usize, text: &str) -> Line<'static> {
+        let style = match (self.focus, self.field.values.get(index)) {
+            (Some((focused, style)), _) if focused == index => style,
+            (_, Some((_, true))) => BOLD,
+            _ => PLAIN,
+        };
+        match self.field.field {
+            ProcessField::Log | ProcessField::Decisions => highlight_chosen(text, style),
+            _ => highlight_notation(text, style),
+        }
+    }
+}
+
+/// Returns the one of the `drawn` fields of `node` whose change is shown in reverse video.
+pub(super) fn emphasized_field(node: &NodeView, drawn: &[&VisibleField]) -> Option<ProcessField> {
+    let mut changes = node.changes.iter().flatten().copied();
+    changes.find(|changed| drawn.iter().any(|it| it.field == *changed))
+}
+
+/// The use of spaces in a list.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Spacing {
+    /// `⟨0.1, 1, A⟩, ⟨0.1, 2, B⟩`, as on the slides.
+    Wide,
+    /// `⟨0.1,1,A⟩, ⟨0.1,2,B⟩`
+    Narrow,
+    /// `⟨0.1,1,A⟩,⟨0.1,2,B⟩`
+    None,
+}
+
+impl Spacing {
+    /// Returns what precedes every entry but the first, at the start of a line too.
+    const fn gap(self) -> &'static str {
+        match self {
+            Self::Wide | Self::Narrow => " ",
+            Self::None => "",
+        }
+    }
+
+    fn apply(self, entry: &str) -> String {
+        match self {
+            Self::Wide => entry.to_owned(),
+            Self::Narrow | Self::None => entry.replace(", ", ","),
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct ListFormatter<'a> {
+    styled: StyledField<'a>,
+    label: &'a str,
+    width: u16,
+    max_rows: u16,
+}
+
+/// The entries of a list that are shown, and how they are broken into lines.
+struct ListLayout {
+    shown: Range<usize>,
+    spacing: Spacing,
+    /// The indices of the entries that start a new line.
+    breaks: Vec<usize>,
+}
+
+impl ListFormatter<'_> {
+    /// Returns `None` if the list is empty or not even one entry fits.
+    fn format(self) -> Option<Vec<Line<'static>>> {
+        let values = &self.styled.field.values;
+        let ListLayout { shown, spacing, breaks } = self.choose_entries()?;
+        let mut lines = Vec::new();
+        let mut line = Line::from(self.opening(&shown));
+        for index in shown.clone() {
+            if breaks.contains(&index) {
+                lines.push(std::mem::replace(&mut line, Line::from(spacing.gap())));
+            } else if index > shown.start {
+                line.push_span(spacing.gap());
+            }
+            line.extend(self.styled.highlight(index, &spacing.apply(&values[index].0)));
+            line.push_span(self.punctuation_after(index, &shown));
+        }
+        lines.push(line);
+        Some(lines)
+    }
+
+    /// Formats a list of which not even one entry fits between its brackets. That entry then stands
+    /// alone, with the end of its command's name left out if need be: `⟨2.1,1,banan…⟩`.
+    fn last_resort(self) -> Line<'static> {
+        let VisibleField { values, omitted, .. } = self.styled.field;
+        let Some(last) = values.len().checked_sub(1) else {
+            return Line::from(format!("{}[]", self.label));
+        };
+        let index = self.styled.focus.map_or(last, |(index, _)| index);
+        let opening = if omitted + last > 0 { "…" } else { "" };
+        let mut text = format!("{opening}{}", Spacing::None.apply(&values[index].0));
+        if display_width(&text) > self.width {
+            let closing = if text.ends_with('⟩') { "⟩" } else { "" };
+            text = truncate(&text, self.width.saturating_sub(display_width(closing))) + closing;
+        }
+        self.styled.highlight(index, &text)
+    }
+
+    fn choose_entries(self) -> Option<ListLayout> {
+        let values = &self.styled.field.values;
+        let count = values.len();
+        let suffixes = (0..count).rev().map(|start| start..count);
+        let newest = self.longest_fitting(suffixes)?;
+        match self.styled.focus {
+            Some((changed, _)) if changed < newest.shown.start => {
+                self.longest_fitting((changed + 1..=count).map(|end| changed..end))
+            }
+            _ => Some(newest),
+        }
+    }
+
+    /// Lays out the last of the growing `ranges` that fits.
+    fn longest_fitting(self, ranges: impl Iterator<Item = Range<usize>>) -> Option<ListLayout> {
+        // The whole list needs no `…`, so it may fit although a part of it doesn't.
+        let whole = self.lay_out(0..self.styled.field.values.len());
+        let fitting = ranges.take_while(|shown| self.wrap(shown.clone(), Spacing::None).is_some());
+        whole.or_else(|| self.lay_out(fitting.last()?))
+    }
+
+    /// Keeps the spaces inside the entries unless they cost a line, and those between the entries
+    /// unless the list doesn't fit.
+    fn lay_out(self, shown: Range<usize>) -> Option<ListLayout> {
+        let wrap = |spacing| self.wrap(shown.clone(), spacing);
+        let spaced = [Spacing::Wide, Spacing::Narrow].into_iter().filter_map(wrap);
+        let shortest = spaced.min_by_key(|layout| layout.breaks.len());
+        shortest.or_else(|| wrap(Spacing::None))
+    }
+
+    fn wrap(self, shown: Range<usize>, spacing: Spacing) -> Option<ListLayout> {
+        let gap = display_width(spacing.gap());
+        let mut column = display_width(&self.opening(&shown));
+        let mut breaks = Vec::new();
+        for index in shown.clone() {
+            let entry = spacing.apply(&self.styled.field.values[index].0);
+            let punctuation = self.punctuation_after(index, &shown);
+            let width = display_width(&entry).saturating_add(display_width(punctuation));
+            let start = if index == shown.start { column } else { column + gap };
+            column = start.saturating_add(width);
+            if column > self.width {
+                breaks.push(index);
+                column = gap.saturating_add(width);
+            }
+            if column > self.width || breaks.len() >= self.max_rows.into() {
+                return None;
+            }
+        }
+        (!shown.is_empty()).then_some(ListLayout { shown, spacing, breaks })
+    }
+
+    fn opening(self, shown: &Range<usize>) -> String {
+        let is_cut = self.styled.field.omitted + shown.start > 0;
+        format!("{}[{}", self.label, if is_cut { "…" } else { "" })
+    }
+
+    const fn punctuation_after(self, index: usize, shown: &Range<usize>) -> &'static str {
+        if index + 1 < shown.end {
+            ","
+        } else if shown.end < self.styled.field.values.len() {
+            "…]"
+        } else {
+            "]"
+        }
+    }
+}

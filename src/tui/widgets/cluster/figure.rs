@@ -1,0 +1,47 @@
+//! The cluster on paper, where the boxes and lanes grow to fit their contents.
+
+use std::collections::BTreeMap;
+
+use ratatui::buffer::Buffer;
+
+use super::draw_boxes;
+use super::layout::{ClusterLayout, MAX_BOX_WIDTH};
+use super::measure::needs_on_paper;
+use super::node::MIN_PADDED_WIDTH;
+use super::stack::LabelCell;
+use crate::tui::scene::picture::Picture;
+
+/// The width of a small cluster, in columns.
+const MIN_WIDTH: u16 = 80;
+/// The blank columns after a label, which keep it apart from the next one and from its wire.
+const LABEL_GAP: u16 = 4;
+
+/// Draws the cluster as tall as its contents, and as wide as they need, up to `max_width` columns.
+///
+/// Returns `None` if even the narrowest boxes don't fit in `max_width`.
+pub(in crate::tui::widgets) fn render_to_fit(
+    picture: &Picture<'_>,
+    max_width: u16,
+) -> Option<Buffer> {
+    let is_wide_enough = |width: &u16| {
+        let layout = ClusterLayout::at_needed_height(picture, *width, |_| BTreeMap::new());
+        layout.is_some_and(|(layout, _)| has_room_for_labels(&layout))
+    };
+    let widths: Vec<u16> = (MIN_WIDTH..max_width).collect();
+    let narrowest = widths.partition_point(|width| !is_wide_enough(width));
+    let width = widths.get(narrowest).copied().unwrap_or(max_width);
+    let (layout, area) = ClusterLayout::at_needed_height(picture, width, needs_on_paper)?;
+    let mut buf = Buffer::empty(area);
+    draw_boxes(&layout, &mut buf, &mut Vec::new());
+    Some(buf)
+}
+
+fn has_room_for_labels(layout: &ClusterLayout<'_>) -> bool {
+    let has_all_clients = layout.clients.len() == layout.picture.clients.len();
+    let are_boxes_padded = layout.nodes.iter().all(|node| node.frame.width >= MIN_PADDED_WIDTH);
+    let do_labels_fit = LabelCell::all(layout).all(|cell| {
+        cell.area.width >= cell.label.full_width().saturating_add(LABEL_GAP)
+            || cell.column.area.width >= MAX_BOX_WIDTH
+    });
+    has_all_clients && are_boxes_padded && do_labels_fit
+}

@@ -1,0 +1,435 @@
+//! The label of a message, in the longest wording that fits.
+//!
+//! ```text
+//! 2▴✗ p2b(0.1, 1) to L0 ×2 rejects 0.0 next
+//! ```
+//!
+//! Its parts are the digit (`2`), the arrowhead (`▴`), the cross of a rejection (`✗`), the
+//! *contents* (`p2b(0.1, 1)`), the *ends* (`to L0`), the number of copies (`×2`), the *note*
+//! (`rejects 0.0`, `held` or `lost`) and the *tag* (`next`). [`Label::wordings`] lists the order
+//! in which a narrow label gives them up.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Clear, Widget};
+
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::{Detail, Envelope, Notation};
+use crate::tui::app::ClickTarget;
+use crate::tui::scene::picture::{MessageState, MessageView, Picture, Prominence, WireKind};
+use crate::tui::widgets::text::{
+    display_width, first_fitting_text, highlight_notation, message_style,
+};
+use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
+use crate::tui::widgets::{ClickAreas, theme};
+
+/// No label has room for more pvalues of a p1b.
+const MAX_LISTED_PVALUES: usize = 4;
+
+/// The direction in which a message travels on screen.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Direction {
+    Up,
+    Down,
+    Left,
+    Right,
+}
+
+impl Direction {
+    /// Returns the arrowhead of a wire, or of a message that stands out.
+    pub(super) const fn large_arrowhead(self) -> char {
+        self.pick(['▲', '▼', '◀', '▶'])
+    }
+
+    const fn small_arrowhead(self) -> char {
+        self.pick(['▴', '▾', '◂', '▸'])
+    }
+
+    /// Returns the arrowhead of a held message. One that points sideways is next to the wall of a
+    /// partition. Any other on a cut link brings its own piece of wall, as in `║▿`.
+    pub(super) fn held_arrowhead(self, state: MessageState) -> String {
+        let hollow = self.pick(['▵', '▿', '◃', '▹']);
+        match (state, self) {
+            (MessageState::LinkCut, Self::Up | Self::Down) => format!("║{hollow}"),
+            _ => hollow.to_string(),
+        }
+    }
+
+    const fn pick(self, [up, down, left, right]: [char; 4]) -> char {
+        match self {
+            Self::Up => up,
+            Self::Down => down,
+            Self::Left => left,
+            Self::Right => right,
+        }
+    }
+
+    pub(super) const fn opposite(self) -> Self {
+        match self {
+            Self::Up => Self::Down,
+            Self::Down => Self::Up,
+            Self::Left => Self::Right,
+            Self::Right => Self::Left,
+        }
+    }
+}
+
+/// A message, and how its label relates to the boxes.
+#[derive(Clone, Copy)]
+pub(super) struct Label<'a> {
+    pub(super) message: &'a MessageView<'a>,
+    /// The end of the message that the label is next to.
+    pub(super) anchor: ProcessId,
+    pub(super) direction: Direction,
+    pub(super) picture: &'a Picture<'a>,
+    /// The message's wire, if it has one. That shows the direction, so the label needs no arrowhead.
+    pub(super) wire: Option<WireKind>,
+}
+
+/// A label with its text and its place.
+pub(super) struct PlacedLabel {
+    /// A label can be clicked while its message is in flight.
+    target: Option<ClickTarget>,
+    pub(super) area: Rect,
+    line: Line<'static>,
+}
+
+/// One way to write a label.
+#[derive(Clone, Copy)]
+struct Wording {
+    ends: Ends,
+    contents: Contents,
+    /// Whether to write the note: "rejects 0.0", "held" or "lost".
+    has_note: bool,
+    /// Whether a space follows the arrowhead.
+    has_gap: bool,
+}
+
+/// The ends of a message that its label names.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Ends {
+    /// `L0→A0 p1a(0.0)`
+    Both,
+    /// `L0 p1a(0.0)`
+    Sender,
+    /// `p1a(0.0) to A0`
+    Receiver,
+    /// `p1a(0.0)`
+    Neither,
+}
+
+/// How much of a message its label shows.
+#[derive(Clone, Copy)]
+enum Contents {
+    /// The message, with the pvalues of a p1b.
+    WithPvalues(Detail),
+    /// The message, with only the commands of the pvalues.
+    WithShortPvalues(Detail),
+    /// The message, with only the number of pvalues.
+    WithPvalueCount(Detail),
+    /// Only the kind of message.
+    KindOnly,
+}
+
+impl Label<'_> {
+    pub(super) fn is_highlighted(self) -> bool {
+        self.message.prominence == Prominence::Highlighted
+    }
+
+    /// Returns the digit that picks the message, if digits are shown.
+    pub(super) fn digit(self) -> Option<u8> {
+        self.message.digit.filter(|_| self.picture.shows_digits)
+    }
+
+    /// Returns the width of a label that has the ballot, slot and command, and names only the ends
+    /// that its position doesn't show.
+    pub(super) fn min_width(self) -> u16 {
+        let contents = Contents::WithPvalueCount(Detail::Minimal);
+        self.width_of(self.shortest_ends(), contents) + display_width(&self.required_tag())
+    }
+
+    /// Like [`Self::min_width`], but with the whole message, written without spaces.
+    pub(super) fn compact_width(self) -> u16 {
+        let contents = Contents::WithPvalues(Detail::Compact);
+        self.width_of(self.shortest_ends(), contents) + display_width(&self.required_tag())
+    }
+
+    /// Returns the width of the label in the lecture's notation, without its tag.
+    pub(super) fn full_width(self) -> u16 {
+        self.width_of(self.ends_to_try()[0], Contents::WithPvalues(Detail::Full))
+    }
+
+    fn width_of(self, ends: Ends, contents: Contents) -> u16 {
+        let wording = Wording { ends, contents, has_note: true, has_gap: true };
+        display_width(&self.text(wording))
+    }
+
+    /// Returns `true` if the label can be written in `width` columns without being cut off.
+    pub(super) fn fits(self, width: u16) -> bool {
+        self.shortest_width() <= width
+    }
+
+    /// Returns the width below which the label is cut off.
+    pub(super) fn shortest_width(self) -> u16 {
+        let text = self.text(self.shortest_wording());
+        display_width(&text) + display_width(&self.required_tag())
+    }
+
+    /// Returns the words that follow the label, after a blank, or an empty string.
+    pub(super) fn tag(self) -> String {
+        let tag = self.picture.tag(self.message);
+        tag.map_or_else(String::new, |tag| format!(" {tag}"))
+    }
+
+    /// Returns the tag if the label would mislead without it, and otherwise an empty string.
+    ///
+    /// A delivered message is drawn at its receiver, which is also where most messages wait. So it
+    /// needs "delivered", unless it has a trail or is an acceptor's reply, which waits elsewhere.
+    fn required_tag(self) -> String {
+        let is_from_acceptor = matches!(self.message.envelope.from, ProcessId::Acceptor(_));
+        if self.message.is_just_delivered() && !is_from_acceptor && self.wire.is_none() {
+            self.tag()
+        } else {
+            String::new()
+        }
+    }
+
+    /// Words the label to fit `room`, and places it at the left end.
+    pub(super) fn place(self, room: Rect) -> PlacedLabel {
+        // An optional tag must not push out any of the contents.
+        let has_room_for_tag = self.compact_width() + display_width(&self.tag()) <= room.width;
+        let tag = if has_room_for_tag { self.tag() } else { self.required_tag() };
+        let text_width = room.width.saturating_sub(display_width(&tag));
+        let texts = self.wordings().into_iter().map(|wording| self.text(wording));
+        let text = first_fitting_text(texts, text_width);
+        let spare_width = text_width.saturating_sub(display_width(&text));
+
+        let mut line = self.styled_line(text, tag);
+        let suffix = self.suffix();
+        if display_width(&suffix) <= spare_width {
+            line.push_span(Span::styled(suffix, self.style()));
+        }
+
+        let width = room.width.min(line.width() as u16);
+        let target = ClickTarget::Message(self.message.envelope.clone());
+        PlacedLabel {
+            target: self.message.is_in_flight().then_some(target),
+            area: Rect { width, ..room },
+            line,
+        }
+    }
+
+    fn styled_line(self, text: String, tag: String) -> Line<'static> {
+        let style = self.style();
+        let is_all_red = self.message.is_rejection() || self.message.is_just_lost();
+        let mut line = if is_all_red {
+            Span::styled(text, style).into()
+        } else {
+            highlight_notation(&text, style)
+        };
+        // The tag differs only in weight. In another color, "delivered" would look like a heading
+        // for the labels below it.
+        let tag_style = if self.is_highlighted() { style.not_bold() } else { style.patch(BOLD) };
+        line.push_span(Span::styled(tag, tag_style));
+        line
+    }
+
+    /// Returns what follows the tag if there is room: a blank that pads a highlight, or the time
+    /// until the message arrives.
+    fn suffix(self) -> String {
+        if self.is_highlighted() {
+            " ".to_owned()
+        } else if let Some(time) = self.message.time_to_arrival
+            && self.message.is_deliverable()
+            && !self.picture.shows_digits
+        {
+            format!(" {} ms", time.as_millis())
+        } else {
+            String::new()
+        }
+    }
+
+    /// Returns the wordings in order of preference.
+    ///
+    /// A label first gives up the spaces in its contents, then the names of its ends, then the
+    /// ballots and slots of a p1b's pvalues, then their commands, and last its note.
+    fn wordings(self) -> Vec<Wording> {
+        use Contents::{WithPvalueCount, WithPvalues, WithShortPvalues};
+        use Detail::{Compact, Full, Minimal};
+        /// Each group has the same information, with and without spaces.
+        const CONTENTS: [&[Contents]; 4] = [
+            &[WithPvalues(Full), WithPvalues(Compact)],
+            &[WithShortPvalues(Full), WithShortPvalues(Compact)],
+            &[WithPvalueCount(Full), WithPvalueCount(Compact)],
+            &[WithPvalueCount(Minimal)],
+        ];
+        let mut wordings = Vec::new();
+        for has_note in [true, false] {
+            for group in CONTENTS {
+                for &ends in self.ends_to_try() {
+                    for &contents in group {
+                        wordings.push(Wording { ends, contents, has_note, has_gap: true });
+                    }
+                }
+            }
+            wordings.push(Wording {
+                ends: self.shortest_ends(),
+                contents: WithPvalueCount(Minimal),
+                has_note,
+                has_gap: false,
+            });
+        }
+        let shortest = self.shortest_wording();
+        wordings.extend([Wording { has_gap: true, ..shortest }, shortest]);
+        wordings
+    }
+
+    /// Returns the last resort: `p1a(0.0)` or, if an end has to be named, `L0 p1a`.
+    fn shortest_wording(self) -> Wording {
+        let ends = self.shortest_ends();
+        let contents = match ends {
+            Ends::Neither => Contents::WithPvalueCount(Detail::Minimal),
+            Ends::Both | Ends::Sender | Ends::Receiver => Contents::KindOnly,
+        };
+        Wording { ends, contents, has_note: false, has_gap: false }
+    }
+
+    /// Returns the ways to name the ends of the message, the most explicit first.
+    fn ends_to_try(self) -> &'static [Ends] {
+        use Ends::{Both, Neither, Receiver, Sender};
+        let is_at_receiver = self.anchor == self.message.envelope.to;
+        if self.message.is_just_delivered() {
+            return &[Both, Sender];
+        }
+        if self.message.is_held() && !is_at_receiver {
+            // The receiver is the reason why it is held.
+            return &[Both, Receiver];
+        }
+        // An acceptor's column holds only its own messages, so the acceptor needn't be named.
+        let is_at_acceptor = matches!(self.anchor, ProcessId::Acceptor(_));
+        match (is_at_acceptor, is_at_receiver) {
+            (true, true) => &[Sender, Neither],
+            (true, false) => &[Receiver, Neither],
+            (false, true) => &[Both, Sender, Neither],
+            (false, false) => &[Both, Receiver, Neither],
+        }
+    }
+
+    fn shortest_ends(self) -> Ends {
+        self.ends_to_try().last().copied().unwrap_or(Ends::Neither)
+    }
+
+    /// Returns the whole label except for its tag.
+    fn text(self, wording: Wording) -> String {
+        let Envelope { from, to, .. } = self.message.envelope;
+        let contents = self.contents_text(wording.contents);
+        let note = self.note().filter(|_| wording.has_note);
+        let body = match wording.ends {
+            Ends::Both => format!("{from}→{to} {contents}"),
+            // In "to L0 rejects 0.0", L0 would seem to be the one that rejects.
+            Ends::Receiver if note.is_some() => format!("{from}→{to} {contents}"),
+            Ends::Sender => format!("{from} {contents}"),
+            Ends::Receiver => format!("{contents} to {to}"),
+            Ends::Neither => contents,
+        };
+
+        let digit = self.digit_text();
+        let arrowhead = self.arrowhead(wording);
+        let cross = if self.message.is_rejection() { "✗" } else { "" };
+        let gap = if wording.has_gap { " " } else { "" };
+        let mut text = format!("{digit}{arrowhead}{cross}{gap}{body}");
+        if self.message.copies > 1 {
+            text += &format!(" ×{}", self.message.copies);
+        }
+        text.extend(note);
+        text
+    }
+
+    fn contents_text(self, contents: Contents) -> String {
+        use Contents::{KindOnly, WithPvalueCount, WithPvalues, WithShortPvalues};
+        let message = &self.message.envelope.message;
+        let other_slots = &self.message.other_slots;
+        let notation = |detail| Notation { detail, ..self.picture.notation };
+        match contents {
+            KindOnly => message.kind().to_string(),
+            WithPvalues(detail) | WithShortPvalues(detail) | WithPvalueCount(detail)
+                if !other_slots.is_empty() =>
+            {
+                notation(detail).bundle(message, other_slots)
+            }
+            WithPvalues(detail) => notation(detail).message_listing(message, MAX_LISTED_PVALUES),
+            WithShortPvalues(detail) => notation(detail).message_with_short_pvalues(message),
+            WithPvalueCount(detail) => notation(detail).message_listing(message, 0),
+        }
+    }
+
+    /// Returns the digit, or a blank in its place, so that a label doesn't shift when it gets one.
+    fn digit_text(self) -> String {
+        let has_column = self.picture.shows_digits || self.message.digit.is_some();
+        match self.digit() {
+            Some(digit) => digit.to_string(),
+            None if has_column && !self.message.is_just_delivered() => " ".to_owned(),
+            None => String::new(),
+        }
+    }
+
+    fn arrowhead(self, wording: Wording) -> String {
+        let large = self.direction.large_arrowhead();
+        let is_rejection = self.message.is_rejection();
+        match self.message.state {
+            MessageState::JustLost => "⊘".to_owned(),
+            MessageState::JustDelivered => large.to_string(),
+            MessageState::Deliverable if self.wire.is_some() => String::new(),
+            // In a narrow label, the cross takes its place.
+            MessageState::Deliverable if is_rejection && wording.ends == Ends::Neither => {
+                String::new()
+            }
+            MessageState::Deliverable if self.is_highlighted() => large.to_string(),
+            MessageState::Deliverable => self.direction.small_arrowhead().to_string(),
+            state @ (MessageState::LinkCut | MessageState::ReceiverDown) => {
+                self.direction.held_arrowhead(state)
+            }
+        }
+    }
+
+    fn note(self) -> Option<String> {
+        if self.message.is_just_lost() {
+            Some(" lost".to_owned())
+        } else if let Some(ballot) = self.message.rejects {
+            Some(format!(" rejects {ballot}"))
+        } else if self.message.is_held() {
+            Some(" held".to_owned())
+        } else {
+            None
+        }
+    }
+
+    fn style(self) -> Style {
+        let envelope = self.message.envelope;
+        let is_rejection = self.message.is_rejection();
+        match (self.message.prominence, self.message.state) {
+            (Prominence::Selected, _) => SELECTED.patch(BOLD),
+            (Prominence::Highlighted, _) if is_rejection => REJECTION_FILL,
+            (Prominence::Highlighted, _) => match envelope.message.ballot() {
+                Some(ballot) => theme::message_fill(ballot.leader),
+                None => NEUTRAL_FILL,
+            },
+            (_, MessageState::JustLost) => FAULT,
+            _ if is_rejection => FAULT.patch(BOLD),
+            (_, MessageState::JustDelivered) => message_style(envelope, None),
+            (Prominence::Minor, _) | (_, MessageState::LinkCut | MessageState::ReceiverDown) => DIM,
+            (_, MessageState::Deliverable) => PLAIN,
+        }
+    }
+}
+
+impl PlacedLabel {
+    pub(super) fn draw(self, buf: &mut Buffer, clicks: &mut ClickAreas) {
+        // A label may pass over a wire or over another label.
+        Clear.render(self.area, buf);
+        self.line.render(self.area, buf);
+        clicks.extend(self.target.map(|target| (self.area, target)));
+    }
+}

@@ -1,0 +1,163 @@
+//! Finds the column of a lane in which a message is drawn.
+//!
+//! That is normally the column of its anchor, in the lane that leads to its other end. A message
+//! that a partition holds back is drawn in the column next to the wall instead:
+//!
+//! ```text
+//!  1▾ L0 p1a(0.0)                 held ●▹ ║
+//! ╭ Acceptor A0 ─────╮╭ Acceptor A1 ─────╮║ ╭ Acceptor A2 ─────╮
+//! ```
+
+use std::cmp::Ordering;
+
+use ratatui::layout::Rect;
+
+use super::labels::Direction;
+use super::layout::{ClusterLayout, NodeBoxAndLane};
+use super::node::MIN_PADDED_WIDTH;
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::Envelope;
+use crate::tui::scene::picture::{MessageState, MessageView, WireKind};
+
+/// The column of a lane in which a message waits.
+#[derive(Clone, Copy)]
+pub(super) struct LaneColumn {
+    /// The end of the message that the column belongs to.
+    pub(super) process: ProcessId,
+    /// As high as the lane, and as wide as a box. Two columns have the same area or don't overlap.
+    pub(super) area: Rect,
+    /// The whole lane, up to the walls of a partition.
+    pub(super) lane: Rect,
+    placement: Placement,
+}
+
+/// What a column is next to.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Placement {
+    AboveBox,
+    BelowBox,
+    /// The wall that holds the message back, which is in this direction.
+    AtWall(Direction),
+}
+
+impl LaneColumn {
+    /// Returns the column of `message`, or `None` if neither of its ends has a box.
+    pub(super) fn of(layout: &ClusterLayout<'_>, message: &MessageView<'_>) -> Option<Self> {
+        let [anchor, other_end] = message.state.anchor_and_other_end(message.envelope);
+        let column = Self::at_anchor(layout, anchor, other_end)?;
+        if message.state != MessageState::LinkCut {
+            return Some(column);
+        }
+
+        let side = layout.side_of(anchor);
+        let lane = layout.between_walls(side, column.area);
+        let columns = layout.columns(lane);
+        let (direction, area) = match layout.side_of(other_end).cmp(&side) {
+            Ordering::Less => (Direction::Left, columns.first()),
+            Ordering::Greater => (Direction::Right, columns.last()),
+            // Only single links are cut, so there is no wall.
+            Ordering::Equal => return Some(column),
+        };
+        Some(Self {
+            process: anchor,
+            area: area.copied().unwrap_or(lane),
+            lane,
+            placement: Placement::AtWall(direction),
+        })
+    }
+
+    /// Returns the column of `anchor` in the lane that leads to `other_end`. If `anchor` has no box,
+    /// or no column in that lane, returns the column of `other_end`.
+    pub(super) fn at_anchor(
+        layout: &ClusterLayout<'_>,
+        anchor: ProcessId,
+        other_end: ProcessId,
+    ) -> Option<Self> {
+        let near = layout.node_area(anchor).or(layout.node_area(other_end))?;
+        // A box in the same row has no lane between it and `near`.
+        let far = layout.node_area(other_end).filter(|far| far.frame.y != near.frame.y);
+
+        // Each box knows the lane above it, so ask the lower of the two.
+        let lower = match far {
+            Some(far) if far.frame.y > near.frame.y => far,
+            _ => near,
+        };
+        let lane = layout.between_walls(layout.side_of(near.process), lower.lane);
+
+        // A lane's columns line up with the boxes on only one of its sides.
+        let columns = layout.columns(lane);
+        let has_column = |node: &NodeBoxAndLane| columns.iter().any(|area| area.x == node.frame.x);
+        let owner = match far {
+            Some(far) if !has_column(near) && has_column(far) => far,
+            _ => near,
+        };
+        let closest = columns.iter().min_by_key(|area| area.x.abs_diff(owner.frame.x))?;
+        Some(Self {
+            process: owner.process,
+            area: *closest,
+            lane,
+            placement: if owner.frame.y < lane.y {
+                Placement::BelowBox
+            } else {
+                Placement::AboveBox
+            },
+        })
+    }
+
+    /// Returns the direction in which `envelope` moves on from here.
+    pub(super) fn direction_of(self, envelope: &Envelope) -> Direction {
+        let toward_box = match self.placement {
+            Placement::AtWall(direction) => return direction,
+            Placement::AboveBox => Direction::Down,
+            Placement::BelowBox => Direction::Up,
+        };
+        if envelope.to == self.process { toward_box } else { toward_box.opposite() }
+    }
+
+    /// Returns the `x` at which a wire with `kind` meets the box.
+    pub(super) fn wire_x(self, kind: WireKind) -> u16 {
+        if kind == WireKind::CenteredFan {
+            self.area.x + self.area.width / 2
+        } else {
+            self.gutter_x()
+        }
+    }
+
+    /// Returns the `x` that is kept free for wires, just left of the labels.
+    fn gutter_x(self) -> u16 {
+        let padding = u16::from(self.area.width >= MIN_PADDED_WIDTH);
+        self.area.x + padding
+    }
+
+    /// Returns the room for labels: from this column's gutter to that of the next, or to the wall.
+    pub(super) fn label_area(self) -> Rect {
+        let left = self.gutter_x() + 1;
+        let right = if self.placement == Placement::AtWall(Direction::Right) {
+            self.lane.right()
+        } else {
+            self.gutter_x() + self.area.width
+        };
+        let width = right.saturating_sub(left);
+        Rect::new(left, self.lane.y, width, self.lane.height).intersection(self.lane)
+    }
+
+    /// Returns the rows of [`Self::label_area`], the one next to the box first.
+    pub(super) fn rows(self) -> Vec<Rect> {
+        let mut rows: Vec<Rect> = self.label_area().rows().collect();
+        if self.placement != Placement::BelowBox {
+            rows.reverse();
+        }
+        rows
+    }
+
+    /// Like [`Self::rows`], but the first and the last row come last, because wires need them.
+    pub(super) fn rows_in_filling_order(self) -> Vec<Rect> {
+        let mut rows = self.rows();
+        if let [inner @ .., _] = &mut rows[..]
+            && !inner.is_empty()
+        {
+            inner.rotate_left(1);
+        }
+        rows
+    }
+}

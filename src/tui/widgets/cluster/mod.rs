@@ -1,0 +1,187 @@
+//! Draws a [`Picture`]: a box for each process, and the messages in flight between them.
+//!
+//! ```text
+//! ╭ Leader L0 ─────────────╮╭ Leader L1 ─────────────╮
+//! ╰────────────────────────╯╰────────────────────────╯
+//!  ▲                                                      ┐
+//!  ┃1 p2b(0.0, 1) to L0       5▾ L0 p2a(⟨0.0, 1, A⟩)      │ a lane
+//!  ┃                          +●●                         ┘
+//! ╭ Acceptor A0 ───────────╮╭ Acceptor A1 ───────────╮
+//! ╰────────────────────────╯╰────────────────────────╯
+//! └─────── a column ───────┘
+//! ```
+//!
+//! A *lane* is the gap above a row of boxes, where the messages wait. It has one *column* per box,
+//! and each row of a column holds one label. A *wall* is the `║` between two sides of a partition.
+//! For *label*, *dot*, *wire* and *anchor*, see [`crate::tui::scene::picture`].
+//!
+//! Drawing takes three steps:
+//!
+//! 1. `layout` places the boxes and the lanes. It gives a whole page one layout, so no step moves a box.
+//! 2. `node` draws each box.
+//! 3. `message_layer` places and draws the messages.
+//!
+//! If the boxes don't fit, `table` draws one line per process instead.
+
+mod dots;
+mod fields;
+mod figure;
+mod labels;
+mod lane_column;
+mod layout;
+mod measure;
+mod message_layer;
+mod node;
+mod route;
+mod stack;
+mod table;
+mod wires;
+
+use std::collections::BTreeMap;
+
+pub(super) use figure::render_to_fit;
+pub(super) use layout::{COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH};
+use layout::{ClusterLayout, GridAreas};
+use message_layer::MessageLayer;
+use node::process_name_span;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Margin, Rect};
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Padding, Widget};
+pub(super) use table::{TableBorder, draw_tables, tables_height};
+
+use super::ClickAreas;
+use super::text::{first_fitting_text, format_seconds, heading_line, highlight_notation};
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, rounded_block};
+use crate::engine::protocol::Quorum;
+use crate::engine::sim::{Machine, Notation};
+use crate::engine::wording::truncate;
+use crate::tui::app::ClickTarget;
+use crate::tui::scene::picture::{ClientView, Picture};
+
+/// Draws the cluster, as boxes if they fit and as tables otherwise. The boxes leave `grid_width`
+/// columns for the grids if they can spare them.
+pub(super) fn draw(
+    picture: &Picture<'_>,
+    grid_width: Option<u16>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> GridAreas {
+    let Some(layout) = ClusterLayout::new(picture, area, grid_width, measure::needs_on_screen)
+    else {
+        draw_tables(picture, area, buf, clicks);
+        return GridAreas::default();
+    };
+    draw_boxes(&layout, buf, clicks);
+    layout.grids
+}
+
+fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    for node in &layout.picture.nodes {
+        if let Some(place) = layout.node_area(node.name.process) {
+            node.render(place.frame, buf);
+            clicks.push((place.frame, ClickTarget::Node(place.process)));
+        }
+    }
+    for client in &layout.picture.clients {
+        let place = layout.clients.iter().find(|(process, _)| *process == client.name.process);
+        if let Some((_, area)) = place {
+            draw_client(layout.picture.notation, client, *area, buf);
+        }
+    }
+    draw_partition_walls(layout, buf);
+    draw_caption_row(layout, buf);
+    MessageLayer::new(layout).draw(buf, clicks);
+}
+
+/// Returns `true` if, in `area`, some labels are dots only because they are in a crowd.
+pub(super) fn draws_crowd_as_dots(picture: &Picture<'_>, area: Rect) -> bool {
+    picture.has_folded_crowd() && !layout::is_spacious(area)
+}
+
+/// Returns the height at which the boxes show all that their page needs, or `None` if they don't fit
+/// side by side in `width` columns.
+pub(super) fn needed_height(picture: &Picture<'_>, width: u16) -> Option<u16> {
+    let (_, area) = ClusterLayout::at_needed_height(picture, width, measure::needs_on_screen)?;
+    Some(area.height)
+}
+
+/// Returns `true` if `area` is large enough to draw the cluster as boxes.
+pub(super) fn fits_as_boxes(picture: &Picture<'_>, area: Rect) -> bool {
+    ClusterLayout::new(picture, area, None, |_| BTreeMap::new()).is_some()
+}
+
+/// Draws a client and its latest command: in a box, or on one line if `area` has only one row.
+fn draw_client(notation: Notation, client: &ClientView<'_>, area: Rect, buf: &mut Buffer) {
+    let mut line = Line::from_iter([
+        Span::styled(" Client ", BOLD),
+        process_name_span(client.name),
+        Span::raw(" "),
+    ]);
+    let mut inner = area.inner(Margin::new(1, 0));
+    if area.height > 1 {
+        let title = std::mem::take(&mut line).style(Style::reset());
+        let block = rounded_block().padding(Padding::horizontal(1)).title(title);
+        inner = block.inner(area);
+        block.render(area, buf);
+    }
+    if let Some((command, op)) = client.command {
+        let status = match (client.is_done, client.waited) {
+            (true, _) => "  done".to_owned(),
+            (false, Some(age)) => format!("  {}", format_seconds(age)),
+            (false, None) => "  waiting".to_owned(),
+        };
+        let room = inner.width.saturating_sub((line.width() + status.len()) as u16);
+        let (name, op) = (notation.command(command), notation.op(op));
+        let text = first_fitting_text([format!("{name} {op}"), name], room);
+        line.extend(highlight_notation(&text, PLAIN));
+        line.push_span(Span::styled(status, DIM));
+    }
+    line.render(inner, buf);
+}
+
+fn draw_partition_walls(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
+    let bottom = layout.nodes.iter().map(|node| node.frame.bottom()).max();
+    for side in layout.sides.iter().skip(1) {
+        for y in layout.caption.y..bottom.unwrap_or(0) {
+            buf.set_string(side.area.x - 2, y, "║", FAULT);
+        }
+    }
+}
+
+/// Draws the row above the cluster: the quorum on each side of a partition, or else the links that
+/// are cut, or else the names of the servers.
+fn draw_caption_row(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
+    let row = layout.caption;
+    let above = |Rect { x, width, .. }| Rect { x, width, ..row };
+    if layout.sides.len() > 1 {
+        for side in &layout.sides {
+            if let Some(quorum) = side.view.quorum {
+                quorum_label(quorum, side.area.width).centered().render(above(side.area), buf);
+            }
+        }
+        return;
+    }
+    if let Some(partition) = &layout.picture.cut_links {
+        let text = truncate(&format!("Links cut: {partition}"), row.width);
+        Line::styled(text, FAULT).centered().render(row, buf);
+        return;
+    }
+    for node in &layout.nodes {
+        if let Machine::Server(server) = Machine::hosting(node.process, layout.picture.cluster) {
+            let area = above(node.frame).inner(Margin::new(1, 0));
+            heading_line(&format!("Server {server}"), area.width).render(area, buf);
+        }
+    }
+}
+
+fn quorum_label(quorum: Quorum, width: u16) -> Line<'static> {
+    let (verdict, style) =
+        if quorum.is_reached() { ("quorum", HEALTHY) } else { ("no quorum", FAULT) };
+    let (available, members) = (quorum.replies().count(), quorum.members().count());
+    let count = format!("{verdict}: {available} of {members}");
+    let texts = [format!("{count} acceptors"), count, verdict.to_owned()];
+    Line::styled(first_fitting_text(texts, width), style.patch(BOLD))
+}

@@ -1,0 +1,379 @@
+//! The box of one process: its name, its fields as on the slides, and what it is waiting for.
+
+use std::time::Duration;
+
+use itertools::{Itertools, chain};
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Margin, Rect};
+use ratatui::style::{Color, Style};
+use ratatui::symbols::border;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Block, Padding, Widget};
+
+use super::fields::{StyledField, emphasized_field};
+use crate::engine::narration::{Reply, Tally, VisibleField, first_that_fits};
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::{FailureDetector, ProcessField};
+use crate::engine::wording::{comma_separated, format_count};
+use crate::tui::scene::picture::{NameView, NodeBadge, NodeView};
+use crate::tui::widgets::text::{
+    draw_lines, first_fitting_text, format_seconds, highlight_notation, nth_row, role_name,
+};
+use crate::tui::widgets::theme;
+use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};
+
+/// Minimum box width for padding inside the border.
+pub(super) const MIN_PADDED_WIDTH: u16 = 22;
+/// The width of the gauge that counts down to an election.
+const GAUGE_WIDTH: usize = 8;
+
+const DASHED: border::Set<'_> = border::Set {
+    horizontal_top: "╌",
+    horizontal_bottom: "╌",
+    vertical_left: "╎",
+    vertical_right: "╎",
+    ..border::ROUNDED
+};
+
+impl Widget for &NodeView {
+    fn render(self, area: Rect, buf: &mut Buffer) {
+        let (border_set, border_style) = self.border_set_and_style();
+        let mut block = Block::bordered()
+            .border_set(border_set)
+            .border_style(border_style)
+            .padding(padding_for_width(area.width));
+        let inner = block.inner(area);
+        let (lines, footer) = self.contents(inner, area.width - 4);
+        let [name, state] = self.border_titles(area.width - 2);
+        // Where the titles overlap, the last one is on top.
+        block = block.title(state.right_aligned()).title(name);
+        if let Some(footer) = footer {
+            let mut padded = Line::from(" ").style(Style::reset());
+            padded.extend(footer);
+            padded.push_span(" ");
+            block = block.title_bottom(padded.right_aligned());
+        }
+        block.render(area, buf);
+        draw_lines(lines, inner, buf);
+        if let Some(ballot) = self.title_ballot {
+            let title = nth_row(area.inner(Margin::new(1, 0)), 0);
+            fill_title(theme::leader_fill(ballot.leader), title, buf);
+        }
+        match self.badge {
+            Some(NodeBadge::Crashed) => fill_with_gray(area, buf),
+            Some(NodeBadge::Standby | NodeBadge::Retired) => gray_out(inner, buf),
+            _ => {}
+        }
+    }
+}
+
+/// Fills `row`. Its border gets the color of the fill, and so shows only where there is no color.
+fn fill_title(fill: Style, row: Rect, buf: &mut Buffer) {
+    let background = fill.bg.unwrap_or_default();
+    let borders = [border::ROUNDED, border::THICK].map(|set| set.horizontal_top);
+    for position in row.positions() {
+        let cell = &mut buf[position];
+        let is_selected = cell.modifier.contains(SELECTED.add_modifier);
+        if borders.contains(&cell.symbol()) {
+            cell.set_fg(background).set_bg(background);
+        } else if !is_selected {
+            cell.set_style(fill);
+        }
+    }
+}
+
+/// Marks `area` as that of a crashed node. What has a fill of its own, or is selected, keeps it.
+pub(super) fn fill_with_gray(area: Rect, buf: &mut Buffer) {
+    for position in area.positions() {
+        let cell = &mut buf[position];
+        if cell.bg == Color::Reset && !cell.modifier.contains(SELECTED.add_modifier) {
+            cell.set_style(theme::CRASHED_FILL.not_dim());
+        }
+    }
+}
+
+/// Dims the cells of `area` that have no color, so that stored ballots and commands keep theirs.
+fn gray_out(area: Rect, buf: &mut Buffer) {
+    for position in area.positions() {
+        let cell = &mut buf[position];
+        if cell.fg == Color::Reset && !cell.modifier.contains(SELECTED.add_modifier) {
+            cell.set_style(DIM.not_bold());
+        }
+    }
+}
+
+fn padding_for_width(width: u16) -> Padding {
+    Padding::horizontal(u16::from(width >= MIN_PADDED_WIDTH))
+}
+
+impl NodeView {
+    /// Returns the rows that the text takes in a box of `width` columns.
+    pub(super) fn rows_for_all_text(&self, width: u16) -> u16 {
+        let block = Block::bordered().padding(padding_for_width(width));
+        let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
+        let (lines, _) = self.contents(inner, inner.width);
+        // Without a tally, the bottom border can take the last status line.
+        let is_border_enough = self.tally.is_none() && !self.status.is_empty();
+        lines.len() as u16 - u16::from(is_border_enough)
+    }
+
+    /// Lays out the text for `area`, and for `footer_width` columns of the bottom border.
+    fn contents(
+        &self,
+        area: Rect,
+        footer_width: u16,
+    ) -> (Vec<Line<'static>>, Option<Line<'static>>) {
+        let fields = self.fields_that_fit(area.height);
+        let Some((stored, lost)) = &self.stored_and_lost else {
+            return self.running_contents(&fields, area, footer_width);
+        };
+        let lines = self.format_fields(&fields, area.width, area.height - fields.len() as u16);
+        (lines, storage_line(stored, lost, footer_width))
+    }
+
+    fn border_set_and_style(&self) -> (border::Set<'static>, Style) {
+        let own_style = process_name_style(self.name.process);
+        match (self.badge, self.title_ballot) {
+            (Some(NodeBadge::Crashed), _) => (DASHED, PLAIN),
+            (Some(NodeBadge::Active), _) => (border::THICK, own_style),
+            (Some(NodeBadge::Scouting), _) => (border::ROUNDED, own_style),
+            (_, Some(ballot)) => (border::ROUNDED, theme::leader_style(ballot.leader)),
+            _ if self.changes.is_some() => (border::ROUNDED, PLAIN),
+            _ => (border::ROUNDED, DIM),
+        }
+    }
+
+    /// Returns the most explicit left and right titles that fit a top border of `width` columns.
+    /// The name is never left out.
+    fn border_titles(&self, width: u16) -> [Line<'static>; 2] {
+        let role = format!(" {} ", role_name(self.name.process));
+        let (label, symbol) = self.badge_spans().unzip();
+        let is_outdated = self.badge == Some(NodeBadge::Outdated);
+        let sentence = is_outdated.then(|| Span::styled("thinks it's active", BOLD));
+        let labels = chain(sentence.map(Some), [label]);
+        let candidates = labels.cartesian_product([role.as_str(), " "]);
+        let mut titles = candidates.map(|(label, role)| self.titles(role, label));
+        // The two titles may share the space between them.
+        let fits =
+            |[left, right]: &[Line<'_>; 2]| left.width() + right.width() <= usize::from(width) + 1;
+        let fitting = titles.find(fits);
+        fitting.unwrap_or_else(|| self.titles(" ", symbol))
+    }
+
+    /// Returns the badge in words, and the symbol that stands for it where those have no room.
+    pub(super) fn badge_spans(&self) -> Option<(Span<'static>, Span<'static>)> {
+        let own = process_name_style(self.name.process).patch(BOLD);
+        let fault = FAULT.patch(BOLD);
+        let (label, symbol, style) = match self.badge? {
+            NodeBadge::Crashed => ("✗ CRASHED", "✗", theme::CRASHED_BADGE),
+            NodeBadge::Slow => ("SLOW", "~", fault),
+            NodeBadge::Active => ("ACTIVE", "●", own),
+            NodeBadge::Outdated => ("outdated", "○", BOLD),
+            NodeBadge::Scouting => ("PHASE 1", "?", own),
+            NodeBadge::Preempted => ("PREEMPTED", "↓", fault),
+            NodeBadge::Standby => ("standby", "-", DIM),
+            NodeBadge::Retired => ("replaced", "-", DIM),
+        };
+        Some((Span::styled(label, style), Span::styled(symbol, style)))
+    }
+
+    fn titles(&self, role: &str, badge: Option<Span<'static>>) -> [Line<'static>; 2] {
+        let name = process_name_span(self.name);
+        let left = Line::from_iter([Span::styled(role.to_owned(), BOLD), name, Span::raw(" ")]);
+        let mut right = Line::default();
+        if let Some(badge) = badge {
+            right.push_span(Span::styled(format!(" {badge} "), badge.style));
+        }
+        // In a narrow box, the ballot would cost a replaced acceptor its badge.
+        let is_retired = self.badge == Some(NodeBadge::Retired);
+        if let Some(ballot) = self.adopted_ballot.filter(|_| !is_retired) {
+            let fill = theme::leader_fill(ballot.leader);
+            right.push_span(Span::styled(format!(" {ballot} "), fill));
+        }
+        [left, right].map(|title| title.style(Style::reset()))
+    }
+
+    /// Shows the fields, then as many status lines as fit. The tally goes on the border, or else the
+    /// first status line if it has no room inside.
+    fn running_contents(
+        &self,
+        fields: &[&VisibleField],
+        area: Rect,
+        footer_width: u16,
+    ) -> (Vec<Line<'static>>, Option<Line<'static>>) {
+        let status = self.status_lines(area.width);
+        let spare_rows = area.height - fields.len() as u16;
+        let status_rows = (spare_rows / 2).min(status.len() as u16);
+        let mut lines = self.format_fields(fields, area.width, spare_rows - status_rows);
+
+        let styled = |text: &String, width| {
+            highlight_notation(&drop_leading_words_to_fit(text, width), PLAIN)
+        };
+        let free_rows = usize::from(area.height) - lines.len();
+        lines.extend(status.iter().take(free_rows).map(|text| styled(text, area.width)));
+        let footer = match &self.tally {
+            Some(tally) => Some(tally_line(self, tally, fields, footer_width)),
+            None => status.get(free_rows).map(|text| styled(text, footer_width)),
+        };
+        (lines, footer)
+    }
+
+    /// Returns what the process is waiting for, the most important line first.
+    fn status_lines(&self, width: u16) -> Vec<String> {
+        let mut lines = Vec::new();
+        if let Some((detector, time_left)) = self.countdown {
+            lines.extend(election_countdown_lines(&detector, time_left));
+        }
+        if !self.status.is_empty() {
+            lines.push(first_that_fits(width.into(), self.status.clone()));
+        }
+        lines
+    }
+
+    /// Returns at most one field per row, leaving out the least important.
+    fn fields_that_fit(&self, rows: u16) -> Vec<&VisibleField> {
+        let mut fields = self.fields.iter().collect_vec();
+        for optional in optional_fields(self.name.process) {
+            if fields.len() > rows.into() {
+                fields.retain(|field| field.field != *optional);
+            }
+        }
+        fields.truncate(rows.into());
+        fields
+    }
+
+    /// Gives each field one line, and `spare_rows` more to the lists that need them.  The last list
+    /// is served first.
+    fn format_fields(
+        &self,
+        fields: &[&VisibleField],
+        width: u16,
+        mut spare_rows: u16,
+    ) -> Vec<Line<'static>> {
+        let mut lines = Vec::new();
+        for field in fields.iter().rev() {
+            let text = StyledField::new(self, field, fields).lines(width, 1 + spare_rows);
+            spare_rows -= text.len() as u16 - 1;
+            lines.splice(0..0, text);
+        }
+        lines
+    }
+}
+
+/// Says what a crashed node has on disk, if anything.
+fn storage_line(
+    stored: &[ProcessField],
+    lost: &[ProcessField],
+    width: u16,
+) -> Option<Line<'static>> {
+    if stored.is_empty() {
+        return None;
+    }
+    // A shorter wording must not suggest that a field which isn't drawn was lost.
+    let mut wordings = vec![format!("on disk: {}", comma_separated(stored))];
+    if lost.is_empty() {
+        wordings.extend(["all state is on disk", "all on disk"].map(String::from));
+    } else {
+        wordings.extend([
+            format!("on disk: all but {}", comma_separated(lost)),
+            format!("{} on disk", format_count(stored.len(), "field", "fields")),
+            format!("{} on disk", stored.len()),
+        ]);
+    }
+    Some(first_fitting_text(wordings, width).into())
+}
+
+/// Returns `promises ● ○ ○ 1 to go`, in the longest form that fits in `width` columns. The subject
+/// is the last to go. A change of the count is emphasized, unless that of a `drawn` field is.
+pub(super) fn tally_line(
+    node: &NodeView,
+    tally: &Tally,
+    drawn: &[&VisibleField],
+    width: u16,
+) -> Line<'static> {
+    let has_changed_field = emphasized_field(node, drawn).is_some();
+    let has_counted =
+        tally.has_changed && tally.replies.iter().all(|(_, it)| *it != Reply::Rejected);
+    let is_emphasized = has_counted && node.changes.is_some() && !has_changed_field;
+    let style = if is_emphasized { SELECTED } else { PLAIN };
+    let progress: Option<Line<'static>> =
+        tally.progress().map(|text| Span::styled(text, style).into());
+    let dots = |gap: &'static str| {
+        let dots = tally.replies.iter().map(|(_, reply)| match reply {
+            Reply::Counted => Span::styled("●", process_name_style(node.name.process)),
+            Reply::Missing => Span::raw("○"),
+            Reply::Rejected => Span::styled("✗", FAULT.patch(BOLD)),
+        });
+        Some(Itertools::intersperse(dots, Span::raw(gap)).collect::<Line<'_>>())
+    };
+    let subjects = tally.subjects.iter();
+    let subjects = subjects.map(|subject| highlight_notation(subject, PLAIN));
+    let details = [
+        [dots(" "), progress.clone()],
+        [dots(""), progress.clone()],
+        [dots(" "), None],
+        [dots(""), None],
+        [None, progress],
+        [None, None],
+    ];
+    let line = |(details, mut line): ([Option<Line<'static>>; 2], Line<'static>)| {
+        for detail in details.into_iter().flatten() {
+            line.push_span(" ");
+            line.extend(detail);
+        }
+        line
+    };
+    let mut lines = details.into_iter().cartesian_product(subjects).map(line);
+    let fitting = lines.find(|line| line.width() <= width.into());
+    fitting.unwrap_or_default()
+}
+
+fn election_countdown_lines(detector: &FailureDetector, time_left: Duration) -> [String; 2] {
+    let fraction_left = time_left.div_duration_f64(detector.timeout).min(1.0);
+    let filled = (fraction_left * GAUGE_WIDTH as f64).ceil() as usize;
+    let gauge = "█".repeat(filled) + &"░".repeat(GAUGE_WIDTH - filled);
+    let rival = detector.rival.map_or("peers".to_owned(), |rival| rival.to_string());
+    [
+        format!("timeout {gauge} {}", format_seconds(time_left)),
+        format!("ping {rival}: {} unanswered", detector.unanswered_pings),
+    ]
+}
+
+/// Returns the fields that a short box leaves out, the first to go first.
+pub(super) const fn optional_fields(process: ProcessId) -> &'static [ProcessField] {
+    match process {
+        ProcessId::Replica(_) => {
+            &[ProcessField::App, ProcessField::Decisions, ProcessField::Proposals]
+        }
+        ProcessId::Client(_) | ProcessId::Leader(_) | ProcessId::Acceptor(_) => &[],
+    }
+}
+
+/// Drops leading words of `text` until it fits, because a status ends with its count.
+fn drop_leading_words_to_fit(text: &str, width: u16) -> String {
+    let suffixes = text.match_indices(' ').map(|(space, _)| &text[space + 1..]);
+    first_fitting_text([text].into_iter().chain(suffixes).map(str::to_owned), width)
+}
+
+/// Returns `name`: bracketed if it is a target of the pending action, and
+/// highlighted if it is the suggested target.
+pub(super) fn process_name_span(name: NameView) -> Span<'static> {
+    let process = name.process;
+    let style = if name.is_selected {
+        SELECTED.patch(BOLD)
+    } else {
+        process_name_style(process).patch(BOLD)
+    };
+    if name.is_candidate {
+        Span::styled(format!("[{process}]"), style)
+    } else {
+        Span::styled(process.to_string(), style)
+    }
+}
+
+fn process_name_style(process: ProcessId) -> Style {
+    match process {
+        ProcessId::Leader(leader) => theme::leader_style(leader),
+        _ => PLAIN,
+    }
+}

@@ -1,0 +1,103 @@
+//! The path of a message across a lane. Wires are drawn along it, and labels are animated along it.
+//!
+//! It runs vertically through the column in which the message waits, and then sideways to the box
+//! at its other end:
+//!
+//! ```text
+//! ╰─────────────────────╯
+//!  ▲━━━━━━━━━━━━━━━━━━━━━━━┓
+//!                          ┃3 p2b(0.0, 1) to L0
+//!                          ┃
+//!                         ╭ Acceptor A1 ───────╮
+//! ```
+
+use ratatui::layout::Position;
+
+use super::labels::{Direction, Label};
+use super::lane_column::LaneColumn;
+use super::layout::ClusterLayout;
+use crate::tui::scene::picture::{MessageState, WireKind};
+
+/// In an animation, a move by one row takes as long as a move by this many columns. Otherwise a
+/// label would cross the lane too fast to be seen.
+const COLUMNS_PER_ROW: usize = 4;
+
+/// The path of a message across a lane.
+pub(super) struct Route {
+    /// The cells of the lane, from the sender to the receiver.
+    pub(super) cells: Vec<Position>,
+    /// Whether the route goes up or down.
+    pub(super) direction: Direction,
+    /// Whether there is a box at each end and more than one row between them, as a wire needs.
+    pub(super) can_be_wire: bool,
+}
+
+impl Route {
+    /// Returns the route of the message of `label`, or `None` if neither of its ends has a box.
+    pub(super) fn new(
+        layout: &ClusterLayout<'_>,
+        label: Label<'_>,
+        kind: WireKind,
+    ) -> Option<Self> {
+        let envelope = label.message.envelope;
+        let [anchor, other_end] = MessageState::Deliverable.anchor_and_other_end(envelope);
+        let column = LaneColumn::at_anchor(layout, anchor, other_end)?;
+        let waits_at_sender = column.process == envelope.from;
+        let far_end = if waits_at_sender { envelope.to } else { envelope.from };
+        let far_box = layout.facing_boxes(column.process, far_end).map(|[_, far_box]| far_box);
+
+        let x = column.wire_x(kind);
+        let far_x = match far_box {
+            None => x,
+            // The branches of a broadcast share a trunk, in the middle of their sender.
+            Some(far_box) if matches!(kind, WireKind::Fan | WireKind::CenteredFan) => {
+                far_box.x + far_box.width / 2
+            }
+            Some(far_box) if !waits_at_sender => x.clamp(far_box.x + 1, far_box.right() - 2),
+            // Once delivered, the label starts at the arrowhead, and needs room to the right of it.
+            Some(far_box) => {
+                let has_room = !label.message.is_just_delivered()
+                    || x + label.compact_width() <= column.lane.right();
+                let is_straight = has_room && (far_box.x..far_box.right() - 1).contains(&x);
+                if is_straight { x } else { far_box.x + 1 }
+            }
+        };
+        let rows = column.rows();
+        let far_y = rows.last()?.y;
+
+        // The cells are collected from the column's own box outward.
+        let mut cells: Vec<_> = rows.iter().map(|row| Position::new(x, row.y)).collect();
+        let in_far_row = |x| Position::new(x, far_y);
+        if far_x < x {
+            cells.extend((far_x..x).rev().map(in_far_row));
+        } else {
+            cells.extend((x + 1..=far_x).map(in_far_row));
+        }
+        if !waits_at_sender {
+            cells.reverse();
+        }
+        Some(Self {
+            cells,
+            direction: column.direction_of(envelope),
+            can_be_wire: far_box.is_some() && rows.len() > 1,
+        })
+    }
+
+    /// Returns the cell at which the route turns toward its arrowhead, unless it arrives straight.
+    pub(super) fn corner(&self) -> Option<Position> {
+        let arrowhead = *self.cells.last()?;
+        let first_in_row = self.cells.iter().find(|cell| cell.y == arrowhead.y);
+        first_in_row.copied().filter(|&cell| cell != arrowhead)
+    }
+}
+
+/// Returns the cell that an animation along `cells` has reached at `progress`, from 0.0 to 1.0.
+pub(super) fn position_along(cells: &[Position], progress: f32) -> Option<Position> {
+    let mut frames = Vec::new();
+    for row in cells.chunk_by(|first, second| first.y == second.y) {
+        frames.extend(std::iter::repeat_n(row[0], COLUMNS_PER_ROW - 1));
+        frames.extend(row);
+    }
+    let index = (frames.len() as f32 * progress) as usize;
+    frames.get(index).or(frames.last()).copied()
+}

@@ -1,0 +1,147 @@
+//! Parts of the screen as stand-alone figures, for export and handouts.
+
+use ratatui::buffer::{Buffer, Cell};
+use ratatui::layout::{Position, Rect};
+use ratatui::widgets::{Borders, Widget};
+use unicode_width::UnicodeWidthStr;
+
+use super::text::blank_buffer;
+use super::theme::DisplayOptions;
+use super::{cluster, illustration};
+use crate::tui::app::App;
+use crate::tui::scene::{Illustration, Scene};
+
+/// The size of a plot or of a page's panels, which fill any area.
+const PICTURE_SIZE: (u16, u16) = (80, 18);
+
+/// Renders the whole screen at the given size, in columns and rows.
+pub fn render_screen(app: &App, display: DisplayOptions, size: (u16, u16)) -> Buffer {
+    let mut buf = blank_buffer(size);
+    super::draw(app, display, buf.area, &mut buf);
+    buf
+}
+
+/// Renders the cluster at `size`, and crops the result.
+pub fn render_cluster(scene: &Scene<'_>, display: DisplayOptions, size: (u16, u16)) -> Buffer {
+    let mut buf = blank_buffer(size);
+    illustration::draw(scene, buf.area, &mut buf, &mut Vec::new());
+    crop(display, buf)
+}
+
+/// Renders the cluster as large as its contents, but at most `max_width` columns wide. A cluster
+/// whose boxes don't fit in that width is drawn as tables.
+pub fn render_cluster_to_fit(scene: &Scene<'_>, display: DisplayOptions, max_width: u16) -> Buffer {
+    if scene.has_page_panels() || !matches!(scene.illustration, Illustration::Cluster) {
+        let (width, height) = PICTURE_SIZE;
+        return render_cluster(scene, display, (width.min(max_width), height));
+    }
+    if let Some(buf) = cluster::render_to_fit(&scene.picture, max_width) {
+        return crop(display, buf);
+    }
+    let rows = cluster::tables_height(&scene.picture, cluster::TableBorder::Rounded);
+    render_cluster(scene, display, (max_width, rows))
+}
+
+/// Returns the vote grid, or `None` if `scene` has none.
+pub fn render_vote_table(scene: &Scene<'_>, display: DisplayOptions) -> Option<Buffer> {
+    let grid = scene.votes.as_ref()?;
+    let mut buf = blank_buffer(grid.min_size());
+    grid.render(buf.area, &mut buf);
+    Some(crop(display, buf))
+}
+
+/// Applies `display` to `buf`, and removes the blank rows and columns around its contents.
+fn crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
+    display.apply_to_buffer(&mut buf);
+    let drawn = buf.area.positions().filter(|position| buf[*position].symbol() != " ");
+    let bounds = drawn
+        .map(|Position { x, y }| Rect::new(x, y, 1, 1))
+        .reduce(Rect::union)
+        .unwrap_or_default();
+    let mut figure = blank_buffer(bounds);
+    for position in figure.area.positions() {
+        figure[position] = buf[(position.x + bounds.x, position.y + bounds.y)].clone();
+    }
+    figure
+}
+
+/// Splits `row` into runs of cells that can be painted as one piece of text.
+///
+/// Each non-ASCII symbol is a run of its own, because it may come from a fallback font of another
+/// width. The run of a wide symbol includes the blank cell that it covers.
+pub fn chunk_cells_by_style(mut row: &[Cell]) -> impl Iterator<Item = &[Cell]> {
+    std::iter::from_fn(move || {
+        let run = row.chunk_by(can_merge_cells).next()?;
+        let length = run.len().max(run[0].symbol().width());
+        row.split_off(..length.min(row.len()))
+    })
+}
+
+fn can_merge_cells(left: &Cell, right: &Cell) -> bool {
+    let has_same_style = (left.fg, left.bg, left.modifier) == (right.fg, right.bg, right.modifier);
+    let is_rule = left.symbol() == right.symbol() && matches!(left.symbol(), "─" | "━");
+    has_same_style && (is_rule || left.symbol().is_ascii() && right.symbol().is_ascii())
+}
+
+/// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether
+/// its lines are heavy. Returns `None` for any other symbol.
+pub fn box_drawing_sides_and_weight(symbol: &str) -> Option<(Borders, bool)> {
+    // Half a line per cell makes a dashed line.
+    const SYMBOLS_BY_SIDE: [(Borders, &str); 4] = [
+        (Borders::TOP, "│╰└╯┘├┤┴┼╎┆┊┃┗┛┣┫┻╋┷╏┇┋"),
+        (Borders::BOTTOM, "│╭┌╮┐├┤┬┼┃┏┓┣┫┳╋┯"),
+        (Borders::LEFT, "─╮┐╯┘┤┬┴┼╌┄┈━┓┛┫┳┻╋┯┷╍┅┉"),
+        (Borders::RIGHT, "─╭┌╰└├┬┴┼━┏┗┣┳┻╋┯┷"),
+    ];
+    const HEAVY_SYMBOLS: &str = "━┃┏┓┗┛┣┫┳┻╋┯┷╍┅┉╏┇┋";
+    let symbol: char = symbol.parse().ok()?;
+    let sides: Borders = SYMBOLS_BY_SIDE
+        .into_iter()
+        .filter_map(|(side, symbols)| symbols.contains(symbol).then_some(side))
+        .collect();
+    (!sides.is_empty()).then(|| (sides, HEAVY_SYMBOLS.contains(symbol)))
+}
+
+#[cfg(test)]
+mod tests {
+    use ratatui::symbols::line;
+
+    use super::*;
+
+    #[test]
+    fn every_line_set_joins_up_in_a_figure_and_in_ascii() {
+        let (across, down) = (Borders::LEFT | Borders::RIGHT, Borders::TOP | Borders::BOTTOM);
+        let ascii = DisplayOptions { is_ascii: true, ..DisplayOptions::default() };
+        for set in [line::NORMAL, line::ROUNDED, line::THICK] {
+            for (symbol, sides, fallback) in [
+                (set.horizontal, across, "-"),
+                (set.vertical, down, "|"),
+                (set.top_left, Borders::BOTTOM | Borders::RIGHT, "+"),
+                (set.top_right, Borders::BOTTOM | Borders::LEFT, "+"),
+                (set.bottom_left, Borders::TOP | Borders::RIGHT, "+"),
+                (set.bottom_right, Borders::TOP | Borders::LEFT, "+"),
+                (set.vertical_left, down | Borders::LEFT, "+"),
+                (set.vertical_right, down | Borders::RIGHT, "+"),
+                (set.horizontal_up, across | Borders::TOP, "+"),
+                (set.horizontal_down, across | Borders::BOTTOM, "+"),
+                (set.cross, Borders::ALL, "+"),
+            ] {
+                let expected = Some((sides, set == line::THICK));
+                assert_eq!(box_drawing_sides_and_weight(symbol), expected, "{symbol}");
+                assert_eq!(ascii.apply_to_text(symbol), fallback);
+            }
+        }
+    }
+
+    #[test]
+    fn dashed_line_covers_half_of_its_cell() {
+        for (symbol, side, is_heavy) in [
+            ("╌", Borders::LEFT, false),
+            ("╍", Borders::LEFT, true),
+            ("╎", Borders::TOP, false),
+            ("╏", Borders::TOP, true),
+        ] {
+            assert_eq!(box_drawing_sides_and_weight(symbol), Some((side, is_heavy)));
+        }
+    }
+}

@@ -1,0 +1,269 @@
+//! The log grid (slots by replica) and the vote grid (ballots by acceptor).
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Rect, Size};
+use ratatui::style::Style;
+use ratatui::text::{Line, Span, Text};
+use ratatui::widgets::Widget;
+
+use super::text::{display_width, draw_lines, heading_line, highlight_notation, pad_to_width};
+use super::theme;
+use super::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
+use crate::engine::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteTable};
+use crate::engine::protocol::CommandId;
+use crate::engine::wording::{comma_separated, truncate};
+use crate::tui::scene::RunHistory;
+
+pub(super) const LOG_LABEL_WIDTH: u16 = 7;
+/// Fits five slots, and leaves room for the vote grid.
+const SHORT_LOG_WIDTH: u16 = 27;
+const MIN_LOG_CELL_WIDTH: u16 = 4;
+const MAX_LOG_CELL_WIDTH: u16 = 8;
+const MIN_VOTE_LABEL_WIDTH: u16 = 6;
+const MAX_VOTE_LABEL_WIDTH: u16 = 20;
+const MIN_VOTE_CELL_WIDTH: u16 = 3;
+const MAX_VOTE_CELL_WIDTH: u16 = 4;
+/// Fits the vote grid's heading.
+const MIN_VOTE_GRID_WIDTH: u16 = 22;
+const VERDICT_WIDTH: u16 = " chosen".len() as u16;
+/// Precedes the first slot of a new configuration.
+const RECONFIGURATION_MARK: char = '▸';
+/// The heading and the row of acceptor names.
+const VOTE_HEADER_ROWS: u16 = 2;
+
+/// Returns the log grid, with the newest slots that fit in `size`.
+pub(super) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
+    let cell_width = log_cell_width(history);
+    let slot_count = size.width.saturating_sub(LOG_LABEL_WIDTH) / cell_width;
+    let grid = LogGrid::following_log_end(history.run.state(), slot_count.max(1).into());
+    let reconfigurations = history.world().new_configuration_start_slots();
+    let slots = grid.slots.iter().map(|slot| {
+        if reconfigurations.contains(slot) {
+            Span::styled(format!("{RECONFIGURATION_MARK}{slot}"), BOLD)
+        } else {
+            Span::raw(slot.to_string())
+        }
+    });
+    let chosen = grid.chosen.iter().map(|it| chosen_cell_span(history, it));
+    let replicas = history.world().cluster().replicas().zip(&grid.rows);
+    let replicas = replicas.map(|(replica, row)| {
+        let label = Span::styled(replica.to_string(), BOLD);
+        let cells = row.iter().map(|cell| log_cell_span(history, *cell));
+        log_row(label, cells, cell_width)
+    });
+    let mut text = Text::from(log_row(Span::styled("Log", BOLD), slots, cell_width));
+    // The replicas matter more than the `chosen` row.
+    let has_spare_row = usize::from(size.height) >= grid.rows.len() + 2;
+    if has_spare_row && history.view.shows_concept(HideableConcept::Chosen) {
+        text.push_line(log_row(Span::styled("chosen", DIM), chosen, cell_width));
+    }
+    text.extend(replicas);
+    let legend = reconfiguration_legend(history, &grid);
+    text.extend(legend.or_else(|| first_unperformed_cell_legend(history, &grid)));
+    text
+}
+
+/// Draws the replicas' logs at the left of `area`, with their slots in the divider at its top.
+pub(super) fn draw_log_below_divider(history: &RunHistory<'_>, area: Rect, buf: &mut Buffer) {
+    let size = Size::new(SHORT_LOG_WIDTH, min_log_grid_height(history));
+    let mut grid = log_grid(history, size);
+    for span in grid.lines[0].iter_mut() {
+        if span.content.trim().is_empty() {
+            let rule = "─".repeat(span.width().min(3));
+            *span = Span::styled(format!("{rule:>0$}", span.width()), DIM);
+        } else {
+            span.style = span.style.not_dim();
+        }
+    }
+    buf.set_string(area.x, area.y, " ", PLAIN);
+    let place = Rect::new(area.x + 1, area.y, size.width, size.height);
+    grid.render(place.intersection(area), buf);
+}
+
+/// Returns the height of the log grid with only its slots and its replicas.
+pub(super) fn min_log_grid_height(history: &RunHistory<'_>) -> u16 {
+    u16::from(history.world().cluster().replicas) + 1
+}
+
+/// Returns the height of the log grid, including its `chosen` line and its legend.
+pub(super) fn log_grid_height(history: &RunHistory<'_>) -> u16 {
+    min_log_grid_height(history) + 2
+}
+
+fn log_cell_width(history: &RunHistory<'_>) -> u16 {
+    let commands = history.world().context().command_ids();
+    let widths = commands.map(|command| display_width(command.name().as_str()));
+    let widest = widths.max().unwrap_or(0);
+    (widest + 3).clamp(MIN_LOG_CELL_WIDTH, MAX_LOG_CELL_WIDTH)
+}
+
+pub(super) fn chosen_cell_span(history: &RunHistory<'_>, commands: &[CommandId]) -> Span<'static> {
+    match *commands {
+        [] => log_cell_span(history, LogCell::Empty),
+        [command] => log_cell_span(history, LogCell::Performed(command)),
+        _ => Span::styled("!!", VIOLATION),
+    }
+}
+
+pub(super) fn log_cell_span(history: &RunHistory<'_>, cell: LogCell) -> Span<'static> {
+    let name = |command| history.view.command_name(command);
+    match cell {
+        LogCell::Empty => Span::styled("·", DIM),
+        LogCell::Proposed(command) => Span::raw(format!("{}?", name(command))),
+        LogCell::Decided(command) | LogCell::Repeated(command) => {
+            Span::styled(format!("({})", name(command)), BOLD)
+        }
+        LogCell::Performed(command) => {
+            Span::styled(name(command), theme::command_colors(command).as_fill())
+        }
+    }
+}
+
+/// Explains the first cell of `grid` that isn't obvious.
+fn first_unperformed_cell_legend(
+    history: &RunHistory<'_>,
+    grid: &LogGrid,
+) -> Option<Line<'static>> {
+    let mut cells = grid.rows.iter().flatten();
+    cells.find_map(|cell| {
+        let meaning = cell.meaning()?;
+        let text = log_cell_span(history, *cell);
+        Some(Line::styled(format!("{text} = {meaning}"), DIM))
+    })
+}
+
+/// Names the acceptors of the first configuration that starts within or after `grid`.
+fn reconfiguration_legend(history: &RunHistory<'_>, grid: &LogGrid) -> Option<Line<'static>> {
+    let first_visible = *grid.slots.first()?;
+    let mut installed = history.world().installed_configurations().into_iter();
+    let configuration = installed.find(|next| next.first_slot() >= first_visible)?;
+    let mut legend = format!("{RECONFIGURATION_MARK}{} onward:", configuration.first_slot());
+    for acceptor in history.world().context().acceptors_of(configuration).iter() {
+        legend += &format!(" {acceptor}");
+    }
+    Some(Line::styled(legend, BOLD))
+}
+
+pub(super) fn log_row(
+    label: Span<'static>,
+    cells: impl Iterator<Item = Span<'static>>,
+    cell_width: u16,
+) -> Line<'static> {
+    let mut line = Line::from(label);
+    pad_to_width(&mut line, LOG_LABEL_WIDTH);
+    line.extend(cells.flat_map(|cell| centered_cell(&cell.content, cell_width, cell.style)));
+    line
+}
+
+/// Returns a grid cell of `width` columns, the last of which is a gap.
+fn centered_cell(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
+    let text = truncate(text, width - 1);
+    let text = format!("{text:^0$}", usize::from(width - 1));
+    [Span::styled(text, style), Span::raw(" ")]
+}
+
+/// Draws the highest ballots that fit, and always the chosen one.
+impl Widget for &VoteTable {
+    fn render(self, area: Rect, buf: &mut Buffer) {
+        draw_lines(self.lines(area.as_size()), area, buf);
+    }
+}
+
+impl VoteTable {
+    /// Returns the minimum size that fits every ballot.
+    pub(super) fn min_size(&self) -> Size {
+        let acceptors = self.acceptors.len() as u16;
+        let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + VERDICT_WIDTH;
+        let footer_rows = u16::from(self.footer().is_some());
+        let height = VOTE_HEADER_ROWS + self.rows.len() as u16 + footer_rows;
+        Size::new(width.max(MIN_VOTE_GRID_WIDTH), height)
+    }
+
+    const fn footer(&self) -> Option<&'static str> {
+        if self.rows.is_empty() {
+            Some("no votes yet")
+        } else if self.says_not_chosen {
+            Some("not chosen")
+        } else {
+            None
+        }
+    }
+
+    pub(super) fn lines(&self, size: Size) -> Vec<Line<'static>> {
+        let columns = self.acceptors.len() as u16;
+        let capacity = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
+        // After a long name, the verdict goes below the rows. Without room there, the name is cut.
+        let narrowest_cells = columns * MIN_VOTE_CELL_WIDTH;
+        let beside_cells = (size.width + 1).saturating_sub(narrowest_cells);
+        let beside_verdict = beside_cells.saturating_sub(VERDICT_WIDTH);
+        let is_verdict_below = self.label_width() > beside_verdict && self.rows.len() < capacity;
+        let spare = if is_verdict_below { beside_cells } else { beside_verdict };
+        let label_width = self.label_width().min(spare.max(MIN_VOTE_LABEL_WIDTH));
+        let room = size.width.saturating_sub(label_width + VERDICT_WIDTH - 1);
+        let cell_width = (room / columns).clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
+        let mut names = Line::from(" ".repeat(label_width.into()));
+        for acceptor in &self.acceptors {
+            names.extend(centered_cell(&acceptor.to_string(), cell_width, PLAIN));
+        }
+
+        let mut rows: Vec<&PValueVoteRow> = self.rows.iter().collect();
+        let mut footer = self.footer().map(str::to_owned);
+        if rows.len() > capacity {
+            let kept = capacity.saturating_sub(1).max(1);
+            let chosen = rows.iter().position(|row| row.is_chosen);
+            if let Some(chosen) = chosen.filter(|index| *index >= kept) {
+                rows.swap(kept - 1, chosen);
+            }
+            footer = Some(format!("+{} more ballots", rows.len() - kept));
+            rows.truncate(kept);
+        }
+
+        let title = format!("Slot {}: accepted by", self.slot);
+        let mut lines = vec![heading_line(&title, size.width), names];
+        for row in rows {
+            let mut line = vote_row(row, label_width, cell_width);
+            if row.is_chosen && !is_verdict_below {
+                line.push_span(Span::styled("chosen", BOLD));
+            }
+            lines.push(line);
+        }
+        lines.extend(self.chosen_footer().filter(|_| is_verdict_below));
+        lines.extend(footer.map(|text| Line::styled(text, DIM)));
+        lines
+    }
+
+    /// Returns `chosen in 0.0`, if any row is chosen.
+    fn chosen_footer(&self) -> Option<Line<'static>> {
+        let chosen = self.rows.iter().filter(|row| row.is_chosen);
+        let ballots = comma_separated(chosen.map(|row| row.pvalue.ballot));
+        let is_shown = !ballots.is_empty();
+        is_shown.then(|| highlight_notation(&format!("chosen in {ballots}"), BOLD))
+    }
+
+    fn label_width(&self) -> u16 {
+        let rows = self.rows.iter();
+        let widest = rows.map(|row| display_width(&row.label)).max();
+        (widest.unwrap_or(0) + 1).clamp(MIN_VOTE_LABEL_WIDTH, MAX_VOTE_LABEL_WIDTH)
+    }
+}
+
+fn vote_row(row: &PValueVoteRow, label_width: u16, cell_width: u16) -> Line<'static> {
+    let label = truncate(&row.label, label_width - 1);
+    let mut line = highlight_notation(&label, PLAIN);
+    pad_to_width(&mut line, label_width);
+    let vote_style = if row.is_chosen {
+        theme::command_colors(row.pvalue.command).as_fill()
+    } else {
+        theme::command_colors(row.pvalue.command).as_text()
+    };
+    for (is_ruled_out, has_accepted) in row.ruled_out_by.iter().zip(&row.accepted_by) {
+        line.extend(if *has_accepted {
+            centered_cell("✓", cell_width, vote_style)
+        } else if *is_ruled_out {
+            centered_cell("✗", cell_width, FAULT)
+        } else {
+            centered_cell("·", cell_width, DIM)
+        });
+    }
+    line
+}

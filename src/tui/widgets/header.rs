@@ -1,0 +1,165 @@
+//! The header line: the title, the step, and the verdicts on safety and progress.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Margin, Rect};
+use ratatui::text::{Line, Span};
+use ratatui::widgets::Widget;
+
+use super::text::{display_width, first_fitting_text, highlight_chosen, highlight_notation};
+use super::theme;
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
+use crate::engine::narration::{SafetyStatus, progress_wordings};
+use crate::engine::protocol::Phase;
+use crate::engine::sim::Progress;
+use crate::engine::wording::truncate;
+use crate::tui::app::App;
+use crate::tui::scene::{RunHistory, Scene, TextPlacement};
+
+const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
+/// The room for any verdict on progress without its cause.
+const MIN_PROGRESS_WIDTH: u16 = 14;
+/// A title that has to be cut to less than this is left out.
+const MIN_TITLE_WIDTH: u16 = 7;
+
+pub(super) fn draw(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
+    if app.text_panel().is_some() {
+        draw_lesson_header(app, scene, area.inner(Margin::new(1, 0)), buf);
+        return;
+    }
+    match scene.safety {
+        SafetyStatus::AgreementViolated(_) => draw_violation_header(scene, area, buf),
+        SafetyStatus::Holds
+        | SafetyStatus::InvariantViolated(_)
+        | SafetyStatus::ViolatedEarlier(_) => {
+            draw_run_header(app, scene, area, buf);
+        }
+    }
+}
+
+fn draw_violation_header(scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
+    let inner = area.inner(Margin::new(1, 0));
+    let position = format_step_position(&scene.history);
+    let text = first_fitting_text(
+        scene.safety.wordings(scene.history.view),
+        inner.width - display_width(&position) - 1,
+    );
+    buf.set_style(area, VIOLATION);
+    Line::from(text).render(inner, buf);
+    Line::from(position).right_aligned().render(inner, buf);
+}
+
+/// The verdicts claim their room first, then the title and the headline.
+fn draw_run_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
+    let inner = area.inner(Margin::new(1, 0));
+    let room_beside = |line: &Line<'_>| inner.width.saturating_sub(line.width() as u16 + 2);
+    let mut right = Line::from(Span::styled(format_step_position(&scene.history), BOLD));
+    right.extend(warning_spans(app, &scene.history));
+    right.push_span(" ");
+    right.extend(verdict_spans(scene, room_beside(&right)));
+
+    let title = match room_beside(&right).min(area.width / 3) {
+        ..MIN_TITLE_WIDTH => String::new(),
+        width => truncate(&app.heading().title, width),
+    };
+    let room = room_beside(&right).saturating_sub(display_width(&title));
+    if let Some(headline) = scene.headline.as_ref().map(|text| format!("   {text}"))
+        && area.width >= MIN_WIDTH_FOR_HEADLINE
+        && display_width(&headline) <= room
+    {
+        right.spans.splice(1..1, highlight_chosen(&headline, PLAIN));
+    }
+    Span::styled(title, BOLD).render(inner, buf);
+    right.right_aligned().render(inner, buf);
+}
+
+/// Returns the verdicts, in at most `width` columns. A good one is quiet, and a bad one is filled.
+pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>> {
+    let good =
+        |text: &str| vec![Span::styled(" ✓", HEALTHY.patch(BOLD)), Span::raw(format!(" {text} "))];
+    let bad = |sign, style, wordings: [String; 2], width| {
+        let padded = wordings.map(|text| format!(" {sign} {text} "));
+        vec![Span::styled(first_fitting_text(padded, width), style)]
+    };
+    let (safety, progress) = (scene.safety, &scene.progress);
+    let share = width.saturating_sub(MIN_PROGRESS_WIDTH);
+    let mut spans = if safety != SafetyStatus::Holds {
+        bad('✗', VIOLATION, safety.wordings(scene.history.view), share)
+    } else if scene.history.world().context().is_correct_paxos() {
+        good("safe")
+    } else {
+        good("safe so far")
+    };
+    let Some(progress) = progress else {
+        return spans;
+    };
+    let room = width.saturating_sub(spans.iter().map(|span| span.width() as u16).sum());
+    let wordings = progress_wordings(scene.history.world(), progress);
+    spans.extend(match progress {
+        Progress::CanDecide => good(&wordings[0]),
+        Progress::Duel(..) | Progress::AtRisk(_) => bad('!', theme::WARNING_FILL, wordings, room),
+        Progress::Stuck(_) => bad('✗', theme::STUCK_FILL, wordings, room),
+    });
+    spans
+}
+
+/// Draws the title and, right-aligned, as much of the status and position as fits.
+fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
+    let mut heading = app.heading();
+    // A title page has its title in the middle.
+    if scene.text == Some(TextPlacement::Alone)
+        && app.text_panel().is_some_and(|text| text.choices.is_empty())
+    {
+        heading.title.clear();
+    }
+    let title = highlight_notation(&truncate(&heading.title, area.width), BOLD);
+    let mut room = usize::from(area.width).saturating_sub(title.width());
+    title.render(area, buf);
+
+    let spaced = |text: &str| match text {
+        "" => String::new(),
+        text => format!("  {text}"),
+    };
+    let headline =
+        scene.headline.as_ref().map(|text| highlight_chosen(&format!("  {text} "), PLAIN));
+    let mut if_room = |part: Line<'static>| {
+        room = room.checked_sub(part.width())?;
+        Some(part)
+    };
+    // The most important part claims its room first.
+    let position = if_room(Line::from(spaced(&heading.position)));
+    let warnings = if_room(Line::from(warning_spans(app, &scene.history)));
+    let headline = headline.and_then(&mut if_room);
+    let lesson = if_room(Line::from(Span::styled(spaced(&heading.lesson), DIM)));
+    let parts = [warnings, headline, lesson, position];
+    let right: Line<'_> = parts.into_iter().flatten().flatten().collect();
+    right.right_aligned().render(area, buf);
+}
+
+fn format_step_position(history: &RunHistory<'_>) -> String {
+    let (step, last) = (history.run.step_number(), history.run.branch_length());
+    let time = history.now.map(|now| format!("{:.2} s  ", now.as_secs_f64())).unwrap_or_default();
+    if step == last { format!("{time}step {step}") } else { format!("{time}step {step} of {last}") }
+}
+
+/// Returns the warning labels for enabled bugs, unusual quorums and save errors.
+fn warning_spans(app: &App, history: &RunHistory<'_>) -> Vec<Span<'static>> {
+    let mut spans = Vec::new();
+    let context = history.world().context();
+    if !context.is_correct_paxos() {
+        let text = match context.options.bugs.len() {
+            1 => "bug enabled".to_owned(),
+            count @ 2.. => format!("{count} bugs enabled"),
+            _ if !context.quorums_intersect() => "unsafe quorums".to_owned(),
+            _ => "modified protocol".to_owned(),
+        };
+        spans.extend([Span::raw("  "), Span::styled(text, FAULT.patch(BOLD))]);
+    } else if context.options.phase1_quorum.or(context.options.phase2_quorum).is_some() {
+        let [first, second] =
+            [Phase::One, Phase::Two].map(|it| history.world().current_quorum(it).size());
+        spans.push(Span::raw(format!("  quorums {first}, {second}")));
+    }
+    if app.save_error().is_some() {
+        spans.extend([Span::raw("  "), Span::styled(" not saved ", SELECTED)]);
+    }
+    spans
+}

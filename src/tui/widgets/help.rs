@@ -1,0 +1,148 @@
+//! The help pages. Each fits on the smallest screen, 80x22.
+
+use itertools::Itertools;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Rect};
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Row, Table, Widget};
+use strum::VariantArray;
+
+use super::text::{display_width, draw_lines, heading_line, highlight_notation, tab_bar_widget};
+use super::theme::{BOLD, PLAIN};
+use crate::tui::app::{GLOSSARY, HelpPage, KeyGroup, LEGEND, described_keys};
+
+const TITLE: &str = "Help";
+
+/// Minimum width for the three-column key list.
+pub(super) const MIN_WIDTH_FOR_COLUMNS: u16 = 76;
+
+/// The width to which the names of keys are padded.
+const KEY_WIDTH: usize = "Space".len();
+
+const KEYS_FOOTER: [&str; 2] = [
+    "Action, then target: c A2 crashes A2, and f w A2 wipes its disk.",
+    "In a terminal, Ctrl-C quits, Ctrl-Z suspends, and Ctrl-L redraws.",
+];
+
+#[rustfmt::skip]
+const ACTIONS: &[(&str, &str)] = &[
+    ("put k1 v1", "Submit a command. Also: get k1, append k1 v2."),
+    ("submit C1 get k1", "Submit a command from a given client."),
+    ("elect L1", "Start an election. `elect L1 5.1` sets the ballot."),
+    ("preempt L0", "Let a rival take over, one step at a time."),
+    ("deliver L0>A1", "Deliver a message, or every one with `deliver all`."),
+    ("phase1 L1 A0 A1", "Deliver the p1a to A0 and A1, and their replies."),
+    ("phase2 L1 A0 A1", "Deliver the p2a to A0 and A1, and their replies."),
+    ("drop L0>A1", "Drop a message."),
+    ("duplicate L0>A1", "Duplicate a message."),
+    ("crash A2", "Crash a node. `restart A2` starts it again."),
+    ("partition L0 A0 | L1 A1", "Cut the links between the groups until `heal`."),
+    ("resend L0", "Send unanswered requests again."),
+    ("ping L1", "Ping the rival. `timeout L1` gives up on it."),
+    ("reconfigure A0 A1 A3", "Change the acceptors. The options add standbys."),
+    ("reach A0 0.0 A, A1 none", "Ask if these can become the highest pvalues."),
+    ("save next-year", "Name the run, and write it to next-year.ron."),
+];
+const ACTIONS_FOOTER: &str =
+    "Type these on the command line (:). `paxoscope help formats` has more.";
+
+pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
+    let [header, body] = Layout::vertical([Constraint::Length(2), Constraint::Fill(1)]).areas(area);
+    let [title, tab_bar] =
+        Layout::horizontal([Constraint::Length(display_width(TITLE)), Constraint::Fill(1)])
+            .spacing(3)
+            .areas(header);
+    Span::styled(TITLE, BOLD).render(title, buf);
+    tab_bar_widget(HelpPage::VARIANTS, &page, 2).render(tab_bar, buf);
+    match page {
+        HelpPage::Keys => draw_keys(body, buf),
+        HelpPage::Legend => definition_table(LEGEND).render(body, buf),
+        HelpPage::Glossary => definition_table(GLOSSARY).render(body, buf),
+        HelpPage::Actions => {
+            let [table, footer] = Layout::vertical([ACTIONS.len() as u16 + 1, 1]).areas(body);
+            definition_table(ACTIONS).render(table, buf);
+            ACTIONS_FOOTER.render(footer, buf);
+        }
+    }
+}
+
+/// Returns `page` as one line per entry.
+pub(super) fn lines(page: HelpPage) -> Vec<Line<'static>> {
+    let entries = match page {
+        HelpPage::Keys => return key_columns(MIN_WIDTH_FOR_COLUMNS).concat(),
+        HelpPage::Legend => LEGEND,
+        HelpPage::Glossary => GLOSSARY,
+        HelpPage::Actions => ACTIONS,
+    };
+    entries.iter().map(|(term, meaning)| Line::from(format!("{term}: {meaning}"))).collect()
+}
+
+fn draw_keys(area: Rect, buf: &mut Buffer) {
+    if area.width < MIN_WIDTH_FOR_COLUMNS {
+        let lines = key_columns(area.width).into_iter().flatten();
+        draw_lines(lines.chain(KEYS_FOOTER.map(Line::from)), area, buf);
+        return;
+    }
+    let columns: [Rect; 3] = Layout::horizontal([Constraint::Fill(1); 3]).spacing(1).areas(area);
+    let width = columns.iter().map(|column| column.width).min();
+    let mut height = 0;
+    for (lines, column) in key_columns(width.unwrap_or(0)).into_iter().zip(columns) {
+        height = height.max(lines.len());
+        draw_lines(lines, column, buf);
+    }
+    for (text, row) in KEYS_FOOTER.into_iter().zip(area.rows().skip(height)) {
+        text.render(row, buf);
+    }
+}
+
+/// Returns the lines of the three columns of keys, each `width` columns wide.
+fn key_columns(width: u16) -> [Vec<Line<'static>>; 3] {
+    let mut columns: [Vec<_>; 3] = Default::default();
+    let sections = described_keys().chunk_by(|(_, binding)| column_and_heading(binding.group));
+    for ((column, heading), entries) in &sections {
+        columns[column].push(heading_line(&heading, width));
+        columns[column].extend(entries.map(|(keys, binding)| {
+            Span::styled(format!("{keys:<KEY_WIDTH$} "), BOLD) + Span::raw(binding.help)
+        }));
+    }
+    columns
+}
+
+fn column_and_heading(group: KeyGroup) -> (usize, String) {
+    use KeyGroup::{General, Leaders, Messages, Network, Nodes, Play, Protocol, Step, View};
+    match group {
+        Step | View => (0, group.to_string()),
+        Nodes | Leaders | Messages | Network | Protocol => (1, "Faults".to_owned()),
+        Play | General => (2, group.to_string()),
+    }
+}
+
+fn definition_table(entries: &[(&str, &str)]) -> Table<'static> {
+    let term_width = entries.iter().map(|(term, _)| display_width(term)).max();
+    let rows = entries.iter().map(|(term, meaning)| {
+        Row::new([highlight_notation(term, BOLD), highlight_notation(meaning, PLAIN)])
+    });
+    let widths = [Constraint::Length(term_width.unwrap_or(0)), Constraint::Fill(1)];
+    Table::new(rows, widths)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_definition_is_cut_off_in_the_narrow_layout() {
+        for (page, entries) in [
+            (HelpPage::Legend, LEGEND),
+            (HelpPage::Glossary, GLOSSARY),
+            (HelpPage::Actions, ACTIONS),
+        ] {
+            let mut buf = Buffer::empty(Rect::new(0, 0, MIN_WIDTH_FOR_COLUMNS - 1, 22));
+            draw(page, buf.area, &mut buf);
+            let text = crate::tui::widgets::buffer_to_string(&buf);
+            for (_, meaning) in entries {
+                assert!(text.contains(meaning), "{meaning}\n{text}");
+            }
+        }
+    }
+}

@@ -1,0 +1,223 @@
+//! The middle of the screen: the cluster with its grids, a plot, or the panels of a page.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::Constraint::{Fill, Length, Max};
+use ratatui::layout::{Layout, Margin, Rect, Size};
+use ratatui::text::Line;
+use ratatui::widgets::Widget;
+
+use super::grids::log_grid;
+use super::panel::{LiveMetrics, draw_page_panels, handler_rows};
+use super::slot_strip::SlotStrip;
+use super::text::{draw_lines, first_fitting_text};
+use super::theme::BOLD;
+use super::throughput_plot::ThroughputPlot;
+use super::{ClickAreas, cluster};
+use crate::lesson::TimedPart;
+use crate::tui::scene::{Illustration, Scene};
+
+/// The code keeps this many rows if it can, so that the boxes above it stay put.
+const STEADY_CODE_ROWS: u16 = 9;
+/// The rows that the messages get before the code takes more than its first handler needs.
+const SPARE_LANE_ROWS: u16 = 2;
+const MAX_PANEL_WIDTH: u16 = 90;
+
+/// The panels that a page draws with the cluster, as far as they fit in an area.
+pub(super) struct PagePanels {
+    strip: Vec<Line<'static>>,
+    code: Vec<Line<'static>>,
+    /// The areas of the strip, the illustration and the code.
+    areas: [Rect; 3],
+    /// Whether the strip, the boxes and the first handler are all whole.
+    pub(super) all_fit: bool,
+}
+
+impl PagePanels {
+    /// The strip gets its rows first, then the boxes and the first handler, and then further handlers.
+    pub(super) fn new(scene: &Scene<'_>, area: Rect) -> Self {
+        let width = area.width.saturating_sub(2).min(MAX_PANEL_WIDTH);
+        let strip = |spec| SlotStrip::new(&scene.history, spec, width).lines();
+        let strip = scene.slot_strip.map(strip).unwrap_or_default();
+        let strip_rows = strip.len() as u16;
+        let room = rows_beside_boxes(scene, area).and_then(|it| it.checked_sub(strip_rows));
+
+        let spare_rows = room.unwrap_or(0).saturating_sub(SPARE_LANE_ROWS);
+        let steady_rows = scene.code.as_ref().map_or(0, |_| STEADY_CODE_ROWS.min(spare_rows));
+        let handlers = scene.code.iter().flat_map(|code| handler_rows(code, width));
+        let mut code = Vec::new();
+        for handler in handlers {
+            if !code.is_empty() && code.len() + handler.len() > steady_rows.into() {
+                break;
+            }
+            code.extend(handler);
+        }
+        let code_rows = steady_rows.max(code.len() as u16);
+
+        let rows = Layout::vertical([Length(strip_rows), Fill(1), Length(code_rows)]);
+        let [above, middle, below] = rows.areas(area);
+        let centered = |area: Rect| area.centered_horizontally(Length(width));
+        Self {
+            strip,
+            code,
+            areas: [centered(above), middle, centered(below)],
+            all_fit: room.is_some_and(|room| code_rows <= room),
+        }
+    }
+
+    /// Returns the rows that the panels need together with a cluster that fits in `size`.
+    pub(super) fn height_with_boxes(scene: &Scene<'_>, size: Size) -> u16 {
+        let box_rows = size.height - rows_beside_boxes(scene, size.into()).unwrap_or(0);
+        box_rows + SPARE_LANE_ROWS + Self::lines(scene, size.width).len() as u16
+    }
+
+    /// Returns the lines of the strip and the code, for a screen that can be of any height.
+    pub(super) fn lines(scene: &Scene<'_>, width: u16) -> Vec<Line<'static>> {
+        const ENOUGH_ROWS: u16 = 200;
+        if !scene.has_page_panels() {
+            return Vec::new();
+        }
+        let panels = Self::new(scene, Rect::new(0, 0, width, ENOUGH_ROWS));
+        [panels.strip, panels.code].concat()
+    }
+}
+
+/// The rows of an area that the illustration can leave to the text below it.
+#[derive(Clone, Copy)]
+pub(super) struct SpareHeight {
+    /// Those that it can spare and still show every list and label of its page.
+    pub(super) if_whole: u16,
+    /// Those that it can spare before its boxes collapse into tables.
+    pub(super) if_squeezed: u16,
+}
+
+impl SpareHeight {
+    pub(super) fn of(scene: &Scene<'_>, area: Rect) -> Self {
+        let strip = |spec| SlotStrip::new(&scene.history, spec, area.width).lines().len() as u16;
+        let panel_rows =
+            scene.slot_strip.map_or(0, strip) + scene.code.as_ref().map_or(0, |_| STEADY_CODE_ROWS);
+        let needed = match scene.illustration {
+            Illustration::Cluster => cluster::needed_height(&scene.picture, area.width),
+            Illustration::Plot(_) | Illustration::Panels(_) => None,
+        };
+        Self {
+            if_whole: needed.map_or(0, |rows| area.height.saturating_sub(rows + panel_rows)),
+            if_squeezed: rows_beside_boxes(scene, area).unwrap_or(0),
+        }
+    }
+}
+
+/// Returns the rows of `area` that the boxes can do without, or `None` if it is too low for them.
+fn rows_beside_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
+    let picture = &scene.picture;
+    if picture.nodes.is_empty() || !matches!(scene.illustration, Illustration::Cluster) {
+        return Some(area.height);
+    }
+    let fits = |&height: &u16| cluster::fits_as_boxes(picture, Rect { height, ..area });
+    // A cluster that is too wide for boxes is drawn as tables.
+    let tables = || cluster::tables_height(picture, cluster::TableBorder::Rounded);
+    let needed = (0..=area.height).find(fits).unwrap_or_else(tables);
+    area.height.checked_sub(needed)
+}
+
+/// Draws the illustration, with a page's strip of slots above it and its code below it.
+pub(super) fn draw(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    if !scene.has_page_panels() {
+        return draw_without_panels(scene, area, buf, clicks);
+    }
+    let panels = PagePanels::new(scene, area);
+    let [above, middle, below] = panels.areas;
+    draw_lines(panels.strip, above, buf);
+    draw_without_panels(scene, middle, buf, clicks);
+    draw_lines(panels.code, below, buf);
+}
+
+pub(super) fn draw_without_panels(
+    scene: &Scene<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    match scene.illustration {
+        Illustration::Plot(part) => draw_timed_part(scene, part, area, buf, clicks),
+        Illustration::Panels(frame) => draw_page_panels(&scene.history, frame, area, buf),
+        Illustration::Cluster => _ = cluster::draw(&scene.picture, None, area, buf, clicks),
+    }
+}
+
+/// The width of the grids for up to three acceptors.
+const MIN_WIDTH: u16 = 25;
+const WIDTH_PER_EXTRA_ACCEPTOR: u16 = 3;
+
+/// Draws the cluster, and the grids that have room. If only one has, the votes matter most.
+pub(super) fn draw_with_grids(
+    scene: &Scene<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let acceptors = scene.picture.cluster.acceptors().count() as u16;
+    let width = MIN_WIDTH + WIDTH_PER_EXTRA_ACCEPTOR * acceptors.saturating_sub(3);
+    let grids = cluster::draw(&scene.picture, Some(width), area, buf, clicks);
+    let (upper, lower) = (grids.beside_replicas, grids.beside_leaders);
+    if let Some(lower) = lower {
+        let gap = u16::from(upper.is_some_and(|upper| upper.bottom() == lower.y));
+        draw_votes_or_metrics(scene, lower, gap, buf);
+    }
+    let Some(upper) = upper else {
+        return;
+    };
+    if let (None, Some(votes)) = (lower, &scene.votes) {
+        return votes.render(upper, buf);
+    }
+    // On a smaller side of a partition, the logs would seem to be what that side knows.
+    if grids.largest_side.intersects(upper) {
+        log_grid(&scene.history, upper.as_size()).render(upper, buf);
+    }
+}
+
+/// Draws the vote grid below `gap` blank rows or, in timed mode, the metrics.
+fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buffer) {
+    if let Some(metrics) = LiveMetrics::new(&scene.history) {
+        metrics.draw_compact(area, buf);
+    } else if let Some(grid) = &scene.votes {
+        let [_, area] = Layout::vertical([Length(gap), Fill(1)]).areas(area);
+        grid.render(area, buf);
+    }
+}
+
+/// Room for two fields and the countdown.
+const LEADER_ROWS: u16 = 5;
+/// In a lower area, the plot takes the room of the leaders.
+const MIN_HEIGHT_FOR_LEADERS: u16 = 13;
+const MAX_PLOT_ROWS: u16 = 18;
+
+fn draw_timed_part(
+    scene: &Scene<'_>,
+    part: &TimedPart,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) {
+    let Some(clock) = scene.history.run.clock() else {
+        return;
+    };
+    let leader_rows = if area.height >= MIN_HEIGHT_FOR_LEADERS { LEADER_ROWS } else { 0 };
+    let [plot, summary, leaders, _] =
+        Layout::vertical([Max(MAX_PLOT_ROWS), Length(1), Length(leader_rows), Fill(1)]).areas(area);
+    let [plot, summary] = [plot, summary].map(|area| area.inner(Margin::new(1, 0)));
+    // An experiment on the page may run past the end of the plot, which then scrolls.
+    let end = part.timetable_end.max(clock.now());
+    ThroughputPlot {
+        clock,
+        quantity: part.plot,
+        now: clock.now(),
+        span: end.saturating_sub(part.timetable_end)..end,
+    }
+    .render(plot, buf);
+    let figures = part.caption(clock);
+    let wordings = (1..=figures.len()).rev().map(|count| figures[..count].join("   "));
+    Line::styled(first_fitting_text(wordings, summary.width), BOLD).render(summary, buf);
+    if cluster::fits_as_boxes(&scene.picture, leaders) {
+        cluster::draw(&scene.picture, None, leaders, buf, clicks);
+    }
+}

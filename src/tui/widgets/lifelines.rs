@@ -1,0 +1,423 @@
+//! The lifelines and arrows of every sequence diagram: on a page, in the panel and in a figure.
+//!
+//! A terminal can't draw a slanted line, so an arrow is level with the step that delivers it. If
+//! something has happened to its sender in the meantime, a dashed lane leads to it from the step
+//! that sent it:
+//!
+//! ```text
+//! L0        A0        A1
+//! ●━━━━━━┳━━━━━━━━━┓  │     one broadcast, as a fan
+//! │      ┗━▶│╮     ┗━▶│
+//! │         ✗╎        │     A0 crashes
+//! │◀━━━━━━━━━╯        │     its reply still arrives
+//! │              ◁────●     that of A1 is in flight
+//! ```
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use ratatui::style::{Modifier, Style};
+use ratatui::text::Line;
+use ratatui::widgets::Borders;
+
+use super::text::{junction_symbol, merged_line, message_style};
+use super::theme::{BOLD, DIM, FAULT, PLAIN};
+use crate::engine::protocol::{PhaseRequest, ProcessId};
+use crate::engine::sim::{ActionClass, Envelope, Step, World};
+use crate::tui::scene::RunHistory;
+
+/// The least distance between two lifelines, in columns.
+pub(super) const MIN_PITCH: usize = 3;
+/// The least distance at which the branches of a fan clear the lanes.
+pub(super) const MIN_FAN_PITCH: usize = 6;
+/// The distance from a branch of a fan to its receiver.
+const BRANCH_LENGTH: usize = 3;
+
+/// A row of a diagram, or the two rows of a fan.
+#[derive(Clone)]
+pub(super) enum Entry<'a> {
+    /// Nothing but the lifelines.
+    Blank,
+    /// One step.
+    Step(&'a Step),
+    /// The deliveries of one broadcast to different receivers. There are at least two.
+    Fan(Vec<&'a Step>),
+    /// Messages that have not arrived. There is at least one.
+    InFlight(Vec<&'a Envelope>),
+}
+
+impl<'a> Entry<'a> {
+    pub(super) const fn height(&self) -> usize {
+        match self {
+            Self::Blank | Self::Step(_) | Self::InFlight(_) => 1,
+            Self::Fan(_) => 2,
+        }
+    }
+
+    pub(super) fn steps(&self) -> &[&'a Step] {
+        match self {
+            Self::Step(step) => std::slice::from_ref(step),
+            Self::Fan(steps) => steps,
+            Self::Blank | Self::InFlight(_) => &[],
+        }
+    }
+
+    /// Returns the messages that end in this entry, or that it shows in flight.
+    pub(super) fn messages(&self) -> Vec<&'a Envelope> {
+        match self {
+            Self::InFlight(envelopes) => envelopes.clone(),
+            Self::Blank | Self::Step(_) | Self::Fan(_) => {
+                let steps = self.steps().iter();
+                steps.filter_map(|step| ending_message(step)).collect()
+            }
+        }
+    }
+}
+
+/// Returns the message that `step` delivers or drops.
+pub(super) fn ending_message(step: &Step) -> Option<&Envelope> {
+    let is_copied = matches!(step.action.class(), ActionClass::Duplication(_));
+    step.action.envelope().filter(|_| !is_copied)
+}
+
+/// Returns `true` if `envelope` is a promise or a vote that its leader no longer waits for.
+pub(super) fn is_late_reply(world: &World, envelope: &Envelope) -> bool {
+    let ProcessId::Leader(id) = envelope.to else {
+        return false;
+    };
+    let leader = world.leader_state(id);
+    let is_awaited = match envelope.message.phase_request() {
+        Some(PhaseRequest::P1a(ballot)) => leader.scouts.contains_key(&ballot),
+        Some(PhaseRequest::P2a(pvalue)) => leader.commanders.contains_key(&pvalue),
+        None => return false,
+    };
+    !is_awaited && !envelope.message.is_rejection()
+}
+
+/// Returns `true` if `step` delivers a reply that its leader no longer waits for.
+pub(super) fn delivers_late_reply(step: &Step) -> bool {
+    let class = step.action.class();
+    let is_late =
+        matches!(class, ActionClass::Delivery(reply) if is_late_reply(&step.before.world, reply));
+    // An injected bug may make the leader act on it anyway.
+    is_late && step.sent_messages().next().is_none()
+}
+
+/// The processes of a diagram, at equal distances.
+pub(super) struct Lifelines<'a> {
+    pub(super) history: &'a RunHistory<'a>,
+    pub(super) processes: Vec<ProcessId>,
+    /// The distance between two lifelines, which is at least [`MIN_PITCH`].
+    pub(super) pitch: usize,
+}
+
+impl Lifelines<'_> {
+    /// Returns the width of a row, including the last lane and a gap.
+    pub(super) fn width(&self) -> usize {
+        self.pitch * self.processes.len().saturating_sub(1) + MIN_PITCH
+    }
+
+    /// Returns the column of the lifeline of `process`, if it has one.
+    pub(super) fn column(&self, process: ProcessId) -> Option<usize> {
+        let index = self.processes.iter().position(|other| *other == process)?;
+        Some(index * self.pitch)
+    }
+
+    /// Returns the columns of the sender and the receiver, if an arrow can connect them.
+    pub(super) fn ends(&self, envelope: &Envelope) -> Option<(usize, usize)> {
+        let (from, to) = (self.column(envelope.from)?, self.column(envelope.to)?);
+        (from != to).then_some((from, to))
+    }
+
+    /// Returns the columns between which `envelope` is drawn while it is in flight: from its
+    /// sender halfway to the next lifeline.
+    pub(super) fn stub_ends(&self, envelope: &Envelope) -> Option<(usize, usize)> {
+        let (from, length) = (self.column(envelope.from)?, self.pitch.div_ceil(2));
+        let head = match envelope.from.cmp(&envelope.to) {
+            std::cmp::Ordering::Less => from + length,
+            std::cmp::Ordering::Greater => from.checked_sub(length)?,
+            std::cmp::Ordering::Equal => return None,
+        };
+        (head < self.width()).then_some((from, head))
+    }
+
+    /// Returns the world as it is before each of `entries`.
+    fn worlds_before<'w>(&'w self, entries: &[Entry<'w>]) -> Vec<&'w World> {
+        let first_step = entries.iter().flat_map(Entry::steps).next();
+        let mut world = first_step.map_or(self.history.world(), |step| &step.before.world);
+        let mut worlds = Vec::new();
+        for entry in entries {
+            worlds.push(world);
+            if let Some(step) = entry.steps().last() {
+                world = &step.after.world;
+            }
+        }
+        worlds
+    }
+
+    /// Returns the names of the processes, each starting above its lifeline.
+    pub(super) fn header(&self) -> String {
+        let names = self.processes.iter().map(ProcessId::to_string);
+        names.map(|name| format!("{name:0$}", self.pitch)).collect()
+    }
+
+    /// Returns the rows of `entries`, with a mark on each process that a step happens to.
+    pub(super) fn rows_without_arrows(&self, entries: &[Entry<'_>]) -> Vec<Line<'static>> {
+        let mut canvas = Canvas::with_marks(self, entries);
+        canvas.mark_losses(entries);
+        canvas.into_lines()
+    }
+
+    /// Like [`Self::rows_without_arrows`], but also draws the messages.
+    pub(super) fn rows(&self, entries: &[Entry<'_>]) -> Vec<Line<'static>> {
+        let mut canvas = Canvas::with_marks(self, entries);
+        canvas.draw_lanes(entries);
+        for (row, entry) in with_first_rows(entries) {
+            match entry {
+                Entry::Blank => {}
+                Entry::Step(step) => canvas.draw_arrow(row, step),
+                Entry::Fan(steps) => canvas.draw_fan(row, steps),
+                Entry::InFlight(envelopes) => canvas.draw_stubs(row, envelopes),
+            }
+        }
+        canvas.mark_losses(entries);
+        canvas.into_lines()
+    }
+}
+
+/// Returns each of `entries` after the index of its first row.
+pub(super) fn with_first_rows<'e, 'a>(
+    entries: &'e [Entry<'a>],
+) -> impl Iterator<Item = (usize, &'e Entry<'a>)> {
+    entries.iter().scan(0, |next_row, entry| {
+        let row = *next_row;
+        *next_row += entry.height();
+        Some((row, entry))
+    })
+}
+
+type Symbol = (&'static str, Style);
+
+/// The mark of a process that receives a message, unless an arrow shows that.
+const RECEIPT: &str = "•";
+const LIFELINE: Symbol = ("│", DIM);
+const LOSS: Symbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
+
+/// The cells of a diagram, by row and then by column.
+struct Canvas<'a> {
+    lifelines: &'a Lifelines<'a>,
+    cells: Vec<Vec<Symbol>>,
+    /// The sides that a lane touches in each cell.
+    lanes: Vec<Vec<Borders>>,
+}
+
+impl<'a> Canvas<'a> {
+    /// Draws the lifelines of the processes that are up, and the marks of the steps.
+    fn with_marks(lifelines: &'a Lifelines<'a>, entries: &[Entry<'_>]) -> Self {
+        let mut cells = Vec::new();
+        for (entry, world) in entries.iter().zip(lifelines.worlds_before(entries)) {
+            let mut row = vec![(" ", PLAIN); lifelines.width()];
+            for (index, process) in lifelines.processes.iter().enumerate() {
+                if world.is_up(*process) {
+                    row[index * lifelines.pitch] = LIFELINE;
+                }
+            }
+            cells.extend(std::iter::repeat_n(row.clone(), entry.height() - 1));
+            for step in entry.steps() {
+                mark_step(lifelines, step, &mut row);
+            }
+            cells.push(row);
+        }
+        Self { lifelines, lanes: vec![vec![Borders::NONE; lifelines.width()]; cells.len()], cells }
+    }
+
+    /// Marks the receiver of each message that is lost in the step that sends it.
+    fn mark_losses(&mut self, entries: &[Entry<'_>]) {
+        for (row, entry) in with_first_rows(entries) {
+            let lost = entry.steps().iter().flat_map(|step| step.lost_messages());
+            let shown = lost.filter(|envelope| self.lifelines.history.view.shows_message(envelope));
+            for column in shown.filter_map(|envelope| self.lifelines.column(envelope.to)) {
+                self.cells[row + entry.height() - 1][column] = LOSS;
+            }
+        }
+    }
+
+    /// Draws a lane for each message that would otherwise seem to leave after a later step of its
+    /// sender, or while its sender is down.
+    fn draw_lanes(&mut self, entries: &[Entry<'_>]) {
+        // Both lack what happened before the first row, and `None` is less than any row.
+        let mut sent_in = BTreeMap::new();
+        let mut last_acted_in = BTreeMap::new();
+        let worlds = self.lifelines.worlds_before(entries);
+        for ((row, entry), world) in with_first_rows(entries).zip(worlds) {
+            for envelope in entry.messages() {
+                let Some((from, _)) = self.lifelines.ends(envelope) else {
+                    continue;
+                };
+                let sent = sent_in.get(envelope);
+                if last_acted_in.get(&envelope.from) > sent || !world.is_up(envelope.from) {
+                    self.draw_lane(from + 1, sent.copied(), row);
+                }
+            }
+            let last_row = row + entry.height() - 1;
+            for step in entry.steps() {
+                let network = step.after.world.network();
+                if let Some(gone) = ending_message(step).filter(|ended| !network.contains(ended)) {
+                    sent_in.remove(gone);
+                }
+                for envelope in step.messages_put_in_flight() {
+                    sent_in.entry(envelope).or_insert(last_row);
+                }
+                last_acted_in.extend(step.action.actors().into_iter().map(|it| (it, last_row)));
+            }
+        }
+    }
+
+    /// Draws a lane down to row `end`. One without a `start` comes from above the diagram.
+    fn draw_lane(&mut self, column: usize, start: Option<usize>, end: usize) {
+        for row in start.unwrap_or(0)..=end {
+            let sides = &mut self.lanes[row][column];
+            sides.insert(if Some(row) == start { Borders::LEFT } else { Borders::TOP });
+            if row < end {
+                sides.insert(Borders::BOTTOM);
+            }
+            let symbol = match junction_symbol(*sides) {
+                "│" => "╎",
+                junction => junction,
+            };
+            self.cells[row][column] = (symbol, DIM);
+        }
+    }
+
+    fn draw_arrow(&mut self, row: usize, step: &Step) {
+        let Some(envelope) = ending_message(step) else {
+            return;
+        };
+        let Some((from, to)) = self.lifelines.ends(envelope) else {
+            return;
+        };
+        let style = arrow_style(self.lifelines.history, envelope);
+        let shaft = if delivers_late_reply(step) { "─" } else { "━" };
+        self.draw_shaft(row, (from, to), (shaft, style));
+        self.draw_head(row, (from, to), step, style);
+    }
+
+    /// Draws a trunk with a branch for each receiver. One line through all of them would look like
+    /// a relay.
+    fn draw_fan(&mut self, row: usize, steps: &[&Step]) {
+        let arrow_of = |step| {
+            let envelope = ending_message(step)?;
+            Some((self.lifelines.ends(envelope)?, envelope, step))
+        };
+        let mut arrows: Vec<_> = steps.iter().copied().filter_map(arrow_of).collect();
+        // The trunk to a far receiver would cover the branch to a near one.
+        arrows.sort_by_key(|((from, to), ..)| std::cmp::Reverse(from.abs_diff(*to)));
+        let mut trunk_directions = BTreeSet::new();
+        for ((from, to), envelope, step) in arrows {
+            let style = arrow_style(self.lifelines.history, envelope);
+            let (branch, trunk_end, corner) = if from < to {
+                (to - BRANCH_LENGTH, "┓", "┗")
+            } else {
+                (to + BRANCH_LENGTH, "┏", "┛")
+            };
+            let trunk_goes_on = !trunk_directions.insert(from.cmp(&to));
+            self.draw_shaft(row, (from, branch), ("━", style));
+            self.cells[row][branch] = (if trunk_goes_on { "┳" } else { trunk_end }, style);
+            self.cells[row + 1][branch] = (corner, style);
+            self.fill_between(row + 1, (branch, to), ("━", style));
+            self.draw_head(row + 1, (from, to), step, style);
+        }
+    }
+
+    fn draw_stubs(&mut self, row: usize, envelopes: &[&Envelope]) {
+        for envelope in envelopes {
+            if let Some((from, head)) = self.lifelines.stub_ends(envelope) {
+                let style = arrow_style(self.lifelines.history, envelope);
+                self.draw_shaft(row, (from, head), ("─", style));
+                self.cells[row][head] = (if from < head { "▷" } else { "◁" }, style);
+            }
+        }
+    }
+
+    /// Draws a line up to column `end`, from the lifeline in column `from` or else from its lane.
+    fn draw_shaft(&mut self, row: usize, (from, end): (usize, usize), shaft: Symbol) {
+        let (lane, (_, style)) = (from + 1, shaft);
+        let sides = self.lanes[row][lane];
+        if !sides.contains(Borders::TOP) {
+            self.fill_between(row, (from, end), shaft);
+            self.cells[row][from] = ("●", style);
+            return;
+        }
+        let direction = if from < end { Borders::RIGHT } else { Borders::LEFT };
+        self.fill_between(row, (lane, end), shaft);
+        self.cells[row][lane] = (junction_symbol(sides | direction), style);
+    }
+
+    /// Draws an arrowhead beside the lifeline in column `to`, or on it if a lane is in the way.
+    fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
+        let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
+        // The arrow makes the mark of a receipt redundant, but not that of a loss or a rejection.
+        if is_plain_receipt(self.lifelines.history, step) {
+            self.cells[row][to] = LIFELINE;
+            let lane = self.lanes[row][column];
+            if !lane.is_empty() {
+                self.cells[row][column] =
+                    (junction_symbol(lane | Borders::LEFT | Borders::RIGHT), style);
+                column = to;
+            }
+        }
+        self.cells[row][column] = (head, style);
+    }
+
+    /// Fills the cells between two columns, but not those columns.
+    fn fill_between(&mut self, row: usize, (first, second): (usize, usize), symbol: Symbol) {
+        let columns = first.min(second) + 1..first.max(second);
+        if let Some(cells) = self.cells[row].get_mut(columns) {
+            cells.fill(symbol);
+        }
+    }
+
+    fn into_lines(self) -> Vec<Line<'static>> {
+        self.cells.into_iter().map(merged_line).collect()
+    }
+}
+
+/// Returns `true` if `step` delivers a message, and the receiver is not shown to reject it.
+fn is_plain_receipt(history: &RunHistory<'_>, step: &Step) -> bool {
+    let mut replies = step.sent_messages();
+    matches!(step.action.class(), ActionClass::Delivery(_))
+        && !replies.any(|reply| history.rejected_ballot(reply).is_some())
+}
+
+/// Puts a mark on the lifelines of the processes that `step` happens to.
+fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
+    let history = lifelines.history;
+    let mark = match step.action.class() {
+        ActionClass::Delivery(envelope) if is_plain_receipt(history, step) => {
+            (RECEIPT, arrow_style(history, envelope))
+        }
+        ActionClass::Delivery(_) => ("✗", FAULT.patch(BOLD)),
+        ActionClass::Loss(_) => LOSS,
+        ActionClass::Crash(_) => ("✗", FAULT),
+        ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => ("✗", FAULT),
+        ActionClass::Restart(_)
+        | ActionClass::Initiative(_)
+        | ActionClass::Retransmission(_)
+        | ActionClass::Ping(_) => ("●", PLAIN),
+        ActionClass::Duplication(_)
+        | ActionClass::LinkCut
+        | ActionClass::Slowdown(_)
+        | ActionClass::NetworkRepair
+        | ActionClass::Bookkeeping => return,
+    };
+    let processes = match ending_message(step) {
+        Some(envelope) => vec![envelope.to],
+        None => step.action.actors(),
+    };
+    for column in processes.into_iter().filter_map(|id| lifelines.column(id)) {
+        row[column] = mark;
+    }
+}
+
+pub(super) fn arrow_style(history: &RunHistory<'_>, envelope: &Envelope) -> Style {
+    message_style(envelope, history.rejected_ballot(envelope))
+}

@@ -1,0 +1,129 @@
+//! The widgets, which render the [`App`] into a ratatui buffer and report the clickable areas.
+//!
+//! A part of the screen that can be clicked is a `draw` function whose last three parameters are
+//! its area, the buffer and the [`ClickAreas`].
+
+mod cluster;
+mod figures;
+mod grids;
+mod header;
+mod help;
+mod home;
+mod illustration;
+mod key_bar;
+mod lifelines;
+mod menu;
+pub mod narrow_layout;
+mod panel;
+pub mod plain_text;
+mod run_screen;
+mod sequence_diagram;
+mod sequence_figure;
+mod sequence_page;
+mod slot_strip;
+mod status_lines;
+mod text;
+mod text_panel;
+mod theme;
+mod throughput_plot;
+
+pub use figures::{
+    box_drawing_sides_and_weight, chunk_cells_by_style, render_cluster, render_cluster_to_fit,
+    render_screen, render_vote_table,
+};
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Margin, Rect};
+use ratatui::widgets::{Clear, Widget};
+pub use run_screen::{Overflow, lesson_frame_overflow};
+pub use sequence_figure::{Arrow, DiagramTooLong, SequenceFigure};
+pub use text::{buffer_to_string, cells_to_string, wrap_with_hanging_indent};
+pub use theme::{DisplayOptions, color_to_rgb};
+
+use crate::tui::app::{App, ClickTarget, PanelFit};
+
+/// The smallest screen that can be drawn, in columns and rows.
+pub const MIN_SCREEN_SIZE: (u16, u16) = (80, 22);
+/// The screen on which every lesson must fit, in columns and rows.
+pub const STANDARD_SCREEN_SIZE: (u16, u16) = (80, 24);
+
+const MAX_MENU_WIDTH: u16 = 120;
+
+/// The clickable areas of a frame. Where they overlap, the first one takes precedence.
+pub type ClickAreas = Vec<(Rect, ClickTarget)>;
+
+/// What drawing has found out that input handling needs.
+pub struct RenderState {
+    /// The clickable areas.
+    pub clicks: ClickAreas,
+    panel_fit: PanelFit,
+    /// The scroll position of the panel, clamped to its lines.
+    panel_scroll: isize,
+    /// Whether a lesson's text was drawn, and none of it was cut off.
+    shows_whole_text: bool,
+    /// Whether a page's code or strip of slots was cut off, or left no room for the boxes.
+    is_panel_cut_off: bool,
+    /// See [`App::set_notice_cut_off`].
+    is_notice_cut_off: bool,
+}
+
+impl RenderState {
+    fn new(app: &App) -> Self {
+        Self {
+            clicks: ClickAreas::new(),
+            panel_fit: PanelFit::default(),
+            panel_scroll: app.panel_state().scroll(),
+            shows_whole_text: false,
+            is_panel_cut_off: false,
+            is_notice_cut_off: false,
+        }
+    }
+
+    /// Tells `app` what the user now sees, and returns the clickable areas.
+    pub fn report_to(self, app: &mut App) -> ClickAreas {
+        app.set_panel_fit(self.panel_fit, self.panel_scroll);
+        app.set_notice_cut_off(self.is_notice_cut_off);
+        self.clicks
+    }
+}
+
+/// Returns `true` if `area` is below [`MIN_SCREEN_SIZE`], so that [`draw`] only asks for more room.
+pub const fn is_too_small(area: Rect) -> bool {
+    area.width < MIN_SCREEN_SIZE.0 || area.height < MIN_SCREEN_SIZE.1
+}
+
+/// Draws the whole screen.
+pub fn draw(app: &App, display: DisplayOptions, area: Rect, buf: &mut Buffer) -> RenderState {
+    let mut state = RenderState::new(app);
+    Clear.render(area, buf);
+    if is_too_small(area) {
+        let (columns, rows) = MIN_SCREEN_SIZE;
+        let text = format!(
+            "Paxoscope needs {columns} columns and {rows} rows. Enlarge the window, or press q to quit."
+        );
+        text::draw_lines(text::wrap_line(&text.into(), area.width), area, buf);
+    } else if !app.is_screen_blanked() {
+        draw_screen(app, area, buf, &mut state);
+    }
+    display.apply_to_buffer(buf);
+    state
+}
+
+fn draw_screen(app: &App, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+    let covers_screen = app.overlay().is_some_and(menu::is_full_screen_overlay);
+    if !covers_screen && let Some(scene) = app.scene_to_draw() {
+        run_screen::draw(app, &scene, area, buf, state);
+        return;
+    }
+    let clicks = &mut state.clicks;
+    let [body, keys] = Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
+    let notice = app.notice();
+    match app.overlay() {
+        Some(overlay) => {
+            let body = body.centered_horizontally(Constraint::Max(MAX_MENU_WIDTH));
+            menu::draw_overlay(overlay, body.inner(Margin::new(1, 0)), buf, clicks);
+            status_lines::draw_notice(notice, text::nth_row(body, body.height - 1), buf);
+        }
+        None => home::draw(app, body, buf, clicks),
+    }
+    key_bar::draw(app, keys, buf, clicks);
+}

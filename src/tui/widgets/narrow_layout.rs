@@ -1,0 +1,307 @@
+//! The screen as separate sections, for phones.
+//!
+//! The cluster is still drawn as a diagram. Everything else is text that the host lays out and
+//! scrolls.
+
+use std::collections::BTreeMap;
+
+use itertools::Itertools;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Rect, Size};
+use ratatui::text::{Line, Span};
+use ratatui::widgets::Widget;
+
+use super::cluster::TableBorder;
+use super::grids::{log_grid, min_log_grid_height};
+use super::header::verdict_spans;
+use super::sequence_diagram::message_line;
+use super::status_lines::style_status_text;
+use super::text::{blank_buffer, buffer_to_string, draw_lines, highlight_notation};
+use super::theme::{BOLD, DIM, DisplayOptions, FAULT, PLAIN};
+use super::{
+    ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, home, illustration, menu, panel, text_panel,
+};
+use crate::engine::protocol::MessageKind;
+use crate::engine::sim::Machine;
+use crate::lesson::LessonFrame;
+use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, Session};
+use crate::tui::scene::picture::MessageView;
+use crate::tui::scene::{Scene, StatusLineTopic};
+
+/// Maximum height of a section.
+const MAX_ROWS: u16 = 200;
+/// The width of a section whose lines the host wraps.
+const UNWRAPPED_WIDTH: u16 = 600;
+const PANEL_ROWS: u16 = 24;
+
+/// A section of text in the narrow layout.
+pub struct NarrowSection {
+    /// Its rows.
+    pub rows: Buffer,
+    /// Its clickable areas.
+    pub targets: ClickAreas,
+    /// Whether its columns must stay aligned. Otherwise each row is a paragraph to be wrapped.
+    pub has_columns: bool,
+    /// If it is the panel, its clamped scroll position. Pass it to [`App::set_panel_fit`].
+    pub panel_scroll: Option<isize>,
+    /// Whether it tells of the learner's last move in a task, which the instruction above it may
+    /// push out of sight. After a mistake it is `false`, because the reason matters more.
+    pub narrates_move: bool,
+}
+
+/// Returns the cluster drawn for `size`, or `None` if a menu or a page of text takes its place.
+pub fn render_cluster_if_visible(
+    app: &App,
+    (columns, rows): (u16, u16),
+) -> Option<(Buffer, ClickAreas)> {
+    // A phone's keyboard leaves no room for both the cluster and a list.
+    let has_menu = matches!(app.overlay(), Some(Overlay::Help(_) | Overlay::Picker(_)));
+    if has_menu || app.is_screen_blanked() {
+        return None;
+    }
+    let scene = app.scene_to_draw()?;
+    let mut size = Size::new(columns, rows);
+    if !cluster::fits_as_boxes(&scene.picture, Rect::new(0, 0, columns, rows)) {
+        size.height = rows.max(cluster::tables_height(&scene.picture, TableBorder::Rounded));
+    }
+    if scene.has_page_panels() {
+        size.height = rows.max(illustration::PagePanels::height_with_boxes(&scene, size));
+    }
+    let NarrowSection { mut rows, targets, .. } =
+        NarrowSection::render_fixed_width(size, |area, buf, clicks| {
+            illustration::draw(&scene, area, buf, clicks);
+        });
+    let height = buffer_to_string(&rows).lines().count() as u16;
+    rows.resize(Rect::new(0, 0, columns, height));
+    Some((rows, targets))
+}
+
+/// Returns everything but the cluster and the keys. Aligned sections are `width` columns wide.
+pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
+    if app.is_screen_blanked() {
+        return Vec::new();
+    }
+    let scene = app.scene_to_draw();
+    let mut sections = vec![
+        title_section(app, scene.as_ref()),
+        narration_section(app, scene.as_ref().filter(|_| app.overlay().is_none())),
+    ];
+    if let Some(body) = body_section(app, scene.as_ref(), width) {
+        // What the user is working with must be visible without scrolling.
+        let index = if is_body_first(app) { 1 } else { 2 };
+        sections.insert(index, body);
+    }
+    let Some(scene) = scene.filter(|_| app.overlay().is_none()) else {
+        return sections;
+    };
+    if scene.shows_log {
+        let size = Size::new(width, min_log_grid_height(&scene.history));
+        sections.push(NarrowSection::render_fixed_width(size, |area, buf, _| {
+            log_grid(&scene.history, size).render(area, buf);
+        }));
+    }
+    if let Some(grid) = &scene.votes {
+        let size = grid.min_size();
+        sections.push(NarrowSection::render_fixed_width(size, |area, buf, _| {
+            grid.render(area, buf);
+        }));
+    }
+    sections
+}
+
+/// Returns what the user can pick: the nodes of an open prompt, or else the messages.
+pub fn render_targets(app: &App) -> Option<NarrowSection> {
+    match app.overlay() {
+        Some(Overlay::Prompt(prompt)) if !prompt.nodes().is_empty() => {
+            Some(node_list_section(prompt.nodes()))
+        }
+        Some(Overlay::Prompt(_)) => {
+            // A held message has no digit, but a fault can still pick it.
+            let scene = app.scene()?;
+            let messages = scene.picture.messages.iter();
+            let others = messages.filter(|it| it.is_in_flight() && it.digit.is_none());
+            let mut rows = numbered_messages(&scene);
+            rows.extend(others.take(MAX_ROWS.into()).map(Some));
+            Some(message_list_section(&scene, &rows))
+        }
+        None if app.session()?.is_interactive() => {
+            let scene = app.scene()?;
+            Some(message_list_section(&scene, &numbered_messages(&scene)))
+        }
+        Some(_) | None => None,
+    }
+}
+
+/// Returns one row for each of `nodes`, since a page may not draw their boxes.
+fn node_list_section(nodes: &[Machine]) -> NarrowSection {
+    let size = Size::new(UNWRAPPED_WIDTH, nodes.len() as u16);
+    NarrowSection::render_wrappable(size, |area, buf, clicks| {
+        for (node, row) in nodes.iter().sorted().zip(area.rows()) {
+            highlight_notation(&node.to_string(), BOLD).render(row, buf);
+            let process = node.processes().next();
+            clicks.extend(process.map(|it| (row, ClickTarget::Node(it))));
+        }
+    })
+}
+
+/// Returns the numbered messages, one per row. A delivered message leaves a gap, so that a second
+/// tap doesn't hit another one.
+fn numbered_messages<'a>(scene: &'a Scene<'a>) -> Vec<Option<&'a MessageView<'a>>> {
+    let messages = scene.picture.messages.iter();
+    let by_digit: BTreeMap<_, _> =
+        messages.filter_map(|message| Some((message.digit?, message))).collect();
+    let last_digit = by_digit.keys().last().copied().unwrap_or(0);
+    (1..=last_digit).map(|digit| by_digit.get(&digit).copied()).collect()
+}
+
+fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) -> NarrowSection {
+    let size = Size::new(UNWRAPPED_WIDTH, rows.len() as u16);
+    NarrowSection::render_wrappable(size, |area, buf, clicks| {
+        for (message, row) in rows.iter().zip(area.rows()) {
+            let Some(message) = message else {
+                draw_lines([Line::styled("·", DIM)], row, buf);
+                continue;
+            };
+            let envelope = message.envelope;
+            let digit = message.digit.map(|it| format!("{it} ")).unwrap_or_default();
+            let is_next = message.is_next;
+            let style = if is_next { BOLD } else { PLAIN };
+            let mut line =
+                highlight_notation(&format!("{digit}{} → {}: ", envelope.from, envelope.to), style);
+            line.extend(message_line(&scene.history, envelope, row.width));
+            // Only a p1b can be too long for one line of its button.
+            if envelope.message.kind() != MessageKind::P1b {
+                for span in &mut line.spans {
+                    span.content = span.content.replace(", ", ",\u{a0}").into();
+                }
+            }
+            if let count @ 1.. = message.other_slots.len() {
+                line.push_span(format!(", then {count} more"));
+            }
+            line.extend(is_next.then(|| Span::styled(" next", BOLD)));
+            draw_lines([line], row, buf);
+            clicks.push((row, ClickTarget::Message(envelope.clone())));
+        }
+    })
+}
+
+/// Returns `true` if a task or a panel is open, and no prompt or notice is more urgent.
+fn is_body_first(app: &App) -> bool {
+    let frame = app.session().and_then(Session::frame);
+    let is_task = frame.and_then(LessonFrame::task).is_some();
+    let has_panel = app.panel_state().size() != PanelSize::Automatic;
+    (is_task || has_panel) && app.overlay().is_none() && app.notice().is_none()
+}
+
+/// Returns the title, the position or the verdicts, and a warning if the work is not being saved.
+fn title_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
+    let heading = app.heading();
+    let frame = app.session().and_then(Session::frame);
+    // A task needs the room for its instruction, and a result begins with the lesson's title.
+    let lesson = match frame {
+        Some(frame) if frame.task().is_some() || frame.is_result() => String::new(),
+        Some(_) | None => heading.lesson,
+    };
+    let parts = [lesson, heading.position];
+    let status = match scene.filter(|_| frame.is_none()) {
+        Some(scene) => Line::from(verdict_spans(scene, UNWRAPPED_WIDTH)),
+        None => Line::from(parts.iter().filter(|it| !it.is_empty()).join(" · ")),
+    };
+    let mut lines = vec![Line::styled(heading.title, BOLD), status];
+    let warning = app.save_error().map(|it| format!("Not saved: {it}."));
+    lines.extend(warning.map(|text| Line::styled(text, FAULT)));
+    NarrowSection::from_paragraphs(lines)
+}
+
+/// Returns what is chosen, and the status lines.
+fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
+    let headline = scene.and_then(|scene| scene.headline.as_ref());
+    let mut lines = Vec::from_iter(headline.map(|text| highlight_notation(text, PLAIN)));
+    for line in app.status_lines(scene) {
+        let text = match line.kind {
+            StatusLineTopic::Next | StatusLineTopic::Note => {
+                format!("{} {}", line.kind.label(), line.text)
+            }
+            _ => line.text,
+        };
+        lines.extend(text.lines().map(|it| style_status_text(line.kind, it)));
+    }
+    let guide = app.session().and_then(Session::guide);
+    NarrowSection {
+        narrates_move: guide
+            .is_some_and(|guide| guide.has_steps_in_task() && guide.mistake().is_none()),
+        ..NarrowSection::from_paragraphs(lines)
+    }
+}
+
+/// Returns the open menu, or else the panel or the lesson's text.
+fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<NarrowSection> {
+    Some(match (app.overlay(), scene) {
+        (Some(overlay), _) => {
+            let width = match overlay {
+                Overlay::Help(_) => help::MIN_WIDTH_FOR_COLUMNS - 1,
+                _ => width.max(STANDARD_SCREEN_SIZE.0),
+            };
+            NarrowSection::render_wrappable(Size::new(width, MAX_ROWS), |area, buf, clicks| {
+                menu::draw_without_details(overlay, area, buf, clicks);
+            })
+        }
+        (None, None) => {
+            let size = Size::new(UNWRAPPED_WIDTH, MAX_ROWS);
+            NarrowSection::render_wrappable(size, |area, buf, clicks| {
+                home::draw_menu_as_list(app, area, buf, clicks);
+            })
+        }
+        (None, Some(scene)) if app.panel_state().size() != PanelSize::Automatic => {
+            panel_section(app, scene, width)
+        }
+        (None, Some(_)) => {
+            let text = app.text_panel()?;
+            let rows = text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH);
+            let verdict_rows = u16::from(text.verdict.is_some());
+            let size = Size::new(UNWRAPPED_WIDTH, verdict_rows + rows);
+            NarrowSection::render_wrappable(size, |area, buf, clicks| {
+                let verdict = Rect::new(0, 0, width, verdict_rows);
+                text_panel::draw_verdict(text.verdict, verdict, buf);
+                let body = Rect::new(0, verdict_rows, area.width, rows);
+                text_panel::draw_text_and_choices(&text, body, buf, clicks);
+            })
+        }
+    })
+}
+
+fn panel_section(app: &App, scene: &Scene<'_>, width: u16) -> NarrowSection {
+    let (size, mut scroll) = (Size::new(width, PANEL_ROWS), 0);
+    let mut section = NarrowSection::render_fixed_width(size, |area, buf, clicks| {
+        scroll =
+            panel::draw(&scene.history, *app.panel_state(), app.input_device(), area, buf, clicks);
+    });
+    section.panel_scroll = Some(scroll);
+    section
+}
+
+impl NarrowSection {
+    /// Returns a section with a paragraph for each of `lines` that isn't empty.
+    fn from_paragraphs(mut lines: Vec<Line<'_>>) -> Self {
+        lines.retain(|line| line.width() > 0);
+        let size = Size::new(UNWRAPPED_WIDTH, lines.len() as u16);
+        Self::render_wrappable(size, |area, buf, _| draw_lines(lines, area, buf))
+    }
+
+    /// Draws a section whose rows the host may wrap.
+    fn render_wrappable(size: Size, draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas)) -> Self {
+        let mut rows = blank_buffer(size);
+        let mut targets = Vec::new();
+        draw(rows.area, &mut rows, &mut targets);
+        DisplayOptions::default().apply_to_buffer(&mut rows);
+        Self { rows, targets, has_columns: false, panel_scroll: None, narrates_move: false }
+    }
+
+    /// Draws a section whose columns must stay aligned.
+    fn render_fixed_width(
+        size: Size,
+        draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas),
+    ) -> Self {
+        Self { has_columns: true, ..Self::render_wrappable(size, draw) }
+    }
+}

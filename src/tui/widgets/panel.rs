@@ -1,0 +1,543 @@
+//! The tabbed panel, and the grids above it in the side column.
+
+use std::ops::{Range, RangeInclusive};
+use std::time::Duration;
+
+use itertools::Itertools;
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Flex, Layout, Margin, Rect, Size};
+use ratatui::style::Style;
+use ratatui::text::{Line, Span, Text};
+use ratatui::widgets::Widget;
+
+use super::grids::log_grid;
+use super::sequence_diagram::{sequence_diagram_lines, step_number_span};
+use super::text::{
+    clipped_column_areas, display_width, draw_lines, first_fitting_text, format_seconds,
+    heading_line, highlight_notation, pad_to_width, tab_bar_widget, wrap_with_hanging_indent,
+};
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
+use super::throughput_plot::ThroughputPlot;
+use super::{ClickAreas, grids, sequence_page, theme};
+use crate::engine::narration::pseudocode::{ExecutedLine, LineStatus, executed_lines};
+use crate::engine::narration::summarize_step;
+use crate::engine::protocol::{LeaderId, ProcessId, Slot};
+use crate::engine::sim::{
+    Clock, Detail, Figure, Invariant, Measurements, MessageCost, PlotQuantity,
+    recent_process_fields,
+};
+use crate::engine::syntax::PagePanel;
+use crate::engine::wording::truncate;
+use crate::lesson::{LessonFrame, pseudocode_with_lesson_links};
+use crate::tui::app::{ClickTarget, InputDevice, PanelSize, PanelState, PanelTab};
+use crate::tui::scene::{RunHistory, Scene};
+
+/// Minimum width for showing the log grid and the vote grid side by side.
+const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
+/// The room that the tab bar needs for two spaces between its tabs.
+pub(super) const SPACED_TABS_WIDTH: u16 = 42;
+/// Height of the vote grid, which fits three ballots.
+const VOTE_GRID_ROWS: u16 = 5;
+/// The number of slots whose votes the Log tab lists.
+const LISTED_SLOTS: u32 = 8;
+
+/// Draws the tab bar and the selected tab. Returns the scroll position, clamped to the contents.
+pub(super) fn draw(
+    history: &RunHistory<'_>,
+    panel: PanelState,
+    device: InputDevice,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> isize {
+    let mut scroll = panel.scroll();
+    let [tabs, body] = Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
+    draw_tab_bar(panel, tabs, buf, clicks);
+    match LiveMetrics::new(history).filter(|_| panel.tab() == PanelTab::Costs) {
+        Some(metrics) => metrics.render(body, buf),
+        None => draw_with_overflow_count(
+            &tab_lines(history, panel, &mut scroll, device, body.as_size()),
+            body,
+            buf,
+        ),
+    }
+    scroll
+}
+
+/// Returns the lines of the selected tab from the scroll position on, and clamps that to them.
+pub(super) fn tab_lines(
+    history: &RunHistory<'_>,
+    panel: PanelState,
+    scroll: &mut isize,
+    device: InputDevice,
+    size: Size,
+) -> Vec<Line<'static>> {
+    let Size { width, height } = size;
+    let mut lines = match panel.tab() {
+        PanelTab::Events => {
+            let steps = clamp_scroll_and_select_steps(history, height, scroll);
+            return step_summary_lines(history, steps, width);
+        }
+        PanelTab::Sequence => {
+            let steps = clamp_scroll_and_select_steps(history, height.saturating_sub(1), scroll);
+            return sequence_diagram_lines(history, steps, width);
+        }
+        PanelTab::Costs => match LiveMetrics::new(history) {
+            Some(metrics) => metrics.lines(),
+            None => {
+                let hint = match device {
+                    InputDevice::Keyboard => "Newest first. [t] plots throughput.",
+                    InputDevice::Touch => "Newest first. Timed mode adds a plot.",
+                };
+                let hint = Line::styled(hint, DIM);
+                [cost_table_lines(history, height), vec![hint]].concat()
+            }
+        },
+        PanelTab::Code if panel.size() == PanelSize::Maximized => {
+            executed_then_full_code_lines(history, width)
+        }
+        PanelTab::Code => executed_code_lines(history, width),
+        PanelTab::State => state_tab_lines(history, panel.inspected(), device, width),
+        PanelTab::Log => log_tab_lines(history, width),
+    };
+    *scroll = (*scroll).clamp(0, lines.len().saturating_sub(height.into()) as isize);
+    lines.split_off(*scroll as usize)
+}
+
+/// Draws the panels that a page shows in place of the cluster. The sequence diagram takes the rows
+/// that the costs leave.
+pub(super) fn draw_page_panels(
+    history: &RunHistory<'_>,
+    frame: &LessonFrame,
+    area: Rect,
+    buf: &mut Buffer,
+) {
+    let area = area.inner(Margin::new(1, 0));
+    let costs = Text::from(cost_table_lines(history, area.height));
+    let panels = frame.panels.iter().filter(|it| it.replaces_cluster());
+    let heights = panels.clone().map(|&panel| {
+        if panel == PagePanel::Costs {
+            Constraint::Length(costs.height() as u16)
+        } else {
+            Constraint::Fill(1)
+        }
+    });
+    let layout = Layout::vertical(heights).flex(Flex::Center).spacing(1);
+    for (&panel, &area) in panels.zip(layout.split(area).iter()) {
+        if panel == PagePanel::Costs {
+            let width = Constraint::Length(costs.width() as u16);
+            (&costs).render(area.centered_horizontally(width), buf);
+        } else {
+            sequence_page::draw(history, frame.first_step, area, buf);
+        }
+    }
+}
+
+/// Returns the height that [`draw_log_and_vote_grids`] occupies at the top of the side column
+/// `area`.
+pub(super) fn grids_height(history: &RunHistory<'_>, area: Rect) -> u16 {
+    let log_rows = grids::log_grid_height(history);
+    if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
+        log_rows.max(VOTE_GRID_ROWS + 1) + 1
+    } else {
+        log_rows + VOTE_GRID_ROWS + 1
+    }
+}
+
+pub(super) fn draw_log_and_vote_grids(scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
+    let history = &scene.history;
+    let area = Rect { height: area.height.saturating_sub(1), ..area };
+    let [log, votes] = if area.width >= MIN_WIDTH_FOR_TWO_GRIDS {
+        Layout::horizontal([Constraint::Fill(1); 2]).spacing(2).areas(area)
+    } else {
+        Layout::vertical([Constraint::Length(grids::log_grid_height(history)), Constraint::Fill(1)])
+            .areas(area)
+    };
+    log_grid(history, log.as_size()).render(log, buf);
+    match &scene.votes {
+        Some(grid) => grid.render(votes, buf),
+        None => {
+            let heading = heading_line("Accepted by", votes.width);
+            draw_lines([heading, Line::styled("No votes to show.", DIM)], votes, buf);
+        }
+    }
+}
+
+fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+    let gap = if area.width >= SPACED_TABS_WIDTH { 2 } else { 1 };
+    let tabs = panel.tabs();
+    tab_bar_widget(&tabs, &panel.tab(), gap).render(area, buf);
+    let widths = tabs.iter().map(|tab| display_width(&tab.to_string()));
+    let targets = tabs.iter().copied().map(ClickTarget::Tab);
+    clicks.extend(clipped_column_areas(widths, gap, area).zip(targets));
+}
+
+/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.
+/// Clamps `scroll` to the run.
+fn clamp_scroll_and_select_steps(
+    history: &RunHistory<'_>,
+    rows: u16,
+    scroll: &mut isize,
+) -> RangeInclusive<u32> {
+    let (rows, length) = (i64::from(rows), i64::from(history.run.branch_length()));
+    let clamp = |last: i64| last.clamp(rows.min(length), length);
+    let default_last = clamp(i64::from(history.run.step_number()) + rows / 4);
+    let last = clamp(default_last + *scroll as i64);
+    *scroll = (last - default_last) as isize;
+    (last - rows + 1).max(1) as u32..=last as u32
+}
+
+/// Draws `lines`. If they don't all fit, the last row shows how many are left.
+fn draw_with_overflow_count(lines: &[Line<'_>], area: Rect, buf: &mut Buffer) {
+    let rows = usize::from(area.height);
+    if lines.len() <= rows || rows <= 1 {
+        return draw_lines(lines.iter().cloned(), area, buf);
+    }
+    let (shown, hidden) = lines.split_at(rows - 1);
+    let count = format!("+{} more lines", hidden.len());
+    let lines = shown.iter().cloned().chain([Line::styled(count, DIM)]);
+    draw_lines(lines, area, buf);
+}
+
+/// Returns the log grid, then the vote grids of the newest slots.
+fn log_tab_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
+    let size = Size::new(width, u16::MAX);
+    let mut lines = log_grid(history, size).lines;
+    let last = history.run.history().last_slot().map_or(0, |slot| slot.0);
+    for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
+        if let Some(votes) = &history.votes(Slot(slot))
+            && !votes.rows.is_empty()
+        {
+            lines.extend(votes.lines(size));
+        }
+    }
+    lines
+}
+
+fn step_summary_lines(
+    history: &RunHistory<'_>,
+    numbers: RangeInclusive<u32>,
+    width: u16,
+) -> Vec<Line<'static>> {
+    if numbers.is_empty() {
+        return vec![Line::styled("No steps yet.", DIM)];
+    }
+    let view = &history.view.marking_commands();
+    let current = history.run.step_number();
+    let steps = numbers.filter_map(|number| Some((number, history.run.step_at(number)?)));
+    let lines = steps.map(|(number, step)| {
+        let mut line = Line::from_iter([step_number_span(history.run, number), Span::raw(" ")]);
+        let mut messages = step.sent_messages().chain(step.action.envelope());
+        if messages.any(|envelope| history.rejected_ballot(envelope).is_some()) {
+            line.push_span(Span::styled("✗ ", FAULT));
+        }
+        let summary =
+            truncate(&summarize_step(view, step), width.saturating_sub(line.width() as u16));
+        line.extend(match number.cmp(&current) {
+            std::cmp::Ordering::Less => highlight_notation(&summary, PLAIN),
+            std::cmp::Ordering::Equal => highlight_notation(&summary, BOLD),
+            std::cmp::Ordering::Greater => Span::styled(summary, DIM).into(),
+        });
+        line
+    });
+    lines.collect()
+}
+
+/// Separates a line of code from its values.
+const VALUE_SEPARATOR: &str = " │ ";
+const MAX_VALUES: usize = 8;
+/// The rest of a line that wraps is indented by this many columns more than its start.
+const CONTINUATION_INDENT: usize = 4;
+
+fn executed_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
+    let step = history.run.last_step();
+    let code =
+        step.map_or_else(Vec::new, |step| executed_lines(&history.view.marking_commands(), step));
+    if code.is_empty() {
+        return vec![Line::styled("This step ran no protocol code.", DIM)];
+    }
+    let column = value_column(&code);
+    code.iter().flat_map(|line| annotated_code_rows(line, column, width, DIM)).collect()
+}
+
+/// Returns the rows of each handler on a page, with a bar beside the lines that ran.
+pub(super) fn handler_rows(code: &[ExecutedLine], width: u16) -> Vec<Vec<Line<'static>>> {
+    let column = value_column(code);
+    let rows_of = |line: &ExecutedLine| {
+        let bar = match line.status {
+            LineStatus::Ran => "▌ ",
+            LineStatus::OnlyTested | LineStatus::Skipped | LineStatus::Pending => "  ",
+        };
+        let mut rows = annotated_code_rows(line, column, width.saturating_sub(2), BOLD);
+        for row in &mut rows {
+            row.spans.insert(0, Span::styled(bar, HEALTHY));
+        }
+        rows
+    };
+    let handlers = code.chunk_by(|_, next| !next.is_header);
+    let rows = handlers.map(|handler| handler.iter().flat_map(rows_of).collect());
+    rows.collect()
+}
+
+/// Returns the lines that just ran, followed by the pseudocode of every role.
+fn executed_then_full_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
+    let mut lines = executed_code_lines(history, width);
+    for line in pseudocode_with_lesson_links(&history.world().context().options) {
+        match line.page {
+            Some(_) => lines.push(Line::from(line.text)),
+            None => lines.extend([Line::default(), heading_line(line.text, width)]),
+        }
+    }
+    lines
+}
+
+/// Returns the column at which the longest line of `code` that has values ends.
+fn value_column(code: &[ExecutedLine]) -> u16 {
+    let with_values = code.iter().filter(|line| !line.annotations.is_empty());
+    with_values.map(|line| display_width(line.text)).max().unwrap_or(0)
+}
+
+/// Returns the line with its values at `column`. Values that are too long for that start right after
+/// the line, or below it.
+fn annotated_code_rows(
+    line: &ExecutedLine,
+    column: u16,
+    width: u16,
+    value_style: Style,
+) -> Vec<Line<'static>> {
+    let indent = " ".repeat(line.text.len() - line.text.trim_start().len() + CONTINUATION_INDENT);
+    let rows = wrap_with_hanging_indent(&with_unbreakable_tuples(line.text), width, &indent);
+    let mut is_past_condition = false;
+    let styled = |row: String| match line.status {
+        LineStatus::OnlyTested if is_past_condition => Line::from(Span::styled(row, DIM)),
+        LineStatus::OnlyTested => {
+            let (condition, body) =
+                row.split_at(row.find(':').map_or(row.len(), |colon| colon + 1));
+            is_past_condition = condition.ends_with(':');
+            Line::from_iter([Span::raw(condition.to_owned()), Span::styled(body.to_owned(), DIM)])
+        }
+        LineStatus::Skipped => Span::styled(row, DIM).into(),
+        LineStatus::Ran | LineStatus::Pending if line.is_header => Span::styled(row, BOLD).into(),
+        LineStatus::Ran | LineStatus::Pending => Line::from(row),
+    };
+    let mut rows: Vec<Line<'static>> = rows.into_iter().map(styled).collect();
+    let values = line.annotations.iter().take(MAX_VALUES).join("; ");
+    if values.is_empty() {
+        return rows;
+    }
+    let values_width = display_width(VALUE_SEPARATOR).saturating_add(display_width(&values));
+    let mut columns = [column, display_width(line.text)].into_iter();
+    let beside = columns.find(|column| column.saturating_add(values_width) <= width);
+    let column = beside.unwrap_or(display_width(&indent) - display_width(VALUE_SEPARATOR));
+    rows.extend(beside.is_none().then(Line::default));
+    let values = truncate(&values, width.saturating_sub(column + display_width(VALUE_SEPARATOR)));
+    if let Some(row) = rows.last_mut() {
+        pad_to_width(row, column);
+        row.push_span(Span::styled(VALUE_SEPARATOR, DIM));
+        row.extend(highlight_notation(&values, value_style));
+    }
+    rows
+}
+
+/// Replaces the spaces inside brackets with no-break spaces.
+fn with_unbreakable_tuples(code: &str) -> String {
+    let mut depth = 0;
+    let chars = code.chars().map(|char| {
+        depth += i32::from("(⟨".contains(char)) - i32::from(")⟩".contains(char));
+        if char == ' ' && depth > 0 { '\u{a0}' } else { char }
+    });
+    chars.collect()
+}
+
+/// Maximum number of list entries shown. The newest are kept.
+const MAX_LIST_ENTRIES: usize = 24;
+
+fn state_tab_lines(
+    history: &RunHistory<'_>,
+    inspected: Option<ProcessId>,
+    device: InputDevice,
+    width: u16,
+) -> Vec<Line<'static>> {
+    let (world, view) = (history.world(), history.view.marking_commands());
+    let actor = history.run.last_action().and_then(|action| action.involved_processes().next());
+    let inspected = inspected.filter(|process| world.cluster().contains(*process));
+    let process = inspected.or(actor).unwrap_or(LeaderId(0).into());
+    let wrap = |text: &str| wrap_with_hanging_indent(text, width, "  ");
+
+    let title = match device {
+        InputDevice::Keyboard => format!("{process} ([i] select node)"),
+        InputDevice::Touch => format!("{process} (or tap another box)"),
+    };
+    let mut lines = vec![heading_line(&title, width)];
+    for (field, value) in recent_process_fields(world, process, MAX_LIST_ENTRIES) {
+        let value = view.notation(Detail::Full).value(&value);
+        let tag = if field.is_on_disk(world, process) { " (disk)" } else { "" };
+        lines.extend(
+            wrap(&format!("{field}{tag}: {value}"))
+                .iter()
+                .map(|row| highlight_notation(row, PLAIN)),
+        );
+    }
+    lines.push(heading_line("Invariants", width));
+    let violated = history.run.state().monitor.ever_violated_invariants();
+    for invariant in Invariant::ALL {
+        let (mark, style) = if violated.contains(&invariant) {
+            ("violated", FAULT.patch(BOLD))
+        } else {
+            ("✓", HEALTHY)
+        };
+        lines.push(Line::from_iter([
+            Span::styled(mark, style),
+            Span::styled(format!(" {invariant}"), BOLD),
+            Span::styled(
+                invariant
+                    .label_in_paper()
+                    .map_or(String::new(), |label| format!(" (the paper's {label})")),
+                DIM,
+            ),
+        ]));
+        lines.extend(
+            wrap(&format!("  {}", invariant.meaning()))
+                .into_iter()
+                .map(|row| Line::styled(row, DIM)),
+        );
+    }
+    lines
+}
+
+/// The virtual time that the plot and the figures cover.
+const PLOT_SPAN: Duration = Duration::from_secs(20);
+/// Minimum width for showing the statistics beside the plot.
+const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
+/// The minimum number of commands and of elections to list, even in a short panel.
+const MIN_LISTED_COSTS: usize = 8;
+const FIGURES_WIDTH: u16 = 34;
+const MAX_PLOT_ROWS: u16 = 12;
+/// The limits on the plot's height when the statistics are below it.
+const MIN_STACKED_PLOT_ROWS: u16 = 6;
+const MAX_STACKED_PLOT_ROWS: u16 = 10;
+
+/// Returns the costs of the newest commands and elections, for a panel of `height` rows.
+pub(super) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Line<'static>> {
+    let max_entries = usize::from(height / 5).max(MIN_LISTED_COSTS);
+    let costs = history.run.costs();
+    let row = |name: String, style: Style, cost: &MessageCost| {
+        let delays = match (cost.message_delays, cost.election_delays) {
+            (None, _) => "-".to_owned(),
+            (Some(all), 0) => all.to_string(),
+            (Some(all), waited) => format!("{} + {waited} election", all.saturating_sub(waited)),
+        };
+        let mut line = Line::from(Span::styled(name, style));
+        pad_to_width(&mut line, 12);
+        line.push_span(format!("{:>9}{delays:>15}", cost.messages));
+        line
+    };
+    let header = |name: &str| Line::styled(format!("{name:<12} messages message delays"), BOLD);
+    let mut lines = vec![header("Command")];
+    let commands = costs.commands.iter().rev().take(max_entries);
+    lines.extend(commands.map(|(command, cost)| {
+        row(history.view.command_name(*command), theme::command_colors(*command).as_text(), cost)
+    }));
+    lines.push(header("Election"));
+    let elections = costs.elections.iter().rev().take(max_entries);
+    lines.extend(
+        elections.map(|(ballot, cost)| {
+            row(ballot.to_string(), theme::leader_style(ballot.leader), cost)
+        }),
+    );
+    lines
+}
+
+/// The throughput plot and the statistics of a timed run.
+pub(super) struct LiveMetrics<'a> {
+    clock: &'a Clock,
+    now: Duration,
+}
+
+impl Widget for LiveMetrics<'_> {
+    fn render(self, area: Rect, buf: &mut Buffer) {
+        let figures = self.statistics();
+        let layout = if area.width >= MIN_WIDTH_FOR_TWO_COLUMNS {
+            Layout::horizontal([Constraint::Fill(1), Constraint::Length(FIGURES_WIDTH)]).spacing(2)
+        } else {
+            let spare_rows = area.height.saturating_sub(figures.len() as u16);
+            let plot_rows = spare_rows.clamp(MIN_STACKED_PLOT_ROWS, MAX_STACKED_PLOT_ROWS);
+            Layout::vertical([Constraint::Length(plot_rows), Constraint::Fill(1)])
+        };
+        let [plot, table] = layout.areas(area);
+        let [plot] = Layout::vertical([Constraint::Max(MAX_PLOT_ROWS)]).areas(plot);
+        self.plot().render(plot, buf);
+        for ((name, value), row) in figures.into_iter().zip(table.rows()) {
+            name.render(row, buf);
+            value.into_right_aligned_line().render(row, buf);
+        }
+    }
+}
+
+impl<'a> LiveMetrics<'a> {
+    /// Returns `None` unless the run is in timed mode.
+    pub(super) fn new(history: &RunHistory<'a>) -> Option<Self> {
+        Some(Self { clock: history.run.clock()?, now: history.now? })
+    }
+
+    /// Draws the plot and one line of statistics in the space next to the leaders.
+    pub(super) fn draw_compact(&self, area: Rect, buf: &mut Buffer) {
+        let [plot, summary] =
+            Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
+        self.plot().render(plot, buf);
+        self.summary_line(summary.width).render(summary, buf);
+    }
+
+    /// Returns the statistics without the plot, for line mode.
+    fn lines(&self) -> Vec<Line<'static>> {
+        let policy = ("Back-off", self.clock.settings().back_off.to_string().into());
+        let rows = self.statistics().into_iter().chain([policy]);
+        rows.map(|(name, value)| Line::from(format!("{name}: {value}"))).collect()
+    }
+
+    fn span(&self) -> Range<Duration> {
+        let start = self.now.saturating_sub(PLOT_SPAN);
+        start..start + PLOT_SPAN
+    }
+
+    fn plot(&self) -> ThroughputPlot<'a> {
+        ThroughputPlot {
+            clock: self.clock,
+            quantity: PlotQuantity::Throughput,
+            now: self.now,
+            span: self.span(),
+        }
+    }
+
+    fn measurements(&self) -> Measurements {
+        self.clock.measure(self.span().start..self.now)
+    }
+
+    fn summary_line(&self, width: u16) -> Line<'static> {
+        if self.clock.is_stalled(self.now) {
+            let silence = self.clock.metrics().time_since_last_response(self.now);
+            return Line::styled(format!("no response for {}", format_seconds(silence)), FAULT);
+        }
+        let measured = self.measurements();
+        let Some(latency) = measured.median_latency else {
+            return Line::styled("no response yet", DIM);
+        };
+        let latency = format!("latency {} ms", latency.as_millis());
+        let load = measured.leader_utilization * 100.0;
+        let with_load = format!("{latency}, leader {load:.0}% busy");
+        Line::from(first_fitting_text([with_load, latency], width))
+    }
+
+    /// Returns the figures for the time that the plot covers, most important first.
+    fn statistics(&self) -> Vec<(&'static str, Span<'static>)> {
+        let row = |figure: Figure| {
+            let mut value = Span::raw(figure.to_string());
+            if figure.name == Figure::LONGEST_GAP && self.clock.is_stalled(self.now) {
+                value.style = FAULT.patch(BOLD);
+            }
+            (figure.name, value)
+        };
+        let without_count = self.measurements().figures().into_iter().skip(1);
+        without_count.map(row).collect()
+    }
+}

@@ -1,0 +1,91 @@
+//! The open menu, the panel or the lesson's text as plain lines, for line mode.
+
+use ratatui::layout::Size;
+use ratatui::text::Line;
+
+use super::illustration::PagePanels;
+use super::panel::{cost_table_lines, tab_lines};
+use super::{help, home, menu};
+use crate::engine::narration::describe_action;
+use crate::engine::syntax::{PagePanel, strip_markdown};
+use crate::tui::app::{App, ChoiceRow, Overlay, PanelSize, TextInput, Verdict};
+use crate::tui::scene::{Illustration, RunHistory, Scene};
+
+/// The room that a panel gets. A list of steps ends near the current one.
+const PANEL_SIZE: Size = Size::new(100, 24);
+
+/// Returns what the screen shows besides the cluster, the narration and the keys.
+pub fn body_lines(app: &App) -> Vec<String> {
+    let to_strings = |lines: Vec<Line<'_>>| {
+        lines.iter().map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned()).collect()
+    };
+    match (app.overlay(), app.scene()) {
+        (Some(Overlay::Help(open)), _) => to_strings(help::lines(open.page())),
+        // Enter submits what the line holds already.
+        (Some(overlay @ Overlay::CommandLine(line)), _) => {
+            let text = overlay.text_input().map(TextInput::text);
+            let text = text.filter(|text| !text.is_empty());
+            Vec::from_iter(text.map(|text| format!("{}{text}", line.prompt())))
+        }
+        (Some(overlay), _) => {
+            let mut lines = Vec::from_iter(menu::menu_as_plain_text(overlay));
+            if let Overlay::Picker(picker) = overlay {
+                lines.push(strip_markdown(&picker.selected_detail()));
+            }
+            lines
+        }
+        (None, None) => to_strings(home::menu_lines(app)),
+        (None, Some(scene)) => {
+            let mut lines = lesson_text_lines(app);
+            if let Illustration::Panels(frame) = scene.illustration {
+                if frame.panels.contains(&PagePanel::Sequence) {
+                    lines.extend(unnarrated_steps(&scene, frame.first_step));
+                }
+                if frame.panels.contains(&PagePanel::Costs) {
+                    lines.extend(to_strings(cost_table_lines(&scene.history, PANEL_SIZE.height)));
+                }
+            }
+            lines.extend(to_strings(PagePanels::lines(&scene, PANEL_SIZE.width)));
+            if app.panel_state().size() != PanelSize::Automatic {
+                lines.extend(to_strings(tab_lines(
+                    &scene.history,
+                    *app.panel_state(),
+                    &mut 0,
+                    app.input_device(),
+                    PANEL_SIZE,
+                )));
+            }
+            lines
+        }
+    }
+}
+
+/// Returns the steps of a sequence diagram from number `first` on, unless line mode narrates them.
+fn unnarrated_steps(scene: &Scene<'_>, first: u32) -> Vec<String> {
+    if scene.narration.iter().any(|line| line.kind.is_last_step()) {
+        return Vec::new();
+    }
+    let RunHistory { run, view, .. } = scene.history;
+    (first..=run.step_number())
+        .filter_map(|number| run.step_at(number))
+        .filter(|step| step.action.envelope().is_some_and(|it| view.shows_message(it)))
+        .map(|step| describe_action(view, &step.before.world, &step.action))
+        .collect()
+}
+
+fn lesson_text_lines(app: &App) -> Vec<String> {
+    let Some(text) = app.text_panel() else {
+        return Vec::new();
+    };
+    let choice_line = |choice: &ChoiceRow| {
+        let marker = if choice.is_selected { '>' } else { ' ' };
+        let verdict = choice.verdict.map(|verdict| format!(" ({verdict})")).unwrap_or_default();
+        format!("{marker} [{}] {}{verdict}", choice.number, strip_markdown(&choice.text))
+    };
+    // The explanation of an answer or of a mistake already begins with its verdict.
+    let verdict = text.verdict.filter(|verdict| matches!(verdict, Verdict::Solved | Verdict::Done));
+    let mut lines = Vec::from_iter(verdict.map(|verdict| format!("Task {verdict}.")));
+    lines.push(strip_markdown(&text.markdown));
+    lines.extend(text.choices.iter().map(choice_line));
+    lines
+}

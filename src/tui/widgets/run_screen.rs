@@ -1,0 +1,426 @@
+//! A screen that shows a run, and its layout: the sandbox, a slide, a lesson or a task.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::Constraint::{Fill, Length, Max};
+use ratatui::layout::{Layout, Margin, Rect, Size};
+use ratatui::widgets::{Block, Borders, Padding, Widget};
+
+use super::cluster::{COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH, TableBorder, fits_as_boxes};
+use super::grids::{draw_log_below_divider, min_log_grid_height};
+use super::illustration::{PagePanels, SpareHeight};
+use super::key_bar::single_hint_line;
+use super::status_lines::Narration;
+use super::text::{blank_buffer, display_width, nth_row};
+use super::text_panel::TextPanelFit;
+use super::theme::DIM;
+use super::{
+    ClickAreas, DisplayOptions, RenderState, cluster, header, illustration, key_bar, menu, panel,
+    text_panel,
+};
+use crate::tui::app::{
+    App, AppCommand, KeyHint, Menu, Move, Overlay, PanelFit, PanelSize, PanelState, TextPanel,
+};
+use crate::tui::scene::picture::Motion;
+use crate::tui::scene::{Illustration, NarrationStyle, Scene, TextPlacement};
+
+/// Minimum screen height for a third line of narration.
+const MIN_HEIGHT_FOR_LONG_NARRATION: u16 = 30;
+const MIN_WIDTH_FOR_DEFAULT_SEQUENCE: u16 = 56;
+const COMPACT_FAULT_MENU_ROWS: u16 = 4;
+
+pub(super) fn draw(
+    app: &App,
+    scene: &Scene<'_>,
+    mut area: Rect,
+    buf: &mut Buffer,
+    state: &mut RenderState,
+) {
+    let panel = PanelPlace::new(app, scene, area);
+    state.panel_fit = panel_fit(scene, area, panel);
+    let panel_state = app.panel_state().fitted(state.panel_fit);
+    let screen = RunScreen { app, scene, panel, panel_state };
+    // A slide doesn't stretch, so that its text stays close to its picture.
+    if panel == PanelPlace::Hidden && !scene.fills_screen {
+        let width = boxes_in_widest_row(scene) * COMFORTABLE_BOX_WIDTH;
+        area = area.centered(Max(width.max(SLIDE_SIZE.width)), Max(SLIDE_SIZE.height));
+    }
+    // Without a side column, the fault menu takes the place of the narration and the keys.
+    let fault_menu = match app.overlay() {
+        Some(Overlay::FaultMenu(menu)) if !matches!(panel, PanelPlace::Side(_)) => Some(menu),
+        _ => None,
+    };
+    let narration_rows = match scene.text {
+        _ if fault_menu.is_some() => 0,
+        Some(_) => 1 + u16::from(scene.narration_style == NarrationStyle::Labeled),
+        None => 2 + u16::from(area.height >= MIN_HEIGHT_FOR_LONG_NARRATION),
+    };
+    let key_rows = fault_menu.map_or(1, |_| COMPACT_FAULT_MENU_ROWS);
+    let margin = u16::from(area.height >= MIN_HEIGHT_FOR_MARGINS);
+    let rows = Layout::vertical([Length(1), Fill(1), Length(key_rows)]);
+    let [top, mut main, keys] = rows.spacing(margin).areas(area);
+
+    header::draw(app, scene, top, buf);
+    if let PanelPlace::Side(width) = panel {
+        let column;
+        [main, column] = Layout::horizontal([Fill(1), Length(width)]).areas(main);
+        screen.draw_side_column(column, buf, state);
+    }
+    screen.draw_main_area(narration_rows, area.height, main, buf, state);
+    match fault_menu {
+        Some(menu) => menu::draw_compact_fault_menu(menu, keys, buf, &mut state.clicks),
+        None => key_bar::draw(app, keys, buf, &mut state.clicks),
+    }
+}
+
+/// The place of the panel, or of a menu that replaces it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum PanelPlace {
+    Hidden,
+    /// In a column of this width, beside the cluster.
+    Side(u16),
+    /// Below the cluster, even if that has to collapse into tables.
+    Bottom,
+    /// In place of the cluster.
+    Maximized,
+}
+
+impl PanelPlace {
+    fn new(app: &App, scene: &Scene<'_>, screen: Rect) -> Self {
+        let mut side = side_column_width(scene, screen.width);
+        if let Some(Overlay::Picker(picker)) = app.overlay() {
+            // A list may take whatever the boxes can spare.
+            let boxes = boxes_beside_column(scene) * COMFORTABLE_BOX_WIDTH;
+            let spare = screen.width.saturating_sub(boxes);
+            let wanted = menu::picker_width(picker).saturating_add(SEPARATOR_WIDTH);
+            side = side.map(|width| width.max(wanted.min(spare)));
+        }
+        let side = side.map(Self::Side);
+        let has_fault_menu = matches!(app.overlay(), Some(Overlay::FaultMenu(_)));
+        let open = side.unwrap_or(Self::Bottom);
+        if menu_in_panel(app).is_some() || has_fault_menu && side.is_some() {
+            return open;
+        }
+        match app.panel_state().size() {
+            PanelSize::Maximized => Self::Maximized,
+            PanelSize::Open => open,
+            PanelSize::Automatic if shows_panel_by_default(scene, screen) => open,
+            PanelSize::Automatic => Self::Hidden,
+        }
+    }
+}
+
+fn panel_fit(scene: &Scene<'_>, screen: Rect, place: PanelPlace) -> PanelFit {
+    let column = side_column_width(scene, screen.width).filter(|_| place != PanelPlace::Maximized);
+    let is_wide =
+        column.is_some_and(|width| width >= MIN_WIDTH_FOR_DEFAULT_SEQUENCE + SEPARATOR_WIDTH);
+    PanelFit {
+        is_shown_by_default: shows_panel_by_default(scene, screen),
+        is_below_grids: column.is_some(),
+        is_wide: is_wide && place != PanelPlace::Hidden,
+    }
+}
+
+fn shows_panel_by_default(scene: &Scene<'_>, screen: Rect) -> bool {
+    let has_side_column = side_column_width(scene, screen.width).is_some();
+    scene.fills_screen && (has_side_column || screen.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL)
+}
+
+/// Returns the open menu if it replaces the panel, wherever that is.
+fn menu_in_panel(app: &App) -> Option<&Overlay> {
+    app.overlay().filter(|it| matches!(it, Overlay::Picker(_) | Overlay::Options(_)))
+}
+
+struct RunScreen<'a> {
+    app: &'a App,
+    scene: &'a Scene<'a>,
+    panel: PanelPlace,
+    panel_state: PanelState,
+}
+
+impl RunScreen<'_> {
+    /// Draws the cluster, the narration and the text. Neither covers another: a long notice takes
+    /// the rows that the text doesn't need, and then rows of the cluster.
+    fn draw_main_area(
+        &self,
+        narration_rows: u16,
+        screen_height: u16,
+        area: Rect,
+        buf: &mut Buffer,
+        state: &mut RenderState,
+    ) {
+        let narration = Narration::new(self.app, self.scene, area.as_size(), narration_rows);
+        state.is_notice_cut_off = narration.is_notice_cut_off;
+        let split = |text_rows| {
+            Layout::vertical([Fill(1), Length(narration.height()), Length(text_rows)]).areas(area)
+        };
+        let [mut picture, mut status, _] = split(0);
+        let text = &self.app.text_panel().unwrap_or_default();
+        match self.text_placement() {
+            Some(TextPlacement::Above) => {
+                state.shows_whole_text = self.draw_statement(text, picture, buf, state);
+            }
+            Some(TextPlacement::Alone) => {
+                let title = self.app.heading().title;
+                state.shows_whole_text =
+                    text_panel::draw_text_only_page(&title, text, picture, buf, &mut state.clicks);
+            }
+            Some(placement @ (TextPlacement::Below | TextPlacement::Blank)) => {
+                // The text has the grid of the end of the animation beside it, so that it wraps only once.
+                let is_early = matches!(self.scene.picture.motion, Some(Motion::Arriving { .. }));
+                let after = is_early.then(|| self.app.scene()).flatten();
+                let votes = after.as_ref().unwrap_or(self.scene).votes.as_ref();
+                let size = Size::new(area.width, screen_height);
+                let shared = Rect { height: area.height.saturating_sub(narration_rows), ..area };
+                let spare = SpareHeight::of(self.scene, shared);
+                let fit = TextPanelFit::new(votes, text, size);
+                let fit = fit.with_room_for(&self.app.page_texts(), text, size, spare);
+                let yielded_rows = if self.panel == PanelPlace::Bottom {
+                    fit.height
+                } else {
+                    narration.height() - narration_rows
+                        + u16::from(placement == TextPlacement::Blank)
+                };
+                let rows = fit.needed.clamp(fit.height.saturating_sub(yielded_rows), fit.height);
+                let shows_log =
+                    self.scene.shows_log && self.scene.text == Some(TextPlacement::Blank);
+                let log_rows = u16::from(shows_log) * min_log_grid_height(&self.scene.history);
+                let text_area;
+                [picture, status, text_area] = split(rows.max(log_rows));
+                self.draw_cluster_and_bottom_panel(picture, buf, state);
+                state.shows_whole_text =
+                    text_panel::draw(votes, text, text_area, buf, &mut state.clicks);
+                if shows_log {
+                    draw_log_below_divider(&self.scene.history, text_area, buf);
+                }
+            }
+            None => self.draw_cluster_and_bottom_panel(picture, buf, state),
+        }
+        narration.draw(&self.corner_hint(picture), status, buf);
+    }
+
+    /// A panel at the bottom moves a lesson's text below it. A menu or the maximized panel hides it.
+    fn text_placement(&self) -> Option<TextPlacement> {
+        let placement = self.scene.text?;
+        match self.panel {
+            PanelPlace::Hidden | PanelPlace::Side(_) => Some(placement),
+            PanelPlace::Bottom if menu_in_panel(self.app).is_none() => Some(TextPlacement::Below),
+            PanelPlace::Bottom | PanelPlace::Maximized => None,
+        }
+    }
+
+    /// Returns the key that unfolds the dots of the cluster in `picture`, or else the one that opens
+    /// the hidden panel. A lesson has that in its key bar.
+    fn corner_hint(&self, picture: Rect) -> String {
+        let cluster_rows = match self.panel {
+            PanelPlace::Hidden | PanelPlace::Side(_) => Some(picture.height),
+            PanelPlace::Bottom => Some(picture.height.saturating_sub(PREFERRED_PANEL_ROWS)),
+            PanelPlace::Maximized => None,
+        };
+        let has_dots = cluster_rows.is_some_and(|height| {
+            cluster::draws_crowd_as_dots(&self.scene.picture, Rect { height, ..picture })
+        });
+        let hint = match (self.app.overlay(), self.scene.text, self.panel) {
+            (None, ..) if has_dots => KeyHint::labeled(Move::Down, "unfold ●"),
+            (None, None, PanelPlace::Hidden) => KeyHint::new(AppCommand::NextPanel),
+            _ => return String::new(),
+        };
+        single_hint_line(&hint).to_string()
+    }
+
+    /// Draws the `hints` of the panel, and the key that closes it. An overlay takes those keys.
+    fn draw_panel_keys(
+        &self,
+        mut hints: Vec<KeyHint>,
+        row: Rect,
+        buf: &mut Buffer,
+        state: &mut RenderState,
+    ) {
+        if self.app.overlay().is_some() {
+            return;
+        }
+        if self.panel_state.can_close() {
+            hints.push(KeyHint::new(AppCommand::Cancel));
+        }
+        key_bar::draw_hint_row(hints, row, buf, &mut state.clicks);
+    }
+
+    /// Draws the text, and below it the boxes and the vote grid as far as they fit. Returns
+    /// `true` if all of the text fits.
+    fn draw_statement(
+        &self,
+        text: &TextPanel,
+        area: Rect,
+        buf: &mut Buffer,
+        state: &mut RenderState,
+    ) -> bool {
+        let scene = self.scene;
+        let text_rows = text_panel::statement_height(text, area.width);
+        let [top, mut picture] = Layout::vertical([Length(text_rows), Fill(1)]).areas(area);
+        let is_whole = text_panel::draw_statement(text, top, buf);
+        if let Some(grid) = scene.votes.as_ref().filter(|_| !scene.has_page_panels()) {
+            let size = grid.min_size();
+            let [above, below] = Layout::vertical([Length(size.height), Fill(1)]).areas(picture);
+            if fits_as_boxes(&scene.picture, below) {
+                grid.render(above.centered_horizontally(Length(size.width)), buf);
+                picture = below;
+            }
+        }
+        if scene.has_page_panels() || fits_as_boxes(&scene.picture, picture) {
+            self.draw_illustration(picture, buf, state);
+        }
+        is_whole
+    }
+
+    fn draw_illustration(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let scene = self.scene;
+        state.is_panel_cut_off = scene.has_page_panels() && !PagePanels::new(scene, area).all_fit;
+        illustration::draw(scene, area, buf, &mut state.clicks);
+    }
+
+    fn draw_cluster_and_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let (scene, clicks) = (self.scene, &mut state.clicks);
+        match self.panel {
+            PanelPlace::Hidden if scene.text.is_none() => {
+                illustration::draw_with_grids(scene, area, buf, clicks);
+            }
+            PanelPlace::Hidden | PanelPlace::Side(_) => self.draw_illustration(area, buf, state),
+            PanelPlace::Bottom => {
+                let below = draw_above_panel(scene, area, buf, clicks);
+                self.draw_menu_or_bottom_panel(below, buf, state);
+            }
+            PanelPlace::Maximized => self.draw_menu_or_bottom_panel(area, buf, state),
+        }
+    }
+
+    fn draw_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let (history, device) = (&self.scene.history, self.app.input_device());
+        state.panel_scroll =
+            panel::draw(history, self.panel_state, device, area, buf, &mut state.clicks);
+    }
+
+    /// Draws the open menu, or else the grids and the panel.
+    fn draw_side_column(&self, column: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let block = Block::new().borders(Borders::LEFT).border_style(DIM).padding(Padding::left(1));
+        let area = block.inner(column);
+        block.render(column, buf);
+        if let Some(overlay @ (Overlay::Picker(_) | Overlay::Options(_) | Overlay::FaultMenu(_))) =
+            self.app.overlay()
+        {
+            menu::draw_overlay(overlay, area, buf, &mut state.clicks);
+            return;
+        }
+        let [grids, tabs, keys] = Layout::vertical([
+            Length(panel::grids_height(&self.scene.history, area).min(area.height / 2)),
+            Fill(1),
+            Length(1),
+        ])
+        .areas(area);
+        panel::draw_log_and_vote_grids(self.scene, grids, buf);
+        self.draw_panel(tabs, buf, state);
+        let hints =
+            [AppCommand::NextPanel, AppCommand::Maximize, Menu::Jump.into()].map(KeyHint::new);
+        self.draw_panel_keys(hints.into(), keys, buf, state);
+    }
+
+    /// Draws the open menu, or else the panel.
+    fn draw_menu_or_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+        let area = area.inner(Margin::new(1, 0));
+        if let Some(menu) = menu_in_panel(self.app) {
+            return menu::draw_overlay(menu, area, buf, &mut state.clicks);
+        }
+        self.draw_panel(area, buf, state);
+        let mut hints = vec![KeyHint::labeled(AppCommand::NextPanel, "next")];
+        if self.panel == PanelPlace::Maximized {
+            hints.push(KeyHint::labeled(Move::Up, "scroll"));
+            hints.push(KeyHint::labeled(AppCommand::Maximize, "restore"));
+        } else {
+            hints.push(KeyHint::new(AppCommand::Maximize));
+        }
+        let beside_tabs = Layout::horizontal([Length(panel::SPACED_TABS_WIDTH), Fill(1)]);
+        let [_, keys] = beside_tabs.spacing(1).areas(nth_row(area, 0));
+        self.draw_panel_keys(hints, keys, buf, state);
+    }
+}
+
+/// The part of a lesson's frame that doesn't fit on a screen.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Overflow {
+    /// The title or the text is cut off.
+    Text,
+    /// The code or the strip of slots is cut off, or squeezes out the boxes.
+    Panel,
+}
+
+/// Returns what a screen of `size` can't show of the open lesson frame, or `None` if all of it fits.
+pub fn lesson_frame_overflow(app: &App, (width, height): (u16, u16)) -> Option<Overflow> {
+    let mut buf = blank_buffer((width, height));
+    let drawn = super::draw(app, DisplayOptions::default(), buf.area, &mut buf);
+    let heading = app.heading();
+    let title_fits = display_width(&format!(" {}  {} ", heading.title, heading.position)) <= width;
+    if !drawn.shows_whole_text || !title_fits {
+        return Some(Overflow::Text);
+    }
+    drawn.is_panel_cut_off.then_some(Overflow::Panel)
+}
+
+const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
+const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
+/// The border and the padding of the side column.
+const SEPARATOR_WIDTH: u16 = 2;
+/// The columns that a shared or held label needs beyond those of a comfortable box.
+const LONG_LABEL_COLUMNS: u16 = 6;
+/// The largest size of a screen without a panel, such as a slide.
+const SLIDE_SIZE: Size = Size::new(100, 30);
+/// Minimum screen height for blank rows below the header and above the key bar.
+const MIN_HEIGHT_FOR_MARGINS: u16 = 34;
+/// Minimum screen height for showing the panel below the cluster when there is no side column.
+const MIN_HEIGHT_FOR_BOTTOM_PANEL: u16 = 44;
+const MIN_PANEL_ROWS: u16 = 7;
+const PREFERRED_PANEL_ROWS: u16 = 10;
+
+fn boxes_in_widest_row(scene: &Scene<'_>) -> u16 {
+    let cluster = scene.picture.cluster;
+    (cluster.acceptors().count() as u16).max(cluster.leaders.max(cluster.replicas).into())
+}
+
+/// Even a small cluster needs the width of three boxes for its narration.
+fn boxes_beside_column(scene: &Scene<'_>) -> u16 {
+    boxes_in_widest_row(scene).max(3)
+}
+
+/// Returns the width of the side column, including its separator, or `None` if the boxes need the
+/// space.
+fn side_column_width(scene: &Scene<'_>, screen_width: u16) -> Option<u16> {
+    let boxes = boxes_beside_column(scene);
+    let spare = screen_width.checked_sub(boxes * COMFORTABLE_BOX_WIDTH + MIN_SIDE_COLUMN_WIDTH)?;
+    // The labels get their columns first. The rest are shared, until the boxes have stopped growing.
+    let half = MIN_SIDE_COLUMN_WIDTH + spare.saturating_sub(boxes * LONG_LABEL_COLUMNS) / 2;
+    let width = half.max(screen_width.saturating_sub(boxes * MAX_BOX_WIDTH));
+    (screen_width >= MIN_WIDTH_FOR_SIDE_COLUMN).then_some(width)
+}
+
+/// Draws the illustration at the top of `area`, and returns the rest for the panel, which takes the
+/// place of a page's own.
+fn draw_above_panel(
+    scene: &Scene<'_>,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> Rect {
+    let picture = &scene.picture;
+    let height = area.height.saturating_sub(PREFERRED_PANEL_ROWS);
+    let has_boxes = !picture.nodes.is_empty() && fits_as_boxes(picture, Rect { height, ..area });
+    let max_rows = area.height.saturating_sub(MIN_PANEL_ROWS);
+    let rows = match cluster::tables_height(picture, TableBorder::Rounded) {
+        _ if has_boxes => height,
+        rows if rows <= height => rows,
+        _ => cluster::tables_height(picture, TableBorder::None).min(max_rows),
+    };
+    let [above, below] = Layout::vertical([Length(rows), Fill(1)]).areas(area);
+    if !has_boxes && matches!(scene.illustration, Illustration::Cluster) {
+        cluster::draw_tables(picture, above, buf, clicks);
+    } else {
+        illustration::draw_without_panels(scene, above, buf, clicks);
+    }
+    below
+}

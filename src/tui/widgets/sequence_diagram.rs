@@ -1,0 +1,181 @@
+//! The sequence diagram of the panel, with a row for each step, and the captions of the steps.
+
+use std::ops::RangeInclusive;
+
+use ratatui::text::{Line, Span};
+
+use super::lifelines::{Entry, Lifelines, MIN_PITCH, delivers_late_reply, ending_message};
+use super::text::{first_fitting_text, highlight_notation};
+use super::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
+use crate::engine::narration::{HideableConcept, summarize_step};
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
+use crate::engine::timeline::RunTree;
+use crate::engine::wording::truncate;
+use crate::tui::scene::RunHistory;
+
+/// The greatest distance between two lifelines that have captions beside them, in columns.
+const MAX_PITCH: usize = 10;
+/// The captions get this many columns before the lifelines move further apart.
+const PREFERRED_CAPTION_WIDTH: usize = 24;
+const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
+
+/// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
+///
+/// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and then of replicas.
+pub(super) fn sequence_diagram_lines(
+    history: &RunHistory<'_>,
+    numbers: RangeInclusive<u32>,
+    width: u16,
+) -> Vec<Line<'static>> {
+    let margin = StepMargin::new(history.run, numbers.clone());
+    let width = usize::from(width).saturating_sub(margin.width());
+    let mut processes = shown_processes(history);
+    processes.retain(|process| takes_part(history.run, numbers.clone(), *process));
+    let fits = |count: usize| count * MIN_PITCH + MIN_CAPTION_WIDTH <= width;
+    if !fits(processes.len()) {
+        processes.retain(|process| !matches!(process, ProcessId::Client(_)));
+    }
+    if !fits(processes.len()) {
+        processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
+    }
+    let lifelines =
+        Lifelines { history, pitch: pitch_beside_captions(processes.len(), width), processes };
+    let caption_width = width.saturating_sub(lifelines.width()) as u16;
+
+    let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
+    let steps = numbers.clone().map_while(|number| history.run.step_at(number));
+    let entries: Vec<_> = steps.map(Entry::Step).collect();
+    for ((number, entry), row) in numbers.zip(&entries).zip(lifelines.rows(&entries)) {
+        let mut line = Line::from(step_number_span(history.run, number));
+        line.push_span(Span::styled(margin.time(number), DIM));
+        line.extend(row);
+        line.extend(steps_caption(history, entry.steps(), caption_width));
+        if number > history.run.step_number() {
+            // Dimmed colors would be unreadable.
+            line = Line::styled(line.to_string(), DIM);
+        }
+        lines.push(line);
+    }
+    lines
+}
+
+/// Returns the distance that spreads `count` lifelines over the part of `width` columns that the
+/// captions don't need.
+pub(super) fn pitch_beside_captions(count: usize, width: usize) -> usize {
+    let pitch = width.saturating_sub(PREFERRED_CAPTION_WIDTH) / count.max(1);
+    pitch.clamp(MIN_PITCH, MAX_PITCH)
+}
+
+/// Returns the processes that are displayed, and all leaders, since every p1a and p2a needs one.
+pub(super) fn shown_processes(history: &RunHistory<'_>) -> Vec<ProcessId> {
+    let is_shown = |process: &ProcessId| {
+        history.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
+    };
+    history.world().cluster().processes().filter(is_shown).collect()
+}
+
+/// Returns `true` if `process` acts, or its message is handled, in one of the steps in `numbers`.
+pub(super) fn takes_part(run: &RunTree, numbers: RangeInclusive<u32>, process: ProcessId) -> bool {
+    let mut steps = numbers.filter_map(|number| run.step_at(number));
+    steps.any(|step| step.action.involved_processes().any(|id| id == process))
+}
+
+/// Returns `number`, right-aligned, and highlighted if it is the current step.
+pub(super) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
+    let width = step_number_width(run);
+    let style = if number == run.step_number() { NEUTRAL_FILL } else { DIM };
+    Span::styled(format!("{number:>width$}"), style)
+}
+
+fn step_number_width(run: &RunTree) -> usize {
+    run.branch_length().to_string().len().max(2)
+}
+
+/// The columns to the left of the lifelines: the step's number and, if any step is timed, its time
+/// in milliseconds.
+pub(super) struct StepMargin<'a> {
+    run: &'a RunTree,
+    /// Includes the space before the time. Zero if there are no times.
+    time_width: usize,
+}
+
+impl<'a> StepMargin<'a> {
+    pub(super) fn new(run: &'a RunTree, numbers: RangeInclusive<u32>) -> Self {
+        let latest = numbers.filter_map(|number| run.time_of_step(number)).max();
+        let time_width = latest.map_or(0, |time| time.as_millis().to_string().len().max(2) + 1);
+        Self { run, time_width }
+    }
+
+    pub(super) fn width(&self) -> usize {
+        step_number_width(self.run) + self.time_width + 1
+    }
+
+    pub(super) fn header(&self) -> String {
+        let unit = if self.time_width > 0 { "ms" } else { "" };
+        let (number_width, time_width) = (step_number_width(self.run), self.time_width);
+        format!("{:>number_width$}{unit:>time_width$} ", "#")
+    }
+
+    /// Returns the part of the margin that follows the number of step `number`.
+    pub(super) fn time(&self, number: u32) -> String {
+        let time = self.run.time_of_step(number);
+        let millis = time.map_or(String::new(), |time| time.as_millis().to_string());
+        format!("{millis:>0$} ", self.time_width)
+    }
+}
+
+/// Returns the message or the summary of a step, or of the steps of a fan, in `width` columns. If
+/// there is room, it adds that the message is lost or not needed, that a command is now chosen, or
+/// which of the messages that the step sent is lost.
+pub(super) fn steps_caption(
+    history: &RunHistory<'_>,
+    steps: &[&Step],
+    width: u16,
+) -> Line<'static> {
+    let (view, Some(step)) = (history.view, steps.first()) else {
+        return Line::default();
+    };
+    let mut line = match ending_message(step) {
+        Some(envelope) => message_line(history, envelope, width),
+        None => highlight_notation(
+            &truncate(&summarize_step(&view.marking_commands(), step), width),
+            PLAIN,
+        ),
+    };
+    let chooses = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
+    let lost = steps.iter().flat_map(|step| step.lost_messages());
+    let lost = lost.filter(|envelope| view.shows_message(envelope)).last();
+    let remark = if matches!(step.action.class(), ActionClass::Loss(_)) {
+        Span::styled(" lost", BOLD)
+    } else if delivers_late_reply(step) {
+        Span::styled(" not needed", DIM)
+    } else if steps.iter().any(chooses) && view.shows_concept(HideableConcept::Chosen) {
+        Span::styled(" chosen", BOLD)
+    } else if let Some(Envelope { to, message, .. }) = lost {
+        Span::styled(format!(" ({} to {to} lost)", message.kind()), BOLD)
+    } else {
+        return line;
+    };
+    if line.width() + remark.width() <= width.into() {
+        line.push_span(remark);
+    }
+    line
+}
+
+/// Returns the message of `envelope`, without its ends, in at most `width` columns.
+pub(super) fn message_line(
+    history: &RunHistory<'_>,
+    envelope: &Envelope,
+    width: u16,
+) -> Line<'static> {
+    let view = history.view.marking_commands();
+    let texts = Detail::ON_SCREEN.map(|detail| view.notation(detail).message(&envelope.message));
+    let rejects = history.rejected_ballot(envelope);
+    let Some(note) = rejects.map(|ballot| format!(" rejects {ballot}")) else {
+        return highlight_notation(&first_fitting_text(texts, width), PLAIN);
+    };
+    let wordings =
+        [note.as_str(), ""].map(|note| texts.each_ref().map(|text| format!("✗ {text}{note}")));
+    Span::styled(first_fitting_text(wordings.concat(), width), FAULT).into()
+}

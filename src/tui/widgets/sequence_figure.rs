@@ -1,0 +1,264 @@
+//! The sequence diagram as a figure. It is as large as it needs to be, and accounts for every
+//! message.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::ops::RangeInclusive;
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Position, Rect};
+use ratatui::style::Color;
+use ratatui::text::{Line, Span};
+
+use super::lifelines::{Entry, Lifelines, arrow_style, ending_message};
+use super::sequence_diagram::{
+    StepMargin, message_line, pitch_beside_captions, shown_processes, step_number_span,
+    steps_caption, takes_part,
+};
+use super::text::{draw_lines, highlight_notation};
+use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
+use crate::engine::narration::join_with_and;
+use crate::engine::protocol::ProcessId;
+use crate::engine::sim::{ActionClass, Envelope, Step};
+use crate::engine::wording::truncate;
+use crate::tui::scene::RunHistory;
+
+/// The limit on the rows of a figure, which keeps its buffer small.
+const MAX_ROWS: usize = 5_000;
+/// The limit on the width of a caption. Only long command labels and values reach it.
+const MAX_CAPTION_WIDTH: u16 = 200;
+/// The rows above the first step: the names, and a row in which earlier messages begin.
+const HEADER_ROWS: u32 = 2;
+
+/// The error for a diagram that would be too long to be of use.
+#[derive(Clone, Copy, Debug, thiserror::Error)]
+#[error("the diagram would have more than {MAX_ROWS} rows")]
+pub struct DiagramTooLong;
+
+/// A message, as a straight line between the centers of two cells.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Arrow {
+    /// The sender's lifeline, in the row of the step that sent the message.
+    pub tail: Position,
+    /// The receiver's lifeline, in the row of the step that delivered or dropped the message.
+    pub head: Position,
+    /// The color of the line.
+    pub color: Color,
+    /// Whether the message is dropped instead of delivered.
+    pub is_lost: bool,
+}
+
+#[derive(Clone, Copy)]
+enum Medium {
+    Text,
+    Graphics,
+}
+
+/// A sequence diagram of consecutive steps, followed by a list of the messages still in flight.
+pub struct SequenceFigure<'a> {
+    history: &'a RunHistory<'a>,
+    numbers: RangeInclusive<u32>,
+    margin: StepMargin<'a>,
+    lifelines: Lifelines<'a>,
+    transits: Transits<'a>,
+}
+
+impl<'a> SequenceFigure<'a> {
+    /// Lays out the steps from number `first` to the current one. The first step is number 1.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the figure would have more than 5,000 rows.
+    pub fn new(history: &'a RunHistory<'a>, first: u32) -> Result<Self, DiagramTooLong> {
+        let numbers = first..=history.run.step_number();
+        let transits = Transits::new(history, first);
+        if numbers.clone().count() + transits.unfinished.len() > MAX_ROWS {
+            return Err(DiagramTooLong);
+        }
+        let mut processes = shown_processes(history);
+        processes.retain(|process| {
+            matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
+                || takes_part(history.run, numbers.clone(), *process)
+        });
+        Ok(Self {
+            history,
+            margin: StepMargin::new(history.run, numbers.clone()),
+            lifelines: Lifelines {
+                history,
+                pitch: pitch_beside_captions(processes.len(), usize::MAX),
+                processes,
+            },
+            numbers,
+            transits,
+        })
+    }
+
+    /// Draws the figure, including its messages, in characters alone.
+    pub fn render_as_text(&self, display: DisplayOptions) -> Buffer {
+        self.render(display, Medium::Text)
+    }
+
+    /// Draws the figure without its messages, and returns those as arrows to paint on top.
+    pub fn render_with_arrows(&self, display: DisplayOptions) -> (Buffer, Vec<Arrow>) {
+        let steps = self.steps();
+        let mut arrows: Vec<Arrow> =
+            steps.filter_map(|(number, step)| self.arrow(number, step)).collect();
+        if display.is_monochrome {
+            for arrow in &mut arrows {
+                arrow.color = Color::Reset;
+            }
+        }
+        (self.render(display, Medium::Graphics), arrows)
+    }
+
+    fn steps(&self) -> impl Iterator<Item = (u32, &'a Step)> {
+        let numbers = self.numbers.clone();
+        numbers.filter_map(|number| Some((number, self.history.run.step_at(number)?)))
+    }
+
+    fn arrow(&self, number: u32, step: &Step) -> Option<Arrow> {
+        let envelope = ending_message(step).filter(|envelope| envelope.from != envelope.to)?;
+        let position = |process, number: u32| {
+            let x = self.margin.width() + self.lifelines.column(process)?;
+            let y = (number + HEADER_ROWS).saturating_sub(*self.numbers.start());
+            Some(Position::new(x as u16, y.max(HEADER_ROWS - 1) as u16))
+        };
+        Some(Arrow {
+            tail: position(envelope.from, *self.transits.sent_at.get(&number)?)?,
+            head: position(envelope.to, number)?,
+            color: arrow_style(self.history, envelope).fg.unwrap_or_default(),
+            is_lost: matches!(step.action.class(), ActionClass::Loss(_)),
+        })
+    }
+
+    fn render(&self, display: DisplayOptions, medium: Medium) -> Buffer {
+        let header = self.margin.header() + &self.lifelines.header();
+        let mut lines = vec![Line::styled(header.trim_end().to_owned(), BOLD)];
+        let mut entries = vec![Entry::Blank];
+        entries.extend(self.steps().map(|(_, step)| Entry::Step(step)));
+        let mut rows = match medium {
+            Medium::Graphics => self.lifelines.rows_without_arrows(&entries),
+            Medium::Text => self.lifelines.rows(&entries),
+        };
+        let mut first_row = Line::raw(" ".repeat(self.margin.width()));
+        first_row.extend(rows.remove(0));
+        lines.push(first_row);
+        for ((number, step), row) in self.steps().zip(rows) {
+            lines.push(self.step_line(number, step, row, medium));
+        }
+        lines.extend(self.in_flight_lines());
+        let width = lines.iter().map(Line::width).max().unwrap_or_default();
+        let mut buf = Buffer::empty(Rect::new(0, 0, width as u16, lines.len() as u16));
+        draw_lines(lines, buf.area, &mut buf);
+        display.apply_to_buffer(&mut buf);
+        buf
+    }
+
+    fn step_line(
+        &self,
+        number: u32,
+        step: &Step,
+        row: Line<'static>,
+        medium: Medium,
+    ) -> Line<'static> {
+        let mut line = Line::from(step_number_span(self.history.run, number).style(DIM));
+        line.push_span(Span::styled(self.margin.time(number), DIM));
+        // An arrow shows its origin if that is in the figure. In text, a sender's messages share a
+        // lane, so the origin is clear only if it is in the row above.
+        let first_clear_origin = match medium {
+            Medium::Graphics => *self.numbers.start(),
+            Medium::Text => number - 1,
+        };
+        line.extend(row);
+        line.extend(steps_caption(self.history, &[step], MAX_CAPTION_WIDTH));
+        let sent_at = self.transits.sent_at.get(&number).copied();
+        line.extend(sent_at.filter(|sent_at| *sent_at < first_clear_origin).map(origin_span));
+        line
+    }
+
+    /// Returns a line for each message that is still in flight, or one for all copies of a
+    /// broadcast.
+    fn in_flight_lines(&self) -> Vec<Line<'static>> {
+        let mut broadcasts: BTreeMap<_, Vec<&Envelope>> = BTreeMap::new();
+        for &(sent_at, envelope) in &self.transits.unfinished {
+            let key = (sent_at, envelope.from, &envelope.message);
+            broadcasts.entry(key).or_default().push(envelope);
+        }
+        let mut lines = Vec::new();
+        if !broadcasts.is_empty() {
+            lines.extend([Line::default(), Line::styled("Still in flight:", BOLD)]);
+        }
+        for ((sent_at, from, _), envelopes) in broadcasts {
+            let mut line = message_line(self.history, envelopes[0], MAX_CAPTION_WIDTH);
+            let receivers = join_with_and(envelopes.iter().map(|it| it.to));
+            let ends = truncate(&format!(" from {from} to {receivers}"), MAX_CAPTION_WIDTH);
+            line.extend(highlight_notation(&ends, PLAIN));
+            line.push_span(origin_span(sent_at));
+            lines.push(line);
+        }
+        lines
+    }
+}
+
+fn origin_span(sent_at: u32) -> Span<'static> {
+    match sent_at {
+        0 => Span::styled(", sent at the start", DIM),
+        number => Span::styled(format!(", sent in step {number}"), DIM),
+    }
+}
+
+/// The step that sent each message. Step 0 stands for the initial state.
+struct Transits<'a> {
+    /// For each step that delivers or drops a message, the step that sent it.
+    sent_at: BTreeMap<u32, u32>,
+    /// The messages of the figure that are still in flight, each after the step that sent it.
+    unfinished: Vec<(u32, &'a Envelope)>,
+}
+
+impl<'a> Transits<'a> {
+    /// Follows the run up to its current step. Identical copies are taken to arrive in order.
+    fn new(history: &RunHistory<'a>, first: u32) -> Self {
+        let run = history.run;
+        let mut copies: BTreeMap<&Envelope, VecDeque<u32>> = BTreeMap::new();
+        let initial = run.step_at(1).map_or(run.world(), |step| &step.before.world);
+        for envelope in initial.network().all_copies() {
+            copies.entry(envelope).or_default().push_back(0);
+        }
+        let mut sent_at = BTreeMap::new();
+        let steps =
+            (1..=run.step_number()).filter_map(|number| Some((number, run.step_at(number)?)));
+        for (number, step) in steps {
+            match step.action.class() {
+                ActionClass::Delivery(envelope) | ActionClass::Loss(envelope) => {
+                    let oldest = copies.entry(envelope).or_default().pop_front();
+                    sent_at.extend(oldest.map(|oldest| (number, oldest)));
+                }
+                ActionClass::Duplication(envelope) => {
+                    let queue = copies.entry(envelope).or_default();
+                    queue.push_front(queue.front().copied().unwrap_or_default());
+                }
+                // The messages inside a machine are lost with it.
+                ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
+                    copies.retain(|envelope, _| {
+                        !(machine.hosts(envelope.from) && machine.hosts(envelope.to))
+                    });
+                }
+                ActionClass::Initiative(_)
+                | ActionClass::Retransmission(_)
+                | ActionClass::Ping(_)
+                | ActionClass::LinkCut
+                | ActionClass::Slowdown(_)
+                | ActionClass::NetworkRepair
+                | ActionClass::Bookkeeping => {}
+            }
+            for envelope in step.messages_put_in_flight() {
+                copies.entry(envelope).or_default().push_back(number);
+            }
+        }
+        let unfinished = copies
+            .into_iter()
+            .filter(|(envelope, _)| history.view.shows_message(envelope))
+            .flat_map(|(envelope, queue)| queue.into_iter().map(move |sent| (sent, envelope)))
+            .filter(|(sent, _)| (*sent).max(1) >= first);
+        Self { sent_at, unfinished: unfinished.collect() }
+    }
+}

@@ -1,0 +1,427 @@
+//! The sequence diagram of a page: the page's steps, and below them the messages still in flight.
+//!
+//! ```text
+//! Leader L0    Acceptor A0  Acceptor A1
+//!     │ p1a(0.0)    │            │   ╮
+//!     ●━━━━━━━━━━┳━━━━━━━━━━━━┓  │   │
+//!     │          ┗━▶│         ┗━▶│   │ phase 1
+//!     │ p1b(0.0, [])│            │   │
+//!     │◀━━━━━━━━━━━━●            │   ╯
+//! ```
+
+use itertools::Itertools;
+use ratatui::buffer::Buffer;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::Widget;
+
+use super::lifelines::{
+    Entry, Lifelines, MIN_FAN_PITCH, delivers_late_reply, is_late_reply, with_first_rows,
+};
+use super::sequence_diagram::{message_line, pitch_beside_captions, steps_caption};
+use super::text::{draw_lines, highlight_notation, role_name};
+use super::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
+use crate::engine::protocol::{Ballot, Phase, PhaseRequest, ProcessId};
+use crate::engine::sim::{ActionClass, Envelope, Step};
+use crate::tui::scene::{RunHistory, displayed_messages};
+
+/// The least height for labels above the arrows, which fits the path of one command. The height
+/// decides, and not the number of steps, so that nothing moves while a diagram builds up.
+const MIN_HEIGHT_FOR_LABELS: u16 = 16;
+/// The least height for a blank row above each label.
+const MIN_HEIGHT_FOR_GAPS: u16 = 22;
+/// The least width for the brackets of the phases, and for the roles beside the names.
+const MIN_FULL_WIDTH: u16 = 72;
+/// The columns before the first lifeline and after the last one, with and without the brackets.
+const FULL_MARGINS: (u16, u16) = (5, 13);
+const NARROW_MARGINS: (u16, u16) = (2, 4);
+const BRACKET_WIDTH: u16 = 9;
+/// Bounds the work per frame in a long experiment. No screen has room for more steps.
+const MAX_STEPS: u32 = 500;
+
+/// Draws the steps from number `first` on. Every displayed process has a lifeline from the start.
+pub(super) fn draw(history: &RunHistory<'_>, first: u32, area: Rect, buf: &mut Buffer) {
+    let processes = history.world().cluster().processes();
+    let processes: Vec<_> =
+        processes.filter(|process| history.view.shows_process(*process)).collect();
+    match LabeledDiagram::new(history, first, processes.clone(), area) {
+        Some(diagram) => diagram.draw(buf),
+        None => draw_with_captions(history, first, processes, area, buf),
+    }
+}
+
+/// Returns the page's steps, followed by at most `max_in_flight` entries of messages in flight.
+/// Consecutive deliveries of a broadcast become one fan.
+fn page_entries<'a>(lifelines: &Lifelines<'a>, first: u32, max_in_flight: usize) -> Vec<Entry<'a>> {
+    let history = lifelines.history;
+    let last = history.run.step_number();
+    let first = first.max(last.saturating_sub(MAX_STEPS));
+    let steps = (first..=last).filter_map(|number| history.run.step_at(number));
+    let is_shown = |step: &&Step| {
+        let message = step.action.envelope();
+        message.is_none_or(|message| history.view.shows_message(message))
+    };
+    let past = steps.filter(is_shown).map(Entry::Step);
+    let mut entries: Vec<Entry<'_>> = Vec::new();
+    for entry in past.chain(in_flight_entries(history, max_in_flight)) {
+        let late = entries.iter().rev();
+        let late = late.take_while(|earlier| did_not_wait_for(history, &entry, earlier));
+        let index = entries.len() - late.count();
+        match (entries[..index].last_mut(), &entry) {
+            (Some(last), Entry::Step(step)) if continues_fan(lifelines, last, step) => {
+                *last = Entry::Fan([last.steps(), entry.steps()].concat());
+            }
+            _ => entries.insert(index, entry),
+        }
+    }
+    entries
+}
+
+/// Returns `true` if `reply` comes too late to matter to the sender of `entry`. Drawn above
+/// `entry`, it would look like its cause.
+fn did_not_wait_for(history: &RunHistory<'_>, entry: &Entry<'_>, reply: &Entry<'_>) -> bool {
+    let sender = entry.messages().first().map(|envelope| envelope.from);
+    is_late(history, reply) && reply.messages().iter().all(|it| Some(it.to) == sender)
+}
+
+/// Returns `true` if `entry` has nothing but replies that their leader no longer waits for.
+fn is_late(history: &RunHistory<'_>, entry: &Entry<'_>) -> bool {
+    match entry {
+        Entry::Step(step) => delivers_late_reply(step),
+        Entry::InFlight(replies) => replies.iter().all(|it| is_late_reply(history.world(), it)),
+        Entry::Blank | Entry::Fan(_) => false,
+    }
+}
+
+/// Returns `true` if `step` delivers the message of `entry` to another receiver.
+fn continues_fan(lifelines: &Lifelines<'_>, entry: &Entry<'_>, step: &Step) -> bool {
+    let is_sibling = |earlier: &&Step| match (earlier.action.class(), step.action.class()) {
+        (ActionClass::Delivery(first), ActionClass::Delivery(second)) => {
+            (first.from, &first.message) == (second.from, &second.message)
+                && first.to != second.to
+                && lifelines.ends(first).and(lifelines.ends(second)).is_some()
+        }
+        _ => false,
+    };
+    let steps = entry.steps();
+    lifelines.pitch >= MIN_FAN_PITCH && !steps.is_empty() && steps.iter().all(is_sibling)
+}
+
+/// Returns the messages in flight, with those that read the same in one entry. If that makes more
+/// than `max_entries`, the last entry takes all the rest.
+fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<Entry<'a>> {
+    let envelopes: Vec<_> = displayed_messages(history.run, history.view).collect();
+    let groups = envelopes.chunk_by(|first, second| first.message == second.message);
+    let mut groups: Vec<_> = groups.map(Vec::from).collect();
+    if groups.len() > max_entries {
+        let rest = groups.split_off(max_entries.saturating_sub(1));
+        groups.push(rest.concat());
+    }
+    groups.into_iter().map(Entry::InFlight).collect()
+}
+
+/// Returns what `entry` shows, in at most `width` columns.
+fn caption(history: &RunHistory<'_>, entry: &Entry<'_>, width: u16) -> Line<'static> {
+    match entry {
+        Entry::Blank => Line::default(),
+        Entry::Step(_) | Entry::Fan(_) => steps_caption(history, entry.steps(), width),
+        Entry::InFlight(envelopes) => in_flight_caption(history, envelopes, width),
+    }
+}
+
+fn in_flight_caption(history: &RunHistory<'_>, group: &[&Envelope], width: u16) -> Line<'static> {
+    const REMARK: &str = " in flight";
+    if group.iter().any(|other| other.message != group[0].message) {
+        return Line::styled(format!("+{} more{REMARK}", group.len()), DIM);
+    }
+    let mut line = message_line(history, group[0], width.saturating_sub(REMARK.len() as u16));
+    line.push_span(Span::styled(REMARK, DIM));
+    // A short arrow doesn't show its receiver.
+    if group.iter().all(|other| other.to == group[0].to) {
+        let receiver = Span::styled(format!(" to {}", group[0].to), DIM);
+        if line.width() + receiver.width() <= width.into() {
+            line.push_span(receiver);
+        }
+    }
+    line
+}
+
+/// Draws the captions to the right of the lifelines, and only the newest steps that fit.
+fn draw_with_captions(
+    history: &RunHistory<'_>,
+    first: u32,
+    processes: Vec<ProcessId>,
+    area: Rect,
+    buf: &mut Buffer,
+) {
+    let lifelines = Lifelines {
+        history,
+        pitch: pitch_beside_captions(processes.len(), area.width.into()),
+        processes,
+    };
+    let entries = newest_entries(&lifelines, first, area.height.saturating_sub(1).into());
+    let mut rows = lifelines.rows(&entries);
+    let caption_width = usize::from(area.width).saturating_sub(lifelines.width()) as u16;
+    for (row, entry) in with_first_rows(&entries) {
+        rows[row].extend(caption(history, entry, caption_width));
+    }
+    rows.insert(0, highlight_notation(&lifelines.header(), BOLD));
+    draw_lines(rows, area, buf);
+}
+
+/// Returns entries that fill `height` rows. The messages in flight get at most half of them.
+fn newest_entries<'a>(lifelines: &Lifelines<'a>, first: u32, height: usize) -> Vec<Entry<'a>> {
+    let mut entries = page_entries(lifelines, first, height / 2);
+    let excess = total_height(&entries).saturating_sub(height);
+    let scrolled_off = with_first_rows(&entries).filter(|(row, _)| *row < excess);
+    entries.drain(..scrolled_off.count());
+    pad_to_height(&mut entries, height);
+    entries
+}
+
+fn total_height(entries: &[Entry<'_>]) -> usize {
+    entries.iter().map(Entry::height).sum()
+}
+
+fn pad_to_height(entries: &mut Vec<Entry<'_>>, height: usize) {
+    let missing = height.saturating_sub(total_height(entries));
+    entries.extend(std::iter::repeat_n(Entry::Blank, missing));
+}
+
+/// A diagram that uses the whole width, with each label on its arrows.
+struct LabeledDiagram<'a> {
+    lifelines: Lifelines<'a>,
+    area: Rect,
+    /// The part of `area` that starts at the first lifeline, below the names.
+    body: Rect,
+    /// The entries, with blank ones for the labels and the gaps.
+    entries: Vec<Entry<'a>>,
+    /// Each label, after its column and its row in `body`.
+    labels: Vec<(u16, u16, Line<'static>)>,
+    brackets: Vec<Bracket>,
+}
+
+/// The rows of the body that belong to one phase of one ballot.
+struct Bracket {
+    phase: (Phase, Ballot),
+    top: u16,
+    bottom: u16,
+}
+
+impl<'a> LabeledDiagram<'a> {
+    /// Returns `None` if the diagram doesn't fit in `area`.
+    fn new(
+        history: &'a RunHistory<'a>,
+        first: u32,
+        processes: Vec<ProcessId>,
+        area: Rect,
+    ) -> Option<Self> {
+        let (left, right) =
+            if area.width >= MIN_FULL_WIDTH { FULL_MARGINS } else { NARROW_MARGINS };
+        let span = usize::from(area.width.checked_sub(left + right)?);
+        let pitch = span.checked_div(processes.len().checked_sub(1)?)?;
+        if pitch < MIN_FAN_PITCH || area.height < MIN_HEIGHT_FOR_LABELS {
+            return None;
+        }
+        let mut diagram = Self {
+            lifelines: Lifelines { history, processes, pitch },
+            area,
+            body: Rect::new(area.x + left, area.y + 1, area.width - left, area.height - 1),
+            entries: Vec::new(),
+            labels: Vec::new(),
+            brackets: Vec::new(),
+        };
+        for entry in page_entries(&diagram.lifelines, first, usize::MAX) {
+            diagram.push(entry);
+            if diagram.next_row() > diagram.body.height {
+                return None;
+            }
+        }
+        pad_to_height(&mut diagram.entries, diagram.body.height.into());
+        Some(diagram)
+    }
+
+    fn next_row(&self) -> u16 {
+        total_height(&self.entries) as u16
+    }
+
+    /// Appends `entry`, with its label and its part of a bracket.
+    fn push(&mut self, entry: Entry<'a>) {
+        let arrows = self.arrow_ends(&entry);
+        let is_late_arrival = matches!(entry, Entry::Step(step) if delivers_late_reply(step));
+        let mut top = self.next_row();
+        match arrows.iter().map(|(tail, head)| *tail.min(head)).min() {
+            None => {
+                let label = self.label(&entry);
+                let column = self.column_beside_marks(&entry, label.width());
+                self.push_label(label, column);
+            }
+            // It matters too little for a row of its own, so its label interrupts its arrow.
+            Some(_) if is_late_arrival => {
+                let (label, (tail, head)) = (self.label(&entry), arrows[0]);
+                let column = tail.saturating_sub(label.width() + 2).max(head + 3);
+                self.push_label(label, column);
+            }
+            Some(_) if self.shares_last_label(&entry) => {}
+            Some(left_end) => {
+                if self.area.height >= MIN_HEIGHT_FOR_GAPS {
+                    self.entries.push(Entry::Blank);
+                    top += 1;
+                }
+                self.push_label(self.label(&entry), left_end + 1);
+                self.entries.push(Entry::Blank);
+            }
+        }
+        let phase = self.phase_of(&entry);
+        self.entries.push(entry);
+        if let Some(phase) = phase {
+            self.extend_bracket(phase, top);
+        }
+    }
+
+    /// Returns the columns of the tail and the head of each arrow of `entry`.
+    fn arrow_ends(&self, entry: &Entry<'_>) -> Vec<(usize, usize)> {
+        let ends = |envelope| match entry {
+            Entry::InFlight(_) => self.lifelines.stub_ends(envelope),
+            Entry::Blank | Entry::Step(_) | Entry::Fan(_) => self.lifelines.ends(envelope),
+        };
+        entry.messages().into_iter().filter_map(ends).collect()
+    }
+
+    /// Returns where a label of `width` columns starts so that it leaves the marks of `entry`
+    /// visible: after the last one if there is room, and otherwise before the first.
+    fn column_beside_marks(&self, entry: &Entry<'_>, width: usize) -> usize {
+        let steps = entry.steps().iter();
+        let processes = steps.flat_map(|step| step.action.involved_processes());
+        let columns = processes.filter_map(|process| self.lifelines.column(process));
+        let (first, last) = columns.minmax().into_option().unwrap_or_default();
+        if last + 1 + width <= self.label_room().into() {
+            return last + 1;
+        }
+        first.saturating_sub(width)
+    }
+
+    /// Returns `true` if `entry` is one more of the replies right above it.
+    fn shares_last_label(&self, entry: &Entry<'_>) -> bool {
+        let (Some(Entry::Step(last)), Entry::Step(step)) = (self.entries.last(), entry) else {
+            return false;
+        };
+        match (last.action.class(), step.action.class()) {
+            (ActionClass::Delivery(first), ActionClass::Delivery(second)) => {
+                (first.to, &first.message) == (second.to, &second.message)
+                    && self.lifelines.ends(first).is_some()
+            }
+            _ => false,
+        }
+    }
+
+    /// Returns the caption of `entry` between two spaces. What has happened is bold, unless it is a
+    /// late reply.
+    fn label(&self, entry: &Entry<'_>) -> Line<'static> {
+        let history = self.lifelines.history;
+        let mut label = caption(history, entry, self.label_room().saturating_sub(3));
+        if !entry.steps().is_empty() && !is_late(history, entry) {
+            for span in &mut label.spans {
+                span.style = span.style.patch(BOLD);
+            }
+        }
+        label.spans.insert(0, Span::raw(" "));
+        label.push_span(" ");
+        label
+    }
+
+    /// Puts `label` in the next row, at `column` or as close to it as the brackets allow.
+    fn push_label(&mut self, label: Line<'static>, column: usize) {
+        let last_column = self.label_room().saturating_sub(label.width() as u16);
+        let column = last_column.min(column as u16);
+        self.labels.push((column, self.next_row(), label));
+    }
+
+    /// Returns the number of columns of the body before the brackets.
+    const fn label_room(&self) -> u16 {
+        if self.is_full_width() { self.body.width - BRACKET_WIDTH } else { self.body.width }
+    }
+
+    /// Returns the phase and the ballot that `entry` belongs to. A late reply belongs to none.
+    fn phase_of(&self, entry: &Entry<'_>) -> Option<(Phase, Ballot)> {
+        let envelope = *entry.messages().first()?;
+        if is_late(self.lifelines.history, entry) {
+            return None;
+        }
+        Some(match envelope.message.phase_request()? {
+            PhaseRequest::P1a(ballot) => (Phase::One, ballot),
+            PhaseRequest::P2a(pvalue) => (Phase::Two, pvalue.ballot),
+        })
+    }
+
+    /// Makes the bracket of `phase` reach the last entry, which starts in row `top`.
+    fn extend_bracket(&mut self, phase: (Phase, Ballot), top: u16) {
+        let bottom = self.next_row() - 1;
+        match self.brackets.last_mut() {
+            Some(last) if last.phase == phase => last.bottom = bottom,
+            _ => self.brackets.push(Bracket { phase, top, bottom }),
+        }
+    }
+
+    const fn is_full_width(&self) -> bool {
+        self.area.width >= MIN_FULL_WIDTH
+    }
+
+    fn draw(self, buf: &mut Buffer) {
+        self.draw_names(buf);
+        draw_lines(self.lifelines.rows(&self.entries), self.body, buf);
+        for (column, row, label) in &self.labels {
+            let (x, y) = (self.body.x + column, self.body.y + row);
+            let area = Rect::new(x, y, label.width() as u16, 1).intersection(self.body);
+            buf.set_style(area, Style::reset());
+            label.render(area, buf);
+        }
+        if self.is_full_width() {
+            for bracket in &self.brackets {
+                self.draw_bracket(bracket, buf);
+            }
+        }
+    }
+
+    /// Centers each name above its lifeline, after its role if there is room for all roles.
+    fn draw_names(&self, buf: &mut Buffer) {
+        let Lifelines { processes, pitch, .. } = &self.lifelines;
+        let with_role = |process: &ProcessId| format!("{} {process}", role_name(*process));
+        let longest = processes.iter().map(|id| with_role(id).len()).max();
+        let spare = pitch.saturating_sub(longest.unwrap_or(0));
+        for (index, process) in processes.iter().enumerate() {
+            let name = match spare {
+                1..=2 if self.is_full_width() => with_role(process),
+                3.. if self.is_full_width() => format!(" {} ", with_role(process)),
+                _ => format!(" {process} "),
+            };
+            let style = match process {
+                ProcessId::Leader(leader) => leader_fill(*leader),
+                ProcessId::Client(_) | ProcessId::Replica(_) | ProcessId::Acceptor(_) => {
+                    NEUTRAL_FILL
+                }
+            };
+            let center = self.body.x + (index * pitch) as u16;
+            let x = center.saturating_sub(name.len() as u16 / 2);
+            buf.set_string(x.max(self.area.x), self.area.y, name, style);
+        }
+    }
+
+    fn draw_bracket(&self, &Bracket { phase, top, bottom }: &Bracket, buf: &mut Buffer) {
+        let x = self.area.right() - BRACKET_WIDTH;
+        for row in top..=bottom {
+            let symbol = match row {
+                _ if row == top => "╮",
+                _ if row == bottom => "╯",
+                _ => "│",
+            };
+            buf.set_string(x, self.body.y + row, symbol, PLAIN);
+        }
+        let name = match phase.0 {
+            Phase::One => "phase 1",
+            Phase::Two => "phase 2",
+        };
+        buf.set_string(x + 2, self.body.y + top.midpoint(bottom), name, BOLD);
+    }
+}

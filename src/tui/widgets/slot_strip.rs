@@ -1,0 +1,231 @@
+//! The log as a lesson's page draws it: a strip of slots for each replica.
+
+use std::ops::Range;
+
+use itertools::{Itertools, chain};
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+use unicode_width::UnicodeWidthStr;
+
+use super::grids::{LOG_LABEL_WIDTH, chosen_cell_span, log_cell_span, log_row};
+use super::text::{first_fitting_text, highlight_notation, pad_to_width, wrap_line};
+use super::theme::{self, BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
+use crate::engine::narration::{HideableConcept, LogCell, LogGrid};
+use crate::engine::protocol::{Configuration, Replica, Slot};
+use crate::engine::syntax::SlotStripSpec;
+use crate::engine::wording::{comma_separated, truncate};
+use crate::tui::scene::RunHistory;
+
+/// Fits `slot_out`, or three acceptors, and a gap.
+const MAX_CELL_WIDTH: u16 = 10;
+/// Fits `(A)` and a gap.
+const MIN_CELL_WIDTH: u16 = 4;
+
+/// The slots that fit in a width, with the details that a page asks for.
+pub(super) struct SlotStrip<'a> {
+    history: &'a RunHistory<'a>,
+    spec: SlotStripSpec,
+    grid: LogGrid,
+    width: u16,
+    cell_width: u16,
+}
+
+impl<'a> SlotStrip<'a> {
+    /// The cells narrow as the log grows, and then the oldest slots scroll away.
+    pub(super) fn new(history: &'a RunHistory<'a>, spec: SlotStripSpec, width: u16) -> Self {
+        let first = history.world().context().options.first_slot;
+        let last = last_slot_in_play(history, spec).max(first);
+        // The last column is for the bracket that ends a window.
+        let room = width.saturating_sub(LOG_LABEL_WIDTH + 1).max(MAX_CELL_WIDTH);
+        let needed = u16::try_from(last.0 - first.0 + 1).unwrap_or(u16::MAX);
+        let count = needed.clamp(room / MAX_CELL_WIDTH, room / MIN_CELL_WIDTH);
+        let start = Slot((last.0 + 1).saturating_sub(count.into()));
+        // The end of a wide window must not push the log itself out of sight.
+        let slot_out = history.world().most_advanced_replica().slot_out;
+        let start = start.min(Slot(slot_out.0.saturating_sub(1))).max(first);
+        Self {
+            history,
+            spec,
+            grid: LogGrid::new(history.run.state(), start, count.into()),
+            width,
+            cell_width: (room / count).min(MAX_CELL_WIDTH),
+        }
+    }
+
+    /// Returns the rows, and then a legend of the marks that they use.
+    pub(super) fn lines(&self) -> Vec<Line<'static>> {
+        let numbers = self.grid.slots.iter().map(|it| Span::raw(it.to_string()));
+        let mut lines = vec![self.row("slot", numbers), self.chosen_row()];
+        let mut legend = Vec::new();
+        for (node, cells) in self.history.world().replicas().iter().zip(&self.grid.rows) {
+            let replica = &node.state;
+            let details = chain(
+                self.spec.counters.then(|| self.counter_row(replica)),
+                self.spec.acceptors.then(|| self.acceptor_row(replica)),
+            );
+            if node.up {
+                lines.push(self.replica_row(replica, cells, &mut legend));
+                lines.extend(details);
+            } else {
+                let mut name = Line::styled(replica.id.to_string(), FAULT);
+                pad_to_width(&mut name, LOG_LABEL_WIDTH);
+                lines.push(name + Span::raw("crashed"));
+                lines.extend(details.map(|_| Line::default()));
+            }
+        }
+        legend.extend(self.spec.window.then(|| ("[ ]".to_owned(), "window")));
+        let legend = legend.into_iter().unique_by(|&(_, meaning)| meaning);
+        let mut legend =
+            legend.map(|(mark, meaning)| format!("{mark} = {meaning}").replace(' ', "\u{a0}"));
+        let legend = Line::styled(legend.join(",  "), DIM);
+        lines.extend(wrap_line(&legend, self.width));
+        lines
+    }
+
+    fn row(
+        &self,
+        label: &'static str,
+        cells: impl Iterator<Item = Span<'static>>,
+    ) -> Line<'static> {
+        log_row(Span::styled(label, DIM), cells, self.cell_width)
+    }
+
+    /// A question leaves this row blank, so that nothing moves with the answer.
+    fn chosen_row(&self) -> Line<'static> {
+        if !self.history.view.shows_concept(HideableConcept::Chosen) {
+            return Line::default();
+        }
+        let cells = self.grid.chosen.iter();
+        self.row("chosen", cells.map(|it| chosen_cell_span(self.history, it)))
+    }
+
+    /// Returns the `cells` of `replica`, and adds the marks that need explaining to `legend`.
+    fn replica_row(
+        &self,
+        replica: &Replica,
+        cells: &[LogCell],
+        legend: &mut Vec<(String, &'static str)>,
+    ) -> Line<'static> {
+        let window = self.spec.window.then(|| window_of(self.history, replica));
+        let bracket = |slot| match &window {
+            Some(window) if slot == window.start => Span::styled("[", BOLD),
+            Some(window) if slot == window.end => Span::styled("]", BOLD),
+            Some(_) | None => Span::raw(" "),
+        };
+        let mut line = Line::from(Span::styled(replica.id.to_string(), BOLD));
+        pad_to_width(&mut line, LOG_LABEL_WIDTH - 1);
+        for (&slot, &cell) in self.grid.slots.iter().zip(cells) {
+            let (mut span, meaning) = self.cell_span(replica, slot, cell);
+            legend.extend(meaning.map(|meaning| (span.to_string(), meaning)));
+            let text = truncate(&span.content, self.cell_width - 1);
+            let width = usize::from(self.cell_width - 1);
+            if is_gap(replica, slot) {
+                legend.push(("░░".to_owned(), "gap"));
+                let text = if text.is_empty() || text.width() + 4 > width {
+                    text
+                } else {
+                    format!(" {text} ")
+                };
+                span = Span::styled(format!("{text:░^width$}"), FAULT.patch(BOLD));
+            } else if window.as_ref().is_some_and(|it| it.contains(&slot)) {
+                span = Span::styled(format!("{text:^width$}"), NEUTRAL_FILL);
+            } else {
+                span.content = format!("{text:^width$}").into();
+            }
+            line.extend([bracket(slot), span]);
+        }
+        line.extend(self.grid.slots.last().map(|last| bracket(last.next())));
+        line
+    }
+
+    fn cell_span(
+        &self,
+        replica: &Replica,
+        slot: Slot,
+        cell: LogCell,
+    ) -> (Span<'static>, Option<&'static str>) {
+        match cell {
+            LogCell::Performed(it) if replica.earlier_slot_deciding(slot, it).is_some() => {
+                (Span::styled(format!("-{it}-"), DIM), Some("skipped"))
+            }
+            LogCell::Empty if is_gap(replica, slot) => (Span::raw(""), None),
+            _ => (log_cell_span(self.history, cell), cell.meaning()),
+        }
+    }
+
+    /// Returns `slot_out` and `slot_in` below their slots, and the requests that wait for a slot.
+    fn counter_row(&self, replica: &Replica) -> Line<'static> {
+        let name = |slot: &Slot| {
+            let names: &[&str] = match (*slot == replica.slot_out, *slot == replica.slot_in) {
+                (true, true) => &["out = in", "out,in", "both", "o,i"],
+                (true, false) => &["slot_out", "out"],
+                (false, true) => &["slot_in", "in"],
+                (false, false) => &[""],
+            };
+            let names = names.iter().map(|&it| it.to_owned());
+            Span::raw(first_fitting_text(names, self.cell_width - 1))
+        };
+        let last = replica.slot_out.max(replica.slot_in);
+        let slots = self.grid.slots.iter().filter(|slot| **slot <= last);
+        let mut line = self.row("", slots.map(name));
+        if !replica.requests.is_empty() {
+            let view = self.history.view.marking_commands();
+            let names = comma_separated(replica.requests.iter().map(|&it| view.command_name(it)));
+            let wordings = [format!("requests: [{names}]"), format!("{names} queued")];
+            let room = self.width.saturating_sub(line.width() as u16);
+            line.extend(highlight_notation(&first_fitting_text(wordings, room), PLAIN));
+        }
+        line
+    }
+
+    /// Returns the acceptors that `replica` expects to decide each slot. Beyond its window, it
+    /// can't know them.
+    fn acceptor_row(&self, replica: &Replica) -> Line<'static> {
+        let context = self.history.world().context();
+        let window = window_of(self.history, replica);
+        let known = self.grid.slots.iter().filter(|slot| **slot < window.end);
+        let configurations = known.filter_map(|&slot| replica.configuration_of(context, slot));
+        let mut line = self.row("", std::iter::empty());
+        for (count, configuration) in configurations.dedup_with_count() {
+            let width = self.cell_width * count as u16 - 1;
+            let members = context.acceptors_of(configuration);
+            let names = members.iter().join(" ");
+            let numbers = members.iter().map(|it| it.0).join(",");
+            let inner = usize::from(width - 2);
+            let wordings = [format!("└{names:─^inner$}┘"), names, format!("A{numbers}")];
+            let text = first_fitting_text(wordings, width);
+            let text = format!("{text:^0$} ", width.into());
+            line.push_span(Span::styled(text, configuration_style(configuration)));
+        }
+        line
+    }
+}
+
+fn configuration_style(configuration: Configuration) -> Style {
+    match configuration {
+        Configuration::Initial => PLAIN,
+        Configuration::Installed { command, .. } => theme::command_colors(command).as_text(),
+    }
+}
+
+fn is_gap(replica: &Replica, slot: Slot) -> bool {
+    let last_decided = replica.decisions.keys().next_back();
+    Some(&slot) < last_decided && !replica.decisions.contains_key(&slot)
+}
+
+fn window_of(history: &RunHistory<'_>, replica: &Replica) -> Range<Slot> {
+    replica.slot_out..replica.slot_out.plus(history.world().context().options.window)
+}
+
+/// Returns the highest slot for which the strip has something to show.
+fn last_slot_in_play(history: &RunHistory<'_>, spec: SlotStripSpec) -> Slot {
+    let last_of = |replica: &Replica| {
+        let window_end = Slot(window_of(history, replica).end.0 - 1);
+        let has_window = spec.window || spec.acceptors;
+        chain([replica.slot_in, replica.slot_out], has_window.then_some(window_end))
+    };
+    let replicas = history.world().replicas().iter();
+    let of_replicas = replicas.flat_map(|node| last_of(&node.state));
+    let slots = of_replicas.chain(history.run.history().last_slot());
+    slots.max().unwrap_or_default()
+}

@@ -1,0 +1,194 @@
+//! The narration below the cluster: what happened last, and what happens next.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Margin, Rect, Size};
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Clear, Widget};
+
+use super::text::{
+    display_width, draw_lines, highlight_notation, nth_row, wrap_with_hanging_indent,
+};
+use super::theme;
+use super::theme::{BOLD, DIM, PLAIN, VIOLATION};
+use crate::engine::wording::truncate;
+use crate::tui::app::App;
+use crate::tui::scene::{NarrationStyle, Scene, StatusLine, StatusLineTopic};
+
+const LABEL_WIDTH: u16 = "Last: ".len() as u16;
+/// Maximum number of rows that urgent lines add to the usual height.
+const MAX_EXTRA_ROWS: u16 = 3;
+const SCROLL_HINT: &str = "Press ↓ to read on.";
+
+/// A status line, broken into rows.
+struct WrappedStatusLine {
+    kind: StatusLineTopic,
+    /// The label of the first row, or an empty string.
+    label: &'static str,
+    rows: Vec<String>,
+    text_width: u16,
+    /// Whether this is a notice of several lines, which the arrow keys scroll.
+    can_scroll: bool,
+}
+
+/// The lines of narration, broken into rows.
+pub(super) struct Narration {
+    rows: Vec<Line<'static>>,
+    usual_height: u16,
+    /// Whether a notice of several lines has more rows than it was given.
+    pub(super) is_notice_cut_off: bool,
+}
+
+impl Narration {
+    /// Fits the lines into `usual_height` rows at the bottom of `area`. Urgent lines may take more,
+    /// unless `usual_height` is 0.
+    pub(super) fn new(app: &App, scene: &Scene<'_>, area: Size, usual_height: u16) -> Self {
+        let wrap = |line| WrappedStatusLine::new(scene, line, area.width.saturating_sub(2));
+        let mut lines = match usual_height {
+            0 => Vec::new(),
+            _ => app.status_lines(Some(scene)),
+        };
+        if scene.narration_style == NarrationStyle::WithoutLastStep {
+            lines.retain(|line| line.kind != StatusLineTopic::Last);
+        }
+        let lines: Vec<_> = lines.iter().map(wrap).collect();
+        let heights = allocate_status_rows(&lines, usual_height, area.height);
+        let is_cut_off = |(line, height): (&WrappedStatusLine, &u16)| {
+            line.can_scroll && line.rows.len() > usize::from(*height)
+        };
+        let is_notice_cut_off = lines.iter().zip(&heights).any(is_cut_off);
+        let lines = lines.into_iter().zip(heights);
+        let rows = lines.flat_map(|(line, height)| line.into_rows(height));
+        Self { rows: rows.collect(), usual_height, is_notice_cut_off }
+    }
+
+    pub(super) fn height(&self) -> u16 {
+        self.usual_height.max(self.rows.len() as u16)
+    }
+
+    /// Draws the lines, and `corner_hint` at the end of the last row if there is room.
+    pub(super) fn draw(self, corner_hint: &str, area: Rect, buf: &mut Buffer) {
+        let area = area.inner(Margin::new(1, 0));
+        let last = area.height.saturating_sub(1);
+        let used = self.rows.get(usize::from(last)).map_or(0, Line::width);
+        if used + 2 + usize::from(display_width(corner_hint)) <= area.width.into() {
+            Line::from(Span::styled(corner_hint, DIM))
+                .right_aligned()
+                .render(nth_row(area, last), buf);
+        }
+        draw_lines(self.rows, area, buf);
+    }
+}
+
+/// Draws the notice on a screen that has no narration.
+pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
+    if let Some(notice) = notice {
+        Clear.render(area, buf);
+        Line::styled(truncate(notice, area.width.saturating_sub(2)), BOLD)
+            .render(area.inner(Margin::new(1, 0)), buf);
+    }
+}
+
+/// Returns the number of rows allocated to each line.
+///
+/// Urgent lines have priority and may use rows beyond the `reserved` ones. Every other
+/// line then gets one row, in order of importance, and long lines share the rest. A notice is
+/// gone after the next key, so it may take two thirds of the `available` rows.
+fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, available: u16) -> Vec<u16> {
+    let mut order: Vec<usize> = (0..lines.len()).collect();
+    order.sort_by_key(|index| priority_rank(lines[*index].kind));
+    let mut heights = vec![0; lines.len()];
+    for max_ordinary_height in [1, u16::MAX] {
+        for index in order.iter().copied() {
+            let needed = lines[index].rows.len() as u16;
+            let (wanted, limit) = if lines[index].kind == StatusLineTopic::Notice {
+                (needed, available - available / 3)
+            } else if is_urgent(lines[index].kind) {
+                (needed, reserved + MAX_EXTRA_ROWS)
+            } else {
+                (needed.min(max_ordinary_height), reserved)
+            };
+            let free = limit.saturating_sub(heights.iter().sum());
+            heights[index] = wanted.min(heights[index] + free);
+        }
+    }
+    heights
+}
+
+/// Returns `true` for the lines that matter more than the last step.
+const fn is_urgent(kind: StatusLineTopic) -> bool {
+    priority_rank(kind) < priority_rank(StatusLineTopic::Last)
+}
+
+const fn priority_rank(kind: StatusLineTopic) -> u8 {
+    match kind {
+        StatusLineTopic::Notice | StatusLineTopic::Caption => 0,
+        StatusLineTopic::Explanation | StatusLineTopic::Violation => 1,
+        StatusLineTopic::Last | StatusLineTopic::Chosen(_) => 2,
+        StatusLineTopic::Note => 3,
+        StatusLineTopic::Next => 4,
+    }
+}
+
+impl WrappedStatusLine {
+    fn new(scene: &Scene<'_>, line: &StatusLine, width: u16) -> Self {
+        let label =
+            if scene.narration_style == NarrationStyle::Labeled { line.kind.label() } else { "" };
+        let text_width = width.saturating_sub(label_width(label));
+        let rows = wrap_with_hanging_indent(&line.text, text_width, "");
+        Self {
+            kind: line.kind,
+            label,
+            rows,
+            text_width,
+            can_scroll: line.kind == StatusLineTopic::Notice && line.text.lines().count() > 1,
+        }
+    }
+
+    /// Returns at most `height` styled rows.
+    fn into_rows(mut self, height: u16) -> Vec<Line<'static>> {
+        let Some(last) = usize::from(height).checked_sub(1) else {
+            return Vec::new();
+        };
+        if self.rows.len() > height.into() {
+            let rest = self.rows.split_off(last).join(" ");
+            self.rows.push(if self.can_scroll {
+                SCROLL_HINT.to_owned()
+            } else {
+                truncate_at_sentence_end(&rest, self.text_width)
+            });
+        }
+        let labels = [self.label].into_iter().chain(std::iter::repeat(""));
+        let width = usize::from(label_width(self.label));
+        let rows = self.rows.iter().zip(labels).map(|(text, label)| {
+            let mut row = Line::from(Span::styled(format!("{label:<width$}"), DIM));
+            row.extend(style_status_text(self.kind, text));
+            row
+        });
+        rows.collect()
+    }
+}
+
+const fn label_width(label: &str) -> u16 {
+    if label.is_empty() { 0 } else { LABEL_WIDTH }
+}
+
+pub(super) fn style_status_text(kind: StatusLineTopic, text: &str) -> Line<'static> {
+    match kind {
+        StatusLineTopic::Violation => Span::styled(text.to_owned(), VIOLATION).into(),
+        StatusLineTopic::Chosen(command) => {
+            Span::styled(text.to_owned(), theme::command_colors(command).as_fill()).into()
+        }
+        StatusLineTopic::Last | StatusLineTopic::Notice => highlight_notation(text, BOLD),
+        StatusLineTopic::Next | StatusLineTopic::Note | StatusLineTopic::Explanation => {
+            highlight_notation(text, PLAIN)
+        }
+        StatusLineTopic::Caption => Span::styled(text.to_owned(), theme::NEUTRAL_FILL).into(),
+    }
+}
+
+/// Returns as many whole sentences of `text` as fit in `width`, truncating the first if none fits.
+fn truncate_at_sentence_end(text: &str, width: u16) -> String {
+    let prefixes = text.match_indices(". ").map(|(end, _)| &text[..=end]);
+    let longest = prefixes.take_while(|prefix| display_width(prefix) <= width).last();
+    longest.map_or_else(|| truncate(text, width), str::to_owned)
+}

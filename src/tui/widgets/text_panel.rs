@@ -1,0 +1,285 @@
+//! The text of a lesson or a task, with its choices and the vote grid beside it.
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Block, Borders, Clear, Padding, Widget};
+
+use super::ClickAreas;
+use super::illustration::SpareHeight;
+use super::text::{display_width, draw_lines, markdown_rows, nth_row, wrap_line};
+use super::theme::{BOLD, DIM, SELECTED, SUCCESS_FILL, VIOLATION};
+use crate::engine::narration::VoteTable;
+use crate::engine::syntax::strip_markdown;
+use crate::tui::app::{ChoiceRow, ClickTarget, Key, TextPanel, Verdict};
+
+/// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
+const MIN_HEIGHT: u16 = 5;
+/// Maximum panel height at which the vote grid is still shown beside the text.
+const MAX_HEIGHT_WITH_GRID: u16 = 8;
+const MAX_HEIGHT: u16 = 10;
+/// The explanation of an answer may have this many rows more, because it repeats the question.
+const EXPLANATION_ROWS: u16 = 3;
+/// The panel gets a third of the rows by which the screen is taller than this.
+const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
+/// Maximum text width, for readability.
+const MAX_PAGE_WIDTH: u16 = 76;
+const MAX_TEXT_WIDTH: u16 = 110;
+/// Number of rows above the text of a title page.
+const TITLE_ROWS: u16 = 4;
+/// The blank columns and rows around the text of a statement.
+const STATEMENT_MARGIN: Margin = Margin::new(3, 1);
+const CHOICE_INDENT: u16 = "[1] ".len() as u16;
+
+pub(super) struct TextPanelFit {
+    pub(super) height: u16,
+    /// The height that the text needs, without the choices that may give way.
+    pub(super) needed: u16,
+}
+
+impl TextPanelFit {
+    /// Computes the height of the panel on a screen of `size`.
+    pub(super) fn new(votes: Option<&VoteTable>, text: &TextPanel, size: Size) -> Self {
+        Self::of_whole(votes, &essentials(text), size)
+    }
+
+    fn of_whole(votes: Option<&VoteTable>, text: &TextPanel, size: Size) -> Self {
+        let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
+        let allowance = extra_rows + EXPLANATION_ROWS * u16::from(text.explains_answer());
+        let with_grid = votes.map(VoteTable::min_size).map(|grid| {
+            required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
+        });
+        let needed = with_grid
+            .filter(|height| *height <= MAX_HEIGHT_WITH_GRID + allowance)
+            .unwrap_or_else(|| required_panel_height(text, size.width));
+        let height = needed.clamp(MIN_HEIGHT + extra_rows, MAX_HEIGHT + allowance);
+        Self { height, needed }
+    }
+
+    /// Makes the panel of `text` tall enough for the `others` of its page too, as far as the
+    /// illustration has `spare` rows. After a wrong answer, all choices stay in view if that costs the
+    /// illustration nothing.
+    pub(super) fn with_room_for(
+        self,
+        others: &[(TextPanel, Option<VoteTable>)],
+        text: &TextPanel,
+        size: Size,
+        spare: SpareHeight,
+    ) -> Self {
+        let mut height = self.height;
+        for (other, votes) in others {
+            let essential = Self::new(votes.as_ref(), other, size).height;
+            // A task has a row of narration more than the frame that follows it.
+            let essential = essential + u16::from(other.is_task) - u16::from(text.is_task);
+            height = height.max(essential.min(spare.if_squeezed));
+            let whole = Self::of_whole(votes.as_ref(), other, size).height;
+            if other.verdict == Some(Verdict::Wrong) && whole <= spare.if_whole {
+                height = height.max(whole);
+            }
+        }
+        Self { height, ..self }
+    }
+}
+
+/// Returns `text` without the choices that its explanation isn't about.
+fn essentials(text: &TextPanel) -> TextPanel {
+    let mut essentials = text.clone();
+    essentials.choices.retain(|choice| choice.verdict.is_some() || !text.explains_answer());
+    essentials
+}
+
+/// Draws the panel. If rows are short, the choices that an explanation isn't about give way first.
+/// The vote grid is drawn whole or not at all.
+///
+/// Like the other functions that draw text, it returns `true` if all of the text fits.
+pub(super) fn draw(
+    votes: Option<&VoteTable>,
+    text: &TextPanel,
+    mut area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> bool {
+    if area.is_empty() {
+        return false;
+    }
+    let essentials = &essentials(text);
+    if let Some(grid) = votes {
+        let size = grid.min_size();
+        let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
+        let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);
+        if required_panel_height(essentials, text_area.width).max(size.height) <= area.height {
+            grid.render(grid_area, buf);
+            area = text_area;
+        }
+    }
+    let block = Block::new().borders(Borders::TOP).border_style(DIM).padding(Padding::left(1));
+    let body = Rect { width: body_width(area.width), ..block.inner(area) };
+    block.render(area, buf);
+    draw_verdict(text.verdict, nth_row(area, 0), buf);
+    let has_room = required_panel_height(text, area.width) <= area.height;
+    draw_text_and_choices(if has_room { text } else { essentials }, body, buf, clicks)
+}
+
+/// Fills `row` with the color of `verdict`, and writes that in capitals, for the back row of a class.
+pub(super) fn draw_verdict(verdict: Option<Verdict>, row: Rect, buf: &mut Buffer) {
+    let Some(verdict) = verdict else {
+        return;
+    };
+    let (mark, fill) = mark_and_fill(verdict);
+    Clear.render(row, buf);
+    let word = verdict.to_string().to_uppercase();
+    Line::styled(format!(" {mark} {word}"), fill).render(row, buf);
+}
+
+const fn mark_and_fill(verdict: Verdict) -> (char, Style) {
+    match verdict {
+        Verdict::Right | Verdict::Solved | Verdict::Done => ('✓', SUCCESS_FILL),
+        Verdict::Wrong | Verdict::Mistake => ('✗', VIOLATION),
+    }
+}
+
+/// Returns the height of a statement in `width` columns, including the rule below it.
+pub(super) fn statement_height(text: &TextPanel, width: u16) -> u16 {
+    let width = body_width(width.saturating_sub(2 * STATEMENT_MARGIN.horizontal - 2));
+    prose_height(&text.markdown, width, 1).saturating_add(2 * STATEMENT_MARGIN.vertical + 1)
+}
+
+/// Draws the text with blank lines between its paragraphs, and a rule below it.
+pub(super) fn draw_statement(text: &TextPanel, area: Rect, buf: &mut Buffer) -> bool {
+    let block = Block::new().borders(Borders::BOTTOM).border_style(DIM);
+    let body = block.inner(area).inner(STATEMENT_MARGIN);
+    block.render(area, buf);
+    draw_prose(&text.markdown, body.centered_horizontally(Constraint::Max(MAX_TEXT_WIDTH)), 1, buf)
+}
+
+/// Draws a page that has no cluster, as either a centered question or a title page.
+pub(super) fn draw_text_only_page(
+    title: &str,
+    text: &TextPanel,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> bool {
+    let width = area.width.min(MAX_PAGE_WIDTH);
+    let centered = |extra_rows| {
+        let height = text_and_choices_height(text, width) + extra_rows;
+        area.centered(Constraint::Length(width), Constraint::Length(height))
+    };
+    if !text.choices.is_empty() {
+        // The extra row separates the question from its choices.
+        let body = centered(1);
+        let above = Rect { y: body.y.saturating_sub(2), height: 1, ..body };
+        draw_verdict(text.verdict, above.intersection(area), buf);
+        return draw_text_and_choices(text, body, buf, clicks);
+    }
+    let area = centered(TITLE_ROWS);
+    let rule = Line::from("━".repeat(display_width(title).into()));
+    let title_lines = [Line::styled(title.to_owned(), BOLD), Line::default(), rule];
+    draw_lines(title_lines.map(Line::centered), area, buf);
+    let [_, body] =
+        Layout::vertical([Constraint::Length(TITLE_ROWS), Constraint::Fill(1)]).areas(area);
+    // A list is centered as a block, so that its items stay aligned.
+    let lines = markdown_rows(&text.markdown, u16::MAX, 0);
+    let widest = lines.iter().map(Line::width).max().unwrap_or(0) as u16;
+    draw_prose(&text.markdown, body.centered_horizontally(Constraint::Length(widest)), 0, buf)
+}
+
+/// Draws the text, and the choices at the bottom of `area`.
+pub(super) fn draw_text_and_choices(
+    text: &TextPanel,
+    area: Rect,
+    buf: &mut Buffer,
+    clicks: &mut ClickAreas,
+) -> bool {
+    let choices = text.choices.iter();
+    let heights = choices.map(|choice| Constraint::Length(choice_height(choice, area.width)));
+    let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
+    draw_prose(&text.markdown, areas[0], 0, buf);
+    for (choice, area) in text.choices.iter().zip(&areas[1..]) {
+        let number = u8::try_from(choice.number).unwrap_or(u8::MAX);
+        let [digit_area, text_area] =
+            Layout::horizontal([Constraint::Length(CHOICE_INDENT), Constraint::Fill(1)])
+                .areas(*area);
+        let rows = wrap_line(&choice_paragraph(choice), text_area.width);
+        draw_lines(rows, text_area, buf);
+        // The arrow keys reach the choices after the ninth.
+        if let Some(digit) = char::from_digit(number.into(), 10) {
+            Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
+            clicks.push((*area, ClickTarget::Key(Key::Char(digit))));
+        } else {
+            clicks.push((*area, ClickTarget::Choice(number)));
+        }
+    }
+    text_and_choices_height(text, area.width) <= area.height
+}
+
+/// Draws `markdown` with `gap` rows between its paragraphs, ending with `…` if it doesn't fit.
+fn draw_prose(markdown: &str, area: Rect, gap: u16, buf: &mut Buffer) -> bool {
+    let rows = markdown_rows(markdown, area.width, gap);
+    let is_cut_off = rows.len() > area.height.into();
+    draw_lines(rows, area, buf);
+    if is_cut_off && let Some(last_row) = area.rows().next_back() {
+        Line::from(" …").right_aligned().render(last_row, buf);
+    }
+    !is_cut_off
+}
+
+fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
+    u16::try_from(markdown_rows(markdown, width, gap).len()).unwrap_or(u16::MAX)
+}
+
+fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
+    let text = strip_markdown(&choice.text);
+    match choice.verdict.map(mark_and_fill) {
+        Some((mark, fill)) => Span::styled(format!("{text}\u{a0}{mark}"), fill).into(),
+        None if choice.is_selected => Span::styled(text, SELECTED).into(),
+        None => Line::from(text),
+    }
+}
+
+fn choice_height(choice: &ChoiceRow, width: u16) -> u16 {
+    let width = width.saturating_sub(CHOICE_INDENT);
+    u16::try_from(wrap_line(&choice_paragraph(choice), width).len()).unwrap_or(u16::MAX)
+}
+
+fn body_width(panel_width: u16) -> u16 {
+    panel_width.saturating_sub(2).clamp(1, MAX_TEXT_WIDTH)
+}
+
+/// Returns the height of a panel of `width` columns, including its separator.
+fn required_panel_height(text: &TextPanel, width: u16) -> u16 {
+    text_and_choices_height(text, body_width(width)).saturating_add(1)
+}
+
+pub(super) fn text_and_choices_height(text: &TextPanel, width: u16) -> u16 {
+    let prose_height = prose_height(&text.markdown, width, 0);
+    let choice_heights = text.choices.iter().map(|choice| choice_height(choice, width));
+    choice_heights.fold(prose_height, u16::saturating_add)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wrapped_choice_has_a_hanging_indent() {
+        let choice = ChoiceRow {
+            number: 1,
+            text: "Only the highest ballot".to_owned(),
+            is_selected: false,
+            verdict: None,
+        };
+        let text = TextPanel {
+            markdown: "Which?".to_owned(),
+            choices: vec![choice],
+            ..TextPanel::default()
+        };
+        let mut buf = Buffer::empty(Rect::new(0, 0, 20, text_and_choices_height(&text, 20)));
+        draw_text_and_choices(&text, buf.area, &mut buf, &mut Vec::new());
+        assert_eq!(
+            crate::tui::widgets::buffer_to_string(&buf),
+            "Which?\n[1] Only the highest\n    ballot"
+        );
+    }
+}

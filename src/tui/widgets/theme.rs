@@ -1,0 +1,244 @@
+//! The colors and text styles, and the display options that restrict them.
+//!
+//! The colors are fixed entries of the 256-color palette, because most of the 16 themeable colors
+//! are unreadable on either a light or a dark background. Every color here is readable on both,
+//! and no state is conveyed by color alone.
+
+use ratatui::buffer::{Buffer, Cell};
+use ratatui::style::{Color, Modifier, Style};
+use ratatui::widgets::{Block, BorderType};
+
+use crate::engine::protocol::{CommandId, LeaderId};
+use crate::engine::sim::Notation;
+use crate::engine::syntax::is_unprintable;
+
+pub(super) const PLAIN: Style = Style::new();
+pub(super) const BOLD: Style = Style::new().add_modifier(Modifier::BOLD);
+pub(super) const DIM: Style = Style::new().add_modifier(Modifier::DIM);
+/// The item that the user is picking, or else the value that the last step changed.
+pub(super) const SELECTED: Style = Style::new().add_modifier(Modifier::REVERSED);
+
+/// It leans toward crimson, because an orange that is readable on white is close to plain red.
+const RED: Color = Color::Indexed(197);
+const GREEN: Color = Color::Indexed(28);
+const BLACK: Color = Color::Indexed(16);
+const WHITE: Color = Color::Indexed(231);
+/// Background color reserved for safety violations.
+const ALARM: Color = Color::Indexed(160);
+const STUCK: Color = Color::Indexed(125);
+const WARNING: Color = Color::Indexed(226);
+
+pub(super) const FAULT: Style = Style::new().fg(RED);
+pub(super) const HEALTHY: Style = Style::new().fg(GREEN);
+pub(super) const SUCCESS_FILL: Style = bold_on_background(WHITE, GREEN);
+pub(super) const VIOLATION: Style = bold_on_background(WHITE, ALARM);
+/// The verdicts on progress other than "can decide".
+pub(super) const STUCK_FILL: Style = bold_on_background(WHITE, STUCK);
+pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING);
+
+/// A rejection that moves next, or that has just been delivered.
+pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
+/// A fill that belongs to no ballot. Gray would look like reverse video.
+pub(super) const NEUTRAL_FILL: Style = bold_on_background(WHITE, Color::Indexed(60));
+
+/// The box of a node that is down, and its badge. No colored text is readable on this gray.
+pub(super) const CRASHED_FILL: Style = PLAIN.fg(WHITE).bg(Color::Indexed(240));
+pub(super) const CRASHED_BADGE: Style = bold_on_background(WHITE, Color::Indexed(161));
+
+/// The colors of one leader's ballots, as indices of the palette.
+struct LeaderColors {
+    text: u8,
+    fill: u8,
+    text_on_fill: Color,
+    /// Lighter than the fill, so that a message outshines the titles.
+    message: u8,
+}
+
+/// Blue and orange come first, because they differ in every kind of color blindness.
+#[rustfmt::skip]
+const LEADER_COLORS: [LeaderColors; 5] = [
+    LeaderColors { text: 33,  fill: 26,  text_on_fill: WHITE, message: 117 },
+    LeaderColors { text: 166, fill: 208, text_on_fill: BLACK, message: 216 },
+    LeaderColors { text: 170, fill: 127, text_on_fill: WHITE, message: 213 },
+    LeaderColors { text: 30,  fill: 29,  text_on_fill: WHITE, message: 121 },
+    LeaderColors { text: 99,  fill: 141, text_on_fill: BLACK, message: 183 },
+];
+
+/// The colors of one command, as indices of the palette.
+pub(super) struct CommandColors {
+    /// A darker shade of the fill, which would be unreadable as text on white.
+    text: u8,
+    fill: u8,
+}
+
+impl CommandColors {
+    /// Returns the style of the command's name.
+    pub(super) const fn as_text(&self) -> Style {
+        BOLD.fg(Color::Indexed(self.text)).not_dim()
+    }
+
+    /// Returns the style of the command once it is chosen or decided. Each command has its own
+    /// background color, so matching logs are easy to spot.
+    pub(super) const fn as_fill(&self) -> Style {
+        bold_on_background(BLACK, Color::Indexed(self.fill))
+    }
+}
+
+#[rustfmt::skip]
+const COMMAND_COLORS: [CommandColors; Notation::COMMAND_MARKS.len()] = [
+    CommandColors { text: 136, fill: 221 },
+    CommandColors { text: 37,  fill: 116 },
+    CommandColors { text: 64,  fill: 150 },
+    CommandColors { text: 168, fill: 218 },
+];
+
+/// Returns a style that sets both colors, so that it looks the same on any background.
+const fn bold_on_background(foreground: Color, background: Color) -> Style {
+    BOLD.remove_modifier(Modifier::DIM.union(Modifier::REVERSED)).fg(foreground).bg(background)
+}
+
+/// Returns the border of a box that needs no attention.
+pub(super) fn rounded_block() -> Block<'static> {
+    Block::bordered().border_type(BorderType::Rounded).border_style(DIM)
+}
+
+fn leader_colors(leader: LeaderId) -> &'static LeaderColors {
+    &LEADER_COLORS[usize::from(leader.0) % LEADER_COLORS.len()]
+}
+
+/// Returns the style of a leader's name and of its ballots.
+pub(super) fn leader_style(leader: LeaderId) -> Style {
+    Style::new().fg(Color::Indexed(leader_colors(leader).text)).not_dim()
+}
+
+/// Returns the style of an area that belongs to one of `leader`'s ballots.
+pub(super) fn leader_fill(leader: LeaderId) -> Style {
+    let colors = leader_colors(leader);
+    bold_on_background(colors.text_on_fill, Color::Indexed(colors.fill))
+}
+
+/// Returns the style of a filled label whose message carries one of `leader`'s ballots.
+pub(super) fn message_fill(leader: LeaderId) -> Style {
+    bold_on_background(BLACK, Color::Indexed(leader_colors(leader).message))
+}
+
+pub(super) fn command_colors(command: CommandId) -> &'static CommandColors {
+    &COMMAND_COLORS[command.index() % COMMAND_COLORS.len()]
+}
+
+/// Returns the colors of the command whose name follows `mark`, or `None` if that is not a mark.
+pub(super) fn colors_for_mark(mark: char) -> Option<&'static CommandColors> {
+    let index = Notation::COMMAND_MARKS.iter().position(|it| *it == mark)?;
+    Some(&COMMAND_COLORS[index])
+}
+
+/// Returns the style of the votes that have just chosen `command`. It looks like its fill,
+/// but is in reverse video, so that it also stands out without color.
+pub(super) fn choosing_vote_style(command: CommandId) -> Style {
+    BOLD.fg(Color::Indexed(command_colors(command).fill)).bg(BLACK).reversed()
+}
+
+/// Returns the red, green and blue components of a color that the screen uses.
+///
+/// Returns `None` for the terminal's default color and its 16 themeable ones.
+pub fn color_to_rgb(color: Color) -> Option<[u8; 3]> {
+    const CUBE_LEVELS: [u8; 6] = [0, 95, 135, 175, 215, 255];
+    match color {
+        Color::Indexed(index @ 16..=231) => {
+            let cube = usize::from(index - 16);
+            Some([cube / 36, cube / 6 % 6, cube % 6].map(|level| CUBE_LEVELS[level]))
+        }
+        Color::Indexed(index @ 232..) => Some([8 + 10 * (index - 232); 3]),
+        _ => None,
+    }
+}
+
+/// Restrictions on the colors and characters of the screen.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct DisplayOptions {
+    /// Uses no colors.
+    pub is_monochrome: bool,
+    /// Draws nothing dim, and colored text in bold, for projectors.
+    pub is_high_contrast: bool,
+    /// Uses only ASCII characters.
+    pub is_ascii: bool,
+}
+
+/// Non-ASCII characters, each group with its replacement.
+const ASCII_FALLBACKS: &[(&str, char)] = &[
+    ("─━–—", '-'),
+    ("═", '='),
+    ("│┃║▌", '|'),
+    ("╌┄┈╍┅┉·▁▂", '.'),
+    ("╎┆┊╏┇┋░▃▄", ':'),
+    ("╭╮╰╯├┤┬┴┼┌┐└┘┏┓┗┛┣┫┳┻╋┯┷±", '+'),
+    ("█▅▆▇≠", '#'),
+    ("⟨", '('),
+    ("⟩", ')'),
+    ("…", '~'),
+    ("←◂◃◀◁≤", '<'),
+    ("→▸▹▶▷≥", '>'),
+    ("○•", 'o'),
+    ("✕✗×", 'x'),
+    ("⊘", '/'),
+    ("↑▴▵▲△", '^'),
+    ("↓▾▿▼▽", 'v'),
+    ("✓", '*'),
+    ("●", '@'),
+    ("“”", '"'),
+    ("\u{a0}", ' '),
+];
+
+impl DisplayOptions {
+    pub(super) fn apply_to_buffer(self, buf: &mut Buffer) {
+        for cell in &mut buf.content {
+            // Marks are dropped. File names and titles may also contain bidirectional overrides.
+            if cell.symbol().contains(is_unprintable) {
+                let symbol = cell.symbol().replace(Notation::is_mark, "");
+                let is_printable = !symbol.contains(is_unprintable);
+                cell.set_symbol(if is_printable { &symbol } else { "?" });
+            }
+            if self.is_monochrome {
+                remove_colors(cell);
+            }
+            if self.is_high_contrast {
+                raise_contrast(cell);
+            }
+            if self.is_ascii && !cell.symbol().is_ascii() {
+                cell.set_symbol(&self.apply_to_text(cell.symbol()));
+            }
+        }
+    }
+
+    /// Returns `text` with its non-ASCII characters replaced, if the options require that.
+    pub fn apply_to_text(self, text: &str) -> String {
+        if self.is_ascii { text.chars().map(ascii_fallback).collect() } else { text.to_owned() }
+    }
+}
+
+fn ascii_fallback(symbol: char) -> char {
+    if symbol.is_ascii() {
+        return symbol;
+    }
+    let mut groups = ASCII_FALLBACKS.iter();
+    let group = groups.find(|(symbols, _)| symbols.contains(symbol));
+    group.map_or('?', |(_, fallback)| *fallback)
+}
+
+fn remove_colors(cell: &mut Cell) {
+    if [ALARM, STUCK, WARNING, GREEN].contains(&cell.bg) {
+        cell.modifier.insert(Modifier::REVERSED);
+    }
+    if Some(cell.bg) == CRASHED_FILL.bg {
+        cell.set_style(DIM.not_bold());
+    }
+    cell.set_fg(Color::Reset).set_bg(Color::Reset);
+}
+
+/// Changes no color, since one that is better on a dark background is worse on a light one.
+fn raise_contrast(cell: &mut Cell) {
+    cell.modifier.remove(Modifier::DIM);
+    if cell.bg == Color::Reset && cell.fg != Color::Reset {
+        cell.modifier.insert(Modifier::BOLD);
+    }
+}

@@ -1,0 +1,201 @@
+//! The plot of throughput or latency over virtual time.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use ratatui::buffer::Buffer;
+use ratatui::layout::{Constraint, Layout, Offset, Rect};
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+use ratatui::widgets::{Sparkline, Widget};
+
+use super::text::{display_width, first_fitting_text, heading_line, nth_row};
+use super::theme;
+use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
+use crate::engine::narration::summarize_option_change;
+use crate::engine::sim::{Clock, PlotQuantity, TimeAxisMark, TimingSetting};
+use crate::engine::wording::truncate;
+
+/// The width of the vertical axis with its numbers.
+const SCALE_WIDTH: u16 = 6;
+/// Labels take no row that the title, the axis and two rows of bars need.
+const MIN_ROWS_BESIDE_LABELS: u16 = 4;
+/// In a lower plot, elections are marked on the time axis.
+const MIN_HEIGHT_FOR_ELECTION_ROW: u16 = 8;
+const MIN_WIDTH_FOR_LEGEND: u16 = 50;
+/// The steps in which a bar grows within one row.
+const LEVELS_PER_ROW: u16 = 8;
+
+/// A quantity as bars, with faults, changes of settings and elections below them.
+pub(super) struct ThroughputPlot<'a> {
+    pub(super) clock: &'a Clock,
+    pub(super) quantity: PlotQuantity,
+    /// The time up to which there are bars.
+    pub(super) now: Duration,
+    /// The times at the left and right edges.
+    pub(super) span: Range<Duration>,
+}
+
+/// The text below the axis for one event.
+struct Label {
+    text: String,
+    /// Its place, within the rows of labels.
+    area: Rect,
+}
+
+impl Widget for ThroughputPlot<'_> {
+    fn render(self, area: Rect, buf: &mut Buffer) {
+        let election_rows = u16::from(area.height >= MIN_HEIGHT_FOR_ELECTION_ROW);
+        let split = |row| {
+            Layout::horizontal([Constraint::Length(SCALE_WIDTH), Constraint::Fill(1)]).areas(row)
+        };
+        let spare_rows = area.height.saturating_sub(MIN_ROWS_BESIDE_LABELS + election_rows);
+        let labels = self.place_labels(area.width, spare_rows);
+        let needed_rows = labels.iter().map(|label| label.area.bottom()).max();
+        let [title, bars, axis, times, label_rows] = Layout::vertical([
+            Constraint::Length(1),
+            Constraint::Fill(1),
+            Constraint::Length(1),
+            Constraint::Length(election_rows),
+            Constraint::Length(needed_rows.unwrap_or(0)),
+        ])
+        .areas(area);
+        let ([scale, bars], [origin, axis]) = (split(bars), split(axis));
+        self.draw_title(title, buf);
+        self.draw_bars(scale, bars, buf);
+        Line::styled("0 ┼", DIM).right_aligned().render(origin, buf);
+        heading_line("", axis.width).render(axis, buf);
+        let [start, elections] = split(times);
+        let seconds = format!("{:.0} s ", self.span.start.as_secs_f64());
+        Line::styled(seconds, DIM).right_aligned().render(start, buf);
+        let elections = if election_rows > 0 { elections } else { axis };
+        self.draw_marks(axis, elections, buf);
+        for Label { text, area } in labels {
+            let area = area + Offset::new(label_rows.x.into(), label_rows.y.into());
+            Line::from(text).render(area.intersection(label_rows), buf);
+        }
+    }
+}
+
+impl ThroughputPlot<'_> {
+    fn draw_title(&self, area: Rect, buf: &mut Buffer) {
+        let titles = match self.quantity {
+            PlotQuantity::Throughput => {
+                ["Commands completed in each second", "Commands per second"]
+            }
+            PlotQuantity::Latency => ["Latency of the latest command, in ms", "Latency in ms"],
+        };
+        let title = first_fitting_text(titles.map(str::to_owned), area.width);
+        Span::styled(title, BOLD).render(area, buf);
+        if area.width >= MIN_WIDTH_FOR_LEGEND {
+            Span::styled("▴ election", DIM).into_right_aligned_line().render(area, buf);
+        }
+    }
+
+    fn draw_bars(&self, scale: Rect, area: Rect, buf: &mut Buffer) {
+        let columns = u32::from(area.width);
+        let time_of = |column| self.span.start + self.length() * column / columns;
+        let heights: Vec<f64> = (0..columns)
+            .map(|column| time_of(column)..time_of(column + 1))
+            .take_while(|interval| interval.end <= self.now)
+            .map(|interval| self.clock.metrics().bar_height(self.quantity, interval))
+            .collect();
+        let top = round_up_scale(heights.iter().copied().fold(0.0, f64::max));
+        for row in scale.rows() {
+            Line::styled("│", DIM).right_aligned().render(row, buf);
+        }
+        Line::styled(format!("{top} ┤"), DIM).right_aligned().render(nth_row(scale, 0), buf);
+        // Rounding up keeps a low bar from looking like an outage.
+        let levels = area.height * LEVELS_PER_ROW;
+        let level_of = |height: f64| (height * f64::from(levels) / top).ceil() as u64;
+        Sparkline::default()
+            .data(heights.into_iter().map(level_of))
+            .max(levels.into())
+            .style(HEALTHY)
+            .render(area, buf);
+    }
+
+    /// Draws the symbol of each event on the `axis`, and that of each election in its own row.
+    fn draw_marks(&self, axis: Rect, elections: Rect, buf: &mut Buffer) {
+        for (time, mark) in self.clock.metrics().marks_since(self.span.start) {
+            let (symbol, style, row) = match mark {
+                TimeAxisMark::Election(ballot) => {
+                    ("▴", theme::leader_style(ballot.leader), elections)
+                }
+                TimeAxisMark::Crash(_) => ("✗", FAULT, axis),
+                TimeAxisMark::LinkCut => ("║", FAULT, axis),
+                TimeAxisMark::Slowdown(_) => ("~", FAULT, axis),
+                TimeAxisMark::Restart(_) | TimeAxisMark::NetworkRepair => ("+", HEALTHY, axis),
+                TimeAxisMark::Setting(_) | TimeAxisMark::Option(_) => ("┴", PLAIN, axis),
+            };
+            let cell = Rect::new(row.x + self.column_of(time, row.width), row.y, 1, 1);
+            Span::styled(symbol, Style::reset().patch(style)).render(cell.intersection(row), buf);
+        }
+    }
+
+    /// Names the events, in `rows` of `width` columns. A label goes below its mark, in the first
+    /// row that has room. The newest is placed first, so it is the last to be left out.
+    fn place_labels(&self, width: u16, rows: u16) -> Vec<Label> {
+        let marks = self.clock.metrics().marks_since(self.span.start);
+        let events = marks.filter_map(|(time, mark)| Some((time, describe_mark(mark)?)));
+        let mut labels: Vec<Label> = Vec::new();
+        for (time, event) in events.rev() {
+            let seconds = (time.as_secs_f64() * 10.0).round() / 10.0;
+            let text = truncate(&format!("{seconds} s: {event}"), width);
+            let length = display_width(&text);
+            let mark = SCALE_WIDTH + self.column_of(time, width.saturating_sub(SCALE_WIDTH));
+            let x = mark.min(width.saturating_sub(length));
+            let mut places = (0..rows).map(|y| Rect::new(x, y, length + 2, 1));
+            let is_free = |area: &Rect| labels.iter().all(|label| !label.area.intersects(*area));
+            if let Some(area) = places.find(is_free) {
+                labels.push(Label { text, area });
+            }
+        }
+        labels
+    }
+
+    fn column_of(&self, time: Duration, width: u16) -> u16 {
+        let fraction = time.saturating_sub(self.span.start).div_duration_f64(self.length());
+        ((fraction * f64::from(width)) as u16).min(width.saturating_sub(1))
+    }
+
+    fn length(&self) -> Duration {
+        self.span.end.saturating_sub(self.span.start)
+    }
+}
+
+/// Returns the top of the scale for bars up to `peak`. It moves in large steps, so it seldom does.
+fn round_up_scale(peak: f64) -> f64 {
+    let peak = peak.max(2.0);
+    let unit = 10_f64.powf(peak.log10().floor());
+    let mut tops = [1.5, 2.0, 3.0, 4.0, 6.0].into_iter().map(|factor| factor * unit);
+    tops.find(|&top| peak <= top).unwrap_or(10.0 * unit)
+}
+
+/// Returns `None` for an election, of which there are too many to name.
+fn describe_mark(mark: TimeAxisMark) -> Option<String> {
+    Some(match mark {
+        TimeAxisMark::Election(_) => return None,
+        TimeAxisMark::Crash(machine) => format!("{machine} crashes"),
+        TimeAxisMark::Restart(machine) => format!("{machine} restarts"),
+        TimeAxisMark::LinkCut => "partition".to_owned(),
+        TimeAxisMark::Slowdown(machine) => format!("{machine} is slow"),
+        TimeAxisMark::NetworkRepair => "network heals".to_owned(),
+        TimeAxisMark::Option(change) => summarize_option_change(change).to_lowercase(),
+        TimeAxisMark::Setting(setting) => describe_setting(setting),
+    })
+}
+
+fn describe_setting(setting: TimingSetting) -> String {
+    match setting {
+        TimingSetting::Seed(seed) => format!("seed {seed}"),
+        TimingSetting::Delay(time) => format!("message delay {} ms", time.as_millis()),
+        TimingSetting::Jitter(percent) => format!("jitter {percent}%"),
+        TimingSetting::Loss(percent) => format!("{percent}% of messages lost"),
+        TimingSetting::Service(time) => format!("{} ms of work per message", time.as_millis()),
+        TimingSetting::Disk(time) => format!("disk write {} ms", time.as_millis()),
+        TimingSetting::Ping(time) => format!("ping every {} ms", time.as_millis()),
+        TimingSetting::Timeout(time) => format!("timeout {} ms", time.as_millis()),
+        TimingSetting::BackOff(policy) => policy.label().to_owned(),
+    }
+}
