@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use super::leader::beaten_vote;
 use super::phrases::join_with_and;
+use super::roles::leader::beaten_vote;
 use super::{HideableConcept, ViewOptions};
 use crate::engine::protocol::{
     AcceptorId, HandlerBranch, Leader, LeaderBranch, MessageKind, PValue, PhaseRequest, ProcessId,

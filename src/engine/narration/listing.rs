@@ -66,8 +66,8 @@ pub(super) const fn header(text: &'static str) -> CodeLine {
 /// Defines a [`Listing`], and a static for each of its lines so that a trace can refer to them.
 macro_rules! listing {
     ($listing:ident, $title:expr, $($name:ident = $line:expr),* $(,)?) => {
-        $(static $name: super::listing::CodeLine = $line;)*
-        pub(super) static $listing: super::listing::Listing = super::listing::Listing {
+        $(static $name: $crate::engine::narration::listing::CodeLine = $line;)*
+        pub(crate) static $listing: $crate::engine::narration::listing::Listing = $crate::engine::narration::listing::Listing {
             title: $title,
             lines: &[$(&$name),*],
         };

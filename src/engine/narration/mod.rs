@@ -5,17 +5,13 @@
 //! [`Step`](crate::engine::sim::Step) and the [`ViewOptions`]; nothing is drawn. All text uses the
 //! slides' notation.
 
-mod acceptor;
 mod actions;
 mod box_contents;
-mod client;
 mod cluster_remarks;
-mod commander;
 mod description;
 mod environment;
 mod garbage_collection;
 mod grids;
-mod leader;
 mod listing;
 mod losses;
 mod milestone;
@@ -23,8 +19,7 @@ mod phrases;
 mod progress;
 mod protocol_help;
 pub mod pseudocode;
-mod replica;
-mod scout;
+mod roles;
 mod step;
 mod view_options;
 mod violation;
@@ -37,11 +32,11 @@ pub use cluster_remarks::{
 pub use description::SUMMARY_WIDTH;
 pub use environment::summarize_option_change;
 pub use grids::{LogCell, LogGrid, PValueVoteRow, VoteTable};
-pub use leader::takeover_remark;
 pub use losses::loss_remark;
 pub use milestone::Milestone;
 pub use phrases::{NARRATION_WIDTH, first_that_fits, join_with_and, join_with_or};
 pub use progress::{progress_wordings, repair_advice, standstill_reason, timed_stall_hint};
+pub use roles::leader::takeover_remark;
 pub use step::{narrate_step, preview_action_narration, summarize_step};
 pub use view_options::{HideableConcept, ProcessGroup, ViewItem, ViewOptions};
 pub use violation::{SafetyStatus, describe_violation};

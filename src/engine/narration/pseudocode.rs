@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 
+use super::garbage_collection;
 pub use super::listing::{CodeLine, Listing, ValueAnnotation};
 use super::listing::{Trace, header, line};
-use super::replica::caches_results;
+use super::roles::replica::caches_results;
+use super::roles::{acceptor, client, commander, leader, replica, scout};
 use super::view_options::ViewOptions;
-use super::{acceptor, client, commander, garbage_collection, leader, replica, scout};
 use crate::engine::protocol::{HandlerBranch, OnLowerP2b, ProcessId};
 use crate::engine::sim::{Action, Event, ProcessRef, Step};
 

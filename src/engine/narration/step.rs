@@ -6,8 +6,9 @@
 
 use super::actions::action_label;
 use super::description::{SUMMARY_WIDTH, StepDescription};
+use super::roles::{acceptor, client, leader, replica};
 use super::view_options::{HideableConcept, ViewOptions};
-use super::{acceptor, client, environment, garbage_collection, leader, replica};
+use super::{environment, garbage_collection};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, NotEnabled, State, Step};
 use crate::engine::wording::truncate;

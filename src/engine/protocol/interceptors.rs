@@ -7,7 +7,7 @@
 
 use std::collections::btree_set;
 
-use super::replica::respond;
+use super::roles::replica::respond;
 use super::{
     Acceptor, Ballot, Bug, Client, HandlerBranch, HandlerOutput, Leader, LeaderId, Message, Op,
     PValue, ProcessId, ProtocolContext, Replica, ReplicaBranch, Role, Scout, SharedSet, Slot, pmax,

@@ -57,38 +57,30 @@
 //!
 //! Invariants with a `D` (derived) code are not numbered in the paper, but follow from it.
 
-mod acceptor;
 mod ballot;
 mod bug;
-mod client;
 mod collections;
 mod command;
 mod command_name;
-mod commander;
 mod configuration;
 mod context;
 mod decisions;
 mod handler_branch;
 pub(crate) mod interceptors;
 mod invariant;
-mod leader;
 mod message;
 mod options;
 mod process_id;
 mod quorum;
-mod replica;
 mod role;
-mod scout;
+mod roles;
 mod stable_field;
 
-pub use acceptor::Acceptor;
 pub use ballot::{Ballot, PValue, Slot, pmax};
 pub use bug::{Bug, BugGroup};
-pub use client::Client;
 pub use collections::{SharedList, SharedMap, SharedSet};
 pub use command::{Command, CommandId, KeyValueStore, Op, OpResult};
 pub use command_name::{CommandName, InvalidCommandName, OPERATION_NAMES};
-pub use commander::Commander;
 pub use configuration::Configuration;
 pub use context::{Cluster, Phase, ProtocolContext};
 pub use decisions::Decisions;
@@ -97,7 +89,6 @@ pub use handler_branch::{
     ReplicaBranch, ScoutBranch,
 };
 pub use invariant::Invariant;
-pub use leader::Leader;
 pub use message::{Message, MessageKind, PhaseRequest};
 pub use options::{
     LeaderStart, LocalDelivery, OnDuplicateRequest, OnLowerP2b, OnPreempted, OptionValue, P2aRule,
@@ -105,7 +96,11 @@ pub use options::{
 };
 pub use process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
 pub use quorum::{AcceptorSet, Quorum};
-pub use replica::Replica;
 pub use role::{HandlerOutput, Role};
-pub use scout::Scout;
+pub use roles::acceptor::Acceptor;
+pub use roles::client::Client;
+pub use roles::commander::Commander;
+pub use roles::leader::Leader;
+pub use roles::replica::Replica;
+pub use roles::scout::Scout;
 pub use stable_field::StableField;

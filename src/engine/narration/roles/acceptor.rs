@@ -1,19 +1,19 @@
 //! An acceptor's steps, as sentences and as pseudocode (Figure 4).
 
-use super::ViewOptions;
-use super::description::{
+use crate::engine::narration::ViewOptions;
+use crate::engine::narration::description::{
     StepDescription, first_fitting_narration, first_fitting_summary, join_effect_and_cause,
 };
-use super::listing::{BallotOperator, Trace, header, line, listing};
-use super::phrases::format_ballot_num;
-use super::view_options::HideableConcept;
+use crate::engine::narration::listing::{BallotOperator, Trace, header, line, listing};
+use crate::engine::narration::phrases::format_ballot_num;
+use crate::engine::narration::view_options::HideableConcept;
 use crate::engine::protocol::{
     Acceptor, AcceptorBranch, AcceptorId, Ballot, HandlerBranch, Message, P2aRule, PValue, Slot,
 };
 use crate::engine::sim::Step;
 use crate::engine::wording::format_count;
 
-pub(super) fn describe_acceptor_step(
+pub(crate) fn describe_acceptor_step(
     view: &ViewOptions,
     step: &Step,
     id: AcceptorId,
@@ -179,7 +179,7 @@ listing!(
     DISCARD_PVALUES = header("state reduction: discard slot s's other pvalues"),
 );
 
-pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Acceptor, branch: AcceptorBranch) {
+pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Acceptor, branch: AcceptorBranch) {
     let ballot_num = before.ballot_num;
     match branch {
         AcceptorBranch::P1aAdopt { ballot } | AcceptorBranch::P1aReject { ballot } => {

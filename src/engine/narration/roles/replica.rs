@@ -1,11 +1,11 @@
 //! A replica's steps, as sentences and as pseudocode (Figure 1).
 
-use super::ViewOptions;
-use super::description::{
+use crate::engine::narration::ViewOptions;
+use crate::engine::narration::description::{
     StepDescription, describe_reply_to_learn, first_fitting_narration, first_fitting_summary,
     join_effect_and_cause,
 };
-use super::listing::{Trace, header, line, listing};
+use crate::engine::narration::listing::{Trace, header, line, listing};
 use crate::engine::protocol::{
     CommandId, Configuration, HandlerBranch, OnDuplicateRequest, ProtocolOptions, Replica,
     ReplicaBranch, ReplicaId, Slot,
@@ -13,7 +13,7 @@ use crate::engine::protocol::{
 use crate::engine::sim::Step;
 use crate::engine::wording::{comma_separated, format_count};
 
-pub(super) fn describe_replica_step(
+pub(crate) fn describe_replica_step(
     view: &ViewOptions,
     step: &Step,
     id: ReplicaId,
@@ -309,11 +309,11 @@ listing!(
     ANSWER_READ = header("if c is a get: send apply(c) to its client; return"),
 );
 
-pub(super) fn caches_results(options: &ProtocolOptions) -> bool {
+pub(crate) fn caches_results(options: &ProtocolOptions) -> bool {
     options.duplicate_request == OnDuplicateRequest::Answer
 }
 
-pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: ReplicaBranch) {
+pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: ReplicaBranch) {
     let after = trace.step.after.world.replica_state(before.id);
     let view = trace.view;
     let name = |command| view.command_name(command);

@@ -1,14 +1,14 @@
 //! The scout (Figure 6b): runs phase 1 for one ballot.
 
-use super::ballot::{Ballot, PValue};
-use super::collections::SharedSet;
-use super::configuration::Configuration;
-use super::context::{Phase, ProtocolContext};
-use super::handler_branch::ScoutBranch;
-use super::message::Message;
-use super::process_id::{AcceptorId, LeaderId};
-use super::quorum::{AcceptorSet, Quorum};
-use super::role::{HandlerOutput, ThreadStatus};
+use crate::engine::protocol::ballot::{Ballot, PValue};
+use crate::engine::protocol::collections::SharedSet;
+use crate::engine::protocol::configuration::Configuration;
+use crate::engine::protocol::context::{Phase, ProtocolContext};
+use crate::engine::protocol::handler_branch::ScoutBranch;
+use crate::engine::protocol::message::Message;
+use crate::engine::protocol::process_id::{AcceptorId, LeaderId};
+use crate::engine::protocol::quorum::{AcceptorSet, Quorum};
+use crate::engine::protocol::role::{HandlerOutput, ThreadStatus};
 
 /// The state of a scout (Figure 6b), which tries to get one ballot adopted by a quorum.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

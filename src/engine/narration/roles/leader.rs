@@ -9,12 +9,12 @@ use std::ops::RangeInclusive;
 
 use itertools::{Itertools, chain};
 
-use super::ViewOptions;
-use super::description::{
+use crate::engine::narration::ViewOptions;
+use crate::engine::narration::description::{
     StepDescription, describe_reply_to_learn, first_fitting_narration, join_effect_and_cause,
 };
-use super::listing::{BallotOperator, Trace, header, line, listing};
-use super::phrases::{
+use crate::engine::narration::listing::{BallotOperator, Trace, header, line, listing};
+use crate::engine::narration::phrases::{
     MAX_LISTED, format_ballot_num, join_with_and, monitored_leader_names, spell_count_with_noun,
 };
 use crate::engine::protocol::{
@@ -25,7 +25,7 @@ use crate::engine::protocol::{
 use crate::engine::sim::{Action, ProcessRef, Step};
 use crate::engine::wording::comma_separated;
 
-pub(super) fn describe_leader_step(
+pub(crate) fn describe_leader_step(
     view: &ViewOptions,
     step: &Step,
     id: LeaderId,
@@ -410,7 +410,7 @@ fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Opti
 
 /// Returns the highest vote for another command in the slot of `winner`, among those that are
 /// reported to the leader whose phase 1 ends in `step`.
-pub(super) fn beaten_vote(step: &Step, winner: PValue) -> Option<PValue> {
+pub(crate) fn beaten_vote(step: &Step, winner: PValue) -> Option<PValue> {
     let envelope = step.action.envelope()?;
     let ProcessRef::Leader(leader) = step.before.world.process(envelope.to)? else {
         return None;
@@ -701,7 +701,7 @@ listing!(
     STEPPED_DOWN_CHECK = line("  if preempted since becoming active: ignore it"),
 );
 
-pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: LeaderBranch) {
+pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: LeaderBranch) {
     match branch {
         LeaderBranch::SpawnScout { ballot } => {
             let values = match ballot.seqnum {

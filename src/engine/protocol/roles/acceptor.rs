@@ -1,6 +1,6 @@
 //! The acceptor (Figure 4): the fault-tolerant memory of Paxos.
 
-use super::{
+use crate::engine::protocol::{
     AcceptorBranch, Ballot, CollectionBranch, HandlerOutput, Message, P2aRule, PValue, ProcessId,
     ProtocolContext, Role, SharedSet, Slot, StableField,
 };

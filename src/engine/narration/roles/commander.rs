@@ -1,9 +1,11 @@
 //! A commander's steps, as sentences and as pseudocode (Figure 6a).
 
-use super::description::{StepDescription, first_fitting_summary, join_effect_and_cause};
 use super::leader::{LeaderStepNarrator, verb_and_reply_count};
-use super::listing::{BallotOperator, Trace, header, line, listing};
-use super::phrases::{format_n_more, spell_number};
+use crate::engine::narration::description::{
+    StepDescription, first_fitting_summary, join_effect_and_cause,
+};
+use crate::engine::narration::listing::{BallotOperator, Trace, header, line, listing};
+use crate::engine::narration::phrases::{format_n_more, spell_number};
 use crate::engine::protocol::{Ballot, CommanderBranch, Leader, OnLowerP2b, PValue, Phase, Quorum};
 
 impl LeaderStepNarrator<'_> {
@@ -118,7 +120,7 @@ listing!(
     ),
 );
 
-pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: CommanderBranch) {
+pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: CommanderBranch) {
     let reply = trace.reply_ballot();
     let label = |pvalue| trace.view.pvalue_notation(pvalue);
     match branch {

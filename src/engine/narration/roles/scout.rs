@@ -1,9 +1,11 @@
 //! A scout's steps, as sentences and as pseudocode (Figure 6b).
 
-use super::description::{StepDescription, first_fitting_narration, join_effect_and_cause};
 use super::leader::{LeaderStepNarrator, verb_and_reply_count};
-use super::listing::{BallotOperator, Trace, header, line, listing};
-use super::phrases::{format_n_more, spell_number};
+use crate::engine::narration::description::{
+    StepDescription, first_fitting_narration, join_effect_and_cause,
+};
+use crate::engine::narration::listing::{BallotOperator, Trace, header, line, listing};
+use crate::engine::narration::phrases::{format_n_more, spell_number};
 use crate::engine::protocol::{AcceptorId, Ballot, Leader, Message, Phase, Quorum, ScoutBranch};
 use crate::engine::wording::format_count;
 
@@ -101,7 +103,7 @@ listing!(
     SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),
 );
 
-pub(super) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: ScoutBranch) {
+pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: ScoutBranch) {
     let reply = trace.reply_ballot();
     match branch {
         ScoutBranch::P1bCounted { ballot, waitfor } => {

@@ -1,6 +1,6 @@
 //! The replica (Figure 1): proposes client commands and performs decided ones in slot order.
 
-use super::{
+use crate::engine::protocol::{
     CollectionBranch, CommandId, Configuration, Decisions, HandlerOutput, KeyValueStore, Message,
     OnDuplicateRequest, OpResult, ProcessId, ProtocolContext, ReplicaBranch, ReplicaId, Role,
     SharedList, SharedMap, Slot, StableField,
@@ -131,7 +131,7 @@ impl Replica {
     }
 
     /// `⟨next, result⟩ := op(state); state := next; send(κ, ⟨response, cid, result⟩)`
-    pub(super) fn execute(
+    pub(crate) fn execute(
         &mut self,
         ctx: &ProtocolContext,
         id: CommandId,
@@ -157,7 +157,7 @@ impl Replica {
 }
 
 /// Sends `result` to the client of `command`, if it has one.
-pub(super) fn respond(
+pub(crate) fn respond(
     ctx: &ProtocolContext,
     command: CommandId,
     result: OpResult,

@@ -1,12 +1,12 @@
 //! A client's steps, as sentences and as pseudocode.
 
-use super::ViewOptions;
-use super::description::StepDescription;
-use super::listing::{Trace, header, line, listing};
+use crate::engine::narration::ViewOptions;
+use crate::engine::narration::description::StepDescription;
+use crate::engine::narration::listing::{Trace, header, line, listing};
 use crate::engine::protocol::{ClientBranch, ClientId, CommandId, HandlerBranch, Message};
 use crate::engine::sim::{Action, Detail, Step};
 
-pub(super) fn describe_client_step(
+pub(crate) fn describe_client_step(
     view: &ViewOptions,
     step: &Step,
     id: ClientId,
@@ -85,7 +85,7 @@ listing!(
     FIRST_RESPONSE_CHECK = line("  if c not in responses: responses[c] := result"),
 );
 
-pub(super) fn trace_branch(trace: &mut Trace<'_>, branch: ClientBranch) {
+pub(crate) fn trace_branch(trace: &mut Trace<'_>, branch: ClientBranch) {
     match branch {
         ClientBranch::Request { .. } => trace.record_lines(&[&SUBMIT, &SEND_REQUEST]),
         ClientBranch::Response { command, first } => {

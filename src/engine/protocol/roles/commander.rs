@@ -1,14 +1,14 @@
 //! The commander (Figure 6a): runs phase 2 for one pvalue.
 
-use super::ballot::{Ballot, PValue};
-use super::configuration::Configuration;
-use super::context::{Phase, ProtocolContext};
-use super::handler_branch::CommanderBranch;
-use super::message::Message;
-use super::options::OnLowerP2b;
-use super::process_id::{AcceptorId, LeaderId};
-use super::quorum::{AcceptorSet, Quorum};
-use super::role::{HandlerOutput, ThreadStatus};
+use crate::engine::protocol::ballot::{Ballot, PValue};
+use crate::engine::protocol::configuration::Configuration;
+use crate::engine::protocol::context::{Phase, ProtocolContext};
+use crate::engine::protocol::handler_branch::CommanderBranch;
+use crate::engine::protocol::message::Message;
+use crate::engine::protocol::options::OnLowerP2b;
+use crate::engine::protocol::process_id::{AcceptorId, LeaderId};
+use crate::engine::protocol::quorum::{AcceptorSet, Quorum};
+use crate::engine::protocol::role::{HandlerOutput, ThreadStatus};
 
 /// The state of a commander (Figure 6a), which tries to get one pvalue accepted by a quorum.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use self::reconfiguration::KnownConfigurations;
-use super::role::ThreadStatus;
-use super::{
+use crate::engine::protocol::role::ThreadStatus;
+use crate::engine::protocol::{
     AcceptorId, Ballot, CollectionBranch, CommandId, Commander, CommanderBranch, Configuration,
     HandlerOutput, LeaderBranch, LeaderId, Message, OnPreempted, PValue, ProcessId,
     ProtocolContext, ReplicaId, Role, Scout, ScoutBranch, SharedMap, SharedSet, Slot, StableField,

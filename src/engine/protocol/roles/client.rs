@@ -1,12 +1,12 @@
 //! The client (section 1): sends each command to all replicas and uses the first response.
 
-use super::collections::{SharedMap, SharedSet};
-use super::command::{CommandId, OpResult};
-use super::context::ProtocolContext;
-use super::handler_branch::ClientBranch;
-use super::message::Message;
-use super::process_id::ProcessId;
-use super::role::{HandlerOutput, Role};
+use crate::engine::protocol::collections::{SharedMap, SharedSet};
+use crate::engine::protocol::command::{CommandId, OpResult};
+use crate::engine::protocol::context::ProtocolContext;
+use crate::engine::protocol::handler_branch::ClientBranch;
+use crate::engine::protocol::message::Message;
+use crate::engine::protocol::process_id::ProcessId;
+use crate::engine::protocol::role::{HandlerOutput, Role};
 
 /// The state of a client.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
