@@ -2,7 +2,8 @@
 
 use paxoscope::engine::syntax::strip_markdown;
 use paxoscope::lesson::FrameKind;
-use paxoscope::tui::widgets::{self, DisplayOptions, plain_text};
+use paxoscope::tui::widgets::screens::plain_text;
+use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
 
 use super::fixtures::lessons_to_page_through;

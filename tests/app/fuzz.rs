@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use paxoscope::tui::app::{BINDINGS, Key, KeyAvailability};
-use paxoscope::tui::widgets::narrow_layout;
+use paxoscope::tui::widgets::screens::phone;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
@@ -115,7 +115,7 @@ proptest! {
             send(&mut session, input);
             session.draw();
         }
-        narrow_layout::render_cluster_if_visible(&session.app, PHONE_SIZE);
-        narrow_layout::render_text_sections(&session.app, PHONE_SIZE.0);
+        phone::render_cluster_if_visible(&session.app, PHONE_SIZE);
+        phone::render_text_sections(&session.app, PHONE_SIZE.0);
     }
 }

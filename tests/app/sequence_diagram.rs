@@ -1,7 +1,8 @@
 //! The sequence diagram, on a page and in the panel.
 
 use paxoscope::engine::sim::ActionClass;
-use paxoscope::tui::widgets::{self, DisplayOptions, SequenceFigure, narrow_layout};
+use paxoscope::tui::widgets::screens::phone;
+use paxoscope::tui::widgets::{self, DisplayOptions, SequenceFigure};
 
 use crate::common::screen::{Session, lesson};
 
@@ -80,8 +81,7 @@ fn phone_shows_the_whole_path_of_a_command() {
     let mut session = Session::lesson(&lesson("slides"));
     session.enter("j", "7").repeat("page-down", 2);
     for rows in [14, 24] {
-        let (picture, _) =
-            narrow_layout::render_cluster_if_visible(&session.app, (52, rows)).unwrap();
+        let (picture, _) = phone::render_cluster_if_visible(&session.app, (52, rows)).unwrap();
         let text = widgets::buffer_to_string(&picture);
         let kinds = ["request", "propose", "p2a", "p2b", "decision", "response"];
         assert!(kinds.map(|kind| row_of(&text, kind)).is_sorted(), "{text}");

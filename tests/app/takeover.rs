@@ -3,8 +3,9 @@
 use paxoscope::engine::protocol::{AcceptorId, Slot};
 use paxoscope::tui::app::Session as AppSession;
 use paxoscope::tui::scene::Scene;
+use paxoscope::tui::widgets::screens::phone;
 use paxoscope::tui::widgets::{
-    DisplayOptions, buffer_to_string, narrow_layout, render_cluster, render_cluster_to_fit,
+    DisplayOptions, buffer_to_string, render_cluster, render_cluster_to_fit,
 };
 
 use super::fixtures::{Frame, cluster, play_at_random, sandbox_after};
@@ -70,7 +71,7 @@ fn pair_keeps_its_commands_and_a_duplicate_stays_apart() {
 
 #[test]
 fn phone_says_how_many_messages_a_digit_stands_for() {
-    let list = narrow_layout::render_targets(&takeover().app).unwrap();
+    let list = phone::render_targets(&takeover().app).unwrap();
     assert_eq!(buffer_to_string(&list.rows).matches(", then 3 more").count(), 3);
 }
 

@@ -4,7 +4,7 @@
 //! width in cells, and the style sheet paints the lines of boxes itself.
 
 use paxoscope::tui::app::ClickTarget;
-use paxoscope::tui::widgets::narrow_layout::NarrowSection;
+use paxoscope::tui::widgets::screens::phone::NarrowSection;
 use paxoscope::tui::widgets::{
     box_drawing_sides_and_weight, cells_to_string, chunk_cells_by_style, color_to_rgb,
 };

@@ -6,12 +6,12 @@ use ratatui::layout::{Layout, Margin, Rect, Size};
 use ratatui::text::Line;
 use ratatui::widgets::Widget;
 
-use super::grids::log_grid;
+use super::charts::grids::log_grid;
+use super::charts::slot_strip::SlotStrip;
+use super::charts::throughput_plot::ThroughputPlot;
 use super::panel::{LiveMetrics, draw_page_panels, handler_rows};
-use super::slot_strip::SlotStrip;
 use super::text::{draw_lines, first_fitting_text};
 use super::theme::BOLD;
-use super::throughput_plot::ThroughputPlot;
 use super::{ClickAreas, cluster};
 use crate::lesson::TimedPart;
 use crate::tui::scene::{Illustration, Scene};

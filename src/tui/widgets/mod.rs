@@ -3,29 +3,21 @@
 //! A part of the screen that can be clicked is a `draw` function whose last three parameters are
 //! its area, the buffer and the [`ClickAreas`].
 
+mod charts;
 mod cluster;
 mod figures;
-mod grids;
 mod header;
 mod help;
-mod home;
 mod illustration;
 mod key_bar;
-mod lifelines;
 mod menu;
-pub mod narrow_layout;
 mod panel;
-pub mod plain_text;
-mod run_screen;
-mod sequence_diagram;
-mod sequence_figure;
-mod sequence_page;
-mod slot_strip;
+pub mod screens;
+mod sequence;
 mod status_lines;
 mod text;
 mod text_panel;
 mod theme;
-mod throughput_plot;
 
 pub use figures::{
     box_drawing_sides_and_weight, chunk_cells_by_style, render_cluster, render_cluster_to_fit,
@@ -34,8 +26,8 @@ pub use figures::{
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect};
 use ratatui::widgets::{Clear, Widget};
-pub use run_screen::{Overflow, lesson_frame_overflow};
-pub use sequence_figure::{Arrow, DiagramTooLong, SequenceFigure};
+pub use screens::run::{Overflow, lesson_frame_overflow};
+pub use sequence::figure::{Arrow, DiagramTooLong, SequenceFigure};
 pub use text::{buffer_to_string, cells_to_string, wrap_with_hanging_indent};
 pub use theme::{DisplayOptions, color_to_rgb};
 
@@ -111,7 +103,7 @@ pub fn draw(app: &App, display: DisplayOptions, area: Rect, buf: &mut Buffer) ->
 fn draw_screen(app: &App, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
     let covers_screen = app.overlay().is_some_and(menu::is_full_screen_overlay);
     if !covers_screen && let Some(scene) = app.scene_to_draw() {
-        run_screen::draw(app, &scene, area, buf, state);
+        screens::run::draw(app, &scene, area, buf, state);
         return;
     }
     let clicks = &mut state.clicks;
@@ -123,7 +115,7 @@ fn draw_screen(app: &App, area: Rect, buf: &mut Buffer, state: &mut RenderState)
             menu::draw_overlay(overlay, body.inner(Margin::new(1, 0)), buf, clicks);
             status_lines::draw_notice(notice, text::nth_row(body, body.height - 1), buf);
         }
-        None => home::draw(app, body, buf, clicks),
+        None => screens::home::draw(app, body, buf, clicks),
     }
     key_bar::draw(app, keys, buf, clicks);
 }

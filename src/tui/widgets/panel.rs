@@ -10,15 +10,17 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::Widget;
 
-use super::grids::log_grid;
-use super::sequence_diagram::{sequence_diagram_lines, step_number_span};
+use super::charts::grids;
+use super::charts::grids::log_grid;
+use super::charts::throughput_plot::ThroughputPlot;
+use super::sequence::in_panel::{sequence_diagram_lines, step_number_span};
+use super::sequence::on_page;
 use super::text::{
     clipped_column_areas, display_width, draw_lines, first_fitting_text, format_seconds,
     heading_line, highlight_notation, pad_to_width, tab_bar_widget, wrap_with_hanging_indent,
 };
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
-use super::throughput_plot::ThroughputPlot;
-use super::{ClickAreas, grids, sequence_page, theme};
+use super::{ClickAreas, theme};
 use crate::engine::narration::pseudocode::{ExecutedLine, LineStatus, executed_lines};
 use crate::engine::narration::summarize_step;
 use crate::engine::protocol::{LeaderId, ProcessId, Slot};
@@ -128,7 +130,7 @@ pub(super) fn draw_page_panels(
             let width = Constraint::Length(costs.width() as u16);
             (&costs).render(area.centered_horizontally(width), buf);
         } else {
-            sequence_page::draw(history, frame.first_step, area, buf);
+            on_page::draw(history, frame.first_step, area, buf);
         }
     }
 }

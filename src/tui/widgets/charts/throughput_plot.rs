@@ -9,12 +9,12 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::{Sparkline, Widget};
 
-use super::text::{display_width, first_fitting_text, heading_line, nth_row};
-use super::theme;
-use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 use crate::engine::narration::summarize_option_change;
 use crate::engine::sim::{Clock, PlotQuantity, TimeAxisMark, TimingSetting};
 use crate::engine::wording::truncate;
+use crate::tui::widgets::text::{display_width, first_fitting_text, heading_line, nth_row};
+use crate::tui::widgets::theme;
+use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;
@@ -27,13 +27,13 @@ const MIN_WIDTH_FOR_LEGEND: u16 = 50;
 const LEVELS_PER_ROW: u16 = 8;
 
 /// A quantity as bars, with faults, changes of settings and elections below them.
-pub(super) struct ThroughputPlot<'a> {
-    pub(super) clock: &'a Clock,
-    pub(super) quantity: PlotQuantity,
+pub(crate) struct ThroughputPlot<'a> {
+    pub(crate) clock: &'a Clock,
+    pub(crate) quantity: PlotQuantity,
     /// The time up to which there are bars.
-    pub(super) now: Duration,
+    pub(crate) now: Duration,
     /// The times at the left and right edges.
-    pub(super) span: Range<Duration>,
+    pub(crate) span: Range<Duration>,
 }
 
 /// The text below the axis for one event.

@@ -6,10 +6,10 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 use strum::VariantArray;
 
-use super::text::{draw_lines, nth_row};
-use super::theme::{BOLD, DIM, SELECTED};
-use super::{ClickAreas, cluster};
 use crate::tui::app::{App, ClickTarget, HomeItem, Key};
+use crate::tui::widgets::text::{draw_lines, nth_row};
+use crate::tui::widgets::theme::{BOLD, DIM, SELECTED};
+use crate::tui::widgets::{ClickAreas, cluster};
 
 const TAGLINE: &str = "Paxos Made Moderately Complex, one message at a time.";
 const MAX_WIDTH: u16 = 84;
@@ -19,7 +19,7 @@ const MIN_HEIGHT_FOR_SPACING: u16 = 27;
 /// The column at which the summaries begin.
 const SUMMARY_COLUMN: u16 = 18;
 
-pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
+pub(crate) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     let area = area.centered(Constraint::Max(MAX_WIDTH), Constraint::Max(MAX_HEIGHT));
     let spacing = u16::from(area.height >= MIN_HEIGHT_FOR_SPACING);
     let heights = [
@@ -45,7 +45,7 @@ pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
         Line::from(item_summary(app, *item)).render(summary, buf);
         clicks.push((row, item_click_target(*item)));
     }
-    super::status_lines::draw_notice(app.notice(), nth_row(remark, 0), buf);
+    crate::tui::widgets::status_lines::draw_notice(app.notice(), nth_row(remark, 0), buf);
     cluster::draw(&app.home().preview(), None, preview, buf, &mut Vec::new());
 }
 

@@ -16,15 +16,15 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
+use super::in_panel::{message_line, pitch_beside_captions, steps_caption};
 use super::lifelines::{
     Entry, Lifelines, MIN_FAN_PITCH, delivers_late_reply, is_late_reply, with_first_rows,
 };
-use super::sequence_diagram::{message_line, pitch_beside_captions, steps_caption};
-use super::text::{draw_lines, highlight_notation, role_name};
-use super::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
 use crate::engine::protocol::{Ballot, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step};
 use crate::tui::scene::{RunHistory, displayed_messages};
+use crate::tui::widgets::text::{draw_lines, highlight_notation, role_name};
+use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
 
 /// The least height for labels above the arrows, which fits the path of one command. The height
 /// decides, and not the number of steps, so that nothing moves while a diagram builds up.
@@ -41,7 +41,7 @@ const BRACKET_WIDTH: u16 = 9;
 const MAX_STEPS: u32 = 500;
 
 /// Draws the steps from number `first` on. Every displayed process has a lifeline from the start.
-pub(super) fn draw(history: &RunHistory<'_>, first: u32, area: Rect, buf: &mut Buffer) {
+pub(crate) fn draw(history: &RunHistory<'_>, first: u32, area: Rect, buf: &mut Buffer) {
     let processes = history.world().cluster().processes();
     let processes: Vec<_> =
         processes.filter(|process| history.view.shows_process(*process)).collect();

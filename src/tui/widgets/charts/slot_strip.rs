@@ -8,13 +8,13 @@ use ratatui::text::{Line, Span};
 use unicode_width::UnicodeWidthStr;
 
 use super::grids::{LOG_LABEL_WIDTH, chosen_cell_span, log_cell_span, log_row};
-use super::text::{first_fitting_text, highlight_notation, pad_to_width, wrap_line};
-use super::theme::{self, BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 use crate::engine::narration::{HideableConcept, LogCell, LogGrid};
 use crate::engine::protocol::{Configuration, Replica, Slot};
 use crate::engine::syntax::SlotStripSpec;
 use crate::engine::wording::{comma_separated, truncate};
 use crate::tui::scene::RunHistory;
+use crate::tui::widgets::text::{first_fitting_text, highlight_notation, pad_to_width, wrap_line};
+use crate::tui::widgets::theme::{self, BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 
 /// Fits `slot_out`, or three acceptors, and a gap.
 const MAX_CELL_WIDTH: u16 = 10;
@@ -22,7 +22,7 @@ const MAX_CELL_WIDTH: u16 = 10;
 const MIN_CELL_WIDTH: u16 = 4;
 
 /// The slots that fit in a width, with the details that a page asks for.
-pub(super) struct SlotStrip<'a> {
+pub(crate) struct SlotStrip<'a> {
     history: &'a RunHistory<'a>,
     spec: SlotStripSpec,
     grid: LogGrid,
@@ -32,7 +32,7 @@ pub(super) struct SlotStrip<'a> {
 
 impl<'a> SlotStrip<'a> {
     /// The cells narrow as the log grows, and then the oldest slots scroll away.
-    pub(super) fn new(history: &'a RunHistory<'a>, spec: SlotStripSpec, width: u16) -> Self {
+    pub(crate) fn new(history: &'a RunHistory<'a>, spec: SlotStripSpec, width: u16) -> Self {
         let first = history.world().context().options.first_slot;
         let last = last_slot_in_play(history, spec).max(first);
         // The last column is for the bracket that ends a window.
@@ -53,7 +53,7 @@ impl<'a> SlotStrip<'a> {
     }
 
     /// Returns the rows, and then a legend of the marks that they use.
-    pub(super) fn lines(&self) -> Vec<Line<'static>> {
+    pub(crate) fn lines(&self) -> Vec<Line<'static>> {
         let numbers = self.grid.slots.iter().map(|it| Span::raw(it.to_string()));
         let mut lines = vec![self.row("slot", numbers), self.chosen_row()];
         let mut legend = Vec::new();

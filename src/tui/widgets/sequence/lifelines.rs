@@ -19,11 +19,11 @@ use ratatui::style::{Modifier, Style};
 use ratatui::text::Line;
 use ratatui::widgets::Borders;
 
-use super::text::{junction_symbol, merged_line, message_style};
-use super::theme::{BOLD, DIM, FAULT, PLAIN};
 use crate::engine::protocol::{PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step, World};
 use crate::tui::scene::RunHistory;
+use crate::tui::widgets::text::{junction_symbol, merged_line, message_style};
+use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 
 /// The least distance between two lifelines, in columns.
 pub(super) const MIN_PITCH: usize = 3;

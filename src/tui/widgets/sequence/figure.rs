@@ -9,18 +9,18 @@ use ratatui::layout::{Position, Rect};
 use ratatui::style::Color;
 use ratatui::text::{Line, Span};
 
-use super::lifelines::{Entry, Lifelines, arrow_style, ending_message};
-use super::sequence_diagram::{
+use super::in_panel::{
     StepMargin, message_line, pitch_beside_captions, shown_processes, step_number_span,
     steps_caption, takes_part,
 };
-use super::text::{draw_lines, highlight_notation};
-use super::theme::{BOLD, DIM, DisplayOptions, PLAIN};
+use super::lifelines::{Entry, Lifelines, arrow_style, ending_message};
 use crate::engine::narration::join_with_and;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step};
 use crate::engine::wording::truncate;
 use crate::tui::scene::RunHistory;
+use crate::tui::widgets::text::{draw_lines, highlight_notation};
+use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 
 /// The limit on the rows of a figure, which keeps its buffer small.
 const MAX_ROWS: usize = 5_000;

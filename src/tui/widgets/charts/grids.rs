@@ -6,13 +6,15 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::Widget;
 
-use super::text::{display_width, draw_lines, heading_line, highlight_notation, pad_to_width};
-use super::theme;
-use super::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
 use crate::engine::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteTable};
 use crate::engine::protocol::CommandId;
 use crate::engine::wording::{comma_separated, truncate};
 use crate::tui::scene::RunHistory;
+use crate::tui::widgets::text::{
+    display_width, draw_lines, heading_line, highlight_notation, pad_to_width,
+};
+use crate::tui::widgets::theme;
+use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
 
 pub(super) const LOG_LABEL_WIDTH: u16 = 7;
 /// Fits five slots, and leaves room for the vote grid.
@@ -32,7 +34,7 @@ const RECONFIGURATION_MARK: char = '▸';
 const VOTE_HEADER_ROWS: u16 = 2;
 
 /// Returns the log grid, with the newest slots that fit in `size`.
-pub(super) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
+pub(crate) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
     let cell_width = log_cell_width(history);
     let slot_count = size.width.saturating_sub(LOG_LABEL_WIDTH) / cell_width;
     let grid = LogGrid::following_log_end(history.run.state(), slot_count.max(1).into());
@@ -64,7 +66,7 @@ pub(super) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
 }
 
 /// Draws the replicas' logs at the left of `area`, with their slots in the divider at its top.
-pub(super) fn draw_log_below_divider(history: &RunHistory<'_>, area: Rect, buf: &mut Buffer) {
+pub(crate) fn draw_log_below_divider(history: &RunHistory<'_>, area: Rect, buf: &mut Buffer) {
     let size = Size::new(SHORT_LOG_WIDTH, min_log_grid_height(history));
     let mut grid = log_grid(history, size);
     for span in grid.lines[0].iter_mut() {
@@ -81,12 +83,12 @@ pub(super) fn draw_log_below_divider(history: &RunHistory<'_>, area: Rect, buf: 
 }
 
 /// Returns the height of the log grid with only its slots and its replicas.
-pub(super) fn min_log_grid_height(history: &RunHistory<'_>) -> u16 {
+pub(crate) fn min_log_grid_height(history: &RunHistory<'_>) -> u16 {
     u16::from(history.world().cluster().replicas) + 1
 }
 
 /// Returns the height of the log grid, including its `chosen` line and its legend.
-pub(super) fn log_grid_height(history: &RunHistory<'_>) -> u16 {
+pub(crate) fn log_grid_height(history: &RunHistory<'_>) -> u16 {
     min_log_grid_height(history) + 2
 }
 
@@ -171,7 +173,7 @@ impl Widget for &VoteTable {
 
 impl VoteTable {
     /// Returns the minimum size that fits every ballot.
-    pub(super) fn min_size(&self) -> Size {
+    pub(crate) fn min_size(&self) -> Size {
         let acceptors = self.acceptors.len() as u16;
         let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + VERDICT_WIDTH;
         let footer_rows = u16::from(self.footer().is_some());
@@ -189,7 +191,7 @@ impl VoteTable {
         }
     }
 
-    pub(super) fn lines(&self, size: Size) -> Vec<Line<'static>> {
+    pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
         let columns = self.acceptors.len() as u16;
         let capacity = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
         // After a long name, the verdict goes below the rows. Without room there, the name is cut.

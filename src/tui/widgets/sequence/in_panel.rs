@@ -5,14 +5,14 @@ use std::ops::RangeInclusive;
 use ratatui::text::{Line, Span};
 
 use super::lifelines::{Entry, Lifelines, MIN_PITCH, delivers_late_reply, ending_message};
-use super::text::{first_fitting_text, highlight_notation};
-use super::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 use crate::engine::narration::{HideableConcept, summarize_step};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::truncate;
 use crate::tui::scene::RunHistory;
+use crate::tui::widgets::text::{first_fitting_text, highlight_notation};
+use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 
 /// The greatest distance between two lifelines that have captions beside them, in columns.
 const MAX_PITCH: usize = 10;
@@ -23,7 +23,7 @@ const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
 /// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
 ///
 /// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and then of replicas.
-pub(super) fn sequence_diagram_lines(
+pub(crate) fn sequence_diagram_lines(
     history: &RunHistory<'_>,
     numbers: RangeInclusive<u32>,
     width: u16,
@@ -82,7 +82,7 @@ pub(super) fn takes_part(run: &RunTree, numbers: RangeInclusive<u32>, process: P
 }
 
 /// Returns `number`, right-aligned, and highlighted if it is the current step.
-pub(super) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
+pub(crate) fn step_number_span(run: &RunTree, number: u32) -> Span<'static> {
     let width = step_number_width(run);
     let style = if number == run.step_number() { NEUTRAL_FILL } else { DIM };
     Span::styled(format!("{number:>width$}"), style)
@@ -101,7 +101,7 @@ pub(super) struct StepMargin<'a> {
 }
 
 impl<'a> StepMargin<'a> {
-    pub(super) fn new(run: &'a RunTree, numbers: RangeInclusive<u32>) -> Self {
+    pub(crate) fn new(run: &'a RunTree, numbers: RangeInclusive<u32>) -> Self {
         let latest = numbers.filter_map(|number| run.time_of_step(number)).max();
         let time_width = latest.map_or(0, |time| time.as_millis().to_string().len().max(2) + 1);
         Self { run, time_width }
@@ -164,7 +164,7 @@ pub(super) fn steps_caption(
 }
 
 /// Returns the message of `envelope`, without its ends, in at most `width` columns.
-pub(super) fn message_line(
+pub(crate) fn message_line(
     history: &RunHistory<'_>,
     envelope: &Envelope,
     width: u16,

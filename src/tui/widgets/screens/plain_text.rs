@@ -3,13 +3,14 @@
 use ratatui::layout::Size;
 use ratatui::text::Line;
 
-use super::illustration::PagePanels;
-use super::panel::{cost_table_lines, tab_lines};
-use super::{help, home, menu};
+use super::home;
 use crate::engine::narration::describe_action;
 use crate::engine::syntax::{PagePanel, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Overlay, PanelSize, TextInput, Verdict};
 use crate::tui::scene::{Illustration, RunHistory, Scene};
+use crate::tui::widgets::illustration::PagePanels;
+use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
+use crate::tui::widgets::{help, menu};
 
 /// The room that a panel gets. A list of steps ends near the current one.
 const PANEL_SIZE: Size = Size::new(100, 24);

@@ -11,22 +11,23 @@ use ratatui::layout::{Rect, Size};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use super::cluster::TableBorder;
-use super::grids::{log_grid, min_log_grid_height};
-use super::header::verdict_spans;
-use super::sequence_diagram::message_line;
-use super::status_lines::style_status_text;
-use super::text::{blank_buffer, buffer_to_string, draw_lines, highlight_notation};
-use super::theme::{BOLD, DIM, DisplayOptions, FAULT, PLAIN};
-use super::{
-    ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, home, illustration, menu, panel, text_panel,
-};
+use super::home;
 use crate::engine::protocol::MessageKind;
 use crate::engine::sim::Machine;
 use crate::lesson::LessonFrame;
 use crate::tui::app::{App, ClickTarget, Overlay, PanelSize, Session};
 use crate::tui::scene::picture::MessageView;
 use crate::tui::scene::{Scene, StatusLineTopic};
+use crate::tui::widgets::charts::grids::{log_grid, min_log_grid_height};
+use crate::tui::widgets::cluster::TableBorder;
+use crate::tui::widgets::header::verdict_spans;
+use crate::tui::widgets::sequence::in_panel::message_line;
+use crate::tui::widgets::status_lines::style_status_text;
+use crate::tui::widgets::text::{blank_buffer, buffer_to_string, draw_lines, highlight_notation};
+use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, FAULT, PLAIN};
+use crate::tui::widgets::{
+    ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, illustration, menu, panel, text_panel,
+};
 
 /// Maximum height of a section.
 const MAX_ROWS: u16 = 200;

@@ -5,30 +5,32 @@ use ratatui::layout::Constraint::{Fill, Length, Max};
 use ratatui::layout::{Layout, Margin, Rect, Size};
 use ratatui::widgets::{Block, Borders, Padding, Widget};
 
-use super::cluster::{COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH, TableBorder, fits_as_boxes};
-use super::grids::{draw_log_below_divider, min_log_grid_height};
-use super::illustration::{PagePanels, SpareHeight};
-use super::key_bar::single_hint_line;
-use super::status_lines::Narration;
-use super::text::{blank_buffer, display_width, nth_row};
-use super::text_panel::TextPanelFit;
-use super::theme::DIM;
-use super::{
-    ClickAreas, DisplayOptions, RenderState, cluster, header, illustration, key_bar, menu, panel,
-    text_panel,
-};
 use crate::tui::app::{
     App, AppCommand, KeyHint, Menu, Move, Overlay, PanelFit, PanelSize, PanelState, TextPanel,
 };
 use crate::tui::scene::picture::Motion;
 use crate::tui::scene::{Illustration, NarrationStyle, Scene, TextPlacement};
+use crate::tui::widgets::charts::grids::{draw_log_below_divider, min_log_grid_height};
+use crate::tui::widgets::cluster::{
+    COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH, TableBorder, fits_as_boxes,
+};
+use crate::tui::widgets::illustration::{PagePanels, SpareHeight};
+use crate::tui::widgets::key_bar::single_hint_line;
+use crate::tui::widgets::status_lines::Narration;
+use crate::tui::widgets::text::{blank_buffer, display_width, nth_row};
+use crate::tui::widgets::text_panel::TextPanelFit;
+use crate::tui::widgets::theme::DIM;
+use crate::tui::widgets::{
+    ClickAreas, DisplayOptions, RenderState, cluster, header, illustration, key_bar, menu, panel,
+    text_panel,
+};
 
 /// Minimum screen height for a third line of narration.
 const MIN_HEIGHT_FOR_LONG_NARRATION: u16 = 30;
 const MIN_WIDTH_FOR_DEFAULT_SEQUENCE: u16 = 56;
 const COMPACT_FAULT_MENU_ROWS: u16 = 4;
 
-pub(super) fn draw(
+pub(crate) fn draw(
     app: &App,
     scene: &Scene<'_>,
     mut area: Rect,
@@ -354,7 +356,7 @@ pub enum Overflow {
 /// Returns what a screen of `size` can't show of the open lesson frame, or `None` if all of it fits.
 pub fn lesson_frame_overflow(app: &App, (width, height): (u16, u16)) -> Option<Overflow> {
     let mut buf = blank_buffer((width, height));
-    let drawn = super::draw(app, DisplayOptions::default(), buf.area, &mut buf);
+    let drawn = crate::tui::widgets::draw(app, DisplayOptions::default(), buf.area, &mut buf);
     let heading = app.heading();
     let title_fits = display_width(&format!(" {}  {} ", heading.title, heading.position)) <= width;
     if !drawn.shows_whole_text || !title_fits {

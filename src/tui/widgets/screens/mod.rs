@@ -1,0 +1,6 @@
+//! Whole screens, which arrange the other widgets for a terminal, a phone or line mode.
+
+pub(super) mod home;
+pub mod phone;
+pub mod plain_text;
+pub(super) mod run;
