@@ -14,9 +14,9 @@ use serde_json::json;
 use strum::VariantNames;
 
 use super::check::warn_of_unsafe_quorums;
-use super::file_io;
-use super::file_io::{CliError, FileKind};
-use super::flags::ClusterArgs;
+use crate::cli::file_io;
+use crate::cli::file_io::{CliError, FileKind};
+use crate::cli::flags::ClusterArgs;
 use crate::engine::protocol::OnDuplicateRequest;
 use crate::engine::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
 use crate::engine::syntax::{FieldError, FieldPath, Scenario, TimedLine};

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use super::file_io::{CliError, EXIT_INVALID_INPUT, FileKind, print_error};
-use super::{file_io, storage};
+use crate::cli::file_io::{CliError, EXIT_INVALID_INPUT, FileKind, print_error};
+use crate::cli::{file_io, storage};
 use crate::engine::protocol::{Configuration, Phase, ProtocolContext};
 use crate::engine::syntax::{FileError, Lesson, Scenario, is_lesson_source};
 use crate::engine::timeline::{RunTree, run_from_scenario};
@@ -17,7 +17,7 @@ use crate::tui::widgets;
 use crate::tui::widgets::{Overflow, STANDARD_SCREEN_SIZE};
 
 /// The commented lesson that `new-lesson` starts from.
-pub(super) const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
+pub(super) const TEMPLATE: &str = include_str!("../../../assets/lesson-template.ron");
 
 /// A one-line summary of a valid file, or the errors of an invalid one.
 type FileReport = Result<String, Vec<FileError>>;

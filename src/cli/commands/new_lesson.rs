@@ -6,8 +6,8 @@ use std::process::ExitCode;
 use itertools::Itertools;
 
 use super::check::{TEMPLATE, check_fits_screen};
-use super::file_io::{CliError, FileKind, print_to_stderr, write_new_file};
-use super::{file_io, storage};
+use crate::cli::file_io::{CliError, FileKind, print_to_stderr, write_new_file};
+use crate::cli::{file_io, storage};
 use crate::engine::syntax::{Scenario, is_lesson_source};
 use crate::engine::timeline::run_from_scenario;
 use crate::lesson::{Recording, built_in_sources, parse_and_validate};

@@ -7,10 +7,10 @@ use std::process::ExitCode;
 use clap::ValueEnum;
 use ratatui::buffer::Buffer;
 
-use super::file_io::CliError;
-use super::flags::DisplayFlags;
-use super::{file_io, load};
+use crate::cli::file_io::CliError;
+use crate::cli::flags::DisplayFlags;
 use crate::cli::log_check::{UnsupportedReconfiguration, export_log};
+use crate::cli::{file_io, load};
 use crate::engine::narration::HideableConcept;
 use crate::tui::app::{App, Session};
 use crate::tui::scene::Scene;

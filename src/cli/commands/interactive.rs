@@ -6,12 +6,13 @@ use std::sync::mpsc;
 use std::time::{Duration, SystemTime};
 use std::{env, io, process, thread};
 
-use super::file_io::{CliError, DISK_TIMEOUT, FileKind, IfExists, print_error};
-use super::flags::{ClusterArgs, DisplayFlags};
+use super::speaker_notes;
 use super::speaker_notes::NotesPublisher;
-use super::storage::Storage;
-use super::{file_io, load, plain, speaker_notes, storage};
+use crate::cli::file_io::{CliError, DISK_TIMEOUT, FileKind, IfExists, print_error};
+use crate::cli::flags::{ClusterArgs, DisplayFlags};
+use crate::cli::storage::Storage;
 use crate::cli::terminal;
+use crate::cli::{file_io, load, plain, storage};
 use crate::engine::syntax::{Scenario, is_lesson_source};
 use crate::lesson::split_page_suffix;
 use crate::tui::app::{App, ContentLibrary, Effect, Session};

@@ -4,8 +4,8 @@ use std::process::ExitCode;
 
 use html_escape::encode_text;
 
-use super::file_io::CliError;
-use super::{file_io, load};
+use crate::cli::file_io::CliError;
+use crate::cli::{file_io, load};
 use crate::engine::protocol::{OnDuplicateRequest, ProtocolOptions};
 use crate::engine::syntax::{Paragraph, SpanStyle, parse_markdown};
 use crate::engine::wording::format_count;
@@ -45,7 +45,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let text = match &args.kind {
         Some(HandoutKind::Pseudocode) => pseudocode_handout(),
         Some(HandoutKind::LogFormat) => {
-            include_str!("../../assets/handout/log-format.md").to_owned()
+            include_str!("../../../assets/handout/log-format.md").to_owned()
         }
         None => lesson_handout(args.name.as_deref().unwrap_or_default(), audience)?,
     };
@@ -65,7 +65,7 @@ fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
 }
 
 fn pseudocode_handout() -> String {
-    let introduction = include_str!("../../assets/handout/pseudocode.md");
+    let introduction = include_str!("../../../assets/handout/pseudocode.md");
     // A real network loses responses, so a replica must answer a repeated request.
     let options = ProtocolOptions {
         duplicate_request: OnDuplicateRequest::Answer,

@@ -11,8 +11,8 @@ use std::{fs, io, thread};
 use ratatui::DefaultTerminal;
 use ratatui::widgets::Paragraph;
 
-use super::file_io::CliError;
-use super::storage;
+use crate::cli::file_io::CliError;
+use crate::cli::storage;
 use crate::cli::terminal;
 use crate::engine::syntax::{escape_unprintable, strip_markdown};
 use crate::lesson::LessonFrame;

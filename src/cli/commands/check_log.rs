@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use super::file_io;
-use super::file_io::{CliError, EXIT_INVALID_INPUT, FileKind, print_error, print_to_stderr};
+use crate::cli::file_io;
+use crate::cli::file_io::{CliError, EXIT_INVALID_INPUT, FileKind, print_error, print_to_stderr};
 use crate::cli::log_check::{LogError, check_log};
 
 #[derive(clap::Args, Debug)]

@@ -9,6 +9,8 @@
 //! sends it jobs. Each poll asks that thread for a [`Report`]. If none comes in time, the work counts
 //! as not saved. The app's own thread reads only a lesson whose file a report has just found changed.
 
+mod run_lock;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{File, TryLockError};
 use std::hash::{BuildHasher, Hasher, RandomState};
@@ -23,10 +25,10 @@ use itertools::{Itertools, chain};
 
 use super::file_io;
 use super::file_io::{DISK_TIMEOUT, IfExists, disk_stalled};
-use super::run_lock::RunLock;
 use crate::engine::syntax::{FileError, Scenario};
 use crate::lesson::LessonProgress;
 use crate::tui::app::{App, Effect, SaveData, SaveFileKey};
+use run_lock::RunLock;
 
 const RUNS_DIR: &str = "runs";
 const PROGRESS_DIR: &str = "progress";

@@ -6,13 +6,13 @@ use crate::engine::narration::join_with_and;
 use crate::engine::protocol::{Bug, MessageKind, ProtocolOption, ProtocolOptions, StableField};
 use crate::engine::sim::{Invariant, Predicate};
 
-const TEMPLATE: &str = include_str!("../../assets/file-formats.txt");
+const TEMPLATE: &str = include_str!("../../../assets/file-formats.txt");
 
 /// The width to which the template is wrapped, in columns.
 const WIDTH: usize = 100;
 
 /// Returns the reference for scenario files, the action language, options and predicates.
-pub(super) fn file_formats_help() -> String {
+pub(crate) fn file_formats_help() -> String {
     let messages = MessageKind::ALL.iter().map(|kind| (kind.name().to_owned(), kind.help_text()));
     let bugs = Bug::ALL.iter().map(|bug| (bug.name().to_owned(), describe_bug(*bug)));
     let predicates = Predicate::FORMS.iter().map(|predicate| {
