@@ -6,9 +6,12 @@ mod file_io;
 mod file_kinds;
 mod guides;
 mod help;
+mod log_check;
 #[cfg(unix)]
 mod malicious_input;
 mod new_lesson;
 mod plain;
 mod saving;
 mod simulate;
+#[cfg(unix)]
+mod terminal;

@@ -6,8 +6,8 @@ use paxoscope::engine::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome}
 use paxoscope::engine::syntax::parse_ron;
 use paxoscope::lesson::{LessonFrame, built_in_lessons, frames_for_page, lesson_frames};
 
-use crate::checker::stateright_model::parse_budget;
 use crate::common::screen::lesson;
+use crate::engine::checker::stateright_model::parse_budget;
 use crate::rounds;
 
 /// An outcome that an answer declares impossible from the end of its run.

@@ -1,0 +1,8 @@
+//! Tests of the engine, which need no screen.
+
+pub(crate) mod checker;
+mod narration;
+mod protocol;
+mod sim;
+mod syntax;
+pub(crate) mod timeline;

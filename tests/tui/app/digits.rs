@@ -1,0 +1,211 @@
+//! The digits that pick messages. They depend on the run alone.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use paxoscope::engine::sim::{Action, Envelope};
+use paxoscope::engine::syntax::{Lesson, PageKind};
+use paxoscope::engine::timeline::{Bundle, RunTree, run_from_scenario, scenario_from_run};
+use paxoscope::lesson::built_in_lessons;
+use paxoscope::tui::app::Key;
+
+use crate::common::screen::Session;
+use crate::engine::timeline::link;
+use crate::rounds;
+
+use crate::tui::fixtures::{
+    Frame, for_each_lesson_frame, play_at_random, sample_page, sandbox_after, slide,
+};
+
+fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
+    let messages = run.messages_in_flight().map(|message| message.envelope);
+    messages.filter_map(|envelope| Some((envelope.clone(), run.digits().of(envelope)?))).collect()
+}
+
+/// Returns the link of each digit after `actions`.
+fn digits_after(actions: &str) -> String {
+    let mut links = vec!["-".to_owned(); 9];
+    for (envelope, digit) in digits(sandbox_after(actions).run_tree()) {
+        links[usize::from(digit) - 1] = link(&envelope);
+    }
+    links.join(" ")
+}
+
+#[test]
+fn new_message_gets_the_lowest_free_digit() {
+    assert_eq!(digits_after("elect L0; elect L1"), "L0>A0 L0>A1 L0>A2 L1>A0 L1>A1 L1>A2 - - -");
+}
+
+#[test]
+fn reply_takes_over_the_digit_of_its_request_although_a_lower_one_is_free() {
+    assert_eq!(digits_after("elect L0; drop L0>A0; deliver L0>A2"), "- L0>A1 A2>L0 - - - - - -");
+}
+
+#[test]
+fn held_message_gives_up_its_digit_until_it_can_be_delivered() {
+    let faults = "elect L0; partition L0 | A2; crash A0; elect L1";
+    assert_eq!(digits_after(faults), "L1>A1 L0>A1 L1>A2 - - - - - -");
+    assert_eq!(
+        digits_after(&format!("{faults}; heal; restart A0")),
+        "L1>A1 L0>A1 L1>A2 L0>A2 L0>A0 - - - -"
+    );
+}
+
+#[test]
+fn next_message_waits_for_a_free_digit_and_space_delivers_it() {
+    let all_in_use = "elect L0; elect L0; elect L0; slow L0; put k v";
+    assert_eq!(digits_after(all_in_use), "L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2");
+    let mut session = sandbox_after(all_in_use);
+    let delivered = session.press("space").run_tree().last_action();
+    assert_eq!(link(delivered.unwrap().envelope().unwrap()), "C0>R0");
+}
+
+#[test]
+fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_reload() {
+    let mut shortages = 0;
+    for seed in 0..rounds(3) {
+        let mut before = BTreeMap::new();
+        play_at_random(seed, (80, 24), |session| {
+            let run = session.run_tree().clone();
+            let after = digits(&run);
+            let is_deliverable = |it: &Envelope| run.world().check_deliverable(it).is_ok();
+            assert!(after.keys().all(is_deliverable), "seed {seed}");
+            let shares_a_digit = |envelope: &Envelope| {
+                let bundle = Bundle::of(envelope);
+                !after.contains_key(envelope)
+                    && bundle.is_some()
+                    && after.keys().any(|it| Bundle::of(it) == bundle)
+            };
+            let needs_digit = |it: &Envelope| is_deliverable(it) && !shares_a_digit(it);
+            for (envelope, digit) in before.iter().filter(|(it, _)| needs_digit(it)) {
+                assert_eq!(after.get(envelope), Some(digit), "seed {seed}");
+            }
+            let waiting = run.messages_in_flight().map(|message| message.envelope);
+            let waiting = waiting.filter(|it| needs_digit(it)).count();
+            assert_eq!(after.len(), waiting.min(9), "seed {seed}");
+            shortages += usize::from(waiting > 9);
+
+            for (width, height) in [(80, 24), (120, 36)] {
+                for (envelope, digit) in Frame::of(session.resize(width, height)).digits() {
+                    assert_eq!(digit, char::from(b'0' + after[&envelope]), "seed {seed}");
+                }
+            }
+            if run.step_number().is_multiple_of(10) {
+                let reloaded = run_from_scenario(&scenario_from_run(&run, "")).unwrap();
+                assert_eq!(digits(&reloaded), after, "seed {seed}");
+            }
+            before = after;
+        });
+    }
+    assert!(shortages > 0, "the digits never ran out");
+}
+
+#[test]
+fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
+    let mut before = (String::new(), BTreeMap::new());
+    for_each_lesson_frame(|session| {
+        let frame = session.frame();
+        let (page, after) = (format!("{}/{}", frame.lesson.id, frame.page), digits(&frame.run));
+        if frame.task().is_some() {
+            let mut shown: Vec<_> = after.values().copied().collect();
+            shown.sort_unstable();
+            assert!(shown.into_iter().eq(1..=after.len() as u8), "{page}");
+        } else if page == before.0 && matches!(frame.page_spec().kind, PageKind::Walkthrough { .. })
+        {
+            for (envelope, digit) in &after {
+                assert_eq!(before.1.get(envelope).unwrap_or(digit), digit, "{page}");
+            }
+        }
+        before = (page, after);
+    });
+}
+
+#[test]
+fn digit_delivers_a_message_that_is_only_a_dot() {
+    let mut session = sandbox_after("put k 1; put k 2; put k 3; put k 4");
+    let frame = Frame::of(&session);
+    let (envelope, _) = frame.dots().next().unwrap();
+    let digit = digits(session.run_tree())[envelope];
+    session.press(&digit.to_string());
+    assert_eq!(session.run_tree().last_action(), Some(&Action::Deliver(envelope.clone())));
+}
+
+#[test]
+fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
+    let (mut deliveries, mut problems) = (0, Vec::new());
+    let template = include_str!("../../../assets/lesson-template.ron");
+    let template = Arc::new(Lesson::parse("template.ron", template).unwrap());
+    for lesson in built_in_lessons().iter().chain([&template]) {
+        let mut session = Session::lesson(lesson);
+        let frames = session.lesson_frames();
+        for (index, task) in frames.iter().enumerate().filter(|(_, frame)| frame.task().is_some()) {
+            session.app.seek(index);
+            let solution =
+                frames[index + 1].run.actions().split_off(task.run.step_number() as usize);
+            for action in solution {
+                if !session.is_in_task() {
+                    break;
+                }
+                let frame = Frame::of(&session);
+                let Action::Deliver(envelope) = &action else {
+                    let line = paxoscope::engine::syntax::format_action(&action, session.world());
+                    session.apply(&line);
+                    continue;
+                };
+                let Some(digit) = frame.digits().get(envelope).copied() else {
+                    problems.push(format!("{}/{}: {envelope:?}\n{frame}", lesson.id, task.page));
+                    break;
+                };
+                // `press` would wait for the dead-end search.
+                _ = session.app.handle_key(Key::Char(digit));
+                deliveries += 1;
+            }
+            assert!(!session.is_in_experiment(), "{}/{}", lesson.id, task.page);
+        }
+    }
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+    assert!(deliveries > 100, "{deliveries}");
+}
+
+#[test]
+fn prompt_for_a_message_shows_the_digits_on_a_page_too() {
+    let mut session = sample_page(2);
+    assert!(Frame::of(&session).digits().is_empty());
+    let digits = Frame::of(session.press("d")).digits();
+    let (envelope, digit) = digits.into_iter().next_back().unwrap();
+    session.press(&digit.to_string());
+    assert_eq!(session.run_tree().last_action(), Some(&Action::Drop(envelope)));
+}
+
+#[test]
+fn first_digit_on_a_slide_shows_the_digits_and_the_second_delivers() {
+    let mut session = slide(31, 1);
+    let page = session.text();
+    let digits = Frame::of(session.press("3")).digits();
+    let delivered = session.press("3").run_tree().last_action().and_then(Action::envelope);
+    assert_eq!(digits[delivered.unwrap()], '3');
+    assert_eq!(session.press("q").text(), page);
+}
+
+#[test]
+fn digit_on_any_page_shows_the_digits_or_says_why_not() {
+    let mut experiments = 0;
+    for_each_lesson_frame(|session| {
+        if session.frame().is_exercise() || session.frame().is_result() {
+            return;
+        }
+        let last_action = session.run_tree().last_action().cloned();
+        if !session.press("9").is_in_experiment() {
+            let notice = session.app.notice().unwrap();
+            assert!(notice.contains("no message") || notice.contains("No choice"), "{notice}");
+            return;
+        }
+        assert_eq!(session.run_tree().last_action(), last_action.as_ref());
+        let frame = Frame::of(session);
+        let has_numbered_dot = (1..=9).any(|digit| session.text().contains(&format!("{digit}●")));
+        assert!(has_numbered_dot || !frame.digits().is_empty(), "{frame}");
+        assert!(!session.press("left").is_in_experiment());
+        experiments += 1;
+    });
+    assert!(experiments > 100);
+}

@@ -1,0 +1,121 @@
+//! Random keys, clicks, pastes and resizes, starting from every screen.
+
+use std::time::Duration;
+
+use paxoscope::tui::app::{BINDINGS, Key, KeyAvailability};
+use paxoscope::tui::widgets::screens::phone;
+use proptest::prelude::*;
+use proptest::sample::{Index, select};
+
+use crate::common::screen::Session;
+use crate::common::strategies::cases;
+
+use crate::tui::fixtures::EVERY_SCREEN;
+
+const PASTES: &[&str] = &[
+    "crash A0",
+    "elect L1 250.1; deliver all",
+    "option bugs +amnesia",
+    "put 键 a-value-that-is-much-too-long-for-any-column-of-any-panel",
+    "save \u{202e}a very long title with 宽 characters, long enough to fill the header",
+    "partition L0 | L1 A0 | A1 A2 R0",
+    "4294967295",
+    "7",
+];
+const PHONE_SIZE: (u16, u16) = (40, 20);
+
+#[derive(Clone, Debug)]
+enum Input {
+    Keys(Vec<Key>),
+    /// One of the keys that the key bar offers.
+    OfferedKey(Index),
+    Click(Index),
+    /// A line that is entered on the command line, or into whatever is open.
+    Line(&'static str),
+    Resize(u16, u16),
+    WaitMillis(u64),
+}
+
+fn input() -> impl Strategy<Value = Input> {
+    let keys: Vec<_> = BINDINGS.iter().map(|binding| binding.key).collect();
+    let bound = select(keys);
+    let other = prop_oneof![
+        any::<char>().prop_map(Key::Char),
+        select(vec![Key::Backspace, Key::Delete, Key::Ctrl('u'), Key::Ctrl('w')]),
+    ];
+    let digit = proptest::char::range('0', '4');
+    let fault = (select(vec!['c', 'r', 'p', 'e', 'n', 'i']), select(vec!['A', 'L', 'R']), digit);
+    prop_oneof![
+        8 => bound.prop_map(|key| Input::Keys(vec![key])),
+        1 => other.prop_map(|key| Input::Keys(vec![key])),
+        2 => (1..12_usize).prop_map(|count| Input::Keys(vec![Key::SPACE; count])),
+        2 => fault.prop_map(|keys| Input::Keys(<[char; 3]>::from(keys).map(Key::Char).into())),
+        6 => any::<Index>().prop_map(Input::OfferedKey),
+        3 => any::<Index>().prop_map(Input::Click),
+        2 => select(PASTES).prop_map(Input::Line),
+        2 => (78..130_u16, 21..46_u16).prop_map(|(width, height)| Input::Resize(width, height)),
+        1 => (0..240_u16, 0..70_u16).prop_map(|(width, height)| Input::Resize(width, height)),
+        1 => (0..3_000_u64).prop_map(Input::WaitMillis),
+    ]
+}
+
+/// Sends `input` to the app directly, because [`Session::press`] would finish every search.
+fn send(session: &mut Session, input: &Input) {
+    match input {
+        Input::Keys(keys) => {
+            for key in keys {
+                _ = session.app.handle_key(*key);
+            }
+        }
+        Input::OfferedKey(index) => press_offered_key(session, *index),
+        Input::Click(index) => {
+            let (_, clicks) = session.draw();
+            if !clicks.is_empty() {
+                _ = session.app.handle_click(&index.get(&clicks).1);
+            }
+        }
+        Input::Line(line) => {
+            _ = session.app.handle_key(Key::Char(':'));
+            session.paste(line);
+            _ = session.app.handle_key(Key::Enter);
+        }
+        Input::Resize(width, height) => session.size = (*width, *height),
+        Input::WaitMillis(millis) => _ = session.app.tick(Duration::from_millis(*millis)),
+    }
+}
+
+fn press_offered_key(session: &mut Session, index: Index) {
+    let mut hints = session.app.key_hints();
+    hints.retain(|hint| hint.availability == KeyAvailability::Available);
+    let hint = index.get(&hints);
+    // A prompt may refuse what was typed into it, and a blank screen takes any key.
+    let is_answerable = session.app.overlay().is_none() && !session.app.is_screen_blanked();
+    // The first Enter after a complete target is ignored.
+    let is_ignorable = hint.key == Key::Enter;
+    _ = session.app.handle_key(hint.key);
+    // A digit stands for a range, and not every digit of it is in use.
+    let is_checked = is_answerable && !is_ignorable && hint.key_sent_on_click().is_some();
+    assert!(!is_checked || !session.app.was_input_rejected(), "{hint:?}:\n{}", session.text());
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig {
+        max_shrink_time: 20_000,
+        ..cases(40)
+    })]
+
+    #[test]
+    fn no_input_panics_and_no_offered_key_is_rejected(
+        (_name, open) in select(EVERY_SCREEN),
+        inputs in proptest::collection::vec(input(), 1..50),
+    ) {
+        let mut session = open();
+        session.app.set_animation(true);
+        for input in &inputs {
+            send(&mut session, input);
+            session.draw();
+        }
+        phone::render_cluster_if_visible(&session.app, PHONE_SIZE);
+        phone::render_text_sections(&session.app, PHONE_SIZE.0);
+    }
+}

@@ -1,0 +1,173 @@
+//! The binding table, the help that is generated from it, and the key bar.
+
+use paxoscope::engine::protocol::Cluster;
+use paxoscope::tui::app::Overlay;
+use paxoscope::tui::app::{AppCommand, BINDINGS, Effect, KeyAvailability, Move, described_keys};
+
+use crate::common::screen::{Session, lesson};
+use crate::sample;
+
+use crate::tui::fixtures::{EVERY_SCREEN, sandbox, sandbox_after};
+
+#[test]
+fn no_key_is_bound_twice() {
+    for binding in &*BINDINGS {
+        let rows = BINDINGS.iter().filter(|other| other.key == binding.key);
+        assert_eq!(rows.count(), 1, "{} is bound twice", binding.key);
+        assert_eq!(AppCommand::from_key(binding.key).as_ref(), Some(&binding.command));
+    }
+}
+
+#[test]
+fn every_key_can_be_parsed_from_its_label() {
+    for binding in &*BINDINGS {
+        assert_eq!(binding.key.to_string().parse(), Ok(binding.key));
+    }
+}
+
+#[test]
+fn fault_menu_shows_and_explains_every_entry_on_the_smallest_screen() {
+    let mut session = sandbox();
+    let screen = session.resize(80, 22).press("f").text();
+    let Some(Overlay::FaultMenu(menu)) = session.app.overlay() else {
+        panic!("the menu is not open")
+    };
+    for (binding, _) in menu.rows().to_vec() {
+        let entry = format!("[{}] {}", binding.key, binding.label);
+        assert!(screen.contains(&entry), "{entry:?} is cut off:\n{screen}");
+        assert_ne!(session.app.status_lines(None)[0].text, "", "{entry}");
+        session.press("down");
+    }
+}
+
+#[test]
+fn help_lists_every_key_even_on_the_smallest_screen() {
+    let help = sandbox().resize(80, 22).press("?").text();
+    let mut listed = Vec::new();
+    for (keys, binding) in described_keys() {
+        let entry = format!("{keys:<5} {}", binding.help);
+        assert!(help.contains(&entry), "{entry:?} is cut off:\n{help}");
+        listed.extend(keys.replace("1-9", "1").split(' ').map(str::to_owned));
+    }
+    for binding in &*BINDINGS {
+        assert!(listed.contains(&binding.key.to_string()), "{}", binding.key);
+    }
+}
+
+#[test]
+fn rare_faults_need_the_fault_menu() {
+    for key in ["l", "y", "X", "w"] {
+        let mut session = sandbox_after("elect L0");
+        session.press(key).press("1").shows("press f for the fault menu");
+        assert_eq!(session.step_number(), 1);
+        assert_eq!(session.press("f").press(key).press("enter").step_number(), 2);
+    }
+}
+
+#[test]
+fn fault_menu_has_each_heading_once() {
+    let text = sandbox().resize(120, 36).press("f").text();
+    for heading in ["Leaders\n", "Protocol\n"] {
+        assert_eq!(text.matches(heading).count(), 1, "{text}");
+    }
+}
+
+#[test]
+fn name_of_a_node_is_not_taken_for_the_digit_of_a_message() {
+    let mut session = sandbox_after("elect L0");
+    session.press("f X A 1").shows("a message, not a node");
+    session.shows("[Enter] cut or restore its link in that direction");
+    assert_eq!(session.step_number(), 1);
+    assert_eq!(session.press("1").step_number(), 2);
+}
+
+#[test]
+fn right_arrow_at_the_end_of_a_run_does_what_space_does() {
+    for keys in ["", "t", "space space down"] {
+        let after = |key| sandbox().press(keys).repeat(key, 3).text();
+        assert_eq!(after("right"), after("space"), "{keys}");
+    }
+}
+
+#[test]
+fn h_in_a_task_asks_for_no_hint() {
+    let mut session = Session::lesson(&lesson("dueling-leaders"));
+    session.press_until("page-down", 30, Session::is_in_task);
+    let before = session.saved();
+    assert_eq!(session.press("h").shows("No link is cut").saved(), before);
+}
+
+#[test]
+fn every_key_in_the_key_bar_has_an_effect() {
+    let mut failures = Vec::new();
+    let hints = EVERY_SCREEN.iter().flat_map(|(name, open)| {
+        let app = open().app;
+        let hints = app.key_hints();
+        hints.into_iter().map(move |hint| (name, open, hint))
+    });
+    for (name, open, hint) in sample(hints) {
+        let mut session = open();
+        let before = session.draw().0;
+        // Digit 1 may be free, while other digits of the range deliver a message.
+        let scene = session.app.scene();
+        let digit = scene.and_then(|it| it.picture.messages.iter().find_map(|it| it.digit));
+        let digit = digit.filter(|_| hint.command == Move::Digit(1).into());
+        session.press(&digit.map_or(hint.key.to_string(), |digit| digit.to_string()));
+        let has_effect =
+            session.draw().0 != before || session.effects.contains(&Effect::RequestQuit);
+        let is_available = hint.availability == KeyAvailability::Available;
+        if !has_effect || (is_available && session.app.was_input_rejected()) {
+            failures.push(format!("{name}: [{}] {}", hint.keys, hint.label));
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+}
+
+#[test]
+fn escape_closes_overlays_and_never_leaves_a_screen() {
+    for (name, open) in EVERY_SCREEN {
+        let mut session = open();
+        let depth = session.depth();
+        assert!(session.press("esc").app.overlay().is_none(), "{name}");
+        assert_eq!(session.press("esc").depth(), depth, "{name}");
+        assert!(!session.effects.contains(&Effect::RequestQuit), "{name}");
+    }
+}
+
+#[test]
+fn q_leaves_a_screen_only_if_no_overlay_is_open() {
+    for (name, open) in EVERY_SCREEN {
+        let mut session = open();
+        let (depth, has_overlay) = (session.depth(), session.app.overlay().is_some());
+        session.press("q");
+        let has_left =
+            session.depth() + 1 == depth || session.effects.contains(&Effect::RequestQuit);
+        assert_eq!(has_left, !has_overlay, "{name}");
+    }
+}
+
+#[test]
+fn unbound_key_hints_at_caps_lock_or_the_keyboard_layout() {
+    sandbox().press("P").shows("Is Caps Lock on?");
+    sandbox().press("\u{441}").shows("a Latin keyboard layout");
+}
+
+#[test]
+fn unbound_key_points_to_the_help() {
+    sandbox().press("%").shows("Unknown key %. Press ? for help.");
+}
+
+#[test]
+fn enter_after_a_refused_target_takes_no_step() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.press("c A 0 c A 0");
+    assert!(session.app.was_input_rejected());
+    assert_eq!(session.press("enter").step_number(), 1);
+}
+
+#[test]
+fn maximized_panel_scrolls_up_while_no_message_is_in_flight() {
+    let mut session = Session::sandbox(Cluster::default());
+    session.apply("elect L0; put k v; deliver all");
+    assert_eq!(session.press("tab m up").app.panel_state().scroll(), -1);
+}

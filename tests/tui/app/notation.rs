@@ -1,0 +1,218 @@
+//! The notation of textbooks and exams: whole ballots, values, brackets and servers.
+
+use paxoscope::engine::protocol::Cluster;
+
+use crate::common::screen::Session;
+use crate::tui::fixtures::{sandbox, sandbox_after};
+
+fn reply(session: &mut Session, line: &str) -> String {
+    session.enter(":", line).app.notice().unwrap().to_owned()
+}
+
+#[test]
+fn actions_take_whole_ballots_any_brackets_and_servers() {
+    let after =
+        |actions| Session::sandbox(Cluster::new_colocated(3, 1)).apply(actions).world().clone();
+    assert_eq!(
+        after(
+            "elect S1 5; phase1 S1 S0 S1; propose S1 1 7; deliver S1>S2 p2a<5,1>; elect S0 (6, 0)"
+        ),
+        after("elect L1 5.1; phase1 L1 A0 A1; propose L1 1 7; deliver L1>A2 p2a; elect L0 6.0")
+    );
+}
+
+#[test]
+fn new_name_is_also_the_value_that_its_command_writes() {
+    let mut session = sandbox_after("propose L0 1 7; propose L1 1 7; elect L0; deliver all");
+    assert_eq!(session.world().context().commands.len(), 1);
+    session.press("q space").shows("log: [7]").press("i R 0 m").shows("k1 = 7");
+}
+
+#[test]
+fn error_shows_a_line_that_works() {
+    let mut servers = Session::sandbox(Cluster::new_colocated(3, 1));
+    assert!(reply(&mut servers, "cut S0 S1").contains("`partition S0 | S1`"));
+    for line in ["cut L0 A0", "elect L1 5.0", "propose L0 42"] {
+        let error = reply(&mut sandbox(), line);
+        sandbox().apply(error.rsplit('`').nth(1).unwrap());
+    }
+}
+
+fn five_acceptors() -> Session {
+    Session::sandbox(Cluster { acceptors: 5, leaders: 2, ..Cluster::default() })
+}
+
+#[test]
+fn run_for_whole_ballots_keeps_their_numbers_and_needs_no_restart() {
+    let mut session = five_acceptors();
+    let answer = reply(&mut session, "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan");
+    let leaders = "1 is L0's 1.0, 5 is L0's 5.0, 7 is L2's 7.2 and 8 is L1's 8.1.";
+    assert!(answer.contains(leaders), "{answer}");
+    assert!(answer.starts_with("Yes") && !answer.contains("restart"));
+    session.press("end").shows("7.2").press("q");
+    assert_eq!((session.depth(), session.step_number()), (1, 0));
+}
+
+#[test]
+fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
+    let questions = [
+        "A0 2 x, A1 3 y, A2 none",
+        "A0 1 x, A1 1 x, A2 2 y",
+        "A0 11 x, A1 12 x, A2 13 y",
+        "A0 1 x, A1 3 x, A2 4 y",
+    ];
+    for question in questions {
+        let expected = reply(&mut sandbox(), &format!("reach {question}"));
+        assert!(expected.contains("from a fresh start"), "{expected}");
+        assert_eq!(expected.contains("L0"), expected.starts_with("Yes"));
+        for actions in [
+            "partition L1 | A2",
+            "elect L0 9; crash L1; crash A0",
+            "propose L0 1 y; put k x",
+            "option garbage_collection true",
+            "reconfigure A0",
+        ] {
+            let answer = reply(&mut sandbox_after(actions), &format!("reach {question}"));
+            assert_eq!(answer, expected, "{actions}");
+        }
+        let rename = |text: &str| text.replace(" x", " zz").replace(" y,", " B,");
+        let mut servers = Session::sandbox(Cluster::new_colocated(3, 1));
+        let renamed = reply(&mut servers, &rename(&format!("reach {question},")));
+        assert_eq!(renamed.replace(" zz", " x").replace(" B", " y"), expected);
+    }
+}
+
+#[test]
+fn answer_from_a_fresh_start_says_that_it_ignores_the_votes_on_screen() {
+    let mut session = sandbox_after("propose L0 1 x; elect L0; deliver all");
+    let answer = reply(&mut session, "reach A0 1 y");
+    assert!(answer.starts_with("Yes") && answer.contains("ignores the votes on screen"));
+    assert!(reply(session.press("q"), "reach A0 1.0 y").starts_with("No. x is chosen"));
+}
+
+#[test]
+fn pair_is_a_ballot_only_if_a_command_follows_it() {
+    for (question, meaning) in [
+        ("A0 ((1,0),X), A1 ((1,1),Y)", "A0 1.0 X, A1 1.1 Y"),
+        ("A0 ((2,1),X), A1 none, A2 []", "A0 2.1 X, A1 none, A2 none"),
+        ("A0 (1, 1) 5, A1 <(2, L0), 1, Y>", "A0 1.1 5, A1 2.0 Y"),
+        ("A0 (1, 5), A1 [(2, 1)]", "A0 1 5, A1 2 1"),
+        ("{(A0, 1, 5), (A1 -> (2, 1, 6))}", "A0 1 5, A1 2 6"),
+    ] {
+        let mut session = sandbox();
+        session.enter(":", &format!("reach {question}"));
+        session.resize(120, 36).shows(&format!("Run to {meaning}"));
+    }
+}
+
+#[test]
+fn no_ballot_lies_between_consecutive_whole_numbers() {
+    for (line, verdict) in
+        [("reach A0 1 X, A1 2 X, A2 3 Y", "No."), ("reach A0 1 X, A1 3 X, A2 4 Y", "Yes")]
+    {
+        for keys in ["", "space"] {
+            let answer = reply(sandbox().press(keys), line);
+            assert!(answer.contains(verdict), "{line}: {answer}");
+        }
+    }
+    let roomy = reply(&mut sandbox(), "reach A0 10 X, A1 20 X, A2 30 Y");
+    assert!(roomy.contains("20 is L0's 20.0"), "{roomy}");
+}
+
+#[test]
+fn punctuation_of_a_question_does_not_matter() {
+    let expected = reply(&mut sandbox(), "reach A0 1.0 X, A1 2.1 Y, A2 none");
+    for line in [
+        "reach A0 (1.0, X), A1 (2.1, Y), A2 (-, -)",
+        "reach A0: [1.0,1,X]; A1: {2.1, \"Y\"}; A2: ⊥?",
+        ": reach S0=<1.0,X>\nS1=⟨2.1,Y⟩\nS2=(0, null)",
+    ] {
+        assert_eq!(reply(&mut sandbox(), line), expected, "{line}");
+    }
+}
+
+#[test]
+fn question_about_another_cluster_is_answered_or_corrected() {
+    let answer = reply(&mut five_acceptors(), "reach A0 4.1 X, A4 4.5 Y");
+    assert!(answer.starts_with("Yes") && answer.contains("names L5"));
+    for line in ["reach A1 1 X, A2 2 Y, A3 none", "reach A1 4.1 X, A3 4.5 Y"] {
+        let error = reply(&mut sandbox(), line);
+        let (_, corrected) = error.rsplit_once(": ").unwrap();
+        assert!(corrected.contains('Y'), "{error}");
+        assert!(reply(&mut sandbox(), corrected).starts_with("Yes"), "{error}");
+    }
+}
+
+#[test]
+fn question_may_be_a_sentence() {
+    let mut session = sandbox();
+    let line = "reach A0 accepted (1, x), A1 (2, v2) and A2 has accepted nothing";
+    assert_eq!(reply(&mut session, line), reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none"));
+}
+
+#[test]
+fn paste_runs_into_no_earlier_paste_and_closes_no_menu() {
+    let mut session = sandbox();
+    session.paste(":crash A0\n");
+    session.paste(":crash A1\n");
+    session.press("enter");
+    assert!(!session.is_up("A0") && !session.is_up("A1"));
+    session.press("o right").paste("elect L0");
+    session.shows("◂ 4 ▸").press("esc");
+    assert!(reply(&mut session, "restart A0\n:reach A0 1 x").contains("only by itself"));
+    assert!(reply(session.press("esc"), ":save a\n  :elect L0").contains("only by itself"));
+}
+
+#[test]
+fn question_is_never_read_as_another() {
+    let error = reply(&mut sandbox(), "reach A0 accepted value 7 with ballot 1");
+    assert!(error.contains("Example"), "{error}");
+    let mut session = sandbox();
+    session.enter(":", "reach A0 1 b").press("end").apply("propose L1 1 put k 2");
+    assert!(reply(&mut session, "reach A0 1 b, A1 1 b, A2 2 B").contains("No."));
+}
+
+#[test]
+fn names_that_differ_in_case_are_never_taken_for_each_other() {
+    for (actions, line, part) in [
+        ("", "reach A0 1 B, A1 1 B, A2 2 b", "No."),
+        ("", "reach A0 1 é, A1 1 É", "No."),
+        ("put k a", "reach A0 1.0 a, A1 1.0 A", "Did you mean `A`?"),
+    ] {
+        let answer = reply(&mut sandbox_after(actions), line);
+        assert!(answer.contains(part), "{line}: {answer}");
+    }
+}
+
+#[test]
+fn action_after_a_question_is_not_a_value() {
+    let error = reply(&mut sandbox(), "reach A0 1 1; A1 1 1; heal");
+    assert!(error.contains("an acceptor") && error.contains("heal"), "{error}");
+}
+
+#[test]
+fn pasted_line_leaves_the_value_before_it_alone() {
+    for second in [":crash A0", " :crash A0", "\ncrash A0"] {
+        let mut session = sandbox();
+        session.paste(":put k v");
+        session.paste(":80:");
+        session.paste(second);
+        assert!(!session.press("enter").is_up("A0"));
+        assert_eq!(session.world().context().commands[0].op.to_string(), "put k v:80:");
+    }
+}
+
+#[test]
+fn question_may_have_round_numbers_dashes_and_capitals() {
+    for question in ["A0 10 x, A1 20 x, A2 40 y", "A0 <1,x>, A1 <-,->", "A0 1 x AND A1 2 y"] {
+        let mut session = sandbox_after("option bugs +hide_accepted");
+        let answer = reply(&mut session, &format!("reach {question}"));
+        assert!(answer.starts_with("Yes"), "{question}: {answer}");
+    }
+}
+
+#[test]
+fn question_about_promises_is_refused_with_the_reason() {
+    let answer = reply(&mut sandbox(), "reach A0 promised 2 accepted (1, v)");
+    assert!(answer.contains("Promises can't be asked about"), "{answer}");
+}

@@ -1,0 +1,229 @@
+//! The result at the end of a lesson.
+
+use paxoscope::engine::syntax::{Lesson, strip_markdown};
+use paxoscope::lesson::{FrameKind, built_in_lessons};
+use paxoscope::tui::app::Session as AppSession;
+
+use crate::common::screen::{Session, lesson};
+
+use super::lessons::digit_of_choice;
+use crate::tui::fixtures::{QUESTION_PAGE, TASK_PAGE, sample_lesson, sample_page};
+
+/// Presses `keys`, in which `right` and `wrong` stand for the digits of such answers.
+fn play(session: &mut Session, keys: &str) {
+    for key in keys.split(' ') {
+        match key {
+            "right" | "wrong" => session.press(&digit_of_choice(session, key == "right")),
+            "solve" => session.apply("deliver L1>A2 p1a"),
+            _ => session.press(key),
+        };
+    }
+}
+
+#[test]
+fn result_says_how_each_question_and_task_went() {
+    for (page, keys, outcome) in [
+        (QUESTION_PAGE, "right", "right at the first try"),
+        (QUESTION_PAGE, "right left wrong", "right at the first try"),
+        (QUESTION_PAGE, "> < right", "right at the first try"),
+        (QUESTION_PAGE, "wrong right", "wrong at the first try"),
+        (QUESTION_PAGE, "wrong z right", "wrong at the first try"),
+        (QUESTION_PAGE, "page-down", "skipped"),
+        (QUESTION_PAGE, "page-down left right", "answered after seeing"),
+        (QUESTION_PAGE, "> left left right", "answered after seeing"),
+        (TASK_PAGE, "solve", "solved alone"),
+        (TASK_PAGE, "solve left H H", "solved alone"),
+        (TASK_PAGE, "H > < solve", "solved with hints"),
+        (TASK_PAGE, "H H", "solved with steps shown"),
+        (TASK_PAGE, "page-down", "solved with steps shown"),
+        (TASK_PAGE, "H", "skipped"),
+    ] {
+        let mut session = sample_page(page);
+        play(&mut session, keys);
+        session.press("end").shows(&format!("Page {page}, {outcome}"));
+        session.shows(&format!(": 1 {outcome}"));
+    }
+}
+
+#[test]
+fn lesson_is_done_only_once_nothing_is_skipped() {
+    let status =
+        |session: &Session| session.app.workspace().library().lesson_status(&sample_lesson());
+    let mut session = sample_page(1);
+    assert_eq!(status(session.repeat(">", 5)), "page 6 of 6");
+    assert_eq!(status(session.press(">")), "2 skipped");
+    insta::assert_snapshot!(session.text());
+
+    play(&mut session, "2 solve end");
+    assert_eq!(status(session.shows("Sample: not done")), "1 skipped");
+    play(&mut session, "down space wrong end");
+    assert_eq!(status(session.shows("Sample: done")), "done");
+}
+
+#[test]
+fn result_survives_a_restart() {
+    let mut session = sample_page(QUESTION_PAGE);
+    play(&mut session, "wrong > > H end");
+    let mut reopened = Session::home(vec![session.saved_progress()]);
+    let lesson = AppSession::resume_lesson(&sample_lesson(), reopened.app.workspace().library());
+    _ = reopened.app.open(lesson.unwrap());
+    assert_eq!(reopened.text(), session.text());
+    play(&mut reopened, "1 right end 2 solve end");
+    reopened.shows("1 wrong at the").shows("1 solved with hints");
+}
+
+#[test]
+fn every_result_fits_the_standard_screen_and_leads_back_to_each_page() {
+    for lesson in built_in_lessons() {
+        let Some((last_page, last)) = lesson.exercises().last() else {
+            continue;
+        };
+        let mut session = Session::lesson(lesson);
+        session.press("end").shows(": not done");
+        session.shows(&format!("skipped: {}", last.title));
+        assert_eq!(session.press("up enter").frame().page, last_page);
+    }
+}
+
+#[test]
+fn deck_ends_on_its_last_slide() {
+    let mut session = Session::lesson(&lesson("slides"));
+    let guide = session.press("end").app.session().unwrap().guide().unwrap();
+    let last = guide.frames().last().unwrap();
+    assert!(!matches!(last.kind, FrameKind::Result));
+}
+
+#[test]
+fn hidden_question_does_not_count_and_one_page_must_be_shown() {
+    let mut lesson = (*sample_lesson()).clone();
+    lesson.pages[QUESTION_PAGE - 1].hidden = true;
+    let mut session = Session::lesson(&lesson.into());
+    session.press("end").shows("1 task").does_not_show("question");
+
+    let text = r#"Lesson(format: 1, id: "x", title: "X", pages: [Page(title: "A", hidden: true)])"#;
+    let error = Lesson::parse("x.ron", text).unwrap_err();
+    assert!(error.message.contains("every page is hidden"), "{error}");
+}
+
+#[test]
+fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
+    for lesson in built_in_lessons() {
+        let mut session = Session::lesson(lesson);
+        let mut answers = Vec::new();
+        for (number, page) in lesson.exercises() {
+            let Some(question) = page.question() else {
+                continue;
+            };
+            session.press("j").pick(&format!("{number} {}", page.title));
+            // The last of these is a second try, which must not replace the first.
+            let choices = session.app.text_panel().unwrap().choices;
+            for wrong in [question.wrong.last(), question.wrong.first()].map(Option::unwrap) {
+                let index = choices.iter().position(|it| it.text == wrong.text.as_str());
+                session.press(&(index.unwrap() + 1).to_string());
+            }
+            answers.push(strip_markdown(&question.wrong.last().unwrap().text));
+        }
+        if answers.is_empty() {
+            continue;
+        }
+        let screen = session.press("end").shows(" wrong at the first try\n").text();
+        let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
+        for answer in answers {
+            let answer = answer.split_whitespace().collect::<Vec<_>>().join(" ");
+            assert!(screen.contains(&format!("(answered: {answer})")), "{screen}");
+        }
+    }
+}
+
+/// Returns the result of a student who gives the answer that contains `answer`.
+#[cfg(unix)]
+fn report_after_answering(answer: &str) -> String {
+    let mut session = Session::pages(
+        r#"Page(title: "Is 0.0 < 0.1?", kind: Question(ask: "Is it?", right: (text: "Yes", why: "."),
+            wrong: [(text: "No, \"0.1\" is older", why: "."), (text: "No, they tie", why: ".")]))"#,
+    );
+    session.click_on(answer).press("end");
+    let guide = session.app.session().unwrap().guide().unwrap();
+    guide.result_report().unwrap()
+}
+
+#[cfg(unix)]
+#[test]
+fn counting_command_of_the_guide_reads_plain_files_csv_and_html() {
+    let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
+    let command = guide.lines().find(|it| it.ends_with("uniq -c")).unwrap();
+    let reports = ["Yes", "older", "older", "tie"].map(report_after_answering);
+    let in_csv = |text: &str| format!("\"12/27/2026, 10:00\",\"{}\",Ann\r\n", text.trim());
+    let formats: [&dyn Fn(&str) -> String; 4] =
+        [&|text| text.to_owned(), &|text| text.replace('\n', "\r\n"), &in_csv, &|text| {
+            format!("<p>{}</p>", text.trim().replace('\n', "<br>"))
+        }];
+    for format in formats {
+        let dir = tempfile::tempdir().unwrap();
+        let results = dir.path().join("results");
+        std::fs::create_dir(&results).unwrap();
+        let texts = reports.each_ref().map(|report| format(report));
+        std::fs::write(results.join("first"), &texts[0]).unwrap();
+        std::fs::write(results.join("others"), texts[1..].concat()).unwrap();
+
+        let mut shell = std::process::Command::new("sh");
+        let output = shell.args(["-c", command]).current_dir(&dir).output();
+        let output = String::from_utf8(output.unwrap().stdout).unwrap();
+        let mut lines: Vec<_> = output.lines().map(str::trim_start).collect();
+        lines.sort_unstable();
+        let expected = [
+            "1 test/1, right at the first try: Is 0.0 ‹ 0.1?",
+            "1 test/1, wrong at the first try: Is 0.0 ‹ 0.1? (answered: No, they tie)",
+            "2 test/1, wrong at the first try: Is 0.0 ‹ 0.1? (answered: No, '0.1' is older)",
+        ];
+        assert_eq!(lines, expected, "{texts:?}");
+    }
+}
+
+#[test]
+fn page_that_is_made_up_leads_back_to_the_result() {
+    let mut session = sample_page(TASK_PAGE);
+    play(&mut session, "solve end 1 right");
+    session.shows("[Space] your result");
+    session.press("space").shows("Sample: done");
+    session.press("2 >").shows("Sample: done");
+    // Leaving the page ends the detour.
+    assert_eq!(session.press("1 < > >").frame().page, QUESTION_PAGE + 1);
+}
+
+#[test]
+fn pages_that_are_done_say_so_when_they_are_seen_again() {
+    let mut session = sample_page(QUESTION_PAGE);
+    play(&mut session, "wrong");
+    session.does_not_show("already");
+    session.press("z").shows("already answered");
+    play(session.press("> >").does_not_show("already"), "solve");
+    session.press("z").shows("already solved");
+}
+
+#[test]
+fn next_student_can_start_over_after_a_confirmation() {
+    let mut session = sample_page(1);
+    let (first_page, blank) = (session.text(), session.saved_progress());
+    play(&mut session, "> > wrong > > H solve end");
+    let result = session.text();
+    for refusal in ["enter", "n", "esc"] {
+        assert_eq!(session.press("z").press(refusal).text(), result);
+    }
+    assert_eq!(session.press("z y").text(), first_page);
+    assert_eq!(session.saved_progress(), blank);
+
+    play(&mut session, "> > right j");
+    session.pick("Start over").press("y");
+    assert_eq!(session.saved_progress(), blank);
+}
+
+#[test]
+fn window_that_rests_on_an_answer_starts_over_with_the_other() {
+    let (mut idle, mut busy) = (sample_page(QUESTION_PAGE), sample_page(QUESTION_PAGE));
+    play(&mut idle, "right");
+    play(&mut busy, "right end z y");
+    let blank = busy.saved_progress();
+    idle.app.adopt_save(&paxoscope::tui::app::SaveData::LessonProgress(blank));
+    assert!(!idle.press("space").saved_progress().has_work());
+}

@@ -1,0 +1,570 @@
+//! "Can it happen that…?": a yes comes with a run, and a no claims only what is certain.
+
+use std::time::Duration;
+
+use itertools::Itertools;
+use paxoscope::engine::protocol::{Cluster, CommandId, MessageKind, Slot};
+use paxoscope::engine::sim::{Action, Setup};
+use paxoscope::engine::syntax::Scenario;
+use paxoscope::engine::timeline::{RunTree, run_from_scenario};
+use paxoscope::tui::app::Key;
+
+use crate::common::screen::Session;
+use crate::sample;
+
+use crate::tui::fixtures::{sandbox, sandbox_after};
+
+const NO: &str = "No. No order of messages and elections leads from here to";
+const HANDED: &str = "handed their commands directly";
+
+/// Chooses A for slot 1 at A0 and A1, while B is still on its way to the replicas.
+const A_IS_CHOSEN: &str = "put k1 v1; put k1 v2; deliver C0>R0 request(A); deliver R0>L0; \
+    elect L0; phase1 L0 A0 A1; deliver L0>A0; deliver L0>A1";
+
+/// Returns a run of `actions` with the paper's defaults, in which replicas don't cache results.
+fn run_of(actions: &str) -> RunTree {
+    let mut run = RunTree::new(Setup::default()).unwrap();
+    run.apply_line(actions).unwrap();
+    run
+}
+
+/// Asks the question that contains `goal`, and returns the answer.
+fn ask(session: &mut Session, goal: &str) -> String {
+    session.press("/").pick(&format!("Can it happen that {goal}"));
+    answer(session)
+}
+
+fn answer(session: &Session) -> String {
+    session.app.notice().unwrap().to_owned()
+}
+
+#[track_caller]
+fn assert_answer(run: &RunTree, goal: &str, expected: &str) {
+    let answer = ask(&mut Session::run(run), goal);
+    assert!(answer.starts_with(expected), "{goal}: {answer}");
+}
+
+fn chosen(run: &RunTree, slot: Slot) -> Vec<CommandId> {
+    let chosen = run.history().chosen_commands_in_slot(slot);
+    chosen.map(|(command, _)| command).collect()
+}
+
+#[test]
+fn found_run_plays_to_the_goal_and_leaves_the_sandbox_unchanged() {
+    let mut session = sandbox();
+    let before = session.text();
+    assert_eq!(ask(&mut session, "L1"), "Yes, in 5 steps: L1 becomes active.");
+    session.repeat("space", 5).shows("So it can happen");
+    assert!(session.is_active(1));
+    assert!(session.press("space").is_in_experiment());
+    assert_eq!(session.press("q").text(), before);
+}
+
+#[test]
+fn found_run_continues_once_a_fault_is_undone() {
+    let mut session = sandbox();
+    ask(&mut session, "L1");
+    session.press("space c A 2 left");
+    session.repeat("space", 4).shows("So it can happen");
+    assert!(session.is_active(1));
+}
+
+#[test]
+fn found_run_plays_one_step_a_second_and_stops_at_its_conclusion() {
+    let mut session = sandbox();
+    ask(&mut session, "L1");
+    let start = session.press("g").step_number();
+    _ = session.app.tick(Duration::from_millis(2_500));
+    assert_eq!(session.step_number(), start + 2);
+    _ = session.app.tick(Duration::from_secs(60));
+    session.shows("So it can happen");
+    assert!(!session.app.needs_frequent_ticks());
+}
+
+#[test]
+fn chosen_command_is_final_across_a_restart() {
+    let run = run_of(&format!("{A_IS_CHOSEN}; restart A1"));
+    let answer = ask(&mut Session::run(&run), "B is chosen for slot 1");
+    assert!(answer.starts_with(NO) && answer.ends_with("no disk is wiped."));
+}
+
+#[test]
+fn chosen_command_is_not_final_after_a_wiped_disk() {
+    let mut session = Session::run(&run_of(A_IS_CHOSEN));
+    let answer = ask(session.press("f w 1"), "B is chosen for slot 1");
+    assert!(answer.starts_with("Yes"), "{answer}");
+    assert_eq!(chosen(session.press("end").run_tree(), Slot(1)).len(), 2);
+}
+
+#[test]
+fn run_that_hands_a_leader_a_command_says_so() {
+    let mut run = run_of("put k v; elect L0; deliver all");
+    let before = ask(&mut Session::run(&run), "A is chosen for slot 2");
+    assert!(before.starts_with("Yes") && before.contains(HANDED));
+    run.apply_line("submit C0 A").unwrap();
+    let after = ask(&mut Session::run(&run), "A is chosen for slot 2");
+    assert_eq!(after, "Yes, in 4 steps: A is chosen for slot 2.");
+}
+
+#[test]
+fn repeated_request_is_not_suggested_if_replicas_cache_results() {
+    for faults in ["wait", "crash A0; crash A1"] {
+        let session = sandbox_after(&format!("put k v; elect L0; deliver all; {faults}"));
+        let expected = "No. Every replica has performed A";
+        assert_answer(session.run_tree(), "A is chosen for slot 2", expected);
+    }
+}
+
+#[test]
+fn command_is_not_chosen_while_no_replica_can_propose_it() {
+    for (faults, expected) in [
+        ("crash R0; crash R1; crash A2", "No, not while R0 and R1 are down."),
+        ("partition C0 R0 R1 | L0 L1", "No, not while the network is partitioned."),
+        ("partition R0 R1 L0 A0 | L1 A1 A2", "Inconclusive. The search found a run, but"),
+        ("deliver C0>R0; crash R0; crash R1", "Yes"),
+    ] {
+        let session = sandbox_after(&format!("put k v; {faults}"));
+        assert_answer(session.run_tree(), "A is chosen for slot 1", expected);
+    }
+}
+
+#[test]
+fn answer_names_the_faults_that_prevent_a_quorum() {
+    for (faults, condition) in [
+        ("crash A1; crash R1; crash L0; crash A2", "A1 and A2 are down"),
+        ("crash A1; crash A2; partition C0 | R1", "A1 and A2 are down"),
+        ("partition L0 L1 R0 R1 A0 | A1 A2", "the network is partitioned"),
+    ] {
+        let session = sandbox_after(&format!("put k1 v1; put k2 v2; {faults}"));
+        for goal in ["L1 becomes active", "A is chosen for slot 1"] {
+            let expected = format!("No, not while {condition}. No order");
+            assert_answer(session.run_tree(), goal, &expected);
+        }
+        // The faults are not the reason for this one.
+        assert_answer(session.run_tree(), "two commands", NO);
+    }
+}
+
+fn sandbox_with_standby(acceptors: u8, leaders: u8, actions: &str) -> Session {
+    let mut session = Session::sandbox(Cluster {
+        acceptors,
+        leaders,
+        standby: 1,
+        clients: 2,
+        replicas: 1,
+        ..Cluster::default()
+    });
+    session.enter(":", actions);
+    session
+}
+
+#[test]
+fn no_says_that_it_does_not_cover_a_reconfiguration() {
+    let mut session = sandbox_with_standby(3, 2, "partition L0 | A0 A1 A2");
+    let answer = ask(&mut session, "L0 becomes active");
+    assert!(answer.starts_with("No, not while") && answer.ends_with("no acceptor is replaced."));
+    session.enter(":", "reconfigure A3; elect L1; deliver all");
+    session.enter(":", "noop; noop; noop; noop; noop; deliver all");
+    assert!(session.enter(":", "elect L0 5.0; deliver all").is_active(0));
+}
+
+#[test]
+fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
+    for (actions, question, expected) in [
+        ("reconfigure A1", "A0 0.0 A", "Yes"),
+        // `elect L0 5.0` gets there, but the search picks no ballots.
+        ("reconfigure A1", "A0 5.0 A", "Inconclusive"),
+        // A request of C0 gets there, but the search tries only one of C1.
+        ("reconfigure A1; drop C0>R0; partition C1", "A0 0.0 B", "Inconclusive"),
+    ] {
+        let mut session = sandbox_with_standby(1, 1, actions);
+        let answer = answer(session.enter(":", &format!("reach {question}")));
+        assert!(answer.starts_with(expected), "{question}: {answer}");
+    }
+}
+
+#[test]
+fn search_with_a_bug_never_says_no() {
+    let run = run_of("option bugs +no_dedup; crash A1; crash A2; crash L1");
+    let answer = ask(&mut Session::run(&run), "L0 becomes active");
+    assert!(answer.starts_with("Inconclusive") && answer.contains("often misses runs"));
+}
+
+fn three_leaders() -> Session {
+    Session::sandbox(Cluster { leaders: 3, ..Cluster::default() })
+}
+
+#[test]
+fn typed_question_gets_a_no_or_a_run() {
+    let mut session = three_leaders();
+    session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 C");
+    assert!(answer(&session).starts_with("No. A leader copies the command of the highest"));
+    session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
+    let yes = answer(&session);
+    assert!(yes.starts_with("Yes, in 20 steps.\n1.0: L0 hears"), "{yes}");
+    let highest = highest_pvalues(session.press("end"));
+    assert_eq!(highest, ["1.0 A", "2.1 B", "3.2 A"]);
+}
+
+#[test]
+fn earlier_yes_is_not_on_screen_beside_a_no() {
+    let mut session = sandbox();
+    session.enter(":", "reach A0 0.0 A, A1 0.1 B");
+    session.shows("Yes, ").shows("Run to A0 0.0 A, A1 0.1 B");
+    session.enter(":", "reach A0 0.0 A, A1 0.0 B");
+    session.shows("No. ").does_not_show("Yes");
+}
+
+/// Types `question` after `actions`, and returns the verdict, all of which must fit on the screen.
+fn verdict(acceptors: u8, actions: &str, question: &str) -> String {
+    let mut session = Session::sandbox(Cluster {
+        acceptors,
+        standby: u8::from(actions.contains("A3")),
+        ..Cluster::default()
+    });
+    session.resize(80, 24).enter(":", actions);
+    let verdict = answer(session.enter(":", &format!("reach {question}")));
+    let screen = session.text().split_whitespace().join(" ");
+    let words = verdict.split_whitespace().join(" ");
+    assert!(screen.contains(&words), "{verdict}\n{}", session.text());
+    verdict
+}
+
+#[test]
+fn verdicts_give_their_reasons() {
+    let voted = "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0";
+    let cases = [
+        (3, "wait", "A0 0.0 A, A1 0.0 A, A2 0.1 B"),
+        (3, "wait", "A0 0.0 A, A1 0.0 B"),
+        (4, "wait", "A0 0.0 A, A1 0.0 A, A2 0.1 B"),
+        (3, "wait", "A0 0.0 A, A1 0.1 A, A2 1.0 B"),
+        (3, "wait", "A0 0.0 A, A1 2.1 B, A2 5.0 C"),
+        (5, "wait", "A0 3.0 A, A1 3.0 A, A2 3.0 A, A3 4.1 B"),
+        (5, "wait", "A0 3.0 A, A1 3.0 B"),
+        (5, "wait", "A0 0.0 A, A1 0.0 A, A2 2.1 B, A3 4.0 C"),
+        (7, "wait", "A0 0.0 A, A1 0.1 A, A2 3.0 B, A3 5.1 C, A4 9.0 D"),
+        (5, "wait", "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C"),
+        (3, "restart A3", "A3 0.0 A"),
+        (3, voted, "A0 none"),
+        (3, voted, "A1 0.0 B"),
+        (3, "elect L1; phase1 L1 A1", "A1 0.0 A"),
+        (3, "elect L1; phase1 L1 A0 A1", "A2 0.0 A"),
+        (3, "elect L0 5.0", "A0 2.0 A"),
+        (3, "elect L0; restart L0", "A0 0.0 A"),
+        (3, &format!("{voted}; drop L0>A1 p2a; restart L0"), "A1 0.0 A"),
+        (3, "propose L0 1 A; elect L0", "A0 0.0 B"),
+        (3, &format!("{voted}; elect L0; deliver L0>A2 p1a(1.0)"), "A1 0.1 B"),
+        (3, "wait", "A0 0.0 A, A1 1.0 A, A2 1.1 B"),
+        (3, "wait", "A0 1.0 X, A1 2.0 X, A2 3.0 Y"),
+        (3, "wait", "A0 1.0 X, A1 1.1 X, A2 2.0 Y"),
+        (5, "wait", "A0 0.0 A, A1 0.1 B, A2 1.0 C, A3 none, A4 none"),
+        (3, voted, "A0 0.0 A, A1 0.0 A, A2 0.1 A"),
+        (3, "propose L1 1 A; elect L0; phase1 L0 A0 A1", "A0 0.1 B, A1 0.1 B, A2 none"),
+        (3, "option bugs +ignore_pvalues", "A0 0.0 A, A1 0.0 A, A2 0.1 B"),
+        (3, "wait", "A0 0.0 A, A1 0.1 A, A2 none"),
+        (3, "wait", "A0 0.0 A, A1 none, A2 none"),
+        (3, "wait", "A0 0.0 A, A1 none"),
+        (3, "wait", "A0 0.0 A, A1 0.0 A"),
+        (5, "wait", "A1 7 red, A2 3 blue, A4 none"),
+        (3, "crash L1", "A0 0.0 A, A1 1.0 B, A2 1.0 B"),
+        (3, "crash L1; crash A2", "A0 0.1 A"),
+        (3, "wait", "A0 1 x, A1 1 x, A2 2 y"),
+        (3, "wait", "A0 1 x, A1 2 x, A2 3 y"),
+        (3, voted, "A0 1 x, A1 3 x, A2 4 y"),
+        (5, "wait", "A0 1 x, A1 2 y, A2 3 z, A3 none, A4 none"),
+        (5, "wait", "A0 1 x, A1 3 x, A2 4 y, A3 5 z"),
+        (3, "option bugs +ignore_pvalues", "A0 1 x, A1 1 x, A2 2 y"),
+        (3, "option bugs +overwrite_proposal", "A0 5 x, A1 5 y"),
+        (3, "wait", "A0 1.1 X, A1 2.2 Y, A2 3.3 X"),
+    ];
+    let mut answers = cases.into_iter().map(|(acceptors, actions, question)| {
+        let verdict = verdict(acceptors, actions, question);
+        format!("{acceptors} acceptors: {actions}; reach {question}\n{verdict}\n")
+    });
+    insta::assert_snapshot!(answers.join("\n"));
+}
+
+#[test]
+fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
+    let mut session = sandbox_after("put k v");
+    let yes = answer(session.enter(":", "reach A0 1.0 X, A1 2.0 X, A2 3.0 Y"));
+    let mut run = session.run_tree().clone();
+    let mut lines = yes.lines().filter(|line| line.ends_with("votes."));
+    while run.steps_ahead() > 0 {
+        let action = run.next_action().cloned().unwrap();
+        run.forward();
+        let is_vote = action.envelope().is_some_and(|it| it.message.kind() == MessageKind::P2a);
+        assert_eq!(run.caption().is_some(), is_vote);
+        assert!(run.caption().is_none_or(|it| it.starts_with(lines.next().unwrap())));
+    }
+    assert_eq!(lines.next(), None);
+}
+
+#[test]
+fn run_uses_the_letters_of_the_question() {
+    for (question, expected) in
+        [("A0 0.0 B, A1 0.1 A", ["0.0 B", "0.1 A"]), ("a0 0.1 X, a1 0.0 Y", ["0.1 X", "0.0 Y"])]
+    {
+        let mut session = sandbox();
+        session.enter(":", &format!("reach {question}"));
+        assert_eq!(highest_pvalues(session.press("end")), expected);
+    }
+}
+
+fn highest_pvalues(session: &Session) -> Vec<String> {
+    let acceptors = session.world().acceptors().iter();
+    let highest = acceptors.filter_map(|acceptor| acceptor.state.accepted.last());
+    let texts = highest.map(|pvalue| format!("{} {}", pvalue.ballot, pvalue.command));
+    texts.collect()
+}
+
+#[test]
+fn question_may_use_the_notation_of_the_slides() {
+    let ask = |question: &str| answer(sandbox().enter(":", &format!("reach {question}")));
+    assert_eq!(ask("A0 <0.0,1,A>, A1 ⟨0.1, 1, B⟩, A2 none"), ask("A0 0.0 A, A1 0.1 B, A2 none"));
+}
+
+#[test]
+fn unknown_word_is_a_new_command_that_keeps_its_name() {
+    for (actions, question, expected) in [
+        ("wait", "A0 0.0 v1, A1 0.0 v1, A2 0.1 v2", "v1, not v2"),
+        ("wait", "A0 0.0 v1, A1 0.0 v1, A2 0.1 A", "v1, not A"),
+        (A_IS_CHOSEN, "A2 <0.1,1,42>", "A, not 42"),
+    ] {
+        let answer = answer(sandbox_after(actions).enter(":", &format!("reach {question}")));
+        assert!(answer.contains(expected), "{question}: {answer}");
+    }
+    let mut session = sandbox();
+    session.enter(":", "reach A0 0.0 v1, A1 0.1 v2");
+    session.press("end").shows("1, v2⟩");
+}
+
+#[test]
+fn faq_screen_shows_the_typed_question_and_asks_its_example() {
+    let mut session = sandbox();
+    session.press("/").shows("Model checker");
+    session.shows("reach A0 1.0 A, A1 2.1 B, A2 3.0 A");
+    assert!(answer(session.pick("reach").press("enter")).starts_with("Yes"));
+}
+
+#[test]
+fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
+    for verb in ["reach ", ":Reach ", ""] {
+        let mut session = sandbox();
+        session.enter("/", &format!("{verb}A0 0.0 A, A1 0.0 A, A2 0.1 B"));
+        assert!(answer(&session).starts_with("No. A is chosen"), "{verb}");
+    }
+    let mut session = sandbox();
+    session.enter("/", "reach A0 0.0 A, A7 0.1 B");
+    session.shows("no A7").shows(": reach A0 0.0 A, A7 0.1 B");
+    for text in ["reach consensus", "A0 crashes"] {
+        let mut session = sandbox();
+        session.press("/").paste(text);
+        session.redraw().does_not_show("asks the model checker");
+    }
+}
+
+#[test]
+fn invalid_question_gets_an_error_with_an_example() {
+    for (question, problem) in [
+        ("", "expected an acceptor"),
+        ("A0 <0.0,2,A>", "expected slot 1, the only one"),
+        ("A0 5 none", "`none`: that word is reserved"),
+        ("A0 1 X, A1", "expected a ballot or `none`"),
+        ("A0, A1 none", "expected a ballot"),
+        ("A0 A", "expected a ballot and a command, but found `A`"),
+        ("A0 0.0", "expected a ballot and a command"),
+        ("A0 (1, a1), A1 (2, a2)", "`a1` is a node's name"),
+        ("A0 <0.0, 1, s1>", "`s1` is a node's name"),
+        ("A0 1 get", "that word is reserved"),
+        ("A0 1 X, A1 2.1 Y", "mixes two kinds of ballot"),
+        ("A0 ((1, 0), X", "the brackets don't match"),
+        ("A0 (1, 5) (1, 6)", "expected a ballot and a command"),
+        ("A0 ((1, 0, 2), X)", "such as `(1, 0)`, but found `(1, 0, 2)`"),
+        ("A0 1.99 X", "the last leader is L98"),
+        ("A0 0.0 A, A0 none", "with `propose`, `elect`, `phase1`"),
+        ("A0 4000000000.0 A", "the last round is 1000000"),
+    ] {
+        let mut session = sandbox();
+        session.enter(":", &format!("reach {question}"));
+        let error = session.app.notice().unwrap();
+        assert!(error.contains(problem), "{error}");
+        assert!(error.ends_with("Example: reach A0 1 v1, A1 5 v2, A2 none"));
+    }
+}
+
+/// Checks that each bug's counterexample is found in at most the given number of steps, starting
+/// after the proposals and requests with which its scenario opens.
+fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
+    for &(name, max_steps) in sample(bugs) {
+        let text = std::fs::read_to_string(format!("assets/counterexamples/{name}.ron")).unwrap();
+        let mut run = run_from_scenario(&Scenario::parse(name, &text).unwrap()).unwrap();
+        run.jump_to_step(0);
+        while let Some(Action::Propose(_) | Action::Submit(..)) = run.next_action() {
+            run.forward();
+        }
+        run.clear_redo();
+        let mut session = Session::run(&run);
+        let answer = ask(&mut session, "two commands");
+        assert!(answer.starts_with("Yes"), "{name}: {answer}");
+        assert!(session.run_tree().steps_ahead() <= max_steps, "{name}");
+        assert!(session.press("end").run_tree().state().violates_agreement());
+    }
+}
+
+#[test]
+fn counterexamples_are_found() {
+    assert_counterexamples_are_found(&[
+        ("scout_quorum1", 12),
+        ("overwrite_proposal", 13),
+        ("accept_lower", 14),
+        ("commander_quorum1", 14),
+        ("hide_accepted", 14),
+        ("ignore_pvalues", 14),
+        ("prefer_own_proposal", 14),
+        ("promise_forgets", 14),
+        ("adopt_lower", 15),
+        ("amnesia", 15),
+        ("forget_accepted", 15),
+        ("no_tiebreak", 16),
+        ("reuse_ballot", 16),
+        ("count_duplicates", 18),
+        ("half_quorum", 18),
+        ("rejection_is_vote", 18),
+        ("restamp_votes", 23),
+        ("pmax_first", 20),
+        ("pmax_lowest", 20),
+    ]);
+}
+
+#[test]
+#[ignore = "seconds with --release"]
+fn deep_counterexamples_are_found() {
+    assert_counterexamples_are_found(&[
+        ("newest_log", 16),
+        ("forget_ballot", 16),
+        ("stale_p1b", 16),
+        ("accept_no_raise", 20),
+        ("stale_p2b", 23),
+    ]);
+}
+
+#[test]
+fn conclusion_does_not_claim_that_merely_decided_commands_are_chosen() {
+    let mut session = sandbox();
+    session.repeat("space", 6).enter("!", "commander_q");
+    ask(&mut session, "two commands");
+    session.press("end");
+    assert!(session.run_tree().state().violates_agreement());
+    assert!((1..=3).all(|slot| chosen(session.run_tree(), Slot(slot)).len() < 2));
+    session.resize(160, 40).shows("So it can happen that two commands are chosen or decided");
+}
+
+#[test]
+fn escape_cancels_a_running_search() {
+    let mut session = sandbox_after(A_IS_CHOSEN);
+    session.press("/").paste("Can it happen that two commands");
+    _ = session.app.handle_key(Key::Enter);
+    session.shows("Searching").press("esc");
+    assert!(!session.app.needs_frequent_ticks());
+    assert_eq!(session.depth(), 1);
+}
+
+#[test]
+fn running_search_shows_its_progress() {
+    let mut session = sandbox_after("option bugs +no_dedup");
+    session.press("/").paste("Can it happen that two");
+    _ = session.app.handle_key(Key::Enter);
+    let before = session.app.status_lines(None);
+    _ = session.app.tick(Duration::ZERO);
+    let after = session.app.status_lines(None);
+    assert!(after != before && after[0].text.ends_with("states so far."));
+}
+
+#[test]
+fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
+    let mut session = sandbox();
+    session.app.notify((1..=30).map(|number| format!("Line {number}.")).join("\n"));
+    session.resize(80, 24).shows("Line 14.").shows("Press ↓");
+    for _ in 0..30 {
+        session.redraw().press("down");
+    }
+    session.shows("Line 16.").shows("Line 30.");
+    session.does_not_show("Press ↓");
+    session.press("up").shows("Line 15.").shows("Press ↓");
+    session.press("space").does_not_show("Line 15.");
+}
+
+#[test]
+fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
+    let mut session = sandbox();
+    session.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; elect L1 1.1");
+    session.enter(":", "reach A0 0.0 A, A1 2.0 A, A2 3.0 B");
+    let answer = session.app.notice().unwrap();
+    assert!(answer.contains("which you didn't name.\n"), "{answer}");
+}
+
+#[test]
+fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
+    let mut session = sandbox();
+    session.apply("elect L0").enter(":", "reach A0 0.0 A");
+    assert!(session.app.notice().unwrap().lines().count() > 1);
+    session.redraw().press("down");
+    assert_eq!(session.app.notice(), None);
+    assert!(session.scene().picture.has_selection);
+}
+
+#[test]
+fn start_of_the_found_run_shows_the_verdict_again() {
+    let mut session = sandbox();
+    let verdict = answer(session.enter(":", "reach A0 1 X, A1 2 Y, A2 none"));
+    for keys in ["space left", "end home", "esc home", "space <", "q q 5 enter"] {
+        assert_eq!(answer(session.press(keys)), verdict, "{keys}");
+    }
+    session.press("esc").does_not_show("Yes");
+    session.press("o right enter space home").does_not_show("Yes");
+}
+
+#[test]
+fn no_run_uses_a_ballot_that_the_bug_rules_out() {
+    for (question, expected) in [
+        ("A0 0.0 X, A1 0.1 Y, A2 none", "with this bug, there is no ballot 0.1"),
+        ("A0 0.0 X, A1 0.0 Y, A2 none", "Yes"),
+        ("A0 1 X, A1 2 Y, A2 none", "Yes"),
+        ("A0 5 X, A1 5 Y, A2 none", "Yes"),
+    ] {
+        let verdict = verdict(3, "option bugs +no_tiebreak", question);
+        assert!(verdict.starts_with(expected), "{question}: {verdict}");
+    }
+}
+
+#[test]
+fn typo_does_not_change_a_question_about_the_run() {
+    for (line, problem) in [
+        ("reach A0 1.0 x, A1 1.0 X", "Did you mean `x`?"),
+        ("reach a0 0.0 a", "Did you mean `A`?"),
+        ("reach A0 1.2 B, A1 1.2 B", "there is no L2"),
+        ("propose L0 2 a", "Did you mean `A`?"),
+        ("propose L0 2 red; propose L0 3 Red", "Did you mean `red`?"),
+    ] {
+        let mut session = sandbox_after("put k1 v1; elect l0; deliver all");
+        let error = answer(session.enter(":", line));
+        assert!(error.contains(problem), "{error}");
+        assert_eq!(error.contains("fresh start"), line.starts_with("reach"));
+        assert!(session.app.overlay().is_some(), "the line can be corrected");
+    }
+}
+
+#[test]
+fn question_in_whole_numbers_may_use_any_names_and_its_run_loads_again() {
+    let mut session = sandbox_after("put k1 v1; elect l0; deliver all");
+    let saved = session.enter(":", "reach A0 1 a, A1 2 A").press("end").saved();
+    let run = run_from_scenario(&Scenario::parse("saved", &saved).unwrap()).unwrap();
+    assert_eq!(highest_pvalues(&Session::run(&run)), ["1.0 a", "2.1 A"]);
+}
+
+#[test]
+fn ballot_that_is_picked_by_hand_is_subject_to_the_bug() {
+    let mut session = sandbox_after("option bugs +no_tiebreak; elect L1 2.1");
+    session.enter(":", "elect L1 2.1").shows("L1 needs one higher than 2.0");
+}

@@ -1,0 +1,98 @@
+//! The rules of each kind of screen, checked on its scene and not on what is drawn.
+
+use paxoscope::tui::scene::picture::{MessageView, Prominence};
+use paxoscope::tui::scene::{Scene, SceneInput, Secret, StatusLineTopic};
+
+use super::fixtures::{TASK_PAGE, for_each_lesson_frame, sample_page, sandbox_after};
+use crate::common::screen::Session;
+use crate::engine::timeline::link;
+
+/// Returns the kinds of verdict in `scene` that could answer a question.
+fn verdicts(scene: &Scene<'_>) -> Vec<&'static str> {
+    let picture = &scene.picture;
+    let is_marked =
+        |it: &MessageView<'_>| it.rejects.or(scene.history.rejected_ballot(it.envelope)).is_some();
+    let mut tallies = picture.nodes.iter().flat_map(|node| &node.tally);
+    let verdicts = [
+        ("rejection", picture.messages.iter().any(is_marked)),
+        ("quorum", picture.sides.iter().any(|it| it.quorum.is_some())),
+        ("tally", tallies.any(|tally| tally.has_changed)),
+        ("progress", scene.progress.is_some()),
+        ("next", scene.narration.iter().any(|it| it.kind == StatusLineTopic::Next)),
+    ];
+    let shown = verdicts.into_iter().filter(|(_, is_shown)| *is_shown);
+    shown.map(|(name, _)| name).collect()
+}
+
+fn filled(scene: &Scene<'_>) -> Vec<String> {
+    let messages = scene.picture.messages.iter();
+    let filled = messages.filter(|it| it.prominence == Prominence::Highlighted);
+    filled.map(|message| link(message.envelope)).collect()
+}
+
+const REJECTED: &str = "elect L0; elect L1; deliver L1>A0; deliver L0>A0; deliver A0>L0";
+
+#[test]
+fn free_play_shows_every_verdict() {
+    assert_eq!(
+        verdicts(&sandbox_after(REJECTED).scene()),
+        ["rejection", "quorum", "tally", "progress", "next"]
+    );
+}
+
+#[test]
+fn question_never_gives_its_answer_away_and_neither_does_an_exercise_on_paper() {
+    let mut hidden_rejections = 0;
+    for_each_lesson_frame(|session| {
+        let (frame, screen) = (session.frame(), session.scene());
+        if !frame.is_exercise() {
+            return;
+        }
+        let mut scenes =
+            vec![Scene::figure(&screen), Scene::of(&SceneInput::for_page(&frame.run, frame))];
+        scenes.extend(frame.is_awaiting_answer().then_some(screen));
+        for scene in scenes {
+            assert_eq!(verdicts(&scene), [""; 0], "{}/{}", frame.lesson.id, frame.page);
+            let messages = scene.picture.messages.iter();
+            hidden_rejections += messages.filter(|it| it.envelope.message.is_rejection()).count();
+        }
+    });
+    assert!(hidden_rejections > 0);
+}
+
+#[test]
+fn task_suggests_no_message() {
+    let session = sample_page(TASK_PAGE);
+    let scene = session.scene();
+    assert_eq!(scene.history.secret, Some(Secret::Solution));
+    assert_eq!(filled(&scene), [""; 0]);
+    assert_eq!(verdicts(&scene), ["quorum"]);
+}
+
+#[test]
+fn free_play_fills_the_next_message_unless_a_rejection_has_just_arrived() {
+    assert_eq!(filled(&sandbox_after("elect L0").scene()), ["L0>A0"]);
+    assert_eq!(filled(&sandbox_after(REJECTED).scene()), ["A0>L0"]);
+}
+
+#[test]
+fn page_and_its_figure_fill_the_new_reply_and_not_the_next_message() {
+    let mut session = Session::pages(
+        r#"Page(title: "T", say: "S", setup: ["elect L0"], kind: Walkthrough(actions: ["deliver L0>A0", "deliver L0>A1"], after: "Done."))"#,
+    );
+    session.press_until("space", 3, |session| session.step_number() == 2);
+    assert_eq!(link(session.next_message().unwrap()), "L0>A1");
+    assert_eq!(filled(&session.scene()), ["A0>L0"]);
+    assert_eq!(filled(&Scene::figure(&session.scene())), ["A0>L0"]);
+}
+
+#[test]
+fn task_can_hide_the_last_step_of_its_setup_but_not_those_of_the_learner() {
+    let mut session = Session::pages(
+        r#"Page(title: "T", say: "S", hides_last_step: true, setup: ["elect L0", "deliver L0>A0"],
+            kind: Task(goal: Active("L0"), hints: ["H"], solution: ["deliver L0>A1", "deliver A0>L0", "deliver A1>L0"]))"#,
+    );
+    let tells_step = |scene: Scene<'_>| scene.narration.iter().any(|it| it.kind.is_last_step());
+    assert!(!tells_step(session.scene()));
+    assert!(tells_step(session.press("1").scene()));
+}

@@ -1,0 +1,387 @@
+//! The drawing of the cluster: every node is on screen, and what it shows is true.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use paxoscope::engine::narration::{ViewOptions, VoteTable};
+use paxoscope::engine::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
+use paxoscope::engine::sim::rng::Rng;
+use paxoscope::engine::sim::{Action, Envelope, OptionChange, SetChange, Setup, Step, World};
+use paxoscope::engine::timeline::RunTree;
+use paxoscope::tui::widgets;
+use ratatui::layout::{Margin, Rect};
+
+use crate::common::random_run::Schedule;
+use crate::common::screen::{Session, lesson};
+use crate::{rounds, sample};
+
+use crate::tui::fixtures::{Frame, cluster, sandbox, sandbox_after};
+
+/// Asserts that every node shows its name, and its `ballot_num` and `active` if it has them.
+#[track_caller]
+fn assert_all_nodes_shown(session: &Session) {
+    let (frame, world) = (Frame::of(session), session.world());
+    for process in world.cluster().processes() {
+        let (ballot, is_active) = match process {
+            ProcessId::Client(_) => continue,
+            ProcessId::Replica(_) => (None, None),
+            ProcessId::Leader(id) => {
+                let node = world.leader(id).unwrap();
+                let is_active = node.up.then_some(node.state.active);
+                (Some(node.state.ballot_num.to_string()), is_active)
+            }
+            ProcessId::Acceptor(id) => (Some(acceptor_ballot(world, id)), None),
+        };
+        let is_shown = is_node_shown(&frame, process, ballot.as_deref(), is_active);
+        assert!(is_shown, "{process}: {ballot:?}, {is_active:?}\n{frame}");
+    }
+}
+
+fn is_node_shown(
+    frame: &Frame,
+    process: ProcessId,
+    ballot: Option<&str>,
+    is_active: Option<bool>,
+) -> bool {
+    let area = frame.node_area(process);
+    let text = frame.text_in(area);
+    if !text.contains(&process.to_string()) {
+        return false;
+    }
+    if area.height > 1 {
+        let contents = frame.current_values(process).replace("ballot:", "ballot_num:");
+        return ballot.is_none_or(|ballot| contents.contains(&format!("ballot_num:{ballot}")))
+            && is_active.is_none_or(|is_active| contents.contains(&format!("active:{is_active}")));
+    }
+    // In a table, a mark after the name stands for `active`, and the ballot comes next.
+    let rest_of_row = frame.text_in(Rect::new(area.right(), area.y, 12, 1));
+    let has_mark = text.contains('●') || text.contains("ACTIVE");
+    ballot.is_none_or(|ballot| rest_of_row.split_whitespace().take(3).any(|word| word == ballot))
+        && is_active.is_none_or(|is_active| is_active == has_mark)
+}
+
+fn acceptor_ballot(world: &World, id: AcceptorId) -> String {
+    let ballot = world.acceptor(id).unwrap().state.ballot_num;
+    ballot.map_or("0".to_owned(), |ballot| ballot.to_string())
+}
+
+#[test]
+fn every_node_is_on_the_standard_screen_for_up_to_9_acceptors_5_leaders_and_5_replicas() {
+    for (leaders, replicas, acceptors) in sample(itertools::iproduct!(1..=5, 1..=5, 1..=9)) {
+        let mut session = Session::sandbox(cluster(acceptors, leaders, replicas));
+        session.apply("elect L0; deliver all; propose L0 1 put k v");
+        assert_all_nodes_shown(&session);
+        session.apply("crash R0; partition L0 A0");
+        assert_all_nodes_shown(&session);
+    }
+}
+
+#[test]
+fn every_node_stays_on_screen_under_menus_and_panels() {
+    for cluster in
+        [cluster(3, 2, 2), cluster(5, 3, 2), cluster(9, 5, 5), Cluster::new_colocated(5, 1)]
+    {
+        let mut session = Session::sandbox(cluster);
+        session.apply("elect L0; deliver all");
+        for keys in ["f", "o", "j", "c", ":", "tab"] {
+            assert_all_nodes_shown(session.press(keys));
+            session.press("esc");
+        }
+    }
+}
+
+#[test]
+fn high_ballots_are_shown_in_full() {
+    for cluster in [cluster(3, 2, 2), cluster(5, 3, 2), cluster(9, 5, 5)] {
+        let mut session = Session::sandbox(cluster);
+        assert_all_nodes_shown(session.apply("elect L1 123.1; deliver all"));
+    }
+}
+
+#[test]
+fn boxes_never_move_during_a_run() {
+    for (width, height) in [(80, 24), (120, 36)] {
+        let mut session = sandbox();
+        session.resize(width, height);
+        let areas = |session: &Session| {
+            let frame = Frame::of(session);
+            let names = ["R0", "R1", "L0", "L1", "A0", "A1", "A2"];
+            names.map(|name| frame.node_area(name.parse().unwrap()))
+        };
+        let initial = areas(&session);
+        for keys in ["space space space space space", "c A 2", "p enter", "r enter"].repeat(4) {
+            assert_eq!(areas(session.press(keys)), initial, "{}", session.text());
+        }
+    }
+}
+
+#[test]
+fn oversized_cluster_is_drawn_on_the_smallest_screen() {
+    for (others, acceptors) in [(1, 1), (1, 62), (9, 9), (99, 99)] {
+        let mut session =
+            Session::sandbox(Cluster { clients: others, ..cluster(acceptors, others, others) });
+        session.size = widgets::MIN_SCREEN_SIZE;
+        session.apply("put k a-value-that-is-much-too-long-for-any-column-of-any-panel");
+        session.apply("deliver C0>R0; elect L0; deliver L0>A0 p1a");
+        for keys in ["down", "tab", "tab", "tab", "tab", "tab", "m", "o"] {
+            session.press(keys).shows("step 4");
+        }
+    }
+}
+
+#[test]
+fn undersized_screen_shows_the_minimum_size() {
+    let text = sandbox().resize(79, 24).text();
+    assert!(text.starts_with("Paxoscope needs 80 columns and 22 rows."));
+}
+
+/// The acceptors that have voted for each pvalue, according to the p2b messages that they sent.
+#[derive(Default)]
+struct Votes(BTreeMap<PValue, BTreeSet<AcceptorId>>);
+
+impl Votes {
+    fn record(&mut self, step: &Step) {
+        for Envelope { from, message, .. } in step.sent_messages() {
+            if let ProcessId::Acceptor(id) = from
+                && let Message::P2b { ballot_num, to } = message
+                && *ballot_num == Some(to.ballot)
+            {
+                self.0.entry(*to).or_default().insert(*id);
+            }
+        }
+    }
+
+    fn assert_matches(&self, table: &VoteTable) {
+        for row in &table.rows {
+            let voters = self.0.get(&row.pvalue).cloned().unwrap_or_default();
+            for (has_voted, id) in row.accepted_by.iter().zip((0..).map(AcceptorId)) {
+                assert_eq!(*has_voted, voters.contains(&id), "{id} in {row:?}");
+            }
+            assert_eq!(row.is_chosen, voters.len() >= 2, "{row:?}");
+        }
+    }
+}
+
+/// Asserts that the box of `process` lists a run of `entries`, with an ellipsis for the rest.
+fn assert_list_shown(frame: &Frame, process: ProcessId, field: &str, entries: &[String]) {
+    let contents = frame.box_contents(process);
+    let ellipsis = |is_cut| if is_cut { "…" } else { "" };
+    let mut runs = (0..=entries.len()).flat_map(|end| (0..=end).map(move |start| start..end));
+    let is_shown = runs.any(|run| {
+        let (before, after) = (ellipsis(run.start > 0), ellipsis(run.end < entries.len()));
+        let shown = entries[run].join(",");
+        contents.contains(&format!("{field}:[{before}{shown}{after}]"))
+    });
+    assert!(is_shown, "{process} should show {entries:?}:\n{frame}");
+}
+
+fn assert_lists_shown(frame: &Frame, world: &World) {
+    let name = |command| ViewOptions::default().command_name(command);
+    for (node, id) in world.acceptors().iter().zip((0..).map(AcceptorId)) {
+        let accepted = node.state.accepted.iter();
+        let entries =
+            accepted.map(|vote| format!("⟨{},{},{}⟩", vote.ballot, vote.slot, name(vote.command)));
+        assert_list_shown(frame, id.into(), "accepted", &entries.collect::<Vec<_>>());
+    }
+    for node in world.leaders().iter().filter(|node| node.up) {
+        let proposals = node.state.proposals.iter();
+        let entries = proposals.map(|(slot, command)| format!("⟨{slot},{}⟩", name(*command)));
+        assert_list_shown(frame, node.state.id.into(), "proposals", &entries.collect::<Vec<_>>());
+    }
+}
+
+/// Asserts that labels don't touch, and that only held messages look held.
+fn assert_labels_correct(frame: &Frame, world: &World) {
+    for (envelope, area) in frame.messages() {
+        let padded = area.outer(Margin::new(1, 0));
+        let neighbors = frame.messages().filter(|(_, other)| other.intersects(padded));
+        assert_eq!(neighbors.count(), 1, "{envelope:?} touches another label:\n{frame}");
+
+        let label = frame.text_in(area);
+        let is_held =
+            world.network().contains(envelope) && world.check_deliverable(envelope).is_err();
+        let looks_held = label.contains(['▿', '▵', '◃', '▹']);
+        assert!(is_held == looks_held, "{envelope:?}\n{frame}");
+    }
+}
+
+fn assert_header_correct(frame: &Frame, run: &RunTree) {
+    let header = frame.text_in(frame.buf.area.rows().next().unwrap());
+    let has_violation = !run.state().monitor.ever_violated_invariants().is_empty();
+    assert_eq!(header.contains("✓ safe"), !has_violation, "{frame}");
+    let Some(vote) = run.quorum_completing_votes().next().filter(|_| !has_violation) else {
+        return;
+    };
+    let name = ViewOptions::default().command_name(vote.command);
+    let headline = format!("slot {}: {name} is chosen", vote.slot);
+    assert!(header.contains(&headline), "{frame}");
+}
+
+#[test]
+fn screen_matches_the_state_in_random_runs() {
+    // Odd and even seeds play different kinds of run.
+    for seed in 0..rounds(4).max(2) {
+        let mut run = RunTree::new(Setup::default()).unwrap();
+        let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
+        let mut votes = Votes::default();
+        if seed % 2 == 1 {
+            let bug = *Rng::new(seed).pick(Bug::ALL).unwrap();
+            // Some bugs are refused in the default cluster, which leaves a correct run.
+            let _ = run.apply(Action::SetOption(OptionChange::Bugs(SetChange::Add(bug))));
+        }
+        for _ in 0..50 {
+            let Some(action) = schedule.next(run.world()) else {
+                break;
+            };
+            run.apply(action).unwrap();
+            votes.record(run.last_step().unwrap());
+            let mut session = Session::run(&run);
+            assert_all_nodes_shown(&session);
+            let frame = Frame::of(session.resize(132, 38));
+            assert_header_correct(&frame, &run);
+            assert_labels_correct(&frame, run.world());
+            if frame.node_area(AcceptorId(0).into()).height > 1 {
+                assert_lists_shown(&frame, run.world());
+            }
+            if let Some(table) = session.scene().votes {
+                votes.assert_matches(&table);
+            }
+        }
+    }
+}
+
+#[test]
+fn narrow_box_shows_its_newest_pvalue() {
+    let mut session = Session::lesson(&lesson("reconfiguration"));
+    session.resize(80, 24);
+    session.press_until("page-down", 20, |session| {
+        !session.world().acceptors()[0].state.accepted.is_empty()
+    });
+    session.shows("cfg⟩]").does_not_show("[…]");
+}
+
+/// Opens a sandbox in which every acceptor has accepted a pvalue for each of `slots` slots.
+fn sandbox_with_pvalues(acceptors: u8, slots: usize) -> Session {
+    let mut session = Session::sandbox(cluster(acceptors, 2, 2));
+    session.apply("elect L0; deliver all");
+    for slot in 1..=slots {
+        session.apply(&format!("propose L0 {slot} put k v; deliver all"));
+    }
+    session
+}
+
+#[test]
+fn acceptors_have_room_for_their_pvalues() {
+    for (acceptors, pvalues, (width, height)) in
+        [(3, 3, (80, 24)), (3, 7, (100, 30)), (3, 7, (120, 36)), (5, 3, (100, 30))]
+    {
+        let mut session = sandbox_with_pvalues(acceptors, pvalues);
+        let frame = Frame::of(session.resize(width, height));
+        for id in session.world().cluster().acceptors() {
+            let shown = frame.box_contents(id.into()).matches('⟩').count();
+            assert_eq!(shown, pvalues, "{id}:\n{frame}");
+        }
+        assert_eq!(frame.to_string().contains("Events"), width == 120, "{frame}");
+    }
+}
+
+#[test]
+fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
+    let a0 = AcceptorId(0).into();
+    let mut session = sandbox_with_pvalues(3, 8);
+    let frame = Frame::of(&session);
+    assert!(frame.box_contents(a0).contains("[…⟨0.0,4,D⟩"), "{frame}");
+    assert!(!frame.to_string().contains("earlier"), "{frame}");
+    assert_lists_shown(&frame, session.world());
+
+    session.apply("elect L1; phase1 L1 A0 A1; deliver L1>A0 p2a(0.1, 1, A)");
+    let frame = Frame::of(&session);
+    assert!(frame.box_contents(a0).contains("⟨0.1,1,A⟩"), "{frame}");
+    assert_lists_shown(&frame, session.world());
+}
+
+#[test]
+fn partition_keeps_the_clients_and_the_log_grid() {
+    let mut session = sandbox();
+    session.resize(100, 30).repeat("space", 31);
+    session.press("n L 0 enter").shows("no quorum").shows("Client C0").shows("Log ");
+}
+
+#[test]
+fn log_grid_is_never_on_the_side_of_the_minority() {
+    let mut session = sandbox_after("elect L0; put k v; deliver all; partition A0");
+    session.shows("Slot 1: accepted by");
+    assert!(!session.text().contains("Log "), "{}", session.text());
+}
+
+#[test]
+fn partition_keeps_the_vote_grid_on_the_standard_screen() {
+    for side in ["L0 A0", "A0", "L0 R0 A0", "L1 A1 A2"] {
+        let votes = "elect L0; deliver all; propose L0 1 put k v; deliver L0>A0";
+        sandbox_after(&format!("{votes}; partition {side}")).shows("Slot 1: accepted by");
+    }
+}
+
+#[test]
+fn long_command_name_does_not_cut_off_the_verdict_of_the_vote_grid() {
+    let mut run = RunTree::new(Setup::default()).unwrap();
+    run.apply_line("elect L0; propose L0 1 orange; deliver all").unwrap();
+    Session::run(&run).shows("0.0 orange ✓").shows("chosen in 0.0");
+}
+
+#[test]
+fn narrow_table_shows_the_last_pvalue_beside_a_message() {
+    let mut session = Session::sandbox(Cluster { standby: 3, ..cluster(9, 5, 5) });
+    session.apply("elect L0; propose L0 1 put k v; deliver all");
+    session.apply("propose L0 2 put k w; deliver L0>A8");
+    session.shows("⟨0.0,1,A⟩]").shows("⟨0.0,2,B⟩]").does_not_show("[…]");
+}
+
+fn cluster_text(session: &Session, size: (u16, u16)) -> String {
+    let scene = session.scene();
+    let figure = widgets::render_cluster(&scene, widgets::DisplayOptions::default(), size);
+    widgets::buffer_to_string(&figure)
+}
+
+#[test]
+fn wide_table_with_two_nodes_per_line_has_titles_above_both() {
+    let text = cluster_text(&sandbox(), (160, 8));
+    let titles = text.lines().find(|line| line.contains("Acceptors"));
+    assert_eq!(titles.unwrap().matches("ballot_num").count(), 2, "{text}");
+}
+
+#[test]
+fn short_table_does_not_count_a_partition_wall_as_a_node() {
+    // Each table has room for one entry, so two acceptors and the wall are left out.
+    let text = cluster_text(&sandbox_after("partition L0 A0"), (50, 6));
+    assert!(text.contains("Acceptors (+2 not shown)"), "{text}");
+}
+
+#[test]
+fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
+    let mut session = Session::sandbox(Cluster { standby: 2, ..Cluster::default() });
+    session.apply("option window 1; elect L0; deliver all; reconfigure A2 A3 A4; deliver all");
+    session.apply("put k a; deliver all").shows(" A0 ").shows(" A1 ").shows("replaced");
+}
+
+#[test]
+fn vote_grid_follows_the_slot_at_stake_and_has_no_empty_row() {
+    let mut session = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
+    session.shows("Slot 2: accepted by").shows("no votes yet");
+    sandbox().press("> > > > D").shows("Slot 4: accepted by");
+    session.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
+    let scene = session.scene();
+    assert_eq!(scene.votes.unwrap().rows.len(), 1);
+}
+
+#[test]
+fn box_is_below_the_heading_of_its_server_even_if_its_peers_are_hidden() {
+    let mut session = Session::pages(
+        r#"Page(title: "T", say: "Look.", start: NewRun(cluster: (servers: 3, clients: 1)),
+            shows: ["L0.ballot_num", "L2.ballot_num", "acceptors.ballot_num"])"#,
+    );
+    let frame = Frame::of(session.shows("Server S0").shows("Server S1").shows("Server S2"));
+    for pair in [["L0", "A0"], ["L2", "A2"]] {
+        let [leader, acceptor] = pair.map(|it| frame.node_area(it.parse().unwrap()));
+        assert_eq!((leader.x, leader.width), (acceptor.x, acceptor.width), "{frame}");
+    }
+}

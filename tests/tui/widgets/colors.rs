@@ -1,0 +1,166 @@
+//! Contrast, and the monochrome, high-contrast and ASCII display options.
+
+use paxoscope::engine::sim::Notation;
+use paxoscope::tui::widgets::{self, DisplayOptions};
+use ratatui::buffer::{Buffer, Cell};
+use ratatui::style::{Color, Modifier};
+
+use crate::common::screen::{Session, lesson};
+
+use crate::tui::app::timed_mode::{play, steady_state};
+use crate::tui::fixtures::{EVERY_SCREEN, sandbox_after};
+
+type Rgb = [u8; 3];
+
+/// The default foreground and background of a black, a dark gray and a white terminal.
+const PALETTES: [(Rgb, Rgb); 3] = [([255; 3], [0; 3]), ([212; 3], [30; 3]), ([0; 3], [255; 3])];
+/// The WCAG minimum for large text and graphics.
+const MIN_CONTRAST: f64 = 3.0;
+
+/// The teal of command B falls just short on white. Any darker one is gray on a dark background.
+fn min_contrast(cell: &Cell) -> f64 {
+    if cell.fg == Color::Indexed(37) { 2.7 } else { MIN_CONTRAST }
+}
+
+/// Returns sessions that together use every style.
+fn gallery() -> Vec<Session> {
+    let mut sessions: Vec<Session> = EVERY_SCREEN.iter().map(|(_, open)| open()).collect();
+    let mut timed = steady_state();
+    play(timed.press("c enter"), 2);
+    let violation = "option bugs +ignore_pvalues; elect L0; phase1 L0 A0 A1; propose L0 1 put k a; \
+        phase2 L0 A0 A1; propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2";
+    sessions.push(timed);
+    for keys in ["", "tab left", "tab tab", "tab tab tab", "tab tab tab tab", "? tab", "? tab tab"]
+    {
+        let mut session = sandbox_after(violation);
+        session.resize(120, 36).press(keys);
+        sessions.push(session);
+    }
+    sessions
+}
+
+fn render(session: &Session, display: DisplayOptions) -> Buffer {
+    widgets::render_screen(&session.app, display, session.size)
+}
+
+fn luminance(color: Rgb) -> f64 {
+    let [red, green, blue] = color.map(|component| match f64::from(component) / 255.0 {
+        dark @ ..=0.04045 => dark / 12.92,
+        light => ((light + 0.055) / 1.055).powf(2.4),
+    });
+    0.2126 * red + 0.7152 * green + 0.0722 * blue
+}
+
+fn contrast(cell: &Cell, (default_foreground, default_background): (Rgb, Rgb)) -> f64 {
+    let resolve = |color, default| match color {
+        Color::Reset => default,
+        color => widgets::color_to_rgb(color).expect("no color depends on the terminal's theme"),
+    };
+    let background = resolve(cell.bg, default_background);
+    let mut foreground = resolve(cell.fg, default_foreground);
+    if cell.modifier.contains(Modifier::DIM) {
+        // Terminals draw dim text at about half opacity.
+        foreground = [0, 1, 2].map(|index| foreground[index].midpoint(background[index]));
+    }
+    let [first, second] = [foreground, background].map(|color| luminance(color) + 0.05);
+    first.max(second) / first.min(second)
+}
+
+#[test]
+fn every_style_is_readable_on_dark_and_light_backgrounds() {
+    let mut examples = rustc_hash::FxHashMap::default();
+    for session in gallery() {
+        let buf = render(&session, DisplayOptions::default());
+        // The border in a filled title is meant to be invisible.
+        let is_text = |cell: &&Cell| {
+            cell.symbol() != " " && (!"─━".contains(cell.symbol()) || cell.bg == Color::Reset)
+        };
+        for cell in buf.content.iter().filter(is_text) {
+            examples.entry(cell.style()).or_insert_with(|| cell.clone());
+        }
+    }
+    assert!(examples.len() > 20, "the gallery has only {} styles", examples.len());
+    let unreadable: Vec<&Cell> = examples
+        .values()
+        .filter(|cell| PALETTES.iter().any(|palette| contrast(cell, *palette) < min_contrast(cell)))
+        .collect();
+    assert!(unreadable.is_empty(), "{unreadable:?}");
+}
+
+#[test]
+fn high_contrast_lowers_the_contrast_on_no_background() {
+    let high_contrast = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
+    let mut changes = rustc_hash::FxHashMap::default();
+    for session in gallery() {
+        let before = render(&session, DisplayOptions::default()).content;
+        let after = render(&session, high_contrast).content;
+        for (before, after) in before.into_iter().zip(after) {
+            changes.entry(before.style()).or_insert((before, after));
+        }
+    }
+    for palette in PALETTES {
+        let gain =
+            |(before, after): &(Cell, Cell)| contrast(after, palette) - contrast(before, palette);
+        assert!(changes.values().any(|change| gain(change) > 0.0));
+        assert_eq!(changes.values().find(|change| gain(change) < 0.0), None);
+    }
+}
+
+#[test]
+fn display_options_apply_to_every_cell() {
+    let restricted = DisplayOptions { is_monochrome: true, is_high_contrast: true, is_ascii: true };
+    for session in gallery() {
+        let original = render(&session, DisplayOptions::default());
+        for (cell, original) in render(&session, restricted).content.iter().zip(&original.content) {
+            assert_eq!((cell.fg, cell.bg), (Color::Reset, Color::Reset));
+            assert!(!cell.modifier.contains(Modifier::DIM));
+            assert!(cell.symbol().is_ascii());
+            let has_fallback = cell.symbol() != "?" || original.symbol() == "?";
+            assert!(has_fallback, "{} has no ASCII fallback", original.symbol());
+        }
+    }
+}
+
+/// Returns the cells at which `text` is on the screen.
+fn cells_of(session: &Session, text: &str) -> Vec<Cell> {
+    let (buf, _) = session.draw();
+    let mut windows = buf.content.windows(text.chars().count());
+    let found = windows.find(|cells| widgets::cells_to_string(cells) == text);
+    found.unwrap_or_else(|| panic!("{}", session.text())).to_vec()
+}
+
+#[test]
+fn only_commands_have_the_color_of_a_command() {
+    let mut session =
+        sandbox_after("elect L0; deliver all; put k a; put k b; put k c; put k d; deliver all");
+    session.press("D").press_until("space", 200, |it| it.text().contains("D ends the duel"));
+    assert_eq!(cells_of(&session, "D ends the duel")[0].fg, Color::Reset);
+    let session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
+    let cells = cells_of(&session, "accepts ⟨0.0, 1, A");
+    assert_ne!(cells.last().unwrap().fg, Color::Reset);
+}
+
+#[test]
+fn broadcast_on_a_slide_is_brighter_than_the_titles() {
+    let mut session = Session::lesson(&lesson("slides"));
+    session.enter("j", "31");
+    let brightness =
+        |text| luminance(widgets::color_to_rgb(cells_of(&session, text)[0].bg).unwrap());
+    assert!(brightness("L0 p2a(") > 2.0 * brightness("Acceptor A0"));
+}
+
+#[test]
+fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen() {
+    let mut colors = Vec::new();
+    for name in ["Ж", "L1-Ж", "a'Ж", "1Ж", "买Ж", "Ж_is_too_long"] {
+        let mut session = sandbox_after(&format!(
+            "propose L0 1 {name}; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1"
+        ));
+        let grid = widgets::render_vote_table(&session.scene(), DisplayOptions::default()).unwrap();
+        colors.push(grid.content.iter().find(|it| it.symbol() == "Ж").unwrap().fg);
+        // The steps ahead are dimmed, and so are not highlighted.
+        let text = session.resize(120, 36).press("home").text();
+        assert!(text.contains('Ж') && !text.contains(Notation::is_mark), "{text}");
+    }
+    assert_eq!(colors, [Color::Indexed(136); 6]);
+}

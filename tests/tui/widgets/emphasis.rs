@@ -1,0 +1,385 @@
+//! The picture of the last step, judged by the state and the colors, and never by the narration.
+
+use std::collections::BTreeSet;
+
+use paxoscope::engine::protocol::{AcceptorBranch, AcceptorId, HandlerBranch, ProcessId};
+use paxoscope::engine::sim::{Action, Envelope, Setup, Step};
+use paxoscope::engine::timeline::RunTree;
+use paxoscope::lesson::built_in_lessons;
+use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::widgets::{self, DisplayOptions};
+use ratatui::layout::{Margin, Position, Rect};
+use ratatui::style::{Color, Modifier};
+
+use crate::common::screen::{Session, lesson};
+use crate::{rounds, scaled};
+
+use crate::tui::app::timed_mode::steady_state;
+use crate::tui::fixtures::{Frame, cluster, play_at_random, sandbox_after};
+
+const DECIDED: &str = "elect L0; deliver all; propose L0 1 put k a; deliver all";
+
+impl Frame {
+    fn area(&self, process: &str) -> Rect {
+        self.node_area(process.parse().unwrap())
+    }
+
+    fn reversed_cells(&self) -> Vec<Position> {
+        let cells = self.buf.area.positions();
+        cells.filter(|at| self.buf[*at].modifier.contains(Modifier::REVERSED)).collect()
+    }
+
+    fn reversed_text(&self) -> String {
+        self.reversed_cells().into_iter().map(|at| self.buf[at].symbol()).collect()
+    }
+
+    fn title_color(&self, process: &str) -> Color {
+        let area = self.area(process);
+        self.buf[(area.x + 2, area.y)].bg
+    }
+}
+
+fn actors(step: &Step) -> Vec<ProcessId> {
+    match &step.action {
+        Action::Deliver(envelope) => vec![envelope.to],
+        Action::Drop(_) | Action::Duplicate(_) | Action::Crash(_) => Vec::new(),
+        action => action.involved_processes().collect(),
+    }
+}
+
+/// Reverse video is in the box of the process that acted, or else on the votes that chose a command.
+fn assert_emphasis_belongs_to_actor(frame: &Frame, step: &Step) {
+    let owners: Vec<ProcessId> = match step.after.monitor.newly_chosen_pvalue() {
+        Some(chosen) => step.after.history().voters(&chosen).iter().map(Into::into).collect(),
+        None => actors(step),
+    };
+    let boxes = owners.into_iter().filter(|owner| !matches!(owner, ProcessId::Client(_)));
+    let boxes: Vec<Rect> = boxes.map(|owner| frame.node_area(owner)).collect();
+    let reversed = frame.reversed_cells();
+    assert!(reversed.iter().all(|at| boxes.iter().any(|area| area.contains(*at))), "{frame}");
+    let rows: BTreeSet<_> = reversed.iter().map(|at| at.y).collect();
+    assert!(rows.len() <= boxes.len(), "{frame}");
+
+    let (before, after) = (step.before.world.acceptors(), step.after.world.acceptors());
+    if matches!(step.action, Action::Deliver(_)) && before != after {
+        for area in boxes {
+            assert!(reversed.iter().any(|at| area.contains(*at)), "{frame}");
+        }
+    }
+}
+
+/// Returns the reply of `step` if its acceptor took a branch that refuses the request.
+fn refusal(step: &Step) -> Option<&Envelope> {
+    let reply = step.sent_messages().next()?;
+    let has_refused = step.handler_branches().any(|branch| match (branch, reply.from) {
+        (HandlerBranch::Acceptor(AcceptorBranch::P2aReject { .. }), _) => true,
+        // A repeated p1a takes the same branch, but gets the same promise again.
+        (
+            HandlerBranch::Acceptor(AcceptorBranch::P1aReject { ballot }),
+            ProcessId::Acceptor(id),
+        ) => step.before.world.acceptor(id).unwrap().state.ballot_num != Some(*ballot),
+        _ => false,
+    });
+    has_refused.then_some(reply)
+}
+
+#[test]
+fn picture_shows_the_last_step_in_random_runs() {
+    let mut marks = 0;
+    for seed in 0..rounds(4) {
+        // Only the largest screen writes out the rejections in a crowd.
+        for size in [(80, 24), (120, 36), (170, 48)] {
+            let mut refusals = BTreeSet::new();
+            play_at_random(seed, size, |session| {
+                let (frame, step) = (Frame::of(session), session.run_tree().last_step().unwrap());
+                refusals.extend(refusal(step).cloned());
+                for (envelope, area) in frame.messages() {
+                    let is_marked = frame.text_in(area).contains('✗');
+                    assert_eq!(is_marked, refusals.contains(envelope), "{envelope:?}\n{frame}");
+                    marks += usize::from(is_marked);
+                }
+                let is_table = frame.node_area(AcceptorId(0).into()).height == 1;
+                if !is_table {
+                    assert_emphasis_belongs_to_actor(&frame, step);
+                }
+            });
+        }
+    }
+    assert!(marks > scaled(10), "{marks} marks");
+}
+
+#[test]
+fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
+    let frame = Frame::of(&sandbox_after("elect L0; deliver L0>A0; elect L1; deliver L1>A1"));
+    let colors =
+        ["A0", "A1", "A2"].map(|acceptor| widgets::color_to_rgb(frame.title_color(acceptor)));
+    assert_eq!(colors, [Some([0, 95, 215]), Some([255, 135, 0]), None]);
+}
+
+#[test]
+fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise() {
+    let session = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
+    let written_in_blue = |frame: &Frame| -> String {
+        let inside = frame.area("A0").inner(Margin::new(1, 1));
+        let cells: Vec<_> = inside.positions().map(|at| &frame.buf[at]).collect();
+        assert!(cells.iter().all(|it| it.bg == Color::Reset), "{frame}");
+        let is_blue = |color| widgets::color_to_rgb(color) == Some([0, 135, 255]);
+        let blue = cells.iter().filter(|cell| is_blue(cell.fg));
+        blue.map(|cell| cell.symbol()).collect()
+    };
+    let frame = Frame::of(&session);
+    assert!(![frame.title_color("A1"), Color::Reset].contains(&frame.title_color("A0")));
+    assert_eq!(written_in_blue(&frame), "0.0", "{frame}");
+}
+
+#[test]
+fn command_is_filled_only_where_it_is_decided() {
+    let frame = Frame::of(&sandbox_after(DECIDED));
+    let is_filled_in = |process| {
+        let inside = frame.area(process).inner(Margin::new(1, 1));
+        let mut cells = inside.positions().map(|at| &frame.buf[at]);
+        cells.find(|cell| cell.symbol() == "A").unwrap().bg != Color::Reset
+    };
+    assert_eq!(["R0", "L0", "A0"].map(is_filled_in), [true, false, false]);
+}
+
+#[test]
+fn message_of_a_crashed_node_has_no_fill_and_no_wire() {
+    let frame = Frame::of(&sandbox_after("elect L0; crash L0"));
+    assert_eq!(frame.messages().count(), 3, "{frame}");
+    assert_eq!(frame.lane_cells("━┃▲▼"), [], "{frame}");
+    let mut starts = frame.messages().map(|(_, area)| area.as_position());
+    assert!(starts.all(|at| frame.buf[at].bg == Color::Reset), "{frame}");
+}
+
+#[test]
+fn new_leader_shows_the_report_that_loses() {
+    let mut session = Session::lesson(&lesson("slides"));
+    session.enter("j", "23");
+    session.repeat("space", 2).shows("⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩");
+}
+
+#[test]
+fn header_shortens_a_verdict_instead_of_cutting_it_off() {
+    let text =
+        sandbox_after(&format!("{DECIDED}; crash L0; crash L1; option bugs +amnesia; wipe A1"))
+            .text();
+    let header = text.lines().next().unwrap();
+    assert!(header.ends_with("never decreases\"  ✗ stuck"), "{text}");
+}
+
+#[test]
+fn title_is_filled_for_an_active_leader_and_not_for_an_abandoned_ballot() {
+    let mut session = sandbox_after("elect L0; deliver all");
+    let filled = |session: &Session| {
+        let frame = Frame::of(session);
+        ["L0", "L1", "A0", "A1"].map(|name| frame.title_color(name) != Color::Reset)
+    };
+    assert_eq!(filled(&session), [true, false, true, true]);
+    session.apply("crash L0; restart L0; elect L0; deliver L0>A0");
+    assert_eq!(filled(&session), [false, false, true, false]);
+
+    let frame = Frame::of(&session);
+    let title = frame.text_in(frame.area("A1").rows().next().unwrap());
+    assert!(title.contains(" 0.0 "), "{frame}");
+}
+
+#[test]
+fn selection_takes_the_reverse_video_from_the_changed_value() {
+    let mut session = sandbox_after("elect L0; deliver L0>A0");
+    assert_eq!(Frame::of(&session).reversed_text(), "ballot_num: 0 → 0.0");
+    assert_eq!(Frame::of(session.press("down")).reversed_text(), "2▾ L0 p1a(0.0)");
+}
+
+#[test]
+fn finished_tally_stays_for_one_step() {
+    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; phase2 L0 A0");
+    session.shows("slot 1 ● ○ ○ 1 to go");
+    assert_eq!(Frame::of(&session).reversed_text(), "1 to go");
+    session.apply("phase2 L0 A2").shows("slot 1 ● ○ ● ✓ enough");
+    session.press("space").does_not_show("enough");
+}
+
+#[test]
+fn tally_gives_the_size_of_a_quorum_that_is_not_a_majority() {
+    let mut setup = Setup::default();
+    (setup.options.phase1_quorum, setup.options.phase2_quorum) = (Some(3), Some(1));
+    let mut run = RunTree::new(setup).unwrap();
+    run.apply_line("elect L0; phase1 L0 A0 A1").unwrap();
+    Session::run(&run).shows("promises ● ● ○ 1 to go");
+}
+
+#[test]
+fn tally_marks_a_rejection_and_a_slot_that_is_proposed_again() {
+    let takeover = "elect L1; phase1 L1 A0 A1; propose L0 2 put k b; phase2 L0 A1";
+    sandbox_after(&format!("{DECIDED}; {takeover}"))
+        .resize(100, 30)
+        .shows("slot 2: L0 heard ○ ✗ ○ ╯")
+        .shows("slot 1 again")
+        .shows("PREEMPTED");
+}
+
+#[test]
+fn note_says_why_a_chosen_slot_is_proposed_again() {
+    sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0 A1"))
+        .shows("Note: Slot 1 is decided already, but L1 repeats phase 2 for every slot.");
+    sandbox_after("propose L0 1 put k a; elect L0; phase1 L0 A0 A1").does_not_show("again");
+}
+
+#[test]
+fn leader_that_was_told_nothing_does_not_propose_again() {
+    let minority = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; propose L1 1 A";
+    sandbox_after(&format!("{minority}; elect L1; phase1 L1 A1 A2; phase2 L1 A1"))
+        .resize(120, 36)
+        .shows("slot 1: L1 heard ○ ● ○ 1 to go")
+        .does_not_show("again");
+}
+
+#[test]
+fn slides_tell_a_message_in_flight_from_one_that_has_arrived() {
+    let mut slides = Session::lesson(&lesson("slides"));
+    slides.enter("j", "11").shows("to L1 in flight");
+    slides.press("space").shows("p1b(0.1, []) delivered");
+}
+
+#[test]
+fn refusal_with_a_lower_ballot_is_a_rejection() {
+    sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; deliver L0>A2 p2a")
+        .shows("rejects 0.0")
+        .shows("p2b(none,1)");
+}
+
+#[test]
+fn only_the_step_that_chooses_a_command_marks_its_votes() {
+    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
+    let frame = Frame::of(session.apply("deliver L0>A2"));
+    assert_eq!(frame.reversed_text(), "⟨0.0,1,A⟩⟨0.0,1,A⟩");
+    assert!(frame.reversed_cells().iter().all(|at| !frame.area("A1").contains(*at)));
+    assert_eq!(Frame::of(session.apply("deliver L0>A1")).reversed_text(), "⟨0.0,1,A⟩");
+}
+
+#[test]
+fn new_leader_names_the_report_that_binds_it() {
+    let votes = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; deliver L0>A2";
+    sandbox_after(&format!("{votes}; propose L1 1 put k b; elect L1; phase1 L1 A1 A2"))
+        .shows("It must propose A, not B, because A2 reported ⟨0.0, 1, A⟩.")
+        .shows("reported: ⟨0.0, 1, A⟩")
+        .shows("⟨1, B → A⟩");
+}
+
+#[test]
+fn running_clock_has_no_wire_and_no_reverse_video() {
+    let mut session = steady_state();
+    for _ in 0..20 {
+        session.wait(50);
+        let frame = Frame::of(&session);
+        assert_eq!(frame.reversed_text(), "", "{frame}");
+        assert_eq!(frame.lane_cells("━┃▲▼"), [], "{frame}");
+    }
+}
+
+#[test]
+fn table_shows_the_colors_and_the_changed_value() {
+    let mut session = Session::sandbox(cluster(9, 5, 5));
+    let frame = Frame::of(session.apply("elect L1; deliver L1>A4"));
+    assert_eq!(frame.reversed_text(), "0.1");
+    let name = frame.area("A4");
+    assert_eq!(widgets::color_to_rgb(frame.buf[name.as_position()].bg), Some([255, 135, 0]));
+}
+
+#[test]
+fn value_that_looks_like_a_ballot_is_not_colored() {
+    let mut session = sandbox_after("put price 1.1");
+    let frame = Frame::of(session.resize(120, 36).shows("put price “1.1”"));
+    let dots = frame
+        .buf
+        .area
+        .positions()
+        .filter(|at| at.x > 1 && frame.buf[(at.x - 2, at.y)].symbol() == "“");
+    for at in dots.filter(|at| frame.buf[*at].symbol() == ".") {
+        assert_eq!(frame.buf[at].fg, Color::Reset, "{frame}");
+    }
+}
+
+#[test]
+fn crashed_box_names_what_is_on_disk() {
+    sandbox_after("elect L0; crash L0").shows("on disk: ballot_num");
+}
+
+#[test]
+fn crashed_box_does_not_suggest_that_a_hidden_field_is_lost() {
+    let mut slides = Session::lesson(&lesson("slides"));
+    slides.enter("j", "24").press("c A 1");
+    slides.shows("all state is on disk");
+    slides.does_not_show("on disk: ballot_num");
+}
+
+#[test]
+fn high_contrast_keeps_the_colors_of_the_leaders() {
+    let session = sandbox_after("elect L0; elect L1");
+    let display = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
+    let (frame, buf) =
+        (Frame::of(&session), widgets::render_screen(&session.app, display, session.size));
+    let [blue, orange] = ["L0", "L1"]
+        .map(|leader| widgets::color_to_rgb(buf[frame.area(leader).as_position()].fg).unwrap());
+    assert!(blue[2] > blue[0] && orange[0] > orange[2], "{blue:?} {orange:?}");
+}
+
+#[test]
+fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
+    let mut questions = 0;
+    for lesson in built_in_lessons() {
+        let mut session = Session::of(AppSession::lesson(lesson).unwrap());
+        let frames = session.lesson_frames();
+        for (index, question) in frames.iter().enumerate().filter(|(_, it)| it.is_awaiting_answer())
+        {
+            session.app.seek(index);
+            let frame = Frame::of(&session);
+            let is_marked = |(_, area)| frame.text_in(area).contains('✗');
+            assert!(!frame.messages().any(is_marked), "{frame}");
+            assert!(
+                !frame.text_in(frame.buf.area.rows().next().unwrap()).contains(": A is chosen"),
+                "{frame}"
+            );
+            for id in session
+                .world()
+                .cluster()
+                .acceptors()
+                .filter(|&id| frame.nodes().any(|(it, _)| it == id.into()))
+                .filter(|id| session.world().is_up((*id).into()))
+            {
+                let is_hidden = !question
+                    .view
+                    .shows_field(id.into(), paxoscope::engine::sim::ProcessField::BallotNum);
+                assert!(
+                    !is_hidden || frame.title_color(&id.to_string()) == Color::Reset,
+                    "{frame}"
+                );
+            }
+            let is_choosing_vote = |at: &Position| frame.buf[*at].bg != Color::Reset;
+            assert!(!frame.reversed_cells().iter().any(is_choosing_vote), "{frame}");
+            questions += 1;
+        }
+    }
+    assert!(questions > 20, "{questions}");
+}
+
+#[test]
+fn large_window_centers_a_slide_and_opens_the_sequence_diagram() {
+    let mut slides = Session::lesson(&lesson("slides"));
+    let text = slides.resize(200, 50).enter("j", "32").text();
+    let rows = text.lines().skip_while(|line| line.is_empty()).count();
+    assert!(rows <= 30 && text.lines().all(|line| line.chars().count() <= 150), "{text}");
+
+    let mut session = sandbox_after("elect L0; phase1 L0 A0 A1");
+    session.resize(200, 50).shows("# L0        A0        A1").does_not_show("Costs  Log");
+}
+
+#[test]
+fn promise_that_the_leader_ignores_fills_no_tally() {
+    let mut session =
+        sandbox_after("elect L0; deliver L0>A0; deliver L0>A1; elect L0; deliver A0>L0");
+    session.shows("promises ○ ○ ○ 2 to go");
+    session.apply("deliver A1>L0").shows("L0 ignores");
+    session.shows("promises ○ ○ ○ 2 to go");
+}

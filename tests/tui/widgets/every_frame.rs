@@ -1,0 +1,269 @@
+//! Every frame of every built-in lesson, on three screens and in line mode: all of its text is
+//! there, and so is what its last step changed.
+
+use std::sync::Arc;
+
+use paxoscope::engine::narration::ProcessGroup;
+use paxoscope::engine::protocol::ProcessId;
+use paxoscope::engine::sim::{Action, Detail, FieldValue, ProcessField, process_fields};
+use paxoscope::engine::syntax::{Lesson, strip_markdown};
+use paxoscope::lesson::built_in_lessons;
+use paxoscope::tui::scene::{Illustration, Scene};
+use ratatui::layout::Rect;
+
+use crate::common::binary::with_stdin;
+use crate::common::screen::Session;
+use crate::sample;
+
+use crate::tui::fixtures::{Frame, lessons_to_page_through, squeeze};
+
+const MAX_PRESSES: usize = 2_000;
+
+/// What a frame must show.
+struct Expected {
+    name: String,
+    title: String,
+    /// The text and the choices, without Markdown.
+    paragraphs: Vec<String>,
+    /// The entries that the narrated step added to the processes that are drawn.
+    changes: Vec<Change>,
+}
+
+struct Change {
+    process: ProcessId,
+    field: ProcessField,
+    /// The ways to write the entry, without spaces: `⟨1,A⟩`, or the end of `⟨1,B→A⟩`.
+    texts: Vec<String>,
+    /// Whether the page lists the field.
+    is_listed: bool,
+    /// Whether the page's strip of slots or its code shows the change instead.
+    is_in_panel: bool,
+}
+
+impl Expected {
+    fn of(session: &Session) -> Self {
+        let frame = session.frame();
+        let mut paragraphs: Vec<String> =
+            strip_markdown(&frame.text).lines().map(str::to_owned).collect();
+        // An answer has no text of its own.
+        let panel = session.app.text_panel().unwrap();
+        if paragraphs.is_empty() {
+            paragraphs.push(strip_markdown(&panel.markdown));
+        }
+        // The choices that an explanation isn't about may give way.
+        let choices = panel.choices.iter();
+        let kept = choices.filter(|choice| choice.verdict.is_some() || !panel.explains_answer());
+        paragraphs.extend(kept.map(|choice| strip_markdown(&choice.text)));
+        Self {
+            name: format!("{}/{}", frame.lesson.id, frame.page),
+            title: frame.page_spec().title.to_string(),
+            paragraphs,
+            changes: narrated_changes(&session.scene()),
+        }
+    }
+
+    /// Returns the problems of a screen with this `text`, on which `shows` finds a change.
+    fn problems(&self, text: &str, shows: impl Fn(&Change) -> bool) -> Vec<String> {
+        let mut problems = Vec::new();
+        // The vote grid may come between two lines of a paragraph.
+        let mut rest = text;
+        let words = [&self.title]
+            .into_iter()
+            .chain(&self.paragraphs)
+            .flat_map(|text| text.split_whitespace())
+            .flat_map(unbreakable_parts);
+        for word in words {
+            let Some((_, after)) = rest.split_once(word) else {
+                problems.push(format!("the text stops before {word:?}"));
+                break;
+            };
+            rest = after;
+        }
+        for changes in self.changes.chunk_by(|left, right| left.process == right.process) {
+            // A page may leave out fields, but not all that the step changed.
+            let lists_none = changes.iter().all(|it| !it.is_listed && !it.is_in_panel);
+            let missing =
+                changes.iter().filter(|change| lists_none || change.is_listed && !shows(change));
+            problems.extend(missing.map(|change| {
+                format!("{}.{} doesn't show {}", change.process, change.field, change.texts[0])
+            }));
+        }
+        problems
+    }
+}
+
+/// Returns `word`, or its characters if it is so long that a line may end within it.
+fn unbreakable_parts(word: &str) -> Vec<&str> {
+    if word.len() > 40 {
+        return word.split_inclusive(|_| true).collect();
+    }
+    vec![word.trim_matches('-')]
+}
+
+fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
+    let is_narrated = scene.narration.iter().any(|it| it.kind.is_last_step());
+    let step = scene.history.run.last_step().filter(|_| is_narrated);
+    // What a crash erases is named as lost instead.
+    let Some(step) = step.filter(|step| {
+        !matches!(step.action, Action::Crash(_) | Action::Restart(_) | Action::Wipe(_))
+    }) else {
+        return Vec::new();
+    };
+    let mut changes = Vec::new();
+    let fields = step.after.world.cluster().processes().flat_map(|process| {
+        let [before, after] =
+            [&step.before, &step.after].map(|it| process_fields(&it.world, process));
+        before.into_iter().zip(after).map(move |pair| (process, pair))
+    });
+    for (process, ((field, before), (_, after))) in fields {
+        let has_line = ProcessGroup::of_process(process)
+            .is_some_and(|group| group.fields().contains(&field))
+            && !matches!(field, ProcessField::Scouts | ProcessField::Commanders);
+        let mut new_entries =
+            after.entries().iter().filter(|entry| !before.entries().contains(entry));
+        let is_in_strip = scene.slot_strip.is_some()
+            && matches!(
+                (process, field),
+                (
+                    ProcessId::Replica(_),
+                    ProcessField::Proposals | ProcessField::Decisions | ProcessField::Log
+                )
+            );
+        let is_listed = scene.history.view.shows_in_box(process, field);
+        if let Some(entry) = new_entries.next_back()
+            && has_line
+            && scene.history.view.shows_process(process)
+        {
+            let notation = scene.history.view.notation(Detail::Compact);
+            let mut texts = vec![squeeze(&notation.value(entry))];
+            if let FieldValue::InSlot(_, command) = entry {
+                texts.push(format!("→{}⟩", notation.command(*command)));
+            }
+            changes.push(Change {
+                process,
+                field,
+                texts,
+                is_listed,
+                is_in_panel: is_in_strip || scene.code.is_some(),
+            });
+        }
+    }
+    changes
+}
+
+impl Change {
+    /// Returns `true` if the entry follows the name of its field in `text`. Where `text` has no
+    /// room for the name, the entry may be anywhere.
+    fn is_in(&self, text: &str) -> bool {
+        let text = squeeze(text);
+        let rest = text.split_once(self.field.name()).map_or(text.as_str(), |(_, rest)| rest);
+        self.texts.iter().any(|entry| rest.contains(entry))
+    }
+
+    fn is_on_screen(&self, frame: &Frame) -> bool {
+        let area = frame.node_area(self.process);
+        if area.height > 1 {
+            return self.is_in(&frame.box_contents(self.process));
+        }
+        // In a table, a badge stands for `active`.
+        let row = frame.text_in(Rect { width: frame.buf.area.width, ..area });
+        self.field == ProcessField::Active || self.is_in(&row)
+    }
+}
+
+/// Returns the problems of the open frame on a screen of each of `sizes`.
+fn screen_problems(
+    session: &mut Session,
+    expected: &Expected,
+    sizes: &[(u16, u16)],
+) -> Vec<String> {
+    let mut problems = Vec::new();
+    for &(width, height) in sizes {
+        let frame = Frame::of(session.resize(width, height));
+        let scene = session.scene();
+        let has_boxes = !matches!(scene.illustration, Illustration::Panels(_));
+        let shows = |change: &Change| !has_boxes || change.is_on_screen(&frame);
+        let mut found = expected.problems(&frame.to_string(), shows);
+        let mut nodes = session.nodes();
+        nodes.retain(|_| has_boxes);
+        for process in &nodes {
+            frame.node_area(*process);
+        }
+        let next = scene.picture.messages.iter().find(|message| message.is_next);
+        if let Some(next) = next
+            && nodes.contains(&next.envelope.to)
+            && frame.message_label(next.envelope).is_none()
+        {
+            found.push("the next message is not drawn".to_owned());
+        }
+        let name = &expected.name;
+        problems
+            .extend(found.iter().map(|problem| format!("{name} at {width}x{height}: {problem}")));
+    }
+    problems
+}
+
+/// Pages through `lesson` in line mode, and returns the problems of its `frames`.
+fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
+    let directory = tempfile::tempdir().unwrap();
+    let keys = "page-down\n".repeat(frames.len() - 1);
+    let output =
+        with_stdin(directory.path(), &["--plain", "lesson", &lesson.id], keys.as_bytes()).out;
+    let mut rest = output.as_str();
+    let mut problems = Vec::new();
+    for (index, expected) in frames.iter().enumerate() {
+        let next_prompt =
+            frames.get(index + 1).and_then(|next| rest.find(&format!("\n> {}", next.title)));
+        let (text, after) = rest.split_at(next_prompt.map_or(rest.len(), |end| end + 1));
+        rest = after;
+        // A process is printed only when it differs from what was printed last.
+        let printed = &output[..output.len() - rest.len()];
+        let found = expected.problems(text, |change| {
+            let name = format!("{}: ", change.process);
+            let latest = printed.lines().rfind(|line| line.starts_with(&name));
+            latest.is_some_and(|line| change.is_in(line))
+        });
+        let name = &expected.name;
+        problems.extend(found.iter().map(|problem| format!("{name} in line mode: {problem}")));
+    }
+    problems
+}
+
+/// Goes through `lesson` with a clicker, which also takes each step of a task's solution.
+fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
+    let mut session = Session::lesson(lesson);
+    let (mut frames, mut problems) = (Vec::new(), Vec::new());
+    let is_finished = |session: &Session| {
+        session.app.notice().is_some_and(|notice| notice.starts_with("This is the last page."))
+    };
+    while !is_finished(&session) && !session.frame().is_result() {
+        assert!(frames.len() < MAX_PRESSES, "{}", session.text());
+        let expected = Expected::of(&session);
+        problems.extend(screen_problems(&mut session, &expected, sizes));
+        frames.push(expected);
+        session.press("page-down");
+    }
+    assert_eq!(session.frame().page, lesson.pages.len(), "{}", lesson.id);
+    // A lesson whose timetables were left out equals no built-in one, and has other frames.
+    if sample(built_in_lessons()).any(|built_in| built_in == lesson) {
+        problems.extend(line_mode_problems(lesson, &frames));
+    }
+    problems
+}
+
+fn check_every_frame(sizes: &[(u16, u16)]) {
+    let problems: Vec<String> =
+        lessons_to_page_through().flat_map(|lesson| lesson_problems(&lesson, sizes)).collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+#[test]
+fn every_frame_shows_its_text_and_what_its_step_changed() {
+    check_every_frame(&[(80, 24)]);
+}
+
+#[test]
+#[ignore = "takes a minute without --release"]
+fn every_frame_does_so_on_larger_screens_too() {
+    check_every_frame(&[(100, 30), (120, 36)]);
+}

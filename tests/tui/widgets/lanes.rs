@@ -1,0 +1,338 @@
+//! The lanes between the boxes: which label is filled, where wires end, and where labels go.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use itertools::Itertools;
+use paxoscope::engine::protocol::{Cluster, ProcessId};
+use paxoscope::engine::sim::{Action, Envelope};
+use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::scene::picture::Prominence;
+use paxoscope::tui::widgets::screens::phone;
+use ratatui::layout::{Margin, Position, Rect};
+use ratatui::style::Color;
+
+use crate::common::screen::Session;
+use crate::{rounds, sample};
+
+use crate::tui::fixtures::{Frame, for_each_lesson_frame, play_at_random, sandbox, sandbox_after};
+
+const WIRE_SYMBOLS: &str = "─│╭╮╰╯├┤┬┴┼━┃┏┓┗┛╍╏";
+
+impl Frame {
+    /// Returns the label of the message that has been delivered, from its arrowhead to its tag.
+    fn delivered_label(&self) -> Option<Rect> {
+        let right = self.cluster_area().right();
+        let is_in_flight = |at: Position| self.messages().any(|(_, area)| area.contains(at));
+        let mut heads = self.lane_cells("▲▼").into_iter();
+        heads.find_map(|Position { x, y }| {
+            let text = self.text_in(Rect::new(x, y, right - x, 1));
+            let label = text.split("  ").next()?.split(" delivered").next()?;
+            let mut symbols = label.chars().skip(1).skip_while(|it| "✗ ".contains(*it));
+            let names_sender = symbols.next().is_some_and(|it| "ACLR".contains(it));
+            let is_clickable = is_in_flight(Position::new(x + 2, y));
+            (names_sender && !is_clickable)
+                .then(|| Rect::new(x, y, label.chars().count() as u16, 1))
+        })
+    }
+
+    fn is_filled(&self, label: Rect) -> bool {
+        self.buf[label.as_position()].bg != Color::Reset
+    }
+
+    /// Returns the box that the arrowhead at `head` touches and points at.
+    fn target_of(&self, head: Position) -> Option<ProcessId> {
+        let is_up = self.buf[head].symbol() == "▲";
+        let y = if is_up { head.y - 1 } else { head.y + 1 };
+        self.node_at(Position::new(head.x, y))
+    }
+
+    /// Returns the messages whose labels hang on the wire that ends at `head`.
+    fn messages_on_wire(&self, head: Position) -> Vec<&Envelope> {
+        let mut unvisited = self.lane_cells(WIRE_SYMBOLS);
+        let mut wire = vec![head];
+        while let Some(index) = unvisited.iter().position(|cell| {
+            let distance = |other: &Position| cell.x.abs_diff(other.x) + cell.y.abs_diff(other.y);
+            wire.iter().any(|other| distance(other) == 1)
+        }) {
+            wire.push(unvisited.swap_remove(index));
+        }
+        let is_on_wire = |area: &Rect| wire.contains(&Position::new(area.x.max(1) - 1, area.y));
+        let labels = self.messages().filter(|(_, area)| is_on_wire(area));
+        labels.map(|(envelope, _)| envelope).collect()
+    }
+}
+
+/// Returns `true` if there was a delivered label to check.
+fn assert_delivery_is_named(frame: &Frame, delivered: Option<&Envelope>) -> bool {
+    let Some(label) = frame.delivered_label() else {
+        return false;
+    };
+    let envelope = delivered.unwrap_or_else(|| panic!("nothing was delivered:\n{frame}"));
+    let text = frame.text_in(label);
+    assert!(text.contains(&envelope.from.to_string()), "{frame}");
+    assert!(text.contains(&envelope.message.kind().to_string()), "{frame}");
+    let is_rejection = envelope.message.is_rejection();
+    assert_eq!(frame.is_filled(label), is_rejection, "{frame}");
+    if !matches!(envelope.to, ProcessId::Client(_)) {
+        let target = frame.target_of(label.as_position());
+        assert_eq!(target, Some(envelope.to), "{frame}");
+    }
+    true
+}
+
+/// A message from a node that has crashed is not filled.
+fn assert_only_next_is_filled(frame: &Frame, session: &Session) {
+    let next = session.next_message();
+    let next = next.filter(|next| session.world().is_up(next.from));
+    let has_red_bar = frame.delivered_label().is_some_and(|it| frame.is_filled(it));
+    let filled = frame.messages().filter(|(_, area)| frame.is_filled(*area));
+    let filled: Vec<_> = filled.map(|(envelope, _)| envelope).collect();
+    let expected = Vec::from_iter(next.filter(|_| !has_red_bar));
+    assert_eq!(filled, expected, "{frame}");
+}
+
+/// Returns the number of wires.
+fn assert_wires_point_at_receivers(frame: &Frame) -> usize {
+    assert_eq!(frame.lane_cells("◀▶"), [], "{frame}");
+    let labels = frame.messages().map(|(_, area)| area);
+    let labels: Vec<Rect> = labels.chain(frame.delivered_label()).collect();
+    let mut heads = frame.lane_cells("▲▼");
+    heads.retain(|head| !labels.iter().any(|label| label.contains(*head)));
+    for head in &heads {
+        let mut messages = frame.messages_on_wire(*head).into_iter();
+        let target = frame.target_of(*head);
+        // A response has no box to point at.
+        let points_at_receiver = |envelope: &Envelope| {
+            target == Some(envelope.to) || matches!(envelope.to, ProcessId::Client(_))
+        };
+        assert!(messages.any(points_at_receiver), "{head}\n{frame}");
+    }
+    heads.len()
+}
+
+/// Beside an arrowhead there is only its own label, a label on its wire, or a line.
+fn assert_no_arrowhead_touches_another_label(frame: &Frame) {
+    for head in frame.lane_cells("▲▼") {
+        let on_wire = frame.messages_on_wire(head);
+        let labels = frame.messages();
+        let own = labels.filter(|(it, area)| area.contains(head) || on_wire.contains(it));
+        let own: Vec<Rect> = own.map(|(_, area)| area).collect();
+        for x in head.x.checked_sub(1).into_iter().chain([head.x + 1]) {
+            let beside = Position::new(x, head.y);
+            let text = frame.text_in(Rect::new(beside.x, beside.y, 1, 1));
+            let is_line = WIRE_SYMBOLS.contains(&text) || " ║".contains(&text);
+            // The label of a delivered message starts at its arrowhead, and can't be clicked.
+            let is_delivered =
+                beside.x >= head.x && frame.delivered_label().is_some_and(|it| it.contains(head));
+            let is_own = own.iter().any(|area| area.contains(beside));
+            assert!(is_line || is_own || is_delivered, "{head}\n{frame}");
+        }
+    }
+}
+
+/// Returns the number of dots that a cut link holds.
+fn assert_held_messages_are_dots_on_their_senders_side(frame: &Frame, session: &Session) -> usize {
+    let world = session.world();
+    let is_held = |envelope: &Envelope| world.is_held(envelope);
+    assert!(!frame.messages().any(|(it, _)| is_held(it)), "{frame}");
+    let bottom = frame.cluster_area().bottom() - 1;
+    let walls_before = |x| (0..x).filter(|x| frame.buf[(*x, bottom)].symbol() == "║").count();
+    let dots = frame.dots();
+    let blocked: Vec<_> = dots.filter(|(it, _)| !world.are_connected(it.from, it.to)).collect();
+    for (envelope, dot) in &blocked {
+        if let Some((_, sender)) = frame.nodes().find(|(id, _)| *id == envelope.from) {
+            assert_eq!(walls_before(dot.x), walls_before(sender.x), "{frame}");
+        }
+    }
+    blocked.len()
+}
+
+/// "lost" and "held" would read as one phrase in the same row, or one above the other. Returns
+/// `true` if both words are in the lanes.
+fn assert_lost_and_held_do_not_touch(frame: &Frame) -> bool {
+    let words = |word: &str| -> Vec<Rect> {
+        let areas = frame.cluster_area().positions().map(|at| Rect::new(at.x, at.y, 4, 1));
+        areas.filter(|area| frame.text_in(*area) == word).collect()
+    };
+    let (mut lost, held) = (words("lost"), words("held"));
+    lost.retain(|word| frame.node_at(word.as_position()).is_none());
+    for (lost, held) in lost.iter().cartesian_product(&held) {
+        assert!(!lost.outer(Margin::new(2, 1)).intersects(*held), "{frame}");
+    }
+    !lost.is_empty() && !held.is_empty()
+}
+
+fn assert_walls_are_whole(frame: &Frame, walls: usize) {
+    let cluster = frame.cluster_area();
+    let top = frame.nodes().map(|(_, area)| area.y).min().unwrap();
+    let is_wall = |x: &u16| (top..cluster.bottom()).all(|y| frame.buf[(*x, y)].symbol() == "║");
+    let columns = cluster.x..cluster.right();
+    assert_eq!(columns.filter(is_wall).count(), walls, "{frame}");
+}
+
+#[test]
+fn lanes_follow_the_legend_in_random_runs() {
+    let (mut deliveries, mut wires, mut held, mut both) = (0, 0, 0, 0);
+    // Odd and even seeds play different kinds of run.
+    for seed in 0..rounds(3).max(2) {
+        for size in [(80, 24), (100, 30), (120, 36)] {
+            let mut steps = 0;
+            play_at_random(seed, size, |session| {
+                steps += 1;
+                if steps % 20 == 10 && session.world().partition().is_none() {
+                    session.apply(["partition L0 A0", "partition L1 A1 A2"][seed as usize % 2]);
+                }
+                let (frame, scene) = (Frame::of(session), session.scene());
+                assert_only_next_is_filled(&frame, session);
+                if frame.nodes().any(|(_, area)| area.height == 1) {
+                    return;
+                }
+                let delivered = match scene.history.run.last_action() {
+                    Some(Action::Deliver(envelope)) => Some(envelope),
+                    _ => None,
+                };
+                deliveries += usize::from(assert_delivery_is_named(&frame, delivered));
+                wires += assert_wires_point_at_receivers(&frame);
+                held += assert_held_messages_are_dots_on_their_senders_side(&frame, session);
+                assert_no_arrowhead_touches_another_label(&frame);
+                both += usize::from(assert_lost_and_held_do_not_touch(&frame));
+                assert_walls_are_whole(&frame, scene.picture.sides.len() - 1);
+            });
+        }
+    }
+    let totals = format!("{deliveries} deliveries, {wires} wires, {held} held");
+    assert!(deliveries > 50 && wires > 50 && held > 10, "{totals}");
+    assert!(both > 0, "no frame had both a lost and a held message");
+}
+
+#[test]
+fn default_run_tags_the_next_message_and_names_each_delivered_reply() {
+    let mut session = sandbox();
+    for _ in 0..45 {
+        let frame = Frame::of(session.press("space"));
+        let scene = session.scene();
+        let text = frame.text_in(frame.cluster_area());
+        // In a full lane of one row, the dots take the room of the tag.
+        if frame.dots().next().is_none() {
+            let has_next = session.next_message().is_some();
+            assert_eq!(text.matches(" next").count(), usize::from(has_next), "{frame}");
+        }
+        if let Some(Action::Deliver(envelope)) = scene.history.run.last_action()
+            && matches!(envelope.from, ProcessId::Acceptor(_))
+        {
+            assert!(assert_delivery_is_named(&frame, Some(envelope)), "{frame}");
+            assert_ne!(frame.lane_cells("╏"), [], "{frame}");
+        }
+    }
+}
+
+#[test]
+fn broadcast_fans_out_to_every_receiver() {
+    let frame = Frame::of(&sandbox_after("elect L1"));
+    let heads = frame.lane_cells("▼").into_iter();
+    let targets: BTreeSet<_> = heads.filter_map(|head| frame.target_of(head)).collect();
+    assert_eq!(targets.len(), 3, "{frame}");
+    assert_eq!(assert_wires_point_at_receivers(&frame), 3);
+}
+
+#[test]
+fn held_messages_fit_on_a_narrow_side() {
+    let mut session = Session::sandbox(Cluster::new_colocated(5, 1));
+    session.resize(100, 30);
+    session.apply("elect L0; deliver all; propose L0 1 put k v; partition S0; phase2 L0 A0");
+    let frame = Frame::of(&session);
+    let held = assert_held_messages_are_dots_on_their_senders_side(&frame, &session);
+    assert_eq!(held, 4, "{frame}");
+    assert_walls_are_whole(&frame, 1);
+}
+
+#[test]
+fn two_short_labels_share_a_row_before_either_is_hidden() {
+    let mut session = sandbox();
+    session.resize(100, 30).press("s enter s enter");
+    let frame = Frame::of(&session);
+    assert_eq!(frame.digits().len(), 4, "{frame}");
+}
+
+#[test]
+fn full_column_has_dots_apart_from_its_labels_and_not_in_a_title() {
+    let mut session = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0; elect L1");
+    let frame = Frame::of(session.press("d esc"));
+    assert_eq!(frame.to_string().matches("  +●●●").count(), 3, "{frame}");
+    assert_eq!(frame.lane_cells("+").len(), 3, "{frame}");
+}
+
+#[test]
+fn no_arrowhead_touches_another_label_in_a_lesson() {
+    for_each_lesson_frame(|session| {
+        let frame = Frame::of(session);
+        if frame.nodes().next().is_some() {
+            assert_no_arrowhead_touches_another_label(&frame);
+        }
+    });
+}
+
+/// Presses Space `presses` times. Returns the screens before and after each step that moves the
+/// numbered label of a message which it neither delivers nor sends.
+fn jumps(session: &mut Session, presses: usize) -> Vec<String> {
+    let places = |frame: &Frame| -> BTreeMap<Envelope, Position> {
+        let labels = frame.messages();
+        labels.map(|(it, area)| (it.clone(), area.as_position())).collect()
+    };
+    let mut jumps = Vec::new();
+    for _ in 0..presses {
+        let before = Frame::of(session);
+        let after = Frame::of(session.press("space"));
+        let (mut old, new) = (places(&before), places(&after));
+        // A label gets its row together with its digit.
+        let digits = before.digits();
+        old.retain(|it, _| digits.contains_key(it));
+        // Only the cause of a milestone outranks the next message.
+        let scene = session.scene();
+        let is_next_written = session.next_message().is_none_or(|next| new.contains_key(next));
+        let is_milestone = scene
+            .picture
+            .messages
+            .iter()
+            .any(|it| it.is_just_delivered() && it.prominence <= Prominence::Featured);
+        assert!(is_next_written || is_milestone, "{after}");
+        for sent in session.run_tree().last_step().unwrap().sent_messages() {
+            old.remove(sent);
+        }
+        if old.iter().any(|(it, place)| new.get(it).unwrap_or(place) != place) {
+            jumps.push(format!("{before}\n{after}"));
+        }
+    }
+    jumps
+}
+
+#[test]
+fn no_step_moves_the_label_of_another_message_in_the_default_run_or_after_a_preemption() {
+    let mut all = Vec::new();
+    for size in [(80, 24), (100, 30)] {
+        let open = || {
+            let mut session = Session::of(AppSession::default_sandbox());
+            session.size = size;
+            session
+        };
+        all.extend(jumps(&mut open(), 80));
+        for steps in sample([5, 10, 14, 17, 24, 31, 41]) {
+            all.extend(jumps(open().repeat("space", steps).press("p enter"), 40));
+        }
+    }
+    assert!(all.is_empty(), "{} jumps:\n{}", all.len(), all.join("\n"));
+}
+
+#[test]
+fn phone_draws_and_fills_the_next_message() {
+    let mut session = sandbox();
+    for _ in 0..25 {
+        session.press("space");
+        let (buf, clicks) = phone::render_cluster_if_visible(&session.app, (52, 18)).unwrap();
+        let frame = Frame { buf, clicks };
+        let next = session.next_message();
+        let filled = frame.messages().filter(|(_, area)| frame.is_filled(*area));
+        let filled: Vec<_> = filled.map(|(envelope, _)| envelope).collect();
+        assert_eq!(filled, Vec::from_iter(next), "{frame}");
+    }
+}

@@ -1,0 +1,131 @@
+//! The animation of a step: the label travels, the receiver changes, and the replies leave.
+
+use std::collections::BTreeSet;
+
+use paxoscope::tui::app::Session as AppSession;
+use ratatui::layout::Rect;
+
+use crate::common::screen::{Session, lesson};
+use crate::engine::timeline::link;
+
+use crate::tui::fixtures::{Frame, sandbox, sandbox_after};
+
+const FRAME_MILLISECONDS: u64 = 40;
+
+fn animated(mut session: Session) -> Session {
+    session.app.set_animation(true);
+    session
+}
+
+/// Returns the frames until the picture is still, including the last.
+fn film(session: &mut Session) -> Vec<Frame> {
+    let mut frames = vec![Frame::of(session)];
+    while session.app.needs_frequent_ticks() {
+        assert!(frames.len() < 20, "the animation takes too long");
+        session.wait(FRAME_MILLISECONDS);
+        frames.push(Frame::of(session));
+    }
+    frames
+}
+
+fn label_on(frame: &Frame, wanted: &str) -> Option<Rect> {
+    let mut labels = frame.messages();
+    labels.find_map(|(envelope, area)| (link(envelope) == wanted).then_some(area))
+}
+
+#[test]
+fn reply_travels_to_its_leader_before_the_leader_or_the_sentence_changes() {
+    let before = "propose L0 1 put k v; elect L0; phase1 L0 A0; deliver L0>A2";
+    let mut session = animated(sandbox_after(before));
+    let frames = film(session.press("space"));
+    let arrival = frames.iter().position(|it| label_on(it, "A2>L0").is_none());
+    let (before, after) = frames.split_at(arrival.unwrap());
+
+    let places: Vec<Rect> = before.iter().filter_map(|it| label_on(it, "A2>L0")).collect();
+    assert!(places.windows(2).all(|it| it[1].x <= it[0].x && it[1].y <= it[0].y));
+    assert!(places[places.len() - 1].x + 30 < places[0].x, "{places:?}");
+    for frame in before {
+        let text = frame.to_string();
+        assert!(text.contains("1 to go") && text.contains("Last: A2 adopts"), "{frame}");
+        assert!(!text.contains("ACTIVE") && !text.contains("delivered"), "{frame}");
+    }
+
+    assert!(after.iter().all(|it| it.to_string().contains("ACTIVE")));
+    let places = after.iter().filter_map(|frame| label_on(frame, "L0>A2"));
+    let columns: BTreeSet<u16> = places.map(|area| area.x).collect();
+    assert!(columns.len() > 3, "{columns:?}");
+}
+
+#[test]
+fn moving_labels_stay_off_the_boxes_and_end_in_the_still_picture() {
+    let (mut moving, mut still) = (animated(sandbox()), sandbox());
+    for _ in 0..22 {
+        moving.wait(1_000);
+        let frames = film(moving.press("space"));
+        for frame in &frames {
+            for (_, label) in frame.messages() {
+                assert!(frame.nodes().all(|(_, area)| !area.intersects(label)), "{frame}");
+            }
+        }
+        assert_eq!(moving.text(), still.press("space").text());
+    }
+}
+
+#[test]
+fn key_skips_the_motion_and_does_its_own_job() {
+    let mut session = animated(sandbox_after("elect L0"));
+    session.press("space").does_not_show("A0 adopts");
+    session.press("c").shows("ballot_num: 0 → 0.0").shows("[A0]");
+    assert!(!session.app.needs_frequent_ticks());
+}
+
+#[test]
+fn held_key_is_not_animated() {
+    let mut session = animated(sandbox());
+    session.press("space");
+    for step in 2..12 {
+        session.wait(33);
+        session.press("space").shows(&format!("step {step} "));
+        assert!(!session.app.needs_frequent_ticks());
+    }
+}
+
+#[test]
+fn autoplay_and_slides_are_animated_too() {
+    let mut session = animated(Session::of(AppSession::default_sandbox()));
+    session.press("g").wait(1_000);
+    assert!(session.scene().picture.motion.is_some());
+
+    let mut slides = Session::lesson(&lesson("slides"));
+    slides.enter("j", "11");
+    let mut slides = animated(slides);
+    slides.press("space").does_not_show("delivered").wait(500);
+    slides.shows("delivered");
+}
+
+#[test]
+fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
+    let mut session = super::takeover::takeover();
+    session.resize(100, 30).press("3 3");
+    let frames = film(animated(session).press("3"));
+    let has_both = |shared: &str, single: &str| {
+        frames.iter().map(Frame::to_string).any(|it| it.contains(shared) && it.contains(single))
+    };
+    assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"), "{}", frames[2]);
+    assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"));
+}
+
+#[test]
+fn no_dot_of_a_crowd_turns_into_a_label_while_another_message_travels() {
+    let mut session = sandbox();
+    session.press("> v >");
+    let mut session = animated(session);
+    for _ in 0..8 {
+        let before = Frame::of(&session);
+        let during = Frame::of(session.press("space"));
+        for (dot, _) in before.dots() {
+            assert_eq!(during.message_label(dot), None, "{before}\n{during}");
+        }
+        film(&mut session);
+    }
+}

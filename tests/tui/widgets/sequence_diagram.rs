@@ -1,0 +1,138 @@
+//! The sequence diagram, on a page and in the panel.
+
+use paxoscope::engine::sim::ActionClass;
+use paxoscope::tui::widgets::screens::phone;
+use paxoscope::tui::widgets::{self, DisplayOptions, SequenceFigure};
+
+use crate::common::screen::{Session, lesson};
+
+use crate::tui::fixtures::sandbox_after;
+
+/// Returns a page with the diagram of `actions`, for one leader that holds a proposal.
+fn page(actions: &str) -> Session {
+    Session::pages(&format!(
+        r#"Page(title: "Diagram", say: "Words.", panels: [sequence],
+            start: NewRun(cluster: (leaders: 1, replicas: 2), setup: ["propose L0 1 put k v"]),
+            shows: ["replicas.decisions", "L0.proposals", "acceptors.accepted"],
+            kind: Demo(actions: [{actions:?}]))"#
+    ))
+}
+
+#[track_caller]
+fn row_of(text: &str, part: &str) -> usize {
+    let row = text.lines().position(|row| row.contains(part));
+    row.unwrap_or_else(|| panic!("{part} is not in:\n{text}"))
+}
+
+#[test]
+fn slide_2_has_a_fan_for_each_broadcast_and_a_bracket_for_each_phase() {
+    let mut session = Session::lesson(&lesson("slides"));
+    session.enter("j", "2").repeat("page-down", 3);
+    insta::assert_snapshot!(session.text());
+}
+
+#[test]
+fn every_frame_of_the_diagram_slides_has_its_labels_above_its_arrows() {
+    let mut session = Session::lesson(&lesson("slides"));
+    for (width, height) in [(80, 24), (100, 30), (120, 36)] {
+        for slide in [2, 6, 7] {
+            session.resize(width, height).enter("j", &slide.to_string());
+            while session.frame().page == slide {
+                session.shows("Leader L0").shows("Acceptor A2");
+                session.press("page-down");
+            }
+        }
+    }
+}
+
+#[test]
+fn next_message_of_a_leader_is_above_the_reply_that_it_did_not_wait_for() {
+    let election = "elect L0; deliver L0>A0; deliver L0>A1; deliver L0>A2; \
+        deliver A0>L0; deliver A1>L0";
+    for (rest, next_message, late_reply) in [
+        ("", "A⟩) in flight", "[]) in flight"),
+        ("; deliver A2>L0", "A⟩) in flight", "[]) not needed"),
+        ("; deliver A2>L0; deliver L0>A0; deliver L0>A1", "p2a(", "[]) not needed"),
+    ] {
+        let text = page(&format!("{election}{rest}")).resize(100, 30).text();
+        assert!(row_of(&text, next_message) < row_of(&text, late_reply), "{text}");
+    }
+}
+
+#[test]
+fn fan_can_point_left_but_never_hides_a_duplicate() {
+    let decided = "elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1";
+    page(&format!("{decided}; deliver L0>R0; deliver L0>R1")).shows("│◀━┛");
+    let text = page("elect L0; duplicate L0>A0; deliver L0>A0; deliver L0>A0").text();
+    assert_eq!(text.matches('▶').count(), 2, "{text}");
+}
+
+#[test]
+fn long_page_keeps_its_newest_step_and_counts_the_messages_without_a_row() {
+    let proposals: String = (2..=12).map(|slot| format!("propose L0 {slot} noop; ")).collect();
+    let mut session = page(&format!("elect L0; deliver all; {proposals} crash A1"));
+    session.shows("A1 crashes").does_not_show("p1a");
+    // Six of the eleven broadcasts have a row.
+    session.shows("+15 more in flight");
+}
+
+#[test]
+fn phone_shows_the_whole_path_of_a_command() {
+    let mut session = Session::lesson(&lesson("slides"));
+    session.enter("j", "7").repeat("page-down", 2);
+    for rows in [14, 24] {
+        let (picture, _) = phone::render_cluster_if_visible(&session.app, (52, rows)).unwrap();
+        let text = widgets::buffer_to_string(&picture);
+        let kinds = ["request", "propose", "p2a", "p2b", "decision", "response"];
+        assert!(kinds.map(|kind| row_of(&text, kind)).is_sorted(), "{text}");
+    }
+}
+
+/// Returns the rows of the diagram of the whole run, starting with the names.
+fn figure_rows(session: &Session) -> Vec<Vec<char>> {
+    let scene = session.scene();
+    let figure = SequenceFigure::new(&scene.history, 1).unwrap();
+    let text = widgets::buffer_to_string(&figure.render_as_text(DisplayOptions::default()));
+    text.lines().map(|row| row.chars().collect()).collect()
+}
+
+#[test]
+fn message_gets_a_lane_only_if_something_happens_to_its_sender_meanwhile() {
+    let has_lane = |actions| figure_rows(&sandbox_after(actions)).concat().contains(&'╮');
+    assert!(!has_lane("elect L0; deliver L0>A0; crash A1; deliver A0>L0"));
+    assert!(has_lane("elect L0; deliver L0>A0; crash A0; deliver A0>L0"));
+}
+
+#[test]
+fn every_arrow_points_at_its_receiver() {
+    let mut session = sandbox_after(
+        "put k a; elect L0; deliver all; elect L1; put k b; deliver all; elect L0; deliver all",
+    );
+    let rows = figure_rows(session.repeat("space", 10));
+    let names: String = rows[0].iter().collect();
+    let mut arrows = 0;
+    for number in 1..=session.step_number() {
+        let step = session.run_tree().step_at(number).unwrap();
+        let ActionClass::Delivery(envelope) = step.action.class() else {
+            continue;
+        };
+        let [from, to] =
+            [envelope.from, envelope.to].map(|id| names.find(&id.to_string()).unwrap());
+        let row = &rows[number as usize + 1];
+        let (head, cells) =
+            if from < to { ('▶', &row[to - 1..=to]) } else { ('◀', &row[to..=to + 1]) };
+        assert!(cells.contains(&head), "step {number}: {row:?}");
+        arrows += 1;
+    }
+    assert!(arrows > 50, "{arrows}");
+}
+
+#[test]
+fn label_of_a_crash_leaves_its_mark_visible_on_every_lifeline() {
+    for process in ["R0", "L0", "A0", "A2"] {
+        let session = page(&format!("elect L0; crash {process}"));
+        let text = session.text();
+        let row = text.lines().nth(row_of(&text, "crashes")).unwrap();
+        assert!(row.contains('✗'), "{text}");
+    }
+}

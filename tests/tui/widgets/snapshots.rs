@@ -1,0 +1,89 @@
+//! The main screens, as text. After a deliberate change, review them with `cargo insta review`.
+
+use insta::assert_snapshot;
+
+use crate::common::screen::Session;
+
+use crate::tui::app::timed_mode::{play, steady_state};
+use crate::tui::fixtures::{QUESTION_PAGE, TASK_PAGE, cluster, sample_page, sandbox};
+
+/// Returns the default sandbox while its second command is in phase 2.
+fn second_command() -> Session {
+    let mut session = sandbox();
+    session.press_until("space", 60, |session| {
+        session.world().acceptors()[0].state.accepted.len() == 2
+    });
+    session
+}
+
+#[test]
+fn home() {
+    assert_snapshot!(Session::home(Vec::new()).text());
+}
+
+#[test]
+fn sandbox_80x24() {
+    assert_snapshot!(second_command().text());
+}
+
+#[test]
+fn sandbox_120x36() {
+    assert_snapshot!(second_command().resize(120, 36).text());
+}
+
+#[test]
+fn sandbox_170x48() {
+    assert_snapshot!(second_command().resize(170, 48).press("tab tab").text());
+}
+
+#[test]
+fn preemption() {
+    let mut session = second_command();
+    session.resize(120, 36).press("p enter");
+    session.press_until("space", 12, |session| !session.is_active(0));
+    assert_snapshot!(session.text());
+}
+
+#[test]
+fn partition_and_crash() {
+    let mut session = second_command();
+    session.resize(120, 36).press("c R 1 n L 0 A 0 enter");
+    assert_snapshot!(session.text());
+}
+
+#[test]
+fn tables() {
+    let mut session = Session::sandbox(cluster(9, 5, 5));
+    session.press_until("space", 100, |session| session.is_active(0));
+    assert_snapshot!(session.press("c A 7 e 3 space").text());
+}
+
+#[test]
+fn fault_menu() {
+    assert_snapshot!(second_command().press("f").text());
+}
+
+#[test]
+fn options() {
+    assert_snapshot!(second_command().press("o").text());
+}
+
+#[test]
+fn help() {
+    assert_snapshot!(sandbox().press("?").text());
+}
+
+#[test]
+fn timed_mode() {
+    assert_snapshot!(play(steady_state().press("c enter"), 1).text());
+}
+
+#[test]
+fn question() {
+    assert_snapshot!(sample_page(QUESTION_PAGE).text());
+}
+
+#[test]
+fn task() {
+    assert_snapshot!(sample_page(TASK_PAGE).text());
+}
