@@ -16,7 +16,7 @@ pub(crate) struct Args {
 
 /// The result for one log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Verdict {
+enum LogVerdict {
     Passed,
     Violation,
     Unusable,
@@ -25,8 +25,9 @@ enum Verdict {
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let verdicts = args.files.iter().map(|path| check_and_print(path));
     let verdicts = verdicts.collect::<Result<Vec<_>, _>>()?;
-    let [passed, violations, unusable] = [Verdict::Passed, Verdict::Violation, Verdict::Unusable]
-        .map(|kind| verdicts.iter().filter(|verdict| **verdict == kind).count());
+    let [passed, violations, unusable] =
+        [LogVerdict::Passed, LogVerdict::Violation, LogVerdict::Unusable]
+            .map(|kind| verdicts.iter().filter(|verdict| **verdict == kind).count());
     if verdicts.len() > 1 {
         file_io::print(&format!(
             "{} logs: {passed} passed, {violations} broke a rule, {unusable} could not be checked\n",
@@ -40,17 +41,17 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     })
 }
 
-fn check_and_print(path: &Path) -> Result<Verdict, CliError> {
+fn check_and_print(path: &Path) -> Result<LogVerdict, CliError> {
     let name = file_io::display_path(path);
     let log = file_io::open(path).map_err(LogError::Io);
     match log.and_then(check_log) {
         Ok(summary) => {
             file_io::print(&format!("{name}: {summary}\n"))?;
-            Ok(Verdict::Passed)
+            Ok(LogVerdict::Passed)
         }
         Err(LogError::Violation(_, diagnostic)) => {
             file_io::print(&format!("{}\n", diagnostic.render(&name)))?;
-            Ok(Verdict::Violation)
+            Ok(LogVerdict::Violation)
         }
         Err(LogError::Unusable(diagnostic)) => {
             // Standard input and pipes can't be read a second time.
@@ -59,11 +60,11 @@ fn check_and_print(path: &Path) -> Result<Verdict, CliError> {
                 Ok(()) => print_to_stderr(&diagnostic.render(&name)),
                 Err(error) => print_error(&error.to_string()),
             }
-            Ok(Verdict::Unusable)
+            Ok(LogVerdict::Unusable)
         }
         Err(LogError::Io(error)) => {
             print_error(&file_io::file_error(path, &error).to_string());
-            Ok(Verdict::Unusable)
+            Ok(LogVerdict::Unusable)
         }
     }
 }

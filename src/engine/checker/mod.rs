@@ -1,6 +1,6 @@
 //! A model checker that runs on the simulator's own states and actions.
 //!
-//! An [`Inquiry`] answers whether a run can reach a [`Goal`]. If the goal is a state of the
+//! An [`ReachabilityCheck`] answers whether a run can reach a [`Goal`]. If the goal is a state of the
 //! acceptors, it first looks for a [`Reason`] why not, and then tries to plan a run. Otherwise it
 //! uses one of two searches:
 //!
@@ -9,24 +9,24 @@
 //! - [`BreadthFirstSearch`] tries every order of actions within a [`Budget`] of faults and
 //!   elections. It supports every goal and finds a shortest run, but finishes only small cases.
 //!
-//! Results are plain data, which [`Wording`] puts into English. The caller decides how long a search
+//! Results are plain data, which [`VerdictWriter`] puts into English. The caller decides how long a search
 //! runs. See `examples/counterexample.rs`.
 
 mod ballot_search;
 mod bfs;
-mod inquiry;
 mod plan;
 mod query;
-mod reach;
+mod reach_question;
+mod reachability_check;
 mod reason;
 mod summary;
-mod verdict;
+mod verdict_text;
 
 pub use ballot_search::{BallotSearch, SortedRun};
 pub use bfs::BreadthFirstSearch;
-pub use inquiry::{Answer, Inquiry, NextProposal, Outage};
 pub use query::{Budget, Goal, Query, SearchOutcome};
-pub use reach::{Numbering, ReachQuestion};
-pub use reason::{Reason, Stretch};
+pub use reach_question::{Numbering, ReachQuestion};
+pub use reachability_check::{NextProposal, Outage, ReachabilityCheck, Verdict};
+pub use reason::{BallotRange, Reason};
 pub use summary::{BallotSummary, ProposalOrigin, summarize_ballots};
-pub use verdict::{WordedAnswer, Wording};
+pub use verdict_text::{VerdictText, VerdictWriter};

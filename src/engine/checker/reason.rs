@@ -10,7 +10,7 @@
 //! from the highest vote that its quorum reports. That vote's leader did the same, and so on, back
 //! to a leader that heard of no vote. Call these ballots the *chain* of the last one.
 //!
-//! Now take a [`Stretch`], and a vote above it for a command that is not in it. The lowest ballot
+//! Now take a [`BallotRange`], and a vote above it for a command that is not in it. The lowest ballot
 //! of that vote's chain that is not below the stretch must be above it. Say that this ballot
 //! *brings in* the command: its quorum reported no vote from the start of the stretch on.
 //!
@@ -90,7 +90,7 @@ pub enum Reason {
     /// Every phase 1 quorum includes a voter of a stretch that lacks the command of `asked`.
     EveryQuorumReports {
         /// The stretch, which is below the ballot of `asked`.
-        stretch: Stretch,
+        stretch: BallotRange,
         /// The pvalue that no acceptor can get.
         asked: PValue,
     },
@@ -100,7 +100,7 @@ pub enum Reason {
     /// is left.
     TooFewAcceptors {
         /// The stretch. Only the acceptors whose last vote is in it count as its voters.
-        stretch: Stretch,
+        stretch: BallotRange,
         /// The exceptions in it, which can still get any command. There are fewer than `commands`.
         unused: BTreeSet<Ballot>,
         /// At least two commands that are asked for above the stretch, and are not in it.
@@ -125,7 +125,7 @@ pub enum Reason {
 
 /// A range of ballots in which every ballot has a known command, or will never have any.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Stretch {
+pub struct BallotRange {
     /// The ballots. The first and the last have a vote.
     pub ballots: RangeInclusive<Ballot>,
     /// The commands of those ballots.
@@ -404,7 +404,7 @@ impl Question<'_> {
         self.ranges().find_map(|ballots| {
             let votes = self.asked.iter();
             let last_votes = votes.filter(|(pvalue, _)| ballots.contains(&pvalue.ballot));
-            let stretch = Stretch {
+            let stretch = BallotRange {
                 voters: last_votes.map(|&(_, acceptor)| acceptor).collect(),
                 ..self.stretch(ballots)
             };
@@ -430,7 +430,7 @@ impl Question<'_> {
     }
 
     /// Returns the pvalues that are asked for above `stretch`, with commands that are not in it.
-    fn asked_beyond(&self, stretch: &Stretch) -> impl Iterator<Item = PValue> {
+    fn asked_beyond(&self, stretch: &BallotRange) -> impl Iterator<Item = PValue> {
         let pvalues = self.asked.iter().map(|&(pvalue, _)| pvalue);
         pvalues.filter(|pvalue| {
             pvalue.ballot > *stretch.ballots.end() && !stretch.commands.contains(&pvalue.command)
@@ -450,10 +450,10 @@ impl Question<'_> {
         self.open_ballots_between(Some(*ballots.start()), *ballots.end())
     }
 
-    fn stretch(&self, ballots: RangeInclusive<Ballot>) -> Stretch {
+    fn stretch(&self, ballots: RangeInclusive<Ballot>) -> BallotRange {
         let commands = self.commands.range(ballots.clone());
         let voters = self.voters.range(ballots.clone());
-        Stretch {
+        BallotRange {
             ballots,
             commands: commands.map(|(_, &command)| command).collect(),
             voters: voters.flat_map(|(_, voters)| voters.iter()).collect(),

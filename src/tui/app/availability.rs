@@ -34,7 +34,7 @@ const fn works_at_home(command: &AppCommand) -> bool {
             | AppCommand::Open(Menu::Help | Menu::Faq | Menu::Lessons | Menu::SavedRuns)
             | AppCommand::OpenHelp(_)
             | AppCommand::OpenLesson(_)
-            | AppCommand::OpenAnswer(..)
+            | AppCommand::OpenFaqEntry(..)
             | AppCommand::OpenSavedRun(_)
             | AppCommand::ReturnToSavedRuns
             | AppCommand::NewSandbox

@@ -50,7 +50,7 @@ pub use overlay::{
     ReachabilitySearch, TargetPrompt, TextInput,
 };
 pub use panel::{PanelFit, PanelSize, PanelState, PanelTab};
-pub use session::guide::{ChoiceRow, Guide, TextPanel, Verdict};
+pub use session::guide::{ChoiceRow, Grade, Guide, TextPanel};
 pub use session::{Heading, Session};
 pub use state::{App, LaunchSettings};
 pub use workspace::Workspace;

@@ -172,7 +172,7 @@ impl App {
         self.animator.tick(elapsed);
         let before = self.session().map(Position::of);
         let outcome = if let Some(answer) = self.overlays.advance_search() {
-            open::search_answer(&mut self.workspace, answer)
+            open::search_result(&mut self.workspace, answer)
         } else if let (None, Ok(session)) = (self.overlays.current(), self.workspace.session_mut())
         {
             session.tick(elapsed).map(|()| Reply::Done)
@@ -292,7 +292,7 @@ impl App {
             OpenLesson(lesson) => return open::resumed_lesson(workspace, &lesson, Workspace::push),
             NextLesson(next) => return open::resumed_lesson(workspace, &next, Workspace::replace),
             RestartLesson(lesson) => return open::lesson_at_start(workspace, &lesson),
-            OpenAnswer(lesson, page) => workspace.push(Session::answer(&lesson, page)?),
+            OpenFaqEntry(lesson, page) => workspace.push(Session::faq_entry(&lesson, page)?),
             StartOver => workspace.session_mut()?.start_lesson_over(),
 
             SaveAs { name, may_replace } => {

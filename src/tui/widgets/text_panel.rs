@@ -12,7 +12,7 @@ use super::text::{display_width, draw_lines, markdown_rows, nth_row, wrap_line};
 use super::theme::{BOLD, DIM, SELECTED, SUCCESS_FILL, VIOLATION};
 use crate::engine::narration::VoteTable;
 use crate::engine::syntax::strip_markdown;
-use crate::tui::app::{ChoiceRow, ClickTarget, Key, TextPanel, Verdict};
+use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
 
 /// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
 const MIN_HEIGHT: u16 = 5;
@@ -74,7 +74,7 @@ impl TextPanelFit {
             let essential = essential + u16::from(other.is_task) - u16::from(text.is_task);
             height = height.max(essential.min(spare.if_squeezed));
             let whole = Self::of_whole(votes.as_ref(), other, size).height;
-            if other.verdict == Some(Verdict::Wrong) && whole <= spare.if_whole {
+            if other.verdict == Some(Grade::Wrong) && whole <= spare.if_whole {
                 height = height.max(whole);
             }
         }
@@ -122,7 +122,7 @@ pub(super) fn draw(
 }
 
 /// Fills `row` with the color of `verdict`, and writes that in capitals, for the back row of a class.
-pub(super) fn draw_verdict(verdict: Option<Verdict>, row: Rect, buf: &mut Buffer) {
+pub(super) fn draw_verdict(verdict: Option<Grade>, row: Rect, buf: &mut Buffer) {
     let Some(verdict) = verdict else {
         return;
     };
@@ -132,10 +132,10 @@ pub(super) fn draw_verdict(verdict: Option<Verdict>, row: Rect, buf: &mut Buffer
     Line::styled(format!(" {mark} {word}"), fill).render(row, buf);
 }
 
-const fn mark_and_fill(verdict: Verdict) -> (char, Style) {
+const fn mark_and_fill(verdict: Grade) -> (char, Style) {
     match verdict {
-        Verdict::Right | Verdict::Solved | Verdict::Done => ('✓', SUCCESS_FILL),
-        Verdict::Wrong | Verdict::Mistake => ('✗', VIOLATION),
+        Grade::Right | Grade::Solved | Grade::Done => ('✓', SUCCESS_FILL),
+        Grade::Wrong | Grade::Mistake => ('✗', VIOLATION),
     }
 }
 

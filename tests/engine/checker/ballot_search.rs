@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
 use paxoscope::engine::checker::{
-    Answer, BallotSearch, Goal, Inquiry, ReachQuestion, SearchOutcome, SortedRun,
+    BallotSearch, Goal, ReachQuestion, ReachabilityCheck, SearchOutcome, SortedRun, Verdict,
 };
 use paxoscope::engine::protocol::{Ballot, Bug, CommandId, MessageKind, Op, Slot};
 use paxoscope::engine::sim::rng::Rng;
@@ -422,8 +422,8 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
         };
         if outages_in(&end) == outages_in(&start) {
             for goal in goals_reached_in(&end, &start) {
-                let answer = Inquiry::new(&start, &goal).run_to_completion();
-                let is_blamed = matches!(answer, Answer::NotWhile(_));
+                let answer = ReachabilityCheck::new(&start, &goal).run_to_completion();
+                let is_blamed = matches!(answer, Verdict::NotWhile(_));
                 assert!(!is_blamed, "seed {seed}: {goal:?} after {lines:?}");
                 reached_during_outage += 1;
             }
@@ -431,10 +431,10 @@ fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
         end_outages(&mut end);
         wander(&mut end, 25, rng);
         for goal in goals_reached_in(&end, &start) {
-            let answer = Inquiry::new(&start, &goal).run_to_completion();
-            let is_ruled_out = matches!(answer, Answer::No(_));
+            let answer = ReachabilityCheck::new(&start, &goal).run_to_completion();
+            let is_ruled_out = matches!(answer, Verdict::No(_));
             assert!(!is_ruled_out, "seed {seed}: {goal:?} after {lines:?}");
-            blamed += u32::from(matches!(answer, Answer::NotWhile(_)));
+            blamed += u32::from(matches!(answer, Verdict::NotWhile(_)));
         }
     }
     assert!(blamed > 2, "{blamed}");

@@ -5,8 +5,8 @@ use std::ops::{Range, RangeInclusive};
 
 use itertools::Itertools;
 use paxoscope::engine::checker::{
-    Answer, BallotSearch, BallotSummary, Goal, Inquiry, Outage, ProposalOrigin, Reason,
-    SearchOutcome, Stretch, Wording, summarize_ballots,
+    BallotRange, BallotSearch, BallotSummary, Goal, Outage, ProposalOrigin, ReachabilityCheck,
+    Reason, SearchOutcome, Verdict, VerdictWriter, summarize_ballots,
 };
 use paxoscope::engine::protocol::{
     AcceptorId, AcceptorSet, Ballot, CommandId, Configuration, LeaderId, Message, PValue, Phase,
@@ -185,7 +185,7 @@ impl Case {
 
     fn too_few_are_left(
         &self,
-        stretch: &Stretch,
+        stretch: &BallotRange,
         unused: &BTreeSet<Ballot>,
         commands: &BTreeSet<CommandId>,
     ) -> bool {
@@ -211,7 +211,7 @@ impl Case {
             && lower.all(|ballot| !self.can_have(ballot, asked.command))
     }
 
-    fn is_stretch(&self, stretch: &Stretch, unused: &BTreeSet<Ballot>) -> bool {
+    fn is_stretch(&self, stretch: &BallotRange, unused: &BTreeSet<Ballot>) -> bool {
         let has_voted = |voter| {
             let votes = self.votes_of(voter);
             votes.iter().any(|it| stretch.ballots.contains(&it.ballot))
@@ -346,7 +346,7 @@ fn kind_of(reason: &Reason) -> String {
 
 /// Returns the run that an inquiry finds before it starts to search.
 fn planned_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
-    let Some(Answer::Yes(actions)) = Inquiry::new(start, goal).advance(0) else {
+    let Some(Verdict::Yes(actions)) = ReachabilityCheck::new(start, goal).advance(0) else {
         return None;
     };
     Some(actions)
@@ -489,9 +489,9 @@ fn outage_that_keeps_a_p2a_from_its_acceptor_is_blamed_without_a_search() {
     ] {
         let start = state_after("cluster: (acceptors: 7)", faults);
         let goal = reach(&start, "A0 1.0 A, A1 2.0 B, A2 3.0 C, A6 4.1 A");
-        let mut inquiry = Inquiry::new(&start, &goal);
+        let mut inquiry = ReachabilityCheck::new(&start, &goal);
         let answer = (0..3).find_map(|_| inquiry.advance(0));
-        assert_eq!(answer, Some(Answer::NotWhile(vec![outage])), "{faults}");
+        assert_eq!(answer, Some(Verdict::NotWhile(vec![outage])), "{faults}");
     }
 }
 
@@ -499,8 +499,9 @@ fn outage_that_keeps_a_p2a_from_its_acceptor_is_blamed_without_a_search() {
 fn outage_does_not_rule_out_a_vote_that_is_cast_or_on_its_way() {
     let voted = "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0";
     let start = state_after("", &format!("{voted}; crash L0; crash A0"));
-    let answer = Inquiry::new(&start, &reach(&start, "A0 0.0 A, A1 0.0 A")).run_to_completion();
-    assert!(matches!(answer, Answer::Yes(_)), "{answer:?}");
+    let answer =
+        ReachabilityCheck::new(&start, &reach(&start, "A0 0.0 A, A1 0.0 A")).run_to_completion();
+    assert!(matches!(answer, Verdict::Yes(_)), "{answer:?}");
 }
 
 #[test]
@@ -517,7 +518,7 @@ fn each_unused_ballot_makes_room_for_one_command() {
 fn lack_of_a_reason_is_not_taken_for_a_yes() {
     let start = state_after("cluster: (acceptors: 5)", "");
     let goal = reach(&start, "A0 0.0 A, A1 0.1 B, A2 1.1 C, A3 1.1 C, A4 2.0 A");
-    assert_eq!(Inquiry::new(&start, &goal).advance(0), None);
+    assert_eq!(ReachabilityCheck::new(&start, &goal).advance(0), None);
 }
 
 #[test]
@@ -525,9 +526,9 @@ fn no_reason_is_given_once_a_disk_has_been_wiped() {
     let chosen = "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1";
     for (fault, has_reason) in [("restart A1", true), ("wipe A1", false)] {
         let start = state_after("", &format!("{chosen}; {fault}"));
-        let answer = Inquiry::new(&start, &reach(&start, "A2 0.1 B")).run_to_completion();
-        assert_eq!(matches!(answer, Answer::No(Some(_))), has_reason);
-        assert_eq!(matches!(answer, Answer::Yes(_)), !has_reason);
+        let answer = ReachabilityCheck::new(&start, &reach(&start, "A2 0.1 B")).run_to_completion();
+        assert_eq!(matches!(answer, Verdict::No(Some(_))), has_reason);
+        assert_eq!(matches!(answer, Verdict::Yes(_)), !has_reason);
     }
 }
 
@@ -730,8 +731,8 @@ fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
             continue;
         };
         let end = end_of(start, &run);
-        let wording = Wording { goal, clause: "", start, typed: None };
-        let sentences = wording.verdict(&Answer::Yes(run)).conclusions;
+        let wording = VerdictWriter { goal, clause: "", start, typed: None };
+        let sentences = wording.write(&Verdict::Yes(run)).conclusions;
         kinds.push([
             case.check_what_is_chosen(&sentences[0], &end),
             case.check_next_proposal(sentences.get(1), &end),

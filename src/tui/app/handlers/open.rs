@@ -7,7 +7,7 @@ use crate::engine::syntax::Lesson;
 use crate::tui::app::availability::flaw_to_demonstrate;
 use crate::tui::app::effect::{Outcome, Reply};
 use crate::tui::app::input::InputError;
-use crate::tui::app::overlay::SearchAnswer;
+use crate::tui::app::overlay::SearchResult;
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::{experiment, options};
 use crate::tui::app::workspace::Workspace;
@@ -65,14 +65,14 @@ pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputE
 }
 
 /// Shows the verdict of the model checker, and opens the run that it has found, if any.
-pub(crate) fn search_answer(workspace: &mut Workspace, answer: SearchAnswer) -> Outcome {
+pub(crate) fn search_result(workspace: &mut Workspace, answer: SearchResult) -> Outcome {
     match answer {
-        SearchAnswer::Run { verdict, title, run, view, plan } => {
+        SearchResult::Run { verdict, title, run, view, plan } => {
             workspace.push(
                 experiment::generated(&title, *run, view, &plan, Some(verdict.clone()))?.into(),
             );
             Ok(Reply::Notice(verdict))
         }
-        SearchAnswer::Text(verdict) => Ok(Reply::Notice(verdict)),
+        SearchResult::Text(verdict) => Ok(Reply::Notice(verdict)),
     }
 }

@@ -84,7 +84,7 @@ pub enum AppCommand {
     /// Erase the learner's work in the open lesson, and go to its start.
     StartOver,
     /// Open one page of a lesson (from 1) as the answer to a question.
-    OpenAnswer(Arc<Lesson>, usize),
+    OpenFaqEntry(Arc<Lesson>, usize),
     /// Open the saved run with this file stem.
     OpenSavedRun(String),
     /// Open the list of saved runs as it was before the question whether to delete one.

@@ -1,7 +1,7 @@
 //! Holds the open overlay, and what the overlays remember from one use to the next.
 
 use super::picker::PickerPosition;
-use super::reachability_search::SearchAnswer;
+use super::reachability_search::SearchResult;
 use super::{CommandLine, LinePurpose, Overlay, Picker};
 use crate::engine::sim::State;
 use crate::tui::app::input::{AppCommand, ClickTarget, InputError, Key};
@@ -106,7 +106,7 @@ impl OverlayHost {
     }
 
     /// Runs the open search, if there is one, for a moment. Returns its answer once it has one.
-    pub(crate) fn advance_search(&mut self) -> Option<SearchAnswer> {
+    pub(crate) fn advance_search(&mut self) -> Option<SearchResult> {
         let Some(Overlay::Search(search)) = &mut self.open else {
             return None;
         };

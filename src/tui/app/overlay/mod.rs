@@ -25,7 +25,7 @@ pub(super) use host::OverlayHost;
 pub use options::OptionsMenu;
 pub use picker::{Picker, PickerEntry};
 pub use reachability_search::ReachabilitySearch;
-pub(super) use reachability_search::{SearchAnswer, suggested_goals};
+pub(super) use reachability_search::{SearchResult, suggested_goals};
 pub use target_prompt::TargetPrompt;
 pub use text_input::TextInput;
 

@@ -2,7 +2,9 @@
 
 use itertools::{Itertools, chain};
 
-use crate::engine::checker::{Answer, Goal, Inquiry, ReachQuestion, WordedAnswer, Wording};
+use crate::engine::checker::{
+    Goal, ReachQuestion, ReachabilityCheck, Verdict, VerdictText, VerdictWriter,
+};
 use crate::engine::narration::ViewOptions;
 use crate::engine::protocol::Slot;
 use crate::engine::sim::{Action, Pattern, Predicate, SetupError};
@@ -21,13 +23,13 @@ pub struct ReachabilitySearch {
     /// The run that the search starts from.
     run: RunTree,
     view: ViewOptions,
-    inquiry: Inquiry,
+    inquiry: ReachabilityCheck,
     /// Whether the run on screen has votes for the first slot, which a fresh start ignores.
     has_votes: bool,
 }
 
 /// The result of a [`ReachabilitySearch`].
-pub(crate) enum SearchAnswer {
+pub(crate) enum SearchResult {
     /// The run that the question was about, and the plan by which it reaches the goal.
     Run { verdict: String, title: String, run: Box<RunTree>, plan: Plan, view: ViewOptions },
     /// The verdict, if there is no run to show.
@@ -46,7 +48,7 @@ impl ReachabilitySearch {
         };
         let first_slot = current.world().context().options.first_slot;
         Ok(Self {
-            inquiry: Inquiry::new(run.state(), &question.goal),
+            inquiry: ReachabilityCheck::new(run.state(), &question.goal),
             has_votes: current.history().votes_in_slot(first_slot).next().is_some(),
             question,
             run,
@@ -61,19 +63,19 @@ impl ReachabilitySearch {
     }
 
     /// Runs the search for one time slice, and returns the answer if that ends it.
-    pub(crate) fn run_time_slice(&mut self) -> Option<SearchAnswer> {
+    pub(crate) fn run_time_slice(&mut self) -> Option<SearchResult> {
         let mut answer = self.inquiry.advance(STEPS_PER_SLICE)?;
-        if let Answer::Yes(actions) = &mut answer {
+        if let Verdict::Yes(actions) = &mut answer {
             self.retell(actions);
         }
-        let mut verdict = self.wording().verdict(&answer);
+        let mut verdict = self.wording().write(&answer);
         verdict.summary += &self.remark_on_fresh_start(&answer);
-        if let Answer::Yes(actions) = answer
+        if let Verdict::Yes(actions) = answer
             && !actions.is_empty()
         {
             return Some(self.answer_with_run(actions, verdict));
         }
-        Some(SearchAnswer::Text(verdict.summary))
+        Some(SearchResult::Text(verdict.summary))
     }
 
     /// Replaces `actions` and the question with their [retold](ReachQuestion::retold) versions, if any.
@@ -88,7 +90,7 @@ impl ReachabilitySearch {
         }
     }
 
-    fn remark_on_fresh_start(&self, answer: &Answer) -> String {
+    fn remark_on_fresh_start(&self, answer: &Verdict) -> String {
         let typed = self.question.typed.as_deref();
         let Some(typed) = typed.filter(|it| it.fresh_start.is_some()) else {
             return String::new();
@@ -105,15 +107,15 @@ impl ReachabilitySearch {
         if self.has_votes {
             remark += " It ignores the votes on screen.";
             remark += " A question with dotted ballots, such as 1.0, asks about this run.";
-        } else if is_whole && matches!(answer, Answer::Inconclusive(_)) {
+        } else if is_whole && matches!(answer, Verdict::Inconclusive(_)) {
             remark +=
                 " With dotted ballots, such as 1.0 and 2.1, you can pick the leaders yourself.";
         }
         remark
     }
 
-    fn wording(&self) -> Wording<'_> {
-        Wording {
+    fn wording(&self) -> VerdictWriter<'_> {
+        VerdictWriter {
             goal: &self.question.goal,
             clause: &self.question.text,
             start: self.run.state(),
@@ -121,7 +123,7 @@ impl ReachabilitySearch {
         }
     }
 
-    fn answer_with_run(&self, actions: Vec<Action>, verdict: WordedAnswer) -> SearchAnswer {
+    fn answer_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> SearchResult {
         let goal = &self.question.text;
         // The verdict is shown only at the start of the run, so its lines are also captions.
         let mut plan = Plan::queued(actions);
@@ -134,7 +136,7 @@ impl ReachabilitySearch {
             None => format!("Run in which {goal}"),
         };
         let lines = verdict.ballot_lines.into_iter().map(|(_, line)| line);
-        SearchAnswer::Run {
+        SearchResult::Run {
             verdict: chain!([verdict.summary], lines, verdict.conclusions).join("\n"),
             title,
             run: Box::new(self.run.clone()),

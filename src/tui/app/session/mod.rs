@@ -165,7 +165,7 @@ impl Session {
     }
 
     /// Opens `page` (from 1) of `lesson` as the answer to an FAQ. Moving past either end closes it.
-    pub(super) fn answer(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
+    pub(super) fn faq_entry(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
         Ok(Guide::new(frames_for_page(lesson, page)?, Ending::Close).into())
     }
 

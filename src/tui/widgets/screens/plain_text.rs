@@ -6,7 +6,7 @@ use ratatui::text::Line;
 use super::home;
 use crate::engine::narration::describe_action;
 use crate::engine::syntax::{PagePanel, strip_markdown};
-use crate::tui::app::{App, ChoiceRow, Overlay, PanelSize, TextInput, Verdict};
+use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, TextInput};
 use crate::tui::scene::{Illustration, RunHistory, Scene};
 use crate::tui::widgets::illustration::PagePanels;
 use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
@@ -84,7 +84,7 @@ fn lesson_text_lines(app: &App) -> Vec<String> {
         format!("{marker} [{}] {}{verdict}", choice.number, strip_markdown(&choice.text))
     };
     // The explanation of an answer or of a mistake already begins with its verdict.
-    let verdict = text.verdict.filter(|verdict| matches!(verdict, Verdict::Solved | Verdict::Done));
+    let verdict = text.verdict.filter(|verdict| matches!(verdict, Grade::Solved | Grade::Done));
     let mut lines = Vec::from_iter(verdict.map(|verdict| format!("Task {verdict}.")));
     lines.push(strip_markdown(&text.markdown));
     lines.extend(text.choices.iter().map(choice_line));

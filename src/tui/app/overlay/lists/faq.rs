@@ -69,7 +69,7 @@ fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, Pi
             detail.push_str("\n\nEnter shows it in a run.");
         }
         let phrasings = faq.phrasings.iter().map(LessonText::to_string);
-        let event = AppCommand::OpenAnswer(Arc::clone(lesson), number);
+        let event = AppCommand::OpenFaqEntry(Arc::clone(lesson), number);
         let entry = PickerEntry::new(page.title.as_str(), event)
             .with_detail(detail)
             .with_keywords(faq.keywords.iter().join(" "))
@@ -101,7 +101,7 @@ fn definition_entries(
 
 /// Returns an entry for `lesson`, and one for each of its pages that explains rather than asks.
 fn lesson_entries(lesson: &Arc<Lesson>) -> Vec<PickerEntry> {
-    let open = |number| AppCommand::OpenAnswer(Arc::clone(lesson), number);
+    let open = |number| AppCommand::OpenFaqEntry(Arc::clone(lesson), number);
     let Lesson { title, about, .. } = &**lesson;
     let detail =
         format!("{about}\n\nEnter shows its first page. The home screen has the whole lesson.");

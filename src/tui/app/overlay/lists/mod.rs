@@ -165,7 +165,7 @@ pub(crate) fn pseudocode_line_picker(run: &RunTree) -> Picker {
             role = line.text;
             continue;
         };
-        let entry = PickerEntry::new(line.text, AppCommand::OpenAnswer(Arc::clone(lesson), page));
+        let entry = PickerEntry::new(line.text, AppCommand::OpenFaqEntry(Arc::clone(lesson), page));
         entries.push(entry.with_group(role));
     }
     Picker::new("Pseudocode: open a line to see why it is needed", entries).paged()

@@ -13,13 +13,13 @@ pub struct ChoiceRow {
     /// Whether it is highlighted.
     pub is_selected: bool,
     /// Its mark, or `None` while the learner isn't meant to know.
-    pub verdict: Option<Verdict>,
+    pub verdict: Option<Grade>,
 }
 
 /// How the learner did. It is displayed as its name, in lower case.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
-pub enum Verdict {
+pub enum Grade {
     /// The correct answer.
     Right,
     /// Any other answer.
@@ -69,8 +69,8 @@ impl Choice {
     pub(super) fn explanation(self, frame: &LessonFrame) -> Option<String> {
         let index = self.selected(frame)?;
         let opening = match self.verdict(frame, index)? {
-            Verdict::Right if self.is_picked() => "Right.".to_owned(),
-            Verdict::Right => format!("The answer is choice {}.", index + 1),
+            Grade::Right if self.is_picked() => "Right.".to_owned(),
+            Grade::Right => format!("The answer is choice {}.", index + 1),
             _ => "Wrong.".to_owned(),
         };
         let question = &frame.page_spec().question()?.ask;
@@ -80,20 +80,20 @@ impl Choice {
 
     /// Returns the verdict on the choice that the learner gave as their answer. Revealing the answer
     /// earns none, and neither does browsing through the other choices.
-    pub(super) fn own_verdict(self, frame: &LessonFrame) -> Option<Verdict> {
+    pub(super) fn own_verdict(self, frame: &LessonFrame) -> Option<Grade> {
         match self {
             Self::Untouched | Self::Highlighted(_) => None,
             Self::Picked(index) => self.verdict(frame, index),
         }
     }
 
-    fn verdict(self, frame: &LessonFrame, index: usize) -> Option<Verdict> {
+    fn verdict(self, frame: &LessonFrame, index: usize) -> Option<Grade> {
         let revealed = revealed_choice(frame);
         if revealed == Some(index) {
-            return Some(Verdict::Right);
+            return Some(Grade::Right);
         }
         let is_judged = revealed.is_some() || self.is_picked();
-        (is_judged && self.selected(frame) == Some(index)).then_some(Verdict::Wrong)
+        (is_judged && self.selected(frame) == Some(index)).then_some(Grade::Wrong)
     }
 
     const fn is_picked(self) -> bool {

@@ -13,7 +13,7 @@ mod task;
 mod text;
 
 pub(crate) use choice::Choice;
-pub use choice::{ChoiceRow, Verdict};
+pub use choice::{ChoiceRow, Grade};
 pub(crate) use state::Ending;
 pub use state::Guide;
 pub use text::TextPanel;

@@ -2,7 +2,7 @@
 
 use itertools::{Itertools, chain, iproduct};
 
-use super::choice::{Choice, ChoiceRow, Verdict, quiz_choices};
+use super::choice::{Choice, ChoiceRow, Grade, quiz_choices};
 use super::state::{Ending, Guide};
 use crate::engine::narration::VoteTable;
 use crate::lesson::{FrameKind, LessonFrame};
@@ -16,7 +16,7 @@ pub struct TextPanel {
     /// The numbered choices.
     pub choices: Vec<ChoiceRow>,
     /// How the learner has just done, if they have answered a question or finished a task.
-    pub verdict: Option<Verdict>,
+    pub verdict: Option<Grade>,
     /// Whether the text poses a task, whose narration has one row more, for "Next:".
     pub is_task: bool,
 }
@@ -40,7 +40,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
         },
         FrameKind::Task(_) => TextPanel {
             markdown: task_text(guide),
-            verdict: guide.mistake().map(|_| Verdict::Mistake),
+            verdict: guide.mistake().map(|_| Grade::Mistake),
             ..panel
         },
         FrameKind::Read | FrameKind::Question(_) | FrameKind::Answer(_) | FrameKind::TaskSolved => {
@@ -81,11 +81,11 @@ fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
 }
 
 /// Returns the verdict on the task that the current frame concludes, unless the learner skipped it.
-fn task_verdict(guide: &Guide) -> Option<Verdict> {
+fn task_verdict(guide: &Guide) -> Option<Grade> {
     let frame = guide.frame();
     let task = frame.page_spec().task().filter(|_| frame.concludes_task())?;
     guide.work().solution(guide.frame_index().checked_sub(1)?)?;
-    if task.goal.holds(frame.run.state()) { Some(Verdict::Solved) } else { Some(Verdict::Done) }
+    if task.goal.holds(frame.run.state()) { Some(Grade::Solved) } else { Some(Grade::Done) }
 }
 
 /// Returns the latest hint and the instructions. A mistake takes the place of the instructions,

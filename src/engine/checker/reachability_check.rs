@@ -22,7 +22,7 @@ const MAX_STATES: usize = 40_000;
 /// restarts. It assumes that the options stay as they are, that no disk is wiped, and, for a goal
 /// beyond the first slot, that the acceptors are not reconfigured.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Answer {
+pub enum Verdict {
     /// This run reaches the goal. It is empty if the start already does.
     Yes(Vec<Action>),
     /// No run reaches the goal, even if every outage ends. There may be a short reason.
@@ -44,9 +44,9 @@ pub enum Outage {
     Partition,
 }
 
-/// A resumable computation of an [`Answer`].
+/// A resumable computation of an [`Verdict`].
 #[derive(Debug)]
-pub struct Inquiry {
+pub struct ReachabilityCheck {
     start: State,
     goal: Goal,
     stage: Stage,
@@ -54,7 +54,7 @@ pub struct Inquiry {
 
 #[derive(Debug)]
 enum Stage {
-    Done(Answer),
+    Done(Verdict),
     ByBallot(Box<BallotSearch>),
     /// The search by ballot does not support the run. This one tries too little to rule a goal out.
     BreadthFirst(Box<BreadthFirstSearch>),
@@ -62,14 +62,14 @@ enum Stage {
     Blame(Box<Blame>),
 }
 
-impl Inquiry {
+impl ReachabilityCheck {
     /// Asks whether a run from `start` can reach `goal`.
     pub fn new(start: &State, goal: &Goal) -> Self {
         Self { start: start.clone(), goal: goal.clone(), stage: first_stage(start, goal) }
     }
 
     /// Works for about `steps` [units](BallotSearch::advance), and returns the answer if it is known.
-    pub fn advance(&mut self, steps: usize) -> Option<Answer> {
+    pub fn advance(&mut self, steps: usize) -> Option<Verdict> {
         let outcome = match &mut self.stage {
             Stage::Done(answer) => return Some(answer.clone()),
             Stage::Blame(blame) => return blame.advance(&self.goal, steps),
@@ -83,10 +83,10 @@ impl Inquiry {
             },
         };
         let SearchOutcome::Found { actions } = outcome else {
-            return Some(Answer::Inconclusive(self.state_count()));
+            return Some(Verdict::Inconclusive(self.state_count()));
         };
         let cut_off = leader_without_replica(&self.start, &actions);
-        Some(cut_off.map_or(Answer::Yes(actions), Answer::NeedsReplica))
+        Some(cut_off.map_or(Verdict::Yes(actions), Verdict::NeedsReplica))
     }
 
     /// Returns the number of states that the current search has seen, or 0 if none is running.
@@ -100,7 +100,7 @@ impl Inquiry {
     }
 
     /// Works until the answer is known.
-    pub fn run_to_completion(&mut self) -> Answer {
+    pub fn run_to_completion(&mut self) -> Verdict {
         loop {
             if let Some(answer) = self.advance(usize::MAX) {
                 return answer;
@@ -111,16 +111,16 @@ impl Inquiry {
 
 fn first_stage(start: &State, goal: &Goal) -> Stage {
     if goal.is_reached_in(start) {
-        return Stage::Done(Answer::Yes(Vec::new()));
+        return Stage::Done(Verdict::Yes(Vec::new()));
     }
     if let Some(reason) = Reason::find(start, goal) {
-        return Stage::Done(Answer::No(Some(reason)));
+        return Stage::Done(Verdict::No(Some(reason)));
     }
     if is_cut_off(start, goal) {
         return Stage::Blame(Box::new(Blame::new(start)));
     }
     if let Some(actions) = plan(start, goal) {
-        return Stage::Done(Answer::Yes(actions));
+        return Stage::Done(Verdict::Yes(actions));
     }
     match BallotSearch::new(start, goal, MAX_STEPS) {
         Some(search) => Stage::ByBallot(Box::new(search)),
@@ -188,7 +188,7 @@ impl Blame {
         }
     }
 
-    fn advance(&mut self, goal: &Goal, steps: usize) -> Option<Answer> {
+    fn advance(&mut self, goal: &Goal, steps: usize) -> Option<Verdict> {
         let Some(&outage) = self.untried.last() else {
             return Some(self.answer());
         };
@@ -220,11 +220,11 @@ impl Blame {
         }
     }
 
-    fn answer(&self) -> Answer {
+    fn answer(&self) -> Verdict {
         if self.blamed.is_empty() {
-            return Answer::No(None);
+            return Verdict::No(None);
         }
-        Answer::NotWhile(self.blamed.iter().rev().copied().collect())
+        Verdict::NotWhile(self.blamed.iter().rev().copied().collect())
     }
 }
 

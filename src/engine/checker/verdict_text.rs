@@ -5,10 +5,10 @@ use std::collections::BTreeSet;
 use itertools::{Itertools, chain};
 
 use super::ballot_search::BallotSearch;
-use super::inquiry::{Answer, NextProposal, Outage};
 use super::query::{Goal, SearchState};
-use super::reach::{Numbering, ReachQuestion, format_ballot};
-use super::reason::{Reason, Stretch};
+use super::reach_question::{Numbering, ReachQuestion, format_ballot};
+use super::reachability_check::{NextProposal, Outage, Verdict};
+use super::reason::{BallotRange, Reason};
 use super::summary::{BallotSummary, summarize_ballots};
 use crate::engine::narration::{join_with_and, join_with_or};
 use crate::engine::protocol::{
@@ -22,7 +22,7 @@ const COPIES_HIGHEST_VOTE: &str =
     "A leader copies the command of the highest vote that it hears of";
 
 /// Words the answers to one question.
-pub struct Wording<'a> {
+pub struct VerdictWriter<'a> {
     /// What was asked for.
     pub goal: &'a Goal,
     /// The goal as a clause, such as "L1 becomes active".
@@ -33,9 +33,9 @@ pub struct Wording<'a> {
     pub typed: Option<&'a ReachQuestion>,
 }
 
-/// An [`Answer`] in words.
+/// An [`Verdict`] in words.
 #[derive(Clone, Debug, Default)]
-pub struct WordedAnswer {
+pub struct VerdictText {
     /// The answer with its reason or its qualifications.
     pub summary: String,
     /// For a run, one line per ballot, each with the index of the step that completes it.
@@ -45,21 +45,21 @@ pub struct WordedAnswer {
     pub conclusions: Vec<String>,
 }
 
-impl Wording<'_> {
+impl VerdictWriter<'_> {
     /// Puts `answer` into words.
-    pub fn verdict(&self, answer: &Answer) -> WordedAnswer {
+    pub fn write(&self, answer: &Verdict) -> VerdictText {
         let summary = match answer {
-            Answer::Yes(actions) if actions.is_empty() => {
+            Verdict::Yes(actions) if actions.is_empty() => {
                 let yes = format!("Yes, that is already the case{}.", self.bug_clause());
                 chain([yes], self.conclusions(actions)).join(" ")
             }
-            Answer::Yes(actions) => return self.yes(actions),
-            Answer::No(reason) => self.no(reason.as_ref()),
-            Answer::NotWhile(outages) => self.not_while(outages),
-            Answer::NeedsReplica(leader) => Self::needs_replica(*leader),
-            Answer::Inconclusive(state_count) => self.inconclusive(*state_count),
+            Verdict::Yes(actions) => return self.yes(actions),
+            Verdict::No(reason) => self.no(reason.as_ref()),
+            Verdict::NotWhile(outages) => self.not_while(outages),
+            Verdict::NeedsReplica(leader) => Self::needs_replica(*leader),
+            Verdict::Inconclusive(state_count) => self.inconclusive(*state_count),
         };
-        WordedAnswer { summary, ..WordedAnswer::default() }
+        VerdictText { summary, ..VerdictText::default() }
     }
 
     fn bug_clause(&self) -> &'static str {
@@ -135,7 +135,7 @@ impl Wording<'_> {
         Some(format!("A higher ballot that hears only from {named} {rule}."))
     }
 
-    fn yes(&self, actions: &[Action]) -> WordedAnswer {
+    fn yes(&self, actions: &[Action]) -> VerdictText {
         let steps = format_count(actions.len(), "step", "steps") + self.bug_clause();
         let mut ballot_lines = Vec::new();
         let mut summary = match self.goal {
@@ -157,7 +157,7 @@ impl Wording<'_> {
         if ballot_lines.is_empty() {
             summary += &self.remarks_on_shortcuts(actions);
         }
-        WordedAnswer { summary, ballot_lines, conclusions: self.conclusions(actions) }
+        VerdictText { summary, ballot_lines, conclusions: self.conclusions(actions) }
     }
 
     /// Returns `1.0: L0 hears from A0 and A1, proposes A; A0 votes.`
@@ -245,7 +245,7 @@ impl Wording<'_> {
 }
 
 // The other verdicts.
-impl Wording<'_> {
+impl VerdictWriter<'_> {
     fn no(&self, reason: Option<&Reason>) -> String {
         let Some(reason) = reason else {
             return format!("No. {}", self.what_was_ruled_out());
@@ -314,7 +314,7 @@ impl Wording<'_> {
 }
 
 // The reasons for a "No".
-impl Wording<'_> {
+impl VerdictWriter<'_> {
     fn reason(&self, reason: &Reason) -> String {
         match *reason {
             Reason::Performed(command) => format!(
@@ -393,7 +393,7 @@ impl Wording<'_> {
         )
     }
 
-    fn every_quorum_reports(&self, stretch: &Stretch, asked: PValue) -> String {
+    fn every_quorum_reports(&self, stretch: &BallotRange, asked: PValue) -> String {
         let (quorum, voters) = (self.quorum_noun(), join_with_or(stretch.voters.iter()));
         let (ballot, commands) = (self.ballot_in(stretch), &stretch.commands);
         let (commands, other) = (join_with_or(commands), asked.command);
@@ -421,7 +421,7 @@ impl Wording<'_> {
 
     fn too_few_acceptors(
         &self,
-        stretch: &Stretch,
+        stretch: &BallotRange,
         unused: &BTreeSet<Ballot>,
         commands: &BTreeSet<CommandId>,
     ) -> String {
@@ -512,12 +512,12 @@ impl Wording<'_> {
         join_with_and(ballots.map(|it| self.ballot(it)))
     }
 
-    fn ends_of(&self, stretch: &Stretch) -> [String; 2] {
+    fn ends_of(&self, stretch: &BallotRange) -> [String; 2] {
         [stretch.ballots.start(), stretch.ballots.end()].map(|&it| self.ballot(it))
     }
 
     /// Returns `ballot 0.0` or `some ballot from 0.0 to 1.0`.
-    fn ballot_in(&self, stretch: &Stretch) -> String {
+    fn ballot_in(&self, stretch: &BallotRange) -> String {
         match self.ends_of(stretch) {
             [first, last] if first == last => format!("ballot {first}"),
             [first, last] => format!("some ballot from {first} to {last}"),
