@@ -1,7 +1,7 @@
 //! The rules of each kind of screen, checked on its scene and not on what is drawn.
 
 use paxoscope::tui::scene::picture::{MessageView, Prominence};
-use paxoscope::tui::scene::{Scene, SceneInput, Secret, StatusLineTopic};
+use paxoscope::tui::scene::{Scene, SceneInput, Spoiler, StatusLineTopic};
 
 use super::fixtures::{TASK_PAGE, for_each_lesson_frame, sample_page, sandbox_after};
 use crate::common::screen::Session;
@@ -64,7 +64,7 @@ fn question_never_gives_its_answer_away_and_neither_does_an_exercise_on_paper() 
 fn task_suggests_no_message() {
     let session = sample_page(TASK_PAGE);
     let scene = session.scene();
-    assert_eq!(scene.history.secret, Some(Secret::Solution));
+    assert_eq!(scene.history.spoiler, Some(Spoiler::Solution));
     assert_eq!(filled(&scene), [""; 0]);
     assert_eq!(verdicts(&scene), ["quorum"]);
 }

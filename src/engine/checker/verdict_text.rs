@@ -147,15 +147,15 @@ impl VerdictWriter<'_> {
                     let line = |it: &BallotSummary| (it.last_step, self.ballot_line(it));
                     ballot_lines.extend(ballots.iter().map(line));
                 }
-                let unnamed = self.remark_on_unnamed_ballots(&ballots);
-                format!("Yes, in {steps}.{unnamed}{}", self.remark_on_leaders())
+                let unnamed = self.note_on_unnamed_ballots(&ballots);
+                format!("Yes, in {steps}.{unnamed}{}", self.note_on_leaders())
             }
             Goal::Predicate(_) | Goal::AgreementViolated => {
                 format!("Yes, in {steps}: {}.", self.clause)
             }
         };
         if ballot_lines.is_empty() {
-            summary += &self.remarks_on_shortcuts(actions);
+            summary += &self.notes_on_shortcuts(actions);
         }
         VerdictText { summary, ballot_lines, conclusions: self.conclusions(actions) }
     }
@@ -184,7 +184,7 @@ impl VerdictWriter<'_> {
     }
 
     /// An exam usually means that its ballots are the only ones, so it may expect a "No".
-    fn remark_on_unnamed_ballots(&self, used: &[BallotSummary]) -> String {
+    fn note_on_unnamed_ballots(&self, used: &[BallotSummary]) -> String {
         let named: BTreeSet<_> = self.goal.named_ballots().collect();
         let used: BTreeSet<_> = used.iter().map(|it| it.pvalue.ballot).collect();
         let noun = match used.difference(&named).count() {
@@ -213,7 +213,7 @@ impl VerdictWriter<'_> {
     }
 
     /// Says what the whole numbers of a question look like in the run that answers it.
-    fn remark_on_leaders(&self) -> String {
+    fn note_on_leaders(&self) -> String {
         if self.numbering().is_none() {
             return String::new();
         }
@@ -223,7 +223,7 @@ impl VerdictWriter<'_> {
         format!(" In the picture, ballot {ballots}.")
     }
 
-    fn remarks_on_shortcuts(&self, actions: &[Action]) -> String {
+    fn notes_on_shortcuts(&self, actions: &[Action]) -> String {
         let restarted: BTreeSet<_> = actions
             .iter()
             .filter_map(|action| match action {

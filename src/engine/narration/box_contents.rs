@@ -141,7 +141,7 @@ impl Tally {
         Some(Self {
             subjects,
             replies: replies_in(quorum),
-            needed: (!view.conceals_bug(context)).then(|| quorum.size()),
+            needed: (!view.hides_bug(context)).then(|| quorum.size()),
             has_changed: false,
         })
     }

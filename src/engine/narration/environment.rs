@@ -164,7 +164,7 @@ fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> 
         Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => {
             " with an empty disk".to_owned()
         }
-        _ if view.conceals_bug(context) => String::new(),
+        _ if view.hides_bug(context) => String::new(),
         _ if resets_diskless_replica(step) => {
             " with an empty log, which it can learn again".to_owned()
         }

@@ -8,7 +8,7 @@ use crate::engine::sim::State;
 
 /// The pvalues of one slot, each with the acceptors that have ever accepted it.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct VoteTable {
+pub struct VoteGrid {
     /// The slot.
     pub slot: Slot,
     /// The acceptor of each column.
@@ -34,7 +34,7 @@ pub struct PValueVoteRow {
     pub is_chosen: bool,
 }
 
-impl VoteTable {
+impl VoteGrid {
     /// Returns the table for `slot`. The cost depends only on the number of ballots in that slot.
     pub fn new(view: &ViewOptions, state: &State, slot: Slot) -> Self {
         let (world, history) = (&state.world, state.history());

@@ -10,7 +10,7 @@ use crate::engine::wording::format_count;
 /// loss of a run, how a lost message differs from a held one.
 ///
 /// `steps` is the run so far, newest step first.
-pub fn loss_remark<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String> {
+pub fn loss_note<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String> {
     let last = steps.next()?;
     match last.action.class() {
         ActionClass::Restart(machine) => missed_while_down(machine, steps),

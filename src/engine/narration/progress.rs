@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use itertools::Itertools;
 
-use super::cluster_remarks::{describe_unreachable, describe_wait};
+use super::cluster_notes::{describe_unreachable, describe_wait};
 use super::phrases::{join_with_and, join_with_or};
 use crate::engine::protocol::{LeaderId, Phase, ProcessId, Quorum};
 use crate::engine::sim::{
@@ -141,7 +141,7 @@ fn verb_and_object(repair: &Action) -> Option<(&'static str, String)> {
 /// Explains why a run without a clock has no next step, or returns `None` if its work is done.
 ///
 /// The verdict speaks for the cluster. Only if that can decide does a single process's wait count.
-pub fn standstill_reason(state: &State) -> Option<String> {
+pub fn untimed_stall_reason(state: &State) -> Option<String> {
     let world = &state.world;
     Some(match Progress::of(state, None).fault() {
         Some(blocker) => describe_blocker(world, blocker),
@@ -150,7 +150,7 @@ pub fn standstill_reason(state: &State) -> Option<String> {
 }
 
 /// Returns the reason why a timed run completes no commands at `now`, lasting or not.
-pub fn timed_stall_hint(state: &State, clock: &Clock, now: Duration) -> Option<String> {
+pub fn timed_stall_reason(state: &State, clock: &Clock, now: Duration) -> Option<String> {
     let world = &state.world;
     if !clock.is_stalled(now) {
         return None;

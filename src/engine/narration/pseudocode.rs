@@ -198,7 +198,7 @@ fn whole_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let actual = trace_step(view, step);
     let mut trace = actual.clone();
     // The replay also repairs unsafe quorums, and no bug is to blame for what that changes.
-    let can_blame_bug = context.quorums_intersect() && !view.conceals_bug(context);
+    let can_blame_bug = context.quorums_intersect() && !view.hides_bug(context);
     let correct = step.replay_without_bugs().filter(|_| can_blame_bug);
     if let Some(correct) = &correct {
         trace.compare_with(&trace_step(view, correct));

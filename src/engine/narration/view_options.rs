@@ -106,13 +106,13 @@ impl ViewOptions {
 
     /// Returns `true` if a bug is enabled that the learner is meant to find. The narration must not
     /// give it away, not even by leaving out a claim that it makes under other bugs.
-    pub fn conceals_bug(&self, context: &ProtocolContext) -> bool {
+    pub fn hides_bug(&self, context: &ProtocolContext) -> bool {
         !self.shows_concept(HideableConcept::Rules) && !context.is_correct_paxos()
     }
 
     /// Returns `true` if the narration may say that an acceptor will reject lower ballots.
     pub(super) fn may_claim_promises_hold(&self, context: &ProtocolContext) -> bool {
-        if self.conceals_bug(context) {
+        if self.hides_bug(context) {
             return false;
         }
         let options = &context.options;

@@ -74,8 +74,8 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
         AppCommand::Open(Menu::Submit) if next_client_request(world).is_none() => {
             Err(InputError::NoClientIsUp)
         }
-        AppCommand::ReplayWithoutBug if input.view.conceals_bug(world.context()) => {
-            Err(InputError::BugIsConcealed)
+        AppCommand::ReplayWithoutBug if input.view.hides_bug(world.context()) => {
+            Err(InputError::BugIsHidden)
         }
         AppCommand::ReplayWithoutBug if !world.context().quorums_intersect() => {
             Err(InputError::UnsafeQuorums)
@@ -100,7 +100,7 @@ pub(super) fn flaw_to_demonstrate(workspace: &Workspace) -> Result<Flaw, InputEr
     let mut frames = workspace.sessions().iter().filter_map(Session::frame);
     let is_open = frames.any(|frame| frame.is_exercise());
     let context = session.run().world().context();
-    if is_open || session.scene_input().view.conceals_bug(context) {
+    if is_open || session.scene_input().view.hides_bug(context) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
     Flaw::of(session.run()).ok_or(InputError::NoBug)

@@ -62,7 +62,7 @@ pub(super) type Outcome = Result<Reply, InputError>;
 pub(super) enum Reply {
     Done,
     /// Show this text until the next key. It writes a key as `<kbd>g</kbd>`, and must not name a bug
-    /// that the page conceals (see `ViewOptions::conceals_bug`).
+    /// that the page conceals (see `ViewOptions::hides_bug`).
     Notice(String),
     Effect(Effect),
 }

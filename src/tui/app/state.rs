@@ -27,7 +27,7 @@ use super::session::guide::{TextPanel, page_texts, text_panel};
 use super::session::{Heading, Session};
 use super::workspace::Workspace;
 use super::workspace::save_status::SaveStatus;
-use crate::engine::narration::VoteTable;
+use crate::engine::narration::VoteGrid;
 use crate::engine::sim::Action;
 use crate::engine::syntax::{FileError, Lesson, is_lesson_source};
 use crate::tui::scene::{Scene, SceneInput, StatusLine, StatusLineTopic};
@@ -639,7 +639,7 @@ impl App {
     }
 
     /// Returns every text that the lesson's page shows below its current boxes, with its vote grid.
-    pub fn page_texts(&self) -> Vec<(TextPanel, Option<VoteTable>)> {
+    pub fn page_texts(&self) -> Vec<(TextPanel, Option<VoteGrid>)> {
         let guide = self.session().and_then(Session::guide);
         guide.map(page_texts).unwrap_or_default()
     }

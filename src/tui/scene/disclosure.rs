@@ -11,7 +11,7 @@ use crate::engine::narration::{HideableConcept, ViewOptions};
 pub(super) struct Disclosure {
     pub(super) detail: DetailLevel,
     /// What the side panels must not give away.
-    pub(super) secret: Option<Secret>,
+    pub(super) spoiler: Option<Spoiler>,
     /// Whether the "Next:" line says what the step will lead to.
     pub(super) shows_outcome: bool,
     /// Whether to say if the cluster is stuck, why, and which leaders have been replaced.
@@ -22,7 +22,7 @@ pub(super) struct Disclosure {
 
 /// What a learner has yet to find out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Secret {
+pub enum Spoiler {
     /// The solution of a task, which the outcome of a step or the model checker could give away.
     Solution,
     /// The answer to a question, which even a rejection or a quorum could give away.
@@ -54,7 +54,7 @@ impl Disclosure {
         match input.screen {
             ScreenKind::FreePlay(page) => Self {
                 detail,
-                secret: None,
+                spoiler: None,
                 shows_outcome: input.shows_outcome,
                 // If the page asks a question, "stuck" or "L0 is outdated" could be the answer.
                 shows_progress: !page.is_some_and(|page| page.frame.is_exercise()),
@@ -62,14 +62,14 @@ impl Disclosure {
             },
             ScreenKind::Task { has_had_help, .. } => Self {
                 detail,
-                secret: (!has_had_help).then_some(Secret::Solution),
+                spoiler: (!has_had_help).then_some(Spoiler::Solution),
                 shows_outcome: has_had_help,
                 shows_progress: false,
                 shows_notes: has_had_help && detail == DetailLevel::Full,
             },
             ScreenKind::Page(frame) => Self {
                 detail,
-                secret: frame.is_exercise().then_some(Secret::Answer),
+                spoiler: frame.is_exercise().then_some(Spoiler::Answer),
                 shows_outcome: false,
                 shows_progress: false,
                 shows_notes: false,

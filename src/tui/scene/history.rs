@@ -5,9 +5,9 @@
 
 use std::time::Duration;
 
-use super::disclosure::{DetailLevel, Disclosure, Secret};
+use super::disclosure::{DetailLevel, Disclosure, Spoiler};
 use super::input::{SceneInput, ScreenKind};
-use crate::engine::narration::{ViewOptions, VoteTable, describe_violation};
+use crate::engine::narration::{ViewOptions, VoteGrid, describe_violation};
 use crate::engine::protocol::{Ballot, Slot};
 use crate::engine::sim::{Envelope, Step, Violation, World};
 use crate::engine::timeline::RunTree;
@@ -22,7 +22,7 @@ pub struct RunHistory<'a> {
     /// The virtual time in timed mode.
     pub now: Option<Duration>,
     /// What the learner has yet to find out.
-    pub secret: Option<Secret>,
+    pub spoiler: Option<Spoiler>,
     pub(super) has_vote_grids: bool,
     pub(super) detail: DetailLevel,
 }
@@ -30,12 +30,12 @@ pub struct RunHistory<'a> {
 impl<'a> RunHistory<'a> {
     /// Returns the run of `input`, with the limits of its screen.
     pub fn new(input: &SceneInput<'a>) -> Self {
-        let Disclosure { secret, detail, .. } = Disclosure::of(input);
+        let Disclosure { spoiler, detail, .. } = Disclosure::of(input);
         Self {
             run: input.run,
             view: input.view,
             now: input.now,
-            secret,
+            spoiler,
             has_vote_grids: match input.screen {
                 ScreenKind::Page(frame) => frame.shows_vote_table,
                 ScreenKind::FreePlay(_) | ScreenKind::Task { .. } => true,
@@ -51,7 +51,7 @@ impl<'a> RunHistory<'a> {
 
     /// Returns the ballot that `envelope` rejects, unless that is withheld.
     pub fn rejected_ballot(&self, envelope: &Envelope) -> Option<Ballot> {
-        rejected_ballot(envelope).filter(|_| self.secret != Some(Secret::Answer))
+        rejected_ballot(envelope).filter(|_| self.spoiler != Some(Spoiler::Answer))
     }
 
     /// Describes each invariant that `step` violated and that may be mentioned.
@@ -67,8 +67,8 @@ impl<'a> RunHistory<'a> {
     }
 
     /// Returns the vote grid of `slot`, or `None` if it is withheld.
-    pub fn votes(&self, slot: Slot) -> Option<VoteTable> {
-        let table = || VoteTable::new(&self.view.marking_commands(), self.run.state(), slot);
+    pub fn votes(&self, slot: Slot) -> Option<VoteGrid> {
+        let table = || VoteGrid::new(&self.view.marking_commands(), self.run.state(), slot);
         self.has_vote_grids.then(table)
     }
 }

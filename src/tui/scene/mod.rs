@@ -34,7 +34,7 @@ mod status_lines;
 mod story;
 mod votes;
 
-pub use disclosure::Secret;
+pub use disclosure::Spoiler;
 pub use history::{RunHistory, displayed_messages};
 pub use input::{SceneInput, ScreenKind, Selection, SourcePage};
 use picture::Picture;
@@ -48,7 +48,7 @@ pub use story::suggested_message;
 pub use votes::vote_grid;
 
 use crate::engine::narration::pseudocode::ExecutedLine;
-use crate::engine::narration::{SafetyStatus, VoteTable};
+use crate::engine::narration::{SafetyStatus, VoteGrid};
 use crate::engine::sim::{Action, Progress};
 use crate::engine::syntax::SlotStripSpec;
 use crate::lesson::{LessonFrame, TimedPart};
@@ -68,7 +68,7 @@ pub struct Scene<'a> {
     /// Whether the scene grows with the terminal, as the sandbox does. A slide has a maximum size.
     pub fills_screen: bool,
     /// The vote grid, if there is one.
-    pub votes: Option<VoteTable>,
+    pub votes: Option<VoteGrid>,
     /// Whether to draw the log grid, which stands in for replicas that have no box.
     pub shows_log: bool,
     /// Whether any invariant is violated.

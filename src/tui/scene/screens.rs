@@ -3,7 +3,7 @@
 use itertools::{Itertools, chain};
 
 use super::boxes::{client_views, node_views, side_views};
-use super::disclosure::{DetailLevel, Disclosure, Secret};
+use super::disclosure::{DetailLevel, Disclosure, Spoiler};
 use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
 use super::messages::message_views;
@@ -58,9 +58,11 @@ impl<'a> Scene<'a> {
     pub fn figure(screen: &Self) -> Self {
         let input = &SceneInput::new(screen.history.run, screen.history.view);
         // The figure of an unsolved task may be handed out as a question, so it hides as much.
-        let is_question = screen.history.secret.is_some();
-        let history =
-            RunHistory { secret: is_question.then_some(Secret::Answer), ..RunHistory::new(input) };
+        let is_question = screen.history.spoiler.is_some();
+        let history = RunHistory {
+            spoiler: is_question.then_some(Spoiler::Answer),
+            ..RunHistory::new(input)
+        };
         Self {
             illustration: screen.illustration,
             code: screen.code.clone(),
@@ -73,7 +75,7 @@ impl<'a> Scene<'a> {
     /// highlighted or judged.
     pub fn exam_figure(screen: &Self, view: &'a ViewOptions) -> Self {
         let input = &SceneInput::new(screen.history.run, view);
-        let history = RunHistory { secret: Some(Secret::Answer), ..RunHistory::new(input) };
+        let history = RunHistory { spoiler: Some(Spoiler::Answer), ..RunHistory::new(input) };
         // A task's grid may be about a slot that has no votes yet.
         let votes = match &screen.votes {
             Some(on_screen) => RunHistory::new(input).votes(on_screen.slot),

@@ -13,9 +13,9 @@ use super::disclosure::Disclosure;
 use super::history::RunHistory;
 use super::input::SceneInput;
 use crate::engine::narration::{
-    HideableConcept, describe_action, lagging_replica_remark, loss_remark, narrate_step,
-    outdated_leaders, pending_configuration_remark, preview_action_narration, repair_advice,
-    reproposal_remark, standstill_reason, takeover_remark, timed_stall_hint,
+    HideableConcept, describe_action, lagging_replica_note, loss_note, narrate_step,
+    outdated_leaders, pending_configuration_note, preview_action_narration, repair_advice,
+    reproposal_note, takeover_note, timed_stall_reason, untimed_stall_reason,
 };
 use crate::engine::protocol::CommandId;
 use crate::engine::sim::{Action, Step};
@@ -26,16 +26,16 @@ const FIRST_STEP_ADVICE: &str =
 const FULL_RUN_ADVICE: &str =
     "This run is full. Press <kbd>z</kbd> to go on in a fresh run with the same settings.";
 
-const RETRY_AT_ONCE_REMARK: &str =
+const RETRY_AT_ONCE_NOTE: &str =
     "Preempted leaders retry at once, as in the PMMC paper. <kbd>D</kbd> ends the duel.";
 
-const NEW_BRANCH_REMARK: &str =
+const NEW_BRANCH_NOTE: &str =
     "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
 
-const NEW_COMMAND_REMARK: &str =
+const NEW_COMMAND_NOTE: &str =
     "The old leader needs a command to propose before it can be rejected.";
 
-const MISSED_P1A_REMARK: &str =
+const MISSED_P1A_NOTE: &str =
     "Lamport's acceptor would vote without the p1a. Try :option p2a at_least";
 
 /// A line of status text below the cluster.
@@ -102,7 +102,7 @@ pub(super) fn page_lines(
     let step = step.filter(|step| shows_rules || !matches!(step.action, Action::SetOption(_)));
     let mut lines = caption_and_last_step(history, step);
     if has_plot {
-        lines.extend(stall_hint(input).map(|hint| StatusLine::new(Note, hint)));
+        lines.extend(stall_reason(input).map(|hint| StatusLine::new(Note, hint)));
     }
     lines
 }
@@ -130,7 +130,7 @@ pub(super) fn interactive_lines(
         lines.push(StatusLine::new(Note, note));
     }
     if run.has_just_branched() {
-        lines.push(StatusLine::new(Note, NEW_BRANCH_REMARK));
+        lines.push(StatusLine::new(Note, NEW_BRANCH_NOTE));
     }
     lines
 }
@@ -151,11 +151,11 @@ fn describe_next(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure
 }
 
 /// Returns why the run has come to a halt, if it has.
-fn stall_hint(input: &SceneInput<'_>) -> Option<String> {
+fn stall_reason(input: &SceneInput<'_>) -> Option<String> {
     match input.run.clock().zip(input.now) {
-        Some((clock, now)) => timed_stall_hint(input.run.state(), clock, now),
+        Some((clock, now)) => timed_stall_reason(input.run.state(), clock, now),
         None if input.next_action.is_some() => None,
-        None => standstill_reason(input.run.state()),
+        None => untimed_stall_reason(input.run.state()),
     }
 }
 
@@ -169,7 +169,7 @@ pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
     if !Disclosure::of(input).shows_progress {
         return None;
     }
-    if let Some(hint) = stall_hint(input) {
+    if let Some(hint) = stall_reason(input) {
         let sentences: Vec<_> = chain([hint], repair_advice(run.state(), run.clock())).collect();
         return Some(sentences.join(" "));
     }
@@ -186,33 +186,33 @@ fn is_at_end_of_full_run(input: &SceneInput<'_>) -> bool {
 
 fn most_important_note(input: &SceneInput<'_>, disclosure: Disclosure) -> Option<String> {
     let (view, world) = (&input.view.marking_commands(), input.run.world());
-    let note = remark_on_last_step(input)
-        .or_else(|| pending_configuration_remark(view, world))
-        .or_else(|| lagging_replica_remark(world));
+    let note = note_on_last_step(input)
+        .or_else(|| pending_configuration_note(view, world))
+        .or_else(|| lagging_replica_note(world));
     if note.is_none() && disclosure.shows_progress {
-        return remark_on_outdated_leader(input);
+        return note_on_outdated_leader(input);
     }
     note
 }
 
 /// Explains why a command was just submitted while an outdated leader is still active.
-fn remark_on_outdated_leader(input: &SceneInput<'_>) -> Option<String> {
+fn note_on_outdated_leader(input: &SceneInput<'_>) -> Option<String> {
     let has_outdated_leader = outdated_leaders(input.run.world()).next().is_some();
     let has_just_submitted = matches!(input.run.last_action(), Some(Action::Submit(..)));
-    (has_outdated_leader && has_just_submitted).then(|| NEW_COMMAND_REMARK.to_owned())
+    (has_outdated_leader && has_just_submitted).then(|| NEW_COMMAND_NOTE.to_owned())
 }
 
-fn remark_on_last_step(input: &SceneInput<'_>) -> Option<String> {
+fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {
     let step = input.run.last_step()?;
     if step.retries_at_once() {
-        return Some(RETRY_AT_ONCE_REMARK.to_owned());
+        return Some(RETRY_AT_ONCE_NOTE.to_owned());
     }
     if step.rejects_higher_p2a() {
-        return Some(MISSED_P1A_REMARK.to_owned());
+        return Some(MISSED_P1A_NOTE.to_owned());
     }
     let steps = input.run.past_steps_newest_first().map(|(_, step)| step);
     let view = &input.view.marking_commands();
-    let remarks = [takeover_remark(view, step), loss_remark(steps), reproposal_remark(view, step)];
+    let remarks = [takeover_note(view, step), loss_note(steps), reproposal_note(view, step)];
     remarks.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
 }
 

@@ -4,7 +4,7 @@ use itertools::chain;
 
 use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
-use crate::engine::narration::{HideableConcept, VoteTable, join_with_and};
+use crate::engine::narration::{HideableConcept, VoteGrid, join_with_and};
 use crate::engine::protocol::{MessageKind, ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, ProcessField};
 
@@ -12,7 +12,7 @@ use crate::engine::sim::{Action, Envelope, ProcessField};
 ///
 /// Once the grid is on screen, it is about the task's slot or, in the sandbox, the current slot, even
 /// before the first vote there.
-pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteTable> {
+pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     let slot = match input.screen {
         ScreenKind::Page(frame) if frame.task_slot.is_none() => return latest_votes(input),
         ScreenKind::Page(frame) | ScreenKind::Task { frame, .. } => frame.task_slot,
@@ -25,12 +25,12 @@ pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteTable> {
 
 /// Returns the grid of the slot that the run has come to. If that has no votes, there is no grid,
 /// because those of another slot would not match a page's text.
-pub(super) fn latest_votes(input: &SceneInput<'_>) -> Option<VoteTable> {
+pub(super) fn latest_votes(input: &SceneInput<'_>) -> Option<VoteGrid> {
     votes_in(input, slots_by_relevance(input).next()?)
 }
 
 /// Returns the grid of `slot`, if it has a vote and the view shows voting.
-fn votes_in(input: &SceneInput<'_>, slot: Slot) -> Option<VoteTable> {
+fn votes_in(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
     let mut acceptors = input.run.world().cluster().acceptors();
     // A page that hides p2a is about phase 1, so it has a grid only if it asks for the promises in it.
     let is_about_votes = !input.view.hidden_messages.contains(&MessageKind::P2a)

@@ -10,7 +10,7 @@ use super::ClickAreas;
 use super::illustration::SpareHeight;
 use super::text::{display_width, draw_lines, markdown_rows, nth_row, wrap_line};
 use super::theme::{BOLD, DIM, SELECTED, SUCCESS_FILL, VIOLATION};
-use crate::engine::narration::VoteTable;
+use crate::engine::narration::VoteGrid;
 use crate::engine::syntax::strip_markdown;
 use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
 
@@ -40,14 +40,14 @@ pub(super) struct TextPanelFit {
 
 impl TextPanelFit {
     /// Computes the height of the panel on a screen of `size`.
-    pub(super) fn new(votes: Option<&VoteTable>, text: &TextPanel, size: Size) -> Self {
+    pub(super) fn new(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
         Self::of_whole(votes, &essentials(text), size)
     }
 
-    fn of_whole(votes: Option<&VoteTable>, text: &TextPanel, size: Size) -> Self {
+    fn of_whole(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
         let allowance = extra_rows + EXPLANATION_ROWS * u16::from(text.explains_answer());
-        let with_grid = votes.map(VoteTable::min_size).map(|grid| {
+        let with_grid = votes.map(VoteGrid::min_size).map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
         let needed = with_grid
@@ -62,7 +62,7 @@ impl TextPanelFit {
     /// illustration nothing.
     pub(super) fn with_room_for(
         self,
-        others: &[(TextPanel, Option<VoteTable>)],
+        others: &[(TextPanel, Option<VoteGrid>)],
         text: &TextPanel,
         size: Size,
         spare: SpareHeight,
@@ -94,7 +94,7 @@ fn essentials(text: &TextPanel) -> TextPanel {
 ///
 /// Like the other functions that draw text, it returns `true` if all of the text fits.
 pub(super) fn draw(
-    votes: Option<&VoteTable>,
+    votes: Option<&VoteGrid>,
     text: &TextPanel,
     mut area: Rect,
     buf: &mut Buffer,

@@ -1,7 +1,7 @@
 //! Text and tables that describe a state: status lines, hints, violations and grids.
 
 use paxoscope::engine::narration::{
-    LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteTable, describe_violation,
+    LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteGrid, describe_violation,
     outdated_leaders, process_status_wordings, visible_fields,
 };
 use paxoscope::engine::protocol::{CommandId, Slot};
@@ -208,7 +208,7 @@ fn vote_table_lists_the_highest_ballot_first() {
     let mut run =
         Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a"));
     run.play(&format!("{L1_IS_NEARLY_ELECTED}; deliver A1>L1; deliver L1>A1 p2a"));
-    let table = VoteTable::new(&notation(), &run.state, Slot(1));
+    let table = VoteGrid::new(&notation(), &run.state, Slot(1));
     let rows: Vec<_> = table
         .rows
         .into_iter()

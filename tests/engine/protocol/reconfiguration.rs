@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use paxoscope::cli::log_check::{UnsupportedReconfiguration, export_log};
 use paxoscope::engine::narration::{
-    NARRATION_WIDTH, ViewOptions, narrate_step, pending_configuration_remark,
+    NARRATION_WIDTH, ViewOptions, narrate_step, pending_configuration_note,
 };
 use paxoscope::engine::protocol::{
     AcceptorId, Bug, ClientId, Cluster, LocalDelivery, OnDuplicateRequest, OnPreempted, Op,
@@ -112,8 +112,7 @@ fn running_cluster_shrinks_without_a_standby() {
 #[test]
 fn remark_names_the_slot_until_the_configuration_takes_effect() {
     let mut run = Run::new("cluster: (standby: 2, replicas: 1), options: (window: 2)");
-    let remark =
-        |run: &Run| pending_configuration_remark(&ViewOptions::default(), &run.state.world);
+    let remark = |run: &Run| pending_configuration_note(&ViewOptions::default(), &run.state.world);
     run.complete("reconfigure A0 A1 A2 A3 A4");
     let expected = "If reconfiguration A gets slot 1, it takes effect at slot 3.";
     assert_eq!(remark(&run).unwrap(), expected);

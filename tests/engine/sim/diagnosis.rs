@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paxoscope::engine::narration::{standstill_reason, timed_stall_hint};
+use paxoscope::engine::narration::{timed_stall_reason, untimed_stall_reason};
 use paxoscope::engine::protocol::{LeaderId, OnDuplicateRequest, OnLowerP2b, ProcessId, Quorum};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
@@ -22,7 +22,7 @@ fn reason(fields: &str, script: &str) -> String {
     let mut run = RunTree::new(scenario.setup().unwrap()).unwrap();
     run.apply_line(script).unwrap();
     follow(&mut run, CommandSubmissionMode::Manual, |_| false);
-    standstill_reason(run.state()).unwrap_or_default()
+    untimed_stall_reason(run.state()).unwrap_or_default()
 }
 
 #[test]
@@ -93,7 +93,7 @@ fn total_loss_is_named() {
     let now = Duration::from_secs(5);
     run.run_before(now).unwrap();
     assert_eq!(
-        timed_stall_hint(run.state(), run.clock(), now).unwrap(),
+        timed_stall_reason(run.state(), run.clock(), now).unwrap(),
         "The network loses 100% of all messages."
     );
 }
@@ -229,7 +229,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     }
     let world = &run.state().world;
     let wait = run.clock().diagnose_stall(world, now).unwrap();
-    println!("seed {seed}: {}", timed_stall_hint(run.state(), run.clock(), now).unwrap());
+    println!("seed {seed}: {}", timed_stall_reason(run.state(), run.clock(), now).unwrap());
     let is_duel = |run: &Simulation| {
         matches!(Progress::of(run.state(), Some(run.clock())), Progress::Duel(..))
     };
@@ -279,7 +279,7 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
     if responses(world) >= goal || !is_any_client_up(world) {
         return None;
     }
-    println!("seed {seed}: {}", standstill_reason(run.state()).unwrap());
+    println!("seed {seed}: {}", untimed_stall_reason(run.state()).unwrap());
     // A stuck cluster takes no new command, so nobody need be waiting.
     let is_stuck = Progress::of(run.state(), None).is_stuck();
     if is_stuck && !Wait::find(world).is_some_and(|it| it.is_lasting()) {

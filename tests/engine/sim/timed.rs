@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use paxoscope::engine::narration::timed_stall_hint;
+use paxoscope::engine::narration::timed_stall_reason;
 use paxoscope::engine::protocol::{AcceptorId, Cluster, LeaderId, OnDuplicateRequest, OnPreempted};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
@@ -130,7 +130,7 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
 #[test]
 fn long_timeout_is_named_as_the_reason_for_a_stall() {
     let mut simulation = simulate(&setup(3, 2), policy(BackOff::Fixed, ms(5_000)), ms(3_000));
-    let hint = |it: &Simulation, now| timed_stall_hint(it.state(), it.clock(), now);
+    let hint = |it: &Simulation, now| timed_stall_reason(it.state(), it.clock(), now);
     assert_eq!(hint(&simulation, ms(3_000)), None);
     simulation.apply_at(ms(3_000), &Action::Crash(L1.into())).unwrap();
     simulation.run_before(ms(6_000)).unwrap();

@@ -136,7 +136,7 @@ fn page_down_recovers_from_a_dead_end() {
 
 #[test]
 fn outcomes_are_hidden_until_the_first_hint() {
-    let shows_outcomes = |session: &Session| session.scene().history.secret.is_none();
+    let shows_outcomes = |session: &Session| session.scene().history.spoiler.is_none();
     let mut session = race(DELIVER_ONLY);
     session.press("down").does_not_show("adopt");
     assert!(!shows_outcomes(&session));

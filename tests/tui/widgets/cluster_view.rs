@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use paxoscope::engine::narration::{ViewOptions, VoteTable};
+use paxoscope::engine::narration::{ViewOptions, VoteGrid};
 use paxoscope::engine::protocol::{AcceptorId, Bug, Cluster, Message, PValue, ProcessId};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, Envelope, OptionChange, SetChange, Setup, Step, World};
@@ -150,7 +150,7 @@ impl Votes {
         }
     }
 
-    fn assert_matches(&self, table: &VoteTable) {
+    fn assert_matches(&self, table: &VoteGrid) {
         for row in &table.rows {
             let voters = self.0.get(&row.pvalue).cloned().unwrap_or_default();
             for (has_voted, id) in row.accepted_by.iter().zip((0..).map(AcceptorId)) {

@@ -364,7 +364,7 @@ impl Takeover {
 /// Returns what the narration of a takeover of several slots has no room for, if `step` is one:
 /// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).` A note has only one row, so the
 /// sentences that no box can replace come first.
-pub fn takeover_remark(view: &ViewOptions, step: &Step) -> Option<String> {
+pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     let takeover = Takeover::of(step);
     let ProcessId::Leader(id) = step.action.envelope()?.to else {
         return None;

@@ -128,7 +128,7 @@ pub(crate) enum InputError {
     #[error("The rules are fixed during this task.")]
     RulesAreFixed,
     #[error("The replay would give away what this page hides.")]
-    BugIsConcealed,
+    BugIsHidden,
     #[error("The model checker could give away the answer. Finish this question or task first.")]
     SearchWouldSpoil,
     #[error("A counterexample could give away an answer here. Try it in the sandbox.")]

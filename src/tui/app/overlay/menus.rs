@@ -97,7 +97,7 @@ pub(crate) fn search_overlay(
     session: &Session,
 ) -> Result<Overlay, InputError> {
     let history = RunHistory::new(&session.scene_input());
-    if history.secret.is_some() {
+    if history.spoiler.is_some() {
         return Err(InputError::SearchWouldSpoil);
     }
     let search = ReachabilitySearch::new(goal, history.run, history.view.clone())?;

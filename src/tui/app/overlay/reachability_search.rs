@@ -69,7 +69,7 @@ impl ReachabilitySearch {
             self.retell(actions);
         }
         let mut verdict = self.wording().write(&answer);
-        verdict.summary += &self.remark_on_fresh_start(&answer);
+        verdict.summary += &self.note_on_fresh_start(&answer);
         if let Verdict::Yes(actions) = answer
             && !actions.is_empty()
         {
@@ -90,7 +90,7 @@ impl ReachabilitySearch {
         }
     }
 
-    fn remark_on_fresh_start(&self, answer: &Verdict) -> String {
+    fn note_on_fresh_start(&self, answer: &Verdict) -> String {
         let typed = self.question.typed.as_deref();
         let Some(typed) = typed.filter(|it| it.fresh_start.is_some()) else {
             return String::new();
@@ -181,7 +181,7 @@ pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<Describe
         })
         .collect();
     // The answer would make no sense while the lesson hides a bug.
-    if !view.conceals_bug(world.context()) {
+    if !view.hides_bug(world.context()) {
         goals.push(DescribedGoal {
             text: "two commands are chosen or decided for one slot".to_owned(),
             goal: Goal::AgreementViolated,

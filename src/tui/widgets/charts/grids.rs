@@ -6,7 +6,7 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::Widget;
 
-use crate::engine::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteTable};
+use crate::engine::narration::{HideableConcept, LogCell, LogGrid, PValueVoteRow, VoteGrid};
 use crate::engine::protocol::CommandId;
 use crate::engine::wording::{comma_separated, truncate};
 use crate::tui::scene::RunHistory;
@@ -165,13 +165,13 @@ fn centered_cell(text: &str, width: u16, style: Style) -> [Span<'static>; 2] {
 }
 
 /// Draws the highest ballots that fit, and always the chosen one.
-impl Widget for &VoteTable {
+impl Widget for &VoteGrid {
     fn render(self, area: Rect, buf: &mut Buffer) {
         draw_lines(self.lines(area.as_size()), area, buf);
     }
 }
 
-impl VoteTable {
+impl VoteGrid {
     /// Returns the minimum size that fits every ballot.
     pub(crate) fn min_size(&self) -> Size {
         let acceptors = self.acceptors.len() as u16;

@@ -15,7 +15,7 @@ use crate::tui::app::help::{GLOSSARY, HelpPage, LEGEND};
 use crate::tui::app::input::{AppCommand, Menu};
 use crate::tui::app::library::ContentLibrary;
 use crate::tui::app::overlay::{Picker, PickerEntry, suggested_goals};
-use crate::tui::scene::{RunHistory, SceneInput, Secret};
+use crate::tui::scene::{RunHistory, SceneInput, Spoiler};
 
 const CURRENT_RUN_GROUP: &str = "About this run";
 const CURRENT_PAGE_GROUP: &str = "About this page";
@@ -183,7 +183,7 @@ fn current_run_question_entries(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
 }
 
 fn describe_chosen_commands(screen: &SceneInput<'_>) -> String {
-    if RunHistory::new(screen).secret == Some(Secret::Answer) {
+    if RunHistory::new(screen).spoiler == Some(Spoiler::Answer) {
         return "Answer the question on this page first.".to_owned();
     }
     let votes = screen.run.quorum_completing_votes().take(MAX_LISTED_SLOTS);
@@ -201,7 +201,7 @@ fn describe_chosen_commands(screen: &SceneInput<'_>) -> String {
 /// Returns the reachability questions, unless a search would give away the answer to a task or
 /// quiz.
 fn reachability_questions(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
-    if RunHistory::new(screen).secret.is_some() {
+    if RunHistory::new(screen).spoiler.is_some() {
         return Vec::new();
     }
     let goals = suggested_goals(screen.run, screen.view).into_iter();

@@ -4,7 +4,7 @@ use itertools::{Itertools, chain, iproduct};
 
 use super::choice::{Choice, ChoiceRow, Grade, quiz_choices};
 use super::state::{Ending, Guide};
-use crate::engine::narration::VoteTable;
+use crate::engine::narration::VoteGrid;
 use crate::lesson::{FrameKind, LessonFrame};
 use crate::tui::scene::{SceneInput, vote_grid};
 
@@ -51,7 +51,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
 
 /// Returns the page's texts and explanations that go with the current boxes, each with its vote grid.
 /// If the panel has room for them all, no answer or solution moves a box. A hint may still do so.
-pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteTable>)> {
+pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
     let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
     let mut texts = Vec::new();
     for frame in page.iter().filter(|frame| frame.has_same_boxes_as(guide.frame())) {

@@ -89,7 +89,7 @@ pub(super) fn describe_unreachable(
 
 /// Returns the slot at which the next reconfiguration will take effect, from when a replica proposes
 /// it until it does: `Reconfiguration B takes effect at slot 7; the log is at slot 3.`
-pub fn pending_configuration_remark(view: &ViewOptions, world: &World) -> Option<String> {
+pub fn pending_configuration_note(view: &ViewOptions, world: &World) -> Option<String> {
     let (context, replica) = (world.context(), world.most_advanced_replica());
     if let Some(&Configuration::Installed { first_slot, command }) =
         world.configurations_in_use().get(1)
@@ -125,7 +125,7 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
 }
 
 /// Explains why a leader collects votes for a slot that is already chosen, if `step` starts that.
-pub fn reproposal_remark(view: &ViewOptions, step: &Step) -> Option<String> {
+pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
     // The leader may then have the chosen command by luck.
     if step.after.monitor.has_deviated() {
         return None;
@@ -156,7 +156,7 @@ pub fn reproposal_remark(view: &ViewOptions, step: &Step) -> Option<String> {
 
 /// Returns a remark if a running replica has missed a decision, has no timer running for it, and
 /// would hear of the next one.
-pub fn lagging_replica_remark(world: &World) -> Option<String> {
+pub fn lagging_replica_note(world: &World) -> Option<String> {
     if world.deliverable_messages().next().is_some() {
         return None;
     }
