@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use crate::engine::protocol::{CommandId, ProcessId, Slot};
-use crate::engine::sim::{Figure, Measurements, SetupError, World, process_fields};
+use crate::engine::sim::{Measurement, Measurements, SetupError, World, process_fields};
 use crate::engine::syntax::{ActionError, parse_action, suggestion_suffix};
 use crate::engine::timeline::RunTree;
 use crate::engine::wording::comma_separated;
@@ -73,7 +73,7 @@ pub(super) fn check_timed_assertion(
     if subject.contains('.') || subject == "in flight" {
         return check_assertion(assertion, run);
     }
-    let Some(Figure { value: actual, .. }) = asserted_figure(assertion, figures) else {
+    let Some(Measurement { value: actual, .. }) = asserted_figure(assertion, figures) else {
         let names: Vec<_> = figures.figures().iter().map(|it| it.name.to_lowercase()).collect();
         let suggestion = suggestion_suffix(subject, names.iter().map(String::as_str));
         return Err(AssertionError::NoSuchFigure(subject.to_owned(), suggestion));
@@ -93,7 +93,7 @@ pub(super) fn check_timed_assertion(
 }
 
 /// Returns the figure that `assertion` is about, if it is about one.
-pub(super) fn asserted_figure(assertion: &str, figures: &Measurements) -> Option<Figure> {
+pub(super) fn asserted_figure(assertion: &str, figures: &Measurements) -> Option<Measurement> {
     let subject = assertion.split(':').next()?.trim();
     let mut figures = figures.figures().into_iter();
     figures.find(|figure| figure.name.eq_ignore_ascii_case(subject))

@@ -18,7 +18,7 @@ use crate::cli::file_io;
 use crate::cli::file_io::{CliError, FileKind};
 use crate::cli::flags::ClusterArgs;
 use crate::engine::protocol::OnDuplicateRequest;
-use crate::engine::sim::{BackOff, Clock, Figure, Simulation, TimingSettings};
+use crate::engine::sim::{BackOff, Clock, Measurement, Simulation, TimingSettings};
 use crate::engine::syntax::{FieldError, FieldPath, Scenario, TimedLine};
 use crate::engine::timeline::{
     MAX_TIMETABLE_TIME, RunTree, TimedRun, TimetableError, run_from_scenario, scenario_from_run,
@@ -261,7 +261,7 @@ struct Figures {
     from_seconds: f64,
     to_seconds: f64,
     #[serde(flatten, serialize_with = "serialize_by_name")]
-    values: Vec<Figure>,
+    values: Vec<Measurement>,
 }
 
 impl Figures {
@@ -282,7 +282,10 @@ impl Figures {
 }
 
 /// Writes each figure under a key that ends with its unit, as in `median_latency_ms`.
-fn serialize_by_name<S: Serializer>(figures: &[Figure], serializer: S) -> Result<S::Ok, S::Error> {
+fn serialize_by_name<S: Serializer>(
+    figures: &[Measurement],
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
     serializer.collect_map(figures.iter().map(|figure| {
         let name = figure.name.to_lowercase() + &figure.unit.replace('%', " percent");
         let value = figure.value.map(|value| match figure.decimals {

@@ -56,7 +56,7 @@ pub use setup::{
 };
 pub use step::{State, Step};
 pub use timed::{
-    BackOff, Clock, FailureDetector, Figure, InvalidTiming, Measurements, Metrics,
+    BackOff, Clock, FailureDetector, InvalidTiming, Measurement, Measurements, Metrics,
     ParseTimingError, PlotQuantity, Simulation, TimeAxisMark, TimingSetting, TimingSettings,
 };
 pub use when_idle::{CommandSubmissionMode, ElectionReason, next_client_request};

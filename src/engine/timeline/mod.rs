@@ -30,7 +30,7 @@ pub use digits::{Bundle, Digits};
 pub use marks::{MarkKind, TimelineMark};
 pub use message_queue::InFlightMessage;
 pub use plan::Plan;
-pub use replay::{Replay, RoundTrip, Shortfall};
+pub use replay::{MissingQuorum, Replay, RoundTrip};
 pub use rival_commands::{Contender, NoRivalCommands, RivalCommands};
 pub use rows::{Rows, anchor_in_flight};
 pub use run_tree::RunTree;

@@ -40,12 +40,12 @@ pub struct Replay {
     pub left_out: BTreeSet<ProcessId>,
     /// The quorum at which the replay has stopped. If it hasn't stopped early, this is the one that
     /// the last step counts toward, provided that the original reached it or needed another size.
-    pub shortfall: Option<Shortfall>,
+    pub missing_quorum: Option<MissingQuorum>,
 }
 
 /// A leader that is still waiting for replies.
 #[derive(Clone, Copy, Debug)]
-pub struct Shortfall {
+pub struct MissingQuorum {
     /// What it is waiting for.
     pub round_trip: RoundTrip,
     /// The replies that it has, and the number that it needs.
@@ -103,7 +103,7 @@ impl Replay {
                 plan: Plan::default(),
                 steps_before: Vec::new(),
                 left_out: BTreeSet::new(),
-                shortfall: None,
+                missing_quorum: None,
             },
             twins: Twins::new(original.setup().cluster, setup.cluster, &steps),
             shares_drops,
@@ -164,7 +164,7 @@ impl Replayer {
             return ControlFlow::Continue(());
         };
         if leg.round_trip.is_completed_by(step) {
-            self.replay.shortfall = leg.round_trip.shortfall_in(self.replay.run.world());
+            self.replay.missing_quorum = leg.round_trip.missing_quorum_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
     }
@@ -183,23 +183,24 @@ impl Replayer {
     fn compare_open_quorum(&mut self, last: &Step) {
         let reply = Leg::delivered_by(last).filter(|leg| leg.is_reply());
         let worlds = [&last.after.world, self.replay.run.world()];
-        if let [Some(old), Some(new)] = worlds.map(|world| reply?.round_trip.shortfall_in(world))
+        if let [Some(old), Some(new)] =
+            worlds.map(|world| reply?.round_trip.missing_quorum_in(world))
             && old.quorum.size() != new.quorum.size()
         {
-            self.replay.shortfall = Some(new);
+            self.replay.missing_quorum = Some(new);
         }
     }
 
     /// Makes up for the shortfall, if there is one.
     fn complete_quorum(&mut self) -> ControlFlow<()> {
-        while let Some(Shortfall { round_trip, .. }) = self.replay.shortfall {
+        while let Some(MissingQuorum { round_trip, .. }) = self.replay.missing_quorum {
             let may_help =
                 |leg: Leg| self.twins.is_added(leg.acceptor) || self.is_delivered_later(leg);
             let Some(envelope) = self.next_message(round_trip, may_help) else {
                 return ControlFlow::Break(());
             };
             self.apply(Action::Deliver(envelope))?;
-            self.replay.shortfall = round_trip.shortfall_in(self.replay.run.world());
+            self.replay.missing_quorum = round_trip.missing_quorum_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
     }
@@ -281,8 +282,9 @@ impl Replayer {
         let round_trip = Leg::delivered_by(step).map(|leg| leg.round_trip);
         let completed = round_trip.filter(|it| it.is_completed_by(step));
         for action in actions {
-            let shortfall = completed.and_then(|it| it.shortfall_in(self.replay.run.world()));
-            if shortfall.is_some_and(|it| it.quorum.missing() == 1) {
+            let missing_quorum =
+                completed.and_then(|it| it.missing_quorum_in(self.replay.run.world()));
+            if missing_quorum.is_some_and(|it| it.quorum.missing() == 1) {
                 self.surplus_replies.push(action);
             } else {
                 _ = self.apply(action);
@@ -383,7 +385,7 @@ impl Leg {
 
 impl RoundTrip {
     /// Returns `None` if the leader is not waiting for the replies of this round trip.
-    fn shortfall_in(self, world: &World) -> Option<Shortfall> {
+    fn missing_quorum_in(self, world: &World) -> Option<MissingQuorum> {
         let leader = &world.leader(self.ballot.leader)?.state;
         let quorum = match self.slot {
             None => leader.scouts.get(&self.ballot)?.quorum(world.context()),
@@ -394,14 +396,14 @@ impl RoundTrip {
                 commander.quorum(world.context())
             }
         };
-        Some(Shortfall { round_trip: self, quorum })
+        Some(MissingQuorum { round_trip: self, quorum })
     }
 
     /// Returns `true` if `step`, which delivers one of its messages, gives the leader its quorum.
     fn is_completed_by(self, step: &Step) -> bool {
         let reply = step.action.envelope();
         let is_rejection = reply.is_some_and(|reply| reply.message.is_rejection());
-        let was_waiting = self.shortfall_in(&step.before.world).is_some();
-        was_waiting && !is_rejection && self.shortfall_in(&step.after.world).is_none()
+        let was_waiting = self.missing_quorum_in(&step.before.world).is_some();
+        was_waiting && !is_rejection && self.missing_quorum_in(&step.after.world).is_none()
     }
 }

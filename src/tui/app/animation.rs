@@ -9,7 +9,7 @@ use super::session::guide::Guide;
 use crate::engine::protocol::ProcessId;
 use crate::engine::timeline::RunTree;
 use crate::tui::scene::picture::Motion;
-use crate::tui::scene::{Illustration, SceneInput, illustration, new_messages, shown_delivery};
+use crate::tui::scene::{MainContent, SceneInput, main_content, new_messages, shown_delivery};
 
 /// The time that an acceptor's reply takes to cross the lane to its leader.
 const REPLY_ARRIVAL_TIME: Duration = Duration::from_millis(240);
@@ -120,7 +120,7 @@ impl StepAnimation {
     /// Starts the animation of the last step of `session` at `now`, unless it has nothing to move.
     fn new(session: &Session, now: Duration) -> Option<Self> {
         let input = &session.scene_input();
-        if !matches!(illustration(input), Illustration::Cluster) {
+        if !matches!(main_content(input), MainContent::Cluster) {
             return None;
         }
         let delivered = shown_delivery(input);

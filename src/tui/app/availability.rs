@@ -3,7 +3,7 @@
 use super::input::faults::{plan_rival_commands, toggle_duel};
 use super::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
 use super::session::Session;
-use super::session::free_play::{Flaw, options};
+use super::session::free_play::{UnsafeSetting, options};
 use super::workspace::Workspace;
 use crate::engine::sim::next_client_request;
 use crate::engine::timeline::RunTree;
@@ -94,7 +94,7 @@ fn has_faulty_step(run: &RunTree) -> bool {
 }
 
 /// Returns the bug or the unsafe quorums whose counterexample the user may see.
-pub(super) fn flaw_to_demonstrate(workspace: &Workspace) -> Result<Flaw, InputError> {
+pub(super) fn flaw_to_demonstrate(workspace: &Workspace) -> Result<UnsafeSetting, InputError> {
     let session = workspace.session()?;
     // A question or task stays open below an experiment.
     let mut frames = workspace.sessions().iter().filter_map(Session::frame);
@@ -103,11 +103,11 @@ pub(super) fn flaw_to_demonstrate(workspace: &Workspace) -> Result<Flaw, InputEr
     if is_open || session.scene_input().view.hides_bug(context) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
-    Flaw::of(session.run()).ok_or(InputError::NoBug)
+    UnsafeSetting::of(session.run()).ok_or(InputError::NoBug)
 }
 
 /// Returns the flaw whose counterexample can be opened and is not on screen already.
-pub(super) fn counterexample_on_offer(workspace: &Workspace) -> Option<Flaw> {
+pub(super) fn counterexample_on_offer(workspace: &Workspace) -> Option<UnsafeSetting> {
     let flaw = flaw_to_demonstrate(workspace).ok()?;
     let play = workspace.session().ok()?.free_play();
     (!play.is_some_and(|play| play.is_counterexample_of(flaw))).then_some(flaw)

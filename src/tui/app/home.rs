@@ -11,7 +11,7 @@ use crate::engine::narration::{ViewItem, ViewOptions};
 use crate::engine::sim::Setup;
 use crate::engine::syntax::parse_actions;
 use crate::engine::timeline::RunTree;
-use crate::tui::scene::picture::Picture;
+use crate::tui::scene::picture::ClusterPicture;
 use crate::tui::scene::{self, SceneInput};
 
 /// A home menu item. Its position determines its number key.
@@ -160,7 +160,7 @@ impl Home {
     }
 
     /// Returns the picture of the selected item.
-    pub fn preview(&self) -> Picture<'_> {
+    pub fn preview(&self) -> ClusterPicture<'_> {
         let (run, view) = &self.preview;
         scene::preview(&SceneInput::new(run, view))
     }

@@ -37,9 +37,9 @@ mod votes;
 pub use disclosure::Spoiler;
 pub use history::{RunHistory, displayed_messages};
 pub use input::{SceneInput, ScreenKind, Selection, SourcePage};
-use picture::Picture;
+use picture::ClusterPicture;
 pub use queries::{
-    illustration, messages_by_box, new_messages, reports_new_violation, shown_delivery,
+    main_content, messages_by_box, new_messages, reports_new_violation, shown_delivery,
 };
 pub use screens::preview;
 pub use status_lines::{StatusLine, StatusLineTopic, explain_stall};
@@ -56,9 +56,9 @@ use crate::lesson::{LessonFrame, TimedPart};
 /// Everything that one frame shows of a run.
 pub struct Scene<'a> {
     /// The boxes, the messages and the wires.
-    pub picture: Picture<'a>,
+    pub picture: ClusterPicture<'a>,
     /// What takes the middle of the screen.
-    pub illustration: Illustration<'a>,
+    pub main_content: MainContent<'a>,
     /// The pseudocode panel, if the page has one. It is empty while no handler is running.
     pub code: Option<Vec<ExecutedLine>>,
     /// The strip of slots that a page draws above the illustration.
@@ -91,7 +91,7 @@ pub struct Scene<'a> {
 
 /// What takes the middle of the screen.
 #[derive(Clone, Copy)]
-pub enum Illustration<'a> {
+pub enum MainContent<'a> {
     /// The picture.
     Cluster,
     /// The plot of a part of a timetable, above the picture.

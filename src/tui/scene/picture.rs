@@ -26,7 +26,7 @@ use crate::engine::timeline::anchor_in_flight;
 
 /// The cluster as it is drawn.
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
-pub struct Picture<'a> {
+pub struct ClusterPicture<'a> {
     /// The number of processes in each role, including those that are hidden.
     pub cluster: Cluster,
     /// How ballots, commands and messages are written.
@@ -60,7 +60,7 @@ pub struct Picture<'a> {
     pub(super) is_broadcast: bool,
 }
 
-impl Picture<'_> {
+impl ClusterPicture<'_> {
     /// Returns `true` if several messages share one label.
     pub fn has_shared_label(&self) -> bool {
         self.messages.iter().any(|message| !message.has_label())

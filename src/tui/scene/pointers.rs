@@ -1,13 +1,13 @@
-//! The wires and the tags of a [`Picture`], which point out a few of its messages. Both follow from
+//! The wires and the tags of a [`ClusterPicture`], which point out a few of its messages. Both follow from
 //! the messages' states and prominence.
 
 use itertools::Itertools;
 
 use super::picture::{
-    MessageState, MessageView, NodeBadge, Picture, Prominence, WireKind, WireView,
+    ClusterPicture, MessageState, MessageView, NodeBadge, Prominence, WireKind, WireView,
 };
 
-impl Picture<'_> {
+impl ClusterPicture<'_> {
     /// Returns the wires, the most important first. Each is drawn if nothing is in its way.
     pub fn wires(&self) -> Vec<WireView<'_>> {
         use WireKind::{Background, CenteredFan, Fan, Focus, Trail};

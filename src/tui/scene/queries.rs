@@ -3,7 +3,7 @@
 
 use itertools::Itertools;
 
-use super::Illustration;
+use super::MainContent;
 use super::disclosure::{DetailLevel, Disclosure};
 use super::history::{RunHistory, displayed_messages, is_displayed};
 use super::input::{SceneInput, ScreenKind};
@@ -13,21 +13,21 @@ use crate::engine::syntax::PagePanel;
 use crate::lesson::LessonFrame;
 
 /// Returns what takes the middle of the screen.
-pub fn illustration<'a>(input: &SceneInput<'a>) -> Illustration<'a> {
+pub fn main_content<'a>(input: &SceneInput<'a>) -> MainContent<'a> {
     let frame = match input.screen {
         ScreenKind::Page(frame) => frame,
         ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => page.frame,
-        ScreenKind::FreePlay(_) | ScreenKind::Task { .. } => return Illustration::Cluster,
+        ScreenKind::FreePlay(_) | ScreenKind::Task { .. } => return MainContent::Cluster,
     };
     if let Some(part) = &frame.timed_part {
-        return Illustration::Plot(part);
+        return MainContent::Plot(part);
     }
     let replaces_cluster = frame.panels.iter().any(|panel| panel.replaces_cluster());
     // While the user picks a node or a message, they have to see the cluster.
     if replaces_cluster && input.selection.is_none() {
-        Illustration::Panels(frame)
+        MainContent::Panels(frame)
     } else {
-        Illustration::Cluster
+        MainContent::Cluster
     }
 }
 

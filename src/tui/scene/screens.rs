@@ -7,8 +7,8 @@ use super::disclosure::{DetailLevel, Disclosure, Spoiler};
 use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
 use super::messages::message_views;
-use super::picture::Picture;
-use super::queries::{illustration, reported_step};
+use super::picture::ClusterPicture;
+use super::queries::{main_content, reported_step};
 use super::status_lines::{interactive_lines, page_lines};
 use super::story::Story;
 use super::votes::{chosen_headline, latest_votes, vote_grid};
@@ -64,7 +64,7 @@ impl<'a> Scene<'a> {
             ..RunHistory::new(input)
         };
         Self {
-            illustration: screen.illustration,
+            main_content: screen.main_content,
             code: screen.code.clone(),
             slot_strip: screen.slot_strip,
             ..Self::new(input, history, screen.story.for_figure(is_question))
@@ -105,7 +105,7 @@ impl<'a> Scene<'a> {
     fn new(input: &SceneInput<'a>, history: RunHistory<'a>, story: Story<'a>) -> Self {
         Self {
             picture: picture(input, &story),
-            illustration: illustration(input),
+            main_content: main_content(input),
             code: None,
             slot_strip: None,
             text: None,
@@ -135,7 +135,7 @@ impl<'a> Scene<'a> {
             match *panel {
                 PagePanel::Code => self.code = Some(self.handler_code(reported_step(input))),
                 PagePanel::Log(spec) => self.slot_strip = Some(spec),
-                // These replace the cluster: see `Illustration::Panels`.
+                // These replace the cluster: see `MainContent::Panels`.
                 PagePanel::Sequence | PagePanel::Costs => {}
             }
         }
@@ -175,16 +175,16 @@ impl<'a> Scene<'a> {
 }
 
 /// Returns the illustration of a home menu item, with only the messages that the last step sent.
-pub fn preview<'a>(input: &SceneInput<'a>) -> Picture<'a> {
+pub fn preview<'a>(input: &SceneInput<'a>) -> ClusterPicture<'a> {
     let story = Story { subject: None, ..Story::of(input).for_figure(false) };
     let mut picture = picture(input, &story);
     picture.messages.retain(|message| message.is_new);
     picture
 }
 
-fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Picture<'a> {
+fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> {
     let (view, world) = (input.view, input.run.world());
-    Picture {
+    ClusterPicture {
         cluster: world.cluster(),
         notation: Notation { marks_commands: true, ..view.notation(Detail::Full) },
         nodes: node_views(input, story),

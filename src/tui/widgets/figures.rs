@@ -7,9 +7,9 @@ use unicode_width::UnicodeWidthStr;
 
 use super::text::blank_buffer;
 use super::theme::DisplayOptions;
-use super::{cluster, illustration};
+use super::{cluster, main_content};
 use crate::tui::app::App;
-use crate::tui::scene::{Illustration, Scene};
+use crate::tui::scene::{MainContent, Scene};
 
 /// The size of a plot or of a page's panels, which fill any area.
 const PICTURE_SIZE: (u16, u16) = (80, 18);
@@ -24,14 +24,14 @@ pub fn render_screen(app: &App, display: DisplayOptions, size: (u16, u16)) -> Bu
 /// Renders the cluster at `size`, and crops the result.
 pub fn render_cluster(scene: &Scene<'_>, display: DisplayOptions, size: (u16, u16)) -> Buffer {
     let mut buf = blank_buffer(size);
-    illustration::draw(scene, buf.area, &mut buf, &mut Vec::new());
+    main_content::draw(scene, buf.area, &mut buf, &mut Vec::new());
     crop(display, buf)
 }
 
 /// Renders the cluster as large as its contents, but at most `max_width` columns wide. A cluster
 /// whose boxes don't fit in that width is drawn as tables.
 pub fn render_cluster_to_fit(scene: &Scene<'_>, display: DisplayOptions, max_width: u16) -> Buffer {
-    if scene.has_page_panels() || !matches!(scene.illustration, Illustration::Cluster) {
+    if scene.has_page_panels() || !matches!(scene.main_content, MainContent::Cluster) {
         let (width, height) = PICTURE_SIZE;
         return render_cluster(scene, display, (width.min(max_width), height));
     }

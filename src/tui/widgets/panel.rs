@@ -25,7 +25,7 @@ use crate::engine::narration::pseudocode::{ExecutedLine, LineStatus, executed_li
 use crate::engine::narration::summarize_step;
 use crate::engine::protocol::{LeaderId, ProcessId, Slot};
 use crate::engine::sim::{
-    Clock, Detail, Figure, Invariant, Measurements, MessageCost, PlotQuantity,
+    Clock, Detail, Invariant, Measurement, Measurements, MessageCost, PlotQuantity,
     recent_process_fields,
 };
 use crate::engine::syntax::PagePanel;
@@ -532,9 +532,9 @@ impl<'a> LiveMetrics<'a> {
 
     /// Returns the figures for the time that the plot covers, most important first.
     fn statistics(&self) -> Vec<(&'static str, Span<'static>)> {
-        let row = |figure: Figure| {
+        let row = |figure: Measurement| {
             let mut value = Span::raw(figure.to_string());
-            if figure.name == Figure::LONGEST_GAP && self.clock.is_stalled(self.now) {
+            if figure.name == Measurement::LONGEST_GAP && self.clock.is_stalled(self.now) {
                 value.style = FAULT.patch(BOLD);
             }
             (figure.name, value)

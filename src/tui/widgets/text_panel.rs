@@ -7,7 +7,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Borders, Clear, Padding, Widget};
 
 use super::ClickAreas;
-use super::illustration::SpareHeight;
+use super::main_content::SpareHeight;
 use super::text::{display_width, draw_lines, markdown_rows, nth_row, wrap_line};
 use super::theme::{BOLD, DIM, SELECTED, SUCCESS_FILL, VIOLATION};
 use crate::engine::narration::VoteGrid;

@@ -7,7 +7,7 @@ use paxoscope::engine::narration::ProcessGroup;
 use paxoscope::engine::protocol::{Cluster, ProcessId, Slot};
 use paxoscope::engine::sim::Notation;
 use paxoscope::lesson::lesson_frames;
-use paxoscope::tui::scene::{Illustration, StatusLineTopic};
+use paxoscope::tui::scene::{MainContent, StatusLineTopic};
 
 use crate::common::screen::{Session, lesson};
 use crate::sample;
@@ -34,7 +34,7 @@ fn named_processes(
 fn assert_named_processes_are_drawn(session: &Session) -> usize {
     let frame = Frame::of(session);
     let text = frame.to_string();
-    let has_diagram = matches!(session.scene().illustration, Illustration::Panels(_));
+    let has_diagram = matches!(session.scene().main_content, MainContent::Panels(_));
     let mut named = named_processes(session, |it| it == StatusLineTopic::Next);
     // A slide gives up its picture for a role that it omits only once the step is taken.
     let roles = session.nodes().into_iter().map(ProcessGroup::of_process).collect_vec();

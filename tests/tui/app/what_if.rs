@@ -31,7 +31,7 @@ fn plural(count: usize, noun: &str) -> String {
 }
 
 /// Returns a sentence for each quorum that a leader is still waiting for.
-fn true_shortfalls(original: &RunTree, run: &RunTree) -> Vec<String> {
+fn true_missing_quorums(original: &RunTree, run: &RunTree) -> Vec<String> {
     let world = run.world();
     let [old, new] = [original, run].map(|it| it.world().cluster().acceptors / 2 + 1);
     let needed = format!("{}needs {new}", if old == new { "" } else { "now " });
@@ -147,17 +147,17 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
     let claim = check_left_out(caption, original, run);
     let claim = check_cost(claim, original, run).strip_prefix(&quorum);
     let claim = claim.unwrap_or_else(|| panic!("{caption}")).trim_start();
-    let shortfalls = true_shortfalls(original, run);
+    let missing_quorums = true_missing_quorums(original, run);
 
     if let Some(reason) = claim.strip_prefix(STOPS_EARLY) {
-        let mut shortfalls = shortfalls.iter().map(|it| format!(": {it}"));
-        assert!(shortfalls.contains(reason), "{caption}");
+        let mut missing_quorums = missing_quorums.iter().map(|it| format!(": {it}"));
+        assert!(missing_quorums.contains(reason), "{caption}");
         return false;
     }
     assert_moment_is_reached(original, run);
     let differences = true_differences(original, run, view);
-    let after_shortfall = shortfalls.iter().find_map(|it| claim.strip_prefix(it));
-    match after_shortfall.unwrap_or(claim).trim_start() {
+    let after_missing_quorum = missing_quorums.iter().find_map(|it| claim.strip_prefix(it));
+    match after_missing_quorum.unwrap_or(claim).trim_start() {
         "" => assert_eq!(differences, [""; 0], "{caption}"),
         claim => assert!(differences.iter().any(|it| it == claim), "{caption}"),
     }

@@ -8,7 +8,7 @@ use paxoscope::engine::protocol::ProcessId;
 use paxoscope::engine::sim::{Action, Detail, FieldValue, ProcessField, process_fields};
 use paxoscope::engine::syntax::{Lesson, strip_markdown};
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::tui::scene::{Illustration, Scene};
+use paxoscope::tui::scene::{MainContent, Scene};
 use ratatui::layout::Rect;
 
 use crate::common::binary::with_stdin;
@@ -181,7 +181,7 @@ fn screen_problems(
     for &(width, height) in sizes {
         let frame = Frame::of(session.resize(width, height));
         let scene = session.scene();
-        let has_boxes = !matches!(scene.illustration, Illustration::Panels(_));
+        let has_boxes = !matches!(scene.main_content, MainContent::Panels(_));
         let shows = |change: &Change| !has_boxes || change.is_on_screen(&frame);
         let mut found = expected.problems(&frame.to_string(), shows);
         let mut nodes = session.nodes();

@@ -83,8 +83,8 @@ pub struct Measurements {
 
 impl Measurements {
     /// Returns the figures by name: the number of commands, and then the most important first.
-    pub fn figures(&self) -> Vec<Figure> {
-        let figure = |name, value, unit, decimals| Figure { name, value, unit, decimals };
+    pub fn figures(&self) -> Vec<Measurement> {
+        let figure = |name, value, unit, decimals| Measurement { name, value, unit, decimals };
         let count = |name, count: u32| figure(name, Some(count.into()), "", 0);
         let ratio = |name, ratio| figure(name, ratio, "", 1);
         let time = |name, time: Option<Duration>| {
@@ -95,7 +95,7 @@ impl Measurements {
             count("Commands", self.commands),
             ratio("Commands per second", Some(self.throughput)),
             time("Median latency", self.median_latency),
-            time(Figure::LONGEST_GAP, Some(self.longest_gap)),
+            time(Measurement::LONGEST_GAP, Some(self.longest_gap)),
             count("Elections", self.elections),
         ];
         if self.is_colocated {
@@ -113,7 +113,7 @@ impl Measurements {
 
 /// One of the [`Measurements`]. It is displayed as its value: `709 ms`, or `-` if it has none.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Figure {
+pub struct Measurement {
     /// The name in tables. Assertions use it in lowercase.
     pub name: &'static str,
     /// The value, in milliseconds for a time and in percent for a utilization.
@@ -124,12 +124,12 @@ pub struct Figure {
     pub decimals: usize,
 }
 
-impl Figure {
+impl Measurement {
     /// The name of [`Measurements::longest_gap`].
     pub const LONGEST_GAP: &str = "Longest gap";
 }
 
-impl fmt::Display for Figure {
+impl fmt::Display for Measurement {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.value {
             Some(value) => write!(f, "{value:.*}{}", self.decimals, self.unit),

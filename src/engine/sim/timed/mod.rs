@@ -16,5 +16,5 @@ mod settings;
 
 pub use clock::{Clock, Simulation};
 pub use failure_detector::FailureDetector;
-pub use metrics::{Figure, Measurements, Metrics, PlotQuantity, TimeAxisMark};
+pub use metrics::{Measurement, Measurements, Metrics, PlotQuantity, TimeAxisMark};
 pub use settings::{BackOff, InvalidTiming, ParseTimingError, TimingSetting, TimingSettings};

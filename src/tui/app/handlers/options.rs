@@ -3,7 +3,7 @@
 use crate::tui::app::availability::{current_options, flaw_to_demonstrate};
 use crate::tui::app::effect::{Outcome, Reply};
 use crate::tui::app::input::OptionsMenuValues;
-use crate::tui::app::session::free_play::{Flaw, options, what_if};
+use crate::tui::app::session::free_play::{UnsafeSetting, options, what_if};
 use crate::tui::app::workspace::Workspace;
 
 /// Applies the options to the run. A different cluster or quorum size replaces the session.
@@ -20,7 +20,7 @@ pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Ou
             "A timed run can't be replayed in another cluster, so this one starts afresh.",
         ));
     }
-    let is_unsafe = matches!(flaw_to_demonstrate(workspace), Ok(Flaw::UnsafeQuorums));
+    let is_unsafe = matches!(flaw_to_demonstrate(workspace), Ok(UnsafeSetting::UnsafeQuorums));
     let notice =
         "Press <kbd>B</kbd> to see how such quorums break Paxos, or <kbd>o</kbd> to change them.";
     Ok(Reply::notice_if(is_unsafe, notice))

@@ -9,7 +9,7 @@ use super::layout::{ClusterLayout, MAX_BOX_WIDTH};
 use super::measure::needs_on_paper;
 use super::node::MIN_PADDED_WIDTH;
 use super::stack::LabelCell;
-use crate::tui::scene::picture::Picture;
+use crate::tui::scene::picture::ClusterPicture;
 
 /// The width of a small cluster, in columns.
 const MIN_WIDTH: u16 = 80;
@@ -20,7 +20,7 @@ const LABEL_GAP: u16 = 4;
 ///
 /// Returns `None` if even the narrowest boxes don't fit in `max_width`.
 pub(in crate::tui::widgets) fn render_to_fit(
-    picture: &Picture<'_>,
+    picture: &ClusterPicture<'_>,
     max_width: u16,
 ) -> Option<Buffer> {
     let is_wide_enough = |width: &u16| {

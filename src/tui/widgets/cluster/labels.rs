@@ -18,7 +18,7 @@ use ratatui::widgets::{Clear, Widget};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Detail, Envelope, Notation};
 use crate::tui::app::ClickTarget;
-use crate::tui::scene::picture::{MessageState, MessageView, Picture, Prominence, WireKind};
+use crate::tui::scene::picture::{ClusterPicture, MessageState, MessageView, Prominence, WireKind};
 use crate::tui::widgets::text::{
     display_width, first_fitting_text, highlight_notation, message_style,
 };
@@ -83,7 +83,7 @@ pub(super) struct Label<'a> {
     /// The end of the message that the label is next to.
     pub(super) anchor: ProcessId,
     pub(super) direction: Direction,
-    pub(super) picture: &'a Picture<'a>,
+    pub(super) picture: &'a ClusterPicture<'a>,
     /// The message's wire, if it has one. That shows the direction, so the label needs no arrowhead.
     pub(super) wire: Option<WireKind>,
 }

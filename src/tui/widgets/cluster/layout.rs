@@ -21,7 +21,7 @@ use ratatui::layout::{Flex, Layout, Margin, Rect};
 use super::node::optional_fields;
 use crate::engine::narration::ProcessGroup;
 use crate::engine::protocol::ProcessId;
-use crate::tui::scene::picture::{NodeView, Picture, SideView};
+use crate::tui::scene::picture::{ClusterPicture, NodeView, SideView};
 
 /// Minimum box width that fits a pvalue. Below this, the cluster collapses into tables.
 const MIN_BOX_WIDTH: u16 = 15;
@@ -59,7 +59,7 @@ pub(super) struct PartitionSide<'a> {
 
 #[derive(Clone)]
 pub(super) struct ClusterLayout<'a> {
-    pub(super) picture: &'a Picture<'a>,
+    pub(super) picture: &'a ClusterPicture<'a>,
     pub(super) nodes: Vec<NodeBoxAndLane>,
     pub(super) clients: Vec<(ProcessId, Rect)>,
     /// One row above everything else, for the labels of servers or of a partition.
@@ -113,7 +113,7 @@ impl<'a> ClusterLayout<'a> {
     ///
     /// `grid_width` is the width to reserve for the grids, if there is enough space.
     pub(super) fn new(
-        picture: &'a Picture<'a>,
+        picture: &'a ClusterPicture<'a>,
         area: Rect,
         grid_width: Option<u16>,
         measure: Measure,
@@ -127,7 +127,7 @@ impl<'a> ClusterLayout<'a> {
     /// Computes a layout of `width` columns in which every box and lane has its needed height. Returns
     /// it with the area that it covers, or `None` if the boxes don't fit side by side.
     pub(super) fn at_needed_height(
-        picture: &'a Picture<'a>,
+        picture: &'a ClusterPicture<'a>,
         width: u16,
         measure: Measure,
     ) -> Option<(Self, Rect)> {
@@ -196,7 +196,7 @@ impl<'a> ClusterLayout<'a> {
     }
 
     fn from_role_rows(
-        picture: &'a Picture<'a>,
+        picture: &'a ClusterPicture<'a>,
         mut role_rows: Vec<RoleRow>,
         area: Rect,
         grid_width: Option<u16>,
@@ -229,7 +229,7 @@ impl<'a> ClusterLayout<'a> {
     }
 
     fn place(
-        picture: &'a Picture<'a>,
+        picture: &'a ClusterPicture<'a>,
         role_rows: &[RoleRow],
         client_rows: u16,
         sides: Vec<PartitionSide<'a>>,
@@ -287,7 +287,7 @@ impl<'a> ClusterLayout<'a> {
 }
 
 impl RoleRow {
-    fn new(picture: &Picture<'_>, role: ProcessGroup) -> Option<Self> {
+    fn new(picture: &ClusterPicture<'_>, role: ProcessGroup) -> Option<Self> {
         let has_role = |process| ProcessGroup::of_process(process) == Some(role);
         // Each server has a column, which stays empty where its process is hidden.
         let has_place = |process| picture.cluster.is_colocated || picture.node(process).is_some();
@@ -339,22 +339,22 @@ pub(super) const fn is_spacious(area: Rect) -> bool {
 }
 
 /// Returns the rows of everything but the clients.
-fn total_height(picture: &Picture<'_>, role_rows: &[RoleRow]) -> u16 {
+fn total_height(picture: &ClusterPicture<'_>, role_rows: &[RoleRow]) -> u16 {
     caption_rows(picture) + role_rows.iter().map(RoleRow::height).sum::<u16>()
 }
 
-fn caption_rows(picture: &Picture<'_>) -> u16 {
+fn caption_rows(picture: &ClusterPicture<'_>) -> u16 {
     u16::from(picture.cluster.is_colocated || picture.cut_links.is_some())
 }
 
 /// Returns one role row for each role that has a visible process.
-fn visible_role_rows(picture: &Picture<'_>) -> Vec<RoleRow> {
+fn visible_role_rows(picture: &ClusterPicture<'_>) -> Vec<RoleRow> {
     let roles = ProcessGroup::ALL.into_iter();
     roles.filter_map(|role| RoleRow::new(picture, role)).collect()
 }
 
 /// Returns the role rows for a short area, in which replicas sit next to the leaders.
-fn rows_with_replicas_beside_leaders(picture: &Picture<'_>) -> Option<Vec<RoleRow>> {
+fn rows_with_replicas_beside_leaders(picture: &ClusterPicture<'_>) -> Option<Vec<RoleRow>> {
     if picture.cluster.is_colocated {
         return None;
     }

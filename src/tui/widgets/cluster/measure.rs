@@ -7,7 +7,7 @@ use itertools::Itertools;
 use super::layout::{ClusterLayout, NodeRows};
 use super::stack::LabelCell;
 use crate::engine::narration::ProcessGroup;
-use crate::tui::scene::picture::Picture;
+use crate::tui::scene::picture::ClusterPicture;
 
 /// The rows of a lane that a wire needs besides those of the labels. On screen, wires get what is
 /// left over.
@@ -41,7 +41,7 @@ pub(super) fn needs_on_paper(draft: &ClusterLayout<'_>) -> Needs {
     needs
 }
 
-fn needs_of<'a>(draft: &ClusterLayout<'a>, pictures: &'a [Picture<'a>]) -> Needs {
+fn needs_of<'a>(draft: &ClusterLayout<'a>, pictures: &'a [ClusterPicture<'a>]) -> Needs {
     let mut needs = Needs::new();
     for picture in pictures {
         let layout = ClusterLayout { picture, ..draft.clone() };

@@ -1,4 +1,4 @@
-//! Draws a [`Picture`]: a box for each process, and the messages in flight between them.
+//! Draws a [`ClusterPicture`]: a box for each process, and the messages in flight between them.
 //!
 //! ```text
 //! ╭ Leader L0 ─────────────╮╭ Leader L1 ─────────────╮
@@ -58,12 +58,12 @@ use crate::engine::protocol::Quorum;
 use crate::engine::sim::{Machine, Notation};
 use crate::engine::wording::truncate;
 use crate::tui::app::ClickTarget;
-use crate::tui::scene::picture::{ClientView, Picture};
+use crate::tui::scene::picture::{ClientView, ClusterPicture};
 
 /// Draws the cluster, as boxes if they fit and as tables otherwise. The boxes leave `grid_width`
 /// columns for the grids if they can spare them.
 pub(super) fn draw(
-    picture: &Picture<'_>,
+    picture: &ClusterPicture<'_>,
     grid_width: Option<u16>,
     area: Rect,
     buf: &mut Buffer,
@@ -97,19 +97,19 @@ fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAr
 }
 
 /// Returns `true` if, in `area`, some labels are dots only because they are in a crowd.
-pub(super) fn draws_crowd_as_dots(picture: &Picture<'_>, area: Rect) -> bool {
+pub(super) fn draws_crowd_as_dots(picture: &ClusterPicture<'_>, area: Rect) -> bool {
     picture.has_folded_crowd() && !layout::is_spacious(area)
 }
 
 /// Returns the height at which the boxes show all that their page needs, or `None` if they don't fit
 /// side by side in `width` columns.
-pub(super) fn needed_height(picture: &Picture<'_>, width: u16) -> Option<u16> {
+pub(super) fn needed_height(picture: &ClusterPicture<'_>, width: u16) -> Option<u16> {
     let (_, area) = ClusterLayout::at_needed_height(picture, width, measure::needs_on_screen)?;
     Some(area.height)
 }
 
 /// Returns `true` if `area` is large enough to draw the cluster as boxes.
-pub(super) fn fits_as_boxes(picture: &Picture<'_>, area: Rect) -> bool {
+pub(super) fn fits_as_boxes(picture: &ClusterPicture<'_>, area: Rect) -> bool {
     ClusterLayout::new(picture, area, None, |_| BTreeMap::new()).is_some()
 }
 

@@ -25,7 +25,9 @@ use crate::engine::narration::{ProcessGroup, VisibleField};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::ProcessField;
 use crate::tui::app::ClickTarget;
-use crate::tui::scene::picture::{MessageView, NodeBadge, NodeView, Picture, Prominence, SideView};
+use crate::tui::scene::picture::{
+    ClusterPicture, MessageView, NodeBadge, NodeView, Prominence, SideView,
+};
 use crate::tui::widgets::ClickAreas;
 use crate::tui::widgets::text::{display_width, heading_line, nth_row};
 use crate::tui::widgets::theme::{BOLD, FAULT, leader_fill, rounded_block};
@@ -93,18 +95,21 @@ struct TableArrangement {
 }
 
 struct RoleTable<'a> {
-    picture: &'a Picture<'a>,
+    picture: &'a ClusterPicture<'a>,
     role: ProcessGroup,
     entries: Vec<Entry<'a>>,
 }
 
 /// Returns the height of the tables with one node per line.
-pub(in crate::tui::widgets) fn tables_height(picture: &Picture<'_>, border: TableBorder) -> u16 {
+pub(in crate::tui::widgets) fn tables_height(
+    picture: &ClusterPicture<'_>,
+    border: TableBorder,
+) -> u16 {
     TableArrangement { nodes_per_line: 1, border }.total_height(&role_tables(picture))
 }
 
 pub(in crate::tui::widgets) fn draw_tables(
-    picture: &Picture<'_>,
+    picture: &ClusterPicture<'_>,
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
@@ -118,7 +123,7 @@ pub(in crate::tui::widgets) fn draw_tables(
     }
 }
 
-fn role_tables<'a>(picture: &'a Picture<'a>) -> Vec<RoleTable<'a>> {
+fn role_tables<'a>(picture: &'a ClusterPicture<'a>) -> Vec<RoleTable<'a>> {
     let mut tables = Vec::new();
     for role in ProcessGroup::ALL {
         let has_role = |process: &&ProcessId| ProcessGroup::of_process(**process) == Some(role);
@@ -343,7 +348,7 @@ impl RoleTable<'_> {
 }
 
 /// Returns the name of `node` with its badge, in the colors that the title of its box would have.
-fn name_line(picture: &Picture<'_>, node: &NodeView, format: CellFormat) -> Line<'static> {
+fn name_line(picture: &ClusterPicture<'_>, node: &NodeView, format: CellFormat) -> Line<'static> {
     let mut name = process_name_span(node.name);
     if let Some(ballot) = node.title_ballot.filter(|_| !picture.has_selection) {
         name = name.style(leader_fill(ballot.leader));
@@ -366,7 +371,7 @@ struct CellMessages<'a> {
 
 impl<'a> CellMessages<'a> {
     /// Gives the label to the most important message of `process`. Returns `None` if it has none.
-    fn new(picture: &'a Picture<'a>, process: ProcessId, spare_width: u16) -> Option<Self> {
+    fn new(picture: &'a ClusterPicture<'a>, process: ProcessId, spare_width: u16) -> Option<Self> {
         let label_of = |message: &'a MessageView<'a>| Label {
             message,
             anchor: process,
@@ -428,7 +433,7 @@ impl<'a> CellMessages<'a> {
 }
 
 /// Returns the process in whose cell `message` is listed: its anchor, unless that is hidden.
-fn cell_of(picture: &Picture<'_>, message: &MessageView<'_>) -> ProcessId {
+fn cell_of(picture: &ClusterPicture<'_>, message: &MessageView<'_>) -> ProcessId {
     let [anchor, other_end] = message.state.anchor_and_other_end(message.envelope);
     if picture.node(anchor).is_some() { anchor } else { other_end }
 }

@@ -26,7 +26,7 @@ use crate::tui::widgets::status_lines::style_status_text;
 use crate::tui::widgets::text::{blank_buffer, buffer_to_string, draw_lines, highlight_notation};
 use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, FAULT, PLAIN};
 use crate::tui::widgets::{
-    ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, illustration, menu, panel, text_panel,
+    ClickAreas, STANDARD_SCREEN_SIZE, cluster, help, main_content, menu, panel, text_panel,
 };
 
 /// Maximum height of a section.
@@ -66,11 +66,11 @@ pub fn render_cluster_if_visible(
         size.height = rows.max(cluster::tables_height(&scene.picture, TableBorder::Rounded));
     }
     if scene.has_page_panels() {
-        size.height = rows.max(illustration::PagePanels::height_with_boxes(&scene, size));
+        size.height = rows.max(main_content::PagePanels::height_with_boxes(&scene, size));
     }
     let NarrowSection { mut rows, targets, .. } =
         NarrowSection::render_fixed_width(size, |area, buf, clicks| {
-            illustration::draw(&scene, area, buf, clicks);
+            main_content::draw(&scene, area, buf, clicks);
         });
     let height = buffer_to_string(&rows).lines().count() as u16;
     rows.resize(Rect::new(0, 0, columns, height));

@@ -7,8 +7,8 @@ use super::home;
 use crate::engine::narration::describe_action;
 use crate::engine::syntax::{PagePanel, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, TextInput};
-use crate::tui::scene::{Illustration, RunHistory, Scene};
-use crate::tui::widgets::illustration::PagePanels;
+use crate::tui::scene::{MainContent, RunHistory, Scene};
+use crate::tui::widgets::main_content::PagePanels;
 use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
 use crate::tui::widgets::{help, menu};
 
@@ -38,7 +38,7 @@ pub fn body_lines(app: &App) -> Vec<String> {
         (None, None) => to_strings(home::menu_lines(app)),
         (None, Some(scene)) => {
             let mut lines = lesson_text_lines(app);
-            if let Illustration::Panels(frame) = scene.illustration {
+            if let MainContent::Panels(frame) = scene.main_content {
                 if frame.panels.contains(&PagePanel::Sequence) {
                     lines.extend(unnarrated_steps(&scene, frame.first_step));
                 }

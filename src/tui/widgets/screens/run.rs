@@ -9,19 +9,19 @@ use crate::tui::app::{
     App, AppCommand, KeyHint, Menu, Move, Overlay, PanelFit, PanelSize, PanelState, TextPanel,
 };
 use crate::tui::scene::picture::Motion;
-use crate::tui::scene::{Illustration, NarrationStyle, Scene, TextPlacement};
+use crate::tui::scene::{MainContent, NarrationStyle, Scene, TextPlacement};
 use crate::tui::widgets::charts::grids::{draw_log_below_divider, min_log_grid_height};
 use crate::tui::widgets::cluster::{
     COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH, TableBorder, fits_as_boxes,
 };
-use crate::tui::widgets::illustration::{PagePanels, SpareHeight};
 use crate::tui::widgets::key_bar::single_hint_line;
+use crate::tui::widgets::main_content::{PagePanels, SpareHeight};
 use crate::tui::widgets::status_lines::Narration;
 use crate::tui::widgets::text::{blank_buffer, display_width, nth_row};
 use crate::tui::widgets::text_panel::TextPanelFit;
 use crate::tui::widgets::theme::DIM;
 use crate::tui::widgets::{
-    ClickAreas, DisplayOptions, RenderState, cluster, header, illustration, key_bar, menu, panel,
+    ClickAreas, DisplayOptions, RenderState, cluster, header, key_bar, main_content, menu, panel,
     text_panel,
 };
 
@@ -268,24 +268,24 @@ impl RunScreen<'_> {
             }
         }
         if scene.has_page_panels() || fits_as_boxes(&scene.picture, picture) {
-            self.draw_illustration(picture, buf, state);
+            self.draw_main_content(picture, buf, state);
         }
         is_whole
     }
 
-    fn draw_illustration(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
+    fn draw_main_content(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let scene = self.scene;
         state.is_panel_cut_off = scene.has_page_panels() && !PagePanels::new(scene, area).all_fit;
-        illustration::draw(scene, area, buf, &mut state.clicks);
+        main_content::draw(scene, area, buf, &mut state.clicks);
     }
 
     fn draw_cluster_and_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let (scene, clicks) = (self.scene, &mut state.clicks);
         match self.panel {
             PanelPlace::Hidden if scene.text.is_none() => {
-                illustration::draw_with_grids(scene, area, buf, clicks);
+                main_content::draw_with_grids(scene, area, buf, clicks);
             }
-            PanelPlace::Hidden | PanelPlace::Side(_) => self.draw_illustration(area, buf, state),
+            PanelPlace::Hidden | PanelPlace::Side(_) => self.draw_main_content(area, buf, state),
             PanelPlace::Bottom => {
                 let below = draw_above_panel(scene, area, buf, clicks);
                 self.draw_menu_or_bottom_panel(below, buf, state);
@@ -419,10 +419,10 @@ fn draw_above_panel(
         _ => cluster::tables_height(picture, TableBorder::None).min(max_rows),
     };
     let [above, below] = Layout::vertical([Length(rows), Fill(1)]).areas(area);
-    if !has_boxes && matches!(scene.illustration, Illustration::Cluster) {
+    if !has_boxes && matches!(scene.main_content, MainContent::Cluster) {
         cluster::draw_tables(picture, above, buf, clicks);
     } else {
-        illustration::draw_without_panels(scene, above, buf, clicks);
+        main_content::draw_without_panels(scene, above, buf, clicks);
     }
     below
 }

@@ -1,8 +1,8 @@
 //! The ways in which an experiment begins.
 
-use super::framing::Framing;
 use super::origin::Origin;
-use super::{Flaw, FreePlay};
+use super::visibility::Visibility;
+use super::{FreePlay, UnsafeSetting};
 use crate::engine::narration::{HideableConcept, ViewItem, ViewOptions};
 use crate::engine::protocol::LeaderStart;
 use crate::engine::syntax::{FileError, Scenario};
@@ -37,7 +37,7 @@ pub(crate) fn on_page(frame: &LessonFrame, run: &RunTree) -> FreePlay {
         }
         None => run.clone(),
     };
-    FreePlay::new(&title, run, Framing::new(view, origin))
+    FreePlay::new(&title, run, Visibility::new(view, origin))
 }
 
 /// Creates an experiment on a `run` that the program has made, with the steps of `plan` ahead.
@@ -49,21 +49,21 @@ pub(crate) fn generated(
     verdict: Option<String>,
 ) -> Result<FreePlay, InputError> {
     let origin = Origin::Generated { start: run.step_number(), flaw: None, verdict };
-    let mut experiment = FreePlay::new(title, run, Framing::new(view, origin));
+    let mut experiment = FreePlay::new(title, run, Visibility::new(view, origin));
     experiment.apply_plan(plan)?;
     Ok(experiment)
 }
 
 /// Opens the counterexample of `flaw`, paused before its first step.
-pub(crate) fn counterexample(flaw: Flaw) -> Result<FreePlay, FileError> {
+pub(crate) fn counterexample(flaw: UnsafeSetting) -> Result<FreePlay, FileError> {
     let (title, text) = (&flaw.title(), flaw.counterexample());
     let scenario = Scenario::parse(title, text)?;
     let mut run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(title, text))?;
-    if let Flaw::Bug(bug) = flaw {
+    if let UnsafeSetting::Bug(bug) = flaw {
         run.set_caption(run.current_node_id(), bug.help_text());
     }
     let origin = Origin::Generated { start: run.step_number(), flaw: Some(flaw), verdict: None };
-    Ok(FreePlay::new(title, run, Framing::new(ViewOptions::default(), origin)))
+    Ok(FreePlay::new(title, run, Visibility::new(ViewOptions::default(), origin)))
 }
 
 /// Creates an experiment that replays `run` in correct Paxos, paused before the step in which

@@ -5,13 +5,11 @@
 //! lesson's page opens one, and so does a counterexample.
 //!
 //! [`FreePlay`] combines three parts that know nothing of each other: a `Stepper` (the run and its
-//! next step), a `Framing` (what is visible) and `Autoplay`. The public modules are plain functions
+//! next step), a `Visibility` (what is visible) and `Autoplay`. The public modules are plain functions
 //! on top of it.
 
 mod autoplay;
 pub(crate) mod experiment;
-mod flaw;
-mod framing;
 pub(crate) mod navigation;
 pub(crate) mod options;
 mod origin;
@@ -19,9 +17,11 @@ pub(crate) mod resume;
 mod scheduler;
 mod state;
 mod stepper;
+mod unsafe_setting;
+mod visibility;
 pub(crate) mod what_if;
 mod what_if_caption;
 
 pub(crate) use autoplay::AutoplaySpeed;
-pub(crate) use flaw::Flaw;
 pub(crate) use state::FreePlay;
+pub(crate) use unsafe_setting::UnsafeSetting;

@@ -1,6 +1,6 @@
 //! Where a run of free play comes from, which tells a sandbox from an experiment.
 
-use super::flaw::Flaw;
+use super::unsafe_setting::UnsafeSetting;
 use crate::engine::timeline::Replay;
 use crate::lesson::LessonFrame;
 
@@ -22,7 +22,7 @@ pub(super) enum Origin {
     Generated {
         start: u32,
         /// The flaw whose stored counterexample it is.
-        flaw: Option<Flaw>,
+        flaw: Option<UnsafeSetting>,
         /// The model checker's "Yes" that the run demonstrates.
         verdict: Option<String>,
     },

@@ -1,8 +1,8 @@
 //! What an automatic save holds besides the run, so that free play resumes as it was left.
 
 use super::FreePlay;
-use super::framing::Framing;
 use super::origin::Origin;
+use super::visibility::Visibility;
 use crate::engine::narration::{ViewOptions, summarize_step};
 use crate::engine::syntax::{Autosave, SavedExperiment, SavedFrame};
 use crate::engine::timeline::RunTree;
@@ -63,7 +63,7 @@ pub(crate) fn restore(
             verdict: experiment.verdict.clone(),
         });
     }
-    let mut play = FreePlay::new(title, run, Framing::new(view, origin));
+    let mut play = FreePlay::new(title, run, Visibility::new(view, origin));
     play.restore_undone_step(saved.undone_step);
     play
 }

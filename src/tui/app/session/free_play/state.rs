@@ -5,17 +5,17 @@ use std::time::Duration;
 use itertools::chain;
 
 use super::autoplay::Autoplay;
-use super::flaw::Flaw;
-use super::framing::Framing;
 use super::origin::Origin;
 use super::stepper::Stepper;
+use super::unsafe_setting::UnsafeSetting;
+use super::visibility::Visibility;
 use crate::engine::narration::ViewOptions;
 use crate::engine::sim::{Action, CommandSubmissionMode, TimingSettings};
 use crate::engine::timeline::{Plan, RunTree};
 use crate::tui::app::input::InputError;
 use crate::tui::scene::{
-    Illustration, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
-    illustration, reports_new_violation,
+    MainContent, SceneInput, ScreenKind, SourcePage, displayed_messages, explain_stall,
+    main_content, reports_new_violation,
 };
 
 /// The time between two steps of autoplay at normal speed, outside timed mode.
@@ -31,21 +31,21 @@ const MAX_STEPS_PER_TICK: usize = 200;
 pub(crate) struct FreePlay {
     title: String,
     stepper: Stepper,
-    framing: Framing,
+    visibility: Visibility,
     autoplay: Autoplay,
 }
 
 impl FreePlay {
-    pub(super) fn new(title: &str, run: RunTree, framing: Framing) -> Self {
+    pub(super) fn new(title: &str, run: RunTree, visibility: Visibility) -> Self {
         // The sandbox's clients submit commands forever. An experiment should come to an end.
-        let workload = match framing.origin() {
+        let workload = match visibility.origin() {
             Origin::Sandbox { .. } => CommandSubmissionMode::Continuous,
             Origin::Page { .. } | Origin::Generated { .. } => CommandSubmissionMode::Manual,
         };
         Self {
             title: title.to_owned(),
             stepper: Stepper::new(run, workload),
-            framing,
+            visibility,
             autoplay: Autoplay::default(),
         }
     }
@@ -55,7 +55,7 @@ impl FreePlay {
         Self::new(
             title,
             run,
-            Framing::new(ViewOptions::default(), Origin::Sandbox { skips_names: false }),
+            Visibility::new(ViewOptions::default(), Origin::Sandbox { skips_names: false }),
         )
     }
 
@@ -82,11 +82,11 @@ impl FreePlay {
     }
 
     pub(crate) const fn view(&self) -> &ViewOptions {
-        self.framing.view()
+        self.visibility.view()
     }
 
     pub(super) const fn origin(&self) -> &Origin {
-        self.framing.origin()
+        self.visibility.origin()
     }
 
     /// Returns the action that Space or autoplay takes next.
@@ -132,7 +132,7 @@ impl FreePlay {
         self.origin().verdict().filter(|_| self.is_at_experiment_start())
     }
 
-    pub(crate) fn is_counterexample_of(&self, flaw: Flaw) -> bool {
+    pub(crate) fn is_counterexample_of(&self, flaw: UnsafeSetting) -> bool {
         matches!(self.origin(), Origin::Generated { flaw: Some(own), .. } if *own == flaw)
     }
 
@@ -154,14 +154,14 @@ impl FreePlay {
     }
 
     pub(crate) fn take_step(&mut self, action: &Action) -> Result<(), InputError> {
-        self.stepper.take_step(action, self.virtual_time(), self.framing.view())?;
+        self.stepper.take_step(action, self.virtual_time(), self.visibility.view())?;
         self.follow_run([action]);
         Ok(())
     }
 
     /// Takes the immediate steps of `plan` and queues the others. A plan with captions pauses autoplay.
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
-        let result = self.stepper.apply_plan(plan, self.virtual_time(), self.framing.view());
+        let result = self.stepper.apply_plan(plan, self.virtual_time(), self.visibility.view());
         // If an action fails, the steps before it have been taken.
         self.follow_run(chain(&plan.immediate, &plan.queued));
         result?;
@@ -195,17 +195,17 @@ impl FreePlay {
 
     /// Makes the current step the start of the experiment, so that stepping back closes it.
     pub(crate) fn start_experiment_here(&mut self) {
-        self.framing.set_experiment_start(self.run().step_number());
+        self.visibility.set_experiment_start(self.run().step_number());
         self.follow_run([]);
     }
 
     /// Makes the messages and their digits visible in an experiment that has just been forked.
     pub(crate) fn reveal_digits(&mut self) {
-        if !matches!(illustration(&self.scene_input()), Illustration::Cluster) {
-            self.framing.switch_to_sandbox_layout();
+        if !matches!(main_content(&self.scene_input()), MainContent::Cluster) {
+            self.visibility.switch_to_sandbox_layout();
         }
         // The page gave no digits to the messages that it hid, which the experiment shows.
-        let (run, view) = (self.stepper.run(), self.framing.view());
+        let (run, view) = (self.stepper.run(), self.visibility.view());
         let lacks_digit =
             |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
         if displayed_messages(run, view).any(lacks_digit) {
@@ -226,7 +226,7 @@ impl FreePlay {
         is_on: bool,
     ) -> Result<(), InputError> {
         if is_on != self.is_timed() {
-            self.framing.switch_to_sandbox_layout();
+            self.visibility.switch_to_sandbox_layout();
         }
         let remaining_steps = self.stepper.set_timing(timing, is_on)?;
         self.apply_plan(&remaining_steps)
@@ -277,10 +277,10 @@ impl FreePlay {
     fn follow_run<'a>(&mut self, taken: impl IntoIterator<Item = &'a Action>) {
         let cluster = self.run().world().cluster();
         for action in taken {
-            self.framing.reveal_taken_step(action, cluster);
+            self.visibility.reveal_taken_step(action, cluster);
         }
         if let Some(action) = self.stepper.next_action() {
-            self.framing.reveal_upcoming_step(action, cluster);
+            self.visibility.reveal_upcoming_step(action, cluster);
         }
         self.autoplay.restart_wait();
     }

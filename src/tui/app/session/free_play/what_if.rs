@@ -1,8 +1,8 @@
 //! The cluster and the quorum sizes can't change in mid-run, so the run is replayed from the start
 //! with the new ones. That is called a *what-if*.
 
-use super::framing::Framing;
 use super::origin::Origin;
+use super::visibility::Visibility;
 use super::{FreePlay, options, what_if_caption};
 use crate::engine::narration::describe_action;
 use crate::engine::protocol::ProcessId;
@@ -46,7 +46,7 @@ fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, In
     // Stopping early for lack of a quorum is a result worth showing. Any other stop is an error.
     let first_missing = replay.steps_before.len() as u32 + 1;
     if first_missing <= play.run().step_number()
-        && replay.shortfall.is_none()
+        && replay.missing_quorum.is_none()
         && let Some(step) = play.run().step_at(first_missing)
     {
         return Err(InputError::StepDoesNotCarryOver {
@@ -72,15 +72,15 @@ fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
         *skips_names |= replay.run.setup().names != play.run().setup().names;
     }
 
-    let mut framing = Framing::new(play.view().clone(), origin);
+    let mut visibility = Visibility::new(play.view().clone(), origin);
     let old_cluster = play.run().setup().cluster;
     for process in replay.run.setup().cluster.processes() {
         // The caption counts all acceptors, so all get a box, even if the page shows only one.
         if matches!(process, ProcessId::Acceptor(_)) || !old_cluster.contains(process) {
-            framing.reveal_process(process);
+            visibility.reveal_process(process);
         }
     }
     // A title such as "Run to A0 1 X" promises an outcome that the replay may not have.
     let title = if play.is_generated() { "What-if" } else { play.title() };
-    FreePlay::new(title, replay.run.clone(), framing)
+    FreePlay::new(title, replay.run.clone(), visibility)
 }

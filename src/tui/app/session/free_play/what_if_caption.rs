@@ -6,7 +6,7 @@
 use crate::engine::narration::{HideableConcept, ViewOptions, join_with_and};
 use crate::engine::protocol::{CommandId, Configuration, Phase, ProcessId, Quorum};
 use crate::engine::sim::World;
-use crate::engine::timeline::{Replay, RunTree, Shortfall, run_until_idle};
+use crate::engine::timeline::{MissingQuorum, Replay, RunTree, run_until_idle};
 use crate::engine::wording::format_count;
 
 pub(super) fn describe_difference(
@@ -15,17 +15,18 @@ pub(super) fn describe_difference(
     replay: &Replay,
 ) -> String {
     let mut sentences = Vec::from_iter(describe_new_quorums(original, &replay.run));
-    let shortfall =
-        replay.shortfall.map(|shortfall| describe_shortfall(shortfall, original.world()));
+    let missing_quorum = replay
+        .missing_quorum
+        .map(|missing_quorum| describe_missing_quorum(missing_quorum, original.world()));
     if replay.reaches_step(original.step_number()) {
-        sentences.extend(shortfall);
+        sentences.extend(missing_quorum);
         sentences.extend(describe_other_choice(view, original, &replay.run));
         sentences.extend(describe_other_cost(view, original, &replay.run));
         if !replay.reaches_step(original.branch_length()) {
             sentences.push("Not all of the steps ahead carry over.".to_owned());
         }
     } else {
-        sentences.extend(shortfall.map(|reason| format!("The replay stops early: {reason}")));
+        sentences.extend(missing_quorum.map(|reason| format!("The replay stops early: {reason}")));
     }
     if !replay.left_out.is_empty() {
         let names = join_with_and(&replay.left_out);
@@ -103,7 +104,10 @@ fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Opti
 }
 
 /// Describes a quorum that the replay has not reached: "L0 has 2 promises, but now needs 3."
-fn describe_shortfall(Shortfall { round_trip, quorum }: Shortfall, original: &World) -> String {
+fn describe_missing_quorum(
+    MissingQuorum { round_trip, quorum }: MissingQuorum,
+    original: &World,
+) -> String {
     let (leader, count) = (round_trip.ballot.leader, quorum.replies().count());
     let (phase, replies) = match round_trip.slot {
         None => (Phase::One, format_count(count, "promise", "promises")),

@@ -12,12 +12,12 @@ use crate::engine::protocol::{Cluster, MessageKind, ProcessId};
 use crate::engine::sim::{Action, Envelope, ProcessField};
 
 /// What is visible, and the page whose layout that may follow. It only ever reveals more.
-pub(super) struct Framing {
+pub(super) struct Visibility {
     view: ViewOptions,
     origin: Origin,
 }
 
-impl Framing {
+impl Visibility {
     pub(super) const fn new(view: ViewOptions, origin: Origin) -> Self {
         Self { view, origin }
     }
@@ -41,8 +41,8 @@ impl Framing {
 
     /// Like [`Self::reveal_taken_step`], but keeps the page layout: the step may never be taken.
     pub(super) fn reveal_upcoming_step(&mut self, action: &Action, cluster: Cluster) {
-        self.reveal_step(action, cluster, |framing, process| {
-            framing.view.reveal_like_peers(process);
+        self.reveal_step(action, cluster, |visibility, process| {
+            visibility.view.reveal_like_peers(process);
         });
     }
 

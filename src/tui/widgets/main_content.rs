@@ -14,7 +14,7 @@ use super::text::{draw_lines, first_fitting_text};
 use super::theme::BOLD;
 use super::{ClickAreas, cluster};
 use crate::lesson::TimedPart;
-use crate::tui::scene::{Illustration, Scene};
+use crate::tui::scene::{MainContent, Scene};
 
 /// The code keeps this many rows if it can, so that the boxes above it stay put.
 const STEADY_CODE_ROWS: u16 = 9;
@@ -95,9 +95,9 @@ impl SpareHeight {
         let strip = |spec| SlotStrip::new(&scene.history, spec, area.width).lines().len() as u16;
         let panel_rows =
             scene.slot_strip.map_or(0, strip) + scene.code.as_ref().map_or(0, |_| STEADY_CODE_ROWS);
-        let needed = match scene.illustration {
-            Illustration::Cluster => cluster::needed_height(&scene.picture, area.width),
-            Illustration::Plot(_) | Illustration::Panels(_) => None,
+        let needed = match scene.main_content {
+            MainContent::Cluster => cluster::needed_height(&scene.picture, area.width),
+            MainContent::Plot(_) | MainContent::Panels(_) => None,
         };
         Self {
             if_whole: needed.map_or(0, |rows| area.height.saturating_sub(rows + panel_rows)),
@@ -109,7 +109,7 @@ impl SpareHeight {
 /// Returns the rows of `area` that the boxes can do without, or `None` if it is too low for them.
 fn rows_beside_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
     let picture = &scene.picture;
-    if picture.nodes.is_empty() || !matches!(scene.illustration, Illustration::Cluster) {
+    if picture.nodes.is_empty() || !matches!(scene.main_content, MainContent::Cluster) {
         return Some(area.height);
     }
     let fits = |&height: &u16| cluster::fits_as_boxes(picture, Rect { height, ..area });
@@ -137,10 +137,10 @@ pub(super) fn draw_without_panels(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
-    match scene.illustration {
-        Illustration::Plot(part) => draw_timed_part(scene, part, area, buf, clicks),
-        Illustration::Panels(frame) => draw_page_panels(&scene.history, frame, area, buf),
-        Illustration::Cluster => _ = cluster::draw(&scene.picture, None, area, buf, clicks),
+    match scene.main_content {
+        MainContent::Plot(part) => draw_timed_part(scene, part, area, buf, clicks),
+        MainContent::Panels(frame) => draw_page_panels(&scene.history, frame, area, buf),
+        MainContent::Cluster => _ = cluster::draw(&scene.picture, None, area, buf, clicks),
     }
 }
 

@@ -5,12 +5,12 @@ use crate::engine::timeline::RunTree;
 
 /// A departure from correct Paxos that has a stored counterexample.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Flaw {
+pub(crate) enum UnsafeSetting {
     Bug(Bug),
     UnsafeQuorums,
 }
 
-impl Flaw {
+impl UnsafeSetting {
     /// Returns the flaw of `run` whose counterexample the `B` key opens: a bug if there is one,
     /// and otherwise unsafe quorums.
     pub(crate) fn of(run: &RunTree) -> Option<Self> {
