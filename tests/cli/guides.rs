@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::{env, fs};
 
 use itertools::Itertools;
-use paxoscope::tui::app::{Session as AppSession, described_keys};
+use paxoscope::tui::app::{Session, described_keys};
 use tempfile::tempdir;
 
 use crate::common::binary::paxoscope;
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 
 fn read(file: impl AsRef<Path>) -> String {
     fs::read_to_string(file).unwrap()
@@ -47,11 +47,11 @@ fn printed_commands(prefix: &str) -> Vec<String> {
 #[test]
 fn lines_for_the_prompt_can_be_pasted_whether_or_not_it_is_open() {
     for (line, keys) in printed_commands(":").iter().cartesian_product(["", ":"]) {
-        let mut session = Session::of(AppSession::default_sandbox());
-        session.enter(keys, line);
-        assert!(!session.app.was_input_rejected(), "{}", session.text());
+        let mut tui = Tui::of(Session::default_sandbox());
+        tui.enter(keys, line);
+        assert!(!tui.app.was_input_rejected(), "{}", tui.text());
         if line.contains("reach") {
-            let answer = session.app.notice().unwrap();
+            let answer = tui.app.notice().unwrap();
             assert!(answer.starts_with("Yes") || answer.starts_with("No."), "{answer}");
         }
     }
@@ -93,10 +93,10 @@ fn model_checker_gives_the_printed_answers() {
     assert!(examples.len() > 1);
     for example in examples {
         let (question, answer) = example.split_once('\n').unwrap();
-        let mut session = Session::of(AppSession::default_sandbox());
-        let screen = on_one_line(&session.enter(":", question).text());
+        let mut tui = Tui::of(Session::default_sandbox());
+        let screen = on_one_line(&tui.enter(":", question).text());
         for line in answer.lines() {
-            assert!(screen.contains(line), "{line}\n{}", session.text());
+            assert!(screen.contains(line), "{line}\n{}", tui.text());
         }
     }
 }
@@ -108,21 +108,21 @@ fn four_things_to_try_work_in_a_row_and_alone() {
     let rows = readme.lines().filter(|it| it.starts_with("| **")).collect_vec();
     assert_eq!(rows.len(), 4);
     for visit in rows.chunks(1).chain([&rows[..]]) {
-        let mut session = Session::home(Vec::new());
-        session.press("2");
+        let mut tui = Tui::home(Vec::new());
+        tui.press("2");
         for row in visit {
             let (keys, outcome) = row.split('|').skip(2).next_tuple().unwrap();
             for key in code_in(keys) {
                 match key {
-                    "Enter" | "End" => _ = session.press(&key.to_lowercase()),
+                    "Enter" | "End" => _ = tui.press(&key.to_lowercase()),
                     typed => {
                         for character in typed.chars() {
-                            session.press(&character.to_string().replace(' ', "space"));
+                            tui.press(&character.to_string().replace(' ', "space"));
                         }
                     }
                 }
             }
-            session.shows(outcome.split('"').nth(1).unwrap());
+            tui.shows(outcome.split('"').nth(1).unwrap());
         }
     }
 }

@@ -15,7 +15,7 @@ use tempfile::tempdir;
 
 use crate::common::binary::{ProcessOutput, paxoscope, with_stdin};
 use crate::common::random_run::Schedule;
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::rounds;
 
 fn make_lesson(dir: &Path, run: &str) -> ProcessOutput {
@@ -30,15 +30,15 @@ fn parse(output: &ProcessOutput) -> Arc<Lesson> {
 
 #[test]
 fn each_caption_becomes_a_page_with_short_actions() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.press(">").enter("C", "L0 is in charge.");
-    session.press("> c L 0").enter("C", "Now it \"crashes\" with a ` in its hand.");
-    session.press("left c A 0").enter("C", "Or an acceptor does.");
-    let output = make_lesson(tempdir().unwrap().path(), &session.saved());
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press(">").enter("C", "L0 is in charge.");
+    tui.press("> c L 0").enter("C", "Now it \"crashes\" with a ` in its hand.");
+    tui.press("left c A 0").enter("C", "Or an acceptor does.");
+    let output = make_lesson(tempdir().unwrap().path(), &tui.saved());
     assert!(output.out.contains("\"phase1 L0 A0 A1\""), "{}", output.out);
     assert!(output.out.contains("\"phase2 L0 A0 A1\""), "{}", output.out);
 
-    let mut lesson = Session::lesson(&parse(&output));
+    let mut lesson = Tui::lesson(&parse(&output));
     assert!(lesson.shows("L0 is in charge.").shows("1 of 3").is_active(0));
     lesson.press("space").shows("Now it \"crashes\" with a ` in");
     assert!(!lesson.is_up("L0") && lesson.is_up("A0"));
@@ -48,12 +48,12 @@ fn each_caption_becomes_a_page_with_short_actions() {
 
 #[test]
 fn story_keeps_its_order_when_the_run_is_reopened_and_captioned_again() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("crash A0; crash A1").enter("C", "Two");
-    session.press("left c A 2").enter("C", "Three");
-    session.press("q space home").enter("C", "One");
-    session.press("c L 0").enter("C", "Four");
-    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("crash A0; crash A1").enter("C", "Two");
+    tui.press("left c A 2").enter("C", "Three");
+    tui.press("q space home").enter("C", "One");
+    tui.press("c L 0").enter("C", "Four");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
     let texts: Vec<_> = lesson.pages.iter().map(|page| page.say.as_str()).collect();
     assert_eq!(texts, ["One", "Two", "Three", "Four"]);
 }
@@ -61,29 +61,29 @@ fn story_keeps_its_order_when_the_run_is_reopened_and_captioned_again() {
 #[test]
 fn caption_is_shown_as_it_was_typed() {
     let typed = r"- 2**3  is 8, and `accepted` is **empty** \o/ \*";
-    let mut session = Session::sandbox(Cluster::default());
-    session.enter("C", typed);
-    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
-    Session::lesson(&lesson).shows(typed);
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.enter("C", typed);
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
+    Tui::lesson(&lesson).shows(typed);
 }
 
 #[test]
 fn caption_that_is_too_long_for_its_page_is_kept_with_a_warning() {
     let typed = "Many words. ".repeat(100);
-    let mut session = Session::sandbox(Cluster::default());
-    session.enter("C", &typed);
-    let output = make_lesson(tempdir().unwrap().path(), &session.saved());
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.enter("C", &typed);
+    let output = make_lesson(tempdir().unwrap().path(), &tui.saved());
     assert_eq!(parse(&output).pages[0].say.as_str(), typed.trim());
     assert!(output.err.contains("doesn't fit"), "{}", output.err);
 }
 
 #[test]
 fn question_in_a_caption_is_answered_only_by_the_next_key() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; deliver L0>A0 p2a");
-    session.apply("deliver L0>A1 p2a").enter("C", "Is it safe?");
-    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
-    let mut lesson = Session::lesson(&lesson);
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; deliver L0>A0 p2a");
+    tui.apply("deliver L0>A1 p2a").enter("C", "Is it safe?");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
+    let mut lesson = Tui::lesson(&lesson);
     lesson.shows("Is it safe?").does_not_show("chosen");
     lesson.press("space").shows("A is chosen for slot 1.");
     lesson.does_not_show("Is it safe?");
@@ -91,10 +91,10 @@ fn question_in_a_caption_is_answered_only_by_the_next_key() {
 
 #[test]
 fn question_about_a_takeover_is_not_answered_by_the_narration() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.press("v end").enter("C", "Why did L1 give up?");
-    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
-    let mut lesson = Session::lesson(&lesson);
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("v end").enter("C", "Why did L1 give up?");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
+    let mut lesson = Tui::lesson(&lesson);
     lesson.shows("Why did L1 give up?").shows("1 of 2");
     lesson.does_not_show("must propose").does_not_show("B → A");
     lesson.press("space").shows("It must propose A, not B");
@@ -102,10 +102,10 @@ fn question_about_a_takeover_is_not_answered_by_the_narration() {
 
 #[test]
 fn prediction_is_followed_by_the_lecturers_own_answer() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.press("v end left").enter("C", "A or B?");
-    session.press("space").enter("C", "It is A.");
-    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("v end left").enter("C", "A or B?");
+    tui.press("space").enter("C", "It is A.");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
     let texts: Vec<_> = lesson.pages.iter().map(|page| page.say.as_str()).collect();
     assert_eq!(texts, ["A or B?", "It is A."]);
 }
@@ -134,25 +134,24 @@ fn lesson_about_garbage_collection_shows_the_gc_slot() {
     let run = r#"Scenario(format: 2, options: (garbage_collection: true),
         actions: ["elect L0; Put a 1; deliver all"])"#;
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), run));
-    Session::lesson(&lesson).press("end").shows("gc_slot");
+    Tui::lesson(&lesson).press("end").shows("gc_slot");
 }
 
 #[test]
 fn page_after_a_failover_shows_all_accepted_pvalues_on_the_standard_screen() {
-    let mut session = Session::sandbox(Cluster::default());
-    session
-        .press("> > > c L 0")
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("> > > c L 0")
         .press_until("space", 60, |it| it.world().acceptors()[0].state.accepted.len() == 4)
         .enter("C", "L1 has kept A.");
-    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
-    Session::lesson(&lesson).shows("⟨0.1,2,B⟩").does_not_show("earlier");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
+    Tui::lesson(&lesson).shows("⟨0.1,2,B⟩").does_not_show("earlier");
 }
 
 #[test]
 fn run_without_captions_gets_a_page_per_milestone() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.press("> > space");
-    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &session.saved()));
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("> > space");
+    let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
     let titles: Vec<_> = lesson.pages.iter().map(|page| page.title.as_str()).collect();
     assert_eq!(titles[..2], ["L0 is elected with ballot 0.0", "A is decided for slot 1"]);
     assert_eq!(titles.len(), 3);
@@ -160,9 +159,9 @@ fn run_without_captions_gets_a_page_per_milestone() {
 
 #[test]
 fn takeover_without_captions_is_told_once_and_without_its_set_up() {
-    let saved = Session::sandbox(Cluster::default()).press("v").saved();
+    let saved = Tui::sandbox(Cluster::default()).press("v").saved();
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &saved));
-    let mut lesson = Session::lesson(&lesson);
+    let mut lesson = Tui::lesson(&lesson);
     lesson.shows("L0 is elected").press("space").shows("2 of 2");
     assert_eq!(lesson.text().matches("It must propose A").count(), 1);
 }
@@ -233,7 +232,7 @@ fn default_simulation_makes_a_short_lesson() {
 fn caption_late_in_a_timed_run_gets_its_page() {
     let run = r#"Scenario(format: 2, cluster: (clients: 2), timetable: ["at 13s"],
         captions: [(step: 560, text: "Much later.")])"#;
-    let mut lesson = Session::lesson(&parse(&make_lesson(tempdir().unwrap().path(), run)));
+    let mut lesson = Tui::lesson(&parse(&make_lesson(tempdir().unwrap().path(), run)));
     assert_eq!(lesson.shows("Much later.").step_number(), 560);
 }
 
@@ -312,11 +311,11 @@ fn unknown_source_is_an_error_with_examples() {
 
 #[test]
 fn walkthrough_to_a_question_withholds_only_its_last_step_until_the_next_page() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("elect L0; phase1 L0 A0 A1").enter("C", "Has L0 won?");
-    let mut source = make_lesson(tempdir().unwrap().path(), &session.saved());
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("elect L0; phase1 L0 A0 A1").enter("C", "Has L0 won?");
+    let mut source = make_lesson(tempdir().unwrap().path(), &tui.saved());
     source.out = source.out.replace("kind: Demo", "kind: Walkthrough");
-    let mut lesson = Session::lesson(&parse(&source));
+    let mut lesson = Tui::lesson(&parse(&source));
     lesson.press("space space").shows("A0 adopts").shows("1 of 2");
     lesson.press("space space space").shows("active: true").shows("1 of 2");
 }

@@ -9,9 +9,9 @@ use paxoscope::engine::syntax::{Lesson, LessonTrack, strip_markdown};
 use paxoscope::lesson::{
     FrameKind, LessonFrame, QuizChoice, built_in_lessons, built_in_sources, lesson_frames,
 };
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 
 const MAX_WORDS_PER_PAGE: usize = 55;
 /// A text with no picture below it has the whole screen, which the steps of a proof need.
@@ -242,10 +242,10 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
 
 /// Returns `true` if pressing `keys` over and over solves `task`.
 fn is_solved_by_repeating(task: &LessonFrame, keys: &[&str]) -> bool {
-    let mut opened = AppSession::lesson(&task.lesson).unwrap();
+    let mut opened = Session::lesson(&task.lesson).unwrap();
     opened.go_to_page(task.page);
     // `Session::of` would wait for the dead-end search.
-    let mut screen = Session::home(Vec::new());
+    let mut screen = Tui::home(Vec::new());
     _ = screen.app.open(opened);
     (0..MAX_REPEATED_PRESSES).any(|_| {
         for key in keys {

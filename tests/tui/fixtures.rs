@@ -12,14 +12,14 @@ use paxoscope::engine::syntax::Lesson;
 use paxoscope::engine::syntax::format_action;
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::tui::app::ClickTarget;
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 use paxoscope::tui::widgets::{self, ClickAreas};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
 
 use crate::STRIDE;
 use crate::common::random_run::Schedule;
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 
 /// A lesson with one page of each kind.
 const SAMPLE_LESSON: &str = r#"Lesson(
@@ -69,32 +69,32 @@ pub(super) fn sample_lesson() -> Arc<Lesson> {
 }
 
 /// Opens the sample lesson and jumps to `page`.
-pub(super) fn sample_page(page: usize) -> Session {
-    let mut session = Session::lesson(&sample_lesson());
-    session.enter("j", &page.to_string());
-    session
+pub(super) fn sample_page(page: usize) -> Tui {
+    let mut tui = Tui::lesson(&sample_lesson());
+    tui.enter("j", &page.to_string());
+    tui
 }
 
 /// Opens the slides at build `build` (from 1) of slide `page`.
-pub(super) fn slide(page: usize, build: usize) -> Session {
-    let mut slides = AppSession::lesson(&lesson("slides")).unwrap();
+pub(super) fn slide(page: usize, build: usize) -> Tui {
+    let mut slides = Session::lesson(&lesson("slides")).unwrap();
     slides.go_to_page(page);
-    let mut session = Session::of(slides);
-    session.repeat("page-down", build - 1);
-    session
+    let mut tui = Tui::of(slides);
+    tui.repeat("page-down", build - 1);
+    tui
 }
 
 /// Opens a sandbox with three acceptors, two leaders, two replicas and one client.
-pub(super) fn sandbox() -> Session {
-    Session::sandbox(Cluster::default())
+pub(super) fn sandbox() -> Tui {
+    Tui::sandbox(Cluster::default())
 }
 
 /// Opens a sandbox in which `actions` have been applied.
 #[track_caller]
-pub(super) fn sandbox_after(actions: &str) -> Session {
-    let mut session = sandbox();
-    session.apply(actions);
-    session
+pub(super) fn sandbox_after(actions: &str) -> Tui {
+    let mut tui = sandbox();
+    tui.apply(actions);
+    tui
 }
 
 pub(super) fn cluster(acceptors: u8, leaders: u8, replicas: u8) -> Cluster {
@@ -102,7 +102,7 @@ pub(super) fn cluster(acceptors: u8, leaders: u8, replicas: u8) -> Cluster {
 }
 
 /// Creates a session in a particular state.
-pub(super) type Opener = fn() -> Session;
+pub(super) type Opener = fn() -> Tui;
 
 /// One example of every screen and every overlay.
 #[rustfmt::skip]
@@ -137,54 +137,48 @@ pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("experiment",     || after(sample_page(2), "c A 2")),
 ];
 
-fn after(mut session: Session, keys: &str) -> Session {
-    session.press(keys);
-    session
+fn after(mut tui: Tui, keys: &str) -> Tui {
+    tui.press(keys);
+    tui
 }
 
-fn home_after(keys: &str) -> Session {
-    after(Session::home(Vec::new()), keys)
+fn home_after(keys: &str) -> Tui {
+    after(Tui::home(Vec::new()), keys)
 }
 
-fn busy_sandbox(keys: &str) -> Session {
+fn busy_sandbox(keys: &str) -> Tui {
     busy(Cluster::default(), keys)
 }
 
 /// Opens a sandbox in which L0 is active and has started phase 2, and presses `keys`.
-fn busy(cluster: Cluster, keys: &str) -> Session {
-    let mut session = Session::sandbox(cluster);
-    session.press_until("space", 100, |session| {
-        !session.world().leaders()[0].state.commanders.is_empty()
-    });
-    after(session, keys)
+fn busy(cluster: Cluster, keys: &str) -> Tui {
+    let mut tui = Tui::sandbox(cluster);
+    tui.press_until("space", 100, |tui| !tui.world().leaders()[0].state.commanders.is_empty());
+    after(tui, keys)
 }
 
 /// Plays the default sandbox at `size` with random faults, and calls `check` after each step.
-pub(super) fn play_at_random(seed: u64, size: (u16, u16), check: impl FnMut(&mut Session)) {
-    let mut session = Session::of(AppSession::default_sandbox());
-    session.size = size;
-    play_on_at_random(session, seed, check);
+pub(super) fn play_at_random(seed: u64, size: (u16, u16), check: impl FnMut(&mut Tui)) {
+    let mut tui = Tui::of(Session::default_sandbox());
+    tui.size = size;
+    play_on_at_random(tui, seed, check);
 }
 
 /// Like [`play_at_random`], for any `session`.
-pub(super) fn play_on_at_random(
-    mut session: Session,
-    seed: u64,
-    mut check: impl FnMut(&mut Session),
-) {
+pub(super) fn play_on_at_random(mut tui: Tui, seed: u64, mut check: impl FnMut(&mut Tui)) {
     let mut rng = Rng::new(seed);
     let kinds = Schedule::FAULTS.into_iter().chain([ActionKind::Partition, ActionKind::Heal]);
     let mut schedule = Schedule::new(seed, kinds);
     for _ in 0..60 {
-        let has_next = session.scene().next_action.is_some();
+        let has_next = tui.scene().next_action.is_some();
         if has_next && *rng.pick(&[true, false]).unwrap() {
-            session.press("space");
+            tui.press("space");
         } else {
-            let action = schedule.next(session.world()).unwrap();
-            let line = format_action(&action, session.world());
-            session.apply(&line);
+            let action = schedule.next(tui.world()).unwrap();
+            let line = format_action(&action, tui.world());
+            tui.apply(&line);
         }
-        check(&mut session);
+        check(&mut tui);
     }
 }
 
@@ -205,13 +199,13 @@ pub(super) fn lessons_to_page_through() -> impl Iterator<Item = Arc<Lesson>> {
 }
 
 /// Calls `check` on every frame of the [`lessons_to_page_through`], at 80x24.
-pub(super) fn for_each_lesson_frame(mut check: impl FnMut(&mut Session)) {
+pub(super) fn for_each_lesson_frame(mut check: impl FnMut(&mut Tui)) {
     for lesson in lessons_to_page_through() {
-        let mut session = Session::lesson(&lesson);
-        let guide = session.app.session().unwrap().guide().unwrap();
+        let mut tui = Tui::lesson(&lesson);
+        let guide = tui.app.session().unwrap().guide().unwrap();
         for index in 0..guide.frames().len() {
-            session.app.seek(index);
-            check(&mut session);
+            tui.app.seek(index);
+            check(&mut tui);
         }
     }
 }
@@ -223,8 +217,8 @@ pub(super) struct Frame {
 }
 
 impl Frame {
-    pub(super) fn of(session: &Session) -> Self {
-        let (buf, clicks) = session.draw();
+    pub(super) fn of(tui: &Tui) -> Self {
+        let (buf, clicks) = tui.draw();
         Self { buf, clicks }
     }
 

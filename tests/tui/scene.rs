@@ -4,7 +4,7 @@ use paxoscope::tui::scene::picture::{MessageView, Prominence};
 use paxoscope::tui::scene::{Scene, SceneInput, Spoiler, StatusLineTopic};
 
 use super::fixtures::{TASK_PAGE, for_each_lesson_frame, sample_page, sandbox_after};
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::engine::timeline::link;
 
 /// Returns the kinds of verdict in `scene` that could answer a question.
@@ -43,8 +43,8 @@ fn free_play_shows_every_verdict() {
 #[test]
 fn question_never_gives_its_answer_away_and_neither_does_an_exercise_on_paper() {
     let mut hidden_rejections = 0;
-    for_each_lesson_frame(|session| {
-        let (frame, screen) = (session.frame(), session.scene());
+    for_each_lesson_frame(|tui| {
+        let (frame, screen) = (tui.frame(), tui.scene());
         if !frame.is_exercise() {
             return;
         }
@@ -62,8 +62,8 @@ fn question_never_gives_its_answer_away_and_neither_does_an_exercise_on_paper() 
 
 #[test]
 fn task_suggests_no_message() {
-    let session = sample_page(TASK_PAGE);
-    let scene = session.scene();
+    let tui = sample_page(TASK_PAGE);
+    let scene = tui.scene();
     assert_eq!(scene.history.spoiler, Some(Spoiler::Solution));
     assert_eq!(filled(&scene), [""; 0]);
     assert_eq!(verdicts(&scene), ["quorum"]);
@@ -77,22 +77,22 @@ fn free_play_fills_the_next_message_unless_a_rejection_has_just_arrived() {
 
 #[test]
 fn page_and_its_figure_fill_the_new_reply_and_not_the_next_message() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "T", say: "S", setup: ["elect L0"], kind: Walkthrough(actions: ["deliver L0>A0", "deliver L0>A1"], after: "Done."))"#,
     );
-    session.press_until("space", 3, |session| session.step_number() == 2);
-    assert_eq!(link(session.next_message().unwrap()), "L0>A1");
-    assert_eq!(filled(&session.scene()), ["A0>L0"]);
-    assert_eq!(filled(&Scene::figure(&session.scene())), ["A0>L0"]);
+    tui.press_until("space", 3, |tui| tui.step_number() == 2);
+    assert_eq!(link(tui.next_message().unwrap()), "L0>A1");
+    assert_eq!(filled(&tui.scene()), ["A0>L0"]);
+    assert_eq!(filled(&Scene::figure(&tui.scene())), ["A0>L0"]);
 }
 
 #[test]
 fn task_can_hide_the_last_step_of_its_setup_but_not_those_of_the_learner() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "T", say: "S", hides_last_step: true, setup: ["elect L0", "deliver L0>A0"],
             kind: Task(goal: Active("L0"), hints: ["H"], solution: ["deliver L0>A1", "deliver A0>L0", "deliver A1>L0"]))"#,
     );
     let tells_step = |scene: Scene<'_>| scene.narration.iter().any(|it| it.kind.is_last_step());
-    assert!(!tells_step(session.scene()));
-    assert!(tells_step(session.press("1").scene()));
+    assert!(!tells_step(tui.scene()));
+    assert!(tells_step(tui.press("1").scene()));
 }

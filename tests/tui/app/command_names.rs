@@ -14,19 +14,19 @@ use paxoscope::engine::timeline::{Replay, RunTree, run_from_scenario};
 use proptest::prelude::*;
 
 use crate::common::random_run::Schedule;
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::tui::fixtures::{sandbox, sandbox_after};
 
 /// Names that look like a letter, a value, a slot, a node, or a word within a message.
 const NAMES: [&str; 12] = ["A", "B", "b", "X", "v1", "V1", "1", "42", "C0", "to", "for", "é"];
 
-fn names(session: &Session) -> Vec<String> {
-    let ids = session.world().context().command_ids().sorted();
+fn names(tui: &Tui) -> Vec<String> {
+    let ids = tui.world().context().command_ids().sorted();
     ids.map(|id| id.to_string()).collect()
 }
 
-fn reply(session: &mut Session, line: &str) -> String {
-    session.enter(":", line).app.notice().unwrap().to_owned()
+fn reply(tui: &mut Tui, line: &str) -> String {
+    tui.enter(":", line).app.notice().unwrap().to_owned()
 }
 
 fn run_of(scenario: &str) -> RunTree {
@@ -37,50 +37,50 @@ fn run_of(scenario: &str) -> RunTree {
 
 #[test]
 fn question_creates_only_the_commands_that_it_names() {
-    let mut session = sandbox();
-    session.enter(":", "reach A0 1 X, A1 2 Y, A2 none");
-    assert_eq!(names(session.press("end")), ["X", "Y"]);
-    session.enter(":", "reach A0 1.0 X, A1 2.1 Y, A2 3.0 X");
-    assert_eq!(names(session.press("end")), ["X", "Y"]);
+    let mut tui = sandbox();
+    tui.enter(":", "reach A0 1 X, A1 2 Y, A2 none");
+    assert_eq!(names(tui.press("end")), ["X", "Y"]);
+    tui.enter(":", "reach A0 1.0 X, A1 2.1 Y, A2 3.0 X");
+    assert_eq!(names(tui.press("end")), ["X", "Y"]);
 }
 
 #[test]
 fn name_that_resembles_another_is_a_new_command() {
-    let mut session = sandbox();
-    session.enter(":", "reach A0 1 foo, A1 2 bar, A2 none");
+    let mut tui = sandbox();
+    tui.enter(":", "reach A0 1 foo, A1 2 bar, A2 none");
     for line in ["reach A0 1 foo, A1 2 bar, A2 3 baz", "reach A0 1.0 foo, A1 1.0 fooo"] {
-        assert!(reply(session.press("end"), line).starts_with("No."));
+        assert!(reply(tui.press("end"), line).starts_with("No."));
     }
 }
 
 #[test]
 fn message_is_delivered_by_the_name_on_screen() {
-    let mut session = sandbox();
-    session.enter(":", "reach A0 1 red, A1 2 blue, A2 none");
-    let error = reply(session.press("end"), "deliver L1>A2 p2a(2.1, 1, Blue)");
+    let mut tui = sandbox();
+    tui.enter(":", "reach A0 1 red, A1 2 blue, A2 none");
+    let error = reply(tui.press("end"), "deliver L1>A2 p2a(2.1, 1, Blue)");
     assert!(error.contains("L1>A2 p2a(2.1, 1, blue)"), "{error}");
-    session.press("esc").apply("deliver L1>A2 p2a(2.1, 1, blue)");
+    tui.press("esc").apply("deliver L1>A2 p2a(2.1, 1, blue)");
 }
 
 #[test]
 fn names_of_another_branch_are_free_again() {
-    let mut session = sandbox_after("propose L0 1 red; propose L1 1 blue");
-    session.press("z s enter s enter s enter");
-    assert_eq!(names(&session), ["A", "B", "C"]);
+    let mut tui = sandbox_after("propose L0 1 red; propose L1 1 blue");
+    tui.press("z s enter s enter s enter");
+    assert_eq!(names(&tui), ["A", "B", "C"]);
 }
 
 #[test]
 fn value_is_not_a_name() {
-    let mut session = sandbox_after("put k v1; propose L1 2 v1; propose L0 3 v1");
-    assert_eq!(names(&session), ["A", "v1"]);
-    let error = reply(&mut session, "submit C0 v2");
+    let mut tui = sandbox_after("put k v1; propose L1 2 v1; propose L0 3 v1");
+    assert_eq!(names(&tui), ["A", "v1"]);
+    let error = reply(&mut tui, "submit C0 v2");
     assert!(error.contains("no command `v2`: this run has A, v1."));
 }
 
 #[test]
 fn new_command_gets_the_first_letter_that_is_not_in_use() {
-    let session = sandbox_after("propose L0 1 \"B\"; propose L1 1 put k zz; noop; noop");
-    assert_eq!(names(&session), ["B", "A", "C", "D"]);
+    let tui = sandbox_after("propose L0 1 \"B\"; propose L1 1 put k zz; noop; noop");
+    assert_eq!(names(&tui), ["B", "A", "C", "D"]);
 }
 
 #[test]
@@ -98,14 +98,14 @@ fn every_letter_that_a_long_run_gives_out_can_be_typed() {
 fn file_and_command_line_give_the_same_name() {
     let run = run_of(r#"(format: 2, actions: ["propose L0 1 42"])"#);
     sandbox_after("propose L0 1 42").shows("⟨1, 42⟩");
-    Session::run(&run).shows("⟨1, 42⟩");
+    Tui::run(&run).shows("⟨1, 42⟩");
 }
 
 #[test]
 fn names_of_a_file_go_to_its_first_unnamed_commands() {
     let actions = r#"["noop; propose L0 1 B; noop; noop; submit C0 Ann"]"#;
     let run = run_of(&format!(r#"(format: 2, names: ["Ann", "B", "Cy"], actions: {actions})"#));
-    assert_eq!(names(&Session::run(&run)), ["Ann", "B", "Cy", "A"]);
+    assert_eq!(names(&Tui::run(&run)), ["Ann", "B", "Cy", "A"]);
     for (names, problem) in [(r#""x", "x""#, "listed twice"), (r#""a b""#, "one word")] {
         let error = Scenario::parse("test.ron", &format!("(format: 2, names: [{names}])"));
         assert!(error.unwrap_err().message.contains(problem), "{names}");
@@ -142,17 +142,17 @@ fn command_keeps_its_name_if_a_what_if_leaves_out_an_earlier_one() {
         setup.cluster.leaders = 1;
         let replay = Replay::new(original.run_tree(), &setup).unwrap();
         assert_eq!(replay.run.step_number(), original.step_number() - 1);
-        assert_eq!(names(&Session::run(&replay.run)), [name]);
+        assert_eq!(names(&Tui::run(&replay.run)), [name]);
     }
 }
 
 /// Returns the replay of `actions` without L1, and whether it got to their end.
-fn replay_with_one_leader(actions: &str) -> (Session, bool) {
+fn replay_with_one_leader(actions: &str) -> (Tui, bool) {
     let original = sandbox_after(actions);
     let mut setup = original.run_tree().setup().clone();
     setup.cluster.leaders = 1;
     let replay = Replay::new(original.run_tree(), &setup).unwrap();
-    (Session::run(&replay.run), replay.reaches_step(original.step_number()))
+    (Tui::run(&replay.run), replay.reaches_step(original.step_number()))
 }
 
 #[test]
@@ -180,24 +180,24 @@ fn proposal_without_a_slot_says_so() {
 }
 
 /// Takes a random step, goes back, names a command, or asks a question and enters its answer.
-fn play_one_move(session: &mut Session, rng: &mut Rng, schedule: &mut Schedule) {
+fn play_one_move(tui: &mut Tui, rng: &mut Rng, schedule: &mut Schedule) {
     let [name, other] = [(); 2].map(|()| *rng.pick(&NAMES).unwrap());
     let line = match rng.next_below(24) {
         0 => {
-            session.repeat("left", 1 + rng.next_below(4));
+            tui.repeat("left", 1 + rng.next_below(4));
             return;
         }
         1 => format!("reach A0 1 {name}, A1 2 {other}"),
-        2 if session.step_number() < 25 => format!("reach A1 9.1 {name}"),
+        2 if tui.step_number() < 25 => format!("reach A1 9.1 {name}"),
         3 | 4 => format!("propose L{} 1 {name}", rng.next_below(2)),
         5 => format!("put k {name}<{other}"),
-        _ => format_action(&schedule.next(session.world()).unwrap(), session.world()),
+        _ => format_action(&schedule.next(tui.world()).unwrap(), tui.world()),
     };
-    if session.enter(":", &line).app.overlay().is_some() {
-        session.press("esc");
+    if tui.enter(":", &line).app.overlay().is_some() {
+        tui.press("esc");
     }
     if line.starts_with("reach") {
-        session.press("end");
+        tui.press("end");
     }
 }
 
@@ -255,20 +255,20 @@ proptest! {
 
     #[test]
     fn names_are_unique_stay_and_parse_back(seed: u64) {
-        let (mut session, mut rng) = (sandbox(), Rng::new(seed));
+        let (mut tui, mut rng) = (sandbox(), Rng::new(seed));
         let mut schedule = Schedule::new(seed, Schedule::FAULTS.into_iter().chain([ActionKind::Propose]));
         for turn in 1..=90 {
-            play_one_move(&mut session, &mut rng, &mut schedule);
+            play_one_move(&mut tui, &mut rng, &mut schedule);
             if turn % 30 == 0 {
-                let saved = session.app.session().unwrap().to_scenario().to_ron();
+                let saved = tui.app.session().unwrap().to_scenario().to_ron();
                 let loaded = run_from_scenario(&Scenario::parse("saved.ron", &saved).unwrap());
                 let loaded = loaded.unwrap();
-                assert_eq!(loaded.world(), session.world());
-                session = Session::run(&loaded);
+                assert_eq!(loaded.world(), tui.world());
+                tui = Tui::run(&loaded);
             }
-            assert_names_are_unique_and_stay(session.run_tree());
-            assert_messages_parse_back(session.world());
-            assert_pvalues_parse_back(session.run_tree());
+            assert_names_are_unique_and_stay(tui.run_tree());
+            assert_messages_parse_back(tui.world());
+            assert_pvalues_parse_back(tui.run_tree());
         }
     }
 }

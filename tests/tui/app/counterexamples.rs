@@ -3,16 +3,16 @@
 use paxoscope::engine::protocol::{Bug, BugGroup, Invariant, Slot};
 use paxoscope::engine::syntax::Scenario;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{sandbox, slide};
 
-fn enabled_bugs(session: &Session) -> Vec<Bug> {
-    Vec::from_iter(session.world().context().options.bugs.clone())
+fn enabled_bugs(tui: &Tui) -> Vec<Bug> {
+    Vec::from_iter(tui.world().context().options.bugs.clone())
 }
 
 /// Checks that the current state has the harm of `bug`, and that the screen says so.
-fn assert_shows_harm(session: &mut Session, bug: Bug) {
-    let state = session.run_tree().state();
+fn assert_shows_harm(tui: &mut Tui, bug: Bug) {
+    let state = tui.run_tree().state();
     let violations = state.monitor.violations();
     let is_violated =
         violations.iter().any(|it| bug.violated_invariants().contains(&it.invariant()));
@@ -27,20 +27,20 @@ fn assert_shows_harm(session: &mut Session, bug: Bug) {
         _ => (state.violates_agreement(), "Agreement is broken"),
     };
     assert!(is_harmed, "{bug}");
-    session.shows(caption);
+    tui.shows(caption);
 }
 
 #[test]
 fn two_keys_lead_from_any_bug_to_its_harm_and_a_third_to_its_rule() {
     for &bug in Bug::ALL {
-        let mut session = sandbox();
-        session.enter("!", bug.name()).shows("Press B").shows("[B]");
-        session.press("B").shows("End shows the harm");
-        assert_eq!(enabled_bugs(&session), [bug]);
-        assert_eq!((session.depth(), session.step_number()), (2, 0));
-        assert_shows_harm(session.press("end"), bug);
-        session.shows("[F]").press("F end");
-        let caption = session.run_tree().caption().unwrap();
+        let mut tui = sandbox();
+        tui.enter("!", bug.name()).shows("Press B").shows("[B]");
+        tui.press("B").shows("End shows the harm");
+        assert_eq!(enabled_bugs(&tui), [bug]);
+        assert_eq!((tui.depth(), tui.step_number()), (2, 0));
+        assert_shows_harm(tui.press("end"), bug);
+        tui.shows("[F]").press("F end");
+        let caption = tui.run_tree().caption().unwrap();
         assert!(caption.contains(bug.violated_rule()), "{bug}: {caption}");
     }
 }
@@ -52,50 +52,50 @@ fn captions_fit_in_a_row_and_blame_the_first_faulty_step() {
         for caption in &scenario.captions {
             assert!(caption.text.len() <= 78, "{bug}: {}", caption.text);
         }
-        let mut session = sandbox();
-        session.enter("!", bug.name()).press("B");
-        session.press_until("right", 50, |it| it.run_tree().state().monitor.has_deviated());
-        session.shows("The bug: ");
+        let mut tui = sandbox();
+        tui.enter("!", bug.name()).press("B");
+        tui.press_until("right", 50, |it| it.run_tree().state().monitor.has_deviated());
+        tui.shows("The bug: ");
     }
 }
 
 #[test]
 fn counterexample_is_of_the_latest_bug_that_is_still_on() {
-    let mut session = sandbox();
-    session.does_not_show("[B]").press("B").shows("Press !");
+    let mut tui = sandbox();
+    tui.does_not_show("[B]").press("B").shows("Press !");
     for bug in ["amnesia", "local_reads", "pmax_first", "no_dedup"] {
-        session.enter(":", &format!("option bugs +{bug}")).shows("Press B");
+        tui.enter(":", &format!("option bugs +{bug}")).shows("Press B");
     }
-    session.enter("!", "no_dedup").does_not_show("Press B");
-    assert_eq!(enabled_bugs(session.press("B")), [Bug::PmaxFirst]);
-    assert_eq!(session.press("q").step_number(), 5);
+    tui.enter("!", "no_dedup").does_not_show("Press B");
+    assert_eq!(enabled_bugs(tui.press("B")), [Bug::PmaxFirst]);
+    assert_eq!(tui.press("q").step_number(), 5);
 }
 
 #[test]
 fn counterexample_starts_over_instead_of_stacking() {
-    let mut session = sandbox();
-    session.enter("!", "amnesia").press("B end").does_not_show("[B]");
-    session.press("B");
-    assert_eq!((session.depth(), session.step_number()), (2, 0));
+    let mut tui = sandbox();
+    tui.enter("!", "amnesia").press("B end").does_not_show("[B]");
+    tui.press("B");
+    assert_eq!((tui.depth(), tui.step_number()), (2, 0));
 }
 
 #[test]
 fn run_that_only_has_the_title_of_a_counterexample_is_not_one() {
-    let mut session = sandbox();
-    session.enter("!", "amnesia");
-    session.enter("S", "Counterexample: amnesia").shows("[B]");
-    assert_eq!(session.press("B").depth(), 2);
+    let mut tui = sandbox();
+    tui.enter("!", "amnesia");
+    tui.enter("S", "Counterexample: amnesia").shows("[B]");
+    assert_eq!(tui.press("B").depth(), 2);
 }
 
 #[test]
 fn counterexample_is_withheld_in_a_task_and_in_an_experiment_on_it() {
-    let mut session = Session::lesson(&lesson("common-bugs"));
-    session.press_until(">", 10, Session::is_in_task);
-    session.press("B").shows("could give away");
-    session.enter(":", "option bugs +amnesia");
-    assert!(session.is_in_experiment());
-    session.does_not_show("Press B").does_not_show("[B]");
-    session.press("B").shows("could give away");
+    let mut tui = Tui::lesson(&lesson("common-bugs"));
+    tui.press_until(">", 10, Tui::is_in_task);
+    tui.press("B").shows("could give away");
+    tui.enter(":", "option bugs +amnesia");
+    assert!(tui.is_in_experiment());
+    tui.does_not_show("Press B").does_not_show("[B]");
+    tui.press("B").shows("could give away");
 }
 
 #[test]
@@ -103,57 +103,56 @@ fn menu_shows_the_title_name_and_harm_of_each_bug() {
     for &bug in Bug::ALL {
         let is_safe = bug.violated_invariants().is_empty();
         assert_eq!(bug.group() == BugGroup::Progress, is_safe, "{bug}");
-        let mut session = sandbox();
-        session.press("!").paste(bug.name());
+        let mut tui = sandbox();
+        tui.press("!").paste(bug.name());
         let last_word = bug.group().harm().rsplit(' ').next().unwrap();
         for (width, height) in [(80, 24), (120, 36)] {
-            session.resize(width, height).shows(bug.title());
-            session.shows(&format!("{bug}:")).shows(last_word);
+            tui.resize(width, height).shows(bug.title());
+            tui.shows(&format!("{bug}:")).shows(last_word);
         }
     }
 }
 
 #[test]
 fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
-    let mut session = slide(28, 1);
-    session.press("o down left enter").shows("unsafe quorums");
-    session.shows("[B]").shows("or o to change them").does_not_show("[F]");
-    session.press("F").shows("Press o");
-    session.press("B").shows(" Counterexample  ");
-    session.press("end").shows("Agreement is broken");
-    assert!(session.run_tree().state().violates_agreement());
-    assert_eq!(enabled_bugs(&session), []);
-    session.does_not_show("[F]");
-    session.press("o down right enter");
-    assert!(!session.run_tree().state().violates_agreement());
+    let mut tui = slide(28, 1);
+    tui.press("o down left enter").shows("unsafe quorums");
+    tui.shows("[B]").shows("or o to change them").does_not_show("[F]");
+    tui.press("F").shows("Press o");
+    tui.press("B").shows(" Counterexample  ");
+    tui.press("end").shows("Agreement is broken");
+    assert!(tui.run_tree().state().violates_agreement());
+    assert_eq!(enabled_bugs(&tui), []);
+    tui.does_not_show("[F]");
+    tui.press("o down right enter");
+    assert!(!tui.run_tree().state().violates_agreement());
 }
 
 #[test]
 fn replay_of_a_bug_asks_for_safe_quorums_without_blaming_them() {
-    let mut session = slide(28, 1);
-    session.press("o down left enter !").paste("lower");
-    session.press("down enter F");
-    session.shows("A replay in correct Paxos needs quorums that overlap. Press o");
-    session.press("B").shows("bug enabled");
+    let mut tui = slide(28, 1);
+    tui.press("o down left enter !").paste("lower");
+    tui.press("down enter F");
+    tui.shows("A replay in correct Paxos needs quorums that overlap. Press o");
+    tui.press("B").shows("bug enabled");
 }
 
 #[test]
 fn header_keeps_the_first_broken_rule() {
-    let mut session = slide(20, 1);
-    session.resize(120, 36).press("!").paste("lower");
-    session.press("down enter");
+    let mut tui = slide(20, 1);
+    tui.resize(120, 36).press("!").paste("lower");
+    tui.press("down enter");
     for _ in 0..2 {
-        session.press("page-down").shows("\"accepts only promised\"");
+        tui.press("page-down").shows("\"accepts only promised\"");
     }
-    let violations = session.run_tree().state().monitor.violations();
+    let violations = tui.run_tree().state().monitor.violations();
     assert_eq!(violations[0].invariant(), Invariant::ChosenStaysChosen);
 }
 
 #[test]
 fn header_does_not_blame_a_new_violation_on_one_that_is_over() {
-    let mut session = sandbox();
-    session
-        .resize(120, 36)
+    let mut tui = sandbox();
+    tui.resize(120, 36)
         .apply("option bugs +forget_ballot; elect L0; deliver all; restart A0")
         .apply("option bugs -forget_ballot; elect L0; deliver all; put k a; deliver all")
         .shows("ballot never decreases")
@@ -165,7 +164,7 @@ fn header_does_not_blame_a_new_violation_on_one_that_is_over() {
 
 #[test]
 fn header_blames_the_acceptor_that_hid_a_vote_and_not_the_leader_that_it_misled() {
-    let mut session = sandbox();
-    session.resize(120, 36).apply("option bugs +hide_accepted");
-    session.press("B end").repeat("left", 5).shows("promise reports votes");
+    let mut tui = sandbox();
+    tui.resize(120, 36).apply("option bugs +hide_accepted");
+    tui.press("B end").repeat("left", 5).shows("promise reports votes");
 }

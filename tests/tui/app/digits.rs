@@ -9,7 +9,7 @@ use paxoscope::engine::timeline::{Bundle, RunTree, run_from_scenario, scenario_f
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::tui::app::Key;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::engine::timeline::link;
 use crate::rounds;
 
@@ -55,8 +55,8 @@ fn held_message_gives_up_its_digit_until_it_can_be_delivered() {
 fn next_message_waits_for_a_free_digit_and_space_delivers_it() {
     let all_in_use = "elect L0; elect L0; elect L0; slow L0; put k v";
     assert_eq!(digits_after(all_in_use), "L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2");
-    let mut session = sandbox_after(all_in_use);
-    let delivered = session.press("space").run_tree().last_action();
+    let mut tui = sandbox_after(all_in_use);
+    let delivered = tui.press("space").run_tree().last_action();
     assert_eq!(link(delivered.unwrap().envelope().unwrap()), "C0>R0");
 }
 
@@ -65,8 +65,8 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
     let mut shortages = 0;
     for seed in 0..rounds(3) {
         let mut before = BTreeMap::new();
-        play_at_random(seed, (80, 24), |session| {
-            let run = session.run_tree().clone();
+        play_at_random(seed, (80, 24), |tui| {
+            let run = tui.run_tree().clone();
             let after = digits(&run);
             let is_deliverable = |it: &Envelope| run.world().check_deliverable(it).is_ok();
             assert!(after.keys().all(is_deliverable), "seed {seed}");
@@ -86,7 +86,7 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
             shortages += usize::from(waiting > 9);
 
             for (width, height) in [(80, 24), (120, 36)] {
-                for (envelope, digit) in Frame::of(session.resize(width, height)).digits() {
+                for (envelope, digit) in Frame::of(tui.resize(width, height)).digits() {
                     assert_eq!(digit, char::from(b'0' + after[&envelope]), "seed {seed}");
                 }
             }
@@ -103,8 +103,8 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
 #[test]
 fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
     let mut before = (String::new(), BTreeMap::new());
-    for_each_lesson_frame(|session| {
-        let frame = session.frame();
+    for_each_lesson_frame(|tui| {
+        let frame = tui.frame();
         let (page, after) = (format!("{}/{}", frame.lesson.id, frame.page), digits(&frame.run));
         if frame.task().is_some() {
             let mut shown: Vec<_> = after.values().copied().collect();
@@ -122,12 +122,12 @@ fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
 
 #[test]
 fn digit_delivers_a_message_that_is_only_a_dot() {
-    let mut session = sandbox_after("put k 1; put k 2; put k 3; put k 4");
-    let frame = Frame::of(&session);
+    let mut tui = sandbox_after("put k 1; put k 2; put k 3; put k 4");
+    let frame = Frame::of(&tui);
     let (envelope, _) = frame.dots().next().unwrap();
-    let digit = digits(session.run_tree())[envelope];
-    session.press(&digit.to_string());
-    assert_eq!(session.run_tree().last_action(), Some(&Action::Deliver(envelope.clone())));
+    let digit = digits(tui.run_tree())[envelope];
+    tui.press(&digit.to_string());
+    assert_eq!(tui.run_tree().last_action(), Some(&Action::Deliver(envelope.clone())));
 }
 
 #[test]
@@ -136,20 +136,20 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
     let template = include_str!("../../../assets/lesson-template.ron");
     let template = Arc::new(Lesson::parse("template.ron", template).unwrap());
     for lesson in built_in_lessons().iter().chain([&template]) {
-        let mut session = Session::lesson(lesson);
-        let frames = session.lesson_frames();
+        let mut tui = Tui::lesson(lesson);
+        let frames = tui.lesson_frames();
         for (index, task) in frames.iter().enumerate().filter(|(_, frame)| frame.task().is_some()) {
-            session.app.seek(index);
+            tui.app.seek(index);
             let solution =
                 frames[index + 1].run.actions().split_off(task.run.step_number() as usize);
             for action in solution {
-                if !session.is_in_task() {
+                if !tui.is_in_task() {
                     break;
                 }
-                let frame = Frame::of(&session);
+                let frame = Frame::of(&tui);
                 let Action::Deliver(envelope) = &action else {
-                    let line = paxoscope::engine::syntax::format_action(&action, session.world());
-                    session.apply(&line);
+                    let line = paxoscope::engine::syntax::format_action(&action, tui.world());
+                    tui.apply(&line);
                     continue;
                 };
                 let Some(digit) = frame.digits().get(envelope).copied() else {
@@ -157,10 +157,10 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
                     break;
                 };
                 // `press` would wait for the dead-end search.
-                _ = session.app.handle_key(Key::Char(digit));
+                _ = tui.app.handle_key(Key::Char(digit));
                 deliveries += 1;
             }
-            assert!(!session.is_in_experiment(), "{}/{}", lesson.id, task.page);
+            assert!(!tui.is_in_experiment(), "{}/{}", lesson.id, task.page);
         }
     }
     assert!(problems.is_empty(), "{}", problems.join("\n"));
@@ -169,42 +169,42 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
 
 #[test]
 fn prompt_for_a_message_shows_the_digits_on_a_page_too() {
-    let mut session = sample_page(2);
-    assert!(Frame::of(&session).digits().is_empty());
-    let digits = Frame::of(session.press("d")).digits();
+    let mut tui = sample_page(2);
+    assert!(Frame::of(&tui).digits().is_empty());
+    let digits = Frame::of(tui.press("d")).digits();
     let (envelope, digit) = digits.into_iter().next_back().unwrap();
-    session.press(&digit.to_string());
-    assert_eq!(session.run_tree().last_action(), Some(&Action::Drop(envelope)));
+    tui.press(&digit.to_string());
+    assert_eq!(tui.run_tree().last_action(), Some(&Action::Drop(envelope)));
 }
 
 #[test]
 fn first_digit_on_a_slide_shows_the_digits_and_the_second_delivers() {
-    let mut session = slide(31, 1);
-    let page = session.text();
-    let digits = Frame::of(session.press("3")).digits();
-    let delivered = session.press("3").run_tree().last_action().and_then(Action::envelope);
+    let mut tui = slide(31, 1);
+    let page = tui.text();
+    let digits = Frame::of(tui.press("3")).digits();
+    let delivered = tui.press("3").run_tree().last_action().and_then(Action::envelope);
     assert_eq!(digits[delivered.unwrap()], '3');
-    assert_eq!(session.press("q").text(), page);
+    assert_eq!(tui.press("q").text(), page);
 }
 
 #[test]
 fn digit_on_any_page_shows_the_digits_or_says_why_not() {
     let mut experiments = 0;
-    for_each_lesson_frame(|session| {
-        if session.frame().is_exercise() || session.frame().is_result() {
+    for_each_lesson_frame(|tui| {
+        if tui.frame().is_exercise() || tui.frame().is_result() {
             return;
         }
-        let last_action = session.run_tree().last_action().cloned();
-        if !session.press("9").is_in_experiment() {
-            let notice = session.app.notice().unwrap();
+        let last_action = tui.run_tree().last_action().cloned();
+        if !tui.press("9").is_in_experiment() {
+            let notice = tui.app.notice().unwrap();
             assert!(notice.contains("no message") || notice.contains("No choice"), "{notice}");
             return;
         }
-        assert_eq!(session.run_tree().last_action(), last_action.as_ref());
-        let frame = Frame::of(session);
-        let has_numbered_dot = (1..=9).any(|digit| session.text().contains(&format!("{digit}●")));
+        assert_eq!(tui.run_tree().last_action(), last_action.as_ref());
+        let frame = Frame::of(tui);
+        let has_numbered_dot = (1..=9).any(|digit| tui.text().contains(&format!("{digit}●")));
         assert!(has_numbered_dot || !frame.digits().is_empty(), "{frame}");
-        assert!(!session.press("left").is_in_experiment());
+        assert!(!tui.press("left").is_in_experiment());
         experiments += 1;
     });
     assert!(experiments > 100);

@@ -9,7 +9,7 @@ use paxoscope::engine::sim::Notation;
 use paxoscope::lesson::lesson_frames;
 use paxoscope::tui::scene::{MainContent, StatusLineTopic};
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::sample;
 use crate::tui::fixtures::{Frame, slide};
 
@@ -18,11 +18,8 @@ const FAULTS: [&str; 6] = ["c enter", "c A 0", "n L 0 A 0 enter", "p enter", "D"
 const MAX_STEPS: usize = 40;
 
 /// Returns the replicas, leaders and acceptors that the lines on some topics name.
-fn named_processes(
-    session: &Session,
-    is_topic: impl Fn(StatusLineTopic) -> bool,
-) -> Vec<ProcessId> {
-    let lines = session.scene().narration.into_iter();
+fn named_processes(tui: &Tui, is_topic: impl Fn(StatusLineTopic) -> bool) -> Vec<ProcessId> {
+    let lines = tui.scene().narration.into_iter();
     let lines = lines.filter(|it| is_topic(it.kind));
     let text = lines.map(|it| it.text).join(" ").replace(Notation::is_mark, "");
     let words = text.split(|symbol: char| !symbol.is_alphanumeric());
@@ -31,17 +28,17 @@ fn named_processes(
 }
 
 /// Returns the number of names that it has checked.
-fn assert_named_processes_are_drawn(session: &Session) -> usize {
-    let frame = Frame::of(session);
+fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
+    let frame = Frame::of(tui);
     let text = frame.to_string();
-    let has_diagram = matches!(session.scene().main_content, MainContent::Panels(_));
-    let mut named = named_processes(session, |it| it == StatusLineTopic::Next);
+    let has_diagram = matches!(tui.scene().main_content, MainContent::Panels(_));
+    let mut named = named_processes(tui, |it| it == StatusLineTopic::Next);
     // A slide gives up its picture for a role that it omits only once the step is taken.
-    let roles = session.nodes().into_iter().map(ProcessGroup::of_process).collect_vec();
+    let roles = tui.nodes().into_iter().map(ProcessGroup::of_process).collect_vec();
     named.retain(|&it| {
         matches!(it, ProcessId::Replica(_)) || roles.contains(&ProcessGroup::of_process(it))
     });
-    named.extend(named_processes(session, StatusLineTopic::is_last_step));
+    named.extend(named_processes(tui, StatusLineTopic::is_last_step));
     for &process in &named {
         let name = process.to_string();
         let has_box = frame.nodes().any(|(it, _)| it == process);
@@ -58,83 +55,82 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
     let frames = lesson_frames(&lesson("slides")).unwrap();
     // A plot leaves out its messages and their narration.
     let untimed = frames.iter().positions(|it| it.timed_part.is_none());
-    let mut session = slide(1, 1);
+    let mut tui = slide(1, 1);
     let mut names = BTreeMap::from(FAULTS.map(|keys| (keys, 0)));
     for (index, keys) in sample(untimed.cartesian_product(FAULTS)) {
-        session.app.seek(index);
+        tui.app.seek(index);
         let (key, target) = keys.split_at(1);
-        if session.press(key).app.was_input_rejected() || !session.press(target).is_in_experiment()
-        {
+        if tui.press(key).app.was_input_rejected() || !tui.press(target).is_in_experiment() {
             continue;
         }
         for _ in 0..MAX_STEPS {
-            *names.entry(keys).or_default() += assert_named_processes_are_drawn(&session);
-            if session.scene().next_action.is_none() {
+            *names.entry(keys).or_default() += assert_named_processes_are_drawn(&tui);
+            if tui.scene().next_action.is_none() {
                 break;
             }
-            session.press("space");
+            tui.press("space");
         }
-        session.press("q");
+        tui.press("q");
     }
     assert!(names.values().all(|&count| count > 50), "{names:?}");
 }
 
 #[test]
 fn log_survives_the_crash_of_its_leader_and_moves_no_box() {
-    let mut session = slide(32, 1);
-    let boxes = Frame::of(session.press("c L 0")).nodes().collect_vec();
-    session.press_until("page-down", 30, |it| it.text().contains("Last: R2"));
+    let mut tui = slide(32, 1);
+    let boxes = Frame::of(tui.press("c L 0")).nodes().collect_vec();
+    tui.press_until("page-down", 30, |it| it.text().contains("Last: R2"));
     for replica in ["R0", "R1", "R2"] {
-        session.shows(&format!(" {replica}      A "));
+        tui.shows(&format!(" {replica}      A "));
     }
-    assert_eq!(Frame::of(&session).nodes().collect_vec(), boxes);
+    assert_eq!(Frame::of(&tui).nodes().collect_vec(), boxes);
 }
 
 #[test]
 fn log_is_left_out_until_a_replica_takes_part() {
-    let mut session = slide(28, 1);
-    session.press("c L 0").shows("Leader L1").does_not_show("Log");
-    session.press("s enter").shows("Log");
+    let mut tui = slide(28, 1);
+    tui.press("c L 0").shows("Leader L1").does_not_show("Log");
+    tui.press("s enter").shows("Log");
 }
 
 #[test]
 fn reported_vote_is_in_the_box_of_its_acceptor() {
-    let mut session = slide(28, 1);
-    session.press("v end").shows("A1 reported ⟨0.0, 1, A⟩");
-    let contents = Frame::of(&session).box_contents("A1".parse().unwrap());
+    let mut tui = slide(28, 1);
+    tui.press("v end").shows("A1 reported ⟨0.0, 1, A⟩");
+    let contents = Frame::of(&tui).box_contents("A1".parse().unwrap());
     assert!(contents.contains("accepted:[⟨0.0,1,A⟩]"), "{contents}");
 }
 
 #[test]
 fn duel_is_about_the_command_that_is_under_way() {
     for page in [6, 30, 31, 32, 33, 34] {
-        let mut session = slide(page, 1);
-        let commands = session.world().context().commands.len();
-        session.press("D").repeat(">", 10).shows("slot 1 undecided");
-        assert_eq!(session.world().context().commands.len(), commands, "slide {page}");
-        assert_eq!(session.run_tree().history().last_slot(), Some(Slot(1)));
+        let mut tui = slide(page, 1);
+        let commands = tui.world().context().commands.len();
+        tui.press("D").repeat(">", 10).shows("slot 1 undecided");
+        assert_eq!(tui.world().context().commands.len(), commands, "slide {page}");
+        assert_eq!(tui.run_tree().history().last_slot(), Some(Slot(1)));
     }
 }
 
 #[test]
 fn duel_takes_no_command_from_behind_a_partition() {
     let cut = "partition C0 R0 | L0 L1 R1 A0 A1 A2 C1";
-    let mut session = Session::sandbox(Cluster { clients: 2, ..Cluster::default() });
-    session.apply(&format!("elect L0; deliver all; {cut}; put k a; deliver all"));
-    let leaders = session.press("D").world().leaders();
+    let mut tui = Tui::sandbox(Cluster { clients: 2, ..Cluster::default() });
+    tui.apply(&format!("elect L0; deliver all; {cut}; put k a; deliver all"));
+    let leaders = tui.press("D").world().leaders();
     assert!(leaders.iter().all(|it| it.state.proposals.is_empty()));
 }
 
 #[test]
 fn leader_that_joins_the_picture_has_the_fields_of_its_peer() {
-    let mut session = slide(20, 1);
-    let contents = Frame::of(session.press("s enter space")).box_contents("L1".parse().unwrap());
+    let mut tui = slide(20, 1);
+    let contents = Frame::of(tui.press("s enter space")).box_contents("L1".parse().unwrap());
     assert!(contents.contains("ballot_num"), "{contents}");
 }
 
 #[test]
 fn log_stays_when_a_panel_opens() {
-    let mut session = slide(32, 1);
-    session.press("c L 0").repeat("space", 13);
-    assert!(assert_named_processes_are_drawn(session.press("tab")) > 0);
+    let mut tui = slide(32, 1);
+    tui.press("c L 0").repeat("space", 13);
+    assert!(assert_named_processes_are_drawn(tui.press("tab")) > 0);
 }

@@ -4,41 +4,41 @@ use paxoscope::engine::protocol::Cluster;
 use paxoscope::lesson::FrameKind;
 use paxoscope::tui::app::{Overlay, Picker};
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 
 /// The expected entry must be among this many.
 const MAX_RANK: usize = 3;
 
-fn sandbox() -> Session {
-    Session::sandbox(Cluster::default())
+fn sandbox() -> Tui {
+    Tui::sandbox(Cluster::default())
 }
 
-fn search(query: &str) -> Session {
-    let mut session = sandbox();
-    session.press("/").paste(query);
-    session
+fn search(query: &str) -> Tui {
+    let mut tui = sandbox();
+    tui.press("/").paste(query);
+    tui
 }
 
-fn picker(session: &Session) -> &Picker {
-    let Some(Overlay::Picker(picker)) = session.app.overlay() else {
-        panic!("the FAQ is not open:\n{}", session.text())
+fn picker(tui: &Tui) -> &Picker {
+    let Some(Overlay::Picker(picker)) = tui.app.overlay() else {
+        panic!("the FAQ is not open:\n{}", tui.text())
     };
     picker
 }
 
-fn listed(session: &Session) -> Vec<String> {
-    let entries = picker(session).visible_entries().into_iter();
+fn listed(tui: &Tui) -> Vec<String> {
+    let entries = picker(tui).visible_entries().into_iter();
     entries.map(|entry| entry.label.clone()).collect()
 }
 
 /// Describes each `query | title` line of `table` whose entry is not listed near the top.
 fn misses(table: &str) -> Vec<String> {
-    let mut session = search("");
+    let mut tui = search("");
     let mut misses = Vec::new();
     for line in table.lines().filter(|line| !line.starts_with('#')) {
         let (query, title) = line.split_once(" | ").unwrap();
-        session.app.set_input_text(query);
-        let mut titles = listed(&session);
+        tui.app.set_input_text(query);
+        let mut titles = listed(&tui);
         titles.truncate(MAX_RANK);
         if !titles.iter().any(|listed| listed == title) {
             misses.push(format!("{query}: expected {title:?}, but got {titles:?}"));
@@ -67,12 +67,12 @@ fn student_questions_rank_their_answer_near_the_top() {
 
 #[test]
 fn every_title_and_phrasing_lists_its_entry_first() {
-    let mut session = search("");
+    let mut tui = search("");
     for page in &lesson("faq").pages {
         let Some(listing) = &page.faq else { continue };
         for query in listing.phrasings.iter().chain([&page.title]) {
-            session.app.set_input_text(query);
-            assert_eq!(listed(&session)[0], page.title.as_str(), "{query}");
+            tui.app.set_input_text(query);
+            assert_eq!(listed(&tui)[0], page.title.as_str(), "{query}");
         }
     }
 }
@@ -101,19 +101,19 @@ fn only_the_best_few_matches_are_listed() {
 #[test]
 fn good_and_poor_matches_have_the_same_heading() {
     for query in ["lease", "Does my landlord allow a toaster under the lease?"] {
-        let mut session = search(query);
-        session.shows("Nearest questions").shows("What is a lease?");
-        session.app.set_input_text("");
-        session.shows("Type a question");
+        let mut tui = search(query);
+        tui.shows("Nearest questions").shows("What is a lease?");
+        tui.app.set_input_text("");
+        tui.shows("Type a question");
     }
 }
 
 #[test]
 fn general_answer_ranks_above_the_experiment_on_this_run() {
-    let mut session = sandbox();
-    session.enter(":", "elect L0; deliver all").press("/");
-    session.paste("leader crashes");
-    assert_eq!(listed(&session)[0], "What if the leader crashes?");
+    let mut tui = sandbox();
+    tui.enter(":", "elect L0; deliver all").press("/");
+    tui.paste("leader crashes");
+    assert_eq!(listed(&tui)[0], "What if the leader crashes?");
 }
 
 #[test]
@@ -130,8 +130,8 @@ fn terms_of_other_courses_find_the_entries_that_use_ours() {
 
 #[test]
 fn marks_terms_and_lessons_are_found_but_not_listed_for_browsing() {
-    let mut session = search("");
-    let browsed = listed(&session);
+    let mut tui = search("");
+    let browsed = listed(&tui);
     for (query, label) in [
         ("what does A? mean", "Legend: A  (A)  A?"),
         ("⊘", "Legend: ⊘ lost"),
@@ -142,8 +142,8 @@ fn marks_terms_and_lessons_are_found_but_not_listed_for_browsing() {
         ("is ballot 1.0 > 0.1?", "How are ballots compared?"),
         (">=", "Can an acceptor vote without a p1a?"),
     ] {
-        session.app.set_input_text(query);
-        let titles = listed(&session);
+        tui.app.set_input_text(query);
+        let titles = listed(&tui);
         assert!(titles.iter().take(2).any(|it| it == label), "{query}: {titles:?}");
         assert!(!browsed.contains(&label.to_owned()));
     }
@@ -151,80 +151,80 @@ fn marks_terms_and_lessons_are_found_but_not_listed_for_browsing() {
 
 #[test]
 fn definition_opens_the_help_and_a_lessons_page_opens_its_run() {
-    let mut session = sandbox();
-    session.enter("/", "⊘").shows("Legend").shows("reverse video");
-    session.press("esc").enter("/", "Page: The scout");
-    assert_eq!(session.frame().lesson.id, "leader-election");
+    let mut tui = sandbox();
+    tui.enter("/", "⊘").shows("Legend").shows("reverse video");
+    tui.press("esc").enter("/", "Page: The scout");
+    assert_eq!(tui.frame().lesson.id, "leader-election");
 }
 
 #[test]
 fn query_without_matches_shows_all_topics() {
-    let mut session = search("What about my toaster?");
-    session.shows("No match").shows("Basics and terminology").shows("Implementing Paxos");
-    assert!(picker(&session).selected_entry().unwrap().is_folder());
+    let mut tui = search("What about my toaster?");
+    tui.shows("No match").shows("Basics and terminology").shows("Implementing Paxos");
+    assert!(picker(&tui).selected_entry().unwrap().is_folder());
 }
 
 #[test]
 fn one_known_word_is_enough_for_a_match() {
-    let session = search("Could my toaster be Byzantine?");
-    assert_eq!(listed(&session), ["What if a node lies?"]);
+    let tui = search("Could my toaster be Byzantine?");
+    assert_eq!(listed(&tui), ["What if a node lies?"]);
 }
 
 #[test]
 fn opening_a_topic_lists_its_questions_and_closes_the_previous_topic() {
     let question = "Why does Paxos need a majority?".to_owned();
-    let mut session = search("");
-    assert!(!listed(&session).contains(&question));
-    session.pick("Quorums");
-    assert!(listed(&session).contains(&question));
-    session.pick("Network faults");
-    assert!(!listed(&session).contains(&question));
-    session.press("down enter");
-    assert_eq!(session.frame().page_spec().title.as_str(), "What if a message is lost?");
+    let mut tui = search("");
+    assert!(!listed(&tui).contains(&question));
+    tui.pick("Quorums");
+    assert!(listed(&tui).contains(&question));
+    tui.pick("Network faults");
+    assert!(!listed(&tui).contains(&question));
+    tui.press("down enter");
+    assert_eq!(tui.frame().page_spec().title.as_str(), "What if a message is lost?");
 }
 
 #[test]
 fn answer_plays_to_its_end_and_returns_to_the_page() {
-    let mut session = Session::pages(r#"Page(title: "My page", say: "Text.")"#);
-    let page = session.text();
-    session.enter("/", "amnesia").shows("It must not rejoin");
+    let mut tui = Tui::pages(r#"Page(title: "My page", say: "Text.")"#);
+    let page = tui.text();
+    tui.enter("/", "amnesia").shows("It must not rejoin");
     for _ in 0..30 {
-        if session.text().contains("Agreement is violated") {
+        if tui.text().contains("Agreement is violated") {
             break;
         }
-        session.press("space");
+        tui.press("space");
     }
-    session.shows("Agreement is violated").press("space");
-    assert_eq!(session.text(), page);
+    tui.shows("Agreement is violated").press("space");
+    assert_eq!(tui.text(), page);
 }
 
 #[test]
 fn leaving_an_answer_returns_to_the_run() {
-    let mut session = sandbox();
-    session.press("space space").enter("/", "livelock").press("q");
-    assert_eq!(session.run_tree().step_number(), 2);
+    let mut tui = sandbox();
+    tui.press("space space").enter("/", "livelock").press("q");
+    assert_eq!(tui.run_tree().step_number(), 2);
 }
 
 #[test]
 fn questions_related_to_the_page_come_first() {
     let title = "What is a lease?";
     let page = format!(r#"Page(title: "My page", say: "Text.", related_questions: ["{title}"])"#);
-    let mut session = Session::pages(&page);
-    session.press("/").shows("About this page");
-    assert_eq!(listed(&session)[0], title);
+    let mut tui = Tui::pages(&page);
+    tui.press("/").shows("About this page");
+    assert_eq!(listed(&tui)[0], title);
 }
 
 #[test]
 fn chosen_commands_entry_reflects_the_current_state() {
-    let mut session = search("chosen yet");
-    session.press("enter").shows("Not yet");
-    session.enter(":", "propose L0 1 Put x 1; elect L0; deliver all");
-    session.enter("/", "chosen yet").shows("Is anything chosen yet? Yes: A for slot 1.");
+    let mut tui = search("chosen yet");
+    tui.press("enter").shows("Not yet");
+    tui.enter(":", "propose L0 1 Put x 1; elect L0; deliver all");
+    tui.enter("/", "chosen yet").shows("Is anything chosen yet? Yes: A for slot 1.");
 }
 
 #[test]
 fn chosen_commands_are_hidden_until_the_question_is_answered() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(
             title: "Predict",
             setup: ["propose L0 1 Put x 1; elect L0; deliver all"],
@@ -235,54 +235,54 @@ fn chosen_commands_are_hidden_until_the_question_is_answered() {
             ),
         )"#,
     );
-    assert!(!session.text().contains("A is chosen"));
-    session.enter("/", "chosen yet").shows("Answer the question on this page first.");
-    session.press("page-down").shows("A is chosen");
+    assert!(!tui.text().contains("A is chosen"));
+    tui.enter("/", "chosen yet").shows("Answer the question on this page first.");
+    tui.press("page-down").shows("A is chosen");
 }
 
 #[test]
 fn leader_can_be_crashed_from_the_faq() {
-    let mut session = sandbox();
-    session.enter(":", "elect L0; deliver all").enter("/", "What if the leader crashes now");
+    let mut tui = sandbox();
+    tui.enter(":", "elect L0; deliver all").enter("/", "What if the leader crashes now");
     let leader = "L0".parse().unwrap();
-    assert!(!session.run_tree().world().is_up(leader));
+    assert!(!tui.run_tree().world().is_up(leader));
 }
 
 /// Opens a lesson whose second page is an FAQ entry with `fields`, and looks that entry up.
-fn open_custom_answer(fields: &str) -> Session {
-    let mut session = Session::pages(&format!(
+fn open_custom_answer(fields: &str) -> Tui {
+    let mut tui = Tui::pages(&format!(
         r#"Page(title: "My page", say: "Text.", setup: ["elect L0"]),
         Page(title: "Why zebras?", faq: (topic: "Zoo", keywords: ["zebra"]), {fields})"#
     ));
-    let source = session.frame().lesson.source().to_owned();
-    _ = session.app.open_file_contents("test.ron", &source);
-    session.enter("/", "zebra");
-    session
+    let source = tui.frame().lesson.source().to_owned();
+    _ = tui.app.open_file_contents("test.ron", &source);
+    tui.enter("/", "zebra");
+    tui
 }
 
 #[test]
 fn answer_without_text_opens_and_closes_at_either_end() {
     for key in ["space", "left"] {
-        let mut session = open_custom_answer("");
-        session.shows("Why zebras?");
-        assert_eq!(session.frame().run.step_number(), 1);
-        session.press(key).shows("My page");
+        let mut tui = open_custom_answer("");
+        tui.shows("Why zebras?");
+        assert_eq!(tui.frame().run.step_number(), 1);
+        tui.press(key).shows("My page");
     }
 }
 
 #[test]
 fn faq_entry_with_a_quiz_shows_feedback_before_closing() {
-    let mut session = open_custom_answer(
+    let mut tui = open_custom_answer(
         r#"kind: Question(
             ask: "Are they striped?",
             right: (text: "Yes", why: "In black and white."),
             wrong: [(text: "No", why: "Look again.")],
         )"#,
     );
-    let FrameKind::Question(choices) = &session.frame().kind else {
-        panic!("no question is open:\n{}", session.text())
+    let FrameKind::Question(choices) = &tui.frame().kind else {
+        panic!("no question is open:\n{}", tui.text())
     };
     let digit = 1 + choices.iter().position(|it| it.is_correct).unwrap();
-    session.press(&digit.to_string()).shows("Right. In black and white.");
-    session.press("space").shows("My page");
+    tui.press(&digit.to_string()).shows("Right. In black and white.");
+    tui.press("space").shows("My page");
 }

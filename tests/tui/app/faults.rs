@@ -4,13 +4,13 @@ use paxoscope::engine::protocol::{AcceptorId, Cluster, LeaderId, Slot};
 use paxoscope::tui::app::ClickTarget;
 use paxoscope::tui::scene::picture::MessageState;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 
 use crate::tui::fixtures::{Frame, cluster, sandbox, sandbox_after};
 
 /// Returns the names of the acceptors that L0 can reach.
-fn reachable_from_l0(session: &Session) -> Vec<String> {
-    let world = session.world();
+fn reachable_from_l0(tui: &Tui) -> Vec<String> {
+    let world = tui.world();
     let acceptors = world.cluster().acceptors();
     let reachable = acceptors.filter(|id| world.are_connected(LeaderId(0).into(), (*id).into()));
     reachable.map(|id| id.to_string()).collect()
@@ -18,47 +18,47 @@ fn reachable_from_l0(session: &Session) -> Vec<String> {
 
 #[test]
 fn crashed_acceptor_shows_its_disk_and_recovers_from_it() {
-    let mut session = sandbox_after("elect L0; deliver all");
-    session.press("c A 1").shows("CRASHED").shows("on disk");
-    let contents = Frame::of(&session).box_contents(AcceptorId(1).into());
+    let mut tui = sandbox_after("elect L0; deliver all");
+    tui.press("c A 1").shows("CRASHED").shows("on disk");
+    let contents = Frame::of(&tui).box_contents(AcceptorId(1).into());
     assert!(contents.contains("ballot_num:0.0"), "{contents}");
-    session.press("r enter").does_not_show("CRASHED");
-    assert!(session.world().acceptors()[1].state.ballot_num.is_some());
+    tui.press("r enter").does_not_show("CRASHED");
+    assert!(tui.world().acceptors()[1].state.ballot_num.is_some());
 }
 
 #[test]
 fn crashed_leader_lists_the_fields_it_lost() {
-    let mut session = sandbox_after("elect L0; deliver all");
-    session.press("c enter").shows("active: lost");
-    assert!(!session.is_up("L0"), "the active leader is the default target");
+    let mut tui = sandbox_after("elect L0; deliver all");
+    tui.press("c enter").shows("active: lost");
+    assert!(!tui.is_up("L0"), "the active leader is the default target");
 }
 
 #[test]
 fn space_alone_replaces_a_crashed_leader() {
-    let mut session = sandbox_after("elect L0; deliver all; crash L0");
-    session.press_until("space", 40, |session| session.is_active(1));
+    let mut tui = sandbox_after("elect L0; deliver all; crash L0");
+    tui.press_until("space", 40, |tui| tui.is_active(1));
 }
 
 #[test]
 fn crash_takes_down_all_roles_of_a_server() {
-    let mut session = Session::sandbox(Cluster::new_colocated(3, 1));
-    session.press("c A 1");
-    assert!(["R1", "L1", "A1"].iter().all(|name| !session.is_up(name)));
+    let mut tui = Tui::sandbox(Cluster::new_colocated(3, 1));
+    tui.press("c A 1");
+    assert!(["R1", "L1", "A1"].iter().all(|name| !tui.is_up(name)));
 }
 
 #[test]
 fn node_prompt_waits_for_a_second_digit_in_a_large_cluster() {
-    let mut session = Session::sandbox(cluster(13, 1, 1));
-    session.press("c A 1 2 c A 1 enter");
-    assert!(!session.is_up("A12") && !session.is_up("A1"));
-    assert_eq!(session.step_number(), 2);
+    let mut tui = Tui::sandbox(cluster(13, 1, 1));
+    tui.press("c A 1 2 c A 1 enter");
+    assert!(!tui.is_up("A12") && !tui.is_up("A1"));
+    assert_eq!(tui.step_number(), 2);
 }
 
 #[test]
 fn node_name_without_an_action_changes_nothing() {
-    let mut session = sandbox_after("elect L0");
-    session.press("A 2").shows("Type the action first");
-    assert_eq!(session.step_number(), 1);
+    let mut tui = sandbox_after("elect L0");
+    tui.press("A 2").shows("Type the action first");
+    assert_eq!(tui.step_number(), 1);
 }
 
 #[test]
@@ -73,19 +73,19 @@ fn impossible_faults_are_rejected_with_a_reason() {
         ("e A 0", "A0 is not a leader."),
         ("f w L 0", "L0 is not an acceptor."),
     ] {
-        let mut session = sandbox();
-        session.press(keys).shows(reason);
-        assert_eq!(session.step_number(), 0, "{keys}");
+        let mut tui = sandbox();
+        tui.press(keys).shows(reason);
+        assert_eq!(tui.step_number(), 0, "{keys}");
     }
 }
 
 #[test]
 fn dropped_message_is_marked_and_can_be_resent() {
-    let mut session = sandbox_after("elect L0");
-    session.press("d 2").shows("⊘").shows("lost");
-    assert_eq!(session.run_tree().messages_in_flight().count(), 2);
-    session.press("f y enter").shows("L0 p1a(0.0)");
-    assert_eq!(session.run_tree().messages_in_flight().count(), 3);
+    let mut tui = sandbox_after("elect L0");
+    tui.press("d 2").shows("⊘").shows("lost");
+    assert_eq!(tui.run_tree().messages_in_flight().count(), 2);
+    tui.press("f y enter").shows("L0 p1a(0.0)");
+    assert_eq!(tui.run_tree().messages_in_flight().count(), 3);
 }
 
 #[test]
@@ -98,8 +98,8 @@ fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
     for (fault, reason) in
         [("crash A1", "A1 is down"), ("partition A1", "a partition separates L0 from A1")]
     {
-        let mut session = sandbox_after(&format!("elect L0; {fault}"));
-        let scene = session.scene();
+        let mut tui = sandbox_after(&format!("elect L0; {fault}"));
+        let scene = tui.scene();
         let held = scene
             .picture
             .messages
@@ -108,41 +108,41 @@ fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
             .unwrap();
         assert_eq!(held.digit, None);
         let target = ClickTarget::Message(held.envelope.clone());
-        session.click(&target);
-        session.shows(reason);
+        tui.click(&target);
+        tui.shows(reason);
     }
 }
 
 #[test]
 fn partition_shows_which_side_has_a_quorum_until_it_heals() {
-    let mut session = sandbox();
-    session.press("n L 0 space A 0 enter");
-    session.shows("║").shows("no quorum: 1 of 3").shows("quorum: 2 of 3");
-    assert_eq!(reachable_from_l0(&session), ["A0"]);
-    session.press("h").does_not_show("quorum:");
-    assert_eq!(reachable_from_l0(&session), ["A0", "A1", "A2"]);
+    let mut tui = sandbox();
+    tui.press("n L 0 space A 0 enter");
+    tui.shows("║").shows("no quorum: 1 of 3").shows("quorum: 2 of 3");
+    assert_eq!(reachable_from_l0(&tui), ["A0"]);
+    tui.press("h").does_not_show("quorum:");
+    assert_eq!(reachable_from_l0(&tui), ["A0", "A1", "A2"]);
 }
 
 #[test]
 fn cut_links_accumulate_and_are_restored_individually() {
-    let mut session = sandbox_after("elect L0");
-    session.press("x 1 x 2").shows("Links cut");
-    assert_eq!(reachable_from_l0(&session), ["A2"]);
-    let frame = Frame::of(session.press("x"));
+    let mut tui = sandbox_after("elect L0");
+    tui.press("x 1 x 2").shows("Links cut");
+    assert_eq!(reachable_from_l0(&tui), ["A2"]);
+    let frame = Frame::of(tui.press("x"));
     let (held, _) = frame.dots().nth(1).unwrap();
-    session.click(&ClickTarget::Message(held.clone()));
-    assert_eq!(reachable_from_l0(&session), ["A1", "A2"]);
+    tui.click(&ClickTarget::Message(held.clone()));
+    assert_eq!(reachable_from_l0(&tui), ["A1", "A2"]);
 }
 
 #[test]
 fn wiping_a_disk_is_one_undoable_step() {
-    let mut session = sandbox_after("elect L0; deliver all");
-    let before = session.world().clone();
-    session.press("f w 1");
-    assert_eq!(session.world().acceptors()[1].state.ballot_num, None);
-    assert!(session.world().context().options.bugs.is_empty());
-    session.does_not_show("invariants hold");
-    assert_eq!(*session.press("left").world(), before);
+    let mut tui = sandbox_after("elect L0; deliver all");
+    let before = tui.world().clone();
+    tui.press("f w 1");
+    assert_eq!(tui.world().acceptors()[1].state.ballot_num, None);
+    assert!(tui.world().context().options.bugs.is_empty());
+    tui.does_not_show("invariants hold");
+    assert_eq!(*tui.press("left").world(), before);
 }
 
 #[test]
@@ -154,88 +154,87 @@ fn fault_menu_accepts_a_selection_or_a_shortcut_key() {
 
 #[test]
 fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
-    let mut session = sandbox_after("elect L0; deliver L0>A0");
-    let has_promised =
-        |session: &Session| session.world().acceptors()[0].state.ballot_num.is_some();
-    let before = session.step_number();
-    session.press("f w A 0").shows("violated: \"ballot never decreases\"");
-    assert_eq!(session.step_number(), before + 1);
-    assert!(session.is_up("A0") && !has_promised(&session));
+    let mut tui = sandbox_after("elect L0; deliver L0>A0");
+    let has_promised = |tui: &Tui| tui.world().acceptors()[0].state.ballot_num.is_some();
+    let before = tui.step_number();
+    tui.press("f w A 0").shows("violated: \"ballot never decreases\"");
+    assert_eq!(tui.step_number(), before + 1);
+    assert!(tui.is_up("A0") && !has_promised(&tui));
 
-    session.press("F end").shows("an acceptor's state survives a crash");
-    assert!(has_promised(&session));
+    tui.press("F end").shows("an acceptor's state survives a crash");
+    assert!(has_promised(&tui));
 }
 
 #[test]
 fn bug_violates_agreement_and_its_replay_does_not() {
-    let mut session = sandbox();
-    session.enter("!", "ignore_pvalues").shows("bug enabled");
-    session.apply("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; phase2 L0 A0 A1");
-    session.apply("propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2");
-    assert_eq!(session.run_tree().history().chosen_commands_in_slot(Slot(1)).count(), 2);
-    session.does_not_show("invariants hold");
+    let mut tui = sandbox();
+    tui.enter("!", "ignore_pvalues").shows("bug enabled");
+    tui.apply("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; phase2 L0 A0 A1");
+    tui.apply("propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2");
+    assert_eq!(tui.run_tree().history().chosen_commands_in_slot(Slot(1)).count(), 2);
+    tui.does_not_show("invariants hold");
 
-    session.press("F").shows("Replay without the bug");
-    session.press("end").shows("rule that prevents this failure");
-    assert!(session.run_tree().state().monitor.ever_violated_invariants().is_empty());
-    assert_eq!(session.press("q").run_tree().history().chosen_commands_in_slot(Slot(1)).count(), 2);
+    tui.press("F").shows("Replay without the bug");
+    tui.press("end").shows("rule that prevents this failure");
+    assert!(tui.run_tree().state().monitor.ever_violated_invariants().is_empty());
+    assert_eq!(tui.press("q").run_tree().history().chosen_commands_in_slot(Slot(1)).count(), 2);
 }
 
 #[test]
 fn autoplay_stops_at_a_violation() {
-    let mut session = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a");
-    session.apply("phase2 L0 A0 A1; propose L1 1 put k b; option bugs +ignore_pvalues; elect L1");
-    session.press("g").wait(60_000);
-    assert!(!session.run_tree().state().monitor.new_violations().is_empty());
-    assert!(!session.app.needs_frequent_ticks());
+    let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a");
+    tui.apply("phase2 L0 A0 A1; propose L1 1 put k b; option bugs +ignore_pvalues; elect L1");
+    tui.press("g").wait(60_000);
+    assert!(!tui.run_tree().state().monitor.new_violations().is_empty());
+    assert!(!tui.app.needs_frequent_ticks());
 }
 
 #[test]
 fn state_tab_tags_replica_proposals_only_if_they_survive_a_crash() {
-    let mut session = sandbox();
-    session.resize(170, 48).press("i R 0");
-    session.shows("log (disk)").does_not_show("proposals (disk)");
-    session.apply("option stable +replica.proposals").shows("proposals (disk)");
+    let mut tui = sandbox();
+    tui.resize(170, 48).press("i R 0");
+    tui.shows("log (disk)").does_not_show("proposals (disk)");
+    tui.apply("option stable +replica.proposals").shows("proposals (disk)");
 }
 
 #[test]
 fn slow_node_is_marked_and_served_last_until_the_network_heals() {
-    let mut session = sandbox();
-    session.press("f l A 0").shows("A0 becomes slow").shows("SLOW");
-    session.press_until("space", 12, |session| session.is_active(0));
-    let ballots = session.world().acceptors().iter();
+    let mut tui = sandbox();
+    tui.press("f l A 0").shows("A0 becomes slow").shows("SLOW");
+    tui.press_until("space", 12, |tui| tui.is_active(0));
+    let ballots = tui.world().acceptors().iter();
     let has_promised: Vec<_> = ballots.map(|it| it.state.ballot_num.is_some()).collect();
     assert_eq!(has_promised, [false, true, true]);
-    session.press("h").does_not_show("SLOW");
+    tui.press("h").does_not_show("SLOW");
 }
 
 #[test]
 fn one_way_cut_holds_requests_but_not_replies() {
-    let mut session = sandbox();
-    session.enter(":", "elect L0").press("f X 1");
-    session.shows("Links cut: L0 > A0");
+    let mut tui = sandbox();
+    tui.enter(":", "elect L0").press("f X 1");
+    tui.shows("Links cut: L0 > A0");
     let (leader, acceptor) = ("L0".parse().unwrap(), "A0".parse().unwrap());
-    assert!(!session.world().are_connected(leader, acceptor));
-    assert!(session.world().are_connected(acceptor, leader));
-    session.enter(":", "partition A0 A1 > L1, L0 | A2");
-    session.shows("Links cut: L0 | A2, A0 A1 > L1");
-    session.shows("replaces the earlier one");
+    assert!(!tui.world().are_connected(leader, acceptor));
+    assert!(tui.world().are_connected(acceptor, leader));
+    tui.enter(":", "partition A0 A1 > L1, L0 | A2");
+    tui.shows("Links cut: L0 | A2, A0 A1 > L1");
+    tui.shows("replaces the earlier one");
 }
 
 #[test]
 fn bug_is_found_by_any_word_of_its_name_and_no_match_injects_nothing() {
-    let mut session = sandbox();
-    session.enter("!", "qqq").shows("No match");
-    assert_eq!(session.step_number(), 0);
-    session.press("esc").enter("!", "tie");
-    let bugs = &session.world().context().options.bugs;
+    let mut tui = sandbox();
+    tui.enter("!", "qqq").shows("No match");
+    assert_eq!(tui.step_number(), 0);
+    tui.press("esc").enter("!", "tie");
+    let bugs = &tui.world().context().options.bugs;
     assert_eq!(bugs.first().map(|bug| bug.name()), Some("no_tiebreak"));
 }
 
 #[test]
 fn missing_server_is_called_by_its_own_name() {
     for line in ["elect S3 2.3", "propose S3 1 A", "phase1 S0 S3", "reach S3 1 A", "preempt S3"] {
-        let mut session = Session::sandbox(Cluster::new_colocated(3, 1));
-        session.apply("elect S0").enter(":", line).shows("here is no S3");
+        let mut tui = Tui::sandbox(Cluster::new_colocated(3, 1));
+        tui.apply("elect S0").enter(":", line).shows("here is no S3");
     }
 }

@@ -7,7 +7,7 @@ use paxoscope::tui::widgets::screens::phone;
 use proptest::prelude::*;
 use proptest::sample::{Index, select};
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::common::strategies::cases;
 
 use crate::tui::fixtures::EVERY_SCREEN;
@@ -60,42 +60,42 @@ fn input() -> impl Strategy<Value = Input> {
 }
 
 /// Sends `input` to the app directly, because [`Session::press`] would finish every search.
-fn send(session: &mut Session, input: &Input) {
+fn send(tui: &mut Tui, input: &Input) {
     match input {
         Input::Keys(keys) => {
             for key in keys {
-                _ = session.app.handle_key(*key);
+                _ = tui.app.handle_key(*key);
             }
         }
-        Input::OfferedKey(index) => press_offered_key(session, *index),
+        Input::OfferedKey(index) => press_offered_key(tui, *index),
         Input::Click(index) => {
-            let (_, clicks) = session.draw();
+            let (_, clicks) = tui.draw();
             if !clicks.is_empty() {
-                _ = session.app.handle_click(&index.get(&clicks).1);
+                _ = tui.app.handle_click(&index.get(&clicks).1);
             }
         }
         Input::Line(line) => {
-            _ = session.app.handle_key(Key::Char(':'));
-            session.paste(line);
-            _ = session.app.handle_key(Key::Enter);
+            _ = tui.app.handle_key(Key::Char(':'));
+            tui.paste(line);
+            _ = tui.app.handle_key(Key::Enter);
         }
-        Input::Resize(width, height) => session.size = (*width, *height),
-        Input::WaitMillis(millis) => _ = session.app.tick(Duration::from_millis(*millis)),
+        Input::Resize(width, height) => tui.size = (*width, *height),
+        Input::WaitMillis(millis) => _ = tui.app.tick(Duration::from_millis(*millis)),
     }
 }
 
-fn press_offered_key(session: &mut Session, index: Index) {
-    let mut hints = session.app.key_hints();
+fn press_offered_key(tui: &mut Tui, index: Index) {
+    let mut hints = tui.app.key_hints();
     hints.retain(|hint| hint.availability == KeyAvailability::Available);
     let hint = index.get(&hints);
     // A prompt may refuse what was typed into it, and a blank screen takes any key.
-    let is_answerable = session.app.overlay().is_none() && !session.app.is_screen_blanked();
+    let is_answerable = tui.app.overlay().is_none() && !tui.app.is_screen_blanked();
     // The first Enter after a complete target is ignored.
     let is_ignorable = hint.key == Key::Enter;
-    _ = session.app.handle_key(hint.key);
+    _ = tui.app.handle_key(hint.key);
     // A digit stands for a range, and not every digit of it is in use.
     let is_checked = is_answerable && !is_ignorable && hint.key_sent_on_click().is_some();
-    assert!(!is_checked || !session.app.was_input_rejected(), "{hint:?}:\n{}", session.text());
+    assert!(!is_checked || !tui.app.was_input_rejected(), "{hint:?}:\n{}", tui.text());
 }
 
 proptest! {
@@ -109,13 +109,13 @@ proptest! {
         (_name, open) in select(EVERY_SCREEN),
         inputs in proptest::collection::vec(input(), 1..50),
     ) {
-        let mut session = open();
-        session.app.set_animation(true);
+        let mut tui = open();
+        tui.app.set_animation(true);
         for input in &inputs {
-            send(&mut session, input);
-            session.draw();
+            send(&mut tui, input);
+            tui.draw();
         }
-        phone::render_cluster_if_visible(&session.app, PHONE_SIZE);
-        phone::render_text_sections(&session.app, PHONE_SIZE.0);
+        phone::render_cluster_if_visible(&tui.app, PHONE_SIZE);
+        phone::render_text_sections(&tui.app, PHONE_SIZE.0);
     }
 }

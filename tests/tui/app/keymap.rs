@@ -4,7 +4,7 @@ use paxoscope::engine::protocol::Cluster;
 use paxoscope::tui::app::Overlay;
 use paxoscope::tui::app::{AppCommand, BINDINGS, Effect, KeyAvailability, Move, described_keys};
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::sample;
 
 use crate::tui::fixtures::{EVERY_SCREEN, sandbox, sandbox_after};
@@ -27,16 +27,14 @@ fn every_key_can_be_parsed_from_its_label() {
 
 #[test]
 fn fault_menu_shows_and_explains_every_entry_on_the_smallest_screen() {
-    let mut session = sandbox();
-    let screen = session.resize(80, 22).press("f").text();
-    let Some(Overlay::FaultMenu(menu)) = session.app.overlay() else {
-        panic!("the menu is not open")
-    };
+    let mut tui = sandbox();
+    let screen = tui.resize(80, 22).press("f").text();
+    let Some(Overlay::FaultMenu(menu)) = tui.app.overlay() else { panic!("the menu is not open") };
     for (binding, _) in menu.rows().to_vec() {
         let entry = format!("[{}] {}", binding.key, binding.label);
         assert!(screen.contains(&entry), "{entry:?} is cut off:\n{screen}");
-        assert_ne!(session.app.status_lines(None)[0].text, "", "{entry}");
-        session.press("down");
+        assert_ne!(tui.app.status_lines(None)[0].text, "", "{entry}");
+        tui.press("down");
     }
 }
 
@@ -57,10 +55,10 @@ fn help_lists_every_key_even_on_the_smallest_screen() {
 #[test]
 fn rare_faults_need_the_fault_menu() {
     for key in ["l", "y", "X", "w"] {
-        let mut session = sandbox_after("elect L0");
-        session.press(key).press("1").shows("press f for the fault menu");
-        assert_eq!(session.step_number(), 1);
-        assert_eq!(session.press("f").press(key).press("enter").step_number(), 2);
+        let mut tui = sandbox_after("elect L0");
+        tui.press(key).press("1").shows("press f for the fault menu");
+        assert_eq!(tui.step_number(), 1);
+        assert_eq!(tui.press("f").press(key).press("enter").step_number(), 2);
     }
 }
 
@@ -74,11 +72,11 @@ fn fault_menu_has_each_heading_once() {
 
 #[test]
 fn name_of_a_node_is_not_taken_for_the_digit_of_a_message() {
-    let mut session = sandbox_after("elect L0");
-    session.press("f X A 1").shows("a message, not a node");
-    session.shows("[Enter] cut or restore its link in that direction");
-    assert_eq!(session.step_number(), 1);
-    assert_eq!(session.press("1").step_number(), 2);
+    let mut tui = sandbox_after("elect L0");
+    tui.press("f X A 1").shows("a message, not a node");
+    tui.shows("[Enter] cut or restore its link in that direction");
+    assert_eq!(tui.step_number(), 1);
+    assert_eq!(tui.press("1").step_number(), 2);
 }
 
 #[test]
@@ -91,10 +89,10 @@ fn right_arrow_at_the_end_of_a_run_does_what_space_does() {
 
 #[test]
 fn h_in_a_task_asks_for_no_hint() {
-    let mut session = Session::lesson(&lesson("dueling-leaders"));
-    session.press_until("page-down", 30, Session::is_in_task);
-    let before = session.saved();
-    assert_eq!(session.press("h").shows("No link is cut").saved(), before);
+    let mut tui = Tui::lesson(&lesson("dueling-leaders"));
+    tui.press_until("page-down", 30, Tui::is_in_task);
+    let before = tui.saved();
+    assert_eq!(tui.press("h").shows("No link is cut").saved(), before);
 }
 
 #[test]
@@ -106,17 +104,16 @@ fn every_key_in_the_key_bar_has_an_effect() {
         hints.into_iter().map(move |hint| (name, open, hint))
     });
     for (name, open, hint) in sample(hints) {
-        let mut session = open();
-        let before = session.draw().0;
+        let mut tui = open();
+        let before = tui.draw().0;
         // Digit 1 may be free, while other digits of the range deliver a message.
-        let scene = session.app.scene();
+        let scene = tui.app.scene();
         let digit = scene.and_then(|it| it.picture.messages.iter().find_map(|it| it.digit));
         let digit = digit.filter(|_| hint.command == Move::Digit(1).into());
-        session.press(&digit.map_or(hint.key.to_string(), |digit| digit.to_string()));
-        let has_effect =
-            session.draw().0 != before || session.effects.contains(&Effect::RequestQuit);
+        tui.press(&digit.map_or(hint.key.to_string(), |digit| digit.to_string()));
+        let has_effect = tui.draw().0 != before || tui.effects.contains(&Effect::RequestQuit);
         let is_available = hint.availability == KeyAvailability::Available;
-        if !has_effect || (is_available && session.app.was_input_rejected()) {
+        if !has_effect || (is_available && tui.app.was_input_rejected()) {
             failures.push(format!("{name}: [{}] {}", hint.keys, hint.label));
         }
     }
@@ -126,22 +123,21 @@ fn every_key_in_the_key_bar_has_an_effect() {
 #[test]
 fn escape_closes_overlays_and_never_leaves_a_screen() {
     for (name, open) in EVERY_SCREEN {
-        let mut session = open();
-        let depth = session.depth();
-        assert!(session.press("esc").app.overlay().is_none(), "{name}");
-        assert_eq!(session.press("esc").depth(), depth, "{name}");
-        assert!(!session.effects.contains(&Effect::RequestQuit), "{name}");
+        let mut tui = open();
+        let depth = tui.depth();
+        assert!(tui.press("esc").app.overlay().is_none(), "{name}");
+        assert_eq!(tui.press("esc").depth(), depth, "{name}");
+        assert!(!tui.effects.contains(&Effect::RequestQuit), "{name}");
     }
 }
 
 #[test]
 fn q_leaves_a_screen_only_if_no_overlay_is_open() {
     for (name, open) in EVERY_SCREEN {
-        let mut session = open();
-        let (depth, has_overlay) = (session.depth(), session.app.overlay().is_some());
-        session.press("q");
-        let has_left =
-            session.depth() + 1 == depth || session.effects.contains(&Effect::RequestQuit);
+        let mut tui = open();
+        let (depth, has_overlay) = (tui.depth(), tui.app.overlay().is_some());
+        tui.press("q");
+        let has_left = tui.depth() + 1 == depth || tui.effects.contains(&Effect::RequestQuit);
         assert_eq!(has_left, !has_overlay, "{name}");
     }
 }
@@ -159,15 +155,15 @@ fn unbound_key_points_to_the_help() {
 
 #[test]
 fn enter_after_a_refused_target_takes_no_step() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.press("c A 0 c A 0");
-    assert!(session.app.was_input_rejected());
-    assert_eq!(session.press("enter").step_number(), 1);
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("c A 0 c A 0");
+    assert!(tui.app.was_input_rejected());
+    assert_eq!(tui.press("enter").step_number(), 1);
 }
 
 #[test]
 fn maximized_panel_scrolls_up_while_no_message_is_in_flight() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("elect L0; put k v; deliver all");
-    assert_eq!(session.press("tab m up").app.panel_state().scroll(), -1);
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("elect L0; put k v; deliver all");
+    assert_eq!(tui.press("tab m up").app.panel_state().scroll(), -1);
 }

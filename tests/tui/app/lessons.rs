@@ -6,9 +6,9 @@ use paxoscope::engine::syntax::Lesson;
 use paxoscope::lesson::{
     FrameKind, LessonProgress, OutdatedAttempt, built_in_lessons, pseudocode_with_lesson_links,
 };
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 
 use crate::tui::fixtures::{
     LAST_PAGE, QUESTION_PAGE, TASK_PAGE, WALKTHROUGH_PAGE, sample_lesson, sample_page,
@@ -18,18 +18,18 @@ const CHOICES: &str =
     r#"right: (text: "Yes", why: "It is."), wrong: [(text: "No", why: "It isn't.")]"#;
 
 /// Opens the sample lesson in a new process that finds `progress` on disk.
-fn reopen(progress: LessonProgress) -> Session {
-    let mut session = Session::home(vec![progress]);
-    let resumed = AppSession::resume_lesson(&sample_lesson(), session.app.workspace().library());
-    _ = session.app.open(resumed.unwrap());
-    session.wait(0);
-    session
+fn reopen(progress: LessonProgress) -> Tui {
+    let mut tui = Tui::home(vec![progress]);
+    let resumed = Session::resume_lesson(&sample_lesson(), tui.app.workspace().library());
+    _ = tui.app.open(resumed.unwrap());
+    tui.wait(0);
+    tui
 }
 
 /// Returns the digit of the correct choice, or of a wrong one.
-pub(super) fn digit_of_choice(session: &Session, is_correct: bool) -> String {
-    let FrameKind::Question(choices) = &session.frame().kind else {
-        panic!("no question is open:\n{}", session.text())
+pub(super) fn digit_of_choice(tui: &Tui, is_correct: bool) -> String {
+    let FrameKind::Question(choices) = &tui.frame().kind else {
+        panic!("no question is open:\n{}", tui.text())
     };
     let index = choices.iter().position(|choice| choice.is_correct == is_correct);
     (index.unwrap() + 1).to_string()
@@ -37,61 +37,61 @@ pub(super) fn digit_of_choice(session: &Session, is_correct: bool) -> String {
 
 #[test]
 fn page_up_retraces_page_down() {
-    let mut session = sample_page(1);
+    let mut tui = sample_page(1);
     let mut screens = Vec::new();
-    while session.frame().page < WALKTHROUGH_PAGE {
-        screens.push(session.text());
-        session.press("page-down");
+    while tui.frame().page < WALKTHROUGH_PAGE {
+        screens.push(tui.text());
+        tui.press("page-down");
     }
     for screen in screens.iter().rev() {
-        assert_eq!(session.press("page-up").text(), *screen);
+        assert_eq!(tui.press("page-up").text(), *screen);
     }
-    session.press("page-up").shows("This is the first page.");
+    tui.press("page-up").shows("This is the first page.");
 }
 
 #[test]
 fn space_never_reveals_an_answer() {
-    let mut session = sample_page(QUESTION_PAGE);
-    session.press("space").shows("Type the number of your answer");
-    assert!(matches!(session.frame().kind, FrameKind::Question(_)));
+    let mut tui = sample_page(QUESTION_PAGE);
+    tui.press("space").shows("Type the number of your answer");
+    assert!(matches!(tui.frame().kind, FrameKind::Question(_)));
 }
 
 #[test]
 fn answer_is_not_revealed_before_the_vote() {
-    let mut session = sample_page(QUESTION_PAGE);
+    let mut tui = sample_page(QUESTION_PAGE);
     for keys in ["", "tab", "tab", "tab", "tab", "tab", "tab"] {
-        session.resize(120, 36).press(keys).does_not_show("A1 adopts");
+        tui.resize(120, 36).press(keys).does_not_show("A1 adopts");
     }
-    session.press("esc /").does_not_show("Can it happen");
+    tui.press("esc /").does_not_show("Can it happen");
 }
 
 #[test]
 fn wrong_answer_is_explained_and_can_be_corrected() {
-    let mut session = sample_page(QUESTION_PAGE);
-    let [wrong, correct] = [false, true].map(|is_correct| digit_of_choice(&session, is_correct));
-    session.press(&wrong).shows("Wrong. An acceptor never waits.");
-    session.shows("What does A1 do?").shows("Wait ✗");
-    session.press(&correct).shows("It has seen no other.");
-    session.shows("A1 adopts");
+    let mut tui = sample_page(QUESTION_PAGE);
+    let [wrong, correct] = [false, true].map(|is_correct| digit_of_choice(&tui, is_correct));
+    tui.press(&wrong).shows("Wrong. An acceptor never waits.");
+    tui.shows("What does A1 do?").shows("Wait ✗");
+    tui.press(&correct).shows("It has seen no other.");
+    tui.shows("A1 adopts");
 }
 
 #[test]
 fn only_a_correct_pick_is_called_correct() {
-    let mut session = sample_page(QUESTION_PAGE);
-    let [wrong, correct] = [false, true].map(|is_correct| digit_of_choice(&session, is_correct));
+    let mut tui = sample_page(QUESTION_PAGE);
+    let [wrong, correct] = [false, true].map(|is_correct| digit_of_choice(&tui, is_correct));
     let revealed = format!("The answer is choice {correct}. It has seen no other.");
-    session.press(&wrong).press("space").shows(&revealed);
-    session.press(&wrong).shows("An acceptor never waits.");
-    session.press(&correct).does_not_show("Right.");
-    session.press("left").press(&correct);
-    session.shows("Right. It has seen no other.");
+    tui.press(&wrong).press("space").shows(&revealed);
+    tui.press(&wrong).shows("An acceptor never waits.");
+    tui.press(&correct).does_not_show("Right.");
+    tui.press("left").press(&correct);
+    tui.shows("Right. It has seen no other.");
 }
 
 #[test]
 fn correct_answer_is_where_the_author_put_it_or_else_anywhere() {
     let digit = |fields: String| {
         let page = format!(r#"Page(title: "Quiz", kind: Question({fields}, {CHOICES}))"#);
-        digit_of_choice(&Session::pages(&page), true)
+        digit_of_choice(&Tui::pages(&page), true)
     };
     let drawn: Vec<_> = (0..12).map(|it| digit(format!(r#"ask: "Why {it}?""#))).collect();
     assert!(drawn.windows(2).any(|it| it[0] == it[1]) && drawn.windows(2).any(|it| it[0] != it[1]));
@@ -102,78 +102,78 @@ fn correct_answer_is_where_the_author_put_it_or_else_anywhere() {
 
 #[test]
 fn milestone_keys_go_from_page_to_page_and_skip_a_task() {
-    let mut session = sample_page(TASK_PAGE);
-    assert_eq!(session.press(">").frame().page, LAST_PAGE);
-    assert!(session.press("<").is_in_task());
+    let mut tui = sample_page(TASK_PAGE);
+    assert_eq!(tui.press(">").frame().page, LAST_PAGE);
+    assert!(tui.press("<").is_in_task());
 }
 
 #[test]
 fn space_at_the_end_of_a_lesson_opens_the_next_one() {
-    let mut session = Session::lesson(&lesson("roles"));
-    session.press("end").press_until("page-down", 20, |session| session.app.was_input_rejected());
-    session.shows("[Space] next lesson").press("space");
-    assert_eq!((session.frame().lesson.id.as_str(), session.depth()), ("acceptors", 1));
+    let mut tui = Tui::lesson(&lesson("roles"));
+    tui.press("end").press_until("page-down", 20, |tui| tui.app.was_input_rejected());
+    tui.shows("[Space] next lesson").press("space");
+    assert_eq!((tui.frame().lesson.id.as_str(), tui.depth()), ("acceptors", 1));
 }
 
 #[test]
 fn z_starts_the_page_over() {
-    let mut session = sample_page(QUESTION_PAGE);
-    let question = session.text();
-    assert_eq!(session.press("page-down z").text(), question);
-    assert_eq!(session.press("z").text(), question);
+    let mut tui = sample_page(QUESTION_PAGE);
+    let question = tui.text();
+    assert_eq!(tui.press("page-down z").text(), question);
+    assert_eq!(tui.press("z").text(), question);
 }
 
 #[test]
 fn enter_lists_the_pseudocode_and_an_answer_returns_to_the_page() {
-    let mut session = Session::lesson(&lesson("pseudocode-tour"));
-    let page = session.enter("j", "line fixed").text();
-    assert_eq!(session.press("enter enter").depth(), 2);
-    assert_eq!(session.press("q").text(), page);
+    let mut tui = Tui::lesson(&lesson("pseudocode-tour"));
+    let page = tui.enter("j", "line fixed").text();
+    assert_eq!(tui.press("enter enter").depth(), 2);
+    assert_eq!(tui.press("q").text(), page);
 }
 
 #[test]
 fn pseudocode_fills_the_screen_and_a_clicker_pages_through_it_and_out() {
-    let mut session = Session::lesson(&lesson("pseudocode-tour"));
-    let page = session.enter("j", "line fixed").text();
-    session.press("enter page-down page-up").shows(" 1 of ");
+    let mut tui = Tui::lesson(&lesson("pseudocode-tour"));
+    let page = tui.enter("j", "line fixed").text();
+    tui.press("enter page-down page-up").shows(" 1 of ");
     let mut seen = String::new();
     for _ in 0..10 {
-        if session.app.overlay().is_some() {
-            seen += &session.does_not_show("Acceptor A0").text();
-            session.press("page-down");
+        if tui.app.overlay().is_some() {
+            seen += &tui.does_not_show("Acceptor A0").text();
+            tui.press("page-down");
         }
     }
-    for line in pseudocode_with_lesson_links(&session.world().context().options) {
+    for line in pseudocode_with_lesson_links(&tui.world().context().options) {
         assert!(seen.contains(line.text), "{}", line.text);
     }
-    assert_eq!(session.text(), page);
-    assert_eq!(session.press("enter page-up").text(), page);
+    assert_eq!(tui.text(), page);
+    assert_eq!(tui.press("enter page-up").text(), page);
 }
 
 #[test]
 fn partition_says_which_side_has_a_quorum_only_after_the_question() {
-    let mut session = Session::pages(&format!(
+    let mut tui = Tui::pages(&format!(
         r#"Page(title: "Quiz", setup: ["partition L0 A0"], kind: Question(ask: "Who?", {CHOICES}))"#
     ));
-    session.does_not_show("quorum");
-    session.press("page-down").shows("no quorum");
+    tui.does_not_show("quorum");
+    tui.press("page-down").shows("no quorum");
 }
 
 #[test]
 fn key_says_deliver_only_if_it_delivers_a_single_message() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "Stages", say: "Words.", setup: ["elect L0"], kind: Demo(stages: [
             (say: "One.", actions: ["deliver L0>A0"]),
             (say: "Two.", actions: ["phase1 L0 A1"]),
         ]))"#,
     );
-    session.shows("[Space] deliver").press("space");
-    session.shows("[Space] next");
+    tui.shows("[Space] deliver").press("space");
+    tui.shows("[Space] next");
 }
 
 #[test]
 fn slot_counters_and_promises_are_drawn_only_on_a_page_that_lists_them() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "Default", say: "Words.", setup: [
             "propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0",
             "elect L1; phase1 L1 A0; deliver L1>A1",
@@ -181,16 +181,16 @@ fn slot_counters_and_promises_are_drawn_only_on_a_page_that_lists_them() {
         Page(title: "Listed", say: "Words.",
             shows: ["chosen", "promises", "replicas.slot_out", "replicas.log", "acceptors.accepted"])"#,
     );
-    session.shows("0.0 A  ✓   ·   ·").does_not_show("slot_out");
-    session.press("space");
-    session.shows("0.0 A  ✓   ✗   ·").shows("slot_out: 1");
+    tui.shows("0.0 A  ✓   ·   ·").does_not_show("slot_out");
+    tui.press("space");
+    tui.shows("0.0 A  ✓   ✗   ·").shows("slot_out: 1");
 }
 
 #[test]
 fn rejected_key_opens_no_experiment() {
     for keys in ["k", "r A 0", "h", "p 1"] {
-        let mut session = sample_page(2);
-        assert!(!session.press(keys).is_in_experiment(), "{keys}");
+        let mut tui = sample_page(2);
+        assert!(!tui.press(keys).is_in_experiment(), "{keys}");
     }
 }
 
@@ -201,80 +201,80 @@ fn speed_set_on_a_page_applies_to_its_experiment() {
 
 #[test]
 fn lesson_resumes_on_the_right_one_of_two_pages_with_the_same_title() {
-    let mut session = Session::pages(&r#"Page(title: "Same", say: "Words."),"#.repeat(3));
-    let progress = session.press("space").saved_progress();
-    assert_eq!(progress.page_index_in(&session.frame().lesson), 1);
+    let mut tui = Tui::pages(&r#"Page(title: "Same", say: "Words."),"#.repeat(3));
+    let progress = tui.press("space").saved_progress();
+    assert_eq!(progress.page_index_in(&tui.frame().lesson), 1);
 }
 
 #[test]
 fn only_a_clicker_closes_an_experiment_by_stepping_forward() {
     for key in ["space", "right", ">"] {
-        let mut session = sample_page(2);
-        session.press("c A 2").repeat(key, 30);
-        assert!(session.is_in_experiment(), "{key}");
+        let mut tui = sample_page(2);
+        tui.press("c A 2").repeat(key, 30);
+        assert!(tui.is_in_experiment(), "{key}");
     }
 }
 
 #[test]
 fn every_experiment_that_changes_something_is_kept() {
-    let mut session = sample_page(2);
-    session.press("c A 0 q c A 1").enter("S", "Mine").press("q c A 2 q C enter q");
-    let runs = session.app.workspace().library().saved_runs().iter();
+    let mut tui = sample_page(2);
+    tui.press("c A 0 q c A 1").enter("S", "Mine").press("q c A 2 q C enter q");
+    let runs = tui.app.workspace().library().saved_runs().iter();
     let titles: Vec<_> = runs.map(|run| run.title.as_str()).collect();
     let unnamed = "Experiment on sample/2";
     assert_eq!(titles, [unnamed, "Mine", unnamed]);
 
-    session.press("q").click_on("Saved runs").press("enter");
-    assert!(!session.is_up("A2") && session.is_up("A0"));
-    assert_eq!(session.press("space").app.workspace().library().saved_runs().len(), 3);
+    tui.press("q").click_on("Saved runs").press("enter");
+    assert!(!tui.is_up("A2") && tui.is_up("A0"));
+    assert_eq!(tui.press("space").app.workspace().library().saved_runs().len(), 3);
 }
 
 #[test]
 fn clicker_returns_to_the_page_from_any_menu_or_experiment() {
     for keys in ["?", "/", "f", "j", ":", "s", "!", "c", "b", "c A 0", "p 0", "g", "t", "d enter"] {
-        let mut session = sample_page(2);
-        let page = session.text();
-        session.press(keys).press_until("page-up", 60, |session| {
-            let app = &session.app;
-            app.overlay().is_none() && !app.is_screen_blanked() && session.depth() == 1
+        let mut tui = sample_page(2);
+        let page = tui.text();
+        tui.press(keys).press_until("page-up", 60, |tui| {
+            let app = &tui.app;
+            app.overlay().is_none() && !app.is_screen_blanked() && tui.depth() == 1
         });
-        assert_eq!(session.text(), page, "{keys}");
+        assert_eq!(tui.text(), page, "{keys}");
     }
 }
 
 #[test]
 fn panels_replace_the_cluster_on_their_page_only() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "Count", say: "Words.", panels: [sequence, costs],
             setup: ["elect L0"], kind: Demo(actions: ["deliver L0>A0"])),
         Page(title: "After", say: "Words.")"#,
     );
-    session.shows("message delays").shows("Words.");
-    session.shows("━▶│").does_not_show("starts an election");
-    session.does_not_show("Acceptor A0");
-    session.press("c").shows("Acceptor [A0]").press("esc space");
-    session.shows("Acceptor A0").does_not_show("message delays");
+    tui.shows("message delays").shows("Words.");
+    tui.shows("━▶│").does_not_show("starts an election");
+    tui.does_not_show("Acceptor A0");
+    tui.press("c").shows("Acceptor [A0]").press("esc space");
+    tui.shows("Acceptor A0").does_not_show("message delays");
 }
 
 #[test]
 fn page_with_a_bug_can_be_replayed_without_it() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "Amnesia", say: "Words.",
             setup: ["option bugs +amnesia", "elect L0", "deliver L0>A0", "restart A0"])"#,
     );
-    let page = session.text();
-    session.press("f F").shows("Replay without the bug");
-    assert_eq!(session.press("q").text(), page);
+    let page = tui.text();
+    tui.press("f F").shows("Replay without the bug");
+    assert_eq!(tui.press("q").text(), page);
     sample_page(1).press("F").shows("No bug has affected this run");
 }
 
 /// Besides Page Up and Page Down, clickers send Escape and a period.
 #[test]
 fn escape_and_period_do_not_change_the_page() {
-    let mut session = sample_page(2);
-    let page = session.text();
+    let mut tui = sample_page(2);
+    let page = tui.text();
     for keys in ["esc esc", ". .", ". page-down"] {
-        assert_eq!(session.press(keys).text(), page, "{keys}");
+        assert_eq!(tui.press(keys).text(), page, "{keys}");
     }
 }
 
@@ -285,11 +285,11 @@ fn lone_leader_gets_a_rival_when_it_is_preempted_or_crashed() {
         pages: [Page(title: "One leader", say: "Words.")])"#;
     let lesson = Lesson::parse("lone.ron", text).unwrap().into();
     for keys in ["p 0", "c L 0"] {
-        let mut session = Session::lesson(&lesson);
-        let page = session.text();
-        session.press(keys);
-        session.press_until("space", 40, |session| session.is_active(1));
-        assert_eq!(session.press("q").text(), page, "{keys}");
+        let mut tui = Tui::lesson(&lesson);
+        let page = tui.text();
+        tui.press(keys);
+        tui.press_until("space", 40, |tui| tui.is_active(1));
+        assert_eq!(tui.press("q").text(), page, "{keys}");
     }
 }
 
@@ -304,52 +304,52 @@ fn lone_leader_gets_no_rival_that_would_bridge_a_partition_or_start_an_election(
             r#"Lesson(format: 1, id: "lone", title: "Lone", about: "A test.", cluster: (leaders: 1),
             {fields} pages: [Page(title: "One leader", say: "Words.")])"#
         );
-        let mut session = Session::lesson(&Lesson::parse("lone.ron", &text).unwrap().into());
-        session.apply("crash A0");
-        assert_eq!(session.world().cluster().leaders, leaders, "{text}");
+        let mut tui = Tui::lesson(&Lesson::parse("lone.ron", &text).unwrap().into());
+        tui.apply("crash A0");
+        assert_eq!(tui.world().cluster().leaders, leaders, "{text}");
         let reaches_a1 =
-            |it: &str| session.world().are_connected(it.parse().unwrap(), "A1".parse().unwrap());
+            |it: &str| tui.world().are_connected(it.parse().unwrap(), "A1".parse().unwrap());
         assert_eq!(reaches_a1("L1"), reaches_a1("L0"));
     }
 }
 
 #[test]
 fn lesson_without_the_saved_progress_is_never_saved() {
-    let mut session = Session::of(AppSession::lesson(&sample_lesson()).unwrap());
-    session.press("space");
-    assert_eq!(session.app.take_final_save_effects(), []);
-    assert_eq!(session.effects, []);
+    let mut tui = Tui::of(Session::lesson(&sample_lesson()).unwrap());
+    tui.press("space");
+    assert_eq!(tui.app.take_final_save_effects(), []);
+    assert_eq!(tui.effects, []);
 }
 
 #[test]
 fn reopened_lesson_looks_the_same_at_every_frame() {
-    let mut session = sample_page(1);
-    while session.press("page-down").app.heading().title != "Summary" {
-        assert_eq!(reopen(session.saved_progress()).text(), session.text());
+    let mut tui = sample_page(1);
+    while tui.press("page-down").app.heading().title != "Summary" {
+        assert_eq!(reopen(tui.saved_progress()).text(), tui.text());
     }
 }
 
 #[test]
 fn reopened_lesson_restores_an_attempt() {
-    let mut session = sample_page(TASK_PAGE);
-    session.apply("deliver L1>A0");
-    assert_eq!(reopen(session.saved_progress()).text(), session.text());
+    let mut tui = sample_page(TASK_PAGE);
+    tui.apply("deliver L1>A0");
+    assert_eq!(reopen(tui.saved_progress()).text(), tui.text());
 }
 
 #[test]
 fn lesson_that_is_done_starts_over() {
-    let mut session = sample_page(QUESTION_PAGE);
-    session.press("1 > > page-down end").shows("Sample: done");
-    assert_eq!(reopen(session.saved_progress()).frame().page, 1);
+    let mut tui = sample_page(QUESTION_PAGE);
+    tui.press("1 > > page-down end").shows("Sample: done");
+    assert_eq!(reopen(tui.saved_progress()).frame().page, 1);
 }
 
 #[test]
 fn starting_a_finished_lesson_over_keeps_the_saved_work() {
-    let mut session = sample_page(QUESTION_PAGE);
-    session.press("1 > >");
-    session.apply("deliver L1>A0").apply("deliver L1>A2");
-    session.press("page-up end");
-    let finished = session.saved_progress();
+    let mut tui = sample_page(QUESTION_PAGE);
+    tui.press("1 > >");
+    tui.apply("deliver L1>A0").apply("deliver L1>A2");
+    tui.press("page-up end");
+    let finished = tui.saved_progress();
     assert_eq!(finished.solutions.len(), 1);
     // If the disk is full, this save replaces the earlier ones before they are written.
     let again = reopen(finished.clone()).press("space").saved_progress();
@@ -369,9 +369,9 @@ fn attempt_that_no_longer_replays_is_set_aside_before_a_new_one_replaces_it() {
         is_solution: false,
     }]);
 
-    let mut session = reopen(progress);
-    session.shows("The lesson has changed.");
-    let saved = session.apply("deliver L1>A1").saved_progress();
+    let mut tui = reopen(progress);
+    tui.shows("The lesson has changed.");
+    let saved = tui.apply("deliver L1>A1").saved_progress();
     assert_eq!(saved.outdated, outdated);
     assert_eq!(saved.attempts[&saved.page].len(), 1);
 
@@ -402,46 +402,46 @@ fn reloaded_lesson_stays_on_its_page() {
     };
     let [first, second] =
         ["One", "Two"].map(|title| format!(r#"Page(title: "{title}", say: "Words."),"#));
-    let mut session = Session::lesson(&parse(&format!("{first}{second}")).into());
-    session.press("space").shows("2 of 2");
-    session.app.reload_lesson(Ok(parse(&format!("{second}{first}"))));
-    session.shows("Two").shows("1 of 2").shows("Reloaded x.ron.");
+    let mut tui = Tui::lesson(&parse(&format!("{first}{second}")).into());
+    tui.press("space").shows("2 of 2");
+    tui.app.reload_lesson(Ok(parse(&format!("{second}{first}"))));
+    tui.shows("Two").shows("1 of 2").shows("Reloaded x.ron.");
 
-    session.press("space");
+    tui.press("space");
     let renamed = first.replace("One", "Uno");
-    session.app.reload_lesson(Ok(parse(&format!("{second}{renamed}"))));
-    session.shows("Uno").shows("2 of 2");
+    tui.app.reload_lesson(Ok(parse(&format!("{second}{renamed}"))));
+    tui.shows("Uno").shows("2 of 2");
 }
 
 #[test]
 fn reloaded_lesson_keeps_an_experiment_or_an_attempt() {
     for (page, actions) in [(2, "crash A2"), (TASK_PAGE, "deliver L1>A0")] {
-        let mut session = sample_page(page);
-        let screen = session.apply(actions).text();
-        session.app.reload_lesson(Ok(Lesson::clone(&sample_lesson())));
-        assert_eq!(session.press("esc").text(), screen);
+        let mut tui = sample_page(page);
+        let screen = tui.apply(actions).text();
+        tui.app.reload_lesson(Ok(Lesson::clone(&sample_lesson())));
+        assert_eq!(tui.press("esc").text(), screen);
     }
 }
 
 #[test]
 fn new_cluster_in_an_experiment_is_saved_apart_from_the_lesson() {
-    let mut session = sample_page(2);
-    let page = session.text();
-    session.apply("crash A2");
-    session.press("o right").shows("The original is kept");
-    session.press("enter").apply("crash A3");
-    let library = session.app.workspace().library();
+    let mut tui = sample_page(2);
+    let page = tui.text();
+    tui.apply("crash A2");
+    tui.press("o right").shows("The original is kept");
+    tui.press("enter").apply("crash A3");
+    let library = tui.app.workspace().library();
     let steps = library.saved_runs().iter().map(|run| run.step);
     assert_eq!(steps.collect::<Vec<_>>(), [7, 4], "the replay and the first experiment");
     let progress = library.lesson_progress(&sample_lesson()).unwrap();
     assert_eq!(reopen(progress.clone()).text(), page);
-    assert_eq!(session.press("q").text(), page);
+    assert_eq!(tui.press("q").text(), page);
 }
 
 #[test]
 fn new_cluster_in_an_experiment_still_offers_the_way_back_to_the_lesson() {
-    let mut session = sample_page(2);
-    session.press("c A 0 o right enter").shows("[q] back to lesson");
+    let mut tui = sample_page(2);
+    tui.press("c A 0 o right enter").shows("[q] back to lesson");
 }
 
 #[test]
@@ -452,52 +452,52 @@ fn lesson_file_never_replaces_a_built_in_lesson() {
             pages: [Page(title: "One", say: "Words."), Page(title: "Two", say: "Words.")])"#,
         built_in.id
     );
-    let mut session = Session::home(Vec::new());
-    _ = session.app.open_file_contents("link", &impostor);
-    session.press("space").shows("Impostor");
-    session.press("q 4 home").shows("Impostor");
-    let library = session.app.workspace().library();
+    let mut tui = Tui::home(Vec::new());
+    _ = tui.app.open_file_contents("link", &impostor);
+    tui.press("space").shows("Impostor");
+    tui.press("q 4 home").shows("Impostor");
+    let library = tui.app.workspace().library();
     assert_eq!(library.find_lesson(&built_in.id).unwrap().title, built_in.title);
     assert!(library.lesson_progress(built_in).is_none());
 }
 
 #[test]
 fn home_screen_offers_a_start_to_a_new_user_and_the_place_to_a_returning_one() {
-    let mut session = Session::home(Vec::new());
-    session.shows("▸ [1] Start here").press("enter > >");
-    assert_eq!(session.frame().lesson.id, "introduction");
+    let mut tui = Tui::home(Vec::new());
+    tui.shows("▸ [1] Start here").press("enter > >");
+    assert_eq!(tui.frame().lesson.id, "introduction");
 
-    let mut returning = Session::home(vec![session.saved_progress()]);
+    let mut returning = Tui::home(vec![tui.saved_progress()]);
     returning.shows("▸ [1] Continue").shows("(page 3 of ");
-    assert_eq!(returning.press("enter").text(), session.text());
+    assert_eq!(returning.press("enter").text(), tui.text());
 }
 
 #[test]
 fn continue_leads_to_the_next_lesson_only_once_the_last_one_is_done() {
-    let mut session = Session::lesson(&lesson("roles"));
-    session.press("end q space").shows("Roles and messages: not done");
-    session.press("home");
-    while !session.frame().is_result() {
-        let is_question = session.frame().is_awaiting_answer();
-        session.press(if is_question { "1 >" } else { "page-down" });
+    let mut tui = Tui::lesson(&lesson("roles"));
+    tui.press("end q space").shows("Roles and messages: not done");
+    tui.press("home");
+    while !tui.frame().is_result() {
+        let is_question = tui.frame().is_awaiting_answer();
+        tui.press(if is_question { "1 >" } else { "page-down" });
     }
-    assert_eq!(session.press("q space").frame().lesson.id, "acceptors");
+    assert_eq!(tui.press("q space").frame().lesson.id, "acceptors");
 }
 
 #[test]
 fn space_reopens_a_deck_from_a_file_after_an_accidental_quit() {
     let deck = r#"Lesson(format: 1, id: "mine", title: "Mine", track: lecture,
         pages: [Page(title: "One", say: "Words."), Page(title: "Two", say: "Words.")])"#;
-    let mut session = Session::home(Vec::new());
-    _ = session.app.open_file_contents("mine.ron", deck);
-    session.press("q space").shows("1 of 2");
-    session.press("space q space").shows("2 of 2");
+    let mut tui = Tui::home(Vec::new());
+    _ = tui.app.open_file_contents("mine.ron", deck);
+    tui.press("q space").shows("1 of 2");
+    tui.press("space q space").shows("2 of 2");
 }
 
 /// A lesson's assertions can't say that a message was not sent.
 #[test]
 fn replica_that_missed_the_last_decisions_asks_for_nothing() {
-    let mut session = Session::lesson(&lesson("lost-message"));
-    session.press("j").pick("What a replica can ask for");
-    session.press("page-down").shows("R1 has nothing to resend.");
+    let mut tui = Tui::lesson(&lesson("lost-message"));
+    tui.press("j").pick("What a replica can ask for");
+    tui.press("page-down").shows("R1 has nothing to resend.");
 }

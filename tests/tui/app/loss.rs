@@ -1,35 +1,35 @@
 //! What the screen says about lost messages, and about the timers that make up for them.
 
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::sample;
 
-fn sandbox_after(actions: &str) -> Session {
-    let mut session = Session::of(AppSession::default_sandbox());
-    session.apply(actions);
-    session
+fn sandbox_after(actions: &str) -> Tui {
+    let mut tui = Tui::of(Session::default_sandbox());
+    tui.apply(actions);
+    tui
 }
 
-fn log_length(session: &Session, replica: usize) -> usize {
-    session.world().replicas()[replica].state.log.len()
+fn log_length(tui: &Tui, replica: usize) -> usize {
+    tui.world().replicas()[replica].state.log.len()
 }
 
 #[test]
 fn lost_message_is_drawn_for_one_step_and_explained_once() {
     const EXPLANATION: &str = "so this p1a is lost";
-    let mut session = sandbox_after("crash A2");
-    session.press("space").shows("p1a(0.0) lost").shows(EXPLANATION);
-    session.press("space").does_not_show("lost");
-    session.press_until("space", 20, |it| it.text().contains("⊘"));
-    session.does_not_show(EXPLANATION);
+    let mut tui = sandbox_after("crash A2");
+    tui.press("space").shows("p1a(0.0) lost").shows(EXPLANATION);
+    tui.press("space").does_not_show("lost");
+    tui.press_until("space", 20, |it| it.text().contains("⊘"));
+    tui.does_not_show(EXPLANATION);
 }
 
 #[test]
 fn restart_says_what_the_node_has_missed() {
-    let mut session = sandbox_after("crash A2; elect L0; put k a; put k b; deliver all");
-    session.press("r A 2").shows("While it was down, A2 missed 3 messages: 1 p1a and 2 p2a.");
-    session.press("c A 2 r A 2").does_not_show("missed");
+    let mut tui = sandbox_after("crash A2; elect L0; put k a; put k b; deliver all");
+    tui.press("r A 2").shows("While it was down, A2 missed 3 messages: 1 p1a and 2 p2a.");
+    tui.press("c A 2 r A 2").does_not_show("missed");
 }
 
 #[test]
@@ -59,21 +59,21 @@ fn milestone_key_stops_at_each_timer() {
 
 #[test]
 fn minority_catches_up_by_retransmission_after_the_heal() {
-    let mut session = sandbox_after("elect L0; deliver all");
-    session.press("n R 0 L 0 A 0 enter");
-    session.press_until(">", 12, |it| log_length(it, 1) == 3);
-    assert_eq!(log_length(&session, 0), 0);
-    session.press("h").shows("messages were lost on cut links");
-    session.press_until(">", 8, |it| it.text().contains("The timer at R0 fires."));
-    assert_eq!(log_length(&session, 0), 0);
-    session.press(">");
-    assert!(log_length(&session, 0) >= 3);
+    let mut tui = sandbox_after("elect L0; deliver all");
+    tui.press("n R 0 L 0 A 0 enter");
+    tui.press_until(">", 12, |it| log_length(it, 1) == 3);
+    assert_eq!(log_length(&tui, 0), 0);
+    tui.press("h").shows("messages were lost on cut links");
+    tui.press_until(">", 8, |it| it.text().contains("The timer at R0 fires."));
+    assert_eq!(log_length(&tui, 0), 0);
+    tui.press(">");
+    assert!(log_length(&tui, 0) >= 3);
 }
 
 #[test]
 fn replica_that_cannot_know_that_it_lags_is_pointed_out() {
-    let mut session = sandbox_after("elect L0; crash R1; put k a; deliver all; restart R1; wait");
-    session.shows("R1 has missed slot 1's decision.");
+    let mut tui = sandbox_after("elect L0; crash R1; put k a; deliver all; restart R1; wait");
+    tui.shows("R1 has missed slot 1's decision.");
 
     // While it is cut off no command reveals anything, and a held decision will still arrive.
     for actions in [
@@ -88,10 +88,10 @@ fn replica_that_cannot_know_that_it_lags_is_pointed_out() {
 fn no_fault_on_the_slides_about_proposals_gets_a_command_proposed_twice() {
     let faults = ["c L 0", "c A 0", "n L 0 enter", "n L 0 A 0 enter"];
     for (slide, fault) in sample(itertools::iproduct!(30..=36, faults)) {
-        let mut session = Session::lesson(&lesson("slides"));
-        session.enter("j", &slide.to_string()).press(fault);
-        session.repeat(">", 8);
-        for leader in session.world().leaders() {
+        let mut tui = Tui::lesson(&lesson("slides"));
+        tui.enter("j", &slide.to_string()).press(fault);
+        tui.repeat(">", 8);
+        for leader in tui.world().leaders() {
             let mut commands = leader.state.proposals.values();
             assert!(itertools::Itertools::all_unique(&mut commands), "slide {slide}, {fault}");
         }
@@ -123,19 +123,19 @@ fn replica_needs_no_disk() {
 
 #[test]
 fn run_from_before_messages_could_be_lost_says_why_it_does_not_open() {
-    let mut session = Session::home(Vec::new());
+    let mut tui = Tui::home(Vec::new());
     let old = r#"Scenario(format: 1, actions: ["crash A2", "elect L0", "drop L0>A2"])"#;
-    let effects = session.app.open_saved_run("old", old, true);
-    assert_eq!((effects, session.depth()), (Vec::new(), 0));
-    let notice = session.app.notice().unwrap();
+    let effects = tui.app.open_saved_run("old", old, true);
+    assert_eq!((effects, tui.depth()), (Vec::new(), 0));
+    let notice = tui.app.notice().unwrap();
     assert!(notice.contains("before crashes and partitions lost messages"));
 }
 
 #[test]
 fn crash_loses_no_message_of_its_own_in_timed_mode() {
-    let mut session = sandbox_after("elect L0; deliver all");
-    session.press("t").apply("propose L0 1 put k a; crash L0");
-    session.press_until("space", 40, |it| {
+    let mut tui = sandbox_after("elect L0; deliver all");
+    tui.press("t").apply("propose L0 1 put k a; crash L0");
+    tui.press_until("space", 40, |it| {
         let mut acceptors = it.world().acceptors().iter();
         acceptors.all(|node| !node.state.accepted.is_empty())
     });
@@ -143,22 +143,22 @@ fn crash_loses_no_message_of_its_own_in_timed_mode() {
 
 #[test]
 fn first_loss_names_the_message_and_claims_no_held_one_that_is_missing() {
-    let mut session = Session::of(paxoscope::tui::app::Session::default_sandbox());
-    session.apply("crash A2; elect L0");
-    session.shows("A2 is down, so this p1a is lost.");
-    session.does_not_show("Older messages");
+    let mut tui = Tui::of(paxoscope::tui::app::Session::default_sandbox());
+    tui.apply("crash A2; elect L0");
+    tui.shows("A2 is down, so this p1a is lost.");
+    tui.does_not_show("Older messages");
 
-    let mut session = Session::of(paxoscope::tui::app::Session::default_sandbox());
-    session.apply("elect L0; partition L0 | A2; resend L0");
-    session.shows("A cut link loses this p1a. Older messages wait for a heal.");
+    let mut tui = Tui::of(paxoscope::tui::app::Session::default_sandbox());
+    tui.apply("elect L0; partition L0 | A2; resend L0");
+    tui.shows("A cut link loses this p1a. Older messages wait for a heal.");
 }
 
 #[test]
 fn lost_message_is_never_a_bare_mark_beside_another() {
     let mut count = 0;
     for seed in 0..crate::rounds(10) {
-        crate::tui::fixtures::play_at_random(seed, (80, 24), |session| {
-            let screen = session.text();
+        crate::tui::fixtures::play_at_random(seed, (80, 24), |tui| {
+            let screen = tui.text();
             for (_, rest) in screen.lines().filter_map(|line| line.split_once('⊘')) {
                 let is_label = rest.chars().take(3).any(char::is_alphabetic);
                 assert!(is_label, "{screen}");

@@ -3,7 +3,7 @@
 use paxoscope::lesson::FrameKind;
 use paxoscope::tui::app::PanelTab;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 
 use crate::tui::fixtures::{
     EVERY_SCREEN, Frame, QUESTION_PAGE, cluster, sample_page, sandbox, sandbox_after,
@@ -16,68 +16,67 @@ fn click_on_a_message_delivers_it() {
 
 #[test]
 fn click_on_a_message_in_a_table_delivers_it() {
-    let mut session = Session::sandbox(cluster(9, 5, 5));
-    session.apply("elect L0").click_on("7◂").shows("A6 adopts");
+    let mut tui = Tui::sandbox(cluster(9, 5, 5));
+    tui.apply("elect L0").click_on("7◂").shows("A6 adopts");
 }
 
 #[test]
 fn click_on_a_node_inspects_it() {
-    let mut session = sandbox();
-    session.click_on("Acceptor A1");
-    assert_eq!(session.app.panel_state().inspected(), "A1".parse().ok());
-    assert_eq!(session.app.panel_state().tab(), PanelTab::State);
+    let mut tui = sandbox();
+    tui.click_on("Acceptor A1");
+    assert_eq!(tui.app.panel_state().inspected(), "A1".parse().ok());
+    assert_eq!(tui.app.panel_state().tab(), PanelTab::State);
 }
 
 #[test]
 fn faults_can_be_injected_by_mouse_alone() {
-    let mut session = sandbox_after("elect L0");
-    session.resize(100, 30);
-    session.click_on("[f] faults").click_on("drop").click_on("3 L0 p1a").shows("lost");
-    session.click_on("[f] faults").click_on("crash").click_on("[A1]");
-    assert!(!session.is_up("A1"));
-    session
-        .click_on("[f] faults")
+    let mut tui = sandbox_after("elect L0");
+    tui.resize(100, 30);
+    tui.click_on("[f] faults").click_on("drop").click_on("3 L0 p1a").shows("lost");
+    tui.click_on("[f] faults").click_on("crash").click_on("[A1]");
+    assert!(!tui.is_up("A1"));
+    tui.click_on("[f] faults")
         .click_on("partition")
         .click_on("Leader [L1]")
         .click_on("Acceptor [A2]");
-    session.click_on("[Enter]").shows("no quorum");
+    tui.click_on("[Enter]").shows("no quorum");
 }
 
 #[test]
 fn click_on_a_tab_opens_it() {
-    let mut session = sandbox();
-    session.resize(120, 36).click_on("Costs");
-    assert_eq!(session.app.panel_state().tab(), PanelTab::Costs);
+    let mut tui = sandbox();
+    tui.resize(120, 36).click_on("Costs");
+    assert_eq!(tui.app.panel_state().tab(), PanelTab::Costs);
 }
 
 #[test]
 fn click_on_a_list_entry_picks_it() {
-    let mut session = sandbox();
-    session.resize(100, 30);
-    session.repeat("space", 14).press("z");
-    session.press("j").click_on("First branch");
-    assert_eq!(session.step_number(), 14);
+    let mut tui = sandbox();
+    tui.resize(100, 30);
+    tui.repeat("space", 14).press("z");
+    tui.press("j").click_on("First branch");
+    assert_eq!(tui.step_number(), 14);
 }
 
 #[test]
 fn click_on_a_home_entry_opens_it() {
-    let mut session = Session::home(Vec::new());
-    assert_eq!(session.click_on("Slides").frame().lesson.id, "slides");
+    let mut tui = Tui::home(Vec::new());
+    assert_eq!(tui.click_on("Slides").frame().lesson.id, "slides");
 }
 
 #[test]
 fn click_on_a_choice_answers_the_question() {
-    let mut session = sample_page(QUESTION_PAGE);
-    session.click_on("Adopt the ballot");
-    assert!(matches!(session.frame().kind, FrameKind::Answer(_)));
+    let mut tui = sample_page(QUESTION_PAGE);
+    tui.click_on("Adopt the ballot");
+    assert!(matches!(tui.frame().kind, FrameKind::Answer(_)));
 }
 
 #[test]
 fn click_on_a_message_in_a_lesson_delivers_it_in_a_copy() {
-    let mut session = sample_page(1);
-    let page = session.text();
-    session.click_on("L0 p1a").shows("A0 adopts");
-    assert_eq!(session.press("q").text(), page);
+    let mut tui = sample_page(1);
+    let page = tui.text();
+    tui.click_on("L0 p1a").shows("A0 adopts");
+    assert_eq!(tui.press("q").text(), page);
 }
 
 #[test]

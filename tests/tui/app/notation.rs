@@ -2,17 +2,16 @@
 
 use paxoscope::engine::protocol::Cluster;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::tui::fixtures::{sandbox, sandbox_after};
 
-fn reply(session: &mut Session, line: &str) -> String {
-    session.enter(":", line).app.notice().unwrap().to_owned()
+fn reply(tui: &mut Tui, line: &str) -> String {
+    tui.enter(":", line).app.notice().unwrap().to_owned()
 }
 
 #[test]
 fn actions_take_whole_ballots_any_brackets_and_servers() {
-    let after =
-        |actions| Session::sandbox(Cluster::new_colocated(3, 1)).apply(actions).world().clone();
+    let after = |actions| Tui::sandbox(Cluster::new_colocated(3, 1)).apply(actions).world().clone();
     assert_eq!(
         after(
             "elect S1 5; phase1 S1 S0 S1; propose S1 1 7; deliver S1>S2 p2a<5,1>; elect S0 (6, 0)"
@@ -23,14 +22,14 @@ fn actions_take_whole_ballots_any_brackets_and_servers() {
 
 #[test]
 fn new_name_is_also_the_value_that_its_command_writes() {
-    let mut session = sandbox_after("propose L0 1 7; propose L1 1 7; elect L0; deliver all");
-    assert_eq!(session.world().context().commands.len(), 1);
-    session.press("q space").shows("log: [7]").press("i R 0 m").shows("k1 = 7");
+    let mut tui = sandbox_after("propose L0 1 7; propose L1 1 7; elect L0; deliver all");
+    assert_eq!(tui.world().context().commands.len(), 1);
+    tui.press("q space").shows("log: [7]").press("i R 0 m").shows("k1 = 7");
 }
 
 #[test]
 fn error_shows_a_line_that_works() {
-    let mut servers = Session::sandbox(Cluster::new_colocated(3, 1));
+    let mut servers = Tui::sandbox(Cluster::new_colocated(3, 1));
     assert!(reply(&mut servers, "cut S0 S1").contains("`partition S0 | S1`"));
     for line in ["cut L0 A0", "elect L1 5.0", "propose L0 42"] {
         let error = reply(&mut sandbox(), line);
@@ -38,19 +37,19 @@ fn error_shows_a_line_that_works() {
     }
 }
 
-fn five_acceptors() -> Session {
-    Session::sandbox(Cluster { acceptors: 5, leaders: 2, ..Cluster::default() })
+fn five_acceptors() -> Tui {
+    Tui::sandbox(Cluster { acceptors: 5, leaders: 2, ..Cluster::default() })
 }
 
 #[test]
 fn run_for_whole_ballots_keeps_their_numbers_and_needs_no_restart() {
-    let mut session = five_acceptors();
-    let answer = reply(&mut session, "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan");
+    let mut tui = five_acceptors();
+    let answer = reply(&mut tui, "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan");
     let leaders = "1 is L0's 1.0, 5 is L0's 5.0, 7 is L2's 7.2 and 8 is L1's 8.1.";
     assert!(answer.contains(leaders), "{answer}");
     assert!(answer.starts_with("Yes") && !answer.contains("restart"));
-    session.press("end").shows("7.2").press("q");
-    assert_eq!((session.depth(), session.step_number()), (1, 0));
+    tui.press("end").shows("7.2").press("q");
+    assert_eq!((tui.depth(), tui.step_number()), (1, 0));
 }
 
 #[test]
@@ -76,7 +75,7 @@ fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
             assert_eq!(answer, expected, "{actions}");
         }
         let rename = |text: &str| text.replace(" x", " zz").replace(" y,", " B,");
-        let mut servers = Session::sandbox(Cluster::new_colocated(3, 1));
+        let mut servers = Tui::sandbox(Cluster::new_colocated(3, 1));
         let renamed = reply(&mut servers, &rename(&format!("reach {question},")));
         assert_eq!(renamed.replace(" zz", " x").replace(" B", " y"), expected);
     }
@@ -84,10 +83,10 @@ fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
 
 #[test]
 fn answer_from_a_fresh_start_says_that_it_ignores_the_votes_on_screen() {
-    let mut session = sandbox_after("propose L0 1 x; elect L0; deliver all");
-    let answer = reply(&mut session, "reach A0 1 y");
+    let mut tui = sandbox_after("propose L0 1 x; elect L0; deliver all");
+    let answer = reply(&mut tui, "reach A0 1 y");
     assert!(answer.starts_with("Yes") && answer.contains("ignores the votes on screen"));
-    assert!(reply(session.press("q"), "reach A0 1.0 y").starts_with("No. x is chosen"));
+    assert!(reply(tui.press("q"), "reach A0 1.0 y").starts_with("No. x is chosen"));
 }
 
 #[test]
@@ -99,9 +98,9 @@ fn pair_is_a_ballot_only_if_a_command_follows_it() {
         ("A0 (1, 5), A1 [(2, 1)]", "A0 1 5, A1 2 1"),
         ("{(A0, 1, 5), (A1 -> (2, 1, 6))}", "A0 1 5, A1 2 6"),
     ] {
-        let mut session = sandbox();
-        session.enter(":", &format!("reach {question}"));
-        session.resize(120, 36).shows(&format!("Run to {meaning}"));
+        let mut tui = sandbox();
+        tui.enter(":", &format!("reach {question}"));
+        tui.resize(120, 36).shows(&format!("Run to {meaning}"));
     }
 }
 
@@ -145,31 +144,31 @@ fn question_about_another_cluster_is_answered_or_corrected() {
 
 #[test]
 fn question_may_be_a_sentence() {
-    let mut session = sandbox();
+    let mut tui = sandbox();
     let line = "reach A0 accepted (1, x), A1 (2, v2) and A2 has accepted nothing";
-    assert_eq!(reply(&mut session, line), reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none"));
+    assert_eq!(reply(&mut tui, line), reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none"));
 }
 
 #[test]
 fn paste_runs_into_no_earlier_paste_and_closes_no_menu() {
-    let mut session = sandbox();
-    session.paste(":crash A0\n");
-    session.paste(":crash A1\n");
-    session.press("enter");
-    assert!(!session.is_up("A0") && !session.is_up("A1"));
-    session.press("o right").paste("elect L0");
-    session.shows("◂ 4 ▸").press("esc");
-    assert!(reply(&mut session, "restart A0\n:reach A0 1 x").contains("only by itself"));
-    assert!(reply(session.press("esc"), ":save a\n  :elect L0").contains("only by itself"));
+    let mut tui = sandbox();
+    tui.paste(":crash A0\n");
+    tui.paste(":crash A1\n");
+    tui.press("enter");
+    assert!(!tui.is_up("A0") && !tui.is_up("A1"));
+    tui.press("o right").paste("elect L0");
+    tui.shows("◂ 4 ▸").press("esc");
+    assert!(reply(&mut tui, "restart A0\n:reach A0 1 x").contains("only by itself"));
+    assert!(reply(tui.press("esc"), ":save a\n  :elect L0").contains("only by itself"));
 }
 
 #[test]
 fn question_is_never_read_as_another() {
     let error = reply(&mut sandbox(), "reach A0 accepted value 7 with ballot 1");
     assert!(error.contains("Example"), "{error}");
-    let mut session = sandbox();
-    session.enter(":", "reach A0 1 b").press("end").apply("propose L1 1 put k 2");
-    assert!(reply(&mut session, "reach A0 1 b, A1 1 b, A2 2 B").contains("No."));
+    let mut tui = sandbox();
+    tui.enter(":", "reach A0 1 b").press("end").apply("propose L1 1 put k 2");
+    assert!(reply(&mut tui, "reach A0 1 b, A1 1 b, A2 2 B").contains("No."));
 }
 
 #[test]
@@ -193,20 +192,20 @@ fn action_after_a_question_is_not_a_value() {
 #[test]
 fn pasted_line_leaves_the_value_before_it_alone() {
     for second in [":crash A0", " :crash A0", "\ncrash A0"] {
-        let mut session = sandbox();
-        session.paste(":put k v");
-        session.paste(":80:");
-        session.paste(second);
-        assert!(!session.press("enter").is_up("A0"));
-        assert_eq!(session.world().context().commands[0].op.to_string(), "put k v:80:");
+        let mut tui = sandbox();
+        tui.paste(":put k v");
+        tui.paste(":80:");
+        tui.paste(second);
+        assert!(!tui.press("enter").is_up("A0"));
+        assert_eq!(tui.world().context().commands[0].op.to_string(), "put k v:80:");
     }
 }
 
 #[test]
 fn question_may_have_round_numbers_dashes_and_capitals() {
     for question in ["A0 10 x, A1 20 x, A2 40 y", "A0 <1,x>, A1 <-,->", "A0 1 x AND A1 2 y"] {
-        let mut session = sandbox_after("option bugs +hide_accepted");
-        let answer = reply(&mut session, &format!("reach {question}"));
+        let mut tui = sandbox_after("option bugs +hide_accepted");
+        let answer = reply(&mut tui, &format!("reach {question}"));
         assert!(answer.starts_with("Yes"), "{question}: {answer}");
     }
 }

@@ -4,15 +4,15 @@ use paxoscope::engine::protocol::{Ballot, LeaderId};
 use paxoscope::engine::sim::{ActionKind, CommandSubmissionMode, plan_preemption};
 use paxoscope::engine::timeline::suggested_action;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::{STRIDE, sample, scaled};
 
 use crate::tui::fixtures::{sandbox, sandbox_after};
 
 const L0_IS_ACTIVE: &str = "elect L0; deliver all";
 
-fn ballot_of(session: &Session, leader: u8) -> Ballot {
-    session.world().leaders()[usize::from(leader)].state.ballot_num
+fn ballot_of(tui: &Tui, leader: u8) -> Ballot {
+    tui.world().leaders()[usize::from(leader)].state.ballot_num
 }
 
 #[test]
@@ -24,15 +24,15 @@ fn preempt_works_at_each_of_the_first_200_steps() {
             let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
             run.apply(action).unwrap();
         }
-        let mut session = Session::run(&run);
+        let mut tui = Tui::run(&run);
         if run.world().leaders()[0].state.is_active_or_campaigning() {
-            let old_ballot = ballot_of(&session, 0);
-            assert_eq!(session.press("p enter").app.notice(), None, "step {step}");
-            session.press_until("space", 12, |session| session.is_active(1));
-            assert!(ballot_of(&session, 1) > old_ballot, "step {step}");
+            let old_ballot = ballot_of(&tui, 0);
+            assert_eq!(tui.press("p enter").app.notice(), None, "step {step}");
+            tui.press_until("space", 12, |tui| tui.is_active(1));
+            assert!(ballot_of(&tui, 1) > old_ballot, "step {step}");
             preemptions += 1;
         } else {
-            session.press("p").shows("No leader is active or in phase 1.");
+            tui.press("p").shows("No leader is active or in phase 1.");
         }
     }
     assert!(preemptions > scaled(190), "{preemptions}");
@@ -44,9 +44,9 @@ fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
     let mut preemptions = 0;
     for step in 0..=60 {
         if step % STRIDE == 0 && run.world().leaders()[0].state.active {
-            let mut session = Session::run(&run);
-            session.press("p 0").press_until("space", 12, |it| it.text().contains(" rejects "));
-            assert!(!session.press("space").is_active(0));
+            let mut tui = Tui::run(&run);
+            tui.press("p 0").press_until("space", 12, |it| it.text().contains(" rejects "));
+            assert!(!tui.press("space").is_active(0));
             preemptions += 1;
         }
         let action = suggested_action(&run, CommandSubmissionMode::Continuous).unwrap();
@@ -57,68 +57,68 @@ fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
 
 #[test]
 fn each_space_takes_one_step_of_the_preemption() {
-    let mut session = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k v");
-    let plan = plan_preemption(session.world(), LeaderId(0)).unwrap();
-    session.press("p 0");
-    assert_eq!(session.run_tree().last_action(), plan.first());
+    let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k v");
+    let plan = plan_preemption(tui.world(), LeaderId(0)).unwrap();
+    tui.press("p 0");
+    assert_eq!(tui.run_tree().last_action(), plan.first());
     for action in &plan[1..] {
-        assert_eq!(session.press("space").run_tree().last_action(), Some(action));
+        assert_eq!(tui.press("space").run_tree().last_action(), Some(action));
     }
-    session.shows("preempted");
-    assert!(session.is_active(1) && !session.is_active(0));
+    tui.shows("preempted");
+    assert!(tui.is_active(1) && !tui.is_active(0));
 }
 
 #[test]
 fn another_action_cancels_the_queued_steps() {
-    let mut session = sandbox_after(L0_IS_ACTIVE);
-    session.press("p 0 c A 0 space space");
-    assert_eq!(session.app.notice(), None, "the queued p1a to A0 was attempted");
+    let mut tui = sandbox_after(L0_IS_ACTIVE);
+    tui.press("p 0 c A 0 space space");
+    assert_eq!(tui.app.notice(), None, "the queued p1a to A0 was attempted");
 }
 
 #[test]
 fn idle_leader_believes_it_is_active_until_its_next_command() {
-    let mut session = sandbox_after(L0_IS_ACTIVE);
-    session.resize(100, 30).press("p 0");
-    session.press_until("space", 10, |session| session.is_active(1));
-    session.shows("thinks it's active");
-    assert!(session.is_active(0));
-    session.press_until("space", 40, |session| !session.is_active(0));
+    let mut tui = sandbox_after(L0_IS_ACTIVE);
+    tui.resize(100, 30).press("p 0");
+    tui.press_until("space", 10, |tui| tui.is_active(1));
+    tui.shows("thinks it's active");
+    assert!(tui.is_active(0));
+    tui.press_until("space", 40, |tui| !tui.is_active(0));
 }
 
 #[test]
 fn rival_that_is_already_scouting_keeps_its_ballot() {
-    let mut session = sandbox_after("elect L0; elect L1; deliver L1>A0 p1a");
-    let ballot = ballot_of(&session, 1);
-    session.press("p 0");
-    session.press_until("space", 10, |session| session.is_active(1));
-    assert_eq!(ballot_of(&session, 1), ballot);
-    let actions = session.run_tree().actions();
+    let mut tui = sandbox_after("elect L0; elect L1; deliver L1>A0 p1a");
+    let ballot = ballot_of(&tui, 1);
+    tui.press("p 0");
+    tui.press_until("space", 10, |tui| tui.is_active(1));
+    assert_eq!(ballot_of(&tui, 1), ballot);
+    let actions = tui.run_tree().actions();
     let elections = actions.iter().filter(|action| action.kind() == ActionKind::Elect);
     assert_eq!(elections.count(), 2);
 }
 
 #[test]
 fn leaders_can_preempt_each_other_repeatedly() {
-    let mut session = sandbox_after(L0_IS_ACTIVE);
+    let mut tui = sandbox_after(L0_IS_ACTIVE);
     for (target, rival) in [(0, 1), (1, 0), (0, 1), (1, 0)] {
-        let old_ballot = ballot_of(&session, target);
-        session.press("p enter").press_until("space", 20, |session| {
-            session.is_active(rival) && ballot_of(session, rival) > old_ballot
+        let old_ballot = ballot_of(&tui, target);
+        tui.press("p enter").press_until("space", 20, |tui| {
+            tui.is_active(rival) && ballot_of(tui, rival) > old_ballot
         });
     }
 }
 
 #[test]
 fn preempt_works_in_timed_mode() {
-    let mut session = sandbox_after(L0_IS_ACTIVE);
-    session.press("t p 0");
-    session.press_until("space", 10, |session| session.is_active(1));
+    let mut tui = sandbox_after(L0_IS_ACTIVE);
+    tui.press("t p 0");
+    tui.press_until("space", 10, |tui| tui.is_active(1));
 }
 
 #[test]
 fn preempt_can_be_typed_on_the_command_line() {
-    let mut session = sandbox_after(L0_IS_ACTIVE);
-    session.apply("preempt l0").shows("L1 starts an election");
+    let mut tui = sandbox_after(L0_IS_ACTIVE);
+    tui.apply("preempt l0").shows("L1 starts an election");
 }
 
 #[test]
@@ -130,16 +130,16 @@ fn impossible_preemption_is_rejected_with_a_reason() {
         ("partition L1", "p 0", "No rival of L0 can reach a quorum"),
         ("crash A0", "p 7", "This cluster has no L7"),
     ] {
-        let mut session = sandbox_after(&format!("{L0_IS_ACTIVE}; {fault}"));
-        let step = session.step_number();
-        assert_eq!(session.press(keys).shows(reason).step_number(), step);
+        let mut tui = sandbox_after(&format!("{L0_IS_ACTIVE}; {fault}"));
+        let step = tui.step_number();
+        assert_eq!(tui.press(keys).shows(reason).step_number(), step);
     }
 }
 
 #[test]
 fn preempting_an_isolated_scout_that_was_overtaken_says_so() {
-    let mut session = sandbox_after("elect L0; partition L0; elect L1; phase1 L1 A0 A1");
-    let step = session.step_number();
-    session.press("p 0").shows("A rival has already taken over");
-    assert_eq!(session.step_number(), step);
+    let mut tui = sandbox_after("elect L0; partition L0; elect L1; phase1 L1 A0 A1");
+    let step = tui.step_number();
+    tui.press("p 0").shows("A rival has already taken over");
+    assert_eq!(tui.step_number(), step);
 }

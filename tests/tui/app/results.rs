@@ -2,20 +2,20 @@
 
 use paxoscope::engine::syntax::{Lesson, strip_markdown};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 
 use super::lessons::digit_of_choice;
 use crate::tui::fixtures::{QUESTION_PAGE, TASK_PAGE, sample_lesson, sample_page};
 
 /// Presses `keys`, in which `right` and `wrong` stand for the digits of such answers.
-fn play(session: &mut Session, keys: &str) {
+fn play(tui: &mut Tui, keys: &str) {
     for key in keys.split(' ') {
         match key {
-            "right" | "wrong" => session.press(&digit_of_choice(session, key == "right")),
-            "solve" => session.apply("deliver L1>A2 p1a"),
-            _ => session.press(key),
+            "right" | "wrong" => tui.press(&digit_of_choice(tui, key == "right")),
+            "solve" => tui.apply("deliver L1>A2 p1a"),
+            _ => tui.press(key),
         };
     }
 }
@@ -38,36 +38,35 @@ fn result_says_how_each_question_and_task_went() {
         (TASK_PAGE, "page-down", "solved with steps shown"),
         (TASK_PAGE, "H", "skipped"),
     ] {
-        let mut session = sample_page(page);
-        play(&mut session, keys);
-        session.press("end").shows(&format!("Page {page}, {outcome}"));
-        session.shows(&format!(": 1 {outcome}"));
+        let mut tui = sample_page(page);
+        play(&mut tui, keys);
+        tui.press("end").shows(&format!("Page {page}, {outcome}"));
+        tui.shows(&format!(": 1 {outcome}"));
     }
 }
 
 #[test]
 fn lesson_is_done_only_once_nothing_is_skipped() {
-    let status =
-        |session: &Session| session.app.workspace().library().lesson_status(&sample_lesson());
-    let mut session = sample_page(1);
-    assert_eq!(status(session.repeat(">", 5)), "page 6 of 6");
-    assert_eq!(status(session.press(">")), "2 skipped");
-    insta::assert_snapshot!(session.text());
+    let status = |tui: &Tui| tui.app.workspace().library().lesson_status(&sample_lesson());
+    let mut tui = sample_page(1);
+    assert_eq!(status(tui.repeat(">", 5)), "page 6 of 6");
+    assert_eq!(status(tui.press(">")), "2 skipped");
+    insta::assert_snapshot!(tui.text());
 
-    play(&mut session, "2 solve end");
-    assert_eq!(status(session.shows("Sample: not done")), "1 skipped");
-    play(&mut session, "down space wrong end");
-    assert_eq!(status(session.shows("Sample: done")), "done");
+    play(&mut tui, "2 solve end");
+    assert_eq!(status(tui.shows("Sample: not done")), "1 skipped");
+    play(&mut tui, "down space wrong end");
+    assert_eq!(status(tui.shows("Sample: done")), "done");
 }
 
 #[test]
 fn result_survives_a_restart() {
-    let mut session = sample_page(QUESTION_PAGE);
-    play(&mut session, "wrong > > H end");
-    let mut reopened = Session::home(vec![session.saved_progress()]);
-    let lesson = AppSession::resume_lesson(&sample_lesson(), reopened.app.workspace().library());
+    let mut tui = sample_page(QUESTION_PAGE);
+    play(&mut tui, "wrong > > H end");
+    let mut reopened = Tui::home(vec![tui.saved_progress()]);
+    let lesson = Session::resume_lesson(&sample_lesson(), reopened.app.workspace().library());
     _ = reopened.app.open(lesson.unwrap());
-    assert_eq!(reopened.text(), session.text());
+    assert_eq!(reopened.text(), tui.text());
     play(&mut reopened, "1 right end 2 solve end");
     reopened.shows("1 wrong at the").shows("1 solved with hints");
 }
@@ -78,17 +77,17 @@ fn every_result_fits_the_standard_screen_and_leads_back_to_each_page() {
         let Some((last_page, last)) = lesson.exercises().last() else {
             continue;
         };
-        let mut session = Session::lesson(lesson);
-        session.press("end").shows(": not done");
-        session.shows(&format!("skipped: {}", last.title));
-        assert_eq!(session.press("up enter").frame().page, last_page);
+        let mut tui = Tui::lesson(lesson);
+        tui.press("end").shows(": not done");
+        tui.shows(&format!("skipped: {}", last.title));
+        assert_eq!(tui.press("up enter").frame().page, last_page);
     }
 }
 
 #[test]
 fn deck_ends_on_its_last_slide() {
-    let mut session = Session::lesson(&lesson("slides"));
-    let guide = session.press("end").app.session().unwrap().guide().unwrap();
+    let mut tui = Tui::lesson(&lesson("slides"));
+    let guide = tui.press("end").app.session().unwrap().guide().unwrap();
     let last = guide.frames().last().unwrap();
     assert!(!matches!(last.kind, FrameKind::Result));
 }
@@ -97,8 +96,8 @@ fn deck_ends_on_its_last_slide() {
 fn hidden_question_does_not_count_and_one_page_must_be_shown() {
     let mut lesson = (*sample_lesson()).clone();
     lesson.pages[QUESTION_PAGE - 1].hidden = true;
-    let mut session = Session::lesson(&lesson.into());
-    session.press("end").shows("1 task").does_not_show("question");
+    let mut tui = Tui::lesson(&lesson.into());
+    tui.press("end").shows("1 task").does_not_show("question");
 
     let text = r#"Lesson(format: 1, id: "x", title: "X", pages: [Page(title: "A", hidden: true)])"#;
     let error = Lesson::parse("x.ron", text).unwrap_err();
@@ -108,25 +107,25 @@ fn hidden_question_does_not_count_and_one_page_must_be_shown() {
 #[test]
 fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
     for lesson in built_in_lessons() {
-        let mut session = Session::lesson(lesson);
+        let mut tui = Tui::lesson(lesson);
         let mut answers = Vec::new();
         for (number, page) in lesson.exercises() {
             let Some(question) = page.question() else {
                 continue;
             };
-            session.press("j").pick(&format!("{number} {}", page.title));
+            tui.press("j").pick(&format!("{number} {}", page.title));
             // The last of these is a second try, which must not replace the first.
-            let choices = session.app.text_panel().unwrap().choices;
+            let choices = tui.app.text_panel().unwrap().choices;
             for wrong in [question.wrong.last(), question.wrong.first()].map(Option::unwrap) {
                 let index = choices.iter().position(|it| it.text == wrong.text.as_str());
-                session.press(&(index.unwrap() + 1).to_string());
+                tui.press(&(index.unwrap() + 1).to_string());
             }
             answers.push(strip_markdown(&question.wrong.last().unwrap().text));
         }
         if answers.is_empty() {
             continue;
         }
-        let screen = session.press("end").shows(" wrong at the first try\n").text();
+        let screen = tui.press("end").shows(" wrong at the first try\n").text();
         let screen = screen.split_whitespace().collect::<Vec<_>>().join(" ");
         for answer in answers {
             let answer = answer.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -138,12 +137,12 @@ fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
 /// Returns the result of a student who gives the answer that contains `answer`.
 #[cfg(unix)]
 fn report_after_answering(answer: &str) -> String {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "Is 0.0 < 0.1?", kind: Question(ask: "Is it?", right: (text: "Yes", why: "."),
             wrong: [(text: "No, \"0.1\" is older", why: "."), (text: "No, they tie", why: ".")]))"#,
     );
-    session.click_on(answer).press("end");
-    let guide = session.app.session().unwrap().guide().unwrap();
+    tui.click_on(answer).press("end");
+    let guide = tui.app.session().unwrap().guide().unwrap();
     guide.result_report().unwrap()
 }
 
@@ -182,40 +181,40 @@ fn counting_command_of_the_guide_reads_plain_files_csv_and_html() {
 
 #[test]
 fn page_that_is_made_up_leads_back_to_the_result() {
-    let mut session = sample_page(TASK_PAGE);
-    play(&mut session, "solve end 1 right");
-    session.shows("[Space] your result");
-    session.press("space").shows("Sample: done");
-    session.press("2 >").shows("Sample: done");
+    let mut tui = sample_page(TASK_PAGE);
+    play(&mut tui, "solve end 1 right");
+    tui.shows("[Space] your result");
+    tui.press("space").shows("Sample: done");
+    tui.press("2 >").shows("Sample: done");
     // Leaving the page ends the detour.
-    assert_eq!(session.press("1 < > >").frame().page, QUESTION_PAGE + 1);
+    assert_eq!(tui.press("1 < > >").frame().page, QUESTION_PAGE + 1);
 }
 
 #[test]
 fn pages_that_are_done_say_so_when_they_are_seen_again() {
-    let mut session = sample_page(QUESTION_PAGE);
-    play(&mut session, "wrong");
-    session.does_not_show("already");
-    session.press("z").shows("already answered");
-    play(session.press("> >").does_not_show("already"), "solve");
-    session.press("z").shows("already solved");
+    let mut tui = sample_page(QUESTION_PAGE);
+    play(&mut tui, "wrong");
+    tui.does_not_show("already");
+    tui.press("z").shows("already answered");
+    play(tui.press("> >").does_not_show("already"), "solve");
+    tui.press("z").shows("already solved");
 }
 
 #[test]
 fn next_student_can_start_over_after_a_confirmation() {
-    let mut session = sample_page(1);
-    let (first_page, blank) = (session.text(), session.saved_progress());
-    play(&mut session, "> > wrong > > H solve end");
-    let result = session.text();
+    let mut tui = sample_page(1);
+    let (first_page, blank) = (tui.text(), tui.saved_progress());
+    play(&mut tui, "> > wrong > > H solve end");
+    let result = tui.text();
     for refusal in ["enter", "n", "esc"] {
-        assert_eq!(session.press("z").press(refusal).text(), result);
+        assert_eq!(tui.press("z").press(refusal).text(), result);
     }
-    assert_eq!(session.press("z y").text(), first_page);
-    assert_eq!(session.saved_progress(), blank);
+    assert_eq!(tui.press("z y").text(), first_page);
+    assert_eq!(tui.saved_progress(), blank);
 
-    play(&mut session, "> > right j");
-    session.pick("Start over").press("y");
-    assert_eq!(session.saved_progress(), blank);
+    play(&mut tui, "> > right j");
+    tui.pick("Start over").press("y");
+    assert_eq!(tui.saved_progress(), blank);
 }
 
 #[test]

@@ -6,104 +6,104 @@ use paxoscope::engine::sim::{Action, TimingSettings};
 use paxoscope::tui::app::{Effect, PanelSize, PanelTab, SaveData};
 use paxoscope::tui::scene::StatusLineTopic;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 
 use crate::tui::fixtures::{cluster, sandbox, sandbox_after};
 
 #[test]
 fn space_alone_gets_a_command_decided_at_every_replica() {
-    sandbox().press_until("space", 60, |session| {
-        let mut replicas = session.world().replicas().iter();
+    sandbox().press_until("space", 60, |tui| {
+        let mut replicas = tui.world().replicas().iter();
         replicas.all(|replica| !replica.state.decisions.is_empty())
     });
 }
 
 #[test]
 fn badges_follow_a_leader_through_its_election() {
-    let mut session = sandbox();
-    session.press("e 0").shows("PHASE 1").shows("L0 p1a(0.0)");
-    session.apply("phase1 L0 A0 A1");
-    session.shows("ACTIVE").does_not_show("PHASE 1");
+    let mut tui = sandbox();
+    tui.press("e 0").shows("PHASE 1").shows("L0 p1a(0.0)");
+    tui.apply("phase1 L0 A0 A1");
+    tui.shows("ACTIVE").does_not_show("PHASE 1");
 }
 
 #[test]
 fn digit_delivers_the_message_labeled_with_it() {
-    let mut session = sandbox_after("elect L0");
-    session.shows("3 L0 p1a(0.0)");
-    session.press("3").shows("A2 adopts");
-    session.press("9").shows("No message is numbered 9.");
-    assert_eq!(session.step_number(), 2);
+    let mut tui = sandbox_after("elect L0");
+    tui.shows("3 L0 p1a(0.0)");
+    tui.press("3").shows("A2 adopts");
+    tui.press("9").shows("No message is numbered 9.");
+    assert_eq!(tui.step_number(), 2);
 }
 
 #[test]
 fn arrows_select_the_message_that_space_delivers() {
-    let mut session = sandbox_after("elect L0");
-    session.press("down").shows("A1 receives p1a(0.0)");
-    session.press("space").shows("A1 adopts");
+    let mut tui = sandbox_after("elect L0");
+    tui.press("down").shows("A1 receives p1a(0.0)");
+    tui.press("space").shows("A1 adopts");
 }
 
 #[test]
 fn back_and_forward_retrace_the_same_states() {
-    let mut session = sandbox();
-    let mut worlds = vec![session.world().clone()];
-    worlds.extend((0..10).map(|_| session.press("space").world().clone()));
+    let mut tui = sandbox();
+    let mut worlds = vec![tui.world().clone()];
+    worlds.extend((0..10).map(|_| tui.press("space").world().clone()));
     for world in worlds.iter().rev().skip(1) {
-        assert_eq!(session.press("left").world(), world);
+        assert_eq!(tui.press("left").world(), world);
     }
-    session.press("left").shows("This is the start of the run.");
+    tui.press("left").shows("This is the start of the run.");
     for world in worlds.iter().skip(1) {
-        assert_eq!(session.press("right").world(), world);
+        assert_eq!(tui.press("right").world(), world);
     }
-    assert_eq!(session.press("right").step_number(), 11);
+    assert_eq!(tui.press("right").step_number(), 11);
 }
 
 #[test]
 fn home_end_and_jump_move_along_the_branch() {
-    let mut session = sandbox();
-    session.repeat("space", 20);
-    session.press("home").shows("step 0 of 20");
-    session.enter("j", "12").shows("step 12 of 20");
-    session.enter("j", "21").shows("this branch ends at step 20");
-    assert_eq!(session.press("end").step_number(), 20);
-    session.press("j").pick("Election for 0.0");
-    session.shows("L0 starts an election");
+    let mut tui = sandbox();
+    tui.repeat("space", 20);
+    tui.press("home").shows("step 0 of 20");
+    tui.enter("j", "12").shows("step 12 of 20");
+    tui.enter("j", "21").shows("this branch ends at step 20");
+    assert_eq!(tui.press("end").step_number(), 20);
+    tui.press("j").pick("Election for 0.0");
+    tui.shows("L0 starts an election");
 }
 
 #[test]
 fn new_branch_keeps_the_old_one() {
-    let mut session = sandbox();
-    let first_branch = session.repeat("space", 3).text();
-    session.press("left left c A 0").shows("A0 crashes");
-    assert_eq!(session.press("j").pick("First branch").text(), first_branch);
+    let mut tui = sandbox();
+    let first_branch = tui.repeat("space", 3).text();
+    tui.press("left left c A 0").shows("A0 crashes");
+    assert_eq!(tui.press("j").pick("First branch").text(), first_branch);
 }
 
 #[test]
 fn reset_starts_over_and_keeps_the_old_run() {
-    let mut session = sandbox_after("crash A0; crash A1");
-    session.press("z space");
-    assert!(session.is_up("A0"));
-    assert_eq!(session.run_tree().branch_length(), 1);
-    session.press("j").pick("First branch").shows("A1 crashes");
+    let mut tui = sandbox_after("crash A0; crash A1");
+    tui.press("z space");
+    assert!(tui.is_up("A0"));
+    assert_eq!(tui.run_tree().branch_length(), 1);
+    tui.press("j").pick("First branch").shows("A1 crashes");
 }
 
 #[test]
 fn reset_does_not_replay_faults_that_followed_the_same_first_steps() {
-    let mut session = sandbox();
-    session.press("space space c A 0 z space space space");
-    assert!(session.is_up("A0"));
-    assert_eq!(session.run_tree().branch_length(), 3);
+    let mut tui = sandbox();
+    tui.press("space space c A 0 z space space space");
+    assert!(tui.is_up("A0"));
+    assert_eq!(tui.run_tree().branch_length(), 3);
 }
 
 #[test]
 fn reset_keeps_the_options_and_bugs() {
     for keys in ["o up right enter", "! enter"] {
-        let mut session = sandbox();
-        let options = session.press("space").press(keys).world().context().options.clone();
-        assert_ne!(options, session.run_tree().setup().options);
+        let mut tui = sandbox();
+        let options = tui.press("space").press(keys).world().context().options.clone();
+        assert_ne!(options, tui.run_tree().setup().options);
         for _ in 0..2 {
-            session.press("space space z").shows("with the same settings");
-            assert_eq!(session.world().context().options, options);
-            assert_eq!(session.run_tree().branch_length(), 1);
+            tui.press("space space z").shows("with the same settings");
+            assert_eq!(tui.world().context().options, options);
+            assert_eq!(tui.run_tree().branch_length(), 1);
         }
     }
 }
@@ -116,61 +116,61 @@ fn full_run_says_so_and_z_continues_in_a_fresh_one() {
     while !run.is_full() {
         run.apply(restart.clone()).unwrap();
     }
-    let mut session = Session::run(&run);
-    session.shows("This run is full.").shows("[z] fresh run");
-    session.press("z").shows("among the saved runs");
-    assert_eq!(session.repeat("space", 3).step_number(), 3);
-    assert_eq!(session.world().context().options.window, 2);
-    assert!(session.run_tree().clock().is_some());
+    let mut tui = Tui::run(&run);
+    tui.shows("This run is full.").shows("[z] fresh run");
+    tui.press("z").shows("among the saved runs");
+    assert_eq!(tui.repeat("space", 3).step_number(), 3);
+    assert_eq!(tui.world().context().options.window, 2);
+    assert!(tui.run_tree().clock().is_some());
 }
 
 #[test]
 fn milestone_keys_stop_at_elections_rejections_and_decisions() {
     /// Presses `keys`, and describes the milestone at which they stop. No notice repeats it.
-    fn stop_after(session: &mut Session, keys: &str) -> String {
-        assert_eq!(session.press(keys).app.notice(), None);
-        let milestone = Milestone::of(session.run_tree().last_step().unwrap());
+    fn stop_after(tui: &mut Tui, keys: &str) -> String {
+        assert_eq!(tui.press(keys).app.notice(), None);
+        let milestone = Milestone::of(tui.run_tree().last_step().unwrap());
         milestone.unwrap().describe(&ViewOptions::default())
     }
-    let mut session = sandbox();
+    let mut tui = sandbox();
     let election = "L0 is elected with ballot 0.0";
-    assert_eq!(stop_after(&mut session, ">"), election);
-    assert_eq!(stop_after(&mut session, ">"), "A is decided for slot 1");
-    assert_eq!(stop_after(&mut session, "<"), election);
-    assert_eq!(session.press("<").step_number(), 0);
+    assert_eq!(stop_after(&mut tui, ">"), election);
+    assert_eq!(stop_after(&mut tui, ">"), "A is decided for slot 1");
+    assert_eq!(stop_after(&mut tui, "<"), election);
+    assert_eq!(tui.press("<").step_number(), 0);
 
-    assert_eq!(stop_after(&mut session, "> > p 0 >"), "L1 is elected with ballot 0.1");
-    let stops: String = (0..4).map(|_| stop_after(&mut session, ">")).collect();
+    assert_eq!(stop_after(&mut tui, "> > p 0 >"), "L1 is elected with ballot 0.1");
+    let stops: String = (0..4).map(|_| stop_after(&mut tui, ">")).collect();
     assert!(stops.contains("rejects ballot 0.0") && stops.contains("L0 is preempted"), "{stops}");
 }
 
 #[test]
 fn milestone_key_stops_where_a_reconfiguration_takes_effect() {
-    let mut session = sandbox();
-    session.enter(":", "option window 2; reconfigure A1 A2");
+    let mut tui = sandbox();
+    tui.enter(":", "option window 2; reconfigure A1 A2");
     let expected = "Reconfiguration A takes effect at slot 3.";
-    session.press_until(">", 12, |session| session.text().contains(expected));
+    tui.press_until(">", 12, |tui| tui.text().contains(expected));
 }
 
 #[test]
 fn milestone_key_stops_at_a_violation() {
-    let mut session =
+    let mut tui =
         sandbox_after("option bugs +amnesia; elect L0; deliver L0>A0; restart A0; crash R1");
-    assert_eq!(session.press("<").step_number(), 4);
-    let lines = session.app.status_lines(session.app.scene().as_ref());
+    assert_eq!(tui.press("<").step_number(), 4);
+    let lines = tui.app.status_lines(tui.app.scene().as_ref());
     assert_eq!(lines[0].kind, StatusLineTopic::Violation);
 }
 
 #[test]
 fn caption_is_replaced_saved_and_shown_on_replay() {
-    let mut session = sandbox();
-    session.press("space space").enter("C", "First try");
-    session.press("C ctrl-u").paste("Look at R0");
-    session.press("enter").does_not_show("First try");
-    session.press("left c A 0").enter("C", "On a branch").press("z");
+    let mut tui = sandbox();
+    tui.press("space space").enter("C", "First try");
+    tui.press("C ctrl-u").paste("Look at R0");
+    tui.press("enter").does_not_show("First try");
+    tui.press("left c A 0").enter("C", "On a branch").press("z");
 
-    let mut reopened = Session::home(Vec::new());
-    _ = reopened.app.open_file_contents("run", &session.saved());
+    let mut reopened = Tui::home(Vec::new());
+    _ = reopened.app.open_file_contents("run", &tui.saved());
     reopened.press("j").pick("A0 crashes").shows("On a branch");
     reopened.press("j").pick("Sandbox").press("home g").wait(9_000);
     assert_eq!(reopened.shows("Look at R0").step_number(), 2);
@@ -179,189 +179,189 @@ fn caption_is_replaced_saved_and_shown_on_replay() {
 
 #[test]
 fn reset_stays_in_timed_mode() {
-    let mut session = sandbox();
-    session.press("space t space z");
-    assert_eq!(session.step_number(), 0);
-    assert!(session.run_tree().clock().is_some());
+    let mut tui = sandbox();
+    tui.press("space t space z");
+    assert_eq!(tui.step_number(), 0);
+    assert!(tui.run_tree().clock().is_some());
 }
 
 #[test]
 fn enter_after_a_complete_target_does_not_take_a_step() {
-    let mut session = sandbox();
-    session.press("c A 0 enter");
-    assert_eq!(session.step_number(), 1);
+    let mut tui = sandbox();
+    tui.press("c A 0 enter");
+    assert_eq!(tui.step_number(), 1);
 }
 
 #[test]
 fn autoplay_takes_one_step_per_second_until_paused() {
-    let mut session = sandbox();
-    session.press("g").wait(3_000);
-    assert_eq!(session.step_number(), 3);
-    session.press("g").wait(3_000);
-    assert_eq!(session.step_number(), 3);
+    let mut tui = sandbox();
+    tui.press("g").wait(3_000);
+    assert_eq!(tui.step_number(), 3);
+    tui.press("g").wait(3_000);
+    assert_eq!(tui.step_number(), 3);
 }
 
 #[test]
 fn plus_and_minus_change_the_autoplay_speed() {
-    let mut session = sandbox();
-    session.press("g + +").shows("4×").wait(1_000);
-    assert_eq!(session.step_number(), 4);
-    session.press("- - -").shows("1/2×").wait(4_000);
-    assert_eq!(session.step_number(), 6);
+    let mut tui = sandbox();
+    tui.press("g + +").shows("4×").wait(1_000);
+    assert_eq!(tui.step_number(), 4);
+    tui.press("- - -").shows("1/2×").wait(4_000);
+    assert_eq!(tui.step_number(), 6);
 }
 
 #[test]
 fn paused_screen_needs_no_redraws() {
-    let mut session = sandbox();
-    session.app.set_animation(true);
-    session.press("space");
-    assert!(session.app.needs_frequent_ticks());
-    session.wait(300);
-    assert!(!session.app.needs_frequent_ticks());
-    session.wait(5_000);
-    assert!(!session.effects.contains(&Effect::Redraw));
+    let mut tui = sandbox();
+    tui.app.set_animation(true);
+    tui.press("space");
+    assert!(tui.app.needs_frequent_ticks());
+    tui.wait(300);
+    assert!(!tui.app.needs_frequent_ticks());
+    tui.wait(5_000);
+    assert!(!tui.effects.contains(&Effect::Redraw));
 }
 
 #[test]
 fn submitted_command_reaches_the_key_value_state() {
-    let mut session = sandbox();
-    session.resize(120, 36).enter("s", "Put color blue");
-    session.apply("elect L0; deliver all");
-    session.shows("state: [color = blue]");
+    let mut tui = sandbox();
+    tui.resize(120, 36).enter("s", "Put color blue");
+    tui.apply("elect L0; deliver all");
+    tui.shows("state: [color = blue]");
 }
 
 #[test]
 fn submit_suggests_a_command() {
-    let mut session = sandbox();
-    session.press("s").shows("put k1 v1");
-    session.press("enter").shows("C0 submits");
+    let mut tui = sandbox();
+    tui.press("s").shows("put k1 v1");
+    tui.press("enter").shows("C0 submits");
 }
 
 #[test]
 fn rejected_command_line_can_be_corrected() {
-    let mut session = sandbox();
-    session.enter(":", "crash A7").shows("no A7");
-    session.press("backspace 1 enter").shows("A1 crashes");
+    let mut tui = sandbox();
+    tui.enter(":", "crash A7").shows("no A7");
+    tui.press("backspace 1 enter").shows("A1 crashes");
 }
 
 #[test]
 fn command_line_recalls_earlier_lines() {
-    let mut session = sandbox_after("crash A1");
-    session.apply("restart A1").press(": up up enter");
-    assert!(!session.is_up("A1"));
+    let mut tui = sandbox_after("crash A1");
+    tui.apply("restart A1").press(": up up enter");
+    assert!(!tui.is_up("A1"));
 }
 
 #[test]
 fn command_line_keeps_the_unfinished_line() {
     for keys in ["down", "up down", "up up down down down", "up x up down down"] {
-        let mut session = sandbox_after("crash A1");
-        session.apply("crash A0").press(":").paste("crash A2");
-        assert!(!session.press(keys).press("enter").is_up("A2"), "{keys}");
+        let mut tui = sandbox_after("crash A1");
+        tui.apply("crash A0").press(":").paste("crash A2");
+        assert!(!tui.press(keys).press("enter").is_up("A2"), "{keys}");
     }
 }
 
 #[test]
 fn text_fields_move_by_a_word() {
     for key in [":", "s", "C", "/"] {
-        let mut session = sandbox();
-        session.press(key).paste("one two three");
-        session.press("alt-left alt-left alt-left alt-right x");
-        session.shows("one xtwo three");
+        let mut tui = sandbox();
+        tui.press(key).paste("one two three");
+        tui.press("alt-left alt-left alt-left alt-right x");
+        tui.shows("one xtwo three");
     }
 }
 
 #[test]
 fn actions_on_one_line_are_undone_together() {
-    let mut session = sandbox_after("elect L0; deliver all");
-    assert_eq!(session.press("left").step_number(), 0);
-    assert!(session.press("right").is_active(0));
+    let mut tui = sandbox_after("elect L0; deliver all");
+    assert_eq!(tui.press("left").step_number(), 0);
+    assert!(tui.press("right").is_active(0));
 }
 
 #[test]
 fn space_continues_as_before_once_a_fault_is_undone() {
-    let mut session = Session::sandbox(Cluster::default());
-    let first = session.press("space").run_tree().last_action().cloned();
-    session.press("left").apply("crash A2").press("left right");
-    assert!(!session.is_up("A2"));
-    session.press("left space");
-    assert_eq!(session.run_tree().last_action(), first.as_ref());
+    let mut tui = Tui::sandbox(Cluster::default());
+    let first = tui.press("space").run_tree().last_action().cloned();
+    tui.press("left").apply("crash A2").press("left right");
+    assert!(!tui.is_up("A2"));
+    tui.press("left space");
+    assert_eq!(tui.run_tree().last_action(), first.as_ref());
 }
 
 #[test]
 fn options_resize_the_cluster_and_keep_the_old_run() {
-    let mut session = sandbox_after("crash A1");
-    session.press("o right right").shows("A quorum is 3 of 5");
-    session.press("down down down right enter");
-    assert_eq!(session.world().cluster(), cluster(5, 3, 2));
-    assert_eq!(session.world().current_quorum(Phase::One).size(), 3);
-    session.press("j").pick("3 acceptors, 2 leaders");
-    session.shows("A1 crashes");
+    let mut tui = sandbox_after("crash A1");
+    tui.press("o right right").shows("A quorum is 3 of 5");
+    tui.press("down down down right enter");
+    assert_eq!(tui.world().cluster(), cluster(5, 3, 2));
+    assert_eq!(tui.world().current_quorum(Phase::One).size(), 3);
+    tui.press("j").pick("3 acceptors, 2 leaders");
+    tui.shows("A1 crashes");
 }
 
 #[test]
 fn escape_discards_changed_options() {
-    let mut session = sandbox();
-    session.press("o right right esc");
-    assert_eq!(session.world().cluster(), Cluster::default());
+    let mut tui = sandbox();
+    tui.press("o right right esc");
+    assert_eq!(tui.world().cluster(), Cluster::default());
 }
 
 #[test]
 fn options_change_the_protocol() {
-    let mut session = sandbox();
-    session.resize(120, 60).press("o");
+    let mut tui = sandbox();
+    tui.resize(120, 60).press("o");
     for row in ["window", "lower_p2b", "replica.app", "replica.proposals"] {
-        session.click_on(row).press("right");
+        tui.click_on(row).press("right");
     }
     let expected = sandbox_after(
         "option window 6; option lower_p2b exit; option stable -replica.app; \
          option stable +replica.proposals",
     );
-    assert_eq!(session.press("enter").world(), expected.world());
+    assert_eq!(tui.press("enter").world(), expected.world());
 }
 
 #[test]
 fn colocating_roles_withdraws_the_request_to_replace_an_acceptor() {
-    let mut session = sandbox();
-    session.resize(120, 36).press("o");
-    session.click_on("Reconfigure").press("right");
-    session.click_on("Colocated roles").press("right enter");
-    assert!(session.world().cluster().is_colocated);
+    let mut tui = sandbox();
+    tui.resize(120, 36).press("o");
+    tui.click_on("Reconfigure").press("right");
+    tui.click_on("Colocated roles").press("right enter");
+    assert!(tui.world().cluster().is_colocated);
 }
 
 #[test]
 fn options_state_flexible_quorum_sizes() {
     let scenario =
         "(format: 2, cluster: (acceptors: 5), options: (phase1_quorum: 4, phase2_quorum: 2))";
-    let mut session = Session::home(Vec::new());
-    _ = session.app.open_file_contents("run", scenario);
-    session.press("o").shows("4 of 5 in phase 1, and 2 in phase 2");
+    let mut tui = Tui::home(Vec::new());
+    _ = tui.app.open_file_contents("run", scenario);
+    tui.press("o").shows("4 of 5 in phase 1, and 2 in phase 2");
 }
 
 #[test]
 fn reconfiguration_retires_an_acceptor() {
-    let mut session = sandbox();
-    session.resize(120, 36).press("o");
-    session.click_on("Reconfigure").press("right enter");
-    session.shows("standby").press("g + + + +").wait(12_000);
-    session.shows("replaced").does_not_show("standby");
+    let mut tui = sandbox();
+    tui.resize(120, 36).press("o");
+    tui.click_on("Reconfigure").press("right enter");
+    tui.shows("standby").press("g + + + +").wait(12_000);
+    tui.shows("replaced").does_not_show("standby");
 }
 
 #[test]
 fn growing_says_when_it_takes_effect_and_then_needs_three_votes() {
-    let mut session = sandbox();
-    session.resize(120, 36).press("o");
-    session.click_on("Reconfigure").press("right right enter");
-    session.shows("standby").repeat("space", 12);
-    session.shows("takes effect at slot 6");
-    session.press("g + + + +").wait(12_000);
-    session.does_not_show("standby").does_not_show("takes effect");
-    assert_eq!(session.world().current_quorum(Phase::Two).size(), 3);
+    let mut tui = sandbox();
+    tui.resize(120, 36).press("o");
+    tui.click_on("Reconfigure").press("right right enter");
+    tui.shows("standby").repeat("space", 12);
+    tui.shows("takes effect at slot 6");
+    tui.press("g + + + +").wait(12_000);
+    tui.does_not_show("standby").does_not_show("takes effect");
+    assert_eq!(tui.world().current_quorum(Phase::Two).size(), 3);
 }
 
 #[test]
 fn tab_cycles_through_the_panels_and_escape_closes_them() {
-    let mut session = sandbox();
-    let closed = session.repeat("space", 18).text();
+    let mut tui = sandbox();
+    let closed = tui.repeat("space", 18).text();
     for (tab, text) in [
         (PanelTab::Events, "14"),
         (PanelTab::Sequence, "p2b(0.0, 1)"),
@@ -370,69 +370,69 @@ fn tab_cycles_through_the_panels_and_escape_closes_them() {
         (PanelTab::Costs, "message delays"),
         (PanelTab::Log, "chosen"),
     ] {
-        session.press("tab").shows("A2").press("m").shows(text).does_not_show("Acceptors");
-        assert_eq!(session.app.panel_state().tab(), tab);
-        assert_eq!(session.app.panel_state().size(), PanelSize::Maximized);
-        session.press("m");
+        tui.press("tab").shows("A2").press("m").shows(text).does_not_show("Acceptors");
+        assert_eq!(tui.app.panel_state().tab(), tab);
+        assert_eq!(tui.app.panel_state().size(), PanelSize::Maximized);
+        tui.press("m");
     }
-    assert_eq!(session.press("esc").text(), closed);
+    assert_eq!(tui.press("esc").text(), closed);
 }
 
 #[test]
 fn scrolling_past_the_top_of_a_panel_does_not_accumulate() {
-    let mut session = sandbox();
-    let top = session.repeat("space", 3).press("tab tab tab m").text();
-    let second_line = session.press("down").text();
+    let mut tui = sandbox();
+    let top = tui.repeat("space", 3).press("tab tab tab m").text();
+    let second_line = tui.press("down").text();
     assert_ne!(second_line, top);
-    assert_eq!(session.repeat("up", 5).redraw().text(), top);
-    assert_eq!(session.press("down").text(), second_line);
+    assert_eq!(tui.repeat("up", 5).redraw().text(), top);
+    assert_eq!(tui.press("down").text(), second_line);
 }
 
 #[test]
 fn inspect_shows_a_node_without_taking_a_step() {
-    let mut session = sandbox_after("elect L1");
-    session.resize(120, 36).press("i L 1").shows("scouts");
-    assert_eq!(session.step_number(), 1);
+    let mut tui = sandbox_after("elect L1");
+    tui.resize(120, 36).press("i L 1").shows("scouts");
+    assert_eq!(tui.step_number(), 1);
 }
 
 #[test]
 fn key_after_blanking_only_restores_the_screen() {
     sandbox().press("b").shows("not available here");
-    let mut session = Session::lesson(&crate::common::screen::lesson("slides"));
-    let before = session.text();
-    assert_eq!(session.press("b").text().trim(), "");
-    assert_eq!(session.press("space").text(), before);
+    let mut tui = Tui::lesson(&crate::common::screen::lesson("slides"));
+    let before = tui.text();
+    assert_eq!(tui.press("b").text().trim(), "");
+    assert_eq!(tui.press("space").text(), before);
 }
 
 #[test]
 fn saved_run_reopens_at_the_same_step() {
-    let mut session = sandbox();
-    session.press("space space space left");
-    let mut reopened = Session::home(Vec::new());
-    _ = reopened.app.open_file_contents("run", &session.saved());
-    assert_eq!(reopened.text(), session.text());
-    assert_eq!(reopened.press("right").text(), session.press("right").text());
+    let mut tui = sandbox();
+    tui.press("space space space left");
+    let mut reopened = Tui::home(Vec::new());
+    _ = reopened.app.open_file_contents("run", &tui.saved());
+    assert_eq!(reopened.text(), tui.text());
+    assert_eq!(reopened.press("right").text(), tui.press("right").text());
 }
 
 #[test]
 fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
-    let mut session = sandbox();
-    let before = session.repeat("space", 5).text();
-    session.press("q").shows("resume at step 5");
-    assert_eq!(session.depth(), 0);
-    assert_eq!(session.press("space").text(), before);
-    assert_eq!(session.press("q z").step_number(), 0);
+    let mut tui = sandbox();
+    let before = tui.repeat("space", 5).text();
+    tui.press("q").shows("resume at step 5");
+    assert_eq!(tui.depth(), 0);
+    assert_eq!(tui.press("space").text(), before);
+    assert_eq!(tui.press("q z").step_number(), 0);
 }
 
 #[test]
 fn run_that_was_reset_is_resumed_and_listed_with_its_steps() {
-    let mut session = sandbox();
-    session.repeat("space", 6).press("q z");
-    session.press("c A 0 space z q").shows("resume at step 0");
-    session.press("space j").pick("Sandbox");
-    assert!(!session.is_up("A0"));
-    session.press("z q").click_on("Saved runs");
-    session.shows("step 0 (2 recorded)");
+    let mut tui = sandbox();
+    tui.repeat("space", 6).press("q z");
+    tui.press("c A 0 space z q").shows("resume at step 0");
+    tui.press("space j").pick("Sandbox");
+    assert!(!tui.is_up("A0"));
+    tui.press("z q").click_on("Saved runs");
+    tui.shows("step 0 (2 recorded)");
 }
 
 #[test]
@@ -441,62 +441,62 @@ fn long_run_is_saved_within_a_second_and_on_quitting() {
     for _ in 0..SaveData::MAX_IMMEDIATE_STEPS {
         run.apply_line("crash A0; restart A0").unwrap();
     }
-    let mut session = Session::run(&run);
-    session.press("c A 1").wait(1_000);
-    assert!(session.saved().contains("crash A1"));
-    session.press("c A 2 ctrl-c");
-    assert!(session.saved().contains("crash A2"));
+    let mut tui = Tui::run(&run);
+    tui.press("c A 1").wait(1_000);
+    assert!(tui.saved().contains("crash A1"));
+    tui.press("c A 2 ctrl-c");
+    assert!(tui.saved().contains("crash A2"));
 }
 
 #[test]
 fn saving_under_a_name_writes_a_file_and_names_the_saved_run() {
     for (key, line) in [("S", "next-year"), (":", "save next-year.ron")] {
-        let mut session = sandbox();
-        session.press("space").enter(key, line);
-        let written = session.effects.iter().find_map(|effect| match effect {
+        let mut tui = sandbox();
+        tui.press("space").enter(key, line);
+        let written = tui.effects.iter().find_map(|effect| match effect {
             Effect::WriteFile { path, contents, .. } => Some((path, contents)),
             _ => None,
         });
         let (path, contents) = written.expect("a file is written");
         assert_eq!(path, "next-year.ron");
         assert!(contents.contains("elect L0"), "{contents}");
-        let runs = session.app.workspace().library().saved_runs().iter();
+        let runs = tui.app.workspace().library().saved_runs().iter();
         assert_eq!(runs.map(|run| &run.title).collect::<Vec<_>>(), ["next-year"]);
     }
 }
 
 #[test]
 fn caption_prompt_offers_the_existing_caption_for_editing() {
-    let mut session = sandbox_after("crash A0");
-    session.enter("C", "First").press("C up down");
-    session.paste(" and second");
-    let caption = session.press("enter").run_tree().caption();
+    let mut tui = sandbox_after("crash A0");
+    tui.enter("C", "First").press("C up down");
+    tui.paste(" and second");
+    let caption = tui.press("enter").run_tree().caption();
     assert_eq!(caption, Some("First and second"));
-    assert_eq!(session.press("C ctrl-u enter").run_tree().caption(), None);
+    assert_eq!(tui.press("C ctrl-u enter").run_tree().caption(), None);
 }
 
 #[test]
 fn jump_list_has_the_captions_of_other_branches() {
-    let mut session = sandbox();
-    session.press("space space").enter("C", "Keep me.").press("left left c A 0");
-    session.press("j").pick("Keep me.");
-    assert_eq!(session.run_tree().caption(), Some("Keep me."));
+    let mut tui = sandbox();
+    tui.press("space space").enter("C", "Keep me.").press("left left c A 0");
+    tui.press("j").pick("Keep me.");
+    assert_eq!(tui.run_tree().caption(), Some("Keep me."));
 }
 
 #[test]
 fn lamports_name_for_a_message_leads_to_ours() {
     for (line, name) in [("prepare L0 A0", "`p1a`"), ("deliver L0>A0 accept", "`p2a`")] {
-        let mut session = sandbox();
-        session.enter(":", line).shows(name);
+        let mut tui = sandbox();
+        tui.enter(":", line).shows(name);
     }
 }
 
 #[test]
 fn rejection_for_a_missed_p1a_names_the_option_that_accepts_instead() {
     let election = "propose L0 1 put k v; elect L0; phase1 L0 A0 A1";
-    let mut session = sandbox();
-    session.apply(election).apply("deliver L0>A2 p2a");
-    session.shows("A2 rejects").shows(":option p2a at_least");
-    session.apply("elect L1; deliver L1>A1 p1a; deliver L0>A1 p2a");
-    session.shows("A1 rejects").does_not_show("at_least");
+    let mut tui = sandbox();
+    tui.apply(election).apply("deliver L0>A2 p2a");
+    tui.shows("A2 rejects").shows(":option p2a at_least");
+    tui.apply("elect L1; deliver L1>A1 p1a; deliver L0>A1 p2a");
+    tui.shows("A1 rejects").does_not_show("at_least");
 }

@@ -4,25 +4,25 @@ use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::syntax::Scenario;
 use paxoscope::tui::app::{ContentLibrary, Effect, SaveData};
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{Frame, TASK_PAGE, sample_page};
 
-fn slide(number: usize) -> Session {
-    let mut session = Session::lesson(&lesson("slides"));
-    session.enter("j", &number.to_string());
-    assert_eq!(session.frame().page, number);
-    session
+fn slide(number: usize) -> Tui {
+    let mut tui = Tui::lesson(&lesson("slides"));
+    tui.enter("j", &number.to_string());
+    assert_eq!(tui.frame().page, number);
+    tui
 }
 
-fn reopen_newest(session: &mut Session) -> &mut Session {
-    session.press_until("q", 5, |it| it.depth() == 0);
-    session.click_on("Saved runs").press("enter")
+fn reopen_newest(tui: &mut Tui) -> &mut Tui {
+    tui.press_until("q", 5, |it| it.depth() == 0);
+    tui.click_on("Saved runs").press("enter")
 }
 
 /// Returns the screen without its header, its key bar and the digits of its messages, which belong
 /// to the lesson.
-fn picture(session: &Session) -> Vec<String> {
-    let mut frame = Frame::of(session);
+fn picture(tui: &Tui) -> Vec<String> {
+    let mut frame = Frame::of(tui);
     let labels = frame.messages().map(|(_, area)| area.as_position());
     for digit in labels.collect::<Vec<_>>() {
         frame.buf[digit].set_symbol(" ");
@@ -34,50 +34,50 @@ fn picture(session: &Session) -> Vec<String> {
 
 #[test]
 fn reopened_experiment_has_the_picture_that_it_was_left_with() {
-    for mut session in [slide(12), slide(24), sample_page(TASK_PAGE)] {
-        let left = picture(session.press("c A 0"));
-        assert!(session.is_in_experiment());
-        assert_eq!(picture(reopen_newest(&mut session)), left);
+    for mut tui in [slide(12), slide(24), sample_page(TASK_PAGE)] {
+        let left = picture(tui.press("c A 0"));
+        assert!(tui.is_in_experiment());
+        assert_eq!(picture(reopen_newest(&mut tui)), left);
 
         // Saving it again keeps the picture too.
-        let left = picture(session.press("c A 1"));
-        assert_eq!(picture(reopen_newest(&mut session)), left);
+        let left = picture(tui.press("c A 1"));
+        assert_eq!(picture(reopen_newest(&mut tui)), left);
     }
 }
 
 #[test]
 fn space_in_a_reopened_run_does_not_repeat_a_fault_that_was_undone() {
     for (before_closing, after_reopening) in [("left", ""), ("", "left")] {
-        let mut session = Session::sandbox(Cluster::default());
-        session.press("space c A 0").press(before_closing);
-        reopen_newest(&mut session).press(after_reopening);
-        assert!(!session.press("right").is_up("A0"), "it can be redone");
+        let mut tui = Tui::sandbox(Cluster::default());
+        tui.press("space c A 0").press(before_closing);
+        reopen_newest(&mut tui).press(after_reopening);
+        assert!(!tui.press("right").is_up("A0"), "it can be redone");
 
-        session.press("left");
-        reopen_newest(&mut session).press("space");
-        assert!(session.is_up("A0") && session.step_number() == 2);
+        tui.press("left");
+        reopen_newest(&mut tui).press("space");
+        assert!(tui.is_up("A0") && tui.step_number() == 2);
     }
 }
 
 /// Returns the list of three experiments on one slide, which were made days, hours and minutes ago.
-fn list_of_experiments() -> Session {
+fn list_of_experiments() -> Tui {
     const NOW: u64 = 1_800_000_000;
-    let mut session = slide(12);
+    let mut tui = slide(12);
     for (age, keys) in [(200_000, "c A 0"), (7_300, "c A 1"), (90, "c A 2")] {
-        session.app.set_unix_time(NOW - age);
-        session.press(keys).press("q");
+        tui.app.set_unix_time(NOW - age);
+        tui.press(keys).press("q");
     }
-    session.app.set_unix_time(NOW);
-    session.press("q").click_on("Saved runs");
-    session
+    tui.app.set_unix_time(NOW);
+    tui.press("q").click_on("Saved runs");
+    tui
 }
 
 #[test]
 fn each_row_says_what_happened_last_and_when_the_run_was_saved() {
-    let mut session = list_of_experiments();
+    let mut tui = list_of_experiments();
     // Opening a run doesn't save it.
-    session.press("down enter q").click_on("Saved runs");
-    let text = session.text();
+    tui.press("down enter q").click_on("Saved runs");
+    let text = tui.text();
     for (event, age) in [("A2", "1 min ago"), ("A1", "2 h ago"), ("A0", "2 days ago")] {
         let is_its_row = |row: &str| row.contains(&format!("12: {event} cra")) && row.contains(age);
         assert!(text.lines().any(is_its_row), "{event}:\n{text}");
@@ -86,60 +86,60 @@ fn each_row_says_what_happened_last_and_when_the_run_was_saved() {
 
 #[test]
 fn run_is_deleted_after_a_confirmation_and_the_list_stays_in_its_place() {
-    let mut session = list_of_experiments();
-    session.press("down").shows("[Delete] delete");
+    let mut tui = list_of_experiments();
+    tui.press("down").shows("[Delete] delete");
     for refusal in ["n", "enter"] {
-        session.press("delete").shows("A1 crashes\"?").press(refusal);
-        assert_eq!(session.app.workspace().library().saved_runs().len(), 3);
+        tui.press("delete").shows("A1 crashes\"?").press(refusal);
+        assert_eq!(tui.app.workspace().library().saved_runs().len(), 3);
     }
-    session.press("delete y").shows("Deleted").does_not_show("2 h ago");
-    session.press("delete").shows("A0 crashes\"?");
-    session.press("y delete y").shows("[5] Saved runs");
-    assert_eq!(session.app.workspace().library().saved_runs(), []);
+    tui.press("delete y").shows("Deleted").does_not_show("2 h ago");
+    tui.press("delete").shows("A0 crashes\"?");
+    tui.press("y delete y").shows("[5] Saved runs");
+    assert_eq!(tui.app.workspace().library().saved_runs(), []);
 }
 
 #[test]
 fn list_that_is_opened_again_has_no_filter() {
-    let mut session = list_of_experiments();
-    session.press("A 1 delete n").does_not_show("A2 cra");
-    session.press("esc 5").shows("A2 cra");
+    let mut tui = list_of_experiments();
+    tui.press("A 1 delete n").does_not_show("A2 cra");
+    tui.press("esc 5").shows("A2 cra");
 }
 
 #[test]
 fn filter_stays_while_runs_are_deleted() {
-    let mut session = list_of_experiments();
-    session.press("A 1 delete n").does_not_show("A2 cra");
-    session.press("delete y").shows("No match");
-    session.press("delete y");
-    assert_eq!(session.app.workspace().library().saved_runs().len(), 2);
+    let mut tui = list_of_experiments();
+    tui.press("A 1 delete n").does_not_show("A2 cra");
+    tui.press("delete y").shows("No match");
+    tui.press("delete y");
+    assert_eq!(tui.app.workspace().library().saved_runs().len(), 2);
 }
 
 #[test]
 fn reopened_experiment_does_not_rewind_to_before_its_page() {
-    let mut session = slide(7);
-    let start = session.press("c A 2").step_number();
-    reopen_newest(&mut session).press("home");
-    assert_eq!(session.step_number(), start);
-    session.press("left").shows("This is the start of the run.");
+    let mut tui = slide(7);
+    let start = tui.press("c A 2").step_number();
+    reopen_newest(&mut tui).press("home");
+    assert_eq!(tui.step_number(), start);
+    tui.press("left").shows("This is the start of the run.");
 }
 
 #[test]
 fn every_kind_of_change_is_saved() {
-    let mut session = Session::sandbox(Cluster::default());
+    let mut tui = Tui::sandbox(Cluster::default());
     let changes =
         "space, c A 0, left, right, C x enter, C backspace enter, S x enter, t, t, home, z";
     for keys in changes.split(',') {
-        let mut saved = Scenario::parse("saved", &session.press(keys).saved()).unwrap();
+        let mut saved = Scenario::parse("saved", &tui.press(keys).saved()).unwrap();
         saved.autosave = None;
-        assert_eq!(saved, session.app.session().unwrap().to_scenario(), "{keys}");
+        assert_eq!(saved, tui.app.session().unwrap().to_scenario(), "{keys}");
     }
 }
 
 #[test]
 fn run_that_has_not_changed_is_not_saved() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.press("left home end z C enter o enter tab").wait(5_000);
-    assert!(!session.effects.iter().any(|it| matches!(it, Effect::Save(_))));
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("left home end z C enter o enter tab").wait(5_000);
+    assert!(!tui.effects.iter().any(|it| matches!(it, Effect::Save(_))));
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn run_is_listed_without_parsing_its_steps() {
         library.saved_runs().to_vec()
     };
     for keys in ["> C x enter left c A 0", "> z"] {
-        let text = Session::sandbox(Cluster::default()).press(keys).saved();
+        let text = Tui::sandbox(Cluster::default()).press(keys).saved();
         let head = Scenario::parse_head("run", &text).unwrap();
         assert_eq!(head.action_count(), 0);
         assert_eq!(listed(head), listed(Scenario::parse("run", &text).unwrap()));

@@ -9,7 +9,7 @@ use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::{RunTree, run_from_scenario};
 use paxoscope::tui::app::Key;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::sample;
 
 use crate::tui::fixtures::{sandbox, sandbox_after};
@@ -29,18 +29,18 @@ fn run_of(actions: &str) -> RunTree {
 }
 
 /// Asks the question that contains `goal`, and returns the answer.
-fn ask(session: &mut Session, goal: &str) -> String {
-    session.press("/").pick(&format!("Can it happen that {goal}"));
-    answer(session)
+fn ask(tui: &mut Tui, goal: &str) -> String {
+    tui.press("/").pick(&format!("Can it happen that {goal}"));
+    answer(tui)
 }
 
-fn answer(session: &Session) -> String {
-    session.app.notice().unwrap().to_owned()
+fn answer(tui: &Tui) -> String {
+    tui.app.notice().unwrap().to_owned()
 }
 
 #[track_caller]
 fn assert_answer(run: &RunTree, goal: &str, expected: &str) {
-    let answer = ask(&mut Session::run(run), goal);
+    let answer = ask(&mut Tui::run(run), goal);
     assert!(answer.starts_with(expected), "{goal}: {answer}");
 }
 
@@ -51,67 +51,67 @@ fn chosen(run: &RunTree, slot: Slot) -> Vec<CommandId> {
 
 #[test]
 fn found_run_plays_to_the_goal_and_leaves_the_sandbox_unchanged() {
-    let mut session = sandbox();
-    let before = session.text();
-    assert_eq!(ask(&mut session, "L1"), "Yes, in 5 steps: L1 becomes active.");
-    session.repeat("space", 5).shows("So it can happen");
-    assert!(session.is_active(1));
-    assert!(session.press("space").is_in_experiment());
-    assert_eq!(session.press("q").text(), before);
+    let mut tui = sandbox();
+    let before = tui.text();
+    assert_eq!(ask(&mut tui, "L1"), "Yes, in 5 steps: L1 becomes active.");
+    tui.repeat("space", 5).shows("So it can happen");
+    assert!(tui.is_active(1));
+    assert!(tui.press("space").is_in_experiment());
+    assert_eq!(tui.press("q").text(), before);
 }
 
 #[test]
 fn found_run_continues_once_a_fault_is_undone() {
-    let mut session = sandbox();
-    ask(&mut session, "L1");
-    session.press("space c A 2 left");
-    session.repeat("space", 4).shows("So it can happen");
-    assert!(session.is_active(1));
+    let mut tui = sandbox();
+    ask(&mut tui, "L1");
+    tui.press("space c A 2 left");
+    tui.repeat("space", 4).shows("So it can happen");
+    assert!(tui.is_active(1));
 }
 
 #[test]
 fn found_run_plays_one_step_a_second_and_stops_at_its_conclusion() {
-    let mut session = sandbox();
-    ask(&mut session, "L1");
-    let start = session.press("g").step_number();
-    _ = session.app.tick(Duration::from_millis(2_500));
-    assert_eq!(session.step_number(), start + 2);
-    _ = session.app.tick(Duration::from_secs(60));
-    session.shows("So it can happen");
-    assert!(!session.app.needs_frequent_ticks());
+    let mut tui = sandbox();
+    ask(&mut tui, "L1");
+    let start = tui.press("g").step_number();
+    _ = tui.app.tick(Duration::from_millis(2_500));
+    assert_eq!(tui.step_number(), start + 2);
+    _ = tui.app.tick(Duration::from_secs(60));
+    tui.shows("So it can happen");
+    assert!(!tui.app.needs_frequent_ticks());
 }
 
 #[test]
 fn chosen_command_is_final_across_a_restart() {
     let run = run_of(&format!("{A_IS_CHOSEN}; restart A1"));
-    let answer = ask(&mut Session::run(&run), "B is chosen for slot 1");
+    let answer = ask(&mut Tui::run(&run), "B is chosen for slot 1");
     assert!(answer.starts_with(NO) && answer.ends_with("no disk is wiped."));
 }
 
 #[test]
 fn chosen_command_is_not_final_after_a_wiped_disk() {
-    let mut session = Session::run(&run_of(A_IS_CHOSEN));
-    let answer = ask(session.press("f w 1"), "B is chosen for slot 1");
+    let mut tui = Tui::run(&run_of(A_IS_CHOSEN));
+    let answer = ask(tui.press("f w 1"), "B is chosen for slot 1");
     assert!(answer.starts_with("Yes"), "{answer}");
-    assert_eq!(chosen(session.press("end").run_tree(), Slot(1)).len(), 2);
+    assert_eq!(chosen(tui.press("end").run_tree(), Slot(1)).len(), 2);
 }
 
 #[test]
 fn run_that_hands_a_leader_a_command_says_so() {
     let mut run = run_of("put k v; elect L0; deliver all");
-    let before = ask(&mut Session::run(&run), "A is chosen for slot 2");
+    let before = ask(&mut Tui::run(&run), "A is chosen for slot 2");
     assert!(before.starts_with("Yes") && before.contains(HANDED));
     run.apply_line("submit C0 A").unwrap();
-    let after = ask(&mut Session::run(&run), "A is chosen for slot 2");
+    let after = ask(&mut Tui::run(&run), "A is chosen for slot 2");
     assert_eq!(after, "Yes, in 4 steps: A is chosen for slot 2.");
 }
 
 #[test]
 fn repeated_request_is_not_suggested_if_replicas_cache_results() {
     for faults in ["wait", "crash A0; crash A1"] {
-        let session = sandbox_after(&format!("put k v; elect L0; deliver all; {faults}"));
+        let tui = sandbox_after(&format!("put k v; elect L0; deliver all; {faults}"));
         let expected = "No. Every replica has performed A";
-        assert_answer(session.run_tree(), "A is chosen for slot 2", expected);
+        assert_answer(tui.run_tree(), "A is chosen for slot 2", expected);
     }
 }
 
@@ -123,8 +123,8 @@ fn command_is_not_chosen_while_no_replica_can_propose_it() {
         ("partition R0 R1 L0 A0 | L1 A1 A2", "Inconclusive. The search found a run, but"),
         ("deliver C0>R0; crash R0; crash R1", "Yes"),
     ] {
-        let session = sandbox_after(&format!("put k v; {faults}"));
-        assert_answer(session.run_tree(), "A is chosen for slot 1", expected);
+        let tui = sandbox_after(&format!("put k v; {faults}"));
+        assert_answer(tui.run_tree(), "A is chosen for slot 1", expected);
     }
 }
 
@@ -135,18 +135,18 @@ fn answer_names_the_faults_that_prevent_a_quorum() {
         ("crash A1; crash A2; partition C0 | R1", "A1 and A2 are down"),
         ("partition L0 L1 R0 R1 A0 | A1 A2", "the network is partitioned"),
     ] {
-        let session = sandbox_after(&format!("put k1 v1; put k2 v2; {faults}"));
+        let tui = sandbox_after(&format!("put k1 v1; put k2 v2; {faults}"));
         for goal in ["L1 becomes active", "A is chosen for slot 1"] {
             let expected = format!("No, not while {condition}. No order");
-            assert_answer(session.run_tree(), goal, &expected);
+            assert_answer(tui.run_tree(), goal, &expected);
         }
         // The faults are not the reason for this one.
-        assert_answer(session.run_tree(), "two commands", NO);
+        assert_answer(tui.run_tree(), "two commands", NO);
     }
 }
 
-fn sandbox_with_standby(acceptors: u8, leaders: u8, actions: &str) -> Session {
-    let mut session = Session::sandbox(Cluster {
+fn sandbox_with_standby(acceptors: u8, leaders: u8, actions: &str) -> Tui {
+    let mut tui = Tui::sandbox(Cluster {
         acceptors,
         leaders,
         standby: 1,
@@ -154,18 +154,18 @@ fn sandbox_with_standby(acceptors: u8, leaders: u8, actions: &str) -> Session {
         replicas: 1,
         ..Cluster::default()
     });
-    session.enter(":", actions);
-    session
+    tui.enter(":", actions);
+    tui
 }
 
 #[test]
 fn no_says_that_it_does_not_cover_a_reconfiguration() {
-    let mut session = sandbox_with_standby(3, 2, "partition L0 | A0 A1 A2");
-    let answer = ask(&mut session, "L0 becomes active");
+    let mut tui = sandbox_with_standby(3, 2, "partition L0 | A0 A1 A2");
+    let answer = ask(&mut tui, "L0 becomes active");
     assert!(answer.starts_with("No, not while") && answer.ends_with("no acceptor is replaced."));
-    session.enter(":", "reconfigure A3; elect L1; deliver all");
-    session.enter(":", "noop; noop; noop; noop; noop; deliver all");
-    assert!(session.enter(":", "elect L0 5.0; deliver all").is_active(0));
+    tui.enter(":", "reconfigure A3; elect L1; deliver all");
+    tui.enter(":", "noop; noop; noop; noop; noop; deliver all");
+    assert!(tui.enter(":", "elect L0 5.0; deliver all").is_active(0));
 }
 
 #[test]
@@ -177,8 +177,8 @@ fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
         // A request of C0 gets there, but the search tries only one of C1.
         ("reconfigure A1; drop C0>R0; partition C1", "A0 0.0 B", "Inconclusive"),
     ] {
-        let mut session = sandbox_with_standby(1, 1, actions);
-        let answer = answer(session.enter(":", &format!("reach {question}")));
+        let mut tui = sandbox_with_standby(1, 1, actions);
+        let answer = answer(tui.enter(":", &format!("reach {question}")));
         assert!(answer.starts_with(expected), "{question}: {answer}");
     }
 }
@@ -186,47 +186,47 @@ fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
 #[test]
 fn search_with_a_bug_never_says_no() {
     let run = run_of("option bugs +no_dedup; crash A1; crash A2; crash L1");
-    let answer = ask(&mut Session::run(&run), "L0 becomes active");
+    let answer = ask(&mut Tui::run(&run), "L0 becomes active");
     assert!(answer.starts_with("Inconclusive") && answer.contains("often misses runs"));
 }
 
-fn three_leaders() -> Session {
-    Session::sandbox(Cluster { leaders: 3, ..Cluster::default() })
+fn three_leaders() -> Tui {
+    Tui::sandbox(Cluster { leaders: 3, ..Cluster::default() })
 }
 
 #[test]
 fn typed_question_gets_a_no_or_a_run() {
-    let mut session = three_leaders();
-    session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 C");
-    assert!(answer(&session).starts_with("No. A leader copies the command of the highest"));
-    session.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
-    let yes = answer(&session);
+    let mut tui = three_leaders();
+    tui.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 C");
+    assert!(answer(&tui).starts_with("No. A leader copies the command of the highest"));
+    tui.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
+    let yes = answer(&tui);
     assert!(yes.starts_with("Yes, in 20 steps.\n1.0: L0 hears"), "{yes}");
-    let highest = highest_pvalues(session.press("end"));
+    let highest = highest_pvalues(tui.press("end"));
     assert_eq!(highest, ["1.0 A", "2.1 B", "3.2 A"]);
 }
 
 #[test]
 fn earlier_yes_is_not_on_screen_beside_a_no() {
-    let mut session = sandbox();
-    session.enter(":", "reach A0 0.0 A, A1 0.1 B");
-    session.shows("Yes, ").shows("Run to A0 0.0 A, A1 0.1 B");
-    session.enter(":", "reach A0 0.0 A, A1 0.0 B");
-    session.shows("No. ").does_not_show("Yes");
+    let mut tui = sandbox();
+    tui.enter(":", "reach A0 0.0 A, A1 0.1 B");
+    tui.shows("Yes, ").shows("Run to A0 0.0 A, A1 0.1 B");
+    tui.enter(":", "reach A0 0.0 A, A1 0.0 B");
+    tui.shows("No. ").does_not_show("Yes");
 }
 
 /// Types `question` after `actions`, and returns the verdict, all of which must fit on the screen.
 fn verdict(acceptors: u8, actions: &str, question: &str) -> String {
-    let mut session = Session::sandbox(Cluster {
+    let mut tui = Tui::sandbox(Cluster {
         acceptors,
         standby: u8::from(actions.contains("A3")),
         ..Cluster::default()
     });
-    session.resize(80, 24).enter(":", actions);
-    let verdict = answer(session.enter(":", &format!("reach {question}")));
-    let screen = session.text().split_whitespace().join(" ");
+    tui.resize(80, 24).enter(":", actions);
+    let verdict = answer(tui.enter(":", &format!("reach {question}")));
+    let screen = tui.text().split_whitespace().join(" ");
     let words = verdict.split_whitespace().join(" ");
-    assert!(screen.contains(&words), "{verdict}\n{}", session.text());
+    assert!(screen.contains(&words), "{verdict}\n{}", tui.text());
     verdict
 }
 
@@ -286,9 +286,9 @@ fn verdicts_give_their_reasons() {
 
 #[test]
 fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
-    let mut session = sandbox_after("put k v");
-    let yes = answer(session.enter(":", "reach A0 1.0 X, A1 2.0 X, A2 3.0 Y"));
-    let mut run = session.run_tree().clone();
+    let mut tui = sandbox_after("put k v");
+    let yes = answer(tui.enter(":", "reach A0 1.0 X, A1 2.0 X, A2 3.0 Y"));
+    let mut run = tui.run_tree().clone();
     let mut lines = yes.lines().filter(|line| line.ends_with("votes."));
     while run.steps_ahead() > 0 {
         let action = run.next_action().cloned().unwrap();
@@ -305,14 +305,14 @@ fn run_uses_the_letters_of_the_question() {
     for (question, expected) in
         [("A0 0.0 B, A1 0.1 A", ["0.0 B", "0.1 A"]), ("a0 0.1 X, a1 0.0 Y", ["0.1 X", "0.0 Y"])]
     {
-        let mut session = sandbox();
-        session.enter(":", &format!("reach {question}"));
-        assert_eq!(highest_pvalues(session.press("end")), expected);
+        let mut tui = sandbox();
+        tui.enter(":", &format!("reach {question}"));
+        assert_eq!(highest_pvalues(tui.press("end")), expected);
     }
 }
 
-fn highest_pvalues(session: &Session) -> Vec<String> {
-    let acceptors = session.world().acceptors().iter();
+fn highest_pvalues(tui: &Tui) -> Vec<String> {
+    let acceptors = tui.world().acceptors().iter();
     let highest = acceptors.filter_map(|acceptor| acceptor.state.accepted.last());
     let texts = highest.map(|pvalue| format!("{} {}", pvalue.ballot, pvalue.command));
     texts.collect()
@@ -334,33 +334,33 @@ fn unknown_word_is_a_new_command_that_keeps_its_name() {
         let answer = answer(sandbox_after(actions).enter(":", &format!("reach {question}")));
         assert!(answer.contains(expected), "{question}: {answer}");
     }
-    let mut session = sandbox();
-    session.enter(":", "reach A0 0.0 v1, A1 0.1 v2");
-    session.press("end").shows("1, v2⟩");
+    let mut tui = sandbox();
+    tui.enter(":", "reach A0 0.0 v1, A1 0.1 v2");
+    tui.press("end").shows("1, v2⟩");
 }
 
 #[test]
 fn faq_screen_shows_the_typed_question_and_asks_its_example() {
-    let mut session = sandbox();
-    session.press("/").shows("Model checker");
-    session.shows("reach A0 1.0 A, A1 2.1 B, A2 3.0 A");
-    assert!(answer(session.pick("reach").press("enter")).starts_with("Yes"));
+    let mut tui = sandbox();
+    tui.press("/").shows("Model checker");
+    tui.shows("reach A0 1.0 A, A1 2.1 B, A2 3.0 A");
+    assert!(answer(tui.pick("reach").press("enter")).starts_with("Yes"));
 }
 
 #[test]
 fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
     for verb in ["reach ", ":Reach ", ""] {
-        let mut session = sandbox();
-        session.enter("/", &format!("{verb}A0 0.0 A, A1 0.0 A, A2 0.1 B"));
-        assert!(answer(&session).starts_with("No. A is chosen"), "{verb}");
+        let mut tui = sandbox();
+        tui.enter("/", &format!("{verb}A0 0.0 A, A1 0.0 A, A2 0.1 B"));
+        assert!(answer(&tui).starts_with("No. A is chosen"), "{verb}");
     }
-    let mut session = sandbox();
-    session.enter("/", "reach A0 0.0 A, A7 0.1 B");
-    session.shows("no A7").shows(": reach A0 0.0 A, A7 0.1 B");
+    let mut tui = sandbox();
+    tui.enter("/", "reach A0 0.0 A, A7 0.1 B");
+    tui.shows("no A7").shows(": reach A0 0.0 A, A7 0.1 B");
     for text in ["reach consensus", "A0 crashes"] {
-        let mut session = sandbox();
-        session.press("/").paste(text);
-        session.redraw().does_not_show("asks the model checker");
+        let mut tui = sandbox();
+        tui.press("/").paste(text);
+        tui.redraw().does_not_show("asks the model checker");
     }
 }
 
@@ -385,9 +385,9 @@ fn invalid_question_gets_an_error_with_an_example() {
         ("A0 0.0 A, A0 none", "with `propose`, `elect`, `phase1`"),
         ("A0 4000000000.0 A", "the last round is 1000000"),
     ] {
-        let mut session = sandbox();
-        session.enter(":", &format!("reach {question}"));
-        let error = session.app.notice().unwrap();
+        let mut tui = sandbox();
+        tui.enter(":", &format!("reach {question}"));
+        let error = tui.app.notice().unwrap();
         assert!(error.contains(problem), "{error}");
         assert!(error.ends_with("Example: reach A0 1 v1, A1 5 v2, A2 none"));
     }
@@ -404,11 +404,11 @@ fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
             run.forward();
         }
         run.clear_redo();
-        let mut session = Session::run(&run);
-        let answer = ask(&mut session, "two commands");
+        let mut tui = Tui::run(&run);
+        let answer = ask(&mut tui, "two commands");
         assert!(answer.starts_with("Yes"), "{name}: {answer}");
-        assert!(session.run_tree().steps_ahead() <= max_steps, "{name}");
-        assert!(session.press("end").run_tree().state().violates_agreement());
+        assert!(tui.run_tree().steps_ahead() <= max_steps, "{name}");
+        assert!(tui.press("end").run_tree().state().violates_agreement());
     }
 }
 
@@ -451,78 +451,78 @@ fn deep_counterexamples_are_found() {
 
 #[test]
 fn conclusion_does_not_claim_that_merely_decided_commands_are_chosen() {
-    let mut session = sandbox();
-    session.repeat("space", 6).enter("!", "commander_q");
-    ask(&mut session, "two commands");
-    session.press("end");
-    assert!(session.run_tree().state().violates_agreement());
-    assert!((1..=3).all(|slot| chosen(session.run_tree(), Slot(slot)).len() < 2));
-    session.resize(160, 40).shows("So it can happen that two commands are chosen or decided");
+    let mut tui = sandbox();
+    tui.repeat("space", 6).enter("!", "commander_q");
+    ask(&mut tui, "two commands");
+    tui.press("end");
+    assert!(tui.run_tree().state().violates_agreement());
+    assert!((1..=3).all(|slot| chosen(tui.run_tree(), Slot(slot)).len() < 2));
+    tui.resize(160, 40).shows("So it can happen that two commands are chosen or decided");
 }
 
 #[test]
 fn escape_cancels_a_running_search() {
-    let mut session = sandbox_after(A_IS_CHOSEN);
-    session.press("/").paste("Can it happen that two commands");
-    _ = session.app.handle_key(Key::Enter);
-    session.shows("Searching").press("esc");
-    assert!(!session.app.needs_frequent_ticks());
-    assert_eq!(session.depth(), 1);
+    let mut tui = sandbox_after(A_IS_CHOSEN);
+    tui.press("/").paste("Can it happen that two commands");
+    _ = tui.app.handle_key(Key::Enter);
+    tui.shows("Searching").press("esc");
+    assert!(!tui.app.needs_frequent_ticks());
+    assert_eq!(tui.depth(), 1);
 }
 
 #[test]
 fn running_search_shows_its_progress() {
-    let mut session = sandbox_after("option bugs +no_dedup");
-    session.press("/").paste("Can it happen that two");
-    _ = session.app.handle_key(Key::Enter);
-    let before = session.app.status_lines(None);
-    _ = session.app.tick(Duration::ZERO);
-    let after = session.app.status_lines(None);
+    let mut tui = sandbox_after("option bugs +no_dedup");
+    tui.press("/").paste("Can it happen that two");
+    _ = tui.app.handle_key(Key::Enter);
+    let before = tui.app.status_lines(None);
+    _ = tui.app.tick(Duration::ZERO);
+    let after = tui.app.status_lines(None);
     assert!(after != before && after[0].text.ends_with("states so far."));
 }
 
 #[test]
 fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
-    let mut session = sandbox();
-    session.app.notify((1..=30).map(|number| format!("Line {number}.")).join("\n"));
-    session.resize(80, 24).shows("Line 14.").shows("Press ↓");
+    let mut tui = sandbox();
+    tui.app.notify((1..=30).map(|number| format!("Line {number}.")).join("\n"));
+    tui.resize(80, 24).shows("Line 14.").shows("Press ↓");
     for _ in 0..30 {
-        session.redraw().press("down");
+        tui.redraw().press("down");
     }
-    session.shows("Line 16.").shows("Line 30.");
-    session.does_not_show("Press ↓");
-    session.press("up").shows("Line 15.").shows("Press ↓");
-    session.press("space").does_not_show("Line 15.");
+    tui.shows("Line 16.").shows("Line 30.");
+    tui.does_not_show("Press ↓");
+    tui.press("up").shows("Line 15.").shows("Press ↓");
+    tui.press("space").does_not_show("Line 15.");
 }
 
 #[test]
 fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
-    let mut session = sandbox();
-    session.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; elect L1 1.1");
-    session.enter(":", "reach A0 0.0 A, A1 2.0 A, A2 3.0 B");
-    let answer = session.app.notice().unwrap();
+    let mut tui = sandbox();
+    tui.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; elect L1 1.1");
+    tui.enter(":", "reach A0 0.0 A, A1 2.0 A, A2 3.0 B");
+    let answer = tui.app.notice().unwrap();
     assert!(answer.contains("which you didn't name.\n"), "{answer}");
 }
 
 #[test]
 fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
-    let mut session = sandbox();
-    session.apply("elect L0").enter(":", "reach A0 0.0 A");
-    assert!(session.app.notice().unwrap().lines().count() > 1);
-    session.redraw().press("down");
-    assert_eq!(session.app.notice(), None);
-    assert!(session.scene().picture.has_selection);
+    let mut tui = sandbox();
+    tui.apply("elect L0").enter(":", "reach A0 0.0 A");
+    assert!(tui.app.notice().unwrap().lines().count() > 1);
+    tui.redraw().press("down");
+    assert_eq!(tui.app.notice(), None);
+    assert!(tui.scene().picture.has_selection);
 }
 
 #[test]
 fn start_of_the_found_run_shows_the_verdict_again() {
-    let mut session = sandbox();
-    let verdict = answer(session.enter(":", "reach A0 1 X, A1 2 Y, A2 none"));
+    let mut tui = sandbox();
+    let verdict = answer(tui.enter(":", "reach A0 1 X, A1 2 Y, A2 none"));
     for keys in ["space left", "end home", "esc home", "space <", "q q 5 enter"] {
-        assert_eq!(answer(session.press(keys)), verdict, "{keys}");
+        assert_eq!(answer(tui.press(keys)), verdict, "{keys}");
     }
-    session.press("esc").does_not_show("Yes");
-    session.press("o right enter space home").does_not_show("Yes");
+    tui.press("esc").does_not_show("Yes");
+    tui.press("o right enter space home").does_not_show("Yes");
 }
 
 #[test]
@@ -547,24 +547,24 @@ fn typo_does_not_change_a_question_about_the_run() {
         ("propose L0 2 a", "Did you mean `A`?"),
         ("propose L0 2 red; propose L0 3 Red", "Did you mean `red`?"),
     ] {
-        let mut session = sandbox_after("put k1 v1; elect l0; deliver all");
-        let error = answer(session.enter(":", line));
+        let mut tui = sandbox_after("put k1 v1; elect l0; deliver all");
+        let error = answer(tui.enter(":", line));
         assert!(error.contains(problem), "{error}");
         assert_eq!(error.contains("fresh start"), line.starts_with("reach"));
-        assert!(session.app.overlay().is_some(), "the line can be corrected");
+        assert!(tui.app.overlay().is_some(), "the line can be corrected");
     }
 }
 
 #[test]
 fn question_in_whole_numbers_may_use_any_names_and_its_run_loads_again() {
-    let mut session = sandbox_after("put k1 v1; elect l0; deliver all");
-    let saved = session.enter(":", "reach A0 1 a, A1 2 A").press("end").saved();
+    let mut tui = sandbox_after("put k1 v1; elect l0; deliver all");
+    let saved = tui.enter(":", "reach A0 1 a, A1 2 A").press("end").saved();
     let run = run_from_scenario(&Scenario::parse("saved", &saved).unwrap()).unwrap();
-    assert_eq!(highest_pvalues(&Session::run(&run)), ["1.0 a", "2.1 A"]);
+    assert_eq!(highest_pvalues(&Tui::run(&run)), ["1.0 a", "2.1 A"]);
 }
 
 #[test]
 fn ballot_that_is_picked_by_hand_is_subject_to_the_bug() {
-    let mut session = sandbox_after("option bugs +no_tiebreak; elect L1 2.1");
-    session.enter(":", "elect L1 2.1").shows("L1 needs one higher than 2.0");
+    let mut tui = sandbox_after("option bugs +no_tiebreak; elect L1 2.1");
+    tui.enter(":", "elect L1 2.1").shows("L1 needs one higher than 2.0");
 }

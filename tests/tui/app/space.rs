@@ -6,42 +6,42 @@ use paxoscope::engine::narration::Milestone;
 use paxoscope::engine::protocol::{CommandId, ProcessId};
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, ActionKind, Envelope};
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::{rounds, sample};
 
-fn default_sandbox() -> Session {
-    Session::of(AppSession::default_sandbox())
+fn default_sandbox() -> Tui {
+    Tui::of(Session::default_sandbox())
 }
 
-fn slide(number: usize) -> Session {
-    let mut session = Session::lesson(&lesson("slides"));
-    session.enter("j", &number.to_string());
-    session
+fn slide(number: usize) -> Tui {
+    let mut tui = Tui::lesson(&lesson("slides"));
+    tui.enter("j", &number.to_string());
+    tui
 }
 
-fn longest_log(session: &Session) -> usize {
-    let replicas = session.world().replicas().iter();
+fn longest_log(tui: &Tui) -> usize {
+    let replicas = tui.world().replicas().iter();
     replicas.map(|node| node.state.log.len()).max().unwrap()
 }
 
-fn milestone(session: &Session) -> Option<Milestone> {
-    Milestone::of(session.run_tree().last_step()?)
+fn milestone(tui: &Tui) -> Option<Milestone> {
+    Milestone::of(tui.run_tree().last_step()?)
 }
 
 #[test]
 fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
     let mut longest_link = 0;
     for seed in 0..rounds(8) {
-        let (mut session, mut rng) = (default_sandbox(), Rng::new(seed));
+        let (mut tui, mut rng) = (default_sandbox(), Rng::new(seed));
         let mut keys = vec!["space"; 6 + 2 * (seed as usize % 8)];
         keys.extend(["s enter", "e L 0", "e L 1"]);
         let mut links: BTreeMap<(ProcessId, ProcessId), VecDeque<Envelope>> = BTreeMap::new();
         for _ in 0..150 {
-            session.press(rng.pick(&keys).unwrap());
-            assert_eq!(session.app.notice(), None, "seed {seed}");
-            let step = session.run_tree().last_step().unwrap();
+            tui.press(rng.pick(&keys).unwrap());
+            assert_eq!(tui.app.notice(), None, "seed {seed}");
+            let step = tui.run_tree().last_step().unwrap();
             assert!(!step.rejects_higher_p2a(), "seed {seed}");
             if let Action::Deliver(envelope) = &step.action {
                 let link = links.get_mut(&(envelope.from, envelope.to)).unwrap();
@@ -60,10 +60,10 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
 #[test]
 fn commands_submitted_to_an_idle_cluster_are_performed_in_order() {
     for (presses, count) in [(0, 5), (7, 5), (7, 12)] {
-        let mut session = default_sandbox();
-        session.repeat("space", presses).repeat("s enter", count);
-        session.press_until("space", 400, |session| longest_log(session) == count);
-        let world = session.world();
+        let mut tui = default_sandbox();
+        tui.repeat("space", presses).repeat("s enter", count);
+        tui.press_until("space", 400, |tui| longest_log(tui) == count);
+        let world = tui.world();
         let mut logs = world.replicas().iter().map(|node| &node.state.log);
         let log = logs.find(|log| log.len() == count).unwrap();
         let submitted: Vec<_> = (0..count).map(|index| CommandId::lettered(index as _)).collect();
@@ -73,136 +73,134 @@ fn commands_submitted_to_an_idle_cluster_are_performed_in_order() {
 
 #[test]
 fn clients_take_turns_to_submit() {
-    let mut session = default_sandbox();
-    session.press("s").shows("C0 submits:").press("enter");
-    session.press("s").shows("C1 submits:").press("esc");
-    session.enter("s", "get k1");
-    let mut clients = session.world().clients().iter();
+    let mut tui = default_sandbox();
+    tui.press("s").shows("C0 submits:").press("enter");
+    tui.press("s").shows("C1 submits:").press("esc");
+    tui.enter("s", "get k1");
+    let mut clients = tui.world().clients().iter();
     assert!(clients.all(|node| node.state.pending.len() == 1));
 }
 
 #[test]
 fn first_press_starts_an_election() {
-    let mut session = default_sandbox();
-    let action = session.press("space").run_tree().last_action().unwrap();
+    let mut tui = default_sandbox();
+    let action = tui.press("space").run_tree().last_action().unwrap();
     assert_eq!(action.kind(), ActionKind::Elect);
 }
 
 #[test]
 fn next_milestone_stops_only_at_milestones_among_them_the_timeout_of_a_takeover() {
-    let mut session = default_sandbox();
+    let mut tui = default_sandbox();
     for _ in 0..7 {
-        assert!(milestone(session.press(">")).is_some(), "{}", session.text());
+        assert!(milestone(tui.press(">")).is_some(), "{}", tui.text());
     }
-    session.press("c L 0 >");
-    assert!(matches!(milestone(&session), Some(Milestone::Timeout(_))));
-    session.press(">");
-    assert!(matches!(milestone(&session), Some(Milestone::Elected(_))));
+    tui.press("c L 0 >");
+    assert!(matches!(milestone(&tui), Some(Milestone::Timeout(_))));
+    tui.press(">");
+    assert!(matches!(milestone(&tui), Some(Milestone::Elected(_))));
 }
 
 #[test]
 fn next_milestone_says_why_a_timed_run_without_a_quorum_has_none() {
-    let mut session = default_sandbox();
-    session.press("t > > c A 0 c A 1");
-    let before = session.step_number();
-    session.press_until(">", 5, |session| {
-        milestone(session).is_none() && session.step_number() > before
-    });
-    assert!(session.step_number() < before + 200, "{}", session.text());
-    session.shows("A0 and A1 are down");
+    let mut tui = default_sandbox();
+    tui.press("t > > c A 0 c A 1");
+    let before = tui.step_number();
+    tui.press_until(">", 5, |tui| milestone(tui).is_none() && tui.step_number() > before);
+    assert!(tui.step_number() < before + 200, "{}", tui.text());
+    tui.shows("A0 and A1 are down");
 }
 
 #[test]
 fn timed_mode_starts_paused() {
-    let mut session = default_sandbox();
-    session.press("t").wait(1000);
-    assert_eq!(session.shows("[g] autoplay").step_number(), 0);
+    let mut tui = default_sandbox();
+    tui.press("t").wait(1000);
+    assert_eq!(tui.shows("[g] autoplay").step_number(), 0);
 }
 
 #[test]
 fn duel_lasts_until_the_user_ends_it() {
     let takeovers = ["", "> > p enter", "> > c L 0 > > r L 0", "e L 1 > e L 0"];
     for (keys, presses) in sample(itertools::iproduct!(takeovers, [0, 3, 9, 14, 18, 25])) {
-        let mut session = default_sandbox();
-        session.press(keys).repeat("space", presses).press("f D");
-        session.shows("D ends it");
-        let commands = session.world().context().commands.len();
-        session.repeat(">", 24).shows("[D] end duel");
-        assert!(longest_log(&session) < commands, "{keys}, {presses}");
-        session.press("D");
-        session.press_until(">", 20, |session| longest_log(session) >= commands);
+        let mut tui = default_sandbox();
+        tui.press(keys).repeat("space", presses).press("f D");
+        tui.shows("D ends it");
+        let commands = tui.world().context().commands.len();
+        tui.repeat(">", 24).shows("[D] end duel");
+        assert!(longest_log(&tui) < commands, "{keys}, {presses}");
+        tui.press("D");
+        tui.press_until(">", 20, |tui| longest_log(tui) >= commands);
     }
 }
 
 #[test]
 fn duel_needs_two_leaders_with_a_quorum() {
-    let mut session = default_sandbox();
-    session.press("c L 1 D").shows("two leaders that can reach a quorum");
+    let mut tui = default_sandbox();
+    tui.press("c L 1 D").shows("two leaders that can reach a quorum");
 }
 
 #[test]
 fn key_bar_offers_the_next_milestone_and_a_restart_at_80_columns() {
-    let mut session = default_sandbox();
-    session.press(">").shows("[>] milestone").does_not_show("[r]");
-    session.press("c A 2").shows("[>] milestone").shows("[r] restart");
+    let mut tui = default_sandbox();
+    tui.press(">").shows("[>] milestone").does_not_show("[r]");
+    tui.press("c A 2").shows("[>] milestone").shows("[r] restart");
 }
 
 #[test]
 fn rejection_on_slide_36_comes_within_12_presses_of_the_preempt_key() {
-    slide(36).press("p enter").press_until("space", 12, |session| {
-        matches!(milestone(session), Some(Milestone::Rejection(..)))
-    });
+    slide(36)
+        .press("p enter")
+        .press_until("space", 12, |tui| matches!(milestone(tui), Some(Milestone::Rejection(..))));
 }
 
 #[test]
 fn clicker_alone_returns_from_a_finished_experiment_to_its_slide() {
     for faults in ["c L 0", "c A 0 c A 1"] {
-        let mut session = slide(36);
-        assert!(session.press(faults).is_in_experiment());
-        session.press_until("page-down", 60, |session| session.text().contains("[PgDn] leave"));
-        assert_eq!(session.press("page-down").frame().page, 36);
+        let mut tui = slide(36);
+        assert!(tui.press(faults).is_in_experiment());
+        tui.press_until("page-down", 60, |tui| tui.text().contains("[PgDn] leave"));
+        assert_eq!(tui.press("page-down").frame().page, 36);
     }
 }
 
 #[test]
 fn wait_for_retired_acceptors_is_not_called_a_stall() {
     let cluster = paxoscope::engine::protocol::Cluster { standby: 3, ..Default::default() };
-    let mut session = Session::sandbox(cluster);
-    session.apply(
+    let mut tui = Tui::sandbox(cluster);
+    tui.apply(
         "elect L0; deliver all; option window 1; reconfigure A3 A4 A5; deliver all; put k 1; \
          deliver all; crash A0; crash A1; crash A2; crash L0; put k 2",
     );
     for _ in 0..60 {
-        session.press("space").does_not_show("are down");
+        tui.press("space").does_not_show("are down");
     }
-    assert!(longest_log(&session) > 3);
+    assert!(longest_log(&tui) > 3);
 }
 
 #[test]
 fn duel_needs_a_replica() {
-    let mut session = default_sandbox();
-    session.press("c R 0 c R 1 D").shows("A duel needs");
+    let mut tui = default_sandbox();
+    tui.press("c R 0 c R 1 D").shows("A duel needs");
 }
 
 #[test]
 fn end_of_a_duel_is_put_in_plain_words() {
-    let mut session = default_sandbox();
-    session.press("D D").shows("From now on, a preempted leader stays passive.");
+    let mut tui = default_sandbox();
+    tui.press("D D").shows("From now on, a preempted leader stays passive.");
 }
 
 #[test]
 fn first_response_comes_by_press_21() {
-    let mut session = default_sandbox();
-    let client = &session.repeat("space", 21).world().clients()[0];
+    let mut tui = default_sandbox();
+    let client = &tui.repeat("space", 21).world().clients()[0];
     assert_eq!(client.state.responses.len(), 1);
 }
 
 #[test]
 fn new_step_after_going_back_says_that_it_starts_a_branch() {
-    let mut session = default_sandbox();
-    session.press("space space left space").does_not_show("new branch");
-    session.press("left 3").shows("This starts a new branch.");
-    session.press("space").does_not_show("new branch");
+    let mut tui = default_sandbox();
+    tui.press("space space left space").does_not_show("new branch");
+    tui.press("left 3").shows("This starts a new branch.");
+    tui.press("space").does_not_show("new branch");
     for number in [12, 24, 31, 36] {
         slide(number).press("c A 0").does_not_show("new branch");
     }

@@ -1,48 +1,48 @@
 //! Tasks: allowed moves, hints, dead ends and solutions.
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 
 use crate::tui::fixtures::{TASK_PAGE, sample_page};
 
 const DELIVER_ONLY: &str = "allow: [deliver],";
 
 /// Opens a task in which L0's p1a (digit 1) must reach A0 before L1's (digit 4).
-fn race(rules: &str) -> Session {
-    let mut session = Session::pages(&format!(
+fn race(rules: &str) -> Tui {
+    let mut tui = Tui::pages(&format!(
         r#"Page(title: "Race", say: "Instructions.", setup: ["elect L0", "elect L1"], kind: Task(
             goal: BallotNum("A0", "0.0"), {rules} hints: ["L0 goes first."],
             solution: ["deliver L0>A0 p1a"]))"#
     ));
-    session.resize(100, 30);
-    session
+    tui.resize(100, 30);
+    tui
 }
 
 #[test]
 fn space_requires_a_selected_message() {
-    let mut session = race(DELIVER_ONLY);
-    session.press("space").shows("Pick a message first");
-    session.press("down space").shows("✓ SOLVED");
+    let mut tui = race(DELIVER_ONLY);
+    tui.press("space").shows("Pick a message first");
+    tui.press("down space").shows("✓ SOLVED");
 }
 
 #[test]
 fn model_checker_does_not_give_a_task_away() {
-    let mut session = race("");
-    session.enter(":", "reach A0 0.0 A").shows("give away");
-    assert!(session.is_in_task());
+    let mut tui = race("");
+    tui.enter(":", "reach A0 0.0 A").shows("give away");
+    assert!(tui.is_in_task());
 }
 
 #[test]
 fn space_undoes_only_the_mistake() {
-    let mut session =
+    let mut tui =
         race(r#"allow: [deliver], dead_ends: [(when: BallotNum("A0", "0.1"), say: "Too late.")],"#);
-    session.apply("deliver L1>A1").apply("deliver L1>A0");
-    session.shows("✗ MISTAKE").shows("Mistake: Too late.");
-    session.shows("[Space] undo the mistake").shows("[1-9] deliver");
-    session.press("space").does_not_show("Mistake");
-    session.shows("Instructions.");
-    assert_eq!(session.step_number(), 3);
-    session.apply("deliver L0>A0").shows("✓ SOLVED");
-    session.press("end").shows("1 solved after a mistake");
+    tui.apply("deliver L1>A1").apply("deliver L1>A0");
+    tui.shows("✗ MISTAKE").shows("Mistake: Too late.");
+    tui.shows("[Space] undo the mistake").shows("[1-9] deliver");
+    tui.press("space").does_not_show("Mistake");
+    tui.shows("Instructions.");
+    assert_eq!(tui.step_number(), 3);
+    tui.apply("deliver L0>A0").shows("✓ SOLVED");
+    tui.press("end").shows("1 solved after a mistake");
 }
 
 #[test]
@@ -63,70 +63,70 @@ fn dead_end_is_reported_with_what_was_checked() {
 #[test]
 fn forbidden_action_runs_in_an_experiment() {
     for keys in ["c A 0", "d 2", "x 2", "n A 0 enter", "e 1", "p 0"] {
-        let mut session = race(DELIVER_ONLY);
-        let task = session.press("3").text();
-        session.press(keys);
-        assert!(session.is_in_experiment(), "{keys}");
-        assert_eq!(session.press("space q").text(), task, "{keys}");
-        assert_eq!(session.press(keys).press("left").text(), task, "{keys}");
+        let mut tui = race(DELIVER_ONLY);
+        let task = tui.press("3").text();
+        tui.press(keys);
+        assert!(tui.is_in_experiment(), "{keys}");
+        assert_eq!(tui.press("space q").text(), task, "{keys}");
+        assert_eq!(tui.press(keys).press("left").text(), task, "{keys}");
     }
 }
 
 #[test]
 fn every_action_of_a_group_counts_toward_the_limits() {
     let rules = "allow: [deliver, elect], limits: {elect: 2},";
-    let mut session = race(rules);
-    session.apply("elect L1; elect L1");
-    assert!(session.is_in_task());
+    let mut tui = race(rules);
+    tui.apply("elect L1; elect L1");
+    assert!(tui.is_in_task());
 
-    let mut session = race(rules);
-    session.apply("elect L1; elect L1; elect L1");
-    assert!(session.is_in_experiment());
-    assert_eq!(session.press("q").step_number(), 2);
+    let mut tui = race(rules);
+    tui.apply("elect L1; elect L1; elect L1");
+    assert!(tui.is_in_experiment());
+    assert_eq!(tui.press("q").step_number(), 2);
 }
 
 #[test]
 fn key_bar_offers_only_the_faults_that_the_task_allows() {
     race(DELIVER_ONLY).does_not_show("[u]");
-    let mut session = race("allow: [deliver, duplicate],");
-    session.shows("[u] duplicate").does_not_show("[d]");
-    session.press("u 1 1").shows("✓ SOLVED");
+    let mut tui = race("allow: [deliver, duplicate],");
+    tui.shows("[u] duplicate").does_not_show("[d]");
+    tui.press("u 1 1").shows("✓ SOLVED");
 }
 
 #[test]
 fn attempt_survives_leaving_the_page() {
-    let mut session = sample_page(TASK_PAGE);
-    let attempt = session.apply("deliver L1>A0").text();
-    assert_eq!(session.press("home").enter("j", "Task").text(), attempt);
+    let mut tui = sample_page(TASK_PAGE);
+    let attempt = tui.apply("deliver L1>A0").text();
+    assert_eq!(tui.press("home").enter("j", "Task").text(), attempt);
 }
 
 #[test]
 fn experiment_does_not_replace_the_saved_attempt() {
-    let mut session = race(DELIVER_ONLY);
-    let attempts = session.press("5").saved_progress().attempts;
+    let mut tui = race(DELIVER_ONLY);
+    let attempts = tui.press("5").saved_progress().attempts;
     assert_eq!(attempts["Race"].len(), 1);
-    session.press("c A 0").shows("CRASHED").press("q");
-    assert_eq!(session.saved_progress().attempts, attempts);
+    tui.press("c A 0").shows("CRASHED").press("q");
+    assert_eq!(tui.saved_progress().attempts, attempts);
 }
 
 #[test]
 fn solved_task_is_undone_move_by_move() {
-    let mut session = race(DELIVER_ONLY);
+    let mut tui = race(DELIVER_ONLY);
     // The header remembers that the task was solved.
-    let below_header = |session: &Session| session.text().split_once('\n').unwrap().1.to_owned();
-    let start = below_header(&session);
-    let after_first_move = below_header(session.press("5"));
-    session.press("1").shows("✓ SOLVED");
-    assert_eq!(below_header(session.press("page-up")), after_first_move);
-    assert_eq!(below_header(session.press("page-up")), start);
-    session.press("page-down page-down").shows("✓ SOLVED");
+    let below_header = |tui: &Tui| tui.text().split_once('\n').unwrap().1.to_owned();
+    let start = below_header(&tui);
+    let after_first_move = below_header(tui.press("5"));
+    tui.press("1").shows("✓ SOLVED");
+    assert_eq!(below_header(tui.press("page-up")), after_first_move);
+    assert_eq!(below_header(tui.press("page-up")), start);
+    tui.press("page-down page-down").shows("✓ SOLVED");
 }
 
 #[test]
 fn page_down_continues_from_the_learners_moves() {
-    let mut session = race(DELIVER_ONLY);
-    session.apply("deliver L1>A1").press("page-down").shows("✓ SOLVED");
-    assert_eq!(session.step_number(), 4);
+    let mut tui = race(DELIVER_ONLY);
+    tui.apply("deliver L1>A1").press("page-down").shows("✓ SOLVED");
+    assert_eq!(tui.step_number(), 4);
 }
 
 #[test]
@@ -136,18 +136,18 @@ fn page_down_recovers_from_a_dead_end() {
 
 #[test]
 fn outcomes_are_hidden_until_the_first_hint() {
-    let shows_outcomes = |session: &Session| session.scene().history.spoiler.is_none();
-    let mut session = race(DELIVER_ONLY);
-    session.press("down").does_not_show("adopt");
-    assert!(!shows_outcomes(&session));
-    session.press("H").shows("L0 goes first.");
-    assert!(shows_outcomes(&session));
-    session.press("H").shows("✓ SOLVED");
+    let shows_outcomes = |tui: &Tui| tui.scene().history.spoiler.is_none();
+    let mut tui = race(DELIVER_ONLY);
+    tui.press("down").does_not_show("adopt");
+    assert!(!shows_outcomes(&tui));
+    tui.press("H").shows("L0 goes first.");
+    assert!(shows_outcomes(&tui));
+    tui.press("H").shows("✓ SOLVED");
 }
 
 #[test]
 fn reset_returns_to_the_start_of_the_task() {
-    let mut session = race(DELIVER_ONLY);
-    assert_eq!(session.press("5 6 z").step_number(), 2);
-    assert!(session.is_in_task());
+    let mut tui = race(DELIVER_ONLY);
+    assert_eq!(tui.press("5 6 z").step_number(), 2);
+    assert!(tui.is_in_task());
 }

@@ -4,27 +4,27 @@ use std::collections::BTreeSet;
 
 use paxoscope::tui::app::{Key, Overlay, PanelSize, PanelTab};
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::tui::fixtures::{EVERY_SCREEN, sample_page, sandbox, sandbox_after, slide};
 
-fn is_help_open(session: &Session) -> bool {
-    matches!(session.app.overlay(), Some(Overlay::Help(_)))
+fn is_help_open(tui: &Tui) -> bool {
+    matches!(tui.app.overlay(), Some(Overlay::Help(_)))
 }
 
-fn has_text_field(session: &Session) -> bool {
-    let overlay = session.app.overlay();
+fn has_text_field(tui: &Tui) -> bool {
+    let overlay = tui.app.overlay();
     overlay.and_then(Overlay::text_input).is_some()
 }
 
 #[test]
 fn every_screen_shows_its_exit_key() {
     for (name, open) in EVERY_SCREEN {
-        let session = open();
-        let way_out = match session.app.overlay() {
+        let tui = open();
+        let way_out = match tui.app.overlay() {
             Some(_) => "[Esc]",
             None => "[q]",
         };
-        let text = session.text();
+        let text = tui.text();
         assert!(text.contains(way_out), "{name}:\n{text}");
     }
 }
@@ -32,32 +32,32 @@ fn every_screen_shows_its_exit_key() {
 #[test]
 fn help_is_offered_outside_text_fields_and_returns_to_the_same_screen() {
     for (name, open) in EVERY_SCREEN {
-        let mut session = open();
+        let mut tui = open();
         // Any key ends a notice.
-        let has_notice = session.app.notice().is_some();
-        let text = session.text();
-        let offers_help = !has_text_field(&session) && !is_help_open(&session);
+        let has_notice = tui.app.notice().is_some();
+        let text = tui.text();
+        let offers_help = !has_text_field(&tui) && !is_help_open(&tui);
         assert_eq!(text.contains("[?] help"), offers_help, "{name}:\n{text}");
         if offers_help && !has_notice {
-            assert!(is_help_open(session.press("? tab")), "{name}");
-            assert_eq!(session.press("esc").text(), text, "{name}");
+            assert!(is_help_open(tui.press("? tab")), "{name}");
+            assert_eq!(tui.press("esc").text(), text, "{name}");
         }
     }
 }
 
 #[test]
 fn help_keeps_the_options_that_are_not_yet_applied() {
-    let mut session = sandbox();
-    session.press("o right right ? page-down enter");
-    assert_eq!(session.world().cluster().acceptors().count(), 5);
+    let mut tui = sandbox();
+    tui.press("o right right ? page-down enter");
+    assert_eq!(tui.world().cluster().acceptors().count(), 5);
 }
 
 /// Presses `key` once for each tab, and returns the tabs that it has shown.
-fn visit_tabs(session: &mut Session, key: &str) -> Vec<PanelTab> {
-    let count = session.redraw().app.panel_state().tabs().len();
+fn visit_tabs(tui: &mut Tui, key: &str) -> Vec<PanelTab> {
+    let count = tui.redraw().app.panel_state().tabs().len();
     let mut tabs = Vec::new();
     for _ in 0..count {
-        tabs.push(session.press(key).redraw().app.panel_state().tab());
+        tabs.push(tui.press(key).redraw().app.panel_state().tab());
     }
     tabs
 }
@@ -66,13 +66,13 @@ fn visit_tabs(session: &mut Session, key: &str) -> Vec<PanelTab> {
 fn tab_visits_every_panel_and_returns_to_the_boxes() {
     let mut wide_slide = slide(20, 1);
     wide_slide.resize(120, 36);
-    for mut session in [sandbox_after("elect L0"), sample_page(2), wide_slide] {
-        let boxes = session.redraw().text();
-        let mut tabs = session.app.panel_state().tabs();
+    for mut tui in [sandbox_after("elect L0"), sample_page(2), wide_slide] {
+        let boxes = tui.redraw().text();
+        let mut tabs = tui.app.panel_state().tabs();
         for key in ["tab", "shift-tab"] {
-            assert_eq!(visit_tabs(&mut session, key), tabs);
-            session.shows("[Esc] close");
-            assert_eq!(session.press(key).text(), boxes);
+            assert_eq!(visit_tabs(&mut tui, key), tabs);
+            tui.shows("[Esc] close");
+            assert_eq!(tui.press(key).text(), boxes);
             tabs.reverse();
         }
     }
@@ -80,30 +80,30 @@ fn tab_visits_every_panel_and_returns_to_the_boxes() {
 
 #[test]
 fn panel_that_is_always_shown_wraps_around_unless_it_is_maximized() {
-    let mut session = sandbox_after("elect L0");
-    session.resize(120, 36);
-    let tabs = visit_tabs(&mut session, "tab");
+    let mut tui = sandbox_after("elect L0");
+    tui.resize(120, 36);
+    let tabs = visit_tabs(&mut tui, "tab");
     assert_eq!(tabs[3..], [PanelTab::Costs, PanelTab::Events]);
-    session.does_not_show("[Esc]").press("m").redraw();
-    session.does_not_show("Acceptor A0").shows("[Esc] close");
-    session.repeat("tab", 6).shows("Acceptor A0");
-    assert_eq!(session.app.panel_state().size(), PanelSize::Automatic);
+    tui.does_not_show("[Esc]").press("m").redraw();
+    tui.does_not_show("Acceptor A0").shows("[Esc] close");
+    tui.repeat("tab", 6).shows("Acceptor A0");
+    assert_eq!(tui.app.panel_state().size(), PanelSize::Automatic);
 }
 
 #[test]
 fn panel_names_only_the_keys_that_work_now() {
-    let mut session = sandbox();
-    session.press("v end tab tab tab").shows("[m] maximize");
-    session.press("m").shows("more lines").shows("[↑↓] scroll");
-    session.does_not_show("maximize");
-    session.press("c").does_not_show("[Esc] close");
+    let mut tui = sandbox();
+    tui.press("v end tab tab tab").shows("[m] maximize");
+    tui.press("m").shows("more lines").shows("[↑↓] scroll");
+    tui.does_not_show("maximize");
+    tui.press("c").does_not_show("[Esc] close");
 }
 
 #[test]
 fn list_beside_the_cluster_widens_for_its_titles() {
-    let mut session = slide(20, 1);
-    session.resize(160, 45).press("j").does_not_show("…");
-    session.shows("Acceptor A0").shows("39 Questions");
+    let mut tui = slide(20, 1);
+    tui.resize(160, 45).press("j").does_not_show("…");
+    tui.shows("Acceptor A0").shows("39 Questions");
 }
 
 #[test]
@@ -114,9 +114,9 @@ fn command_line_takes_the_words_of_shells_and_editors() {
     for word in ["help", "HELP", "h", "?"] {
         assert!(is_help_open(sandbox().enter(":", word)), "{word}");
     }
-    let mut session = sandbox_after("crash A0");
-    assert!(session.enter(":", "undo").is_up("A0"));
-    assert!(!session.enter(":", "redo").is_up("A0"));
+    let mut tui = sandbox_after("crash A0");
+    assert!(tui.enter(":", "undo").is_up("A0"));
+    assert!(!tui.enter(":", "redo").is_up("A0"));
 }
 
 #[test]
@@ -126,16 +126,16 @@ fn caption_may_be_one_of_those_words() {
 
 #[test]
 fn unknown_action_is_shown_with_the_words_that_are_not_actions() {
-    let mut session = sandbox();
-    session.enter(":", "frobnicate").shows("unknown action");
-    session.shows("reach, preempt, save, help or quit");
+    let mut tui = sandbox();
+    tui.enter(":", "frobnicate").shows("unknown action");
+    tui.shows("reach, preempt, save, help or quit");
 }
 
 #[test]
 fn guesses_for_undo_and_help_name_the_right_key() {
     for key in ["u", "backspace"] {
-        let mut session = sandbox_after("elect L0");
-        let notice = session.press(key).app.notice().unwrap();
+        let mut tui = sandbox_after("elect L0");
+        let notice = tui.press(key).app.notice().unwrap();
         assert!(notice.contains("To undo a step, press ←"), "{notice}");
     }
     sandbox().press("h").shows("Press ? for help");
@@ -151,9 +151,9 @@ fn search_for_a_feature_names_its_key() {
         ("autoplay", "`g`"),
         ("timed mode", "`t`"),
     ] {
-        let mut session = sandbox();
-        session.press("/").paste(query);
-        let Some(Overlay::Picker(faq)) = session.app.overlay() else {
+        let mut tui = sandbox();
+        tui.press("/").paste(query);
+        let Some(Overlay::Picker(faq)) = tui.app.overlay() else {
             panic!("the FAQ is not open");
         };
         let answer = faq.selected_detail();
@@ -195,15 +195,15 @@ fn q_closes_every_overlay_unless_it_takes_text() {
     confirmation.press("end z");
     let screens = EVERY_SCREEN.iter().map(|(_, open)| open());
     let mut kinds = BTreeSet::new();
-    for mut session in screens.chain([search, confirmation]) {
-        let Some(kind) = session.app.overlay().map(kind_of) else {
+    for mut tui in screens.chain([search, confirmation]) {
+        let Some(kind) = tui.app.overlay().map(kind_of) else {
             continue;
         };
-        let (depth, takes_text) = (session.depth(), has_text_field(&session));
+        let (depth, takes_text) = (tui.depth(), has_text_field(&tui));
         kinds.insert((kind, takes_text));
-        _ = session.app.handle_key(Key::Char('q'));
-        assert_eq!((session.depth(), session.app.notice()), (depth, None), "{kind}");
-        let typed = session.app.overlay().map(|overlay| overlay.text_input().unwrap().text());
+        _ = tui.app.handle_key(Key::Char('q'));
+        assert_eq!((tui.depth(), tui.app.notice()), (depth, None), "{kind}");
+        let typed = tui.app.overlay().map(|overlay| overlay.text_input().unwrap().text());
         assert_eq!(typed, takes_text.then_some("q"), "{kind}");
     }
     // Lists come with and without a filter.
@@ -212,9 +212,9 @@ fn q_closes_every_overlay_unless_it_takes_text() {
 
 #[test]
 fn q_in_the_help_returns_to_the_menu_below_it() {
-    let mut session = sandbox();
-    let menu = session.press("o").text();
-    assert_eq!(session.press("? q").text(), menu);
+    let mut tui = sandbox();
+    let menu = tui.press("o").text();
+    assert_eq!(tui.press("? q").text(), menu);
 }
 
 #[test]
@@ -231,10 +231,10 @@ fn home_and_end_say_why_they_go_nowhere() {
 
 #[test]
 fn narrow_key_bar_offers_to_preempt_an_active_leader() {
-    let mut session = sandbox();
-    session.shows("[c] crash").does_not_show("[p] preempt");
-    session.press(">").shows("[p] preempt").does_not_show("[c] crash");
-    session.press("c L 1").resize(120, 36).shows("[c] crash  [p] preempt");
+    let mut tui = sandbox();
+    tui.shows("[c] crash").does_not_show("[p] preempt");
+    tui.press(">").shows("[p] preempt").does_not_show("[c] crash");
+    tui.press("c L 1").resize(120, 36).shows("[c] crash  [p] preempt");
 }
 
 #[test]
@@ -245,10 +245,10 @@ fn reset_and_resume_say_what_still_breaks_paxos_and_how_to_repair_it() {
         ("", "option stable -acceptor.accepted", "still loses acceptor.accepted: o"),
         ("o down down left enter", "wait", "still unsafe: o"),
     ] {
-        let mut session = sandbox();
-        session.press(keys).apply(actions);
-        session.press("z").shows(reminder);
-        session.press("q 2").shows(reminder);
+        let mut tui = sandbox();
+        tui.press(keys).apply(actions);
+        tui.press("z").shows(reminder);
+        tui.press("q 2").shows(reminder);
     }
     sandbox().press("space z").does_not_show("still");
 }

@@ -8,17 +8,17 @@ use paxoscope::engine::timeline::RunTree;
 use paxoscope::engine::wording::format_count;
 use paxoscope::lesson::lesson_frames;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::sample;
 use crate::tui::fixtures::{TASK_PAGE, sample_page, sandbox, slide};
 
 const STOPS_EARLY: &str = "The replay stops early";
 
-fn set_acceptors(session: &mut Session, count: u8) -> &mut Session {
-    let current = session.world().cluster().acceptors;
+fn set_acceptors(tui: &mut Tui, count: u8) -> &mut Tui {
+    let current = tui.world().cluster().acceptors;
     let key = if count > current { "right" } else { "left" };
     let presses = count.abs_diff(current).into();
-    session.press("o").repeat(key, presses).press("enter")
+    tui.press("o").repeat(key, presses).press("enter")
 }
 
 fn chosen(run: &RunTree, view: &ViewOptions, slot: Slot) -> Vec<String> {
@@ -167,28 +167,28 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
 #[test]
 fn every_untimed_slide_reaches_its_moment_with_one_to_seven_acceptors_or_says_why_not() {
     let frames = lesson_frames(&lesson("slides")).unwrap();
-    let mut session = slide(1, 1);
+    let mut tui = slide(1, 1);
     let (mut reached, mut stopped) = (0, Vec::new());
     for (index, frame) in sample(frames.iter().enumerate()) {
         if frame.timed_part.is_some() || frame.run.step_number() == 0 {
             continue;
         }
         for count in (1..=7).filter(|count| *count != frame.run.world().cluster().acceptors) {
-            session.app.seek(index);
-            set_acceptors(&mut session, count);
+            tui.app.seek(index);
+            set_acceptors(&mut tui, count);
             println!("slide {} with {count}", frame.page);
-            if !session.is_in_experiment() {
-                session.shows("Nothing has changed, because step");
+            if !tui.is_in_experiment() {
+                tui.shows("Nothing has changed, because step");
                 stopped.push((frame.page, count));
                 continue;
             }
-            assert_eq!(session.world().cluster().acceptors, count);
-            if check_caption(&frame.run, session.run_tree(), &frame.view) {
+            assert_eq!(tui.world().cluster().acceptors, count);
+            if check_caption(&frame.run, tui.run_tree(), &frame.view) {
                 reached += 1;
             } else {
                 stopped.push((frame.page, count));
             }
-            assert_eq!(session.press("q").frame().page, frame.page);
+            assert_eq!(tui.press("q").frame().page, frame.page);
         }
     }
     // New acceptors can always make up a quorum, but removed ones may have been part of it.
@@ -198,26 +198,26 @@ fn every_untimed_slide_reaches_its_moment_with_one_to_seven_acceptors_or_says_wh
 
 #[test]
 fn last_quorum_falls_short_and_space_completes_it() {
-    let mut session = slide(28, 1);
-    let page = session.text();
-    set_acceptors(&mut session, 4).has_caption("L0 has 2 promises, but now needs 3.");
-    session.shows("Acceptor A3").shows("[q] back to slide");
-    assert!(!session.is_active(0));
-    session.press_until("space", 6, |it| it.is_active(0));
-    assert_eq!(session.press("q").text(), page);
+    let mut tui = slide(28, 1);
+    let page = tui.text();
+    set_acceptors(&mut tui, 4).has_caption("L0 has 2 promises, but now needs 3.");
+    tui.shows("Acceptor A3").shows("[q] back to slide");
+    assert!(!tui.is_active(0));
+    tui.press_until("space", 6, |it| it.is_active(0));
+    assert_eq!(tui.press("q").text(), page);
 }
 
 #[test]
 fn five_acceptors_reach_the_same_moment_on_every_slide_with_no_old_messages() {
     let frames = lesson_frames(&lesson("slides")).unwrap();
-    let mut session = slide(1, 1);
+    let mut tui = slide(1, 1);
     for (index, frame) in frames.iter().enumerate() {
         if frame.timed_part.is_some() {
             continue;
         }
         println!("slide {}", frame.page);
-        session.app.seek(index);
-        let run = set_acceptors(&mut session, 5).run_tree();
+        tui.app.seek(index);
+        let run = set_acceptors(&mut tui, 5).run_tree();
         assert_eq!(run.last_action(), frame.run.last_action());
         assert_eq!(true_differences(&frame.run, run, &frame.view), [""; 0]);
         let original = frame.run.world().network();
@@ -232,132 +232,132 @@ fn five_acceptors_reach_the_same_moment_on_every_slide_with_no_old_messages() {
                 "{envelope:?}"
             );
         }
-        session.press("q");
+        tui.press("q");
     }
 }
 
 #[test]
 fn replay_does_not_end_on_a_drop_of_its_own() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("elect L0; deliver L0>A0; deliver L0>A1; deliver L0>A2");
-    session.apply("drop A0>L0; drop A1>L0; drop A2>L0; crash L0");
-    let last_action = set_acceptors(&mut session, 4).run_tree().last_action();
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("elect L0; deliver L0>A0; deliver L0>A1; deliver L0>A2");
+    tui.apply("drop A0>L0; drop A1>L0; drop A2>L0; crash L0");
+    let last_action = set_acceptors(&mut tui, 4).run_tree().last_action();
     assert!(matches!(last_action, Some(Action::Crash(_))));
 }
 
 #[test]
 fn replay_does_not_stop_at_a_stale_message_that_can_not_be_lost() {
-    let mut session = Session::sandbox(Cluster { leaders: 4, ..Cluster::default() });
-    session.apply("elect L3; drop L3>A0; drop L3>A1; drop L3>A2");
-    session.apply("elect L0 1.0; phase1 L0 A0 A1 A2; crash C0");
-    session.press("o right right").repeat("down", 6);
-    session.press("right enter").does_not_show(STOPS_EARLY);
-    assert!(session.saved().contains("servers: 5"));
+    let mut tui = Tui::sandbox(Cluster { leaders: 4, ..Cluster::default() });
+    tui.apply("elect L3; drop L3>A0; drop L3>A1; drop L3>A2");
+    tui.apply("elect L0 1.0; phase1 L0 A0 A1 A2; crash C0");
+    tui.press("o right right").repeat("down", 6);
+    tui.press("right enter").does_not_show(STOPS_EARLY);
+    assert!(tui.saved().contains("servers: 5"));
 }
 
 #[test]
 fn faulty_new_acceptor_keeps_the_request_of_a_lower_ballot() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("option bugs +adopt_lower; elect L0; phase1 L0 A0 A1; drop L0>A2");
-    session.apply("elect L1; phase1 L1 A0 A1 A2; resend L0 A2; deliver L0>A2");
-    let acceptors = set_acceptors(&mut session, 5).world().acceptors();
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("option bugs +adopt_lower; elect L0; phase1 L0 A0 A1; drop L0>A2");
+    tui.apply("elect L1; phase1 L1 A0 A1 A2; resend L0 A2; deliver L0>A2");
+    let acceptors = set_acceptors(&mut tui, 5).world().acceptors();
     assert_eq!(acceptors[3].state.ballot_num, acceptors[2].state.ballot_num);
 }
 
 #[test]
 fn replay_of_a_run_without_losses_loses_nothing() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.repeat("space", 40).press("p enter");
-    set_acceptors(session.repeat("space", 40), 7).does_not_show(STOPS_EARLY);
-    let actions = session.run_tree().actions();
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.repeat("space", 40).press("p enter");
+    set_acceptors(tui.repeat("space", 40), 7).does_not_show(STOPS_EARLY);
+    let actions = tui.run_tree().actions();
     assert!(!actions.iter().any(|it| matches!(it, Action::Drop(_))));
 }
 
 #[test]
 fn new_acceptor_keeps_a_vote_that_an_old_leader_is_still_waiting_for() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2");
-    session.apply("deliver L0>A0; deliver L0>A1; deliver L0>A2; deliver A1>L0");
-    session.apply("drop A0>L0; drop A2>L0; elect L1; phase1 L1 A1 A2");
-    session.apply("resend L0; phase2 L0 A0; crash R0");
-    set_acceptors(&mut session, 4).does_not_show(STOPS_EARLY);
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2");
+    tui.apply("deliver L0>A0; deliver L0>A1; deliver L0>A2; deliver A1>L0");
+    tui.apply("drop A0>L0; drop A2>L0; elect L1; phase1 L1 A1 A2");
+    tui.apply("resend L0; phase2 L0 A0; crash R0");
+    set_acceptors(&mut tui, 4).does_not_show(STOPS_EARLY);
 }
 
 #[test]
 fn five_acceptors_do_not_cure_a_lost_disk() {
-    let mut session = slide(38, 1);
-    session.press_until("page-down", 9, |it| it.run_tree().state().violates_agreement());
-    set_acceptors(&mut session, 5).shows("A and B chosen");
+    let mut tui = slide(38, 1);
+    tui.press_until("page-down", 9, |it| it.run_tree().state().violates_agreement());
+    set_acceptors(&mut tui, 5).shows("A and B chosen");
 }
 
 #[test]
 fn five_acceptors_survive_the_two_crashes_that_stop_three() {
-    let mut session = slide(31, 1);
-    session.press("c A 0 c A 1").shows("stuck");
-    set_acceptors(&mut session, 5).shows("✓ can decide").shows("tolerates 2 crashes");
-    session.press_until("space", 6, |it| it.text().contains("A is chosen"));
+    let mut tui = slide(31, 1);
+    tui.press("c A 0 c A 1").shows("stuck");
+    set_acceptors(&mut tui, 5).shows("✓ can decide").shows("tolerates 2 crashes");
+    tui.press_until("space", 6, |it| it.text().contains("A is chosen"));
 }
 
 #[test]
 fn late_promise_is_not_said_to_follow_a_majority_if_the_quorum_is_smaller() {
-    let mut session = slide(28, 1);
-    session.press("o down left enter esc").shows("L0 already has a quorum");
+    let mut tui = slide(28, 1);
+    tui.press("o down left enter esc").shows("L0 already has a quorum");
 }
 
 #[test]
 fn smaller_quorum_gets_a_command_chosen_earlier() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0");
-    session.press("o down down left").shows("need not overlap");
-    session.press("up right").shows("They always overlap");
-    session.press("enter");
-    session.shows("With 3 acceptors, phase 1 needs 3 and phase 2 needs 1,");
-    session.shows("stops early:").shows("L0 has 2 promises");
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0");
+    tui.press("o down down left").shows("need not overlap");
+    tui.press("up right").shows("They always overlap");
+    tui.press("enter");
+    tui.shows("With 3 acceptors, phase 1 needs 3 and phase 2 needs 1,");
+    tui.shows("stops early:").shows("L0 has 2 promises");
 
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0");
-    session.press("o down right down left enter");
-    assert_eq!(session.world().current_quorum(Phase::Two).size(), 1);
-    session.has_caption("Now A is chosen");
-    assert!(session.saved().contains("phase2_quorum: 1"));
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2; phase2 L0 A0");
+    tui.press("o down right down left enter");
+    assert_eq!(tui.world().current_quorum(Phase::Two).size(), 1);
+    tui.has_caption("Now A is chosen");
+    assert!(tui.saved().contains("phase2_quorum: 1"));
 }
 
 #[test]
 fn quorum_that_is_larger_than_the_cluster_becomes_a_majority() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.press("o down right up left enter");
-    assert_eq!(session.world().context().options.phase1_quorum, None);
-    assert_eq!(session.world().cluster().acceptors, 2);
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.press("o down right up left enter");
+    assert_eq!(tui.world().context().options.phase1_quorum, None);
+    assert_eq!(tui.world().cluster().acceptors, 2);
 }
 
 #[test]
 fn added_acceptors_are_on_the_sides_of_their_twins() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("elect L0; partition L0 A0 | L1 A1 A2; elect L1; phase1 L1 A1 A2");
-    set_acceptors(&mut session, 5).shows("L0 A0 | L1 A1 A2 A3 A4");
-    assert!(session.is_active(1));
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("elect L0; partition L0 A0 | L1 A1 A2; elect L1; phase1 L1 A1 A2");
+    set_acceptors(&mut tui, 5).shows("L0 A0 | L1 A1 A2 A3 A4");
+    assert!(tui.is_active(1));
 }
 
 #[test]
 fn steps_ahead_carry_over_and_the_original_is_saved() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.enter(":", "reach A0 0.0 A, A1 0.1 B, A2 1.0 A");
-    let mut original = session.run_tree().clone();
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.enter(":", "reach A0 0.0 A, A1 0.1 B, A2 1.0 A");
+    let mut original = tui.run_tree().clone();
     original.jump_to_end();
-    set_acceptors(&mut session, 5).press("end");
-    assert_eq!(session.world().acceptors()[..3], *original.world().acceptors());
-    assert_eq!(session.app.workspace().library().saved_runs().len(), 2);
+    set_acceptors(&mut tui, 5).press("end");
+    assert_eq!(tui.world().acceptors()[..3], *original.world().acceptors());
+    assert_eq!(tui.app.workspace().library().saved_runs().len(), 2);
 
-    let mut session = Session::sandbox(Cluster::default());
-    set_acceptors(session.press("v"), 5).press("end");
-    assert!(session.does_not_show("[⟨1, B⟩]").is_active(1));
+    let mut tui = Tui::sandbox(Cluster::default());
+    set_acceptors(tui.press("v"), 5).press("end");
+    assert!(tui.does_not_show("[⟨1, B⟩]").is_active(1));
 }
 
 #[test]
 fn added_replica_has_kept_up() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.repeat("space", 62).press("o down down down down right enter");
-    let replicas = session.world().replicas();
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.repeat("space", 62).press("o down down down down right enter");
+    let replicas = tui.world().replicas();
     assert!(replicas[2].state.log.len() > 1);
     assert_eq!(replicas[2].state.log, replicas[0].state.log);
 }
@@ -374,20 +374,20 @@ fn question_without_an_answer_changes_nothing() {
         ("reconfigure A0 A1", "o right right enter", "names its acceptors"),
         ("elect L0; crash A0", colocate, "step 2 can't happen"),
     ] {
-        let mut session = Session::sandbox(Cluster::default());
-        let before = session.apply(actions).world().clone();
-        assert_eq!(*session.press(keys).shows(reason).world(), before);
+        let mut tui = Tui::sandbox(Cluster::default());
+        let before = tui.apply(actions).world().clone();
+        assert_eq!(*tui.press(keys).shows(reason).world(), before);
     }
 }
 
 #[test]
 fn timed_slide_starts_afresh_and_says_so() {
-    let mut session = slide(29, 1);
-    session.press_until("page-down", 9, |it| it.frame().timed_part.is_some());
-    set_acceptors(&mut session, 5).shows("starts afresh");
-    assert_eq!(session.step_number(), 0);
-    assert!(session.run_tree().clock().is_some());
-    assert_eq!(session.press("q").frame().page, 29);
+    let mut tui = slide(29, 1);
+    tui.press_until("page-down", 9, |it| it.frame().timed_part.is_some());
+    set_acceptors(&mut tui, 5).shows("starts afresh");
+    assert_eq!(tui.step_number(), 0);
+    assert!(tui.run_tree().clock().is_some());
+    assert_eq!(tui.press("q").frame().page, 29);
 }
 
 #[test]
@@ -399,16 +399,16 @@ fn page_that_shows_one_acceptor_or_none_gets_them_all() {
 
 #[test]
 fn task_keeps_its_cluster() {
-    let mut session = sample_page(TASK_PAGE);
-    session.press("o").shows("The rules are fixed");
-    assert!(session.app.overlay().is_none());
+    let mut tui = sample_page(TASK_PAGE);
+    tui.press("o").shows("The rules are fixed");
+    assert!(tui.app.overlay().is_none());
 }
 
 /// Returns the caption after `keys` in a sandbox of `cluster`, in which L0 has got A chosen.
 fn caption_after(cluster: Cluster, keys: &str) -> String {
-    let mut session = Session::sandbox(cluster);
-    session.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; elect L1");
-    session.press(keys).run_tree().caption().unwrap().to_owned()
+    let mut tui = Tui::sandbox(cluster);
+    tui.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1; elect L1");
+    tui.press(keys).run_tree().caption().unwrap().to_owned()
 }
 
 #[test]
@@ -438,43 +438,43 @@ fn standby_that_becomes_a_member_helps_like_a_new_acceptor() {
 
 #[test]
 fn second_question_gets_its_answer_too() {
-    let mut session = slide(28, 1);
-    set_acceptors(&mut session, 4);
-    set_acceptors(&mut session, 6).has_caption("L0 has 3 promises, but now needs 4.");
+    let mut tui = slide(28, 1);
+    set_acceptors(&mut tui, 4);
+    set_acceptors(&mut tui, 6).has_caption("L0 has 3 promises, but now needs 4.");
 }
 
 #[test]
 fn answer_is_not_saved_unasked_and_keeps_its_start_in_another_cluster() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.enter(":", "reach A0 0.1 A");
-    assert_eq!(session.app.workspace().library().saved_runs(), []);
-    set_acceptors(session.press("end"), 5).press("home");
-    assert_eq!(session.step_number(), 0);
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.enter(":", "reach A0 0.1 A");
+    assert_eq!(tui.app.workspace().library().saved_runs(), []);
+    set_acceptors(tui.press("end"), 5).press("home");
+    assert_eq!(tui.step_number(), 0);
 }
 
 #[test]
 fn two_faults_remain_two_with_five_acceptors() {
-    let mut session = Session::sandbox(Cluster::default());
-    session.apply("elect L0; deliver all; partition A2; crash A0");
-    set_acceptors(&mut session, 5).shows("✓ can decide");
+    let mut tui = Tui::sandbox(Cluster::default());
+    tui.apply("elect L0; deliver all; partition A2; crash A0");
+    set_acceptors(&mut tui, 5).shows("✓ can decide");
 }
 
 #[test]
 fn five_acceptors_stop_at_the_promise_that_wins_and_can_go_back_through_the_slide() {
-    let mut session = slide(23, 3);
-    set_acceptors(&mut session, 5).shows("B → A").shows("L0 wins");
-    session.press("page-up");
-    assert!(session.is_in_experiment() && !session.is_active(0));
-    session.press_until("page-up", 30, |it| !it.is_in_experiment());
-    assert_eq!(session.frame().page, 23);
+    let mut tui = slide(23, 3);
+    set_acceptors(&mut tui, 5).shows("B → A").shows("L0 wins");
+    tui.press("page-up");
+    assert!(tui.is_in_experiment() && !tui.is_active(0));
+    tui.press_until("page-up", 30, |it| !it.is_in_experiment());
+    assert_eq!(tui.frame().page, 23);
 }
 
 #[test]
 fn pseudocode_tests_for_the_chosen_quorum_and_blames_no_bug() {
     for options in ["o down down left enter", "o down right down left enter"] {
-        let mut session = sandbox();
-        session.press(options).press("tab tab tab m");
-        let screens: String = (0..25).map(|_| session.press("space").text()).collect();
+        let mut tui = sandbox();
+        tui.press(options).press("tab tab tab m");
+        let screens: String = (0..25).map(|_| tui.press("space").text()).collect();
         assert!(screens.contains("if n - |waitfor| >= quorum:"), "{screens}");
         assert!(!screens.contains("the bug"), "{screens}");
     }
@@ -483,20 +483,20 @@ fn pseudocode_tests_for_the_chosen_quorum_and_blames_no_bug() {
 #[test]
 fn reset_frees_the_name_of_a_command_that_was_left_out() {
     for reset in ["z", "q 2 z"] {
-        let mut session = Session::sandbox(Cluster { clients: 2, ..Cluster::default() });
-        let names = |session: &Session| -> String {
-            session.world().context().command_ids().map(|id| id.to_string()).collect()
+        let mut tui = Tui::sandbox(Cluster { clients: 2, ..Cluster::default() });
+        let names = |tui: &Tui| -> String {
+            tui.world().context().command_ids().map(|id| id.to_string()).collect()
         };
-        session.apply("submit C0 put k a; submit C1 put k b; submit C0 put k c");
-        assert_eq!(names(session.press("o").repeat("down", 5).press("left enter")), "AC");
-        assert_eq!(names(session.press(reset).apply("put k x; put k y")), "AB");
+        tui.apply("submit C0 put k a; submit C1 put k b; submit C0 put k c");
+        assert_eq!(names(tui.press("o").repeat("down", 5).press("left enter")), "AC");
+        assert_eq!(names(tui.press(reset).apply("put k x; put k y")), "AB");
     }
 }
 
 #[test]
 fn replay_of_a_generated_run_does_not_keep_its_title() {
-    let mut session = sandbox();
-    session.enter(":", "reach A0 1 X, A1 2 Y").shows("Run to");
-    session.press("o down right enter").does_not_show("Run to");
+    let mut tui = sandbox();
+    tui.enter(":", "reach A0 1 X, A1 2 Y").shows("Run to");
+    tui.press("o down right enter").does_not_show("Run to");
     sandbox().press("! enter B o down right enter").does_not_show("Counterexample");
 }

@@ -11,15 +11,15 @@ use paxoscope::tui::widgets;
 use ratatui::layout::{Margin, Rect};
 
 use crate::common::random_run::Schedule;
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::{rounds, sample};
 
 use crate::tui::fixtures::{Frame, cluster, sandbox, sandbox_after};
 
 /// Asserts that every node shows its name, and its `ballot_num` and `active` if it has them.
 #[track_caller]
-fn assert_all_nodes_shown(session: &Session) {
-    let (frame, world) = (Frame::of(session), session.world());
+fn assert_all_nodes_shown(tui: &Tui) {
+    let (frame, world) = (Frame::of(tui), tui.world());
     for process in world.cluster().processes() {
         let (ballot, is_active) = match process {
             ProcessId::Client(_) => continue,
@@ -67,11 +67,11 @@ fn acceptor_ballot(world: &World, id: AcceptorId) -> String {
 #[test]
 fn every_node_is_on_the_standard_screen_for_up_to_9_acceptors_5_leaders_and_5_replicas() {
     for (leaders, replicas, acceptors) in sample(itertools::iproduct!(1..=5, 1..=5, 1..=9)) {
-        let mut session = Session::sandbox(cluster(acceptors, leaders, replicas));
-        session.apply("elect L0; deliver all; propose L0 1 put k v");
-        assert_all_nodes_shown(&session);
-        session.apply("crash R0; partition L0 A0");
-        assert_all_nodes_shown(&session);
+        let mut tui = Tui::sandbox(cluster(acceptors, leaders, replicas));
+        tui.apply("elect L0; deliver all; propose L0 1 put k v");
+        assert_all_nodes_shown(&tui);
+        tui.apply("crash R0; partition L0 A0");
+        assert_all_nodes_shown(&tui);
     }
 }
 
@@ -80,11 +80,11 @@ fn every_node_stays_on_screen_under_menus_and_panels() {
     for cluster in
         [cluster(3, 2, 2), cluster(5, 3, 2), cluster(9, 5, 5), Cluster::new_colocated(5, 1)]
     {
-        let mut session = Session::sandbox(cluster);
-        session.apply("elect L0; deliver all");
+        let mut tui = Tui::sandbox(cluster);
+        tui.apply("elect L0; deliver all");
         for keys in ["f", "o", "j", "c", ":", "tab"] {
-            assert_all_nodes_shown(session.press(keys));
-            session.press("esc");
+            assert_all_nodes_shown(tui.press(keys));
+            tui.press("esc");
         }
     }
 }
@@ -92,24 +92,24 @@ fn every_node_stays_on_screen_under_menus_and_panels() {
 #[test]
 fn high_ballots_are_shown_in_full() {
     for cluster in [cluster(3, 2, 2), cluster(5, 3, 2), cluster(9, 5, 5)] {
-        let mut session = Session::sandbox(cluster);
-        assert_all_nodes_shown(session.apply("elect L1 123.1; deliver all"));
+        let mut tui = Tui::sandbox(cluster);
+        assert_all_nodes_shown(tui.apply("elect L1 123.1; deliver all"));
     }
 }
 
 #[test]
 fn boxes_never_move_during_a_run() {
     for (width, height) in [(80, 24), (120, 36)] {
-        let mut session = sandbox();
-        session.resize(width, height);
-        let areas = |session: &Session| {
-            let frame = Frame::of(session);
+        let mut tui = sandbox();
+        tui.resize(width, height);
+        let areas = |tui: &Tui| {
+            let frame = Frame::of(tui);
             let names = ["R0", "R1", "L0", "L1", "A0", "A1", "A2"];
             names.map(|name| frame.node_area(name.parse().unwrap()))
         };
-        let initial = areas(&session);
+        let initial = areas(&tui);
         for keys in ["space space space space space", "c A 2", "p enter", "r enter"].repeat(4) {
-            assert_eq!(areas(session.press(keys)), initial, "{}", session.text());
+            assert_eq!(areas(tui.press(keys)), initial, "{}", tui.text());
         }
     }
 }
@@ -117,13 +117,13 @@ fn boxes_never_move_during_a_run() {
 #[test]
 fn oversized_cluster_is_drawn_on_the_smallest_screen() {
     for (others, acceptors) in [(1, 1), (1, 62), (9, 9), (99, 99)] {
-        let mut session =
-            Session::sandbox(Cluster { clients: others, ..cluster(acceptors, others, others) });
-        session.size = widgets::MIN_SCREEN_SIZE;
-        session.apply("put k a-value-that-is-much-too-long-for-any-column-of-any-panel");
-        session.apply("deliver C0>R0; elect L0; deliver L0>A0 p1a");
+        let mut tui =
+            Tui::sandbox(Cluster { clients: others, ..cluster(acceptors, others, others) });
+        tui.size = widgets::MIN_SCREEN_SIZE;
+        tui.apply("put k a-value-that-is-much-too-long-for-any-column-of-any-panel");
+        tui.apply("deliver C0>R0; elect L0; deliver L0>A0 p1a");
         for keys in ["down", "tab", "tab", "tab", "tab", "tab", "m", "o"] {
-            session.press(keys).shows("step 4");
+            tui.press(keys).shows("step 4");
         }
     }
 }
@@ -234,15 +234,15 @@ fn screen_matches_the_state_in_random_runs() {
             };
             run.apply(action).unwrap();
             votes.record(run.last_step().unwrap());
-            let mut session = Session::run(&run);
-            assert_all_nodes_shown(&session);
-            let frame = Frame::of(session.resize(132, 38));
+            let mut tui = Tui::run(&run);
+            assert_all_nodes_shown(&tui);
+            let frame = Frame::of(tui.resize(132, 38));
             assert_header_correct(&frame, &run);
             assert_labels_correct(&frame, run.world());
             if frame.node_area(AcceptorId(0).into()).height > 1 {
                 assert_lists_shown(&frame, run.world());
             }
-            if let Some(table) = session.scene().votes {
+            if let Some(table) = tui.scene().votes {
                 votes.assert_matches(&table);
             }
         }
@@ -251,22 +251,20 @@ fn screen_matches_the_state_in_random_runs() {
 
 #[test]
 fn narrow_box_shows_its_newest_pvalue() {
-    let mut session = Session::lesson(&lesson("reconfiguration"));
-    session.resize(80, 24);
-    session.press_until("page-down", 20, |session| {
-        !session.world().acceptors()[0].state.accepted.is_empty()
-    });
-    session.shows("cfg⟩]").does_not_show("[…]");
+    let mut tui = Tui::lesson(&lesson("reconfiguration"));
+    tui.resize(80, 24);
+    tui.press_until("page-down", 20, |tui| !tui.world().acceptors()[0].state.accepted.is_empty());
+    tui.shows("cfg⟩]").does_not_show("[…]");
 }
 
 /// Opens a sandbox in which every acceptor has accepted a pvalue for each of `slots` slots.
-fn sandbox_with_pvalues(acceptors: u8, slots: usize) -> Session {
-    let mut session = Session::sandbox(cluster(acceptors, 2, 2));
-    session.apply("elect L0; deliver all");
+fn sandbox_with_pvalues(acceptors: u8, slots: usize) -> Tui {
+    let mut tui = Tui::sandbox(cluster(acceptors, 2, 2));
+    tui.apply("elect L0; deliver all");
     for slot in 1..=slots {
-        session.apply(&format!("propose L0 {slot} put k v; deliver all"));
+        tui.apply(&format!("propose L0 {slot} put k v; deliver all"));
     }
-    session
+    tui
 }
 
 #[test]
@@ -274,9 +272,9 @@ fn acceptors_have_room_for_their_pvalues() {
     for (acceptors, pvalues, (width, height)) in
         [(3, 3, (80, 24)), (3, 7, (100, 30)), (3, 7, (120, 36)), (5, 3, (100, 30))]
     {
-        let mut session = sandbox_with_pvalues(acceptors, pvalues);
-        let frame = Frame::of(session.resize(width, height));
-        for id in session.world().cluster().acceptors() {
+        let mut tui = sandbox_with_pvalues(acceptors, pvalues);
+        let frame = Frame::of(tui.resize(width, height));
+        for id in tui.world().cluster().acceptors() {
             let shown = frame.box_contents(id.into()).matches('⟩').count();
             assert_eq!(shown, pvalues, "{id}:\n{frame}");
         }
@@ -287,30 +285,30 @@ fn acceptors_have_room_for_their_pvalues() {
 #[test]
 fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
     let a0 = AcceptorId(0).into();
-    let mut session = sandbox_with_pvalues(3, 8);
-    let frame = Frame::of(&session);
+    let mut tui = sandbox_with_pvalues(3, 8);
+    let frame = Frame::of(&tui);
     assert!(frame.box_contents(a0).contains("[…⟨0.0,4,D⟩"), "{frame}");
     assert!(!frame.to_string().contains("earlier"), "{frame}");
-    assert_lists_shown(&frame, session.world());
+    assert_lists_shown(&frame, tui.world());
 
-    session.apply("elect L1; phase1 L1 A0 A1; deliver L1>A0 p2a(0.1, 1, A)");
-    let frame = Frame::of(&session);
+    tui.apply("elect L1; phase1 L1 A0 A1; deliver L1>A0 p2a(0.1, 1, A)");
+    let frame = Frame::of(&tui);
     assert!(frame.box_contents(a0).contains("⟨0.1,1,A⟩"), "{frame}");
-    assert_lists_shown(&frame, session.world());
+    assert_lists_shown(&frame, tui.world());
 }
 
 #[test]
 fn partition_keeps_the_clients_and_the_log_grid() {
-    let mut session = sandbox();
-    session.resize(100, 30).repeat("space", 31);
-    session.press("n L 0 enter").shows("no quorum").shows("Client C0").shows("Log ");
+    let mut tui = sandbox();
+    tui.resize(100, 30).repeat("space", 31);
+    tui.press("n L 0 enter").shows("no quorum").shows("Client C0").shows("Log ");
 }
 
 #[test]
 fn log_grid_is_never_on_the_side_of_the_minority() {
-    let mut session = sandbox_after("elect L0; put k v; deliver all; partition A0");
-    session.shows("Slot 1: accepted by");
-    assert!(!session.text().contains("Log "), "{}", session.text());
+    let mut tui = sandbox_after("elect L0; put k v; deliver all; partition A0");
+    tui.shows("Slot 1: accepted by");
+    assert!(!tui.text().contains("Log "), "{}", tui.text());
 }
 
 #[test]
@@ -325,19 +323,19 @@ fn partition_keeps_the_vote_grid_on_the_standard_screen() {
 fn long_command_name_does_not_cut_off_the_verdict_of_the_vote_grid() {
     let mut run = RunTree::new(Setup::default()).unwrap();
     run.apply_line("elect L0; propose L0 1 orange; deliver all").unwrap();
-    Session::run(&run).shows("0.0 orange ✓").shows("chosen in 0.0");
+    Tui::run(&run).shows("0.0 orange ✓").shows("chosen in 0.0");
 }
 
 #[test]
 fn narrow_table_shows_the_last_pvalue_beside_a_message() {
-    let mut session = Session::sandbox(Cluster { standby: 3, ..cluster(9, 5, 5) });
-    session.apply("elect L0; propose L0 1 put k v; deliver all");
-    session.apply("propose L0 2 put k w; deliver L0>A8");
-    session.shows("⟨0.0,1,A⟩]").shows("⟨0.0,2,B⟩]").does_not_show("[…]");
+    let mut tui = Tui::sandbox(Cluster { standby: 3, ..cluster(9, 5, 5) });
+    tui.apply("elect L0; propose L0 1 put k v; deliver all");
+    tui.apply("propose L0 2 put k w; deliver L0>A8");
+    tui.shows("⟨0.0,1,A⟩]").shows("⟨0.0,2,B⟩]").does_not_show("[…]");
 }
 
-fn cluster_text(session: &Session, size: (u16, u16)) -> String {
-    let scene = session.scene();
+fn cluster_text(tui: &Tui, size: (u16, u16)) -> String {
+    let scene = tui.scene();
     let figure = widgets::render_cluster(&scene, widgets::DisplayOptions::default(), size);
     widgets::buffer_to_string(&figure)
 }
@@ -358,28 +356,28 @@ fn short_table_does_not_count_a_partition_wall_as_a_node() {
 
 #[test]
 fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
-    let mut session = Session::sandbox(Cluster { standby: 2, ..Cluster::default() });
-    session.apply("option window 1; elect L0; deliver all; reconfigure A2 A3 A4; deliver all");
-    session.apply("put k a; deliver all").shows(" A0 ").shows(" A1 ").shows("replaced");
+    let mut tui = Tui::sandbox(Cluster { standby: 2, ..Cluster::default() });
+    tui.apply("option window 1; elect L0; deliver all; reconfigure A2 A3 A4; deliver all");
+    tui.apply("put k a; deliver all").shows(" A0 ").shows(" A1 ").shows("replaced");
 }
 
 #[test]
 fn vote_grid_follows_the_slot_at_stake_and_has_no_empty_row() {
-    let mut session = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
-    session.shows("Slot 2: accepted by").shows("no votes yet");
+    let mut tui = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
+    tui.shows("Slot 2: accepted by").shows("no votes yet");
     sandbox().press("> > > > D").shows("Slot 4: accepted by");
-    session.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
-    let scene = session.scene();
+    tui.apply("deliver L0>A0; elect L1; phase1 L1 A0 A1");
+    let scene = tui.scene();
     assert_eq!(scene.votes.unwrap().rows.len(), 1);
 }
 
 #[test]
 fn box_is_below_the_heading_of_its_server_even_if_its_peers_are_hidden() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "T", say: "Look.", start: NewRun(cluster: (servers: 3, clients: 1)),
             shows: ["L0.ballot_num", "L2.ballot_num", "acceptors.ballot_num"])"#,
     );
-    let frame = Frame::of(session.shows("Server S0").shows("Server S1").shows("Server S2"));
+    let frame = Frame::of(tui.shows("Server S0").shows("Server S1").shows("Server S2"));
     for pair in [["L0", "A0"], ["L2", "A2"]] {
         let [leader, acceptor] = pair.map(|it| frame.node_area(it.parse().unwrap()));
         assert_eq!((leader.x, leader.width), (acceptor.x, acceptor.width), "{frame}");

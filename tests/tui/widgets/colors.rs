@@ -5,7 +5,7 @@ use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier};
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 
 use crate::tui::app::timed_mode::{play, steady_state};
 use crate::tui::fixtures::{EVERY_SCREEN, sandbox_after};
@@ -23,8 +23,8 @@ fn min_contrast(cell: &Cell) -> f64 {
 }
 
 /// Returns sessions that together use every style.
-fn gallery() -> Vec<Session> {
-    let mut sessions: Vec<Session> = EVERY_SCREEN.iter().map(|(_, open)| open()).collect();
+fn gallery() -> Vec<Tui> {
+    let mut sessions: Vec<Tui> = EVERY_SCREEN.iter().map(|(_, open)| open()).collect();
     let mut timed = steady_state();
     play(timed.press("c enter"), 2);
     let violation = "option bugs +ignore_pvalues; elect L0; phase1 L0 A0 A1; propose L0 1 put k a; \
@@ -32,15 +32,15 @@ fn gallery() -> Vec<Session> {
     sessions.push(timed);
     for keys in ["", "tab left", "tab tab", "tab tab tab", "tab tab tab tab", "? tab", "? tab tab"]
     {
-        let mut session = sandbox_after(violation);
-        session.resize(120, 36).press(keys);
-        sessions.push(session);
+        let mut tui = sandbox_after(violation);
+        tui.resize(120, 36).press(keys);
+        sessions.push(tui);
     }
     sessions
 }
 
-fn render(session: &Session, display: DisplayOptions) -> Buffer {
-    widgets::render_screen(&session.app, display, session.size)
+fn render(tui: &Tui, display: DisplayOptions) -> Buffer {
+    widgets::render_screen(&tui.app, display, tui.size)
 }
 
 fn luminance(color: Rgb) -> f64 {
@@ -69,8 +69,8 @@ fn contrast(cell: &Cell, (default_foreground, default_background): (Rgb, Rgb)) -
 #[test]
 fn every_style_is_readable_on_dark_and_light_backgrounds() {
     let mut examples = rustc_hash::FxHashMap::default();
-    for session in gallery() {
-        let buf = render(&session, DisplayOptions::default());
+    for tui in gallery() {
+        let buf = render(&tui, DisplayOptions::default());
         // The border in a filled title is meant to be invisible.
         let is_text = |cell: &&Cell| {
             cell.symbol() != " " && (!"─━".contains(cell.symbol()) || cell.bg == Color::Reset)
@@ -91,9 +91,9 @@ fn every_style_is_readable_on_dark_and_light_backgrounds() {
 fn high_contrast_lowers_the_contrast_on_no_background() {
     let high_contrast = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
     let mut changes = rustc_hash::FxHashMap::default();
-    for session in gallery() {
-        let before = render(&session, DisplayOptions::default()).content;
-        let after = render(&session, high_contrast).content;
+    for tui in gallery() {
+        let before = render(&tui, DisplayOptions::default()).content;
+        let after = render(&tui, high_contrast).content;
         for (before, after) in before.into_iter().zip(after) {
             changes.entry(before.style()).or_insert((before, after));
         }
@@ -109,9 +109,9 @@ fn high_contrast_lowers_the_contrast_on_no_background() {
 #[test]
 fn display_options_apply_to_every_cell() {
     let restricted = DisplayOptions { is_monochrome: true, is_high_contrast: true, is_ascii: true };
-    for session in gallery() {
-        let original = render(&session, DisplayOptions::default());
-        for (cell, original) in render(&session, restricted).content.iter().zip(&original.content) {
+    for tui in gallery() {
+        let original = render(&tui, DisplayOptions::default());
+        for (cell, original) in render(&tui, restricted).content.iter().zip(&original.content) {
             assert_eq!((cell.fg, cell.bg), (Color::Reset, Color::Reset));
             assert!(!cell.modifier.contains(Modifier::DIM));
             assert!(cell.symbol().is_ascii());
@@ -122,30 +122,29 @@ fn display_options_apply_to_every_cell() {
 }
 
 /// Returns the cells at which `text` is on the screen.
-fn cells_of(session: &Session, text: &str) -> Vec<Cell> {
-    let (buf, _) = session.draw();
+fn cells_of(tui: &Tui, text: &str) -> Vec<Cell> {
+    let (buf, _) = tui.draw();
     let mut windows = buf.content.windows(text.chars().count());
     let found = windows.find(|cells| widgets::cells_to_string(cells) == text);
-    found.unwrap_or_else(|| panic!("{}", session.text())).to_vec()
+    found.unwrap_or_else(|| panic!("{}", tui.text())).to_vec()
 }
 
 #[test]
 fn only_commands_have_the_color_of_a_command() {
-    let mut session =
+    let mut tui =
         sandbox_after("elect L0; deliver all; put k a; put k b; put k c; put k d; deliver all");
-    session.press("D").press_until("space", 200, |it| it.text().contains("D ends the duel"));
-    assert_eq!(cells_of(&session, "D ends the duel")[0].fg, Color::Reset);
-    let session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
-    let cells = cells_of(&session, "accepts ⟨0.0, 1, A");
+    tui.press("D").press_until("space", 200, |it| it.text().contains("D ends the duel"));
+    assert_eq!(cells_of(&tui, "D ends the duel")[0].fg, Color::Reset);
+    let tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
+    let cells = cells_of(&tui, "accepts ⟨0.0, 1, A");
     assert_ne!(cells.last().unwrap().fg, Color::Reset);
 }
 
 #[test]
 fn broadcast_on_a_slide_is_brighter_than_the_titles() {
-    let mut session = Session::lesson(&lesson("slides"));
-    session.enter("j", "31");
-    let brightness =
-        |text| luminance(widgets::color_to_rgb(cells_of(&session, text)[0].bg).unwrap());
+    let mut tui = Tui::lesson(&lesson("slides"));
+    tui.enter("j", "31");
+    let brightness = |text| luminance(widgets::color_to_rgb(cells_of(&tui, text)[0].bg).unwrap());
     assert!(brightness("L0 p2a(") > 2.0 * brightness("Acceptor A0"));
 }
 
@@ -153,13 +152,13 @@ fn broadcast_on_a_slide_is_brighter_than_the_titles() {
 fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen() {
     let mut colors = Vec::new();
     for name in ["Ж", "L1-Ж", "a'Ж", "1Ж", "买Ж", "Ж_is_too_long"] {
-        let mut session = sandbox_after(&format!(
+        let mut tui = sandbox_after(&format!(
             "propose L0 1 {name}; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1"
         ));
-        let grid = widgets::render_vote_table(&session.scene(), DisplayOptions::default()).unwrap();
+        let grid = widgets::render_vote_table(&tui.scene(), DisplayOptions::default()).unwrap();
         colors.push(grid.content.iter().find(|it| it.symbol() == "Ж").unwrap().fg);
         // The steps ahead are dimmed, and so are not highlighted.
-        let text = session.resize(120, 36).press("home").text();
+        let text = tui.resize(120, 36).press("home").text();
         assert!(text.contains('Ж') && !text.contains(Notation::is_mark), "{text}");
     }
     assert_eq!(colors, [Color::Indexed(136); 6]);

@@ -3,36 +3,36 @@
 use itertools::Itertools;
 use paxoscope::engine::protocol::ProcessId;
 use paxoscope::engine::timeline::anchor_in_flight;
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::picture::{MessageState, Prominence};
 use paxoscope::tui::widgets::buffer_to_string;
 use paxoscope::tui::widgets::screens::phone;
 use ratatui::layout::Rect;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{Frame, cluster, play_on_at_random, sandbox, sandbox_after, slide};
 use crate::{rounds, scaled};
 
 /// Opens a sandbox in which three p1a messages wait at each acceptor, and none of them is new.
-fn crowd() -> Session {
+fn crowd() -> Tui {
     sandbox_after("elect L0; elect L1; elect L0; crash R1")
 }
 
-fn is_folded(session: &Session) -> bool {
-    let messages = session.scene().picture.messages;
+fn is_folded(tui: &Tui) -> bool {
+    let messages = tui.scene().picture.messages;
     let mut waiting = messages.iter().filter(|it| it.state == MessageState::Deliverable);
     waiting.any(|it| it.prominence == Prominence::Minor)
 }
 
 #[test]
 fn crowd_has_a_label_for_the_next_message_and_a_numbered_dot_for_each_other() {
-    let session = crowd();
-    let frame = Frame::of(&session);
+    let tui = crowd();
+    let frame = Frame::of(&tui);
     let labeled = frame.messages().map(|(envelope, _)| envelope).collect_vec();
-    assert_eq!(labeled, [session.next_message().unwrap()], "{frame}");
+    assert_eq!(labeled, [tui.next_message().unwrap()], "{frame}");
     assert_eq!(frame.dots().count(), 8, "{frame}");
     for (envelope, dot) in frame.dots() {
-        let digit = session.run_tree().digits().of(envelope).unwrap();
+        let digit = tui.run_tree().digits().of(envelope).unwrap();
         assert_eq!(frame.text_in(Rect { x: dot.x - 1, ..dot }), digit.to_string(), "{frame}");
     }
 }
@@ -40,46 +40,46 @@ fn crowd_has_a_label_for_the_next_message_and_a_numbered_dot_for_each_other() {
 #[test]
 fn labels_stay_from_the_choice_of_a_message_until_the_program_picks_a_step() {
     for choice in ["9", "down", "down space", "d", "d 9", "d esc"] {
-        let mut session = crowd();
-        assert!(!is_folded(session.press(choice)), "{choice}");
-        assert!(!is_folded(session.press("esc c R 0")), "{choice}");
-        assert!(is_folded(session.press("space")), "{choice}");
+        let mut tui = crowd();
+        assert!(!is_folded(tui.press(choice)), "{choice}");
+        assert!(!is_folded(tui.press("esc c R 0")), "{choice}");
+        assert!(is_folded(tui.press("space")), "{choice}");
     }
 }
 
 #[test]
 fn choice_of_a_message_ends_with_its_session() {
-    let mut session = crowd();
-    assert!(!is_folded(session.press("down esc")));
-    _ = session.app.open(AppSession::from_run("Other", crowd().run_tree().clone()));
-    assert!(is_folded(&session));
+    let mut tui = crowd();
+    assert!(!is_folded(tui.press("down esc")));
+    _ = tui.app.open(Session::from_run("Other", crowd().run_tree().clone()));
+    assert!(is_folded(&tui));
 }
 
 #[test]
 fn new_leader_keeps_the_labels_of_the_p2a_messages_that_it_has_just_sent() {
-    let mut session = sandbox();
-    session.press("> v >").shows("It must propose");
-    let frame = Frame::of(&session);
-    assert!(is_folded(&session), "{frame}");
-    for envelope in session.run_tree().last_step().unwrap().sent_messages() {
+    let mut tui = sandbox();
+    tui.press("> v >").shows("It must propose");
+    let frame = Frame::of(&tui);
+    assert!(is_folded(&tui), "{frame}");
+    for envelope in tui.run_tree().last_step().unwrap().sent_messages() {
         assert!(frame.message_label(envelope).is_some(), "{frame}");
     }
 }
 
 #[test]
 fn dots_keep_their_digits_beside_a_lost_message() {
-    let mut session = crowd();
-    session.apply("drop L1>A2").shows("lost").shows("3● 9●");
+    let mut tui = crowd();
+    tui.apply("drop L1>A2").shows("lost").shows("3● 9●");
 }
 
 #[test]
 fn only_messages_that_share_an_acceptor_fold_and_a_crowd_ends_only_once() {
-    let mut session = sandbox();
-    session.press("> v");
+    let mut tui = sandbox();
+    tui.press("> v");
     let mut folded = Vec::new();
     for _ in 0..25 {
-        folded.push(is_folded(session.press("space")));
-        let messages = session.scene().picture.messages;
+        folded.push(is_folded(tui.press("space")));
+        let messages = tui.scene().picture.messages;
         let waiting = messages.iter().filter(|it| it.state == MessageState::Deliverable);
         let columns = waiting.clone().counts_by(|it| anchor_in_flight(it.envelope));
         for dot in waiting.filter(|it| it.prominence == Prominence::Minor) {
@@ -92,20 +92,20 @@ fn only_messages_that_share_an_acceptor_fold_and_a_crowd_ends_only_once() {
 
 #[test]
 fn rejection_in_a_duel_stands_beside_no_labels_but_the_new_and_the_next() {
-    let mut session = slide(31, 1);
-    session.press("D").repeat(">", 5);
-    session.press_until("space", 40, |it| it.text().contains("L0 is preempted"));
-    let frame = Frame::of(session.shows("rejects").does_not_show("delivered"));
-    let sent = session.run_tree().last_step().unwrap().sent_messages();
-    let expected = sent.chain(session.next_message()).sorted();
+    let mut tui = slide(31, 1);
+    tui.press("D").repeat(">", 5);
+    tui.press_until("space", 40, |it| it.text().contains("L0 is preempted"));
+    let frame = Frame::of(tui.shows("rejects").does_not_show("delivered"));
+    let sent = tui.run_tree().last_step().unwrap().sent_messages();
+    let expected = sent.chain(tui.next_message()).sorted();
     let labeled = frame.messages().map(|(envelope, _)| envelope).sorted();
     assert!(labeled.eq(expected), "{frame}");
 }
 
 /// Asserts that each message that waits at an acceptor has a label or a dot in its column, or is
 /// counted there, and that none of them is drawn over another.
-fn assert_no_message_vanishes(session: &Session) {
-    let (frame, scene) = (Frame::of(session), session.scene());
+fn assert_no_message_vanishes(tui: &Tui) {
+    let (frame, scene) = (Frame::of(tui), tui.scene());
     let drawn = frame.messages().chain(frame.dots()).collect_vec();
     for (envelope, area) in &drawn {
         let text = frame.text_in(*area);
@@ -136,52 +136,52 @@ fn assert_no_message_vanishes(session: &Session) {
 fn no_message_vanishes_with_five_acceptors() {
     let mut sessions = ["> > > space p L 0", "> v", "> > D", "> > n L 0 A 0 enter s enter"]
         .map(|keys| {
-            let mut session = Session::sandbox(cluster(5, 2, 2));
-            session.press(keys);
-            session
+            let mut tui = Tui::sandbox(cluster(5, 2, 2));
+            tui.press(keys);
+            tui
         })
         .into_iter()
         .collect_vec();
     for (page, keys) in [(31, "D"), (32, "p L 0"), (37, "v")] {
-        let mut session = slide(page, 1);
-        session.press("o right right enter").press(keys);
-        sessions.push(session);
+        let mut tui = slide(page, 1);
+        tui.press("o right right enter").press(keys);
+        sessions.push(tui);
     }
     for (seed, size) in (0..rounds(5)).cartesian_product([(80, 22), (80, 24)]) {
-        let mut session = Session::sandbox(cluster(5, 2, 2));
-        session.size = size;
-        play_on_at_random(session, seed, |it| assert_no_message_vanishes(it));
+        let mut tui = Tui::sandbox(cluster(5, 2, 2));
+        tui.size = size;
+        play_on_at_random(tui, seed, |it| assert_no_message_vanishes(it));
     }
-    for session in &mut sessions {
+    for tui in &mut sessions {
         for _ in 0..scaled(100) {
-            if session.scene().next_action.is_none() {
+            if tui.scene().next_action.is_none() {
                 break;
             }
-            assert_no_message_vanishes(session.press("space"));
-            assert_no_message_vanishes(session.press("down"));
-            session.press("esc space");
+            assert_no_message_vanishes(tui.press("space"));
+            assert_no_message_vanishes(tui.press("down"));
+            tui.press("esc space");
         }
     }
 }
 
 #[test]
 fn drop_prompt_says_that_a_shared_label_gives_one_message() {
-    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a");
-    session.press("d").does_not_show("only its oldest").press("esc");
-    session.apply("propose L0 2 put k b; propose L0 3 put k c");
-    session.press("d").shows("only its oldest");
+    let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a");
+    tui.press("d").does_not_show("only its oldest").press("esc");
+    tui.apply("propose L0 2 put k b; propose L0 3 put k c");
+    tui.press("d").shows("only its oldest");
 }
 
 #[test]
 fn tag_never_overwrites_its_label_on_a_phone() {
-    let mut roles = AppSession::lesson(&lesson("roles")).unwrap();
+    let mut roles = Session::lesson(&lesson("roles")).unwrap();
     let frames = roles.guide().unwrap().frames().len();
     roles.seek(0);
-    let mut session = Session::of(roles);
+    let mut tui = Tui::of(roles);
     let mut tags = 0;
     for (index, width) in (0..frames).cartesian_product([36, 44, 52]) {
-        session.app.seek(index);
-        let cluster = phone::render_cluster_if_visible(&session.app, (width, 18));
+        tui.app.seek(index);
+        let cluster = phone::render_cluster_if_visible(&tui.app, (width, 18));
         let text = cluster.map(|(buf, _)| buffer_to_string(&buf)).unwrap_or_default();
         for line in text.lines() {
             if let Some((label, _)) = line.split_once(" delivered") {

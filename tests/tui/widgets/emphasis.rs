@@ -6,12 +6,12 @@ use paxoscope::engine::protocol::{AcceptorBranch, AcceptorId, HandlerBranch, Pro
 use paxoscope::engine::sim::{Action, Envelope, Setup, Step};
 use paxoscope::engine::timeline::RunTree;
 use paxoscope::lesson::built_in_lessons;
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::{Color, Modifier};
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::{rounds, scaled};
 
 use crate::tui::app::timed_mode::steady_state;
@@ -90,8 +90,8 @@ fn picture_shows_the_last_step_in_random_runs() {
         // Only the largest screen writes out the rejections in a crowd.
         for size in [(80, 24), (120, 36), (170, 48)] {
             let mut refusals = BTreeSet::new();
-            play_at_random(seed, size, |session| {
-                let (frame, step) = (Frame::of(session), session.run_tree().last_step().unwrap());
+            play_at_random(seed, size, |tui| {
+                let (frame, step) = (Frame::of(tui), tui.run_tree().last_step().unwrap());
                 refusals.extend(refusal(step).cloned());
                 for (envelope, area) in frame.messages() {
                     let is_marked = frame.text_in(area).contains('✗');
@@ -118,7 +118,7 @@ fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
 
 #[test]
 fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise() {
-    let session = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
+    let tui = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
     let written_in_blue = |frame: &Frame| -> String {
         let inside = frame.area("A0").inner(Margin::new(1, 1));
         let cells: Vec<_> = inside.positions().map(|at| &frame.buf[at]).collect();
@@ -127,7 +127,7 @@ fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise() {
         let blue = cells.iter().filter(|cell| is_blue(cell.fg));
         blue.map(|cell| cell.symbol()).collect()
     };
-    let frame = Frame::of(&session);
+    let frame = Frame::of(&tui);
     assert!(![frame.title_color("A1"), Color::Reset].contains(&frame.title_color("A0")));
     assert_eq!(written_in_blue(&frame), "0.0", "{frame}");
 }
@@ -154,9 +154,9 @@ fn message_of_a_crashed_node_has_no_fill_and_no_wire() {
 
 #[test]
 fn new_leader_shows_the_report_that_loses() {
-    let mut session = Session::lesson(&lesson("slides"));
-    session.enter("j", "23");
-    session.repeat("space", 2).shows("⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩");
+    let mut tui = Tui::lesson(&lesson("slides"));
+    tui.enter("j", "23");
+    tui.repeat("space", 2).shows("⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩");
 }
 
 #[test]
@@ -170,34 +170,34 @@ fn header_shortens_a_verdict_instead_of_cutting_it_off() {
 
 #[test]
 fn title_is_filled_for_an_active_leader_and_not_for_an_abandoned_ballot() {
-    let mut session = sandbox_after("elect L0; deliver all");
-    let filled = |session: &Session| {
-        let frame = Frame::of(session);
+    let mut tui = sandbox_after("elect L0; deliver all");
+    let filled = |tui: &Tui| {
+        let frame = Frame::of(tui);
         ["L0", "L1", "A0", "A1"].map(|name| frame.title_color(name) != Color::Reset)
     };
-    assert_eq!(filled(&session), [true, false, true, true]);
-    session.apply("crash L0; restart L0; elect L0; deliver L0>A0");
-    assert_eq!(filled(&session), [false, false, true, false]);
+    assert_eq!(filled(&tui), [true, false, true, true]);
+    tui.apply("crash L0; restart L0; elect L0; deliver L0>A0");
+    assert_eq!(filled(&tui), [false, false, true, false]);
 
-    let frame = Frame::of(&session);
+    let frame = Frame::of(&tui);
     let title = frame.text_in(frame.area("A1").rows().next().unwrap());
     assert!(title.contains(" 0.0 "), "{frame}");
 }
 
 #[test]
 fn selection_takes_the_reverse_video_from_the_changed_value() {
-    let mut session = sandbox_after("elect L0; deliver L0>A0");
-    assert_eq!(Frame::of(&session).reversed_text(), "ballot_num: 0 → 0.0");
-    assert_eq!(Frame::of(session.press("down")).reversed_text(), "2▾ L0 p1a(0.0)");
+    let mut tui = sandbox_after("elect L0; deliver L0>A0");
+    assert_eq!(Frame::of(&tui).reversed_text(), "ballot_num: 0 → 0.0");
+    assert_eq!(Frame::of(tui.press("down")).reversed_text(), "2▾ L0 p1a(0.0)");
 }
 
 #[test]
 fn finished_tally_stays_for_one_step() {
-    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; phase2 L0 A0");
-    session.shows("slot 1 ● ○ ○ 1 to go");
-    assert_eq!(Frame::of(&session).reversed_text(), "1 to go");
-    session.apply("phase2 L0 A2").shows("slot 1 ● ○ ● ✓ enough");
-    session.press("space").does_not_show("enough");
+    let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a; phase2 L0 A0");
+    tui.shows("slot 1 ● ○ ○ 1 to go");
+    assert_eq!(Frame::of(&tui).reversed_text(), "1 to go");
+    tui.apply("phase2 L0 A2").shows("slot 1 ● ○ ● ✓ enough");
+    tui.press("space").does_not_show("enough");
 }
 
 #[test]
@@ -206,7 +206,7 @@ fn tally_gives_the_size_of_a_quorum_that_is_not_a_majority() {
     (setup.options.phase1_quorum, setup.options.phase2_quorum) = (Some(3), Some(1));
     let mut run = RunTree::new(setup).unwrap();
     run.apply_line("elect L0; phase1 L0 A0 A1").unwrap();
-    Session::run(&run).shows("promises ● ● ○ 1 to go");
+    Tui::run(&run).shows("promises ● ● ○ 1 to go");
 }
 
 #[test]
@@ -237,7 +237,7 @@ fn leader_that_was_told_nothing_does_not_propose_again() {
 
 #[test]
 fn slides_tell_a_message_in_flight_from_one_that_has_arrived() {
-    let mut slides = Session::lesson(&lesson("slides"));
+    let mut slides = Tui::lesson(&lesson("slides"));
     slides.enter("j", "11").shows("to L1 in flight");
     slides.press("space").shows("p1b(0.1, []) delivered");
 }
@@ -251,11 +251,11 @@ fn refusal_with_a_lower_ballot_is_a_rejection() {
 
 #[test]
 fn only_the_step_that_chooses_a_command_marks_its_votes() {
-    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
-    let frame = Frame::of(session.apply("deliver L0>A2"));
+    let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
+    let frame = Frame::of(tui.apply("deliver L0>A2"));
     assert_eq!(frame.reversed_text(), "⟨0.0,1,A⟩⟨0.0,1,A⟩");
     assert!(frame.reversed_cells().iter().all(|at| !frame.area("A1").contains(*at)));
-    assert_eq!(Frame::of(session.apply("deliver L0>A1")).reversed_text(), "⟨0.0,1,A⟩");
+    assert_eq!(Frame::of(tui.apply("deliver L0>A1")).reversed_text(), "⟨0.0,1,A⟩");
 }
 
 #[test]
@@ -269,10 +269,10 @@ fn new_leader_names_the_report_that_binds_it() {
 
 #[test]
 fn running_clock_has_no_wire_and_no_reverse_video() {
-    let mut session = steady_state();
+    let mut tui = steady_state();
     for _ in 0..20 {
-        session.wait(50);
-        let frame = Frame::of(&session);
+        tui.wait(50);
+        let frame = Frame::of(&tui);
         assert_eq!(frame.reversed_text(), "", "{frame}");
         assert_eq!(frame.lane_cells("━┃▲▼"), [], "{frame}");
     }
@@ -280,8 +280,8 @@ fn running_clock_has_no_wire_and_no_reverse_video() {
 
 #[test]
 fn table_shows_the_colors_and_the_changed_value() {
-    let mut session = Session::sandbox(cluster(9, 5, 5));
-    let frame = Frame::of(session.apply("elect L1; deliver L1>A4"));
+    let mut tui = Tui::sandbox(cluster(9, 5, 5));
+    let frame = Frame::of(tui.apply("elect L1; deliver L1>A4"));
     assert_eq!(frame.reversed_text(), "0.1");
     let name = frame.area("A4");
     assert_eq!(widgets::color_to_rgb(frame.buf[name.as_position()].bg), Some([255, 135, 0]));
@@ -289,8 +289,8 @@ fn table_shows_the_colors_and_the_changed_value() {
 
 #[test]
 fn value_that_looks_like_a_ballot_is_not_colored() {
-    let mut session = sandbox_after("put price 1.1");
-    let frame = Frame::of(session.resize(120, 36).shows("put price “1.1”"));
+    let mut tui = sandbox_after("put price 1.1");
+    let frame = Frame::of(tui.resize(120, 36).shows("put price “1.1”"));
     let dots = frame
         .buf
         .area
@@ -308,7 +308,7 @@ fn crashed_box_names_what_is_on_disk() {
 
 #[test]
 fn crashed_box_does_not_suggest_that_a_hidden_field_is_lost() {
-    let mut slides = Session::lesson(&lesson("slides"));
+    let mut slides = Tui::lesson(&lesson("slides"));
     slides.enter("j", "24").press("c A 1");
     slides.shows("all state is on disk");
     slides.does_not_show("on disk: ballot_num");
@@ -316,10 +316,9 @@ fn crashed_box_does_not_suggest_that_a_hidden_field_is_lost() {
 
 #[test]
 fn high_contrast_keeps_the_colors_of_the_leaders() {
-    let session = sandbox_after("elect L0; elect L1");
+    let tui = sandbox_after("elect L0; elect L1");
     let display = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
-    let (frame, buf) =
-        (Frame::of(&session), widgets::render_screen(&session.app, display, session.size));
+    let (frame, buf) = (Frame::of(&tui), widgets::render_screen(&tui.app, display, tui.size));
     let [blue, orange] = ["L0", "L1"]
         .map(|leader| widgets::color_to_rgb(buf[frame.area(leader).as_position()].fg).unwrap());
     assert!(blue[2] > blue[0] && orange[0] > orange[2], "{blue:?} {orange:?}");
@@ -329,24 +328,24 @@ fn high_contrast_keeps_the_colors_of_the_leaders() {
 fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
     let mut questions = 0;
     for lesson in built_in_lessons() {
-        let mut session = Session::of(AppSession::lesson(lesson).unwrap());
-        let frames = session.lesson_frames();
+        let mut tui = Tui::of(Session::lesson(lesson).unwrap());
+        let frames = tui.lesson_frames();
         for (index, question) in frames.iter().enumerate().filter(|(_, it)| it.is_awaiting_answer())
         {
-            session.app.seek(index);
-            let frame = Frame::of(&session);
+            tui.app.seek(index);
+            let frame = Frame::of(&tui);
             let is_marked = |(_, area)| frame.text_in(area).contains('✗');
             assert!(!frame.messages().any(is_marked), "{frame}");
             assert!(
                 !frame.text_in(frame.buf.area.rows().next().unwrap()).contains(": A is chosen"),
                 "{frame}"
             );
-            for id in session
+            for id in tui
                 .world()
                 .cluster()
                 .acceptors()
                 .filter(|&id| frame.nodes().any(|(it, _)| it == id.into()))
-                .filter(|id| session.world().is_up((*id).into()))
+                .filter(|id| tui.world().is_up((*id).into()))
             {
                 let is_hidden = !question
                     .view
@@ -366,20 +365,19 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
 
 #[test]
 fn large_window_centers_a_slide_and_opens_the_sequence_diagram() {
-    let mut slides = Session::lesson(&lesson("slides"));
+    let mut slides = Tui::lesson(&lesson("slides"));
     let text = slides.resize(200, 50).enter("j", "32").text();
     let rows = text.lines().skip_while(|line| line.is_empty()).count();
     assert!(rows <= 30 && text.lines().all(|line| line.chars().count() <= 150), "{text}");
 
-    let mut session = sandbox_after("elect L0; phase1 L0 A0 A1");
-    session.resize(200, 50).shows("# L0        A0        A1").does_not_show("Costs  Log");
+    let mut tui = sandbox_after("elect L0; phase1 L0 A0 A1");
+    tui.resize(200, 50).shows("# L0        A0        A1").does_not_show("Costs  Log");
 }
 
 #[test]
 fn promise_that_the_leader_ignores_fills_no_tally() {
-    let mut session =
-        sandbox_after("elect L0; deliver L0>A0; deliver L0>A1; elect L0; deliver A0>L0");
-    session.shows("promises ○ ○ ○ 2 to go");
-    session.apply("deliver A1>L0").shows("L0 ignores");
-    session.shows("promises ○ ○ ○ 2 to go");
+    let mut tui = sandbox_after("elect L0; deliver L0>A0; deliver L0>A1; elect L0; deliver A0>L0");
+    tui.shows("promises ○ ○ ○ 2 to go");
+    tui.apply("deliver A1>L0").shows("L0 ignores");
+    tui.shows("promises ○ ○ ○ 2 to go");
 }

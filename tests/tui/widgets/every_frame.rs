@@ -12,7 +12,7 @@ use paxoscope::tui::scene::{MainContent, Scene};
 use ratatui::layout::Rect;
 
 use crate::common::binary::with_stdin;
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::sample;
 
 use crate::tui::fixtures::{Frame, lessons_to_page_through, squeeze};
@@ -41,12 +41,12 @@ struct Change {
 }
 
 impl Expected {
-    fn of(session: &Session) -> Self {
-        let frame = session.frame();
+    fn of(tui: &Tui) -> Self {
+        let frame = tui.frame();
         let mut paragraphs: Vec<String> =
             strip_markdown(&frame.text).lines().map(str::to_owned).collect();
         // An answer has no text of its own.
-        let panel = session.app.text_panel().unwrap();
+        let panel = tui.app.text_panel().unwrap();
         if paragraphs.is_empty() {
             paragraphs.push(strip_markdown(&panel.markdown));
         }
@@ -58,7 +58,7 @@ impl Expected {
             name: format!("{}/{}", frame.lesson.id, frame.page),
             title: frame.page_spec().title.to_string(),
             paragraphs,
-            changes: narrated_changes(&session.scene()),
+            changes: narrated_changes(&tui.scene()),
         }
     }
 
@@ -172,19 +172,15 @@ impl Change {
 }
 
 /// Returns the problems of the open frame on a screen of each of `sizes`.
-fn screen_problems(
-    session: &mut Session,
-    expected: &Expected,
-    sizes: &[(u16, u16)],
-) -> Vec<String> {
+fn screen_problems(tui: &mut Tui, expected: &Expected, sizes: &[(u16, u16)]) -> Vec<String> {
     let mut problems = Vec::new();
     for &(width, height) in sizes {
-        let frame = Frame::of(session.resize(width, height));
-        let scene = session.scene();
+        let frame = Frame::of(tui.resize(width, height));
+        let scene = tui.scene();
         let has_boxes = !matches!(scene.main_content, MainContent::Panels(_));
         let shows = |change: &Change| !has_boxes || change.is_on_screen(&frame);
         let mut found = expected.problems(&frame.to_string(), shows);
-        let mut nodes = session.nodes();
+        let mut nodes = tui.nodes();
         nodes.retain(|_| has_boxes);
         for process in &nodes {
             frame.node_area(*process);
@@ -231,19 +227,19 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
 
 /// Goes through `lesson` with a clicker, which also takes each step of a task's solution.
 fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
-    let mut session = Session::lesson(lesson);
+    let mut tui = Tui::lesson(lesson);
     let (mut frames, mut problems) = (Vec::new(), Vec::new());
-    let is_finished = |session: &Session| {
-        session.app.notice().is_some_and(|notice| notice.starts_with("This is the last page."))
+    let is_finished = |tui: &Tui| {
+        tui.app.notice().is_some_and(|notice| notice.starts_with("This is the last page."))
     };
-    while !is_finished(&session) && !session.frame().is_result() {
-        assert!(frames.len() < MAX_PRESSES, "{}", session.text());
-        let expected = Expected::of(&session);
-        problems.extend(screen_problems(&mut session, &expected, sizes));
+    while !is_finished(&tui) && !tui.frame().is_result() {
+        assert!(frames.len() < MAX_PRESSES, "{}", tui.text());
+        let expected = Expected::of(&tui);
+        problems.extend(screen_problems(&mut tui, &expected, sizes));
         frames.push(expected);
-        session.press("page-down");
+        tui.press("page-down");
     }
-    assert_eq!(session.frame().page, lesson.pages.len(), "{}", lesson.id);
+    assert_eq!(tui.frame().page, lesson.pages.len(), "{}", lesson.id);
     // A lesson whose timetables were left out equals no built-in one, and has other frames.
     if sample(built_in_lessons()).any(|built_in| built_in == lesson) {
         problems.extend(line_mode_problems(lesson, &frames));

@@ -3,13 +3,13 @@
 use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::tui::fixtures::{Frame, cluster, sandbox, sandbox_after, slide};
 
 const TAKEOVER: &str = "elect L0; deliver all; elect L1; phase1 L1 A0 A1";
 
-fn has_filled_title(session: &Session, name: &str) -> bool {
-    let frame = Frame::of(session);
+fn has_filled_title(tui: &Tui, name: &str) -> bool {
+    let frame = Frame::of(tui);
     let area = frame.node_area(name.parse().unwrap());
     frame.buf[(area.x + 1, area.y)].bg != Color::Reset
 }
@@ -17,63 +17,63 @@ fn has_filled_title(session: &Session, name: &str) -> bool {
 #[test]
 fn crashed_node_is_filled_as_a_box_and_in_a_table_with_or_without_high_contrast() {
     for (acceptors, is_high_contrast) in [(3, false), (3, true), (9, false)] {
-        let mut session = Session::sandbox(cluster(acceptors, 2, 2));
-        session.apply("elect L0; deliver all; crash L0");
+        let mut tui = Tui::sandbox(cluster(acceptors, 2, 2));
+        tui.apply("elect L0; deliver all; crash L0");
         let display = DisplayOptions { is_high_contrast, ..DisplayOptions::default() };
-        let buf = widgets::render_screen(&session.app, display, session.size);
+        let buf = widgets::render_screen(&tui.app, display, tui.size);
         let is_filled = |name: &str| {
-            let area = Frame::of(&session).node_area(name.parse().unwrap());
+            let area = Frame::of(&tui).node_area(name.parse().unwrap());
             area.positions().all(|at| buf[at].bg != Color::Reset)
         };
-        assert!(is_filled("L0") && !is_filled("L1"), "{}", session.text());
+        assert!(is_filled("L0") && !is_filled("L1"), "{}", tui.text());
     }
 }
 
 #[test]
 fn crashed_node_is_dim_without_color() {
     for acceptors in [3, 9] {
-        let mut session = Session::sandbox(cluster(acceptors, 2, 2));
-        session.apply("elect L0; deliver all; crash L1");
+        let mut tui = Tui::sandbox(cluster(acceptors, 2, 2));
+        tui.apply("elect L0; deliver all; crash L1");
         let display = DisplayOptions { is_monochrome: true, ..DisplayOptions::default() };
-        let buf = widgets::render_screen(&session.app, display, session.size);
+        let buf = widgets::render_screen(&tui.app, display, tui.size);
         let is_dim = |name: &str| {
-            let area = Frame::of(&session).node_area(name.parse().unwrap());
+            let area = Frame::of(&tui).node_area(name.parse().unwrap());
             let mut cells = area.positions().map(|at| &buf[at]);
             let name = cells.find(|cell| cell.symbol() == "L").unwrap();
             name.modifier.contains(Modifier::DIM)
         };
-        assert!(is_dim("L1") && !is_dim("L0"), "{}", session.text());
+        assert!(is_dim("L1") && !is_dim("L0"), "{}", tui.text());
     }
 }
 
 #[test]
 fn leader_loses_its_bar_once_a_quorum_has_adopted_a_higher_ballot() {
-    let mut session = sandbox_after("elect L0; deliver all; elect L1; deliver L1>A0");
-    assert!(has_filled_title(&session, "L0"));
-    session.apply("deliver L1>A1").shows("thinks it's active");
-    assert!(!has_filled_title(&session, "L0"));
-    let contents = Frame::of(&session).box_contents("L0".parse().unwrap());
+    let mut tui = sandbox_after("elect L0; deliver all; elect L1; deliver L1>A0");
+    assert!(has_filled_title(&tui, "L0"));
+    tui.apply("deliver L1>A1").shows("thinks it's active");
+    assert!(!has_filled_title(&tui, "L0"));
+    let contents = Frame::of(&tui).box_contents("L0".parse().unwrap());
     assert!(contents.starts_with("active:true"), "{contents}");
 }
 
 #[test]
 fn only_the_new_leader_has_a_bar_during_and_after_a_partition() {
-    let mut session = sandbox();
+    let mut tui = sandbox();
     for keys in ["> > n L 0 A 0 enter > >", "h space"] {
-        session.press(keys).shows("thinks it's active");
-        assert!(!has_filled_title(&session, "L0") && has_filled_title(&session, "L1"));
+        tui.press(keys).shows("thinks it's active");
+        assert!(!has_filled_title(&tui, "L0") && has_filled_title(&tui, "L1"));
     }
 }
 
 #[test]
 fn run_that_ends_with_two_active_leaders_says_how_the_old_one_finds_out() {
-    let mut session = slide(28, 1);
-    session.press("e L 1 > >").shows("L0 still thinks it is active");
-    session.shows("will tell it otherwise.").does_not_show("Nothing is left");
-    session.press("c A 0").shows("Last: A0 crashes");
-    session.shows("will tell it otherwise.");
-    session.press("s enter");
-    session.press_until("space", 30, |it| !it.is_active(0));
+    let mut tui = slide(28, 1);
+    tui.press("e L 1 > >").shows("L0 still thinks it is active");
+    tui.shows("will tell it otherwise.").does_not_show("Nothing is left");
+    tui.press("c A 0").shows("Last: A0 crashes");
+    tui.shows("will tell it otherwise.");
+    tui.press("s enter");
+    tui.press_until("space", 30, |it| !it.is_active(0));
 }
 
 #[test]
@@ -81,16 +81,16 @@ fn open_question_or_task_and_an_experiment_on_it_do_not_say_who_is_in_charge() {
     let question = r#"Question(ask: "Who?", right: (text: "L1", why: "So."), wrong: [(text: "L0", why: "No.")])"#;
     let task = r#"Task(goal: BallotNum("A2", "0.1"), allow: [deliver], hints: ["Go."], solution: ["deliver L1>A2 p1a"])"#;
     let page =
-        |rest: &str| Session::pages(&format!(r#"Page(title: "T", setup: ["{TAKEOVER}"], {rest})"#));
+        |rest: &str| Tui::pages(&format!(r#"Page(title: "T", setup: ["{TAKEOVER}"], {rest})"#));
     assert!(!has_filled_title(&page(r#"say: "Look.""#), "L0"));
     for rest in [format!("kind: {question}"), format!(r#"say: "Go.", kind: {task}"#)] {
-        let mut session = page(&rest);
-        assert!(has_filled_title(&session, "L0"), "{}", session.text());
-        assert!(session.press("c R 0").is_in_experiment());
-        assert!(has_filled_title(&session, "L0"), "{}", session.text());
+        let mut tui = page(&rest);
+        assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
+        assert!(tui.press("c R 0").is_in_experiment());
+        assert!(has_filled_title(&tui, "L0"), "{}", tui.text());
         for keys in ["s enter", "> > > >", "e L 0", ">", ">", ">"] {
-            session.press(keys);
-            session.does_not_show("thinks").does_not_show("old leader");
+            tui.press(keys);
+            tui.does_not_show("thinks").does_not_show("old leader");
         }
     }
 }

@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use itertools::Itertools;
 use paxoscope::engine::protocol::{Cluster, ProcessId};
 use paxoscope::engine::sim::{Action, Envelope};
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::picture::Prominence;
 use paxoscope::tui::widgets::screens::phone;
 use ratatui::layout::{Margin, Position, Rect};
 use ratatui::style::Color;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::{rounds, sample};
 
 use crate::tui::fixtures::{Frame, for_each_lesson_frame, play_at_random, sandbox, sandbox_after};
@@ -81,9 +81,9 @@ fn assert_delivery_is_named(frame: &Frame, delivered: Option<&Envelope>) -> bool
 }
 
 /// A message from a node that has crashed is not filled.
-fn assert_only_next_is_filled(frame: &Frame, session: &Session) {
-    let next = session.next_message();
-    let next = next.filter(|next| session.world().is_up(next.from));
+fn assert_only_next_is_filled(frame: &Frame, tui: &Tui) {
+    let next = tui.next_message();
+    let next = next.filter(|next| tui.world().is_up(next.from));
     let has_red_bar = frame.delivered_label().is_some_and(|it| frame.is_filled(it));
     let filled = frame.messages().filter(|(_, area)| frame.is_filled(*area));
     let filled: Vec<_> = filled.map(|(envelope, _)| envelope).collect();
@@ -131,8 +131,8 @@ fn assert_no_arrowhead_touches_another_label(frame: &Frame) {
 }
 
 /// Returns the number of dots that a cut link holds.
-fn assert_held_messages_are_dots_on_their_senders_side(frame: &Frame, session: &Session) -> usize {
-    let world = session.world();
+fn assert_held_messages_are_dots_on_their_senders_side(frame: &Frame, tui: &Tui) -> usize {
+    let world = tui.world();
     let is_held = |envelope: &Envelope| world.is_held(envelope);
     assert!(!frame.messages().any(|(it, _)| is_held(it)), "{frame}");
     let bottom = frame.cluster_area().bottom() - 1;
@@ -177,13 +177,13 @@ fn lanes_follow_the_legend_in_random_runs() {
     for seed in 0..rounds(3).max(2) {
         for size in [(80, 24), (100, 30), (120, 36)] {
             let mut steps = 0;
-            play_at_random(seed, size, |session| {
+            play_at_random(seed, size, |tui| {
                 steps += 1;
-                if steps % 20 == 10 && session.world().partition().is_none() {
-                    session.apply(["partition L0 A0", "partition L1 A1 A2"][seed as usize % 2]);
+                if steps % 20 == 10 && tui.world().partition().is_none() {
+                    tui.apply(["partition L0 A0", "partition L1 A1 A2"][seed as usize % 2]);
                 }
-                let (frame, scene) = (Frame::of(session), session.scene());
-                assert_only_next_is_filled(&frame, session);
+                let (frame, scene) = (Frame::of(tui), tui.scene());
+                assert_only_next_is_filled(&frame, tui);
                 if frame.nodes().any(|(_, area)| area.height == 1) {
                     return;
                 }
@@ -193,7 +193,7 @@ fn lanes_follow_the_legend_in_random_runs() {
                 };
                 deliveries += usize::from(assert_delivery_is_named(&frame, delivered));
                 wires += assert_wires_point_at_receivers(&frame);
-                held += assert_held_messages_are_dots_on_their_senders_side(&frame, session);
+                held += assert_held_messages_are_dots_on_their_senders_side(&frame, tui);
                 assert_no_arrowhead_touches_another_label(&frame);
                 both += usize::from(assert_lost_and_held_do_not_touch(&frame));
                 assert_walls_are_whole(&frame, scene.picture.sides.len() - 1);
@@ -207,14 +207,14 @@ fn lanes_follow_the_legend_in_random_runs() {
 
 #[test]
 fn default_run_tags_the_next_message_and_names_each_delivered_reply() {
-    let mut session = sandbox();
+    let mut tui = sandbox();
     for _ in 0..45 {
-        let frame = Frame::of(session.press("space"));
-        let scene = session.scene();
+        let frame = Frame::of(tui.press("space"));
+        let scene = tui.scene();
         let text = frame.text_in(frame.cluster_area());
         // In a full lane of one row, the dots take the room of the tag.
         if frame.dots().next().is_none() {
-            let has_next = session.next_message().is_some();
+            let has_next = tui.next_message().is_some();
             assert_eq!(text.matches(" next").count(), usize::from(has_next), "{frame}");
         }
         if let Some(Action::Deliver(envelope)) = scene.history.run.last_action()
@@ -237,35 +237,35 @@ fn broadcast_fans_out_to_every_receiver() {
 
 #[test]
 fn held_messages_fit_on_a_narrow_side() {
-    let mut session = Session::sandbox(Cluster::new_colocated(5, 1));
-    session.resize(100, 30);
-    session.apply("elect L0; deliver all; propose L0 1 put k v; partition S0; phase2 L0 A0");
-    let frame = Frame::of(&session);
-    let held = assert_held_messages_are_dots_on_their_senders_side(&frame, &session);
+    let mut tui = Tui::sandbox(Cluster::new_colocated(5, 1));
+    tui.resize(100, 30);
+    tui.apply("elect L0; deliver all; propose L0 1 put k v; partition S0; phase2 L0 A0");
+    let frame = Frame::of(&tui);
+    let held = assert_held_messages_are_dots_on_their_senders_side(&frame, &tui);
     assert_eq!(held, 4, "{frame}");
     assert_walls_are_whole(&frame, 1);
 }
 
 #[test]
 fn two_short_labels_share_a_row_before_either_is_hidden() {
-    let mut session = sandbox();
-    session.resize(100, 30).press("s enter s enter");
-    let frame = Frame::of(&session);
+    let mut tui = sandbox();
+    tui.resize(100, 30).press("s enter s enter");
+    let frame = Frame::of(&tui);
     assert_eq!(frame.digits().len(), 4, "{frame}");
 }
 
 #[test]
 fn full_column_has_dots_apart_from_its_labels_and_not_in_a_title() {
-    let mut session = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0; elect L1");
-    let frame = Frame::of(session.press("d esc"));
+    let mut tui = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0; elect L1");
+    let frame = Frame::of(tui.press("d esc"));
     assert_eq!(frame.to_string().matches("  +●●●").count(), 3, "{frame}");
     assert_eq!(frame.lane_cells("+").len(), 3, "{frame}");
 }
 
 #[test]
 fn no_arrowhead_touches_another_label_in_a_lesson() {
-    for_each_lesson_frame(|session| {
-        let frame = Frame::of(session);
+    for_each_lesson_frame(|tui| {
+        let frame = Frame::of(tui);
         if frame.nodes().next().is_some() {
             assert_no_arrowhead_touches_another_label(&frame);
         }
@@ -274,29 +274,29 @@ fn no_arrowhead_touches_another_label_in_a_lesson() {
 
 /// Presses Space `presses` times. Returns the screens before and after each step that moves the
 /// numbered label of a message which it neither delivers nor sends.
-fn jumps(session: &mut Session, presses: usize) -> Vec<String> {
+fn jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     let places = |frame: &Frame| -> BTreeMap<Envelope, Position> {
         let labels = frame.messages();
         labels.map(|(it, area)| (it.clone(), area.as_position())).collect()
     };
     let mut jumps = Vec::new();
     for _ in 0..presses {
-        let before = Frame::of(session);
-        let after = Frame::of(session.press("space"));
+        let before = Frame::of(tui);
+        let after = Frame::of(tui.press("space"));
         let (mut old, new) = (places(&before), places(&after));
         // A label gets its row together with its digit.
         let digits = before.digits();
         old.retain(|it, _| digits.contains_key(it));
         // Only the cause of a milestone outranks the next message.
-        let scene = session.scene();
-        let is_next_written = session.next_message().is_none_or(|next| new.contains_key(next));
+        let scene = tui.scene();
+        let is_next_written = tui.next_message().is_none_or(|next| new.contains_key(next));
         let is_milestone = scene
             .picture
             .messages
             .iter()
             .any(|it| it.is_just_delivered() && it.prominence <= Prominence::Featured);
         assert!(is_next_written || is_milestone, "{after}");
-        for sent in session.run_tree().last_step().unwrap().sent_messages() {
+        for sent in tui.run_tree().last_step().unwrap().sent_messages() {
             old.remove(sent);
         }
         if old.iter().any(|(it, place)| new.get(it).unwrap_or(place) != place) {
@@ -311,9 +311,9 @@ fn no_step_moves_the_label_of_another_message_in_the_default_run_or_after_a_pree
     let mut all = Vec::new();
     for size in [(80, 24), (100, 30)] {
         let open = || {
-            let mut session = Session::of(AppSession::default_sandbox());
-            session.size = size;
-            session
+            let mut tui = Tui::of(Session::default_sandbox());
+            tui.size = size;
+            tui
         };
         all.extend(jumps(&mut open(), 80));
         for steps in sample([5, 10, 14, 17, 24, 31, 41]) {
@@ -325,12 +325,12 @@ fn no_step_moves_the_label_of_another_message_in_the_default_run_or_after_a_pree
 
 #[test]
 fn phone_draws_and_fills_the_next_message() {
-    let mut session = sandbox();
+    let mut tui = sandbox();
     for _ in 0..25 {
-        session.press("space");
-        let (buf, clicks) = phone::render_cluster_if_visible(&session.app, (52, 18)).unwrap();
+        tui.press("space");
+        let (buf, clicks) = phone::render_cluster_if_visible(&tui.app, (52, 18)).unwrap();
         let frame = Frame { buf, clicks };
-        let next = session.next_message();
+        let next = tui.next_message();
         let filled = frame.messages().filter(|(_, area)| frame.is_filled(*area));
         let filled: Vec<_> = filled.map(|(envelope, _)| envelope).collect();
         assert_eq!(filled, Vec::from_iter(next), "{frame}");

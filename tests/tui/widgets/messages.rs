@@ -4,25 +4,25 @@ use std::collections::BTreeSet;
 
 use paxoscope::engine::protocol::{Cluster, MessageKind, ProcessId};
 use paxoscope::engine::sim::{Action, Envelope};
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 use ratatui::layout::Position;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::engine::timeline::link;
 use crate::rounds;
 
 use crate::tui::fixtures::{Frame, cluster, play_at_random, sandbox_after};
 
-fn default_sandbox() -> Session {
-    Session::of(AppSession::default_sandbox())
+fn default_sandbox() -> Tui {
+    Tui::of(Session::default_sandbox())
 }
 
-fn in_flight(session: &Session) -> BTreeSet<Envelope> {
-    session.world().network().all_copies().cloned().collect()
+fn in_flight(tui: &Tui) -> BTreeSet<Envelope> {
+    tui.world().network().all_copies().cloned().collect()
 }
 
-fn last_delivery(session: &Session) -> Option<&Envelope> {
-    match session.run_tree().last_action()? {
+fn last_delivery(tui: &Tui) -> Option<&Envelope> {
+    match tui.run_tree().last_action()? {
         Action::Deliver(envelope) => Some(envelope),
         _ => None,
     }
@@ -68,30 +68,30 @@ fn further_slots(frame: &Frame) -> usize {
 
 /// Returns the numbers of labels, dots and counted messages, which must add up to the messages in
 /// flight and those that the last step lost.
-fn account_for_messages(session: &Session) -> [usize; 3] {
-    let frame = Frame::of(session);
+fn account_for_messages(tui: &Tui) -> [usize; 3] {
+    let frame = Frame::of(tui);
     let parts = [
         frame.messages().count() + further_slots(&frame),
         frame.dots().count(),
         counted_messages(&frame),
     ];
-    let step = session.run_tree().last_step().unwrap();
+    let step = tui.run_tree().last_step().unwrap();
     let lost = step.lost_messages().count() + usize::from(matches!(step.action, Action::Drop(_)));
-    assert_eq!(parts.iter().sum::<usize>(), in_flight(session).len() + lost, "{frame}");
+    assert_eq!(parts.iter().sum::<usize>(), in_flight(tui).len() + lost, "{frame}");
     parts
 }
 
 #[test]
 fn default_run_draws_and_numbers_every_message() {
-    let mut session = default_sandbox();
-    session.resize(100, 30);
+    let mut tui = default_sandbox();
+    tui.resize(100, 30);
     let mut first_response = None;
     for press in 1..=100 {
-        let before = in_flight(&session);
-        let frame = Frame::of(session.press("space"));
+        let before = in_flight(&tui);
+        let frame = Frame::of(tui.press("space"));
         let numbered: BTreeSet<_> = frame.digits().into_keys().collect();
-        assert_eq!(numbered, in_flight(&session), "{frame}");
-        match session.run_tree().last_action().unwrap() {
+        assert_eq!(numbered, in_flight(&tui), "{frame}");
+        match tui.run_tree().last_action().unwrap() {
             Action::Deliver(envelope) if envelope.message.kind() == MessageKind::Response => {
                 first_response.get_or_insert(press);
             }
@@ -107,8 +107,8 @@ fn every_message_is_written_or_a_dot_or_counted_in_random_play() {
     let mut totals = [0; 3];
     for seed in 0..rounds(3) {
         for size in [(80, 24), (100, 30), (120, 36)] {
-            play_at_random(seed, size, |session| {
-                for (total, part) in totals.iter_mut().zip(account_for_messages(session)) {
+            play_at_random(seed, size, |tui| {
+                for (total, part) in totals.iter_mut().zip(account_for_messages(tui)) {
                     *total += part;
                 }
             });
@@ -119,18 +119,18 @@ fn every_message_is_written_or_a_dot_or_counted_in_random_play() {
 
 #[test]
 fn table_accounts_for_the_messages_that_it_does_not_write_out() {
-    let mut session = Session::sandbox(cluster(9, 5, 5));
-    session.apply("elect L0; elect L1; put k v");
-    assert_eq!(account_for_messages(&session).iter().sum::<usize>(), 23);
-    assert_eq!(Frame::of(session.press("d")).digits().len(), 9);
-    account_for_messages(session.press("esc").apply("crash A0; elect L2"));
+    let mut tui = Tui::sandbox(cluster(9, 5, 5));
+    tui.apply("elect L0; elect L1; put k v");
+    assert_eq!(account_for_messages(&tui).iter().sum::<usize>(), 23);
+    assert_eq!(Frame::of(tui.press("d")).digits().len(), 9);
+    account_for_messages(tui.press("esc").apply("crash A0; elect L2"));
 }
 
 #[test]
 fn log_grid_leaves_room_for_the_messages_of_clients_without_a_replica() {
-    let mut session = Session::sandbox(Cluster { clients: 2, ..cluster(3, 1, 1) });
-    session.apply("put k 1; put k 2; partition L0 A0 C0 C1");
-    assert_eq!(account_for_messages(&session), [0, 2, 0]);
+    let mut tui = Tui::sandbox(Cluster { clients: 2, ..cluster(3, 1, 1) });
+    tui.apply("put k 1; put k 2; partition L0 A0 C0 C1");
+    assert_eq!(account_for_messages(&tui), [0, 2, 0]);
 }
 
 #[test]
@@ -140,24 +140,24 @@ fn count_of_held_messages_does_not_look_like_a_digit() {
 
 #[test]
 fn held_message_is_a_dot_until_it_is_selected() {
-    let mut session = sandbox_after("elect L0; crash A2");
-    let frame = Frame::of(session.shows("▿● held"));
+    let mut tui = sandbox_after("elect L0; crash A2");
+    let frame = Frame::of(tui.shows("▿● held"));
     let (held, _) = frame.dots().next().unwrap();
-    let is_written = |it: &Session| Frame::of(it).message_label(held).is_some();
-    session.press_until("down", 3, is_written).shows("▿ L0 p1a(0.0)");
+    let is_written = |it: &Tui| Frame::of(it).message_label(held).is_some();
+    tui.press_until("down", 3, is_written).shows("▿ L0 p1a(0.0)");
 }
 
 #[test]
 fn arrows_reach_the_messages_that_are_only_dots() {
-    let mut session = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0");
+    let mut tui = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0");
     let mut seen = BTreeSet::new();
     for _ in 0..15 {
-        let frame = Frame::of(session.press("down"));
-        let selected = session.next_message().unwrap().clone();
+        let frame = Frame::of(tui.press("down"));
+        let selected = tui.next_message().unwrap().clone();
         assert!(frame.message_label(&selected).is_some(), "{frame}");
         seen.insert(selected);
     }
-    assert_eq!(seen, in_flight(&session));
+    assert_eq!(seen, in_flight(&tui));
 }
 
 #[test]
@@ -167,12 +167,12 @@ fn message_waits_next_to_its_receiver_but_never_beyond_a_wall() {
         let node = frame.node_area(process.parse().unwrap());
         assert!(node.x <= label.x && label.right() <= node.right() + 1, "{wanted}\n{frame}");
     };
-    let mut session = sandbox_after("elect L0; deliver all; propose L0 1 put k v; phase2 L0 A0 A1");
-    session.resize(100, 30);
-    column_of(&Frame::of(&session), "L0>R1", "R1");
-    column_of(&Frame::of(&session), "L0>A2", "A2");
-    session.apply("partition L0 R0 R1 A0 A1 | L1 A2");
-    let frame = Frame::of(session.shows("held ●▹"));
+    let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k v; phase2 L0 A0 A1");
+    tui.resize(100, 30);
+    column_of(&Frame::of(&tui), "L0>R1", "R1");
+    column_of(&Frame::of(&tui), "L0>A2", "A2");
+    tui.apply("partition L0 R0 R1 A0 A1 | L1 A2");
+    let frame = Frame::of(tui.shows("held ●▹"));
     let (_, dot) = frame.dots().next().unwrap();
     assert!(frame.lane_cells("║").iter().all(|wall| dot.x < wall.x), "{frame}");
 }
@@ -180,40 +180,40 @@ fn message_waits_next_to_its_receiver_but_never_beyond_a_wall() {
 #[test]
 fn space_goes_on_with_the_election_that_the_user_started() {
     for presses in 5..45 {
-        let mut session = default_sandbox();
-        session.repeat("space", presses).press("e L 1");
-        while !session.is_active(1) {
-            let envelope = last_delivery(session.press("space")).unwrap();
+        let mut tui = default_sandbox();
+        tui.repeat("space", presses).press("e L 1");
+        while !tui.is_active(1) {
+            let envelope = last_delivery(tui.press("space")).unwrap();
             let leader = envelope.message.request_ballot().map(|ballot| ballot.leader.into());
             let is_phase1 = matches!(envelope.message.kind(), MessageKind::P1a | MessageKind::P1b);
-            assert!(is_phase1 && leader == "L1".parse::<ProcessId>().ok(), "{}", session.text());
+            assert!(is_phase1 && leader == "L1".parse::<ProcessId>().ok(), "{}", tui.text());
         }
     }
 }
 
 #[test]
 fn message_can_be_held_back_through_a_takeover() {
-    let mut session = default_sandbox();
-    session.press_until("space", 20, |session| {
-        in_flight(session).iter().any(|envelope| envelope.message.kind() == MessageKind::P2a)
+    let mut tui = default_sandbox();
+    tui.press_until("space", 20, |tui| {
+        in_flight(tui).iter().any(|envelope| envelope.message.kind() == MessageKind::P2a)
     });
-    let digits = Frame::of(&session).digits();
+    let digits = Frame::of(&tui).digits();
     let (p2a, digit) = digits.iter().find(|(envelope, _)| link(envelope) == "L0>A2").unwrap();
-    session.press(&format!("x {digit} c L 0"));
-    session.press_until("space", 100, |session| {
-        let log = &session.world().replicas()[0].state.log;
-        session.is_active(1) && log.len() == 2
+    tui.press(&format!("x {digit} c L 0"));
+    tui.press_until("space", 100, |tui| {
+        let log = &tui.world().replicas()[0].state.log;
+        tui.is_active(1) && log.len() == 2
     });
-    let digit = Frame::of(session.press("h")).digits()[p2a];
-    session.press(&digit.to_string()).shows("A2 rejects p2a(⟨0.0, 1, A⟩)");
+    let digit = Frame::of(tui.press("h")).digits()[p2a];
+    tui.press(&digit.to_string()).shows("A2 rejects p2a(⟨0.0, 1, A⟩)");
 }
 
 #[test]
 fn label_keeps_its_ballot_slot_and_command_in_narrow_boxes_and_tables() {
     for (acceptors, others) in [(5, 2), (9, 5)] {
-        let mut session = Session::sandbox(cluster(acceptors, others, others));
-        session.apply("elect L1; deliver all; propose L1 7 put k v");
-        let frame = Frame::of(&session);
+        let mut tui = Tui::sandbox(cluster(acceptors, others, others));
+        tui.apply("elect L1; deliver all; propose L1 7 put k v");
+        let frame = Frame::of(&tui);
         assert_eq!(frame.messages().count(), usize::from(acceptors), "{frame}");
         for (_, area) in frame.messages() {
             assert!(frame.text_in(area).contains("⟨0.1,7,A⟩"), "{frame}");
@@ -224,21 +224,21 @@ fn label_keeps_its_ballot_slot_and_command_in_narrow_boxes_and_tables() {
 #[test]
 fn p1b_lists_its_pvalues_if_they_fit() {
     let votes = "elect L0; deliver all; propose L0 1 put k a; deliver all";
-    let mut session = sandbox_after(&format!("{votes}; elect L1; deliver L1>A0; deliver L1>A1"));
-    session.shows("p1b(0.1,[⟨0.0,1,A⟩])").does_not_show("1 pvalue");
+    let mut tui = sandbox_after(&format!("{votes}; elect L1; deliver L1>A0; deliver L1>A1"));
+    tui.shows("p1b(0.1,[⟨0.0,1,A⟩])").does_not_show("1 pvalue");
 }
 
 #[test]
 fn only_capital_h_gives_a_hint_in_a_task() {
-    let mut session = Session::lesson(&lesson("lost-message"));
-    session.press_until("page-down", 50, Session::is_in_task);
-    session.press("h").does_not_show("Hint:");
-    session.press("H").shows("Hint:");
+    let mut tui = Tui::lesson(&lesson("lost-message"));
+    tui.press_until("page-down", 50, Tui::is_in_task);
+    tui.press("h").does_not_show("Hint:");
+    tui.press("H").shows("Hint:");
 }
 
 #[test]
 fn stuck_cluster_offers_the_repairs_first() {
-    let mut session = sandbox_after("crash A2; partition L0 A0 R0 | L1 A1 R1");
-    session.press_until("space", 100, |session| session.scene().next_action.is_none());
-    session.shows("[r] restart").shows("[h] heal");
+    let mut tui = sandbox_after("crash A2; partition L0 A0 R0 | L1 A1 R1");
+    tui.press_until("space", 100, |tui| tui.scene().next_action.is_none());
+    tui.shows("[r] restart").shows("[h] heal");
 }

@@ -2,28 +2,28 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 use ratatui::layout::Rect;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::engine::timeline::link;
 
 use crate::tui::fixtures::{Frame, sandbox, sandbox_after};
 
 const FRAME_MILLISECONDS: u64 = 40;
 
-fn animated(mut session: Session) -> Session {
-    session.app.set_animation(true);
-    session
+fn animated(mut tui: Tui) -> Tui {
+    tui.app.set_animation(true);
+    tui
 }
 
 /// Returns the frames until the picture is still, including the last.
-fn film(session: &mut Session) -> Vec<Frame> {
-    let mut frames = vec![Frame::of(session)];
-    while session.app.needs_frequent_ticks() {
+fn film(tui: &mut Tui) -> Vec<Frame> {
+    let mut frames = vec![Frame::of(tui)];
+    while tui.app.needs_frequent_ticks() {
         assert!(frames.len() < 20, "the animation takes too long");
-        session.wait(FRAME_MILLISECONDS);
-        frames.push(Frame::of(session));
+        tui.wait(FRAME_MILLISECONDS);
+        frames.push(Frame::of(tui));
     }
     frames
 }
@@ -36,8 +36,8 @@ fn label_on(frame: &Frame, wanted: &str) -> Option<Rect> {
 #[test]
 fn reply_travels_to_its_leader_before_the_leader_or_the_sentence_changes() {
     let before = "propose L0 1 put k v; elect L0; phase1 L0 A0; deliver L0>A2";
-    let mut session = animated(sandbox_after(before));
-    let frames = film(session.press("space"));
+    let mut tui = animated(sandbox_after(before));
+    let frames = film(tui.press("space"));
     let arrival = frames.iter().position(|it| label_on(it, "A2>L0").is_none());
     let (before, after) = frames.split_at(arrival.unwrap());
 
@@ -73,30 +73,30 @@ fn moving_labels_stay_off_the_boxes_and_end_in_the_still_picture() {
 
 #[test]
 fn key_skips_the_motion_and_does_its_own_job() {
-    let mut session = animated(sandbox_after("elect L0"));
-    session.press("space").does_not_show("A0 adopts");
-    session.press("c").shows("ballot_num: 0 → 0.0").shows("[A0]");
-    assert!(!session.app.needs_frequent_ticks());
+    let mut tui = animated(sandbox_after("elect L0"));
+    tui.press("space").does_not_show("A0 adopts");
+    tui.press("c").shows("ballot_num: 0 → 0.0").shows("[A0]");
+    assert!(!tui.app.needs_frequent_ticks());
 }
 
 #[test]
 fn held_key_is_not_animated() {
-    let mut session = animated(sandbox());
-    session.press("space");
+    let mut tui = animated(sandbox());
+    tui.press("space");
     for step in 2..12 {
-        session.wait(33);
-        session.press("space").shows(&format!("step {step} "));
-        assert!(!session.app.needs_frequent_ticks());
+        tui.wait(33);
+        tui.press("space").shows(&format!("step {step} "));
+        assert!(!tui.app.needs_frequent_ticks());
     }
 }
 
 #[test]
 fn autoplay_and_slides_are_animated_too() {
-    let mut session = animated(Session::of(AppSession::default_sandbox()));
-    session.press("g").wait(1_000);
-    assert!(session.scene().picture.motion.is_some());
+    let mut tui = animated(Tui::of(Session::default_sandbox()));
+    tui.press("g").wait(1_000);
+    assert!(tui.scene().picture.motion.is_some());
 
-    let mut slides = Session::lesson(&lesson("slides"));
+    let mut slides = Tui::lesson(&lesson("slides"));
     slides.enter("j", "11");
     let mut slides = animated(slides);
     slides.press("space").does_not_show("delivered").wait(500);
@@ -105,9 +105,9 @@ fn autoplay_and_slides_are_animated_too() {
 
 #[test]
 fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
-    let mut session = super::takeover::takeover();
-    session.resize(100, 30).press("3 3");
-    let frames = film(animated(session).press("3"));
+    let mut tui = super::takeover::takeover();
+    tui.resize(100, 30).press("3 3");
+    let frames = film(animated(tui).press("3"));
     let has_both = |shared: &str, single: &str| {
         frames.iter().map(Frame::to_string).any(|it| it.contains(shared) && it.contains(single))
     };
@@ -117,15 +117,15 @@ fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
 
 #[test]
 fn no_dot_of_a_crowd_turns_into_a_label_while_another_message_travels() {
-    let mut session = sandbox();
-    session.press("> v >");
-    let mut session = animated(session);
+    let mut tui = sandbox();
+    tui.press("> v >");
+    let mut tui = animated(tui);
     for _ in 0..8 {
-        let before = Frame::of(&session);
-        let during = Frame::of(session.press("space"));
+        let before = Frame::of(&tui);
+        let during = Frame::of(tui.press("space"));
         for (dot, _) in before.dots() {
             assert_eq!(during.message_label(dot), None, "{before}\n{during}");
         }
-        film(&mut session);
+        film(&mut tui);
     }
 }

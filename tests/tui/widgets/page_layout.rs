@@ -5,45 +5,45 @@ use paxoscope::lesson::FrameKind;
 use paxoscope::tui::scene::picture::Prominence;
 use ratatui::layout::Rect;
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{
     Frame, cluster, for_each_lesson_frame, lessons_to_page_through, sandbox, slide, squeeze,
 };
 
-fn page(id: &str, title: &str) -> Session {
-    let mut session = Session::lesson(&lesson(id));
-    session.enter("j", title);
-    assert_eq!(session.frame().page_spec().title.as_str(), title);
-    session
+fn page(id: &str, title: &str) -> Tui {
+    let mut tui = Tui::lesson(&lesson(id));
+    tui.enter("j", title);
+    assert_eq!(tui.frame().page_spec().title.as_str(), title);
+    tui
 }
 
-fn boxes(session: &Session) -> Vec<(ProcessId, Rect)> {
-    Frame::of(session).nodes().collect()
+fn boxes(tui: &Tui) -> Vec<(ProcessId, Rect)> {
+    Frame::of(tui).nodes().collect()
 }
 
 #[test]
 fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
     for lesson in lessons_to_page_through() {
-        let mut session = Session::lesson(&lesson);
-        let frames = session.lesson_frames();
+        let mut tui = Tui::lesson(&lesson);
+        let frames = tui.lesson_frames();
         for (index, frame) in frames.iter().enumerate() {
             let name = format!("{}/{}", lesson.id, frame.page);
-            session.app.seek(index);
-            let before = boxes(&session);
+            tui.app.seek(index);
+            let before = boxes(&tui);
             match &frame.kind {
                 FrameKind::Question(choices) => {
                     for digit in 1..=choices.len() {
-                        session.app.seek(index);
-                        session.press(&digit.to_string());
-                        assert_eq!(boxes(&session), before, "{name}\n{}", session.text());
+                        tui.app.seek(index);
+                        tui.press(&digit.to_string());
+                        assert_eq!(boxes(&tui), before, "{name}\n{}", tui.text());
                     }
                 }
                 FrameKind::Task(_) => {
-                    while session.is_in_task() {
-                        session.press("page-down");
+                    while tui.is_in_task() {
+                        tui.press("page-down");
                         // A partition adds a wall, and a caption above it.
-                        if session.world().partition() == frame.run.world().partition() {
-                            assert_eq!(boxes(&session), before, "{name}\n{}", session.text());
+                        if tui.world().partition() == frame.run.world().partition() {
+                            assert_eq!(boxes(&tui), before, "{name}\n{}", tui.text());
                         }
                     }
                 }
@@ -55,25 +55,25 @@ fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
 
 #[test]
 fn mistake_moves_no_box() {
-    let mut session = page("safety", "Make L2 propose B");
-    let before = boxes(&session);
-    session.press("1").shows("✗ MISTAKE");
-    assert_eq!(boxes(&session), before);
+    let mut tui = page("safety", "Make L2 propose B");
+    let before = boxes(&tui);
+    tui.press("1").shows("✗ MISTAKE");
+    assert_eq!(boxes(&tui), before);
 }
 
 #[test]
 fn lesson_on_garbage_collection_shows_the_garbage() {
-    let session = Session::lesson(&lesson("garbage-collection"));
-    let contents = squeeze(&Frame::of(&session).box_contents(AcceptorId(0).into()));
+    let tui = Tui::lesson(&lesson("garbage-collection"));
+    let contents = squeeze(&Frame::of(&tui).box_contents(AcceptorId(0).into()));
     assert!(contents.contains("⟨0.0,1,A⟩,⟨0.0,2,B⟩"), "{contents}");
 }
 
 #[test]
 fn task_about_pmax_shows_the_reason_and_the_message_that_was_picked() {
-    let mut session = page("preemption", "Get B chosen instead of A");
-    session.press("1 1 3").shows("reported: ⟨0.0, 1, A⟩");
-    session.press("3").shows("▲ A2");
-    let contents = Frame::of(&session).box_contents(LeaderId(1).into());
+    let mut tui = page("preemption", "Get B chosen instead of A");
+    tui.press("1 1 3").shows("reported: ⟨0.0, 1, A⟩");
+    tui.press("3").shows("▲ A2");
+    let contents = Frame::of(&tui).box_contents(LeaderId(1).into());
     assert!(squeeze(&contents).contains("⟨0.1,1,B⟩beats⟨0.0,1,A⟩"), "{contents}");
 }
 
@@ -81,18 +81,18 @@ fn task_about_pmax_shows_the_reason_and_the_message_that_was_picked() {
 fn box_shows_a_pvalue_even_if_its_name_has_to_be_shortened() {
     for (name, shown) in [("banana", "⟨2.1,1,banana⟩"), ("watermelon", "⟨2.1,1,water…⟩")]
     {
-        let mut session = Session::sandbox(cluster(5, 2, 2));
-        session.enter(":", &format!("reach A0 1 apple, A2 2 {name}"));
-        session.press("end").shows(shown).does_not_show("[…]");
+        let mut tui = Tui::sandbox(cluster(5, 2, 2));
+        tui.enter(":", &format!("reach A0 1 apple, A2 2 {name}"));
+        tui.press("end").shows(shown).does_not_show("[…]");
     }
 }
 
 #[test]
 fn grid_and_header_are_about_the_slot_of_the_task() {
-    let mut session = page("proposals", "Get B chosen in four deliveries");
-    session.shows("Slot 2: accepted by").does_not_show("slot 1: A is chosen");
-    session.press_until("page-down", 9, |session| !session.is_in_task());
-    session.shows("Slot 2: accepted by").shows("slot 2: B is chosen");
+    let mut tui = page("proposals", "Get B chosen in four deliveries");
+    tui.shows("Slot 2: accepted by").does_not_show("slot 1: A is chosen");
+    tui.press_until("page-down", 9, |tui| !tui.is_in_task());
+    tui.shows("Slot 2: accepted by").shows("slot 2: B is chosen");
 
     // Its goal names no slot, but its solution does.
     page("costs", "Get B performed in five deliveries").shows("Slot 2: accepted by");
@@ -113,8 +113,8 @@ fn trail_leads_to_the_arrowhead_of_the_delivered_reply() {
 
 #[test]
 fn line_of_code_whose_body_did_not_run_has_no_bar_and_values_share_a_column() {
-    let mut session = Session::lesson(&lesson("pseudocode-tour"));
-    let screen = session.press("space").text();
+    let mut tui = Tui::lesson(&lesson("pseudocode-tour"));
+    let screen = tui.press("space").text();
     let line = |text| screen.lines().find(|line| line.contains(text)).unwrap();
     assert!(!line("if c was performed").contains('▌'), "{screen}");
     assert!(line("if c is not pending").contains('▌'), "{screen}");
@@ -126,35 +126,35 @@ fn line_of_code_whose_body_did_not_run_has_no_bar_and_values_share_a_column() {
 
 #[test]
 fn prompt_for_a_message_offers_the_one_that_is_highlighted() {
-    for_each_lesson_frame(|session| {
-        let messages = session.scene().picture.messages;
+    for_each_lesson_frame(|tui| {
+        let messages = tui.scene().picture.messages;
         let mut in_flight = messages.iter().filter(|message| message.is_in_flight());
         let highlighted = in_flight.find(|message| message.prominence == Prominence::Highlighted);
         if let Some(envelope) = highlighted.map(|message| message.envelope.clone()) {
-            assert_eq!(session.press("d").next_message(), Some(&envelope));
-            session.press("esc");
+            assert_eq!(tui.press("d").next_message(), Some(&envelope));
+            tui.press("esc");
         }
     });
 }
 
 #[test]
 fn room_for_an_explanation_never_turns_the_boxes_into_tables() {
-    let mut session = page("safety", "Step 2: the promise");
-    session.resize(80, 22).shows("╭ A0 ");
+    let mut tui = page("safety", "Step 2: the promise");
+    tui.resize(80, 22).shows("╭ A0 ");
 }
 
 #[test]
 fn response_in_an_experiment_moves_no_box() {
-    let mut session = Session::lesson(&lesson("lost-message"));
-    let before = boxes(session.press("c A 2"));
+    let mut tui = Tui::lesson(&lesson("lost-message"));
+    let before = boxes(tui.press("c A 2"));
     for _ in 0..8 {
-        assert_eq!(boxes(session.press("space")), before, "{}", session.text());
+        assert_eq!(boxes(tui.press("space")), before, "{}", tui.text());
     }
 }
 
 #[test]
 fn hint_about_the_dots_is_also_shown_above_a_bottom_panel() {
-    let mut session = sandbox();
-    session.resize(100, 50).repeat(">", 3).repeat("space", 6);
-    session.press("p L 0 end space").shows("[↓] unfold ●");
+    let mut tui = sandbox();
+    tui.resize(100, 50).repeat(">", 3).repeat("space", 6);
+    tui.press("p L 0 end space").shows("[↓] unfold ●");
 }

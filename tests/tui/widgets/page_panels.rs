@@ -8,7 +8,7 @@ use paxoscope::tui::widgets::screens::plain_text;
 use paxoscope::tui::widgets::{self, Overflow, STANDARD_SCREEN_SIZE};
 
 use crate::common::random_run::Schedule;
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 use crate::rounds;
 
 const LATE_P1A: &str = r#"Page(
@@ -27,30 +27,30 @@ const GAP: &str = r#"setup: [
     "deliver L0>R1 decision(1); deliver L0>R1 decision(2); deliver L0>R1 decision(3)",
 ]"#;
 
-fn strip_page(details: &str, rest: &str) -> Session {
-    Session::pages(&format!(
+fn strip_page(details: &str, rest: &str) -> Tui {
+    Tui::pages(&format!(
         r#"Page(title: "T", say: "S", shows: ["chosen"], panels: [log({details})], {GAP}, {rest})"#
     ))
 }
 
 #[test]
 fn open_question_shows_the_handler_but_not_its_outcome() {
-    let mut session = Session::pages(LATE_P1A);
-    session.shows("if b > ballot_num").shows("p1a(0.0) from L0");
-    session.does_not_show("▌").does_not_show("no:");
-    session.press("2").does_not_show("no:");
-    session.press("1").shows("▌").shows("no: 0.0 < 0.1");
+    let mut tui = Tui::pages(LATE_P1A);
+    tui.shows("if b > ballot_num").shows("p1a(0.0) from L0");
+    tui.does_not_show("▌").does_not_show("no:");
+    tui.press("2").does_not_show("no:");
+    tui.press("1").shows("▌").shows("no: 0.0 < 0.1");
 }
 
 #[test]
 fn code_and_picture_are_about_the_same_message() {
-    let mut session = Session::pages(
+    let mut tui = Tui::pages(
         r#"Page(title: "T", say: "S", shows: ["acceptors.ballot_num"], panels: [code],
         setup: ["elect L0; deliver L0>A2"],
         kind: Walkthrough(actions: ["deliver L0>A0", "deliver L0>A1"]))"#,
     );
     for (key, receiver, has_run) in [("", "A0", false), ("space", "A0", true)] {
-        let scene = session.press(key).scene();
+        let scene = tui.press(key).scene();
         let next = scene.picture.messages.iter().find(|it| it.is_next);
         let subject = scene.picture.messages.iter().find(|it| it.is_subject);
         let subject = subject.or(next).unwrap();
@@ -67,14 +67,14 @@ fn code_and_picture_are_about_the_same_message() {
 
 #[test]
 fn code_follows_an_experiment_and_is_in_line_mode_and_on_a_phone() {
-    let mut session = Session::pages(LATE_P1A);
+    let mut tui = Tui::pages(LATE_P1A);
     let has_code = |text: &str| text.contains("p1b(ballot_num");
-    assert!(has_code(&plain_text::body_lines(&session.app).join("\n")));
+    assert!(has_code(&plain_text::body_lines(&tui.app).join("\n")));
     let (phone, _) =
-        widgets::screens::phone::render_cluster_if_visible(&session.app, (40, 12)).unwrap();
+        widgets::screens::phone::render_cluster_if_visible(&tui.app, (40, 12)).unwrap();
     assert!(has_code(&widgets::buffer_to_string(&phone)));
-    session.enter(":", "duplicate L0>A0; deliver L0>A0");
-    assert!(session.shows("no: 0.0 < 0.1").is_in_experiment());
+    tui.enter(":", "duplicate L0>A0; deliver L0>A0");
+    assert!(tui.shows("no: 0.0 < 0.1").is_in_experiment());
 }
 
 /// Returns the depth of the indentation of `line`.
@@ -108,10 +108,10 @@ fn no_line_that_was_tested_looks_skipped() {
 
 #[test]
 fn strip_explains_only_the_marks_that_it_uses() {
-    let mut session = strip_page("", "");
-    session.shows("░░ = gap").shows("(B) = behind a gap");
-    session.shows("-A- = skipped").does_not_show("proposed");
-    session.does_not_show("window").does_not_show("slot_out");
+    let mut tui = strip_page("", "");
+    tui.shows("░░ = gap").shows("(B) = behind a gap");
+    tui.shows("-A- = skipped").does_not_show("proposed");
+    tui.does_not_show("window").does_not_show("slot_out");
     let mut detailed = strip_page("counters: true, window: true, acceptors: true", "");
     insta::assert_snapshot!(detailed.resize(80, 24).text());
 }
@@ -120,18 +120,18 @@ fn strip_explains_only_the_marks_that_it_uses() {
 fn open_question_hides_the_row_of_chosen_commands() {
     let question = r#"kind: Question(ask: "Q", right: (text: "R", why: "W"),
         wrong: [(text: "X", why: "W")], position: 1)"#;
-    let mut session = strip_page("", question);
-    session.does_not_show("chosen").press("1").shows("chosen");
+    let mut tui = strip_page("", question);
+    tui.does_not_show("chosen").press("1").shows("chosen");
 }
 
 #[test]
 fn panel_that_squeezes_out_the_boxes_is_reported() {
     let overflow = |shows: &str| {
-        let session = Session::pages(&format!(
+        let tui = Tui::pages(&format!(
             r#"Page(title: "T", say: "S", {shows} panels: [code], setup: ["elect L0; deliver L0>A0"],
             kind: Demo(actions: ["deliver A0>L0"]))"#
         ));
-        widgets::lesson_frame_overflow(&session.app, STANDARD_SCREEN_SIZE)
+        widgets::lesson_frame_overflow(&tui.app, STANDARD_SCREEN_SIZE)
     };
     assert_eq!(overflow(r#"shows: ["L0.ballot_num"],"#), None);
     assert_eq!(overflow(""), Some(Overflow::Panel));
@@ -140,10 +140,10 @@ fn panel_that_squeezes_out_the_boxes_is_reported() {
 #[test]
 fn events_panel_does_not_name_a_concealed_bug() {
     let page = |shows: &str| {
-        let mut session = Session::pages(&format!(
+        let mut tui = Tui::pages(&format!(
             r#"Page(title: "T", say: "S", shows: [{shows}], setup: ["option bugs +amnesia"])"#
         ));
-        session.press("tab").text()
+        tui.press("tab").text()
     };
     assert!(page(r#""rules", "A0.accepted""#).contains("amnesia"));
     assert!(!page(r#""A0.accepted""#).contains("amnesia"));
@@ -159,7 +159,7 @@ fn wide_window_does_not_push_the_log_out_of_the_strip() {
 fn page_without_actions_draws_the_diagram_of_its_setup() {
     let page =
         r#"Page(title: "T", say: "S", panels: [sequence], setup: ["elect L0; deliver all"])"#;
-    Session::pages(page).shows("p1a(0.0)");
+    Tui::pages(page).shows("p1a(0.0)");
 }
 
 #[test]
@@ -167,15 +167,15 @@ fn code_says_why_a_pending_request_is_not_queued_again() {
     let page = r#"Page(title: "T", say: "S", shows: ["R0.proposals"], panels: [code],
         setup: ["option duplicate_request answer; put k v; duplicate C0>R0; deliver C0>R0"],
         kind: Demo(actions: ["deliver C0>R0"]))"#;
-    Session::pages(page).shows("no: A is pending");
+    Tui::pages(page).shows("no: A is pending");
 }
 
 #[test]
 fn line_mode_lists_the_messages_of_a_diagram_that_it_does_not_narrate() {
-    let session = Session::pages(
+    let tui = Tui::pages(
         r#"Page(title: "T", say: "S", panels: [sequence], hides_last_step: true,
         setup: ["elect L0; deliver all"])"#,
     );
-    let text = plain_text::body_lines(&session.app).join("\n");
+    let text = plain_text::body_lines(&tui.app).join("\n");
     assert!(text.contains("A2 receives p1a(0.0) from L0"), "{text}");
 }

@@ -4,13 +4,13 @@ use paxoscope::engine::sim::ActionClass;
 use paxoscope::tui::widgets::screens::phone;
 use paxoscope::tui::widgets::{self, DisplayOptions, SequenceFigure};
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 
 use crate::tui::fixtures::sandbox_after;
 
 /// Returns a page with the diagram of `actions`, for one leader that holds a proposal.
-fn page(actions: &str) -> Session {
-    Session::pages(&format!(
+fn page(actions: &str) -> Tui {
+    Tui::pages(&format!(
         r#"Page(title: "Diagram", say: "Words.", panels: [sequence],
             start: NewRun(cluster: (leaders: 1, replicas: 2), setup: ["propose L0 1 put k v"]),
             shows: ["replicas.decisions", "L0.proposals", "acceptors.accepted"],
@@ -26,20 +26,20 @@ fn row_of(text: &str, part: &str) -> usize {
 
 #[test]
 fn slide_2_has_a_fan_for_each_broadcast_and_a_bracket_for_each_phase() {
-    let mut session = Session::lesson(&lesson("slides"));
-    session.enter("j", "2").repeat("page-down", 3);
-    insta::assert_snapshot!(session.text());
+    let mut tui = Tui::lesson(&lesson("slides"));
+    tui.enter("j", "2").repeat("page-down", 3);
+    insta::assert_snapshot!(tui.text());
 }
 
 #[test]
 fn every_frame_of_the_diagram_slides_has_its_labels_above_its_arrows() {
-    let mut session = Session::lesson(&lesson("slides"));
+    let mut tui = Tui::lesson(&lesson("slides"));
     for (width, height) in [(80, 24), (100, 30), (120, 36)] {
         for slide in [2, 6, 7] {
-            session.resize(width, height).enter("j", &slide.to_string());
-            while session.frame().page == slide {
-                session.shows("Leader L0").shows("Acceptor A2");
-                session.press("page-down");
+            tui.resize(width, height).enter("j", &slide.to_string());
+            while tui.frame().page == slide {
+                tui.shows("Leader L0").shows("Acceptor A2");
+                tui.press("page-down");
             }
         }
     }
@@ -70,18 +70,18 @@ fn fan_can_point_left_but_never_hides_a_duplicate() {
 #[test]
 fn long_page_keeps_its_newest_step_and_counts_the_messages_without_a_row() {
     let proposals: String = (2..=12).map(|slot| format!("propose L0 {slot} noop; ")).collect();
-    let mut session = page(&format!("elect L0; deliver all; {proposals} crash A1"));
-    session.shows("A1 crashes").does_not_show("p1a");
+    let mut tui = page(&format!("elect L0; deliver all; {proposals} crash A1"));
+    tui.shows("A1 crashes").does_not_show("p1a");
     // Six of the eleven broadcasts have a row.
-    session.shows("+15 more in flight");
+    tui.shows("+15 more in flight");
 }
 
 #[test]
 fn phone_shows_the_whole_path_of_a_command() {
-    let mut session = Session::lesson(&lesson("slides"));
-    session.enter("j", "7").repeat("page-down", 2);
+    let mut tui = Tui::lesson(&lesson("slides"));
+    tui.enter("j", "7").repeat("page-down", 2);
     for rows in [14, 24] {
-        let (picture, _) = phone::render_cluster_if_visible(&session.app, (52, rows)).unwrap();
+        let (picture, _) = phone::render_cluster_if_visible(&tui.app, (52, rows)).unwrap();
         let text = widgets::buffer_to_string(&picture);
         let kinds = ["request", "propose", "p2a", "p2b", "decision", "response"];
         assert!(kinds.map(|kind| row_of(&text, kind)).is_sorted(), "{text}");
@@ -89,8 +89,8 @@ fn phone_shows_the_whole_path_of_a_command() {
 }
 
 /// Returns the rows of the diagram of the whole run, starting with the names.
-fn figure_rows(session: &Session) -> Vec<Vec<char>> {
-    let scene = session.scene();
+fn figure_rows(tui: &Tui) -> Vec<Vec<char>> {
+    let scene = tui.scene();
     let figure = SequenceFigure::new(&scene.history, 1).unwrap();
     let text = widgets::buffer_to_string(&figure.render_as_text(DisplayOptions::default()));
     text.lines().map(|row| row.chars().collect()).collect()
@@ -105,14 +105,14 @@ fn message_gets_a_lane_only_if_something_happens_to_its_sender_meanwhile() {
 
 #[test]
 fn every_arrow_points_at_its_receiver() {
-    let mut session = sandbox_after(
+    let mut tui = sandbox_after(
         "put k a; elect L0; deliver all; elect L1; put k b; deliver all; elect L0; deliver all",
     );
-    let rows = figure_rows(session.repeat("space", 10));
+    let rows = figure_rows(tui.repeat("space", 10));
     let names: String = rows[0].iter().collect();
     let mut arrows = 0;
-    for number in 1..=session.step_number() {
-        let step = session.run_tree().step_at(number).unwrap();
+    for number in 1..=tui.step_number() {
+        let step = tui.run_tree().step_at(number).unwrap();
         let ActionClass::Delivery(envelope) = step.action.class() else {
             continue;
         };
@@ -130,8 +130,8 @@ fn every_arrow_points_at_its_receiver() {
 #[test]
 fn label_of_a_crash_leaves_its_mark_visible_on_every_lifeline() {
     for process in ["R0", "L0", "A0", "A2"] {
-        let session = page(&format!("elect L0; crash {process}"));
-        let text = session.text();
+        let tui = page(&format!("elect L0; crash {process}"));
+        let text = tui.text();
         let row = text.lines().nth(row_of(&text, "crashes")).unwrap();
         assert!(row.contains('✗'), "{text}");
     }

@@ -2,23 +2,21 @@
 
 use insta::assert_snapshot;
 
-use crate::common::screen::Session;
+use crate::common::screen::Tui;
 
 use crate::tui::app::timed_mode::{play, steady_state};
 use crate::tui::fixtures::{QUESTION_PAGE, TASK_PAGE, cluster, sample_page, sandbox};
 
 /// Returns the default sandbox while its second command is in phase 2.
-fn second_command() -> Session {
-    let mut session = sandbox();
-    session.press_until("space", 60, |session| {
-        session.world().acceptors()[0].state.accepted.len() == 2
-    });
-    session
+fn second_command() -> Tui {
+    let mut tui = sandbox();
+    tui.press_until("space", 60, |tui| tui.world().acceptors()[0].state.accepted.len() == 2);
+    tui
 }
 
 #[test]
 fn home() {
-    assert_snapshot!(Session::home(Vec::new()).text());
+    assert_snapshot!(Tui::home(Vec::new()).text());
 }
 
 #[test]
@@ -38,24 +36,24 @@ fn sandbox_170x48() {
 
 #[test]
 fn preemption() {
-    let mut session = second_command();
-    session.resize(120, 36).press("p enter");
-    session.press_until("space", 12, |session| !session.is_active(0));
-    assert_snapshot!(session.text());
+    let mut tui = second_command();
+    tui.resize(120, 36).press("p enter");
+    tui.press_until("space", 12, |tui| !tui.is_active(0));
+    assert_snapshot!(tui.text());
 }
 
 #[test]
 fn partition_and_crash() {
-    let mut session = second_command();
-    session.resize(120, 36).press("c R 1 n L 0 A 0 enter");
-    assert_snapshot!(session.text());
+    let mut tui = second_command();
+    tui.resize(120, 36).press("c R 1 n L 0 A 0 enter");
+    assert_snapshot!(tui.text());
 }
 
 #[test]
 fn tables() {
-    let mut session = Session::sandbox(cluster(9, 5, 5));
-    session.press_until("space", 100, |session| session.is_active(0));
-    assert_snapshot!(session.press("c A 7 e 3 space").text());
+    let mut tui = Tui::sandbox(cluster(9, 5, 5));
+    tui.press_until("space", 100, |tui| tui.is_active(0));
+    assert_snapshot!(tui.press("c A 7 e 3 space").text());
 }
 
 #[test]

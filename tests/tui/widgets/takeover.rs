@@ -1,72 +1,72 @@
 //! Crowded pictures: shared labels, large terminals, and five acceptors in a partition.
 
 use paxoscope::engine::protocol::{AcceptorId, Slot};
-use paxoscope::tui::app::Session as AppSession;
+use paxoscope::tui::app::Session;
 use paxoscope::tui::scene::Scene;
 use paxoscope::tui::widgets::screens::phone;
 use paxoscope::tui::widgets::{
     DisplayOptions, buffer_to_string, render_cluster, render_cluster_to_fit,
 };
 
-use crate::common::screen::{Session, lesson};
+use crate::common::screen::{Tui, lesson};
 use crate::rounds;
 use crate::tui::fixtures::{Frame, cluster, play_at_random, sandbox_after};
 
 /// Returns the default sandbox just after L1 has taken over four slots.
-pub(super) fn takeover() -> Session {
-    let mut session = Session::of(AppSession::default_sandbox());
-    session.press("> > > > > e enter >");
-    session
+pub(super) fn takeover() -> Tui {
+    let mut tui = Tui::of(Session::default_sandbox());
+    tui.press("> > > > > e enter >");
+    tui
 }
 
-fn slide(number: u8) -> Session {
-    let mut session = Session::lesson(&lesson("slides"));
-    session.enter("j", &number.to_string());
-    session
+fn slide(number: u8) -> Tui {
+    let mut tui = Tui::lesson(&lesson("slides"));
+    tui.enter("j", &number.to_string());
+    tui
 }
 
-fn last_slot(session: &Session) -> Option<Slot> {
-    session.run_tree().last_action()?.envelope()?.message.slot()
+fn last_slot(tui: &Tui) -> Option<Slot> {
+    tui.run_tree().last_action()?.envelope()?.message.slot()
 }
 
 #[test]
 fn new_leader_has_one_label_per_acceptor_and_the_next_message_always_has_a_digit() {
-    let mut session = takeover();
+    let mut tui = takeover();
     // The prompt writes out the crowd.
-    let text = session.resize(100, 30).press("d esc").text();
-    session.resize(80, 24);
+    let text = tui.resize(100, 30).press("d esc").text();
+    tui.resize(80, 24);
     assert_eq!(text.matches("p2a(0.1) slots 1–4").count(), 3, "{text}");
     for _ in 0..35 {
-        let frame = Frame::of(&session);
-        assert!(frame.digits().contains_key(session.next_message().unwrap()), "{frame}");
-        session.press("space");
+        let frame = Frame::of(&tui);
+        assert!(frame.digits().contains_key(tui.next_message().unwrap()), "{frame}");
+        tui.press("space");
     }
 }
 
 #[test]
 fn digit_of_a_shared_label_delivers_its_messages_in_order() {
-    let mut session = takeover();
+    let mut tui = takeover();
     for slot in 1..=4 {
-        assert_eq!(last_slot(session.press("3")), Some(Slot(slot)));
+        assert_eq!(last_slot(tui.press("3")), Some(Slot(slot)));
     }
-    session.shows("p2b(0.1) slots 1–4");
+    tui.shows("p2b(0.1) slots 1–4");
 }
 
 #[test]
 fn arrow_keys_single_out_a_message_and_dropping_it_leaves_a_gap() {
-    let mut session = takeover();
-    session.resize(100, 30).press_until("down", 20, |it| it.text().contains("p2a(⟨0.1, 2, B⟩)"));
-    session.press("d enter").shows("p2a(0.1) slots 1, 3–4");
+    let mut tui = takeover();
+    tui.resize(100, 30).press_until("down", 20, |it| it.text().contains("p2a(⟨0.1, 2, B⟩)"));
+    tui.press("d enter").shows("p2a(0.1) slots 1, 3–4");
 }
 
 #[test]
 fn pair_keeps_its_commands_and_a_duplicate_stays_apart() {
-    let mut session =
+    let mut tui =
         sandbox_after("elect L0; deliver all; propose L0 1 put k a; propose L0 2 put k b");
-    assert_eq!(Frame::of(&session).digits().len(), 6);
-    session.apply("propose L0 3 put k c");
-    assert_eq!(Frame::of(&session).digits().len(), 3);
-    session.apply("duplicate L0>A1 p2a(0.0, 3, C)").shows("slots 1–2").shows("C⟩) ×2");
+    assert_eq!(Frame::of(&tui).digits().len(), 6);
+    tui.apply("propose L0 3 put k c");
+    assert_eq!(Frame::of(&tui).digits().len(), 3);
+    tui.apply("duplicate L0>A1 p2a(0.0, 3, C)").shows("slots 1–2").shows("C⟩) ×2");
 }
 
 #[test]
@@ -78,8 +78,8 @@ fn phone_says_how_many_messages_a_digit_stands_for() {
 #[test]
 fn large_terminal_is_filled_and_has_dots_only_beside_a_label() {
     for seed in 0..rounds(3).max(2) {
-        play_at_random(seed, (200, 50), |session| {
-            let frame = Frame::of(session);
+        play_at_random(seed, (200, 50), |tui| {
+            let frame = Frame::of(tui);
             let text = frame.to_string();
             assert!(text.starts_with(" Sandbox") && text.lines().count() == 50, "{frame}");
             // Dots share the row of a label only if their column has no free row.
@@ -96,9 +96,9 @@ fn large_terminal_is_filled_and_has_dots_only_beside_a_label() {
 #[test]
 fn five_acceptors_in_a_partition_stay_boxes_in_their_order() {
     for side in ["L 0 A 0 A 1", "A 3 A 4"] {
-        let mut session = slide(31);
-        session.press(&format!("o right right enter n {side} enter"));
-        let frame = Frame::of(session.shows("no quorum: 2 of 5").shows(" quorum: 3 of 5"));
+        let mut tui = slide(31);
+        tui.press(&format!("o right right enter n {side} enter"));
+        let frame = Frame::of(tui.shows("no quorum: 2 of 5").shows(" quorum: 3 of 5"));
         let boxes = [0, 1, 2, 3, 4].map(|id| frame.node_area(AcceptorId(id).into()));
         assert!(boxes.is_sorted_by_key(|area| area.x) && boxes[0].height > 1, "{frame}");
     }
@@ -121,11 +121,11 @@ fn fan_never_runs_past_the_label_of_another_leader() {
 
 #[test]
 fn side_panels_cut_no_message_and_no_tuple() {
-    let mut session = takeover();
-    session.resize(120, 36).redraw().press("3 tab").shows("p2a⟨0.1,1,A⟩").shows("propose(4, D)");
-    session.press("tab");
+    let mut tui = takeover();
+    tui.resize(120, 36).redraw().press("3 tab").shows("p2a⟨0.1,1,A⟩").shows("propose(4, D)");
+    tui.press("tab");
     for _ in 0..20 {
-        for row in session.press("space").text().lines() {
+        for row in tui.press("space").text().lines() {
             let panel: String = row.chars().skip(82).collect();
             assert!(
                 panel.ends_with('…')
@@ -138,23 +138,22 @@ fn side_panels_cut_no_message_and_no_tuple() {
 
 #[test]
 fn next_message_leaves_a_label_whose_digit_would_deliver_another() {
-    let mut session = takeover();
-    session.apply("deliver L1>A0 p2a(0.1, 4, D)").press("left");
-    let mut session = Session::run(session.run_tree());
-    let frame = Frame::of(session.press("d esc").shows("3▾ L1 p2a(0.1) slots 1–3"));
-    let label = frame.message_label(session.next_message().unwrap());
+    let mut tui = takeover();
+    tui.apply("deliver L1>A0 p2a(0.1, 4, D)").press("left");
+    let mut tui = Tui::run(tui.run_tree());
+    let frame = Frame::of(tui.press("d esc").shows("3▾ L1 p2a(0.1) slots 1–3"));
+    let label = frame.message_label(tui.next_message().unwrap());
     assert!(label.unwrap().contains("D⟩"), "{frame}");
 }
 
 #[test]
 fn command_that_a_takeover_forces_is_written_out_on_screen_and_in_a_figure() {
-    let mut session = sandbox_after(
+    let mut tui = sandbox_after(
         "elect L0; deliver all; propose L0 1 A; propose L0 2 B; propose L0 3 C; deliver all; \
          propose L1 3 D; elect L1; phase1 L1 A0 A1",
     );
-    let figure =
-        render_cluster(&Scene::figure(&session.scene()), DisplayOptions::default(), (80, 24));
-    for text in [session.resize(100, 30).text(), buffer_to_string(&figure)] {
+    let figure = render_cluster(&Scene::figure(&tui.scene()), DisplayOptions::default(), (80, 24));
+    for text in [tui.resize(100, 30).text(), buffer_to_string(&figure)] {
         assert_eq!(text.matches("p2a(⟨0.1, 3, C⟩)").count(), 3, "{text}");
         assert_eq!(text.matches("slots 1–2").count(), 3, "{text}");
     }
@@ -169,59 +168,59 @@ fn dots_between_two_walls_point_at_neither() {
 
 #[test]
 fn figure_has_no_rows_for_the_messages_behind_a_shared_label() {
-    let session = takeover();
-    let figure = Scene::figure(&session.scene());
+    let tui = takeover();
+    let figure = Scene::figure(&tui.scene());
     let text = buffer_to_string(&render_cluster_to_fit(&figure, DisplayOptions::default(), 200));
     assert!(text.contains("slots 1–4") && !text.contains("\n\n\n\n"), "{text}");
 }
 
 #[test]
 fn takeover_of_several_slots_names_their_commands_the_winning_ballot_and_the_free_slots() {
-    let mut session = Session::sandbox(cluster(3, 3, 2));
-    session.apply("propose L0 2 v1; propose L0 4 v3; elect L0; phase1 L0 A0 A1");
-    session.apply("phase2 L0 2 A0 A1; phase2 L0 4 A1; propose L1 4 v2; propose L1 5 v2");
-    session.apply("elect L1 1; phase1 L1 A0 A2 A1; phase2 L1 4 A0; phase2 L1 5 A1");
-    session.apply("elect L2 2; phase1 L2 A1 A0");
-    session.shows("It must propose v1 for slot 2, v2 for slot 4 and v2 for slot 5.");
-    session.shows("Slots 1 and 3 are free. In slot 4, v2 (1.1) beats v3 (0.0).");
+    let mut tui = Tui::sandbox(cluster(3, 3, 2));
+    tui.apply("propose L0 2 v1; propose L0 4 v3; elect L0; phase1 L0 A0 A1");
+    tui.apply("phase2 L0 2 A0 A1; phase2 L0 4 A1; propose L1 4 v2; propose L1 5 v2");
+    tui.apply("elect L1 1; phase1 L1 A0 A2 A1; phase2 L1 4 A0; phase2 L1 5 A1");
+    tui.apply("elect L2 2; phase1 L2 A1 A0");
+    tui.shows("It must propose v1 for slot 2, v2 for slot 4 and v2 for slot 5.");
+    tui.shows("Slots 1 and 3 are free. In slot 4, v2 (1.1) beats v3 (0.0).");
 }
 
 #[test]
 fn takeover_that_replaces_a_command_names_the_other_slots_in_a_note() {
-    let mut session = sandbox_after("propose L0 1 v1; propose L0 2 v2; elect L0; deliver all");
-    session.apply("propose L1 2 v3; propose L1 3 v4; elect L1; phase1 L1 A0 A1");
-    session.shows("It must propose v2, not v3, because A0 reported ⟨0.0, 2, v2⟩.");
-    session.shows("Slot 3 is free. L1 must also propose v1 for slot 1.");
+    let mut tui = sandbox_after("propose L0 1 v1; propose L0 2 v2; elect L0; deliver all");
+    tui.apply("propose L1 2 v3; propose L1 3 v4; elect L1; phase1 L1 A0 A1");
+    tui.shows("It must propose v2, not v3, because A0 reported ⟨0.0, 2, v2⟩.");
+    tui.shows("Slot 3 is free. L1 must also propose v1 for slot 1.");
 }
 
 #[test]
 fn takeover_note_shortens_its_list_to_fit_one_row() {
-    let mut session = sandbox_after("propose L0 1 v1; propose L0 2 v2; propose L0 3 v3");
-    session.apply("propose L0 5 v4; elect L0; deliver all");
-    session.apply("propose L1 5 v5; elect L1; phase1 L1 A0 A1");
-    session.shows("Slot 4 is free. L1 must also propose ⟨1, v1⟩, ⟨2, v2⟩ and ⟨3, v3⟩.");
+    let mut tui = sandbox_after("propose L0 1 v1; propose L0 2 v2; propose L0 3 v3");
+    tui.apply("propose L0 5 v4; elect L0; deliver all");
+    tui.apply("propose L1 5 v5; elect L1; phase1 L1 A0 A1");
+    tui.shows("Slot 4 is free. L1 must also propose ⟨1, v1⟩, ⟨2, v2⟩ and ⟨3, v3⟩.");
 }
 
 #[test]
 fn command_that_is_proposed_for_two_free_slots_is_not_listed_twice() {
-    let mut session = sandbox_after("propose L0 1 v1; elect L0; deliver all");
-    session.apply("propose L1 2 v3; propose L1 3 v3; elect L1; phase1 L1 A0 A1");
-    session.shows("Slots 2 and 3 are free.").does_not_show("v3 and v3");
+    let mut tui = sandbox_after("propose L0 1 v1; elect L0; deliver all");
+    tui.apply("propose L1 2 v3; propose L1 3 v3; elect L1; phase1 L1 A0 A1");
+    tui.shows("Slots 2 and 3 are free.").does_not_show("v3 and v3");
 }
 
 #[test]
 fn takeover_of_many_slots_counts_them() {
     let commands = "put k v; deliver all; ".repeat(9);
-    let mut session = sandbox_after(&format!("elect L0; deliver all; {commands}elect L1"));
-    session.apply("phase1 L1 A0 A1").shows("9 commands up to slot 9");
+    let mut tui = sandbox_after(&format!("elect L0; deliver all; {commands}elect L1"));
+    tui.apply("phase1 L1 A0 A1").shows("9 commands up to slot 9");
 }
 
 #[test]
 fn accepted_shows_five_pvalues_on_the_standard_screen() {
-    let session = sandbox_after(
+    let tui = sandbox_after(
         "elect L0; deliver all; put k a; deliver all; put k b; deliver all; \
          elect L1; deliver all; put k c; deliver all",
     );
-    let contents = Frame::of(&session).box_contents("A0".parse().unwrap());
+    let contents = Frame::of(&tui).box_contents("A0".parse().unwrap());
     assert_eq!(contents.matches('⟨').count(), 5, "{contents}");
 }
