@@ -64,7 +64,7 @@ fn true_differences(original: &RunTree, run: &RunTree, view: &ViewOptions) -> Ve
                 format!("Now {only} is chosen for slot {slot}."),
             ]),
             all => {
-                sentences.push(format!("Now {} are chosen for slot {slot}.", join_with_and(all)))
+                sentences.push(format!("Now {} are chosen for slot {slot}.", join_with_and(all)));
             }
         }
     }

@@ -205,7 +205,7 @@ impl Role for Leader {
                 }
             }
             Message::Adopted { ballot, ref pvalues, configuration } => {
-                self.route_adopted(ctx, ballot, pvalues, configuration, output)
+                self.route_adopted(ctx, ballot, pvalues, configuration, output);
             }
             Message::Preempted { ballot } => self.on_preempted(ctx, ballot, output),
             Message::P1b { ballot_num, ref accepted, gc_slot, to } => {

@@ -261,7 +261,7 @@ impl Clock {
                     self.arrivals.occupy_sender(envelope, self.now, &self.settings);
                 }
                 Event::Executed { process: ProcessId::Leader(leader), branch } => {
-                    self.detectors.observe_branch(*leader, branch, self.now, &self.settings)
+                    self.detectors.observe_branch(*leader, branch, self.now, &self.settings);
                 }
                 Event::Executed { .. } => {}
             }
