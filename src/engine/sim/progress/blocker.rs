@@ -3,7 +3,7 @@
 
 use itertools::{Itertools, iproduct};
 
-use super::outlook::Outlook;
+use super::possibilities::Possibilities;
 use crate::engine::protocol::{
     AcceptorId, Bug, Leader, LeaderId, OnLowerP2b, PValue, Phase, Quorum, Replica, ReplicaId, Slot,
 };
@@ -40,14 +40,14 @@ pub enum Blocker {
 
 impl Blocker {
     /// Returns `None` if every leader that may end up in charge can get a new command decided.
-    pub(super) fn find(outlook: &Outlook<'_>) -> Option<Self> {
-        let loss = outlook.loss_percent();
+    pub(super) fn find(possibilities: &Possibilities<'_>) -> Option<Self> {
+        let loss = possibilities.loss_percent();
         if loss == 100 {
             return Some(Self::Loss(100));
         }
-        let (able, blocked): (Vec<_>, Vec<_>) = outlook
+        let (able, blocked): (Vec<_>, Vec<_>) = possibilities
             .running_leaders()
-            .map(|leader| match check_leader(outlook, leader) {
+            .map(|leader| match check_leader(possibilities, leader) {
                 Ok(()) => Ok(leader),
                 Err(blocker) => Err((leader, blocker)),
             })
@@ -60,17 +60,18 @@ impl Blocker {
             return Some(closest.map_or(Self::NoLeader, |(_, blocker)| blocker));
         }
         let held_back = iproduct!(&able, &blocked)
-            .filter(|(leader, (rival, _))| outlook.world.can_reach(leader.id, rival.id))
+            .filter(|(leader, (rival, _))| possibilities.world.can_reach(leader.id, rival.id))
             .max_by_key(|(_, (rival, _))| rival.is_active_or_campaigning())
             .map(|(leader, (rival, why))| Self::HeldBack(leader.id, rival.id, why.clone().into()));
-        let rivals = iproduct!(&able, outlook.running_leaders())
+        let rivals = iproduct!(&able, possibilities.running_leaders())
             .find(|(leader, rival)| {
-                outlook.shares_acceptor(leader, rival) && !outlook.defers_to(rival, leader.id)
+                possibilities.shares_acceptor(leader, rival)
+                    && !possibilities.defers_to(rival, leader.id)
             })
             .map(|(leader, rival)| Self::Rivals(leader.id, rival.id));
-        let is_settled = || able.iter().any(|leader| outlook.stays_in_charge(leader));
+        let is_settled = || able.iter().any(|leader| possibilities.stays_in_charge(leader));
         let risk = held_back.or(rivals).filter(|_| !is_settled());
-        risk.or(lacks_rule_for_progress(outlook.world).then_some(Self::RuleOff))
+        risk.or(lacks_rule_for_progress(possibilities.world).then_some(Self::RuleOff))
             .or((loss > 0).then_some(Self::Loss(loss)))
     }
 
@@ -124,9 +125,9 @@ fn lacks_rule_for_progress(world: &World) -> bool {
 }
 
 /// Checks that `leader` could get a new command decided if it were in charge.
-fn check_leader(outlook: &Outlook<'_>, leader: &Leader) -> Result<(), Blocker> {
-    let world = outlook.world;
-    for &configuration in &outlook.configurations {
+fn check_leader(possibilities: &Possibilities<'_>, leader: &Leader) -> Result<(), Blocker> {
+    let world = possibilities.world;
+    for &configuration in &possibilities.configurations {
         let [promises, votes] =
             [Phase::One, Phase::Two].map(|it| world.reachable_quorum(leader.id, configuration, it));
         if !votes.is_reached() {
@@ -134,7 +135,7 @@ fn check_leader(outlook: &Outlook<'_>, leader: &Leader) -> Result<(), Blocker> {
         }
         // With flexible quorums, a leader can keep an office that nobody could win again.
         let is_adopted = leader.active_configurations().contains(&configuration);
-        if !(promises.is_reached() || is_adopted && outlook.stays_in_charge(leader)) {
+        if !(promises.is_reached() || is_adopted && possibilities.stays_in_charge(leader)) {
             return Err(Blocker::NoQuorum(leader.id, Phase::One, promises));
         }
     }
@@ -144,7 +145,9 @@ fn check_leader(outlook: &Outlook<'_>, leader: &Leader) -> Result<(), Blocker> {
         .map(|replica| check_replica(world, world.replica_state(replica)))
         .find_or_first(Result::is_ok)
         .unwrap_or(Err(Blocker::NoReplica(leader.id)))?;
-    outlook.open_proposals(leader).try_for_each(|pvalue| check_proposal(outlook, leader, pvalue))
+    possibilities
+        .open_proposals(leader)
+        .try_for_each(|pvalue| check_proposal(possibilities, leader, pvalue))
 }
 
 fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
@@ -164,8 +167,12 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
     Ok(())
 }
 
-fn check_proposal(outlook: &Outlook<'_>, leader: &Leader, pvalue: PValue) -> Result<(), Blocker> {
-    let world = outlook.world;
+fn check_proposal(
+    possibilities: &Possibilities<'_>,
+    leader: &Leader,
+    pvalue: PValue,
+) -> Result<(), Blocker> {
+    let world = possibilities.world;
     let (context, slot) = (world.context(), pvalue.slot);
     let configuration = leader.phase2_configuration(context, slot);
     let Some(configuration) = configuration else {
@@ -173,7 +180,7 @@ fn check_proposal(outlook: &Outlook<'_>, leader: &Leader, pvalue: PValue) -> Res
     };
     if leader.active
         && !leader.commanders.contains_key(&pvalue)
-        && !outlook.has_pending_report(leader)
+        && !possibilities.has_pending_report(leader)
     {
         return Err(Blocker::Abandoned(leader.id, slot));
     }

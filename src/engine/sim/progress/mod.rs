@@ -2,14 +2,14 @@
 //!
 //! "Left alone" means that the timers fire and the clients keep submitting, but nothing else fails
 //! and nothing is repaired. Two rules bound the answer. [`Blocker::find`] assumes the worst of every
-//! race, so if it finds nothing, the cluster can decide. [`Outlook::may_decide_new_command`] assumes
+//! race, so if it finds nothing, the cluster can decide. [`Possibilities::may_decide_new_command`] assumes
 //! the best, so if it sees no way, the cluster is stuck. In between, the verdict only names the risk.
 
 mod blocker;
-mod outlook;
+mod possibilities;
 
 pub use blocker::Blocker;
-use outlook::Outlook;
+use possibilities::Possibilities;
 
 use super::{Action, Clock, OptionChange, SetChange, State};
 use crate::engine::protocol::{Bug, Slot};
@@ -31,14 +31,14 @@ impl Progress {
     /// Returns the verdict on `state`. Without a `clock`, a leader never suspects a rival that
     /// answers its pings.
     pub fn of(state: &State, clock: Option<&Clock>) -> Self {
-        let outlook = Outlook::new(state, clock);
+        let possibilities = Possibilities::new(state, clock);
         // In an ordinary takeover, each leader starts at most one election.
         let elections = state.monitor.elections_in_a_row();
         let is_duel = elections > state.world.leaders().len();
-        match (Blocker::find(&outlook), outlook.first_open_slot()) {
+        match (Blocker::find(&possibilities), possibilities.first_open_slot()) {
             (None, _) => Self::CanDecide,
             (Some(Blocker::Rivals(..)), Some(slot)) if is_duel => Self::Duel(elections, slot),
-            (Some(blocker), _) if outlook.may_decide_new_command() => Self::AtRisk(blocker),
+            (Some(blocker), _) if possibilities.may_decide_new_command() => Self::AtRisk(blocker),
             (Some(blocker), _) => Self::Stuck(blocker),
         }
     }
@@ -46,7 +46,7 @@ impl Progress {
     /// Returns `true` if a leader may still decide a slot for which a process holds a proposal or a
     /// vote. That can happen even in a cluster that is stuck.
     pub fn may_finish_open_slot(state: &State, clock: Option<&Clock>) -> bool {
-        Outlook::new(state, clock).may_finish_open_slot()
+        Possibilities::new(state, clock).may_finish_open_slot()
     }
 
     /// Returns the blocker, unless it is only a matter of luck.
@@ -118,6 +118,6 @@ fn helps(state: &State, clock: Option<&Clock>, actions: &[Action]) -> bool {
             return false;
         }
     }
-    let blocker = Blocker::find(&Outlook::new(&state, clock));
+    let blocker = Blocker::find(&Possibilities::new(&state, clock));
     blocker.is_none_or(|it| it.is_matter_of_luck())
 }

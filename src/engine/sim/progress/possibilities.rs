@@ -9,7 +9,7 @@ use crate::engine::protocol::{
 use crate::engine::sim::{Clock, Envelope, History, State, World};
 
 /// A state, with the clock that drives its timers.
-pub(super) struct Outlook<'a> {
+pub(super) struct Possibilities<'a> {
     pub(super) world: &'a World,
     history: &'a History,
     clock: Option<&'a Clock>,
@@ -19,7 +19,7 @@ pub(super) struct Outlook<'a> {
     pub(super) configurations: Vec<Configuration>,
 }
 
-impl<'a> Outlook<'a> {
+impl<'a> Possibilities<'a> {
     pub(super) fn new(state: &'a State, clock: Option<&'a Clock>) -> Self {
         let (world, history) = (&state.world, state.history());
         let (context, replica) = (world.context(), world.most_advanced_replica());
@@ -81,7 +81,7 @@ impl<'a> Outlook<'a> {
 }
 
 // Who will be in charge.
-impl Outlook<'_> {
+impl Possibilities<'_> {
     /// Returns `true` if `leader` is active or in phase 1, and nothing will preempt it.
     pub(super) fn stays_in_charge(&self, leader: &Leader) -> bool {
         let is_threat = |rival| self.shares_acceptor(leader, rival) && self.may_run(rival);
@@ -144,7 +144,7 @@ impl Outlook<'_> {
 }
 
 // What can still be decided.
-impl<'a> Outlook<'a> {
+impl<'a> Possibilities<'a> {
     /// Returns `false` if no order of messages and timers leads to the decision of a command that
     /// is submitted from now on.
     pub(super) fn may_decide_new_command(&self) -> bool {
