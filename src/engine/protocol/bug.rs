@@ -1,4 +1,5 @@
-//! Deliberate bugs, each of which removes one rule of Paxos.
+//! Deliberate bugs, each of which removes one rule of Paxos. The user injects a bug to see why its
+//! rule is needed.
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, IntoStaticStr};
@@ -30,7 +31,7 @@ macro_rules! bugs {
             /// All bugs, in declaration order.
             pub const ALL: &[Self] = &[$(Self::$bug),+];
 
-            /// Returns the group that lists this bug, and says what it breaks.
+            /// Returns the group under which the bug menu lists this bug.
             pub const fn group(self) -> BugGroup {
                 match self { $(Self::$bug => BugGroup::$group),+ }
             }
@@ -56,13 +57,13 @@ macro_rules! bugs {
                 match self { $(Self::$bug => &[$(Invariant::$invariant),*]),+ }
             }
 
-            /// Returns the fields that this bug takes out of stable storage. A bug that has any
-            /// consists of nothing else.
+            /// Returns the fields that a crash erases because of this bug, although they should be
+            /// in stable storage. A bug that erases fields has no other effect.
             pub const fn volatile_fields(self) -> &'static [StableField] {
                 match self { $(Self::$bug => &[$($(StableField::$field),+)?]),+ }
             }
 
-            /// Returns the text of a scenario file, with captions, that ends in this bug's harm.
+            /// Returns the text of a scenario file whose run shows what goes wrong with this bug.
             pub const fn counterexample(self) -> &'static str {
                 match self {
                     $(Self::$bug => include_str!(concat!("../../../assets/counterexamples/", $file))),+
@@ -188,8 +189,8 @@ bugs! {
         violates: [AcceptsOnlyPromised],
         counterexample: "accept_lower.ron",
     }
-    // Agreement fails only together with state reduction, when a pvalue from the lower ballot then
-    // replaces the one from the higher.
+    // This bug breaks agreement only with the option `state_reduction`: the acceptor can still vote
+    // in its old, lower ballot, and that vote then replaces the vote in the higher ballot.
     AcceptNoRaise in Acceptors {
         title: "A vote doesn't raise ballot_num",
         help: "An acceptor accepts a higher ballot without adopting it.",
@@ -305,7 +306,8 @@ impl Bug {
     }
 }
 
-/// Bugs with a similar cause and the same harm, in menu order. It is displayed as a heading.
+/// Bugs with a similar cause and the same harm. A group is displayed as its heading in the bug
+/// menu, which lists the groups in this order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Display)]
 pub enum BugGroup {
     /// A crash erases state that Paxos relies on.

@@ -1,9 +1,10 @@
 //! Ordered collections for the variables that grow with the length of a run.
 //!
 //! Every state of a run is kept, and a step changes only a few entries. These collections clone in
-//! constant time, and a modified clone shares all other entries with the original. They wrap
-//! [`imbl`]'s collections, whose `Hash` omits the length: two adjacent maps would hash the same
-//! whichever of them holds an entry, and the model checker would merge distinct states.
+//! constant time, and a modified clone shares all other entries with the original.
+//!
+//! They wrap [`imbl`]'s collections, whose `Hash` omits the length. The pairs of sets `({1}, {})`
+//! and `({}, {1})` would hash the same, and the model checker would merge distinct states.
 
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
@@ -129,7 +130,7 @@ impl<T: Ord> SharedSet<T> {
 }
 
 impl<T: Ord + Clone> SharedSet<T> {
-    /// Adds `value`, and returns `true` if it is new. Otherwise no memory is unshared.
+    /// Adds `value`, and returns `true` if it is new. If it isn't, no shared memory is copied.
     pub fn insert(&mut self, value: T) -> bool {
         !self.0.contains(&value) && self.0.insert(value).is_none()
     }
@@ -175,7 +176,7 @@ impl<T: Ord + Hash> Hash for SharedSet<T> {
 
 impl<T: Ord> Ord for SharedSet<T> {
     fn cmp(&self, other: &Self) -> Ordering {
-        // Looking up a `p1b` in the network compares its set of pvalues with a clone of itself.
+        // A shortcut: looking up a `p1b` in the network compares its pvalues with their own clone.
         if self.0.ptr_eq(&other.0) {
             return Ordering::Equal;
         }
@@ -276,9 +277,9 @@ mod tests {
     #[test]
     fn hash_depends_on_which_collection_holds_an_element() {
         let hasher = RandomState::new();
-        let maps = (SharedMap::from_iter([(1, 1)]), SharedMap::<i32, i32>::new());
-        assert_ne!(hasher.hash_one(&maps), hasher.hash_one((&maps.1, &maps.0)));
-        let sets = (SharedSet::from_iter([1]), SharedSet::<i32>::new());
-        assert_ne!(hasher.hash_one(&sets), hasher.hash_one((&sets.1, &sets.0)));
+        let (map, empty) = (SharedMap::from_iter([(1, 1)]), SharedMap::<i32, i32>::new());
+        assert_ne!(hasher.hash_one((&map, &empty)), hasher.hash_one((&empty, &map)));
+        let (set, empty) = (SharedSet::from_iter([1]), SharedSet::<i32>::new());
+        assert_ne!(hasher.hash_one((&set, &empty)), hasher.hash_one((&empty, &set)));
     }
 }

@@ -7,8 +7,8 @@ use super::collections::SharedMap;
 use super::command_name::CommandName;
 use super::process_id::{AcceptorId, ClientId};
 
-/// The id of a command: its place in [`super::ProtocolContext::commands`], and its name. Each of
-/// them is unique in the run, and never changes. It is displayed as the name.
+/// The id of a command: its index in [`super::ProtocolContext::commands`], and its name. Both are
+/// unique in the run, and never change. The id is displayed as the name.
 ///
 /// It stands for the paper's pair `⟨κ, cid⟩`, in which `cid` is unique only for client `κ`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -94,7 +94,7 @@ pub enum Op {
 }
 
 impl Op {
-    /// Returns an operation that writes `value`, for when any key will do.
+    /// Returns `put k1 <value>`, for callers that don't care about the key.
     pub fn writing(value: String) -> Self {
         let key = "k1".to_owned();
         Self::Put { key, value }

@@ -5,17 +5,17 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// A name is stored in every copy of its command's id, so it has to be short.
+/// The maximum length of a name. It is small because every copy of a command's id holds the name.
 const MAX_BYTES: usize = 14;
 
 /// The word with which each [`Op`](super::Op) begins. None of them can name a command.
 pub const OPERATION_NAMES: [&str; 5] = ["put", "get", "append", "noop", "reconfigure"];
 
-/// The words to which assertions and exam questions give a meaning of their own.
+/// The keywords of lessons' assertions and of the questions put to the model checker.
 const KEYWORDS: [&str; 7] = ["none", "nothing", "null", "nil", "accepted", "and", "has"];
 
-/// The name by which the screen, the action language and files refer to a command: one short word.
-/// Its case matters.
+/// The name by which the screen, typed actions and files refer to a command: one short,
+/// case-sensitive word.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct CommandName([u8; MAX_BYTES]);
@@ -26,7 +26,7 @@ pub enum InvalidCommandName {
     /// It is empty, or contains a space or punctuation.
     #[error("a command's name is one word of letters and digits, such as `A` or `v1`")]
     NotAWord,
-    /// It doesn't fit.
+    /// It is longer than 14 bytes.
     #[error("a command's name can have at most {MAX_BYTES} bytes; use a short one, such as `v1`")]
     TooLong,
     /// It would be read as an operation, an acceptor, a server or a keyword.
@@ -38,7 +38,7 @@ impl CommandName {
     /// Sorts before every name.
     pub(super) const MIN: Self = Self([0; MAX_BYTES]);
 
-    /// Returns the name of a spreadsheet's column `index`: `A` for 0, then `B`, …, `Z`, `AA`, `AB`, …
+    /// Returns the name of a spreadsheet's column `index`: `A` for 0, then `B`, …, `Z`, `AA`, …
     pub(super) const fn letters(index: u32) -> Self {
         let Self(mut bytes) = match index {
             0..26 => Self::MIN,
@@ -59,11 +59,13 @@ impl CommandName {
     }
 }
 
-/// Returns `true` if `word` has a meaning of its own wherever a command's name can stand.
+/// Returns `true` if a parser would take `word` for something other than a command's name: an
+/// operation (`get`), a keyword (`none`), an acceptor (`A1`) or a server (`S1`).
 pub(super) fn is_reserved(word: &str) -> bool {
-    let mut reserved = OPERATION_NAMES.iter().chain(&KEYWORDS);
-    let acceptor = word.strip_prefix(['A', 'a', 'S', 's']).map(str::parse::<u8>);
-    reserved.any(|it| it.eq_ignore_ascii_case(word)) || matches!(acceptor, Some(Ok(_)))
+    let is_keyword =
+        OPERATION_NAMES.iter().chain(&KEYWORDS).any(|keyword| keyword.eq_ignore_ascii_case(word));
+    let machine_index = word.strip_prefix(['A', 'a', 'S', 's']).map(str::parse::<u8>);
+    is_keyword || matches!(machine_index, Some(Ok(_)))
 }
 
 impl FromStr for CommandName {

@@ -32,10 +32,10 @@ pub struct ProtocolContext {
     /// Every command requested so far, indexed by [`CommandId`], so that messages and process
     /// state can carry an id instead of the whole command.
     pub commands: imbl::Vector<Command>,
-    ids: imbl::OrdMap<CommandName, CommandId>,
-    /// The names that new commands get before any letter.
-    first_names: imbl::Vector<CommandName>,
-    /// The index of the first letter that is still free.
+    ids_by_name: imbl::OrdMap<CommandName, CommandId>,
+    /// The names to give to new commands before falling back on the letters `A`, `B`, …
+    preferred_names: imbl::Vector<CommandName>,
+    /// The index of the first letter that is still free: 0 for `A`, 26 for `AA`.
     next_letter: u32,
     reconfigurations: Vec<CommandId>,
 }
@@ -47,29 +47,30 @@ impl ProtocolContext {
             cluster,
             options,
             commands: imbl::Vector::new(),
-            ids: imbl::OrdMap::new(),
-            first_names: imbl::Vector::new(),
+            ids_by_name: imbl::OrdMap::new(),
+            preferred_names: imbl::Vector::new(),
             next_letter: 0,
             reconfigurations: Vec::new(),
         }
     }
 
-    /// Makes `names` the first of the [unused names](Self::unused_names).
+    /// Makes new commands take `names`, in order, before the letters `A`, `B`, …
     #[must_use]
     pub fn with_first_names(self, names: &[CommandName]) -> Self {
-        let first_names = names.into();
-        Self { first_names, ..self }
+        let preferred_names = names.into();
+        Self { preferred_names, ..self }
     }
 
-    /// Registers `command` under the first of the [unused names](Self::unused_names), and returns its id.
+    /// Registers `command` under the first of the [unused names](Self::unused_names), and returns
+    /// its id.
     pub fn add_command(&mut self, command: Command) -> CommandId {
         let letter = CommandName::letters(self.next_letter);
         let name = self.unused_names().next().unwrap_or(letter);
         self.insert_command(name, command)
     }
 
-    /// Returns the id of the command called `name`. If there is none, registers a command of the
-    /// first client that has this name, and writes it as its value.
+    /// Returns the id of the command called `name`. If there is none, registers `put k1 <name>`
+    /// under that name, as a command of the first client.
     pub fn find_or_add_command(&mut self, name: CommandName) -> CommandId {
         if let Some(id) = self.command_named(name) {
             return id;
@@ -86,42 +87,46 @@ impl ProtocolContext {
             self.reconfigurations.push(id);
         }
         self.commands.push_back(command);
-        self.ids.insert(name, id);
+        self.ids_by_name.insert(name, id);
         while !self.is_free(CommandName::letters(self.next_letter)) {
             self.next_letter += 1;
         }
         id
     }
 
-    /// Returns the names that the next commands get unless they are given others: what is left of
-    /// the first names, and then the letters that are not in use.
+    /// Returns the default names of the next commands: the unused
+    /// [preferred names](Self::with_preferred_names), and then the unused letters.
     pub fn unused_names(&self) -> impl Iterator<Item = CommandName> {
         let letters = (self.next_letter..).map(CommandName::letters);
-        let names = self.first_names.iter().copied().chain(letters);
-        names.filter(|&name| self.is_free(name)).unique()
+        self.preferred_names
+            .iter()
+            .copied()
+            .chain(letters)
+            .filter(|&name| self.is_free(name))
+            .unique()
     }
 
     fn is_free(&self, name: CommandName) -> bool {
-        !self.ids.contains_key(&name) && !is_reserved(name.as_str())
+        !self.ids_by_name.contains_key(&name) && !is_reserved(name.as_str())
     }
 
     /// Returns the id of the command that has exactly this name, if there is one.
     pub fn command_named(&self, name: CommandName) -> Option<CommandId> {
-        self.ids.get(&name).copied()
+        self.ids_by_name.get(&name).copied()
     }
 
     /// Returns the ids of all commands, in the order of their names.
     pub fn command_ids(&self) -> impl Iterator<Item = CommandId> {
-        self.ids.values().copied()
+        self.ids_by_name.values().copied()
     }
 
-    /// Returns those of the commands that are reconfigurations, in the order of their requests.
+    /// Returns the reconfiguration commands, in the order in which they were requested.
     pub fn reconfigurations(&self) -> &[CommandId] {
         &self.reconfigurations
     }
 
-    /// Returns `true` if any of the commands is a reconfiguration. Until one is, every slot belongs
-    /// to the initial configuration, and no process has to keep track of that.
+    /// Returns `true` if a reconfiguration has been requested. Until then, every slot belongs to
+    /// the initial configuration, so no process has to keep track of configurations.
     pub const fn has_reconfiguration(&self) -> bool {
         !self.reconfigurations.is_empty()
     }
@@ -166,8 +171,8 @@ impl ProtocolContext {
         }
     }
 
-    /// `⟨slot_in − WINDOW, ⟨·, ·, op⟩⟩ ∈ decisions ∧ isreconfig(op)`: returns the configuration that
-    /// `command` installs when it is decided in `slot`, if it is a reconfiguration.
+    /// `⟨slot_in − WINDOW, ⟨·, ·, op⟩⟩ ∈ decisions ∧ isreconfig(op)`: returns the configuration
+    /// that `command` installs when it is decided in `slot`, if it is a reconfiguration.
     pub(crate) fn configuration_installed_by(
         &self,
         slot: Slot,
@@ -186,17 +191,17 @@ impl ProtocolContext {
         !self.options.has_any_bug() && self.quorums_intersect()
     }
 
-    /// Returns `true` if every phase 1 quorum shares an acceptor with every phase 2 quorum, which is
-    /// all that safety needs. With quorums other than majorities, all configurations have the size
-    /// of the first.
+    /// Returns `true` if every phase 1 quorum shares an acceptor with every phase 2 quorum, which
+    /// is all that safety needs. Checking the initial configuration is enough: if an option sets a
+    /// quorum size, no reconfiguration may change the number of acceptors.
     pub fn quorums_intersect(&self) -> bool {
         let size = |phase| self.quorum(phase, Configuration::Initial).size();
         size(Phase::One) + size(Phase::Two) > usize::from(self.cluster.acceptors)
     }
 }
 
-// The parameters that a bug can change. These bugs are not interceptors, because the schedulers and
-// the screens need the same values as the handlers.
+// The parameters that a bug can change. Most bugs wrap a handler (see `interceptors.rs`), but these
+// can't, because the schedulers and the screens must see the same values as the handlers.
 impl ProtocolContext {
     /// Returns the quorum that a leader actually waits for, which a bug can make differ from
     /// [`Self::quorum`].
@@ -213,7 +218,8 @@ impl ProtocolContext {
         Quorum::new(quorum.members(), size)
     }
 
-    /// Returns the ballot that a leader actually uses if it picks `ballot`. A bug can drop its id.
+    /// Returns the ballot that a leader actually uses if it picks `ballot`. With
+    /// [`Bug::NoTiebreak`], every ballot has the id of leader 0.
     pub fn effective_ballot(&self, ballot: Ballot) -> Ballot {
         if self.options.has_bug(Bug::NoTiebreak) {
             return Ballot { leader: LeaderId(0), ..ballot };
@@ -296,7 +302,7 @@ impl Cluster {
     /// Returns the highest slot that a majority of the replicas has reached, given the `slot_outs`
     /// of some of them, or slot 0 if those are too few.
     ///
-    /// Section 4.2 waits for `f + 1` replicas. That is a majority of `2f + 1`, and both of two.
+    /// Section 4.2 waits for `f + 1` of `2f + 1` replicas. With only two, a majority is both.
     pub fn majority_slot_out(&self, slot_outs: impl Iterator<Item = Slot>) -> Slot {
         let mut slot_outs: Vec<Slot> = slot_outs.collect();
         slot_outs.sort_unstable();

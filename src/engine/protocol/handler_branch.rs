@@ -1,4 +1,5 @@
-//! A trace of the path that a handler took.
+//! The trace that handlers leave for observers. A *branch* is one case in a handler, such as "the
+//! acceptor rejects the `p1a`".
 
 use strum::{IntoStaticStr, VariantNames};
 
@@ -14,8 +15,8 @@ macro_rules! define_handler_branch {
         /// A branch of a handler that ran.
         ///
         /// Observers use these records to check invariants and to explain a step. A record says
-        /// which way a handler went, but not why: a bug may have shown it false values. The true
-        /// ones are in the delivered message and in the state before the step.
+        /// which way a handler went, but not why: a bug may have falsified the handler's input. The
+        /// true values are in the delivered message and in the state before the step.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum HandlerBranch {
             $(#[doc = concat!("See [`", stringify!($branch), "`].")] $role($branch)),*
@@ -80,17 +81,17 @@ pub enum ReplicaBranch {
         /// The requested command.
         command: CommandId,
     },
-    /// A replica that answers repeated requests ignores one whose command it is proposing.
+    /// A replica ignores a repeated request for a command that it is still proposing.
     RequestAlreadyProposed {
         /// The command.
         command: CommandId,
     },
-    /// A replica answers a repeated request from its stored results.
+    /// A replica responds to a repeated request from its stored results.
     RequestAlreadyPerformed {
         /// The requested command.
         command: CommandId,
     },
-    /// A replica answers a `get` from its own state. Only a bug does this.
+    /// A replica responds to a `get` from its own state. Only a bug does this.
     LocalRead {
         /// The requested command.
         command: CommandId,
@@ -222,8 +223,8 @@ pub enum LeaderBranch {
         /// The configuration that had already adopted the ballot.
         configuration: Configuration,
     },
-    /// A leader ignores an adoption by a further configuration, because it has been preempted
-    /// since it became active.
+    /// A leader ignores that another configuration has adopted its ballot, because the leader has
+    /// been preempted since it became active.
     AdoptedAfterSteppingDown,
     /// A leader becomes passive because of a higher ballot.
     Preempted {
@@ -244,7 +245,7 @@ pub enum LeaderBranch {
     Learn {
         /// The slot in question.
         slot: Slot,
-        /// The command that one of its commanders decided, which it sends back.
+        /// The decision, if one of the leader's commanders reached it. The leader sends it back.
         known: Option<CommandId>,
     },
     /// An idle leader does not reply to a ping.
@@ -255,7 +256,7 @@ pub enum LeaderBranch {
     PongReceived {
         /// The ballot in the pong.
         ballot: Ballot,
-        /// The ballot of the leader that it monitors now, if any.
+        /// The ballot of the rival that the pong's receiver monitors now, if any.
         rival: Option<Ballot>,
     },
 }
@@ -360,7 +361,7 @@ pub enum AcceptorBranch {
 pub enum CollectionBranch {
     /// A replica tells the leaders its new `slot_out`.
     ProgressSent,
-    /// A leader learns how far a replica has got.
+    /// A leader learns a replica's `slot_out`.
     ProgressReceived {
         /// The replica.
         from: ReplicaId,
@@ -376,7 +377,7 @@ pub enum CollectionBranch {
         /// The ignored command.
         command: CommandId,
     },
-    /// An acceptor is told to collect, which may be news to it or not.
+    /// An acceptor receives a `collect`, possibly for slots that it has already collected.
     CollectReceived {
         /// The slot in the message.
         gc_slot: Slot,

@@ -1,4 +1,4 @@
-//! The code of the deliberate [`Bug`]s. The roles know nothing about it.
+//! The implementation of the deliberate [`Bug`]s, kept apart so that the roles stay correct.
 //!
 //! An *interceptor* is a function, named after its bug, that stands between the network and the
 //! correct handler. It can tamper with the message or the state, call [`Delivery::proceed`], and
@@ -16,7 +16,7 @@ use super::{
 type Interceptor<R> = fn(&mut R, &mut Delivery<'_>);
 
 /// Where a bug is implemented.
-enum Code {
+enum Implementation {
     Acceptor(Interceptor<Acceptor>),
     Leader(Interceptor<Leader>),
     Replica(Interceptor<Replica>),
@@ -24,30 +24,30 @@ enum Code {
     Parameter,
 }
 
-fn code_of(bug: Bug) -> Code {
+fn implementation_of(bug: Bug) -> Implementation {
     match bug {
-        Bug::HideAccepted => Code::Acceptor(hide_accepted),
-        Bug::HideGcSlot => Code::Acceptor(hide_gc_slot),
-        Bug::PromiseForgets => Code::Acceptor(promise_forgets),
-        Bug::RestampVotes => Code::Acceptor(restamp_votes),
-        Bug::AdoptLower => Code::Acceptor(adopt_lower),
-        Bug::AcceptLower => Code::Acceptor(accept_lower),
-        Bug::AcceptNoRaise => Code::Acceptor(accept_no_raise),
-        Bug::KeepFirstAccepted => Code::Acceptor(keep_first_accepted),
-        Bug::IgnorePvalues => Code::Leader(ignore_pvalues),
-        Bug::PreferOwnProposal => Code::Leader(prefer_own_proposal),
-        Bug::PmaxLowest => Code::Leader(pmax_lowest),
-        Bug::NoTiebreak => Code::Leader(no_tiebreak),
-        Bug::OverwriteProposal => Code::Leader(overwrite_proposal),
-        Bug::PmaxFirst => Code::Leader(pmax_first),
-        Bug::NewestLog => Code::Leader(newest_log),
-        Bug::StaleP1b => Code::Leader(stale_p1b),
-        Bug::RejectionIsVote => Code::Leader(rejection_is_vote),
-        Bug::CountDuplicates => Code::Leader(count_duplicates),
-        Bug::StaleP2b => Code::Leader(stale_p2b),
-        Bug::NoDedup => Code::Replica(no_dedup),
-        Bug::LocalReads => Code::Replica(local_reads),
-        Bug::NoRepropose => Code::Replica(no_repropose),
+        Bug::HideAccepted => Implementation::Acceptor(hide_accepted),
+        Bug::HideGcSlot => Implementation::Acceptor(hide_gc_slot),
+        Bug::PromiseForgets => Implementation::Acceptor(promise_forgets),
+        Bug::RestampVotes => Implementation::Acceptor(restamp_votes),
+        Bug::AdoptLower => Implementation::Acceptor(adopt_lower),
+        Bug::AcceptLower => Implementation::Acceptor(accept_lower),
+        Bug::AcceptNoRaise => Implementation::Acceptor(accept_no_raise),
+        Bug::KeepFirstAccepted => Implementation::Acceptor(keep_first_accepted),
+        Bug::IgnorePvalues => Implementation::Leader(ignore_pvalues),
+        Bug::PreferOwnProposal => Implementation::Leader(prefer_own_proposal),
+        Bug::PmaxLowest => Implementation::Leader(pmax_lowest),
+        Bug::NoTiebreak => Implementation::Leader(no_tiebreak),
+        Bug::OverwriteProposal => Implementation::Leader(overwrite_proposal),
+        Bug::PmaxFirst => Implementation::Leader(pmax_first),
+        Bug::NewestLog => Implementation::Leader(newest_log),
+        Bug::StaleP1b => Implementation::Leader(stale_p1b),
+        Bug::RejectionIsVote => Implementation::Leader(rejection_is_vote),
+        Bug::CountDuplicates => Implementation::Leader(count_duplicates),
+        Bug::StaleP2b => Implementation::Leader(stale_p2b),
+        Bug::NoDedup => Implementation::Replica(no_dedup),
+        Bug::LocalReads => Implementation::Replica(local_reads),
+        Bug::NoRepropose => Implementation::Replica(no_repropose),
         Bug::Amnesia
         | Bug::ForgetAccepted
         | Bug::ForgetBallot
@@ -56,7 +56,7 @@ fn code_of(bug: Bug) -> Code {
         | Bug::CommanderQuorum1
         | Bug::HalfQuorum
         | Bug::OldQuorumSize
-        | Bug::ReconfigureAtOnce => Code::Parameter,
+        | Bug::ReconfigureAtOnce => Implementation::Parameter,
     }
 }
 
@@ -81,18 +81,18 @@ pub(crate) trait Injectable: Role {
             from,
             message: message.clone(),
             output,
-            remaining: ctx.options.bugs.iter(),
+            remaining_bugs: ctx.options.bugs.iter(),
         };
         delivery.proceed(self);
     }
 }
 
-/// Implements [`Injectable`] for the roles that [`Code`] has a variant for.
+/// Implements [`Injectable`] for the roles that [`Implementation`] has a variant for.
 macro_rules! injectable {
     ($($role:ident),+) => {$(
         impl Injectable for $role {
             fn interceptor(bug: Bug) -> Option<Interceptor<Self>> {
-                let Code::$role(interceptor) = code_of(bug) else {
+                let Implementation::$role(interceptor) = implementation_of(bug) else {
                     return None;
                 };
                 Some(interceptor)
@@ -116,20 +116,20 @@ pub(crate) struct Delivery<'a> {
     message: Message,
     output: &'a mut HandlerOutput,
     /// The enabled bugs that the message has yet to pass.
-    remaining: btree_set::Iter<'a, Bug>,
+    remaining_bugs: btree_set::Iter<'a, Bug>,
 }
 
 impl Delivery<'_> {
     /// Passes the message to the next enabled bug or, if there is none, to the correct handler.
     fn proceed<R: Injectable>(&mut self, role: &mut R) {
-        match self.remaining.find_map(|&bug| R::interceptor(bug)) {
+        match self.remaining_bugs.find_map(|&bug| R::interceptor(bug)) {
             Some(intercept) => intercept(role, self),
             None => role.handle(self.ctx, self.from, &self.message, self.output),
         }
     }
 }
 
-/// Forgets `ballot_num` before a `p1a` with a lower ballot, so that it looks higher.
+/// Forgets `ballot_num` before a `p1a` with a lower ballot, so that the handler adopts that ballot.
 fn adopt_lower(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     if let Message::P1a { ballot } = delivery.message
         && Some(ballot) < acceptor.ballot_num
@@ -150,7 +150,7 @@ fn promise_forgets(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
 }
 
 /// After a promise, moves each slot's latest vote to the promised ballot, as if one variable held
-/// both ballots. This `p1b` is still correct, but the next one is not.
+/// both the promised and the accepted ballot. This `p1b` is still correct, but the next is not.
 fn restamp_votes(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     let promised = acceptor.ballot_num;
     delivery.proceed(acceptor);
@@ -189,7 +189,7 @@ fn keep_first_accepted(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     delivery.proceed(acceptor);
 }
 
-/// Handles a `p2a` from a lower ballot as if that were the adopted one.
+/// Handles a `p2a` from a lower ballot as if the acceptor had adopted that ballot.
 fn accept_lower(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     match delivery.message {
         Message::P2a { pvalue } if Some(pvalue.ballot) < acceptor.ballot_num => {
@@ -199,7 +199,7 @@ fn accept_lower(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     }
 }
 
-/// Handles a `p2a` from a higher ballot as if that were the adopted one.
+/// Handles a `p2a` from a higher ballot as if the acceptor had adopted that ballot.
 fn accept_no_raise(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     match delivery.message {
         Message::P2a { pvalue } if Some(pvalue.ballot) > acceptor.ballot_num => {
@@ -217,16 +217,17 @@ fn proceed_as_if_adopted(ballot: Ballot, acceptor: &mut Acceptor, delivery: &mut
 
 /// Turns a reply to an earlier scout into a promise for the newest one.
 fn stale_p1b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
-    if let Message::P1b { ballot_num, to, .. } = &mut delivery.message
+    if let Message::P1b { ballot_num, to: request, .. } = &mut delivery.message
         && let Some((&newest, _)) = leader.scouts.last_key_value()
         && *ballot_num <= Some(newest)
     {
-        (*ballot_num, *to) = (Some(newest), newest);
+        (*ballot_num, *request) = (Some(newest), newest);
     }
     delivery.proceed(leader);
 }
 
-/// Keeps either the new report or the earlier one, whichever contains the highest ballot.
+/// Keeps either the pvalues of this `p1b` or those that the scout already has, whichever set
+/// contains the highest ballot.
 fn newest_log(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     let highest_ballot = |log: &SharedSet<PValue>| log.iter().map(|pvalue| pvalue.ballot).max();
     if let Some((scout, report)) = scout_and_report(leader, delivery) {
@@ -239,7 +240,7 @@ fn newest_log(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     delivery.proceed(leader);
 }
 
-/// Cuts a report down to the first pvalue of each slot that the scout has not yet heard of.
+/// Keeps only the first pvalue of each slot in a `p1b`, and none if the scout has one for the slot.
 fn pmax_first(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     if let Some((scout, report)) = scout_and_report(leader, delivery) {
         *report = pmin(report);
@@ -253,31 +254,33 @@ fn scout_and_report<'a>(
     leader: &'a mut Leader,
     delivery: &'a mut Delivery<'_>,
 ) -> Option<(&'a mut Scout, &'a mut SharedSet<PValue>)> {
-    let (Message::P1b { ballot_num, accepted, to, .. }, ProcessId::Acceptor(from)) =
+    let (Message::P1b { ballot_num, accepted, to: request, .. }, ProcessId::Acceptor(from)) =
         (&mut delivery.message, delivery.from)
     else {
         return None;
     };
-    let scout = leader.scouts.get_mut(to)?;
+    let scout = leader.scouts.get_mut(request)?;
     let asked = delivery.ctx.acceptors_of(scout.configuration);
-    let counts = *ballot_num == Some(*to) && asked.contains(from);
+    let counts = *ballot_num == Some(*request) && asked.contains(from);
     counts.then_some((scout, accepted))
 }
 
-/// Redirects a `p2b` to a commander with its slot and `ballot_num`, whichever `p2a` it answers.
+/// Redirects a `p2b` to the commander that matches its slot and `ballot_num`, even if it is the
+/// reply to another commander's `p2a`.
 fn stale_p2b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
-    if let Message::P2b { ballot_num, to } = &mut delivery.message {
-        let is_match = |other: &PValue| other.slot == to.slot && Some(other.ballot) == *ballot_num;
+    if let Message::P2b { ballot_num, to: request } = &mut delivery.message {
+        let is_match =
+            |other: &PValue| other.slot == request.slot && Some(other.ballot) == *ballot_num;
         let matching = leader.commanders.keys().copied().find(is_match);
-        *to = matching.unwrap_or(*to);
+        *request = matching.unwrap_or(*request);
     }
     delivery.proceed(leader);
 }
 
 /// Replaces the ballot in every `p2b` with the commander's own.
 fn rejection_is_vote(leader: &mut Leader, delivery: &mut Delivery<'_>) {
-    if let Message::P2b { ballot_num, to } = &mut delivery.message {
-        *ballot_num = Some(to.ballot);
+    if let Message::P2b { ballot_num, to: request } = &mut delivery.message {
+        *ballot_num = Some(request.ballot);
     }
     delivery.proceed(leader);
 }
@@ -286,8 +289,10 @@ fn rejection_is_vote(leader: &mut Leader, delivery: &mut Delivery<'_>) {
 fn count_duplicates(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     let ctx = delivery.ctx;
     let quorum = match &delivery.message {
-        Message::P1b { to, .. } => leader.scouts.get(to).map(|scout| scout.quorum(ctx)),
-        Message::P2b { to, .. } => leader.commanders.get(to).map(|it| it.quorum(ctx)),
+        Message::P1b { to: ballot, .. } => leader.scouts.get(ballot).map(|scout| scout.quorum(ctx)),
+        Message::P2b { to: pvalue, .. } => {
+            leader.commanders.get(pvalue).map(|commander| commander.quorum(ctx))
+        }
         _ => None,
     };
     if let Some(quorum) = quorum
@@ -365,7 +370,8 @@ fn pmin(pvalues: &SharedSet<PValue>) -> SharedSet<PValue> {
     pvalues.iter().filter_map(lowest).copied().collect()
 }
 
-/// Forgets the proposals for the slots that a decision makes ready, so that none is seen to lose.
+/// Forgets the proposals for the slots that the replica is about to perform, so that the handler
+/// can't notice that a proposal has lost its slot.
 fn no_repropose(replica: &mut Replica, delivery: &mut Delivery<'_>) {
     if let Message::Decision { slot: decided, .. } = delivery.message {
         let mut slot = replica.slot_out;
@@ -377,7 +383,8 @@ fn no_repropose(replica: &mut Replica, delivery: &mut Delivery<'_>) {
     delivery.proceed(replica);
 }
 
-/// Undoes the executions of a decision, and repeats them with the skipped duplicates in between.
+/// Lets the handler run, undoes the commands that it has performed, and performs them again, this
+/// time including the duplicates that it skipped.
 fn no_dedup(replica: &mut Replica, delivery: &mut Delivery<'_>) {
     let Message::Decision { .. } = delivery.message else {
         return delivery.proceed(replica);
@@ -402,7 +409,7 @@ fn no_dedup(replica: &mut Replica, delivery: &mut Delivery<'_>) {
     }
 }
 
-/// Answers a `get` at once, although the replica may not have learned the latest writes.
+/// Responds to a `get` at once, although the replica may not have learned the latest writes.
 fn local_reads(replica: &mut Replica, delivery: &mut Delivery<'_>) {
     if let Message::Request { command } = delivery.message
         && let Some(read) = delivery.ctx.command(command)

@@ -13,8 +13,8 @@ macro_rules! invariants {
             /// All invariants, in the order of their codes.
             pub const ALL: [Self; [$($code),+].len()] = [$(Self::$variant),+];
 
-            /// Returns the code. Those with R, A and C are the paper's, and those with D are
-            /// derived from them.
+            /// Returns the code, such as `A1`. Codes with R, A and C are the paper's. Codes with D
+            /// stand for invariants that we have derived from the paper's.
             pub const fn code(self) -> &'static str {
                 match self { $(Self::$variant => $code),+ }
             }

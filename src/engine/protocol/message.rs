@@ -11,7 +11,8 @@ use super::configuration::Configuration;
 /// A protocol message. The sender and recipient are not part of it.
 ///
 /// Scouts and commanders have no addresses of their own here, so `p1b` and `p2b` have a field that
-/// the paper's do not: `to` echoes the request, and identifies the scout or commander that sent it.
+/// the paper's do not: `request` echoes the `p1a` or `p2a`, which identifies the scout or
+/// commander.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, EnumDiscriminants)]
 #[strum_discriminants(
     name(MessageKind),
@@ -43,7 +44,7 @@ pub enum Message {
         /// The configuration that decides the slot. In the paper, the recipient implies it.
         configuration: Configuration,
     },
-    /// From a commander, or a process answering `learn`, to a replica: a slot has been decided.
+    /// From a commander, or a process replying to `learn`, to a replica: a slot has been decided.
     Decision {
         /// The decided slot.
         slot: Slot,
@@ -70,7 +71,7 @@ pub enum Message {
         /// The scout's ballot.
         ballot: Ballot,
     },
-    /// From an acceptor to a scout: a promise if `ballot_num` is `to`, otherwise a rejection.
+    /// From an acceptor to a scout: a promise if `ballot_num` is `request`, otherwise a rejection.
     P1b {
         /// The acceptor's ballot after handling the `p1a`.
         ballot_num: Option<Ballot>,
@@ -86,8 +87,8 @@ pub enum Message {
         /// The commander's pvalue.
         pvalue: PValue,
     },
-    /// From an acceptor to a commander: a vote if `ballot_num` is the ballot of `to`, otherwise a
-    /// rejection.
+    /// From an acceptor to a commander: a vote if `ballot_num` is the ballot of `request`,
+    /// otherwise a rejection.
     P2b {
         /// The acceptor's ballot after handling the `p2a`.
         ballot_num: Option<Ballot>,
@@ -193,7 +194,7 @@ impl Message {
         }
     }
 
-    /// Returns the request that the message makes or answers, if it belongs to phase 1 or phase 2.
+    /// Returns the request that the message makes or replies to, if it belongs to phase 1 or 2.
     pub const fn phase_request(&self) -> Option<PhaseRequest> {
         match *self {
             Self::P1a { ballot } | Self::P1b { to: ballot, .. } => Some(PhaseRequest::P1a(ballot)),
@@ -206,8 +207,8 @@ impl Message {
     /// this is the ballot of the request, even if the reply is a rejection.
     pub const fn request_ballot(&self) -> Option<Ballot> {
         match self {
-            Self::P1b { to, .. } => Some(*to),
-            Self::P2b { to, .. } => Some(to.ballot),
+            Self::P1b { to: ballot, .. } => Some(*ballot),
+            Self::P2b { to: pvalue, .. } => Some(pvalue.ballot),
             Self::Preempted { .. } => None,
             _ => self.ballot(),
         }

@@ -1,5 +1,6 @@
 //! The protocol of *Paxos Made Moderately Complex* (van Renesse and Altınbüken, ACM Computing
-//! Surveys 47(3), 2015), as deterministic message handlers.
+//! Surveys 47(3), 2015), as deterministic message handlers. Our comments call it "the paper" or
+//! PMMC, and refer to its sections and figures by number.
 //!
 //! # Why Paxos is safe
 //!
@@ -12,9 +13,9 @@
 //! 1. An acceptor that has adopted a ballot never again votes in a lower one.
 //! 2. Before it asks for votes, a leader has a majority adopt its ballot (phase 1, messages p1a and
 //!    p1b). Each of those acceptors reports the votes that it has cast.
-//! 3. In each ballot, the leader asks for votes for only one command per slot (phase 2, messages p2a
-//!    and p2b). If votes were reported for the slot, it must use the command of the vote with the
-//!    highest ballot (`pmax`). Otherwise it may use any command.
+//! 3. In each ballot, the leader asks for votes for only one command per slot (phase 2, messages
+//!    p2a and p2b). If votes were reported for the slot, it must use the command of the vote with
+//!    the highest ballot (`pmax`). Otherwise it may use any command.
 //!
 //! Suppose that a majority votes for `c` in ballot `b`, and take the next higher ballot that asks
 //! for votes in that slot. Any two majorities overlap, so some acceptor both votes for `c` in `b`
@@ -24,9 +25,9 @@
 //! are for `c`.
 //!
 //! This argument needs no timing, so messages may be lost, delayed or duplicated. It does need
-//! acceptors to remember their ballot and their votes, and leaders never to use a ballot twice, even
-//! after a crash. It doesn't promise that anything is ever chosen: two leaders can preempt each
-//! other forever.
+//! acceptors to remember their ballot and their votes, and leaders never to use a ballot twice,
+//! even after a crash. It doesn't promise that anything is ever chosen: two leaders can preempt
+//! each other forever.
 //!
 //! # The code
 //!
@@ -40,20 +41,20 @@
 //! | [`Leader`]    | Figure 7  |            |
 //!
 //! Each role is a plain struct with the paper's variables. Its handlers ([`Role::handle`]) take a
-//! read-only [`ProtocolContext`] and one [`Message`], update the struct, and append to [`HandlerOutput`]
-//! the messages to send and the [`HandlerBranch`]es taken. There is no network, clock or randomness
-//! here; the caller decides which message is delivered next. Scouts and commanders are part of
-//! their leader, which passes them their replies.
+//! read-only [`ProtocolContext`] and one [`Message`], update the struct, and append to
+//! [`HandlerOutput`] the messages to send and the [`HandlerBranch`]es taken. There is no network,
+//! clock or randomness here; the caller decides which message is delivered next. Scouts and
+//! commanders are part of their leader, which passes them their replies.
 //!
-//! Each of the five figures has a file, which begins with the role's state and the figure's handlers.
-//! Their comments quote the paper, and point out where the code departs from it. The rest of the
-//! file is what the paper leaves to prose or to the reader, such as retransmission, failure detection
-//! and garbage collection. That is more than half of `replica.rs` and of `leader.rs`. The leader's
-//! part in reconfiguration is in `leader/reconfiguration.rs`.
+//! Each of the five figures has a file, which begins with the role's state and the figure's
+//! handlers. Their comments quote the paper, and point out where the code departs from it. The rest
+//! of the file is what the paper leaves to prose or to the reader, such as retransmission, failure
+//! detection and garbage collection. That is more than half of `replica.rs` and of `leader.rs`. The
+//! leader's part in reconfiguration is in `leader/reconfiguration.rs`.
 //!
 //! [`ProtocolOptions`] selects between variants of the protocol and can enable deliberate [`Bug`]s.
-//! The handlers are always correct: a bug wraps one from outside, in `interceptors.rs`, or changes a
-//! parameter. [`Role::handle`] therefore bypasses most bugs; run them in the simulator.
+//! The handlers are always correct: a bug wraps a handler from outside, in `interceptors.rs`, or
+//! changes a parameter. [`Role::handle`] therefore bypasses most bugs; run them in the simulator.
 //!
 //! Invariants with a `D` (derived) code are not numbered in the paper, but follow from it.
 

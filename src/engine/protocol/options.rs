@@ -1,9 +1,10 @@
 //! Protocol options: the points on which published versions differ, quorum sizes, stable storage
 //! and deliberate bugs.
 //!
-//! The doc comments in the two macros below are also the help that users see. `paxoscope formats`
-//! is generated from these declarations, as are the options menu and the `option` action for options
-//! with named values. A number or a set needs a variant of its own in `OptionChange`.
+//! The doc comments inside `options!` and `choices!` are also the help that users see, for example
+//! in `paxoscope formats`. An option with named values automatically appears in the options menu
+//! and the `option` action. To change a number or a set during a run, add a variant to
+//! [`OptionChange`](crate::engine::sim::OptionChange).
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -37,8 +38,8 @@ options! {
     phase2_quorum: Option<u32> = None, is_fixed: true;
     /// Whether an acceptor keeps only its last accepted pvalue in each slot (section 4.1).
     state_reduction: bool = false;
-    /// Whether leaders and acceptors discard the slots that a majority of the replicas has performed
-    /// (section 4.2).
+    /// Whether leaders and acceptors discard the slots that a majority of the replicas has
+    /// performed (section 4.2).
     garbage_collection: bool = false;
     /// The fields in stable storage, which survive a crash.
     stable: BTreeSet<StableField> = StableField::REQUIRED.into();
@@ -109,7 +110,8 @@ impl ProtocolOptions {
         self.bugs.contains(&bug)
     }
 
-    /// Returns `true` if a bug is enabled, or a field that Paxos needs is missing from stable storage.
+    /// Returns `true` if a bug is enabled, or a field that Paxos needs is missing from stable
+    /// storage.
     pub fn has_any_bug(&self) -> bool {
         !self.bugs.is_empty() || self.missing_stable_fields().next().is_some()
     }
@@ -122,8 +124,7 @@ impl ProtocolOptions {
 
     /// Returns the fields that correct Paxos keeps in stable storage, but [`Self::stable`] lacks.
     pub fn missing_stable_fields(&self) -> impl Iterator<Item = StableField> {
-        let required = StableField::REQUIRED.into_iter();
-        required.filter(|field| !self.stable.contains(field))
+        StableField::REQUIRED.into_iter().filter(|field| !self.stable.contains(field))
     }
 }
 
@@ -187,7 +188,7 @@ macro_rules! choices {
 use choices;
 use options;
 
-/// The type of an option. The defaults are for a type that has too many values to list.
+/// The type of an option. Numbers and sets have no named values, so they keep the default items.
 trait OptionType {
     /// The names of the values.
     const NAMES: &[&str] = &[];
@@ -199,7 +200,7 @@ trait OptionType {
         0
     }
 
-    /// Becomes the value at `index` in `NAMES`.
+    /// Sets `self` to the value at `index` in `NAMES`.
     fn select(&mut self, _index: usize) {}
 }
 
@@ -237,8 +238,7 @@ pub struct ProtocolOption {
 impl ProtocolOption {
     /// Returns the options that have a few named values, and can change during a run.
     pub fn selectable() -> impl Iterator<Item = &'static Self> + Clone {
-        let all = Self::ALL.iter();
-        all.filter(|option| !option.is_fixed && !option.value_names.is_empty())
+        Self::ALL.iter().filter(|option| !option.is_fixed && !option.value_names.is_empty())
     }
 
     /// Returns one or two sentences that describe the option.

@@ -33,9 +33,9 @@ impl AcceptorSet {
     pub fn iter(mut self) -> impl Iterator<Item = AcceptorId> {
         iter::from_fn(move || {
             let first = AcceptorId(self.0.trailing_zeros() as u8);
-            let is_left = self.0 != 0;
+            let has_more = self.0 != 0;
             self.remove(first);
-            is_left.then_some(first)
+            has_more.then_some(first)
         })
     }
 
@@ -64,7 +64,7 @@ impl fmt::Debug for AcceptorSet {
 
 /// A count of replies toward a quorum: who is asked, how many must reply, and who has.
 ///
-/// [`super::ProtocolContext::quorum`] returns one without replies.
+/// [`super::ProtocolContext::quorum`] returns a `Quorum` in which nobody has replied yet.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Quorum {
     members: AcceptorSet,
@@ -107,12 +107,12 @@ impl Quorum {
         self.members
     }
 
-    /// Returns the number of replies that it takes.
+    /// Returns the number of replies that make a quorum.
     pub const fn size(self) -> usize {
         self.size
     }
 
-    /// Returns the number of members that it can do without. For a majority of `2f + 1`, that is `f`.
+    /// Returns how many members need not reply. For a majority of `2f + 1`, that is `f`.
     pub const fn spare(self) -> usize {
         self.members.count().saturating_sub(self.size)
     }
@@ -143,7 +143,7 @@ impl Quorum {
         self.size == Self::majority(self.members).size
     }
 
-    /// Returns `majority`, or `quorum` if it has another size.
+    /// Returns the word for this quorum in a sentence: "majority" if it is one, or else "quorum".
     pub const fn noun(self) -> &'static str {
         if self.is_majority() { "majority" } else { "quorum" }
     }
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn majority_is_the_test_of_figure_6() {
+    fn majority_agrees_with_the_waitfor_condition_of_figure_6() {
         for count in 1..=6 {
             let members: AcceptorSet = (0..count).map(AcceptorId).collect();
             for waiting in 0..=count {

@@ -5,6 +5,9 @@ use serde::{Deserialize, Deserializer, Serialize};
 use strum::{Display, EnumString, IntoStaticStr, VariantArray, VariantNames};
 
 /// A variable that a process can keep in stable storage, so that it survives a crash.
+///
+/// A replica that loses all of its variables can safely start over. Losing only some of them, such
+/// as `slot_out` but not the application state, can make it perform a command twice or not at all.
 #[derive(
     Clone,
     Copy,
@@ -32,7 +35,7 @@ pub enum StableField {
     /// A leader's `ballot_num`. Losing it lets the leader reuse a ballot, violating invariant C1.
     #[strum(serialize = "leader.ballot_num")]
     LeaderBallotNum,
-    /// A replica's `decisions`. A replica may lose all of its fields, but not just some.
+    /// A replica's `decisions`. Losing it while `slot_out` survives violates invariant R2.
     #[strum(serialize = "replica.decisions")]
     ReplicaDecisions,
     /// A replica's application state, together with its `log`.

@@ -30,7 +30,8 @@ pub struct Leader {
     pub scouts: SharedMap<Ballot, Scout>,
     /// The running commanders, by pvalue. Those of earlier ballots keep running until they exit.
     pub commanders: SharedMap<PValue, Commander>,
-    /// Whether a scout has been spawned for `ballot_num`, so that the next needs a higher ballot.
+    /// Whether a scout has been spawned for `ballot_num`, so that the next scout needs a higher
+    /// ballot.
     pub has_scouted: bool,
     /// The highest ballot that has preempted `ballot_num`. The leader monitors its owner.
     pub preempted_by: Option<Ballot>,
@@ -40,9 +41,9 @@ pub struct Leader {
     pub gc_slot: Slot,
     /// The highest `slot_out` that each replica has reported, for garbage collection.
     pub slot_outs: BTreeMap<ReplicaId, Slot>,
-    /// The acceptors of each slot as far as the leader knows them, or `None` until a reconfiguration
-    /// is requested. The initial configuration adopts a ballot at most once, so `active` is then the
-    /// only record needed. Any other would make the model checker tell equivalent states apart.
+    /// The acceptors of each slot as far as the leader knows them, or `None` until a
+    /// reconfiguration is requested. Until then, `active` says all that matters about adoptions,
+    /// and recording more would make the model checker tell equivalent states apart.
     configurations: Option<Box<KnownConfigurations>>,
 }
 
@@ -208,16 +209,17 @@ impl Role for Leader {
                 self.route_adopted(ctx, ballot, pvalues, configuration, output);
             }
             Message::Preempted { ballot } => self.on_preempted(ctx, ballot, output),
-            Message::P1b { ballot_num, ref accepted, gc_slot, to } => {
-                // Invariant C2: the pvalues that a `p1b` leaves out may have been chosen.
+            Message::P1b { ballot_num, ref accepted, gc_slot, to: ballot } => {
+                // Invariant C2: a `p1b` leaves out the votes of collected slots, so the leader must
+                // not propose in those slots.
                 self.collect_garbage(gc_slot, output);
                 if let ProcessId::Acceptor(from) = from {
-                    self.route_p1b(ctx, to, from, ballot_num, accepted, output);
+                    self.route_p1b(ctx, ballot, from, ballot_num, accepted, output);
                 }
             }
-            Message::P2b { ballot_num, to } => {
+            Message::P2b { ballot_num, to: pvalue } => {
                 if let ProcessId::Acceptor(from) = from {
-                    self.route_p2b(ctx, to, from, ballot_num, output);
+                    self.route_p2b(ctx, pvalue, from, ballot_num, output);
                 }
             }
             Message::Learn { slot } => self.on_learn(from, slot, output),
@@ -238,8 +240,8 @@ impl Role for Leader {
 }
 
 impl Leader {
-    /// The pattern of Figure 7 matches only an `adopted` for the current `ballot_num`. It then counts
-    /// for the slots of the configuration that sent it.
+    /// The pattern of Figure 7 matches only an `adopted` for the current `ballot_num`. The adoption
+    /// counts only for the slots of the configuration that sent it.
     fn route_adopted(
         &mut self,
         ctx: &ProtocolContext,
@@ -264,8 +266,8 @@ impl Leader {
         self.scout_next_configuration(ctx, output);
     }
 
-    /// A `p1b` counts only for the scout whose `p1a` it answers: the one for `ballot`, unless that
-    /// has been replaced by a scout that asks other acceptors.
+    /// A `p1b` counts only for the scout that sent the `p1a` for `ballot`. After a reconfiguration,
+    /// that scout may have been replaced by a scout that asks other acceptors.
     fn route_p1b(
         &mut self,
         ctx: &ProtocolContext,
@@ -275,8 +277,10 @@ impl Leader {
         accepted: &SharedSet<PValue>,
         output: &mut HandlerOutput,
     ) {
-        let scout = self.scouts.get_mut(&ballot);
-        let scout = scout.filter(|scout| ctx.acceptors_of(scout.configuration).contains(from));
+        let scout = self
+            .scouts
+            .get_mut(&ballot)
+            .filter(|scout| ctx.acceptors_of(scout.configuration).contains(from));
         let Some(scout) = scout else {
             output.record_branch(ScoutBranch::P1bWithoutScout { ballot });
             return;
@@ -287,7 +291,7 @@ impl Leader {
         }
     }
 
-    /// A `p2b` counts only for the commander whose `p2a` it answers: the one for `pvalue`.
+    /// A `p2b` counts only for the commander that sent the `p2a` for `pvalue`.
     fn route_p2b(
         &mut self,
         ctx: &ProtocolContext,
@@ -332,8 +336,8 @@ impl Leader {
 
     /// Sends the decision of `slot` to the replica that asked for it, if a commander reached one.
     ///
-    /// A leader ignores a second proposal for a slot. If no replica had received the decision, only
-    /// a new election could bring it back otherwise.
+    /// Proposing again would not help the replica, because a leader ignores a second proposal for a
+    /// slot. Without `learn`, a decision that all replicas missed would need a new election.
     fn on_learn(&self, from: ProcessId, slot: Slot, output: &mut HandlerOutput) {
         let known = self.decisions.get(&slot).copied();
         output.record_branch(LeaderBranch::Learn { slot, known });
@@ -364,7 +368,8 @@ impl Leader {
 
     /// Returns `true` if the leader is active, or is scouting and has not been preempted.
     ///
-    /// A scout can outlive a preemption forever if its acceptors have been retired.
+    /// [`Self::is_scouting`] is not enough: if a reconfiguration has replaced a scout's acceptors,
+    /// they may never reply, and the scout keeps running after its leader is preempted.
     pub fn is_active_or_campaigning(&self) -> bool {
         self.active || (self.is_scouting() && self.preempted_by.is_none())
     }

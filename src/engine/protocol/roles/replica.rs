@@ -26,7 +26,7 @@ pub struct Replica {
     pub id: ReplicaId,
     /// The commands performed so far, in order. It is used to check invariant R3.
     pub log: SharedList<CommandId>,
-    /// The result of each performed command, for answering a repeated request.
+    /// The result of each performed command, for responding to a repeated request.
     pub results: SharedMap<CommandId, OpResult>,
 }
 
@@ -117,7 +117,8 @@ impl Replica {
             output.record_branch(ReplicaBranch::SkipDuplicate { slot, command });
         } else {
             output.record_branch(ReplicaBranch::Perform { slot, command });
-            // Figure 1 skips a reconfiguration. We respond to it, so that its client stops retrying.
+            // Figure 1 skips a reconfiguration. We respond to it, so that its client stops
+            // retrying.
             self.execute(ctx, command, output);
             record_if_installed(ctx, slot, command, output);
         }
@@ -235,7 +236,7 @@ impl Replica {
         }
     }
 
-    /// Returns the result with which a repeated request for `command` is answered, or `None` if the
+    /// Returns the result to send back for a repeated request for `command`, or `None` if the
     /// request is handled as in Figure 1.
     fn saved_result(&self, ctx: &ProtocolContext, command: CommandId) -> Option<OpResult> {
         match ctx.options.duplicate_request {
@@ -252,7 +253,8 @@ impl Replica {
             && self.proposals.values().any(|&proposed| proposed == command)
     }
 
-    /// Returns `true` if a displaced `command` is not proposed again, because it has another slot.
+    /// Returns `true` if `command`, which has lost its slot, is decided for another slot and need
+    /// not be proposed again.
     ///
     /// A replica that has missed decisions proposes for slots that were filled long ago. Figure 1
     /// would then get each of those commands decided twice.
@@ -288,7 +290,7 @@ impl Replica {
     }
 }
 
-/// Answers a repeated request, whose first response may have been lost.
+/// Responds to a repeated request, whose first response may have been lost.
 fn resend_response(
     ctx: &ProtocolContext,
     command: CommandId,
@@ -321,17 +323,17 @@ impl Replica {
 // The replica's part in reconfiguration.
 //
 // Figure 1 keeps the current configuration in the variable `leaders`. Here it is derived from
-// `decisions`, which also serves retransmissions for earlier slots.
+// `decisions`, so that a retransmitted proposal gets the configuration of its own slot.
 impl Replica {
     /// Returns the configurations that the performed commands have installed, in order.
     pub fn installed_configurations(&self, ctx: &ProtocolContext) -> Vec<Configuration> {
-        // A duplicate is skipped, like any other command, so it cannot undo a later one.
+        // A reconfiguration that is decided twice counts only once, so it cannot undo a later one.
         let installed_by = |&command: &CommandId| {
             let slot = self.earlier_slot_deciding(self.slot_out, command)?;
             ctx.configuration_installed_by(slot, command)
         };
-        let requested = ctx.reconfigurations().iter();
-        let mut installed: Vec<_> = requested.filter_map(installed_by).collect();
+        let mut installed: Vec<_> =
+            ctx.reconfigurations().iter().filter_map(installed_by).collect();
         installed.sort_by_key(|configuration| configuration.first_slot());
         installed
     }
@@ -342,8 +344,10 @@ impl Replica {
         if ctx.has_reconfiguration() && slot >= self.slot_out.plus(ctx.options.window) {
             return None;
         }
-        let mut installed = self.installed_configurations(ctx).into_iter();
-        let latest = installed.rfind(|configuration| configuration.first_slot() <= slot);
+        let latest = self
+            .installed_configurations(ctx)
+            .into_iter()
+            .rfind(|configuration| configuration.first_slot() <= slot);
         Some(latest.unwrap_or_default())
     }
 }

@@ -61,7 +61,8 @@ impl Scout {
                 return ThreadStatus::Exited;
             }
         } else if ballot_num > Some(ballot) {
-            // Figure 6b has a plain `else`, because no acceptor answers a `p1a` with a lower ballot.
+            // Figure 6b has a plain `else`, because no acceptor replies to a `p1a` with a lower
+            // ballot.
             output.record_branch(ScoutBranch::P1bPreempted { ballot });
             output.send(leader, Message::Preempted { ballot: ballot_num });
             return ThreadStatus::Exited;

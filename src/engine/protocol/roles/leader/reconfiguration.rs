@@ -1,6 +1,7 @@
 //! The leader's part in reconfiguration: one ballot, and a phase 1 for each configuration.
 //!
-//! Figure 7 is the case of a single configuration, in which `configurations` is `None`.
+//! A *configuration* is the set of acceptors that decides a range of slots. Figure 7 is the case of
+//! a single configuration, in which the leader's `configurations` is `None`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -11,7 +12,8 @@ use crate::engine::protocol::{
 };
 
 impl Leader {
-    /// Starts to keep track of configurations, when the first reconfiguration of a run is requested.
+    /// Starts to keep track of configurations, when the first reconfiguration of a run is
+    /// requested.
     ///
     /// All proposals so far must be for slots that this reconfiguration can't affect.
     pub fn track_configurations(&mut self) {
@@ -42,12 +44,13 @@ impl Leader {
         let Some(known) = &self.configurations else {
             return Some(Configuration::Initial);
         };
-        let configuration = known.configuration_of(ctx, slot);
-        configuration.filter(|configuration| known.adopted.contains(configuration))
+        known
+            .configuration_of(ctx, slot)
+            .filter(|configuration| known.adopted.contains(configuration))
     }
 
-    /// Returns `true` unless the leader has a command for `slot` and knows its configuration. A
-    /// command that phase 1 reported doesn't say which that is.
+    /// Returns `true` if the leader lacks the command or the configuration of `slot`. Phase 1 can
+    /// report a command, but only a replica's proposal names the slot's configuration.
     pub fn needs_proposal_for(&self, ctx: &ProtocolContext, slot: Slot) -> bool {
         let known = self.configurations.as_ref();
         !self.proposals.contains_key(&slot)
@@ -63,8 +66,7 @@ impl Leader {
 
     /// Returns the configurations that proposals have named, earliest first.
     fn learned_configurations(&self) -> impl DoubleEndedIterator<Item = Configuration> {
-        let known = self.configurations.iter();
-        known.flat_map(|known| known.ends.keys().copied())
+        self.configurations.iter().flat_map(|known| known.ends.keys().copied())
     }
 
     /// Records that no configuration has adopted `ballot_num`, because it is new.
@@ -81,11 +83,12 @@ impl Leader {
         configuration: Configuration,
     ) -> Option<LeaderBranch> {
         // Invariant C1: a second `pmax` could change a proposal that already has a commander.
-        if self.adopted_configurations().any(|it| it == configuration) {
+        if self.adopted_configurations().any(|adopted| adopted == configuration) {
             return Some(LeaderBranch::AdoptedTwice { configuration });
         }
-        // If the leader became active again, the proposals that it has since recorded for the other
-        // configurations would never get commanders.
+        // The leader was active in this ballot, and has been preempted. If it became active again,
+        // the proposals that it has since recorded for other configurations would get no
+        // commanders.
         if !self.active && self.adopted_configurations().next().is_some() {
             return Some(LeaderBranch::AdoptedAfterSteppingDown);
         }
@@ -94,7 +97,7 @@ impl Leader {
 
     /// Returns the slots that may belong to `configuration`, and have not been garbage collected.
     pub(super) fn open_slots_of(&self, configuration: Configuration) -> Range<Slot> {
-        let next = self.learned_configurations().find(|&it| it > configuration);
+        let next = self.learned_configurations().find(|&other| other > configuration);
         let end = next.map_or(Slot(u32::MAX), Configuration::first_slot);
         configuration.first_slot().max(self.gc_slot).min(end)..end
     }
@@ -128,14 +131,15 @@ impl Leader {
     }
 
     /// Runs phase 1 of `ballot_num` in the latest configuration that has yet to adopt it, if any,
-    /// replacing the scout for another one.
+    /// in place of any scout that is asking another configuration.
     pub(super) fn scout_next_configuration(
         &mut self,
         ctx: &ProtocolContext,
         output: &mut HandlerOutput,
     ) {
-        let known = self.configurations.as_deref();
-        let Some(configuration) = known.and_then(KnownConfigurations::latest_unadopted) else {
+        let Some(configuration) =
+            self.configurations.as_deref().and_then(KnownConfigurations::latest_unadopted)
+        else {
             return;
         };
         if self.open_slots_of(configuration).is_empty() {
@@ -180,7 +184,7 @@ impl KnownConfigurations {
     }
 
     /// Records that `slot` belongs to `configuration`, and with it all earlier slots from the start
-    /// of that configuration. Returns those of them that were not known before.
+    /// of that configuration. Returns the slots whose configuration was unknown until now.
     fn record_configuration_through(
         &mut self,
         ctx: &ProtocolContext,
