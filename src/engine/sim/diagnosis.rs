@@ -1,9 +1,10 @@
-//! Finds out who is waiting for what, and why it has not arrived.
+//! Explains a stall: finds out who is waiting for which reply, and why it has not arrived.
 //!
-//! There is one rule: follow the wait. A client waits for a replica, a replica for a leader, and a
-//! leader for its acceptors. The chain ends at a process that a timer will help, or at one whose
-//! reply can't arrive. This looks at the whole cluster, as no process can. It serves to tell the
-//! user, and to skip the futile retries in a run without a clock.
+//! A client waits for a replica, a replica for a leader, and a leader for its acceptors. The
+//! `follow_*` functions walk down that chain. They stop at a process that a retransmission or an
+//! election will help, or whose reply can't arrive. Unlike any process, they see the whole cluster.
+//!
+//! The result is shown to the user. In a run without a clock, it also picks the next timer to fire.
 
 use std::cmp::Reverse;
 
@@ -13,21 +14,24 @@ use crate::engine::protocol::{
     Quorum, Replica, Slot,
 };
 
-/// The end of a chain of waiting processes.
+/// The last process in a chain of waiting processes, and the reply that it lacks.
+///
+/// This concerns work that is already under way. What would stop a command that nobody has
+/// submitted yet is a [`NewCommandBlocker`](super::NewCommandBlocker).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Wait {
     /// The process that is waiting.
     pub waiter: ProcessId,
     /// What it is waiting for.
     pub awaited: AwaitedReply,
-    /// Why that has not arrived.
+    /// Why the reply has not arrived.
     pub cause: WaitCause,
 }
 
 /// A reply that a process is waiting for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AwaitedReply {
-    /// A client's response.
+    /// The response to a client's command.
     Response(CommandId),
     /// The decision for a replica's `slot_out`.
     Decision(Slot),
@@ -44,54 +48,59 @@ pub enum WaitCause {
     Delayed(Action),
     /// No leader is doing the work, but this one will time out and take over.
     NoLeader(LeaderId),
-    /// The leader is still repeating phase 2 for this many earlier slots. Only with a clock.
+    /// The leader is still repeating phase 2 for this many earlier slots. Only in timed mode.
     Reproposing(usize),
-    /// It takes a reply from one of these processes. Each is down, or its link to the waiter is
-    /// cut in at least one direction.
+    /// The reply has to come from one of these processes. Each is down, or its link to the waiter
+    /// is cut in at least one direction.
     Unreachable(Vec<ProcessId>),
     /// This leader's commander has exited without a decision, although the leader is still active.
-    /// That takes a bug, or the option `lower_p2b: exit`.
+    /// This happens only with a bug, or with the option `lower_p2b: exit`.
     Abandoned(LeaderId),
     /// This replica has performed the command, and as in Figure 1 it responds only once.
     AlreadyAnswered(ProcessId),
 }
 
-/// What it takes to end a wait, from the quickest remedy to the slowest.
+/// What will end a wait, from the quickest to the slowest.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Remedy {
+enum EndedBy {
     Retransmission,
     Election,
     /// A client retries last, because Figure 1 gives the same command another slot each time.
     ClientRetry,
+    /// No timer helps. The user has to step in, for example by restarting a machine.
     Intervention,
 }
 
 impl Wait {
-    /// Returns the wait that holds up the clients or, if none of them is waiting, any other.
+    /// Returns the wait that holds up the clients. If no client is waiting, returns the wait of a
+    /// replica or a leader.
     ///
     /// Messages in flight are ignored, so this is meant for a cluster that has stalled.
     pub fn find(world: &World) -> Option<Self> {
-        let clients = world.cluster().clients();
-        let of_clients = clients.flat_map(|client| {
-            let newest = world.client(client).and_then(|it| it.state.pending.last());
-            let commands = newest.into_iter();
-            commands.flat_map(move |&command| follow_client(world, client, command))
+        let client_waits = world.cluster().clients().flat_map(|client| {
+            let newest = world.client(client).and_then(|process| process.state.pending.last());
+            newest.into_iter().flat_map(move |&command| follow_client(world, client, command))
         });
-        // A replica that lags may be catching up, only to wait for the same thing as the others.
-        let foremost = of_clients.min_by_key(|(slot, wait)| (Reverse(*slot), wait.remedy()));
-        let foremost = foremost.map(|(_, wait)| wait);
-        foremost.or_else(|| most_promising(follow_servers(world)))
+        // Prefer the most advanced replica. A lagging replica may have a wait that ends sooner, but
+        // once it has caught up, it will be held up like the others.
+        client_waits
+            .min_by_key(|(slot_out, wait)| (Reverse(*slot_out), wait.ended_by()))
+            .map(|(_, wait)| wait)
+            .or_else(|| quickest_of(follow_leaders_and_replicas(world)))
     }
 
-    /// Like [`Self::find`], for a timed run.
+    /// Like [`Self::find`], but also detects [`WaitCause::Reproposing`], for a timed run.
     pub(super) fn find_timed(world: &World) -> Option<Self> {
         let mut wait = Self::find(world)?;
         if wait.is_lasting() {
             return Some(wait);
         }
         if let AwaitedReply::Votes(PValue { ballot, slot, .. }) = wait.awaited {
-            let pvalues = world.leader_state(ballot.leader).commanders.keys();
-            let earlier = pvalues.filter(|it| it.ballot == ballot && it.slot < slot);
+            let earlier = world
+                .leader_state(ballot.leader)
+                .commanders
+                .keys()
+                .filter(|pvalue| pvalue.ballot == ballot && pvalue.slot < slot);
             if let count @ 1.. = earlier.count() {
                 wait.cause = WaitCause::Reproposing(count);
             }
@@ -99,27 +108,28 @@ impl Wait {
         Some(wait)
     }
 
-    /// Returns the wait, among those of all processes, that is closest to its end.
-    pub(super) fn most_promising(world: &World) -> Option<Self> {
-        let commands = pending_commands(world).into_iter();
-        let of_clients =
-            commands.flat_map(|(command, client)| follow_client(world, client, command));
-        most_promising(of_clients.map(|(_, wait)| wait).chain(follow_servers(world)))
+    /// Returns the wait, among those of all processes, that is quickest to end (see [`EndedBy`]).
+    pub(super) fn quickest_to_end(world: &World) -> Option<Self> {
+        let client_waits = pending_commands(world)
+            .into_iter()
+            .flat_map(|(command, client)| follow_client(world, client, command))
+            .map(|(_, wait)| wait);
+        quickest_of(client_waits.chain(follow_leaders_and_replicas(world)))
     }
 
-    /// Returns `true` if no timer can help over links that work both ways, so that the schedule
-    /// leaves the wait to the user.
+    /// Returns `true` if no retransmission or timeout will end this wait, so the user has to step
+    /// in. A link that works in only one direction counts as cut.
     pub const fn is_lasting(&self) -> bool {
-        matches!(self.remedy(), Remedy::Intervention)
+        matches!(self.ended_by(), EndedBy::Intervention)
     }
 
-    const fn remedy(&self) -> Remedy {
+    const fn ended_by(&self) -> EndedBy {
         match self.cause {
-            WaitCause::Delayed(Action::Resubmit(..)) => Remedy::ClientRetry,
-            WaitCause::Delayed(_) | WaitCause::Reproposing(_) => Remedy::Retransmission,
-            WaitCause::NoLeader(_) => Remedy::Election,
+            WaitCause::Delayed(Action::Resubmit(..)) => EndedBy::ClientRetry,
+            WaitCause::Delayed(_) | WaitCause::Reproposing(_) => EndedBy::Retransmission,
+            WaitCause::NoLeader(_) => EndedBy::Election,
             WaitCause::Unreachable(_) | WaitCause::Abandoned(_) | WaitCause::AlreadyAnswered(_) => {
-                Remedy::Intervention
+                EndedBy::Intervention
             }
         }
     }
@@ -129,40 +139,42 @@ impl Wait {
     }
 }
 
-/// Returns the first of the `waits` that are closest to their end.
-fn most_promising(waits: impl Iterator<Item = Wait>) -> Option<Wait> {
-    waits.min_by_key(Wait::remedy)
+/// Returns the first of the `waits` that are quickest to end.
+fn quickest_of(waits: impl Iterator<Item = Wait>) -> Option<Wait> {
+    waits.min_by_key(Wait::ended_by)
 }
 
 /// Returns the unanswered commands with their clients, oldest first.
 fn pending_commands(world: &World) -> Vec<(CommandId, ClientId)> {
     let mut commands = Vec::new();
-    for (client, node) in world.cluster().clients().zip(world.clients()) {
-        commands.extend(node.state.pending.iter().map(|&command| (command, client)));
+    for (client, process) in world.cluster().clients().zip(world.clients()) {
+        commands.extend(process.state.pending.iter().map(|&command| (command, client)));
     }
     commands.sort_unstable();
     commands
 }
 
 /// Follows the wait for `command` through each replica that `client` can reach, most advanced
-/// first, and returns it with that replica's `slot_out`.
+/// first. Returns pairs of that replica's `slot_out` and the wait at the end of its chain. The slot
+/// is `None` if no replica is reachable.
 pub(super) fn follow_client(
     world: &World,
     client: ClientId,
     command: CommandId,
 ) -> Vec<(Option<Slot>, Wait)> {
     let wait = |cause| Wait::new(client, AwaitedReply::Response(command), cause);
-    let mut replicas: Vec<&Replica> = world.replicas().iter().map(|it| &*it.state).collect();
+    let mut replicas: Vec<&Replica> =
+        world.replicas().iter().map(|process| &*process.state).collect();
     replicas.retain(|replica| world.can_reach(client, replica.id));
     if replicas.is_empty() {
         let all = world.cluster().replicas().map(ProcessId::from).collect();
         return vec![(None, wait(WaitCause::Unreachable(all)))];
     }
     replicas.sort_by_key(|replica| Reverse(replica.slot_out));
-    let answers_once = world.context().options.duplicate_request == OnDuplicateRequest::Propose;
-    let through = |replica: &Replica| {
+    let responds_once = world.context().options.duplicate_request == OnDuplicateRequest::Propose;
+    let wait_via = |replica: &Replica| {
         let is_performed = replica.results.contains_key(&command);
-        if is_performed && answers_once {
+        if is_performed && responds_once {
             wait(WaitCause::AlreadyAnswered(replica.id.into()))
         } else if is_performed || !replica.proposals.contains_key(&replica.slot_out) {
             wait(WaitCause::Delayed(Action::Resubmit(client, command)))
@@ -170,22 +182,25 @@ pub(super) fn follow_client(
             follow_replica(world, replica)
         }
     };
-    let replicas = replicas.into_iter();
-    replicas.map(|it| (Some(it.slot_out), through(it))).collect()
+    replicas.into_iter().map(|replica| (Some(replica.slot_out), wait_via(replica))).collect()
 }
 
-/// Follows the waits that no client may depend on: those of leaders in their current ballot, and
-/// those of replicas.
+/// Follows the waits of replicas, and of leaders in their current ballot, whether or not a client
+/// depends on them.
 ///
-/// A leader's wait for a retired configuration counts only if a replica depends on it. Those slots
-/// are decided, and their acceptors may be gone for good.
-fn follow_servers(world: &World) -> impl Iterator<Item = Wait> {
+/// A leader's wait for acceptors that a reconfiguration has replaced counts only if a replica
+/// depends on it. Those acceptors have no slot left to decide, and may be gone for good.
+fn follow_leaders_and_replicas(world: &World) -> impl Iterator<Item = Wait> {
     let current = world.current_configuration();
-    let leaders = world.leaders().iter().map(|node| &node.state);
-    let of_leaders =
-        leaders.filter(|leader| leader.is_active_or_campaigning()).flat_map(move |leader| {
-            let commanders = leader.commanders.iter();
-            let votes = commanders
+    let leader_waits = world
+        .leaders()
+        .iter()
+        .map(|process| &process.state)
+        .filter(|leader| leader.is_active_or_campaigning())
+        .flat_map(move |leader| {
+            let votes = leader
+                .commanders
+                .iter()
                 .filter(move |(_, commander)| commander.configuration >= current)
                 .filter_map(|(&pvalue, _)| follow_commander(world, leader, pvalue));
             let scout = leader.scouts.get(&leader.ballot_num);
@@ -194,9 +209,9 @@ fn follow_servers(world: &World) -> impl Iterator<Item = Wait> {
                 .and_then(|_| follow_scout(world, leader));
             votes.chain(promises)
         });
-    let replicas = world.replicas().iter();
-    let waiting = replicas.filter(|node| node.up && node.state.awaits_decision());
-    of_leaders.chain(waiting.map(|node| follow_replica(world, &node.state)))
+    let waiting =
+        world.replicas().iter().filter(|process| process.up && process.state.awaits_decision());
+    leader_waits.chain(waiting.map(|process| follow_replica(world, &process.state)))
 }
 
 /// Follows the wait of `replica` for the decision of its `slot_out`.
@@ -208,16 +223,16 @@ fn follow_replica(world: &World, replica: &Replica) -> Wait {
     if informed.iter().any(|&id| world.can_reach(replica.id, id)) {
         return resend;
     }
-    let (mut near, far): (Vec<_>, Vec<_>) =
-        (world.cluster().leaders()).partition(|&leader| world.can_reach(replica.id, leader));
+    let (mut reachable, unreachable): (Vec<_>, Vec<_>) =
+        world.cluster().leaders().partition(|&leader| world.can_reach(replica.id, leader));
     let is_collected = |&leader: &LeaderId| slot < world.leader_state(leader).gc_slot;
-    if !replica.proposals.contains_key(&slot) || near.iter().any(is_collected) {
+    if !replica.proposals.contains_key(&slot) || reachable.iter().any(is_collected) {
         return wait(WaitCause::Unreachable(informed));
     }
     let configuration = replica.configuration_of(world.context(), slot).unwrap_or_default();
     let can_decide = |leader| world.can_reach_quorum_of(leader, configuration, Phase::Two);
-    near.sort_by_key(|&leader| !can_decide(leader));
-    let through = |&id: &LeaderId| {
+    reachable.sort_by_key(|&leader| !can_decide(leader));
+    let wait_via = |&id: &LeaderId| {
         let leader = world.leader_state(id);
         if !leader.is_active_or_campaigning() {
             let will_time_out = world.answering_rival(id).is_none();
@@ -228,27 +243,34 @@ fn follow_replica(world: &World, replica: &Replica) -> Wait {
         }
         follow_leader(world, leader, slot).or_else(|| Some(wait(WaitCause::Abandoned(id))))
     };
-    let far = far.into_iter().map(ProcessId::from).collect();
-    most_promising(near.iter().filter_map(through))
-        .unwrap_or_else(|| wait(WaitCause::Unreachable(far)))
+    let unreachable = unreachable.into_iter().map(ProcessId::from).collect();
+    quickest_of(reachable.iter().filter_map(wait_via))
+        .unwrap_or_else(|| wait(WaitCause::Unreachable(unreachable)))
 }
 
 fn processes_that_know_decision(world: &World, slot: Slot) -> Vec<ProcessId> {
-    let replicas = world.replicas().iter().map(|node| &node.state);
-    let replicas = replicas.map(|replica| (ProcessId::from(replica.id), &*replica.decisions));
-    let leaders = world.leaders().iter().map(|node| &node.state);
-    let all = replicas.chain(leaders.map(|leader| (leader.id.into(), &leader.decisions)));
-    let informed = all.filter(|(_, decisions)| decisions.contains_key(&slot));
-    informed.map(|(process, _)| process).collect()
+    let replicas = world
+        .replicas()
+        .iter()
+        .map(|replica| (ProcessId::from(replica.state.id), &*replica.state.decisions));
+    let leaders =
+        world.leaders().iter().map(|leader| (leader.state.id.into(), &leader.state.decisions));
+    replicas
+        .chain(leaders)
+        .filter(|(_, decisions)| decisions.contains_key(&slot))
+        .map(|(process, _)| process)
+        .collect()
 }
 
-/// Follows the commander for `slot`, or else the scout that must finish before there can be one.
+/// Follows the commander for `slot`, or else the scout that must finish before phase 2 can start.
 fn follow_leader(world: &World, leader: &Leader, slot: Slot) -> Option<Wait> {
     if !leader.active || leader.phase2_configuration(world.context(), slot).is_none() {
         return follow_scout(world, leader);
     }
-    let mut commanders = leader.commanders.range(PValue::range_for_slot(slot));
-    commanders.find_map(|(&pvalue, _)| follow_commander(world, leader, pvalue))
+    leader
+        .commanders
+        .range(PValue::range_for_slot(slot))
+        .find_map(|(&pvalue, _)| follow_commander(world, leader, pvalue))
 }
 
 fn follow_scout(world: &World, leader: &Leader) -> Option<Wait> {
@@ -268,8 +290,10 @@ fn follow_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<Wa
 fn cause_of_missing_replies(world: &World, leader: LeaderId, quorum: Quorum) -> WaitCause {
     let waitfor = quorum.waitfor();
     let unreachable = waitfor.filter(|acceptor| !world.can_reach(leader, acceptor));
-    // A quorum that has just been lowered is noticed only with the next reply.
-    if unreachable != waitfor && quorum.waiting_for(unreachable).is_reached() {
+    // A bug that was just enabled may have lowered the quorum to the replies already counted. The
+    // leader still needs one more reply, because only then does it check the quorum again.
+    let can_get_reply = unreachable != waitfor;
+    if can_get_reply && quorum.waiting_for(unreachable).is_reached() {
         return WaitCause::Delayed(Action::Resend(leader.into()));
     }
     WaitCause::Unreachable(unreachable.iter().map(ProcessId::from).collect())

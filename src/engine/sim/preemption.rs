@@ -1,4 +1,5 @@
-//! Plans the steps by which a rival takes over from a leader.
+//! Plans a preemption: the steps by which another leader, the *rival*, takes over from the
+//! *target*.
 //!
 //! The plan is built by running the real protocol on a copy of the world, so every step is an
 //! ordinary action and is enabled when its turn comes.
@@ -31,18 +32,23 @@ pub enum CannotPreempt {
 
 /// Returns the actions by which a rival gets a ballot above that of `target` adopted by a quorum.
 ///
-/// A rival that is already scouting with a higher ballot continues that election. The plan then
-/// takes the shortest way to the rejection of `target`, for which a client submits a command if
-/// there is none to propose. If no acceptor can reject it, `target` still believes that it is
-/// active, and the plan is empty if a rival had already taken over.
+/// A rival that is already scouting with a higher ballot continues that election. Once the rival is
+/// active, the plan takes the shortest way to an acceptor's rejection of `target`. If `target` has
+/// nothing to send, a client first submits a command.
+///
+/// If no acceptor can reject `target`, it still believes that it is active when the plan ends. In
+/// that case the plan is empty if a rival has already taken over.
 ///
 /// # Errors
 ///
 /// Returns the reason if `target` is not leading, or if no rival can complete phase 1.
 pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, CannotPreempt> {
-    let leader = world.leader(target).map(|node| &node.state);
-    let leader = leader.filter(|leader| leader.active || leader.is_scouting());
-    let ballot = leader.ok_or(CannotPreempt::NotLeading(target))?.ballot_num;
+    let ballot = world
+        .leader(target)
+        .map(|process| &process.state)
+        .filter(|leader| leader.active || leader.is_scouting())
+        .ok_or(CannotPreempt::NotLeading(target))?
+        .ballot_num;
     let takeover = TakeoverGoal { target, ballot, rival: pick_rival(world, target)? };
     let mut world = world.clone();
     let mut plan = Vec::new();
@@ -55,7 +61,8 @@ pub fn plan_preemption(world: &World, target: LeaderId) -> Result<Vec<Action>, C
     Ok(plan)
 }
 
-/// Picks the leader that already leads with a ballot above that of `target`, or else the first one.
+/// Picks a rival that can reach a quorum: preferably one that already leads with a ballot above
+/// that of `target`, and otherwise the one with the lowest id.
 pub(crate) fn pick_rival(world: &World, target: LeaderId) -> Result<LeaderId, CannotPreempt> {
     let ballot = world.leader_state(target).ballot_num;
     let mut rivals: Vec<LeaderId> = world.cluster().leaders().collect();
@@ -93,8 +100,9 @@ impl TakeoverGoal {
         Some(step.unwrap_or_else(|| self.rival_election_action(rival)))
     }
 
-    /// Returns the rival's next election. If it is far behind and no acceptor can tell it so, it
-    /// skips to the target's round instead of counting up to it.
+    /// Returns the rival's next election. A rival normally learns from a rejection which round it
+    /// has to beat. Without a rejection, it skips to the target's round instead of trying every
+    /// round.
     fn rival_election_action(&self, rival: &Leader) -> Action {
         let seqnum = self.ballot.seqnum.min(MAX_ROUND);
         let is_unopposed = rival.is_scouting() && rival.preempted_by.is_none();
@@ -109,17 +117,18 @@ impl TakeoverGoal {
     fn next_rival_scout_action(&self, world: &World) -> Option<Action> {
         let rival = world.leader_state(self.rival);
         let ballot = rival.ballot_num;
-        // A preempted leader ignores its adoption if another configuration has adopted it before.
+        // A preempted rival needs a new election even if its scout is still running: after a
+        // reconfiguration, the rival may ignore that scout's `adopted`.
         let scout = rival.scouts.get(&ballot).filter(|_| rival.is_active_or_campaigning())?;
-        let (higher, willing): (Vec<_>, Vec<_>) = scout
+        let (rejecting, willing): (Vec<_>, Vec<_>) = scout
             .waitfor
             .iter()
             .filter(|&acceptor| world.can_reach(self.rival, acceptor))
             .partition(|&acceptor| world.promised_ballot(acceptor) > Some(ballot));
         let can_win = willing.len() >= scout.quorum(world.context()).missing();
         let acceptor = if ballot > self.ballot && can_win {
-            // Acceptors that the target waits for come first, so that one of them can reject it.
-            // Then come those that its next command would go to.
+            // Prefer an acceptor that will go on to reject the target: first one whose reply the
+            // target is waiting for, and then one that the target's next `p2a` would go to.
             let is_awaited =
                 |acceptor| self.target_request_awaiting_reply(world, acceptor).is_some();
             let members = world.current_acceptors();
@@ -127,13 +136,14 @@ impl TakeoverGoal {
         } else {
             // The rejection tells the rival which ballot it has to beat.
             let ballot_num = |&acceptor: &AcceptorId| world.promised_ballot(acceptor);
-            higher.into_iter().rev().max_by_key(ballot_num)?
+            rejecting.into_iter().rev().max_by_key(ballot_num)?
         };
         let request = Message::P1a { ballot };
         Some(next_round_trip_action(world, self.rival, acceptor, &request))
     }
 
-    /// Advances the rejection of the target, or returns `None` if it is preempted or cannot be.
+    /// Returns the next step toward an acceptor's rejection of the target, or `None` if the target
+    /// has been preempted or cannot be.
     fn next_action_preempting_target(&self, world: &World) -> Option<Action> {
         if let Some(delivery) = find_leader_internal_delivery(world, self.target) {
             return Some(delivery);
@@ -142,8 +152,9 @@ impl TakeoverGoal {
         if !target.is_active_or_campaigning() || target.ballot_num != self.ballot {
             return None;
         }
-        let acceptors = world.cluster().acceptors();
-        let steps = acceptors
+        let steps = world
+            .cluster()
+            .acceptors()
             .filter(|&acceptor| world.promised_ballot(acceptor) > Some(self.ballot))
             .filter_map(|acceptor| {
                 let request = self.target_request_awaiting_reply(world, acceptor)?;
@@ -160,39 +171,44 @@ impl TakeoverGoal {
 
     /// Returns the first step on the shortest way to a p2a of the target that will be rejected.
     fn next_action_giving_target_work(&self, world: &World) -> Option<Action> {
-        let messages = world.deliverable_messages();
-        let mut feeding: Vec<&Envelope> = messages.filter(|it| self.may_feed_target(it)).collect();
-        feeding.sort_by_key(|envelope| envelope.to != self.target.into());
-        let deliveries = feeding.into_iter().cloned().map(Action::Deliver);
-        let request = next_client_request(world).map(|it| Action::Submit(it.client, it.op));
-        let mut candidates = deliveries.chain(request);
-        candidates.find(|action| self.leads_to_rejected_p2a(world, action))
+        let mut work: Vec<&Envelope> = world
+            .deliverable_messages()
+            .filter(|envelope| self.may_give_target_work(envelope))
+            .collect();
+        work.sort_by_key(|envelope| envelope.to != self.target.into());
+        let deliveries = work.into_iter().cloned().map(Action::Deliver);
+        let request =
+            next_client_request(world).map(|request| Action::Submit(request.client, request.op));
+        deliveries.chain(request).find(|action| self.leads_to_rejected_p2a(world, action))
     }
 
-    fn may_feed_target(&self, envelope: &Envelope) -> bool {
+    fn may_give_target_work(&self, envelope: &Envelope) -> bool {
         let is_request = matches!(envelope.message, Message::Request { .. });
         let is_proposal = matches!(envelope.message, Message::Propose { .. });
         is_request || is_proposal && envelope.to == self.target.into()
     }
 
-    /// Follows the requests and proposals that `action` sends, on a copy of `world`.
+    /// Returns `true` if `action` leads to a `p2a` of the target that an acceptor will reject.
+    /// Finds out by delivering the resulting requests and proposals in a copy of `world`.
     fn leads_to_rejected_p2a(&self, world: &World, action: &Action) -> bool {
         let mut world = world.clone();
         let events = world.apply(action).unwrap_or_default();
-        let mut sent = events.iter().filter_map(Event::message_in_flight);
-        sent.any(|envelope| match (envelope.to, &envelope.message) {
-            (ProcessId::Acceptor(acceptor), Message::P2a { .. }) => {
-                world.can_reach(self.target, acceptor)
-                    && world.promised_ballot(acceptor) > Some(self.ballot)
-            }
-            _ => {
-                self.may_feed_target(envelope)
-                    && self.leads_to_rejected_p2a(&world, &Action::Deliver(envelope.clone()))
+        events.iter().filter_map(Event::message_in_flight).any(|envelope| {
+            match (envelope.to, &envelope.message) {
+                (ProcessId::Acceptor(acceptor), Message::P2a { .. }) => {
+                    world.can_reach(self.target, acceptor)
+                        && world.promised_ballot(acceptor) > Some(self.ballot)
+                }
+                _ => {
+                    self.may_give_target_work(envelope)
+                        && self.leads_to_rejected_p2a(&world, &Action::Deliver(envelope.clone()))
+                }
             }
         })
     }
 
-    /// Returns a request for which the target awaits a reply from `acceptor`, if it can reach it.
+    /// Returns a `p1a` or `p2a` for which the target awaits a reply from `acceptor`, provided that
+    /// the two can reach each other.
     fn target_request_awaiting_reply(
         &self,
         world: &World,
@@ -208,9 +224,8 @@ impl TakeoverGoal {
         {
             return Some(Message::P1a { ballot });
         }
-        let mut commanders = leader.commanders.iter();
         let (&pvalue, _) =
-            commanders.find(|(_, commander)| commander.waitfor.contains(acceptor))?;
+            leader.commanders.iter().find(|(_, commander)| commander.waitfor.contains(acceptor))?;
         Some(Message::P2a { pvalue })
     }
 }

@@ -1,8 +1,10 @@
-//! What happens in a run without a clock when no message is deliverable: a timer or a new command.
+//! Picks the next action of a run without a clock when no message is deliverable: a retransmission,
+//! a step toward an election, or a new command.
 //!
-//! The timers are those of timed mode, and they do the same things. But a run without a clock has
-//! no "later", and each futile retry would cost the user key presses. So a timer fires only if it
-//! ends a [`Wait`]. Nothing here restarts a node or heals the network.
+//! In timed mode, timers cause retransmissions and elections whether they help or not. Without a
+//! clock, each futile retry would cost the user key presses. So a timer fires only if it can end a
+//! [`WaitForReply`] or replace a missing leader. Nothing here restarts a machine or heals the
+//! network.
 
 use super::diagnosis::follow_client;
 use super::{Action, ClientRequest, Wait, WaitCause, World};
@@ -11,16 +13,16 @@ use crate::engine::protocol::{ClientId, Leader, LeaderId, P2aRule, Phase};
 /// Returns the action that keeps the cluster going, assuming that no message is deliverable.
 ///
 /// `pinger` is the leader that has just sent a ping, if any. The result is `None` if there is
-/// nothing left to do, or if every wait [is lasting](Wait::is_lasting).
+/// nothing left to do, or if every wait [needs intervention](WaitForReply::needs_intervention).
 pub(crate) fn recovery_action(
     world: &World,
-    workload: CommandSubmissionMode,
+    submission_mode: CommandSubmissionMode,
     pinger: Option<LeaderId>,
 ) -> Option<Action> {
     if let Some(action) = missed_p1a_action(world) {
         return Some(action);
     }
-    let timer = match Wait::most_promising(world).map(|wait| wait.cause) {
+    let timer = match Wait::quickest_to_end(world).map(|wait| wait.cause) {
         Some(WaitCause::Delayed(retry)) => Some(retry),
         Some(WaitCause::NoLeader(leader)) => {
             Some(next_action_toward_election(world, leader, pinger))
@@ -30,7 +32,7 @@ pub(crate) fn recovery_action(
     if timer.is_some() {
         return timer;
     }
-    if workload == CommandSubmissionMode::Manual {
+    if submission_mode == CommandSubmissionMode::Manual {
         return None;
     }
     let client = clients_in_turn_order(world).find(|&client| can_submit(world, client))?;
@@ -49,14 +51,15 @@ fn missed_p1a_action(world: &World) -> Option<Action> {
     if context.options.p2a == P2aRule::AtLeast {
         return None;
     }
-    let leaders = world.leaders().iter().map(|node| &node.state);
-    // Garbage collection removes the proposals that would show that phase 2 has begun.
+    let leaders = world.leaders().iter().map(|process| &process.state);
+    // A leader without proposals may still have reached phase 2, if it has garbage collected them.
     let has_collected = |leader: &Leader| leader.gc_slot > context.options.first_slot;
     let mut in_phase2 =
         leaders.filter(|leader| !leader.proposals.is_empty() || has_collected(leader));
     in_phase2.find_map(|leader| {
-        let configurations = leader.active_configurations();
-        let mut acceptors = configurations.flat_map(|it| context.acceptors_of(it).iter());
+        let mut acceptors = leader
+            .active_configurations()
+            .flat_map(|configuration| context.acceptors_of(configuration).iter());
         let behind = acceptors.find(|&id| {
             world.can_reach(leader.id, id) && world.promised_ballot(id) < Some(leader.ballot_num)
         })?;
@@ -64,34 +67,37 @@ fn missed_p1a_action(world: &World) -> Option<Action> {
     })
 }
 
-/// Returns the leader that runs for office because none with a quorum leads, even if no command
-/// waits.
+/// Returns the leader that should start an election, even if no command is waiting. Returns `None`
+/// if a leader that reaches a quorum is already active or in phase 1.
 fn next_candidate(world: &World) -> Option<LeaderId> {
     let configuration = world.current_configuration();
-    let leaders = world.cluster().leaders();
-    let able: Vec<LeaderId> = leaders
+    let able: Vec<LeaderId> = world
+        .cluster()
+        .leaders()
         .filter(|&leader| world.can_reach_quorum_of(leader, configuration, Phase::One))
         .collect();
-    let is_led = world.current_leader_among(able.iter().copied()).is_some();
-    if is_led {
+    let has_leader = world.current_leader_among(able.iter().copied()).is_some();
+    if has_leader {
         return None;
     }
     able.into_iter().find(|&leader| world.answering_rival(leader).is_none())
 }
 
-/// A client submits one command at a time, but abandons one that no replica will answer again.
+/// Returns `true` if `client` is ready for a new command. It submits one at a time, but gives up on
+/// a command whose response was lost and won't be sent again.
 fn can_submit(world: &World, client: ClientId) -> bool {
     let is_abandoned = |&command| {
-        let mut waits = follow_client(world, client, command).into_iter();
-        waits.any(|(_, wait)| matches!(wait.cause, WaitCause::AlreadyAnswered(_)))
+        follow_client(world, client, command)
+            .into_iter()
+            .any(|(_, wait)| matches!(wait.cause, WaitCause::AlreadyAnswered(_)))
     };
-    let node = world.client(client);
-    node.is_some_and(|node| node.up && node.state.pending.iter().all(is_abandoned))
+    world
+        .client(client)
+        .is_some_and(|process| process.up && process.state.pending.iter().all(is_abandoned))
 }
 
 pub(crate) fn is_before_first_election(world: &World) -> bool {
-    let mut leaders = world.leaders().iter();
-    leaders.all(|node| node.up && !node.state.has_scouted)
+    world.leaders().iter().all(|process| process.up && !process.state.has_scouted)
 }
 
 /// Returns the next step toward an election by `candidate`: a ping that goes unanswered, and then
@@ -110,7 +116,7 @@ fn next_action_toward_election(
     Action::Timeout(candidate)
 }
 
-/// The reason why a schedule makes a leader start an election without a timeout.
+/// The reason why a leader starts an election without first pinging a rival and timing out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ElectionReason {
     /// No leader has run for office yet.
@@ -131,7 +137,7 @@ impl ElectionReason {
     }
 }
 
-/// Whether a schedule makes clients submit new commands.
+/// Whether clients submit new commands automatically when the cluster is idle.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CommandSubmissionMode {
     /// A client submits the next command whenever none is waiting.
@@ -140,7 +146,7 @@ pub enum CommandSubmissionMode {
     Manual,
 }
 
-/// Returns the next request of the continuous workload: `put k1 v1`, `put k1 v2` and so on, from
+/// Returns the next automatically generated request: `put k1 v1`, `put k1 v2` and so on, from
 /// the clients in turn. A client that is waiting for a response is skipped unless all are, and
 /// `None` means that no client is up.
 pub fn next_client_request(world: &World) -> Option<ClientRequest> {

@@ -1,5 +1,7 @@
-//! Finds the missing link in the chain that a new command needs: a leader, its quorums, a replica
-//! and a client. Unlike a [`Wait`](crate::engine::sim::Wait), it is there before anybody is waiting.
+//! Finds what may keep a new command from being decided, assuming the worst of every race.
+//!
+//! A new command has these requirements: a running leader, quorums that the leader reaches, a
+//! replica that reaches the leader, and a client that reaches the replica.
 
 use itertools::{Itertools, iproduct};
 
@@ -9,19 +11,23 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::World;
 
-/// What may keep a new command from being decided.
+/// What may keep a command that is submitted from now on from being decided.
+///
+/// Unlike a [`WaitForReply`](crate::engine::sim::WaitForReply), a blocker exists even if no process
+/// is waiting for anything.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Blocker {
     /// The network loses this percentage of all messages.
     Loss(u8),
     /// Every leader is down.
     NoLeader,
-    /// This leader can't complete this phase. The quorum's replies are the acceptors that it reaches.
+    /// This leader can't complete this phase. The quorum's replies are the acceptors that it
+    /// reaches.
     NoQuorum(LeaderId, Phase, Quorum),
     /// This leader has its quorums, but reaches no replica.
     NoReplica(LeaderId),
-    /// This replica has missed slots that were garbage collected or belong to a retired
-    /// configuration, and reaches no replica that has them.
+    /// This replica has missed decisions that no leader can repeat, because of garbage collection
+    /// or a reconfiguration, and it reaches no replica that has them.
     ReplicaBehind(ReplicaId),
     /// This replica could get a command decided, but reaches no client.
     NoClient(ReplicaId),
@@ -29,8 +35,8 @@ pub enum Blocker {
     Abandoned(LeaderId, Slot),
     /// A quorum for this slot needs this acceptor, which a bug keeps from changing its vote.
     VoteRefused(AcceptorId, Slot),
-    /// The first leader could decide, but won't take over while the second answers its pings. The
-    /// second has a blocker of its own.
+    /// The first leader could decide, but won't take over while the second replies to its pings.
+    /// The third field is what blocks the second leader.
     HeldBack(LeaderId, LeaderId, Box<Self>),
     /// These leaders may keep preempting each other.
     Rivals(LeaderId, LeaderId),
@@ -53,11 +59,11 @@ impl Blocker {
             })
             .partition_result();
         if able.is_empty() {
-            let closest = blocked.into_iter().rev().max_by_key(|(leader, blocker)| {
+            let least_blocked = blocked.into_iter().rev().max_by_key(|(leader, blocker)| {
                 let ballot = leader.is_active_or_campaigning().then_some(leader.ballot_num);
-                (blocker.links_in_place(), ballot)
+                (blocker.requirements_met(), ballot)
             });
-            return Some(closest.map_or(Self::NoLeader, |(_, blocker)| blocker));
+            return Some(least_blocked.map_or(Self::NoLeader, |(_, blocker)| blocker));
         }
         let held_back = iproduct!(&able, &blocked)
             .filter(|(leader, (rival, _))| possibilities.world.can_reach(leader.id, rival.id))
@@ -75,7 +81,7 @@ impl Blocker {
             .or((loss > 0).then_some(Self::Loss(loss)))
     }
 
-    /// Returns `true` if nothing is broken yet, and it takes an unlucky order of messages to stall.
+    /// Returns `true` if only bad luck with the order or the loss of messages would cause a stall.
     pub const fn is_matter_of_luck(&self) -> bool {
         matches!(self, Self::Rivals(..) | Self::RuleOff | Self::Loss(..100))
     }
@@ -96,8 +102,8 @@ impl Blocker {
         }
     }
 
-    /// Returns how much of the chain is there.
-    const fn links_in_place(&self) -> u8 {
+    /// Ranks blockers by how close the cluster comes to deciding. Higher is closer.
+    const fn requirements_met(&self) -> u8 {
         match self {
             Self::Loss(_) | Self::NoLeader => 0,
             Self::NoQuorum(_, Phase::Two, _) => 1,
@@ -115,32 +121,32 @@ impl Blocker {
 
 fn lacks_rule_for_progress(world: &World) -> bool {
     let options = &world.context().options;
+    let is_liveness_bug = |bug: &Bug| bug.violated_invariants().is_empty();
+    // With `NoTiebreak`, every ballot names `L0`, so a preempted leader may ping the wrong rival.
     options.lower_p2b == OnLowerP2b::Exit
-// A preempted leader then monitors the wrong rival.
-|| options.has_bug(Bug::NoTiebreak)
-        || options
-            .bugs
-            .iter()
-            .any(|bug| bug.violated_invariants().is_empty())
+        || options.has_bug(Bug::NoTiebreak)
+        || options.bugs.iter().any(is_liveness_bug)
 }
 
 /// Checks that `leader` could get a new command decided if it were in charge.
 fn check_leader(possibilities: &Possibilities<'_>, leader: &Leader) -> Result<(), Blocker> {
     let world = possibilities.world;
     for &configuration in &possibilities.configurations {
-        let [promises, votes] =
-            [Phase::One, Phase::Two].map(|it| world.reachable_quorum(leader.id, configuration, it));
+        let [promises, votes] = [Phase::One, Phase::Two]
+            .map(|phase| world.reachable_quorum(leader.id, configuration, phase));
         if !votes.is_reached() {
             return Err(Blocker::NoQuorum(leader.id, Phase::Two, votes));
         }
-        // With flexible quorums, a leader can keep an office that nobody could win again.
+        // Phase 1 may need more acceptors than phase 2 (flexible quorums). A leader that is already
+        // active can do without them, as long as nothing preempts it.
         let is_adopted = leader.active_configurations().contains(&configuration);
         if !(promises.is_reached() || is_adopted && possibilities.stays_in_charge(leader)) {
             return Err(Blocker::NoQuorum(leader.id, Phase::One, promises));
         }
     }
-    let replicas = world.cluster().replicas();
-    replicas
+    world
+        .cluster()
+        .replicas()
         .filter(|&replica| world.can_reach(replica, leader.id))
         .map(|replica| check_replica(world, world.replica_state(replica)))
         .find_or_first(Result::is_ok)
@@ -150,23 +156,27 @@ fn check_leader(possibilities: &Possibilities<'_>, leader: &Leader) -> Result<()
         .try_for_each(|pvalue| check_proposal(possibilities, leader, pvalue))
 }
 
+/// Checks that `replica` can catch up with the log, and reaches a client.
 fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
-    // A leader can decide any later slot again.
-    let of_leaders = world.leaders().iter().map(|node| node.state.gc_slot);
-    let of_acceptors = world.acceptors().iter().map(|node| node.state.gc_slot);
+    // A leader can repeat phase 2 only for slots that are not collected and have the current
+    // acceptors. Earlier decisions must come from a replica, which may be `replica` itself.
+    let leader_gc_slots = world.leaders().iter().map(|leader| leader.state.gc_slot);
+    let acceptor_gc_slots = world.acceptors().iter().map(|acceptor| acceptor.state.gc_slot);
     let first_slot = world.current_configuration().first_slot();
-    let oldest_slot = of_leaders.chain(of_acceptors).fold(first_slot, Slot::max);
-    let mut peers = world.replicas().iter().map(|node| &node.state);
-    if !peers.any(|peer| peer.slot_out >= oldest_slot && world.can_reach(replica.id, peer.id)) {
+    let first_repeatable = leader_gc_slots.chain(acceptor_gc_slots).fold(first_slot, Slot::max);
+    let can_catch_up = world.replicas().iter().any(|peer| {
+        peer.state.slot_out >= first_repeatable && world.can_reach(replica.id, peer.state.id)
+    });
+    if !can_catch_up {
         return Err(Blocker::ReplicaBehind(replica.id));
     }
-    let mut clients = world.cluster().clients();
-    if !clients.any(|client| world.can_reach(client, replica.id)) {
+    if !world.cluster().clients().any(|client| world.can_reach(client, replica.id)) {
         return Err(Blocker::NoClient(replica.id));
     }
     Ok(())
 }
 
+/// Checks that `leader` can get the slot of `pvalue`, one of its proposals, decided.
 fn check_proposal(
     possibilities: &Possibilities<'_>,
     leader: &Leader,
@@ -174,13 +184,12 @@ fn check_proposal(
 ) -> Result<(), Blocker> {
     let world = possibilities.world;
     let (context, slot) = (world.context(), pvalue.slot);
-    let configuration = leader.phase2_configuration(context, slot);
-    let Some(configuration) = configuration else {
+    let Some(configuration) = leader.phase2_configuration(context, slot) else {
         return Ok(());
     };
     if leader.active
         && !leader.commanders.contains_key(&pvalue)
-        && !possibilities.has_pending_report(leader)
+        && !possibilities.has_internal_message(leader)
     {
         return Err(Blocker::Abandoned(leader.id, slot));
     }
@@ -193,7 +202,8 @@ fn check_proposal(
     // A leader that has yet to be elected will propose what `pmax` finds.
     let reported = quorum.replies().iter().flat_map(votes_of).max_by_key(|vote| vote.ballot);
     let command = reported.filter(|_| !leader.active).unwrap_or(&pvalue).command;
-    let refusing = quorum.replies().filter(|it| votes_of(it).any(|vote| vote.command != command));
+    let refusing =
+        quorum.replies().filter(|acceptor| votes_of(acceptor).any(|vote| vote.command != command));
     match refusing.iter().next() {
         Some(acceptor) if quorum.replies().count() - refusing.count() < quorum.size() => {
             Err(Blocker::VoteRefused(acceptor, slot))

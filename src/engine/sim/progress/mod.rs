@@ -1,9 +1,24 @@
 //! The verdict on progress: whether the cluster will decide a new command if it is left alone.
 //!
 //! "Left alone" means that the timers fire and the clients keep submitting, but nothing else fails
-//! and nothing is repaired. Two rules bound the answer. [`Blocker::find`] assumes the worst of every
-//! race, so if it finds nothing, the cluster can decide. [`Possibilities::may_decide_new_command`] assumes
-//! the best, so if it sees no way, the cluster is stuck. In between, the verdict only names the risk.
+//! and nothing is repaired. Progress is judged by two rules, not by a trial run:
+//!
+//! - "Can decide" requires that every race ends well: [`NewCommandBlocker::find`] assumes the
+//!   worst, and must find nothing.
+//! - "Stuck" requires that no race lets a new command be decided:
+//!   [`Possibilities::may_decide_new_command`] assumes the best, and must see no way. A stuck
+//!   cluster may still finish an *open* slot, which has a proposal or a vote but no decision.
+//!
+//! In between, the verdict only names the risk.
+//!
+//! The screen's header and the explanation of a stall both follow this verdict. So does the Space
+//! key, which stops firing timers in a stuck cluster once no open slot can be finished. The
+//! [`Clock`] of timed mode ignores the verdict, so the tests check the verdict against timed runs.
+//!
+//! The reason for a verdict is a [`NewCommandBlocker`], which concerns a command that nobody has
+//! submitted yet. A [`WaitForReply`](super::WaitForReply) concerns work that is already under way.
+//! It picks the next timer in a run without a clock, and is shown as the reason for a stall only if
+//! there is no [structural blocker](Progress::structural_blocker).
 
 mod blocker;
 mod possibilities;
@@ -17,19 +32,19 @@ use crate::engine::protocol::{Bug, Slot};
 /// Whether a command that is submitted from now on will be decided.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Progress {
-    /// It will.
+    /// The command will be decided, however the races end.
     CanDecide,
     /// Leaders have taken turns to start this many elections, and this slot is still undecided.
     Duel(usize, Slot),
-    /// That depends on a race.
+    /// Whether the command is decided depends on a race.
     AtRisk(Blocker),
-    /// It won't without a repair, although a slot that is already open may still be finished.
+    /// The command won't be decided without a [`Repair`].
     Stuck(Blocker),
 }
 
 impl Progress {
     /// Returns the verdict on `state`. Without a `clock`, a leader never suspects a rival that
-    /// answers its pings.
+    /// replies to its pings.
     pub fn of(state: &State, clock: Option<&Clock>) -> Self {
         let possibilities = Possibilities::new(state, clock);
         // In an ordinary takeover, each leader starts at most one election.
@@ -49,12 +64,13 @@ impl Progress {
         Possibilities::new(state, clock).may_finish_open_slot()
     }
 
-    /// Returns the blocker, unless it is only a matter of luck.
+    /// Returns the blocker if it is more than a matter of luck: a missing quorum, for example, but
+    /// not rivals that may keep preempting each other.
     pub fn fault(&self) -> Option<&Blocker> {
         match self {
             Self::CanDecide | Self::Duel(..) => None,
             Self::AtRisk(blocker) | Self::Stuck(blocker) => {
-                Some(blocker).filter(|it| !it.is_matter_of_luck())
+                Some(blocker).filter(|blocker| !blocker.is_matter_of_luck())
             }
         }
     }
@@ -65,7 +81,8 @@ impl Progress {
     }
 }
 
-/// The actions that would remove every [`Blocker`], except for a matter of luck.
+/// What the user can do to remove every [structural blocker](Progress::structural_blocker): restart
+/// machines, heal the network, turn bugs off or start an election.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Repair {
     /// Any one of these is enough.
@@ -77,21 +94,21 @@ pub enum Repair {
 impl Repair {
     /// Tries the repairs on copies of `state`. Returns `None` if none is needed, or none helps.
     pub fn find(state: &State, clock: Option<&Clock>) -> Option<Self> {
-        if helps(state, clock, &[]) {
+        if is_unblocked_after(state, clock, &[]) {
             return None;
         }
         let mut needed = possible_repairs(state);
         let mut sufficient = needed.clone();
-        sufficient.retain(|action| helps(state, clock, std::slice::from_ref(action)));
+        sufficient.retain(|action| is_unblocked_after(state, clock, std::slice::from_ref(action)));
         if !sufficient.is_empty() {
             return Some(Self::AnyOf(sufficient));
         }
-        if !helps(state, clock, &needed) {
+        if !is_unblocked_after(state, clock, &needed) {
             return None;
         }
         for index in (0..needed.len()).rev() {
             let action = needed.remove(index);
-            if !helps(state, clock, &needed) {
+            if !is_unblocked_after(state, clock, &needed) {
                 needed.insert(index, action);
             }
         }
@@ -105,12 +122,11 @@ fn possible_repairs(state: &State) -> Vec<Action> {
     let heal = world.partition().map(|_| Action::Heal);
     let fix = |bug: &Bug| Action::SetOption(OptionChange::Bugs(SetChange::Remove(*bug)));
     let fixes = world.context().options.bugs.iter().map(fix);
-    let leaders = world.cluster().leaders();
-    let elections = leaders.map(Action::StartElection);
+    let elections = world.cluster().leaders().map(Action::StartElection);
     restarts.chain(heal).chain(fixes).chain(elections).collect()
 }
 
-fn helps(state: &State, clock: Option<&Clock>, actions: &[Action]) -> bool {
+fn is_unblocked_after(state: &State, clock: Option<&Clock>, actions: &[Action]) -> bool {
     // No repair decides anything, so the history needs no update.
     let mut state = state.clone();
     for action in actions {
@@ -119,5 +135,5 @@ fn helps(state: &State, clock: Option<&Clock>, actions: &[Action]) -> bool {
         }
     }
     let blocker = Blocker::find(&Possibilities::new(&state, clock));
-    blocker.is_none_or(|it| it.is_matter_of_luck())
+    blocker.is_none_or(|blocker| blocker.is_matter_of_luck())
 }

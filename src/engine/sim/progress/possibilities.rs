@@ -1,4 +1,7 @@
-//! What may still happen in a cluster that is left alone. "May" errs on the side of yes.
+//! What may still happen in a cluster if nothing else fails and nothing is repaired.
+//!
+//! When in doubt, the `may_*` methods return `true`, so only their `false` is certain. A slot is
+//! *open* until a decision has been sent for it. A leader's *rivals* are the other leaders.
 
 use itertools::{Itertools, chain};
 
@@ -8,14 +11,14 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Clock, Envelope, History, State, World};
 
-/// A state, with the clock that drives its timers.
+/// Queries about the possible futures of one state. Only timed mode has a `clock`.
 pub(super) struct Possibilities<'a> {
     pub(super) world: &'a World,
     history: &'a History,
     clock: Option<&'a Clock>,
     /// The first slot that no replica has performed.
     slot_out: Slot,
-    /// The configuration of that slot, and the later ones that have been decided.
+    /// The configuration (set of acceptors) of `slot_out`, and the later ones that are decided.
     pub(super) configurations: Vec<Configuration>,
 }
 
@@ -26,9 +29,11 @@ impl<'a> Possibilities<'a> {
         let mut configurations = world.configurations_in_use();
         for slot in history.used_slots_in(replica.slot_out..=Slot(u32::MAX)) {
             let decided = history.decided_commands_in_slot(slot);
-            let new = decided.filter(|&it| replica.earlier_slot_deciding(slot, it).is_none());
-            configurations
-                .extend(new.filter_map(|it| context.configuration_installed_by(slot, it)));
+            let new =
+                decided.filter(|&command| replica.earlier_slot_deciding(slot, command).is_none());
+            configurations.extend(
+                new.filter_map(|command| context.configuration_installed_by(slot, command)),
+            );
         }
         Self { world, history, clock, slot_out: replica.slot_out, configurations }
     }
@@ -38,28 +43,29 @@ impl<'a> Possibilities<'a> {
     }
 
     pub(super) fn running_leaders(&self) -> impl Iterator<Item = &'a Leader> + Clone {
-        let running = self.world.leaders().iter().filter(|node| node.up);
-        running.map(|node| &*node.state)
+        self.world.leaders().iter().filter(|process| process.up).map(|process| &*process.state)
     }
 
     /// Returns the proposals of `leader` for slots that have not been decided.
     pub(super) fn open_proposals(&self, leader: &Leader) -> impl Iterator<Item = PValue> {
         let ballot = leader.ballot_num;
-        let proposals = leader.proposals.range(self.slot_out..);
-        proposals
+        leader
+            .proposals
+            .range(self.slot_out..)
             .map(move |(&slot, &command)| PValue { slot, ballot, command })
             .filter(|pvalue| self.is_open(pvalue.slot))
     }
 
     /// Returns the first slot that a running leader has a proposal for, and that is not decided.
     pub(super) fn first_open_slot(&self) -> Option<Slot> {
-        let leaders = self.running_leaders();
-        let firsts = leaders.filter_map(|leader| self.open_proposals(leader).next());
-        firsts.map(|pvalue| pvalue.slot).min()
+        self.running_leaders()
+            .filter_map(|leader| self.open_proposals(leader).next())
+            .map(|pvalue| pvalue.slot)
+            .min()
     }
 
-    /// Returns `true` if a scout or commander has exited, and `leader` has yet to hear why.
-    pub(super) fn has_pending_report(&self, leader: &Leader) -> bool {
+    /// Returns `true` if an `adopted` or a `preempted` is on its way to `leader`.
+    pub(super) fn has_internal_message(&self, leader: &Leader) -> bool {
         self.world
             .network()
             .find_on_link(leader.id, leader.id, Message::is_leader_internal)
@@ -73,8 +79,9 @@ impl<'a> Possibilities<'a> {
     /// Returns the deliverable messages for `process`.
     fn inbox(&self, process: impl Into<ProcessId>) -> impl Iterator<Item = &'a Envelope> {
         let (world, to) = (self.world, process.into());
-        let senders = world.cluster().processes();
-        senders
+        world
+            .cluster()
+            .processes()
             .filter(move |&from| world.can_send(from, to))
             .flat_map(move |from| world.network().messages_on_link(from, to))
     }
@@ -84,7 +91,8 @@ impl<'a> Possibilities<'a> {
 impl Possibilities<'_> {
     /// Returns `true` if `leader` is active or in phase 1, and nothing will preempt it.
     pub(super) fn stays_in_charge(&self, leader: &Leader) -> bool {
-        let is_threat = |rival| self.shares_acceptor(leader, rival) && self.may_run(rival);
+        let is_threat =
+            |rival| self.shares_acceptor(leader, rival) && self.may_start_election(rival);
         leader.is_active_or_campaigning()
             && self.preemptors(leader).next().is_none()
             && !self.running_leaders().any(is_threat)
@@ -92,7 +100,8 @@ impl Possibilities<'_> {
 
     /// Returns `true` if the p1a of `rival` can get to an acceptor that `leader` hears from.
     pub(super) fn shares_acceptor(&self, leader: &Leader, rival: &Leader) -> bool {
-        let hears_rival = |it: AcceptorId| self.world.can_send(rival.id.into(), it.into());
+        let hears_rival =
+            |acceptor: AcceptorId| self.world.can_send(rival.id.into(), acceptor.into());
         rival.id != leader.id && self.acceptors_heard_by(leader).any(hears_rival)
     }
 
@@ -104,41 +113,46 @@ impl Possibilities<'_> {
     }
 
     /// Returns `true` if `leader` may start an election, even if no other leader starts one first.
-    fn may_run(&self, leader: &Leader) -> bool {
+    fn may_start_election(&self, leader: &Leader) -> bool {
         let keeps_trusting = |rival| {
             !self.world.leader_state(rival).is_idle()
-                && self.clock.is_none_or(|it| !it.may_miss_pongs(leader.id, rival, self.world))
+                && self
+                    .clock
+                    .is_none_or(|clock| !clock.may_miss_pongs(leader.id, rival, self.world))
         };
-        let is_content = leader.is_active_or_campaigning()
+        let leads_or_trusts_rival = leader.is_active_or_campaigning()
             || self.world.answering_rival(leader.id).is_some_and(keeps_trusting);
         let is_deferred_to = |rival| self.defers_to(leader, rival) && keeps_trusting(rival);
-        let may_be_preempted = !leader.is_idle() || self.has_pending_report(leader);
-        !is_content || may_be_preempted && !self.preemptors(leader).all(is_deferred_to)
+        let may_be_preempted = !leader.is_idle() || self.has_internal_message(leader);
+        !leads_or_trusts_rival || may_be_preempted && !self.preemptors(leader).all(is_deferred_to)
     }
 
     /// Returns the owners of the existing ballots that may preempt `leader`.
     fn preemptors(&self, leader: &Leader) -> impl Iterator<Item = LeaderId> {
         let acceptors = || self.acceptors_heard_by(leader);
-        let promised = acceptors().filter_map(|it| self.world.promised_ballot(it));
-        let messages = chain(self.inbox(leader.id), acceptors().flat_map(|it| self.inbox(it)));
+        let promised = acceptors().filter_map(|acceptor| self.world.promised_ballot(acceptor));
+        let messages =
+            chain(self.inbox(leader.id), acceptors().flat_map(|acceptor| self.inbox(acceptor)));
         let in_flight = messages
-            .filter(|it| !matches!(it.message, Message::Ping { .. } | Message::Pong { .. }))
-            .filter_map(|it| it.message.ballot());
-        let resent = self
+            .filter(|envelope| {
+                !matches!(envelope.message, Message::Ping { .. } | Message::Pong { .. })
+            })
+            .filter_map(|envelope| envelope.message.ballot());
+        let rival_ballots = self
             .running_leaders()
             .filter(|rival| !rival.is_idle() && self.shares_acceptor(leader, rival))
             .map(|rival| rival.ballot_num);
-        let known = leader.preempted_by.filter(|_| !leader.active);
-        chain!(promised, in_flight, resent)
-            .filter(move |&ballot| ballot > known.unwrap_or(leader.ballot_num))
+        let known_preemption = leader.preempted_by.filter(|_| !leader.active);
+        chain!(promised, in_flight, rival_ballots)
+            .filter(move |&ballot| ballot > known_preemption.unwrap_or(leader.ballot_num))
             .map(|ballot| ballot.leader)
             .unique()
     }
 
     fn acceptors_heard_by(&self, leader: &Leader) -> impl Iterator<Item = AcceptorId> {
-        let acceptors = self.world.cluster().acceptors();
-        acceptors.filter(|&it| {
-            self.world.is_up(it.into()) && self.world.can_send(it.into(), leader.id.into())
+        self.world.cluster().acceptors().filter(|&acceptor| {
+            self.world.is_up(acceptor.into())
+                && self.world.can_send(acceptor.into(), leader.id.into())
         })
     }
 }
@@ -148,9 +162,10 @@ impl<'a> Possibilities<'a> {
     /// Returns `false` if no order of messages and timers leads to the decision of a command that
     /// is submitted from now on.
     pub(super) fn may_decide_new_command(&self) -> bool {
-        // The votes that are under way may still bring in other acceptors.
+        // A reconfiguration that is still in phase 2 may bring in acceptors that are reachable.
         let context = self.world.context();
-        let reconfigures = |it: &PValue| context.reconfiguration_acceptors(it.command).is_some();
+        let reconfigures =
+            |pvalue: &PValue| context.reconfiguration_acceptors(pvalue.command).is_some();
         let may_decide = |leader| {
             self.may_lead(leader) && self.may_get_new_command(leader)
                 || self.finishable_pvalues(leader).any(reconfigures)
@@ -179,16 +194,21 @@ impl<'a> Possibilities<'a> {
     /// Returns `true` if `leader` has a proposal for an open slot, or may get one from a replica or
     /// in a promise.
     fn may_get_open_slot(&self, leader: &Leader) -> bool {
-        let replicas = self.world.replicas().iter().map(|node| &node.state);
-        let heard = replicas.filter(|it| self.world.can_reach(it.id, leader.id));
-        let mut slots = heard.flat_map(|it| it.proposals.keys().copied()).collect_vec();
+        let heard = self
+            .world
+            .replicas()
+            .iter()
+            .map(|process| &process.state)
+            .filter(|replica| self.world.can_reach(replica.id, leader.id));
+        let mut slots = heard.flat_map(|replica| replica.proposals.keys().copied()).collect_vec();
         if !(leader.active && self.stays_in_charge(leader)) {
             slots.extend(self.history.used_slots_in(self.slot_out..=Slot(u32::MAX)));
         }
-        self.open_proposals(leader).next().is_some() || slots.iter().any(|it| self.is_open(*it))
+        self.open_proposals(leader).next().is_some() || slots.iter().any(|slot| self.is_open(*slot))
     }
 
-    /// Returns `true` if the scout for `ballot`, or its commander for `slot`, may reach `quorum`.
+    /// Returns `true` if a thread of `leader` may reach `quorum` in `ballot`: the commander for
+    /// `slot`, or the scout if `slot` is `None`.
     fn may_complete(
         &self,
         leader: &Leader,
@@ -209,24 +229,25 @@ impl<'a> Possibilities<'a> {
     /// Returns `true` if `leader` may be active at some time, with a quorum for phase 2.
     fn may_lead(&self, leader: &Leader) -> bool {
         let (world, ballot) = (self.world, leader.ballot_num);
-        // The duplicates of any one reply then stand in for all the others.
+        // With this bug, the repeated replies of a single acceptor add up to a quorum.
         if world.context().options.has_bug(Bug::CountDuplicates) {
             return self.acceptors_heard_by(leader).next().is_some();
         }
-        let reaches = |phase| {
-            let mut configurations = self.configurations.iter();
-            configurations.any(|&it| world.can_reach_quorum_of(leader.id, it, phase))
+        let reaches_quorum = |phase| {
+            self.configurations
+                .iter()
+                .any(|&configuration| world.can_reach_quorum_of(leader.id, configuration, phase))
         };
-        if !reaches(Phase::Two) {
+        if !reaches_quorum(Phase::Two) {
             return false;
         }
         let scout = leader.scouts.get(&ballot);
         leader.active
-            || self.has_pending_report(leader)
-            || scout.is_some_and(|it| {
-                self.may_complete(leader, it.quorum(world.context()), ballot, None)
+            || self.has_internal_message(leader)
+            || scout.is_some_and(|scout| {
+                self.may_complete(leader, scout.quorum(world.context()), ballot, None)
             })
-            || reaches(Phase::One) && (scout.is_some() || self.may_run(leader))
+            || reaches_quorum(Phase::One) && (scout.is_some() || self.may_start_election(leader))
     }
 
     /// Returns `true` if a new command may get to `leader`, from a replica or in a promise.
@@ -237,23 +258,30 @@ impl<'a> Possibilities<'a> {
         if leader.active && leader.scouts.is_empty() && self.stays_in_charge(leader) {
             return false;
         }
-        // Phase 1 reports the votes for a rival's command, which that rival may have learned likewise.
+        // Phase 1 can report a command that a rival has proposed. That rival may in turn have
+        // learned the command in its own phase 1, from a third leader.
         let rivals_of = |leader| {
-            let leaders = self.running_leaders();
-            leaders.filter(move |rival| self.shares_acceptor(leader, rival))
+            self.running_leaders().filter(move |rival| self.shares_acceptor(leader, rival))
         };
         let mut sources = rivals_of(leader).flat_map(|rival| chain([rival], rivals_of(rival)));
         sources.any(|source| self.hears_from_client(source))
     }
 
-    /// Returns `true` if a request can get from a client to a replica, and its proposal to `leader`.
+    /// Returns `true` if a request can get from a client to a replica, and its proposal to
+    /// `leader`.
     fn hears_from_client(&self, leader: &Leader) -> bool {
         let world = self.world;
         let hears_client = |replica: ProcessId| {
-            let mut clients = world.cluster().clients().map(ProcessId::from);
-            clients.any(|client| world.is_up(client) && world.can_send(client, replica))
+            world
+                .cluster()
+                .clients()
+                .map(ProcessId::from)
+                .any(|client| world.is_up(client) && world.can_send(client, replica))
         };
-        let mut replicas = world.cluster().replicas().map(ProcessId::from);
-        replicas.any(|replica| hears_client(replica) && world.can_send(replica, leader.id.into()))
+        world
+            .cluster()
+            .replicas()
+            .map(ProcessId::from)
+            .any(|replica| hears_client(replica) && world.can_send(replica, leader.id.into()))
     }
 }
