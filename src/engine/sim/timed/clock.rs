@@ -1,4 +1,5 @@
-//! The virtual clock and its timers, and a simulation that runs it without a screen.
+//! The virtual [`Clock`] of timed mode, which says which action is due next, and a [`Simulation`]
+//! that runs a clock without a screen.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -27,9 +28,9 @@ pub struct Clock {
     step_count: u64,
     settings: Arc<TimingSettings>,
     /// The leaders that have yet to start their initial election, as in Figure 7.
-    starting: OrdSet<LeaderId>,
-    /// A leader's reaction to the last step, which is due at once.
-    reaction: Option<Action>,
+    starting_leaders: OrdSet<LeaderId>,
+    /// A `p1a` to repeat at once, because the last step told a leader that an acceptor missed it.
+    p1a_resend: Option<Action>,
     arrivals: ArrivalQueue,
     detectors: FailureDetectors,
     retransmissions: RetransmissionTimers,
@@ -48,8 +49,8 @@ impl Clock {
         let mut clock = Self {
             now: Duration::ZERO,
             step_count: 0,
-            starting: OrdSet::new(),
-            reaction: None,
+            starting_leaders: OrdSet::new(),
+            p1a_resend: None,
             arrivals: ArrivalQueue::new(settings.seed, world.cluster()),
             detectors: FailureDetectors::default(),
             retransmissions: RetransmissionTimers::default(),
@@ -58,7 +59,7 @@ impl Clock {
         };
         clock.mark_changes_since(&TimingSettings::default());
         if is_before_first_election(world) {
-            clock.starting = world.cluster().leaders().collect();
+            clock.starting_leaders = world.cluster().leaders().collect();
         }
         for envelope in world.network().all_copies() {
             clock.transmit(envelope, Duration::ZERO, world);
@@ -70,7 +71,8 @@ impl Clock {
     }
 
     /// Returns this clock with other settings. Messages in flight keep their arrival times. A new
-    /// back-off policy or base timeout restarts the countdowns. The metrics go on, and mark the change.
+    /// back-off policy or base timeout restarts the countdowns. The metrics are kept, and record
+    /// the change for the plot's time axis.
     ///
     /// # Errors
     ///
@@ -122,31 +124,33 @@ impl Clock {
         &self.settings
     }
 
-    /// Returns the measurements so far.
+    /// Returns the record of the run's completed commands, elections and faults.
     pub fn metrics(&self) -> &Metrics {
         &self.metrics
     }
 
-    /// Returns the figures for `interval`, which may end after the last step.
+    /// Returns the measurements for `interval`, which may end after the last step.
     ///
     /// This takes time in proportion to the length of the interval, not of the run.
     pub fn measure(&self, interval: Range<Duration>) -> Measurements {
         self.metrics.measure(interval, &self.arrivals.processors)
     }
 
-    /// Returns `true` if commands have stopped completing at `now`: none has for twice the usual
-    /// latency or, before the first one, for a retransmission interval.
+    /// Returns `true` if commands have stopped completing at `now`: none has completed for twice
+    /// the usual latency or, before the first completion, for a retransmission interval.
     pub fn is_stalled(&self, now: Duration) -> bool {
         let interval = self.settings.retransmission_interval();
-        let patience = match self.metrics.usual_latency() {
-            // The commands that sat out an earlier stall must not hide the next one.
+        let threshold = match self.metrics.usual_latency() {
+            // Commands that waited through an earlier stall inflate the usual latency. Without the
+            // cap, the next stall would go unnoticed for too long.
             Some(latency) => (latency * 2).min(interval * 4),
             None => interval,
         };
-        self.metrics.time_since_last_response(now) > patience
+        self.metrics.time_since_last_response(now) > threshold
     }
 
-    /// Returns the wait that keeps the run [stalled](Self::is_stalled) at `now`, if it is.
+    /// Returns which process is waiting for which reply, if the run is [stalled](Self::is_stalled)
+    /// at `now`.
     pub fn diagnose_stall(&self, world: &World, now: Duration) -> Option<Wait> {
         if !self.is_stalled(now) {
             return None;
@@ -177,7 +181,7 @@ impl Clock {
         self.settings.back_off != BackOff::AtOnce && self.settings.timeout > silence
     }
 
-    /// Returns `true` if `leader` may time out although `rival` answers its pings from now on.
+    /// Returns `true` if `leader` may time out although `rival` replies to its pings from now on.
     pub(in crate::engine::sim) fn may_miss_pongs(
         &self,
         leader: LeaderId,
@@ -185,9 +189,12 @@ impl Clock {
         world: &World,
     ) -> bool {
         let detector = self.failure_detector_of_leader(leader);
-        let time_left = detector.map_or(self.settings.timeout, |it| it.time_left(self.now));
+        let time_left =
+            detector.map_or(self.settings.timeout, |detector| detector.time_left(self.now));
         let silence = self.settings.ping_interval + self.longest_round_trip(leader, rival, world);
-        self.starting.contains(&leader) || self.settings.loss_percent > 0 || time_left <= silence
+        self.starting_leaders.contains(&leader)
+            || self.settings.loss_percent > 0
+            || time_left <= silence
     }
 
     fn longest_round_trip(&self, leader: LeaderId, rival: LeaderId, world: &World) -> Duration {
@@ -203,27 +210,26 @@ impl Clock {
     ///
     /// `world` must be the result of the last step that this clock observed.
     pub fn next_action(&self, world: &World) -> Option<(Duration, Action)> {
-        let reaction = self.reaction.clone();
-        if let Some(action) = reaction.or_else(|| self.immediate_action(world)) {
+        if let Some(action) = self.p1a_resend.clone().or_else(|| self.immediate_action(world)) {
             return Some((self.now, action));
         }
         let arrival = self.arrivals.next_delivery_or_drop(world);
-        let detection = self.detectors.next_ping_or_timeout(world, &self.settings);
+        let ping_or_timeout = self.detectors.next_ping_or_timeout(world, &self.settings);
         let busy_until = |process| {
             let machine = Machine::hosting(process, world.cluster());
             self.arrivals.processors.busy_until(machine)
         };
         let interval = self.settings.retransmission_interval();
         let retry = self.retransmissions.next_expiry(interval, busy_until);
-        // In a tie the first wins, so a machine empties its queue before it retransmits.
-        let candidates = [arrival, detection, retry].into_iter().flatten();
+        // `arrival` wins a tie, so a machine empties its queue before it retransmits.
+        let candidates = [arrival, ping_or_timeout, retry].into_iter().flatten();
         let (time, action) = candidates.min_by_key(|(time, _)| self.now.max(*time))?;
         Some((self.now.max(time), action))
     }
 
     /// Returns a startup election, or the next command of a client with no outstanding request.
     fn immediate_action(&self, world: &World) -> Option<Action> {
-        if let Some(&leader) = self.starting.get_min() {
+        if let Some(&leader) = self.starting_leaders.get_min() {
             return Some(Action::StartElection(leader));
         }
         let is_ready = |process| world.is_up(process) && !self.retransmissions.is_waiting(process);
@@ -244,7 +250,7 @@ impl Clock {
         self.metrics.advance_to(self.now, &self.arrivals.processors);
         self.metrics.observe(action, events, world);
         self.observe_action(action, world);
-        self.reaction = reaction_to_missed_p1a(action, world);
+        self.p1a_resend = reaction_to_missed_p1a(action, world);
         let disk_wait = if events.iter().any(is_disk_write) {
             self.settings.disk_delay
         } else {
@@ -256,7 +262,7 @@ impl Clock {
                     let ready = self.arrivals.occupy_sender(envelope, self.now, &self.settings);
                     self.transmit(envelope, ready + disk_wait, world);
                 }
-                // The sender can't know that its work is wasted.
+                // Sending takes time even if the receiver is down or the link is cut.
                 Event::Lost(envelope) => {
                     self.arrivals.occupy_sender(envelope, self.now, &self.settings);
                 }
@@ -314,22 +320,23 @@ impl Clock {
         };
         self.detectors.sync_with_leader_state(leader, self.now, world);
         if !world.is_up(process) || world.leader_state(leader).has_scouted {
-            self.starting.remove(&leader);
+            self.starting_leaders.remove(&leader);
         }
     }
 }
 
-/// Repeats an active leader's p1a if `action` has just told it that an acceptor has a lower ballot.
+/// If `action` delivers a `p2b` whose acceptor has a lower ballot than the `p2a`, returns the
+/// action by which the leader, if active, repeats its `p1a` for that acceptor.
 fn reaction_to_missed_p1a(action: &Action, world: &World) -> Option<Action> {
     let Action::Deliver(Envelope {
         from: ProcessId::Acceptor(acceptor),
         to: ProcessId::Leader(leader),
-        message: Message::P2b { ballot_num, to },
+        message: Message::P2b { ballot_num, to: pvalue },
     }) = *action
     else {
         return None;
     };
-    let is_behind = world.leader_state(leader).active && ballot_num < Some(to.ballot);
+    let is_behind = world.leader_state(leader).active && ballot_num < Some(pvalue.ballot);
     is_behind.then_some(Action::ResendP1a(leader, acceptor))
 }
 
@@ -343,7 +350,7 @@ fn is_disk_write(event: &Event) -> bool {
     )
 }
 
-/// A timed run without undo. Invariants are checked after every step.
+/// A timed run that keeps only its current state. Invariants are checked after every step.
 ///
 /// # Examples
 ///

@@ -1,4 +1,9 @@
 //! Pings, timeouts and back-off (section 3 of the paper).
+//!
+//! A passive leader pings its *rival*, the leader that preempted it, and starts an election if no
+//! pong arrives in time. Under [`BackOff::Adaptive`], the timeout doubles with each preemption and
+//! shrinks by a constant with each chosen command. Its rate of elections thus follows TCP's *AIMD*
+//! (additive increase, multiplicative decrease).
 
 use std::time::Duration;
 
@@ -37,8 +42,9 @@ impl FailureDetector {
     }
 }
 
+/// A passive leader's record of its pings and their pongs.
 #[derive(Clone, Copy, Debug)]
-struct RivalPingState {
+struct RivalWatch {
     rival: Option<Ballot>,
     unanswered_pings: u32,
     /// The time of the last pong, or the time monitoring began if there has been none.
@@ -50,10 +56,11 @@ struct RivalPingState {
 #[derive(Clone, Debug, Default)]
 pub(super) struct FailureDetectors {
     /// Has an entry for each leader that is up and not leading.
-    watches: OrdMap<LeaderId, RivalPingState>,
+    watches: OrdMap<LeaderId, RivalWatch>,
     /// The timeouts that AIMD has changed.
     timeouts: OrdMap<LeaderId, Duration>,
-    /// A new leader repeats phase 2 for all slots up to here, which does not count as progress.
+    /// The highest slot that a commander has decided. A new leader repeats phase 2 for the slots
+    /// up to here, and those repeats must not shorten its timeout.
     last_chosen: Option<Slot>,
 }
 
@@ -116,7 +123,7 @@ impl FailureDetectors {
                 self.watches.remove(&leader);
             }
         } else if watched != Some(state.preempted_by) {
-            let watch = RivalPingState {
+            let watch = RivalWatch {
                 rival: state.preempted_by,
                 unanswered_pings: 0,
                 last_heard: now,
@@ -139,7 +146,7 @@ impl FailureDetectors {
         }
     }
 
-    /// Records a protocol branch that `leader` executed. Call this before
+    /// Records a handler branch that `leader` executed. Call this before
     /// [`Self::sync_with_leader_state`].
     pub(super) fn observe_branch(
         &mut self,

@@ -13,24 +13,25 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, ActionClass, Event, Machine, OptionChange, World};
 
-/// The running totals are saved this often, so they are exact at its multiples.
+/// The interval at which [`Totals`] are saved. A measurement that uses them is exact only if its
+/// start and end are multiples of this interval.
 const CHECKPOINT_MILLIS: u32 = 100;
 
 /// The number of recent commands that define the usual latency.
 const USUAL_LATENCY_SAMPLES: usize = 15;
 
-/// An event to mark on the time axis.
+/// An event to mark on the time axis of the throughput or latency plot.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TimeAxisMark {
     /// A leader spawned a scout for this ballot.
     Election(Ballot),
-    /// A node crashed.
+    /// A machine crashed.
     Crash(Machine),
-    /// A node restarted.
+    /// A machine restarted.
     Restart(Machine),
     /// Links were cut.
     LinkCut,
-    /// A node became slow.
+    /// A machine became slow.
     Slowdown(Machine),
     /// The network was healed.
     NetworkRepair,
@@ -51,9 +52,9 @@ pub enum PlotQuantity {
     Latency,
 }
 
-/// The figures for one interval of a timed run.
+/// The measurements for one interval of a timed run.
 ///
-/// A command is complete when its client receives the first response. The figures that are per
+/// A command is complete when its client receives the first response. The measurements that are per
 /// command are `None` if no command completed.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Measurements {
@@ -69,7 +70,7 @@ pub struct Measurements {
     pub elections: u32,
     /// The messages sent per command, except for pings, pongs and messages within a machine.
     pub messages_per_command: Option<f64>,
-    /// The slots used per command. Replicas that propose a command for different slots raise it.
+    /// The slots used per command. It exceeds 1 if replicas propose a command for different slots.
     pub slots_per_command: Option<f64>,
     /// The utilization of the busiest replica, from 0 to 1.
     pub replica_utilization: f64,
@@ -77,21 +78,22 @@ pub struct Measurements {
     pub leader_utilization: f64,
     /// The utilization of the busiest acceptor.
     pub acceptor_utilization: f64,
-    /// Whether the roles share servers, so that the three utilizations are one.
+    /// Whether the roles share servers, so that the three utilizations are equal.
     is_colocated: bool,
 }
 
 impl Measurements {
-    /// Returns the figures by name: the number of commands, and then the most important first.
+    /// Returns the measurements with their names and units. The number of commands comes first, and
+    /// the rest follow in order of importance.
     pub fn figures(&self) -> Vec<Measurement> {
-        let figure = |name, value, unit, decimals| Measurement { name, value, unit, decimals };
-        let count = |name, count: u32| figure(name, Some(count.into()), "", 0);
-        let ratio = |name, ratio| figure(name, ratio, "", 1);
+        let measurement = |name, value, unit, decimals| Measurement { name, value, unit, decimals };
+        let count = |name, count: u32| measurement(name, Some(count.into()), "", 0);
+        let ratio = |name, ratio| measurement(name, ratio, "", 1);
         let time = |name, time: Option<Duration>| {
-            figure(name, time.map(|time| time.as_millis() as f64), " ms", 0)
+            measurement(name, time.map(|time| time.as_millis() as f64), " ms", 0)
         };
-        let percent = |name, fraction: f64| figure(name, Some(fraction * 100.0), "%", 0);
-        let mut figures = vec![
+        let percent = |name, fraction: f64| measurement(name, Some(fraction * 100.0), "%", 0);
+        let mut list = vec![
             count("Commands", self.commands),
             ratio("Commands per second", Some(self.throughput)),
             time("Median latency", self.median_latency),
@@ -99,22 +101,22 @@ impl Measurements {
             count("Elections", self.elections),
         ];
         if self.is_colocated {
-            figures.push(percent("Server utilization", self.leader_utilization));
+            list.push(percent("Server utilization", self.leader_utilization));
         } else {
-            figures.push(percent("Leader utilization", self.leader_utilization));
-            figures.push(percent("Acceptor utilization", self.acceptor_utilization));
-            figures.push(percent("Replica utilization", self.replica_utilization));
+            list.push(percent("Leader utilization", self.leader_utilization));
+            list.push(percent("Acceptor utilization", self.acceptor_utilization));
+            list.push(percent("Replica utilization", self.replica_utilization));
         }
-        figures.push(ratio("Slots per command", self.slots_per_command));
-        figures.push(ratio("Messages per command", self.messages_per_command));
-        figures
+        list.push(ratio("Slots per command", self.slots_per_command));
+        list.push(ratio("Messages per command", self.messages_per_command));
+        list
     }
 }
 
 /// One of the [`Measurements`]. It is displayed as its value: `709 ms`, or `-` if it has none.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Measurement {
-    /// The name in tables. Assertions use it in lowercase.
+    /// The name in tables. A lesson's assertions write it in lowercase.
     pub name: &'static str,
     /// The value, in milliseconds for a time and in percent for a utilization.
     pub value: Option<f64>,
@@ -158,8 +160,8 @@ pub struct Metrics {
     cluster: Cluster,
     /// The submission time of each command that is not yet complete.
     submitted: OrdMap<CommandId, Duration>,
-    /// The latency of each completed command, keyed by time and then by the number of earlier ones.
-    /// It is unknown for a command that was submitted before the clock started.
+    /// The latency of each completed command, keyed by completion time and then by order of
+    /// completion. It is `None` for a command that was submitted before the clock started.
     completions: OrdMap<(Duration, usize), Option<Duration>>,
     messages: u64,
     slot_out: u32,
@@ -183,8 +185,9 @@ impl Metrics {
 
     /// Returns the height of the bar that stands for `interval` in a plot of `quantity`.
     ///
-    /// Throughput is counted in whole seconds: those that begin in the interval, or else the one
-    /// that contains it. Nothing is smoothed, so it is zero exactly if no command completed.
+    /// Throughput is averaged over the whole seconds that begin in `interval`. If none does, the
+    /// second that contains `interval` is used. Nothing is smoothed, so zero means that no command
+    /// completed.
     pub fn bar_height(&self, quantity: PlotQuantity, interval: Range<Duration>) -> f64 {
         match quantity {
             PlotQuantity::Throughput => {
@@ -207,8 +210,7 @@ impl Metrics {
         &self,
         start: Duration,
     ) -> impl DoubleEndedIterator<Item = (Duration, TimeAxisMark)> {
-        let marks = self.marks.range((start, 0)..);
-        marks.map(|(&(time, _), &mark)| (time, mark))
+        self.marks.range((start, 0)..).map(|(&(time, _), &mark)| (time, mark))
     }
 
     fn last_response_time(&self) -> Duration {
@@ -223,7 +225,7 @@ impl Metrics {
         median(latencies.take(USUAL_LATENCY_SAMPLES).collect())
     }
 
-    /// Returns the figures for `interval`, given the current state of the `processors`.
+    /// Returns the measurements for `interval`, given the current state of the `processors`.
     pub(super) fn measure(
         &self,
         interval: Range<Duration>,
@@ -237,8 +239,10 @@ impl Metrics {
         times.extend(completions().map(|(&(time, _), _)| time));
         times.push(end);
         let gaps = times.windows(2).map(|pair| pair[1].saturating_sub(pair[0]));
-        let marks = self.marks.range(keys.clone());
-        let elections = marks.filter(|(_, mark)| matches!(mark, TimeAxisMark::Election(_)));
+        let elections = self
+            .marks
+            .range(keys.clone())
+            .filter(|(_, mark)| matches!(mark, TimeAxisMark::Election(_)));
 
         let [before, after] = [start, end].map(|time| self.totals_before(time, processors));
         let seconds = end.saturating_sub(start).as_secs_f64().max(f64::EPSILON);
@@ -250,8 +254,7 @@ impl Metrics {
             (busy.as_secs_f64() / seconds).min(1.0)
         };
         let busiest = |is_in_role: fn(&ProcessId) -> bool| {
-            let processes = self.cluster.processes().filter(is_in_role);
-            processes.map(utilization).fold(0.0, f64::max)
+            self.cluster.processes().filter(is_in_role).map(utilization).fold(0.0, f64::max)
         };
         Measurements {
             commands,

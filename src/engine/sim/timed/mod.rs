@@ -4,8 +4,9 @@
 //! real deployment would have, and says which ordinary [`Action`](super::Action) is due next. The
 //! caller may take that action or any other one, so faults can be injected at any moment.
 //!
-//! A message costs its sender and its receiver a service time, and each machine does one thing at a
-//! time, so queues form at a busy one. An acceptor also waits for its disk before it replies.
+//! A message costs its sender and its receiver a fixed *service time*, and each machine does one
+//! thing at a time, so queues form at a busy one. An acceptor also waits for its disk before it
+//! replies.
 
 mod clock;
 mod failure_detector;

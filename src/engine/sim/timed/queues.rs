@@ -1,4 +1,7 @@
-//! The path of each message: the sender's processor, the network, and the receiver's queue.
+//! The timing of each message: at the sender, in the network, and in the receiver's queue.
+//!
+//! Each machine has one *processor*, which takes a fixed *service time* to send or receive a
+//! message.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -22,14 +25,14 @@ struct Arrival {
 /// Keyed by arrival time, then by send order.
 type Inbox = OrdMap<(Duration, u64), Arc<Arrival>>;
 
-/// One entry for each copy of each message in flight.
+/// The arrival time of each copy of each message in flight.
 #[derive(Clone, Debug)]
 pub(super) struct ArrivalQueue {
     /// The messages for each machine. Those that take no service time are under `None`.
     inboxes: OrdMap<Option<Machine>, Inbox>,
     pub(super) processors: Processors,
     cluster: Cluster,
-    sent: u64,
+    sent_count: u64,
     rng: Rng,
 }
 
@@ -39,7 +42,7 @@ impl ArrivalQueue {
             inboxes: OrdMap::new(),
             processors: Processors::default(),
             cluster,
-            sent: 0,
+            sent_count: 0,
             rng: Rng::new(seed),
         }
     }
@@ -78,8 +81,8 @@ impl ArrivalQueue {
         };
         let arrival = Arrival { envelope: envelope.clone(), is_lost };
         let inbox = self.inboxes.entry(self.queue_of(envelope)).or_default();
-        inbox.insert((departure + delay, self.sent), Arc::new(arrival));
-        self.sent += 1;
+        inbox.insert((departure + delay, self.sent_count), Arc::new(arrival));
+        self.sent_count += 1;
     }
 
     fn sample_delay(
@@ -111,7 +114,7 @@ impl ArrivalQueue {
         }
     }
 
-    /// Removes the earliest copy of `envelope`. In a scheduled step, it is the first in its inbox.
+    /// Removes the earliest copy of `envelope`.
     pub(super) fn remove(&mut self, envelope: &Envelope) {
         if let Some(key) = self.key_of_earliest_copy(envelope) {
             let queue = self.queue_of(envelope);
@@ -136,20 +139,20 @@ impl ArrivalQueue {
     }
 
     fn key_of_earliest_copy(&self, envelope: &Envelope) -> Option<(Duration, u64)> {
-        let mut entries = self.inboxes.get(&self.queue_of(envelope))?.iter();
-        let (key, _) = entries.find(|(_, arrival)| arrival.envelope == *envelope)?;
+        let inbox = self.inboxes.get(&self.queue_of(envelope))?;
+        let (key, _) = inbox.iter().find(|(_, arrival)| arrival.envelope == *envelope)?;
         Some(*key)
     }
 
-    /// Returns the next message that has arrived at an idle machine. A held message waits, as it
-    /// does without a clock.
+    /// Returns the next delivery or loss, which is due once the message has arrived and its
+    /// receiver is idle. A message is not delivered while its receiver is down or its link is cut.
     pub(super) fn next_delivery_or_drop(&self, world: &World) -> Option<(Duration, Action)> {
         let heads = self.inboxes.iter().filter_map(|(queue, inbox)| {
-            let mut arrivals = inbox.iter();
-            let (&(time, order), arrival) =
-                arrivals.find(|(_, it)| it.is_lost || !world.is_held(&it.envelope))?;
-            let idle = queue.map_or(time, |machine| self.processors.busy_until(machine));
-            Some(((time.max(idle), order), arrival))
+            let (&(time, order), arrival) = inbox
+                .iter()
+                .find(|(_, arrival)| arrival.is_lost || !world.is_held(&arrival.envelope))?;
+            let idle_at = queue.map_or(time, |machine| self.processors.busy_until(machine));
+            Some(((time.max(idle_at), order), arrival))
         });
         let ((time, _), arrival) = heads.min_by_key(|(key, _)| *key)?;
         let envelope = arrival.envelope.clone();
@@ -168,13 +171,14 @@ impl ArrivalQueue {
 /// Returns `true` if `envelope` takes service time, and counts as a message in the metrics.
 ///
 /// Pings and pongs skip the queues, as if they had a thread of their own. Otherwise a new leader
-/// with a long log would be suspected before it had caught up, and so would the next.
+/// that is busy repeating phase 2 for a long log would reply too late and be replaced, and so would
+/// its successor.
 pub(super) fn has_cost(envelope: &Envelope, cluster: Cluster) -> bool {
     let is_heartbeat = matches!(envelope.message, Message::Ping { .. } | Message::Pong { .. });
     !is_heartbeat && !envelope.is_local(cluster)
 }
 
-/// A single server, which receives or sends one message at a time.
+/// The processor of one machine, which receives or sends one message at a time.
 #[derive(Clone, Copy, Debug, Default)]
 struct Processor {
     busy_until: Duration,

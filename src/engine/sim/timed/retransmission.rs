@@ -1,8 +1,11 @@
 //! The timers that recover from lost messages. The paper assumes reliable channels instead.
 //!
 //! A timer depends only on the state of its own process. Three rules keep retransmissions from
-//! feeding an overload: a timer fires only when its machine is idle, the interval grows with the
-//! costs, and a replica that answers duplicate requests gives a retry no slot of its own.
+//! making an overload worse:
+//!
+//! - A timer fires only when its machine is idle.
+//! - The interval grows with the delays of the network, the disks and the processors.
+//! - With [`OnDuplicateRequest::Answer`], a client's retry does not use up another slot.
 
 use std::time::Duration;
 
@@ -11,7 +14,7 @@ use imbl::{OrdMap, OrdSet};
 use crate::engine::protocol::{CommandId, OnDuplicateRequest, ProcessId};
 use crate::engine::sim::{Action, AwaitedReply, World};
 
-/// The number of retries after which a client abandons a command, if replicas answer only once.
+/// The number of retries after which a client abandons a command, if replicas respond only once.
 const MAX_RETRIES: u32 = 3;
 
 #[derive(Clone, Copy, Debug)]
@@ -116,8 +119,13 @@ impl RetransmissionTimers {
     fn reply_awaited_by(&self, process: ProcessId, world: &World) -> Option<AwaitedReply> {
         match process {
             ProcessId::Client(client) => {
-                let mut pending = world.client(client)?.state.pending.iter().copied();
-                let oldest = pending.find(|command| !self.abandoned.contains(command));
+                let oldest = world
+                    .client(client)?
+                    .state
+                    .pending
+                    .iter()
+                    .copied()
+                    .find(|command| !self.abandoned.contains(command));
                 oldest.map(AwaitedReply::Response)
             }
             ProcessId::Replica(replica) => {

@@ -1,4 +1,5 @@
-//! The parameters of timed mode.
+//! The parameters of timed mode, in which a virtual clock drives the run: delays, loss and
+//! timeouts.
 
 use std::fmt;
 use std::str::FromStr;
@@ -172,7 +173,7 @@ pub enum InvalidTiming {
 }
 
 impl TimingSettings {
-    /// The factor by which a slow node multiplies the delay.
+    /// The factor by which a slow machine multiplies the delay.
     pub const SLOWDOWN: u32 = 10;
 
     /// Returns every setting.
@@ -243,8 +244,11 @@ impl TimingSettings {
     }
 
     /// Returns how long a client or a replica waits before it retransmits: 20 message delays, or
-    /// longer if disks or processors are slower than the network. The retries of 99 clients then
-    /// take at most half of a replica's time.
+    /// longer if disks or processors are slow.
+    ///
+    /// The result is at least 400 service times. Receiving a retry and responding takes two, so the
+    /// retries of 99 clients, the most that a cluster can have, take under half of a replica's
+    /// time.
     pub(crate) fn retransmission_interval(&self) -> Duration {
         self.delay.max(self.disk_delay).max(self.service_time * 20) * 20
     }
