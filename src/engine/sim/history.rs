@@ -19,9 +19,9 @@ use crate::engine::protocol::{
 /// Cloning is cheap, and a query about one slot takes logarithmic time.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct History {
-    /// The votes that choose a pvalue in the initial configuration.
+    /// The phase 2 quorum of the initial configuration (set of acceptors).
     initial_quorum: Quorum,
-    /// The same for each later configuration that a proposal has named.
+    /// The phase 2 quorum of each later configuration that a proposal has named.
     later_quorums: SharedMap<Configuration, Quorum>,
     /// The acceptors that have accepted each pvalue.
     votes: SharedMap<PValue, AcceptorSet>,
@@ -31,10 +31,10 @@ pub struct History {
     scout_counts: SharedMap<Ballot, u32>,
     /// The contents of all `decision` messages sent.
     decided_commands: SharedSet<(Slot, CommandId)>,
-    /// The acceptors that have answered the `p1a` of each ballot with a promise.
+    /// The acceptors that have replied to the `p1a` of each ballot with a promise.
     promises: SharedMap<Ballot, AcceptorSet>,
     /// The highest slot ever proposed for each configuration.
-    configurations: SharedMap<Configuration, Slot>,
+    last_proposed_slots: SharedMap<Configuration, Slot>,
     /// Whether state reduction has ever made an acceptor discard a pvalue.
     has_discarded_pvalues: bool,
     /// The number of messages sent, indexed by kind.
@@ -42,7 +42,8 @@ pub struct History {
 }
 
 impl History {
-    /// Creates the history of a run that starts in `world`, where leaders may be in phase 1 already.
+    /// Creates the history of a run that starts in `world`, where leaders may be in phase 1
+    /// already.
     pub fn new(world: &World) -> Self {
         let mut history = Self {
             initial_quorum: world.context().quorum(Phase::Two, Configuration::Initial),
@@ -74,16 +75,16 @@ impl History {
     fn record_sent(&mut self, context: &ProtocolContext, envelope: &Envelope) {
         let message = &envelope.message;
         self.sent_counts[message.kind() as usize] += 1;
-        if let Message::P1b { ballot_num, to, .. } = *message
+        if let Message::P1b { ballot_num, to: ballot, .. } = *message
             && let ProcessId::Acceptor(acceptor) = envelope.from
-            && ballot_num == Some(to)
+            && ballot_num == Some(ballot)
         {
-            self.promises.entry(to).or_default().insert(acceptor);
+            self.promises.entry(ballot).or_default().insert(acceptor);
         }
         if let Message::Propose { slot, configuration, .. } = *message
-            && self.configurations.get(&configuration) < Some(&slot)
+            && self.last_proposed_slots.get(&configuration) < Some(&slot)
         {
-            self.configurations.insert(configuration, slot);
+            self.last_proposed_slots.insert(configuration, slot);
             if configuration != Configuration::Initial {
                 let quorum = context.quorum(Phase::Two, configuration);
                 self.later_quorums.insert(configuration, quorum);
@@ -115,7 +116,8 @@ impl History {
         }
     }
 
-    /// Returns the part of the history that a search goal can depend on, for telling states apart.
+    /// Returns the part of the history that a [`Predicate`](super::Predicate) can depend on. The
+    /// model checker hashes it to recognize the states that it has already visited.
     pub(crate) fn state_dedup_key(&self, include_message_counts: bool) -> impl Hash {
         (&self.votes, &self.decided_commands, include_message_counts.then_some(&self.sent_counts))
     }
@@ -127,14 +129,14 @@ impl History {
 
     /// Returns every pvalue that `acceptor` has ever accepted.
     pub(super) fn votes_of(&self, acceptor: AcceptorId) -> impl Iterator<Item = &PValue> {
-        let votes = self.votes.iter();
-        votes.filter_map(move |(vote, voters)| voters.contains(acceptor).then_some(vote))
+        self.votes
+            .iter()
+            .filter_map(move |(vote, voters)| voters.contains(acceptor).then_some(vote))
     }
 
     /// Returns the accepted pvalues of `slot` in ballot order, each with its voters.
     pub fn votes_in_slot(&self, slot: Slot) -> impl Iterator<Item = (&PValue, AcceptorSet)> {
-        let votes = self.votes.range(PValue::range_for_slot(slot));
-        votes.map(|(pvalue, voters)| (pvalue, *voters))
+        self.votes.range(PValue::range_for_slot(slot)).map(|(pvalue, voters)| (pvalue, *voters))
     }
 
     /// Returns the commands chosen for `slot`, each with the lowest ballot that chose it.
@@ -153,15 +155,14 @@ impl History {
 
     /// Returns `true` if the command of `vote` is chosen for its slot, in any ballot.
     pub(super) fn is_command_chosen_for_slot(&self, vote: PValue) -> bool {
-        let mut chosen = self.chosen_commands_in_slot(vote.slot);
-        chosen.any(|(command, _)| command == vote.command)
+        self.chosen_commands_in_slot(vote.slot).any(|(command, _)| command == vote.command)
     }
 
     /// Returns `true` if the command of `pvalue` was already chosen for its slot in a lower ballot.
     pub(crate) fn is_reproposal(&self, pvalue: PValue) -> bool {
-        let votes = self.votes_in_slot(pvalue.slot);
-        let mut earlier = votes.take_while(|(vote, _)| vote.ballot < pvalue.ballot);
-        earlier.any(|(vote, _)| vote.command == pvalue.command && self.is_pvalue_chosen(vote))
+        self.votes_in_slot(pvalue.slot)
+            .take_while(|(vote, _)| vote.ballot < pvalue.ballot)
+            .any(|(vote, _)| vote.command == pvalue.command && self.is_pvalue_chosen(vote))
     }
 
     /// Returns `true` if a quorum has accepted exactly `pvalue`.
@@ -186,7 +187,7 @@ impl History {
         if self.later_quorums.is_empty() {
             return is_reached(self.initial_quorum);
         }
-        // A slot has a second configuration only if D10 is violated.
+        // A slot has a second configuration only if invariant D10 is violated.
         let mut others = self.configurations_for_slot(slot).skip(1);
         is_reached(self.quorum_for_slot(slot))
             || others.any(|configuration| is_reached(self.quorum_of(configuration)))
@@ -197,8 +198,7 @@ impl History {
         &self,
         slot: Slot,
     ) -> impl Iterator<Item = (&PValue, u32)> {
-        let commanders = self.commanders.range(PValue::range_for_slot(slot));
-        commanders.map(|(pvalue, count)| (pvalue, *count))
+        self.commanders.range(PValue::range_for_slot(slot)).map(|(pvalue, count)| (pvalue, *count))
     }
 
     /// Returns the pvalues of `slot` for which commanders were spawned, in ballot order.
@@ -212,7 +212,7 @@ impl History {
         &self,
         slot: Slot,
     ) -> impl Iterator<Item = Configuration> {
-        self.configurations
+        self.last_proposed_slots
             .iter()
             .filter(move |(configuration, last)| {
                 (configuration.first_slot()..=**last).contains(&slot)
@@ -236,7 +236,7 @@ impl History {
         self.decided_commands.range(commands).map(|(_, command)| *command)
     }
 
-    /// Returns the acceptors that have answered the `p1a` of `ballot` with a promise. One of them
+    /// Returns the acceptors that have replied to the `p1a` of `ballot` with a promise. One of them
     /// may have adopted the ballot earlier, from a `p2a`.
     pub fn acceptors_that_promised(&self, ballot: Ballot) -> AcceptorSet {
         self.promises.get(&ballot).copied().unwrap_or_default()
@@ -261,8 +261,7 @@ impl History {
         let (first, last) = slots.into_inner();
         let pvalues = *PValue::range_for_slot(first).start()..=*PValue::range_for_slot(last).end();
         let decisions = (first, CommandId::MIN)..=(last, CommandId::MAX);
-        let commanded = self.commanders.range(pvalues.clone());
-        let commanded = commanded.map(|(pvalue, _)| pvalue.slot);
+        let commanded = self.commanders.range(pvalues.clone()).map(|(pvalue, _)| pvalue.slot);
         let voted = self.votes.range(pvalues).map(|(pvalue, _)| pvalue.slot);
         let decided = self.decided_commands.range(decisions).map(|(slot, _)| *slot);
         commanded.chain(voted).chain(decided).collect()
@@ -290,14 +289,13 @@ impl History {
         let voted = self.votes.keys_changed_since(&earlier.votes);
         let decided =
             self.decided_commands.difference(&earlier.decided_commands).map(|(slot, _)| *slot);
-        let extended = self.configurations.keys_changed_since(&earlier.configurations);
+        let extended = self.last_proposed_slots.keys_changed_since(&earlier.last_proposed_slots);
         let configured = extended.flat_map(|configuration| {
-            let previous_last = earlier.configurations.get(configuration);
+            let previous_last = earlier.last_proposed_slots.get(configuration);
             let first = previous_last.map_or(configuration.first_slot(), |slot| slot.next());
-            self.used_slots_in(first..=self.configurations[configuration])
+            self.used_slots_in(first..=self.last_proposed_slots[configuration])
         });
-        let slots = commanded.chain(voted).map(|pvalue| pvalue.slot);
-        slots.chain(decided).chain(configured)
+        commanded.chain(voted).map(|pvalue| pvalue.slot).chain(decided).chain(configured)
     }
 
     /// Returns the pvalues that `acceptor` has accepted for the first time since `earlier`.

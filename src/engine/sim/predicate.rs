@@ -1,4 +1,7 @@
-//! Predicates on states, used as the goals of lessons and searches.
+//! Conditions on the state of a run, used as the goals of lessons' tasks and of the model checker.
+//!
+//! Files write a [`Predicate`] as `Chosen(1, "A")`, with `_` for any value. [`AskedVotes`] and
+//! [`HighestPValues`] describe the goal of the exam question "Can the acceptors hold these votes?"
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -51,9 +54,9 @@ macro_rules! predicates {
             }
         }
 
-        impl Names for Predicate {
-            fn check_exist(&self, world: &World) -> Result<(), SetupError> {
-                match self { $(Self::$name($($parameter),+) => { $($parameter.check_exist(world)?;)+ })+ }
+        impl CheckNames for Predicate {
+            fn check_names(&self, world: &World) -> Result<(), SetupError> {
+                match self { $(Self::$name($($parameter),+) => { $($parameter.check_names(world)?;)+ })+ }
                 Ok(())
             }
         }
@@ -70,7 +73,9 @@ predicates! {
     }
     /// A quorum has accepted the command for the slot in one ballot, now or earlier.
     Chosen(slot: Pattern<Slot>, command: Pattern<CommandName>) {
-        let is_chosen_for = |slot| history.chosen_commands_in_slot(slot).any(|(it, _)| command.matches(&it.name()));
+        let is_chosen_for = |slot| {
+            history.chosen_commands_in_slot(slot).any(|(chosen, _)| command.matches(&chosen.name()))
+        };
         match slot {
             Pattern::Exact(slot) => is_chosen_for(*slot),
             Pattern::Any => history.used_slots().any(is_chosen_for),
@@ -90,7 +95,11 @@ predicates! {
     Accepted(acceptor: Pattern<AcceptorId>, ballot: Pattern<Ballot>, slot: Pattern<Slot>, command: Pattern<CommandName>) {
         let acceptors = acceptor.matching(world.cluster().acceptors());
         let mut votes = acceptors.flat_map(|id| &world.acceptor_state(id).accepted);
-        votes.any(|it| ballot.matches(&it.ballot) && slot.matches(&it.slot) && command.matches(&it.command.name()))
+        votes.any(|vote| {
+            ballot.matches(&vote.ballot)
+                && slot.matches(&vote.slot)
+                && command.matches(&vote.command.name())
+        })
     }
     /// The leader or replica has this proposal for the slot.
     Proposal(leader_or_replica: Pattern<ProcessId>, slot: Pattern<Slot>, command: Pattern<CommandName>) {
@@ -121,7 +130,7 @@ predicates! {
     App(replica: Pattern<ReplicaId>, key: Pattern<String>, value: Pattern<String>) {
         let replicas = replica.matching(world.cluster().replicas());
         let mut entries = replicas.flat_map(|id| &world.replica_state(id).app);
-        entries.any(|entry| key.matches(entry.0) && value.matches(entry.1))
+        entries.any(|(stored_key, stored)| key.matches(stored_key) && value.matches(stored))
     }
     /// A message of this kind ("p1a"), or this exact message ("p1a(0.0)"), is in flight.
     InFlight(message: Pattern<MessagePattern>) {
@@ -165,13 +174,14 @@ fn has_command_in_slot(
     slot: &Pattern<Slot>,
     command: &Pattern<CommandName>,
 ) -> bool {
-    let mut entries = commands.iter();
-    entries.any(|entry| slot.matches(entry.0) && command.matches(&entry.1.name()))
+    commands
+        .iter()
+        .any(|(filled_slot, id)| slot.matches(filled_slot) && command.matches(&id.name()))
 }
 
-impl Names for Vec<Predicate> {
-    fn check_exist(&self, world: &World) -> Result<(), SetupError> {
-        self.iter().try_for_each(|it| it.check_exist(world))
+impl CheckNames for Vec<Predicate> {
+    fn check_names(&self, world: &World) -> Result<(), SetupError> {
+        self.iter().try_for_each(|predicate| predicate.check_names(world))
     }
 }
 
@@ -182,7 +192,7 @@ impl Predicate {
     ///
     /// Returns a [`SetupError`] for the first one that does not.
     pub fn check_names_exist(&self, world: &World) -> Result<(), SetupError> {
-        self.check_exist(world)
+        self.check_names(world)
     }
 
     /// Returns the first slot in which this predicate asks for a proposal, a vote or a decision.
@@ -206,22 +216,23 @@ impl Predicate {
 /// The ballot and the command of each acceptor's last vote, or `None` if it has not voted.
 pub type LastVotes<B> = BTreeMap<AcceptorId, Option<(B, CommandName)>>;
 
-/// A state of the acceptors, as an exam question writes it.
+/// The votes that an exam question asks about, with the ballots as the question writes them.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum AskedVotes {
     /// The ballots are whole numbers without owners, as in Lamport's Paxos.
     Whole(LastVotes<u32>),
-    /// The ballots are those of PMMC: `round.leader`.
+    /// The ballots are those of the paper: `round.leader`.
     Dotted(LastVotes<Ballot>),
 }
 
-/// A state of the acceptors in a particular cluster.
+/// A goal for the model checker: the last vote that each acceptor of a cluster should hold.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HighestPValues {
     /// The ballot and command of each acceptor's highest pvalue for the first slot, or `None` if it
-    /// is to have none. An acceptor that is left out may have any.
+    /// should have no pvalue there. An acceptor that is left out is unconstrained.
     ///
-    /// A command need not exist yet. A run may then give it another index, so only its name counts.
+    /// Commands are compared by name. A command that doesn't exist yet may get a different index in
+    /// its id when the run creates it.
     pub by_acceptor: BTreeMap<AcceptorId, Option<(Ballot, CommandId)>>,
 }
 
@@ -262,22 +273,27 @@ impl HighestPValues {
         votes.sorted().collect()
     }
 
-    /// Returns a vote that a whole `quorum` of the acceptors is to hold. `slot` is the first slot.
+    /// Returns a vote that a whole `quorum` of the acceptors should hold. `slot` is the first slot.
     pub(crate) fn vote_shared_by(&self, quorum: Quorum, slot: Slot) -> Option<PValue> {
-        let votes = self.votes(slot).into_iter().map(|(vote, _)| vote);
-        votes.dedup_with_count().find(|&(count, _)| count >= quorum.size()).map(|(_, vote)| vote)
+        self.votes(slot)
+            .into_iter()
+            .map(|(vote, _)| vote)
+            .dedup_with_count()
+            .find(|&(count, _)| count >= quorum.size())
+            .map(|(_, vote)| vote)
     }
 
-    /// Returns the commands that the acceptors are to hold.
+    /// Returns the commands that the acceptors should hold.
     pub(crate) fn commands(&self) -> BTreeSet<CommandId> {
-        let pvalues = self.by_acceptor.values().flatten();
-        pvalues.map(|&(_, command)| command).collect()
+        self.by_acceptor.values().flatten().map(|&(_, command)| command).collect()
     }
 
-    /// Returns a command that an acceptor is to hold with `ballot`, if there is one.
+    /// Returns a command that an acceptor should hold with `ballot`, if there is one.
     pub(crate) fn command_in(&self, ballot: Ballot) -> Option<CommandId> {
-        let mut pvalues = self.by_acceptor.values().flatten();
-        pvalues.find_map(|&(named, command)| (named == ballot).then_some(command))
+        self.by_acceptor
+            .values()
+            .flatten()
+            .find_map(|&(wanted, command)| (wanted == ballot).then_some(command))
     }
 }
 
@@ -337,16 +353,16 @@ pub enum Pattern<T> {
 }
 
 /// An argument that may name machines or commands, which must exist in the run.
-trait Names {
-    fn check_exist(&self, _world: &World) -> Result<(), SetupError> {
+trait CheckNames {
+    fn check_names(&self, _world: &World) -> Result<(), SetupError> {
         Ok(())
     }
 }
 
-impl Names for u64 {}
+impl CheckNames for u64 {}
 
-impl<T: PredicateArg> Names for Pattern<T> {
-    fn check_exist(&self, world: &World) -> Result<(), SetupError> {
+impl<T: PredicateArg> CheckNames for Pattern<T> {
+    fn check_names(&self, world: &World) -> Result<(), SetupError> {
         match self {
             Self::Any => Ok(()),
             Self::Exact(expected) => expected.check_exists(world),

@@ -1,4 +1,7 @@
 //! The monitor that checks each [`Invariant`], and the ways in which one can be violated.
+//!
+//! A *state invariant* constrains a single state ("no two replicas know different decisions for a
+//! slot"). A *step invariant* constrains a change ("an acceptor's `ballot_num` never decreases").
 
 mod state_check;
 mod step_check;
@@ -33,7 +36,7 @@ pub enum Violation {
     WrongLog { replica: ReplicaId, performed: Vec<CommandId>, expected: Vec<CommandId> },
     /// A step lowered a replica's `slot_out`.
     SlotOutDecreased { replica: ReplicaId, from: Slot, to: Slot },
-    /// A replica moved past a slot that is too far ahead of its `slot_out`.
+    /// A replica's `slot_in` moved past `slot`, which is outside its window.
     OutsideWindow { replica: ReplicaId, slot: Slot, slot_out: Slot },
     /// A step lowered an acceptor's `ballot_num`.
     PromiseDecreased { acceptor: AcceptorId, from: Option<Ballot>, to: Option<Ballot> },
@@ -125,7 +128,7 @@ pub struct CommandConflict {
     pub slot: Slot,
     /// The commands.
     pub commands: [CommandId; 2],
-    /// How far the commands have got.
+    /// Whether the commands are both chosen, decided or learned.
     pub kind: ConflictKind,
 }
 
@@ -136,7 +139,7 @@ pub enum ConflictKind {
     Chosen,
     /// A decision was sent for each command.
     Decided,
-    /// These replicas have learned the two commands, in order.
+    /// The first replica has learned the first command, and the second replica the second.
     Learned([ReplicaId; 2]),
 }
 
@@ -165,8 +168,9 @@ pub struct Monitor {
     first_violated_invariant: Option<Invariant>,
     newly_chosen_pvalue: Option<PValue>,
     has_deviated: bool,
-    /// The [elections in a row](Self::elections_in_a_row), and the leader of the last one.
-    elections: (usize, Option<ProcessId>),
+    elections_in_a_row: usize,
+    /// The leader that started the last of the `elections_in_a_row`.
+    last_candidate: Option<ProcessId>,
 }
 
 impl Monitor {
@@ -182,7 +186,8 @@ impl Monitor {
             first_violated_invariant: None,
             newly_chosen_pvalue: None,
             has_deviated: world.start_deviates(),
-            elections: (0, None),
+            elections_in_a_row: 0,
+            last_candidate: None,
         };
         monitor.recheck_all_invariants(world);
         monitor.first_violated_invariant = monitor.ever_violated_invariants.first().copied();
@@ -210,8 +215,11 @@ impl Monitor {
         &self.ever_violated_invariants
     }
 
-    /// Returns the invariant that the run violated first. An option that changes while all of them
-    /// hold starts the count anew. Until the next violation, this is then any one that was violated.
+    /// Returns the invariant that the run violated first, which is the likely cause of later
+    /// violations.
+    ///
+    /// If an option changes while all invariants hold, the next violation counts as the first.
+    /// Until that violation, this returns one of the invariants that were violated earlier.
     pub fn first_violated_invariant(&self) -> Option<Invariant> {
         let earlier = self.ever_violated_invariants.first().copied();
         self.first_violated_invariant.or(earlier)
@@ -252,7 +260,7 @@ impl Monitor {
 
         self.count_election(action, events);
 
-        // Under other rules, a new violation need not follow from one that is over.
+        // The user may have switched to another bug, so don't blame new violations on the old one.
         if matches!(action, Action::SetOption(_)) && self.state_violations.is_empty() {
             self.first_violated_invariant = None;
         }
@@ -281,10 +289,11 @@ impl Monitor {
         }
     }
 
-    /// Returns the number of elections since a command was last chosen, or since the last crash, partition,
-    /// repair or change of an option. Consecutive elections of one leader count as one.
+    /// Returns the number of elections since a command was last chosen, or since the last crash,
+    /// partition, restart, heal or change of an option. Consecutive elections of one leader count
+    /// as one.
     pub fn elections_in_a_row(&self) -> usize {
-        self.elections.0
+        self.elections_in_a_row
     }
 
     fn count_election(&mut self, action: &Action, events: &[Event]) {
@@ -292,15 +301,15 @@ impl Monitor {
         let changes_conditions =
             matches!(action.kind(), Crash | Restart | Partition | Heal | Option);
         if changes_conditions || self.newly_chosen_pvalue.is_some() {
-            self.elections = (0, None);
+            (self.elections_in_a_row, self.last_candidate) = (0, None);
         }
-        let (count, last_leader) = self.elections;
+        let (count, last_candidate) = (self.elections_in_a_row, self.last_candidate);
         for event in events {
             if let Event::Executed { process, branch } = event
                 && let HandlerBranch::Leader(LeaderBranch::SpawnScout { .. }) = branch
-                && last_leader != Some(*process)
+                && last_candidate != Some(*process)
             {
-                self.elections = (count + 1, Some(*process));
+                (self.elections_in_a_row, self.last_candidate) = (count + 1, Some(*process));
             }
         }
     }
@@ -322,8 +331,9 @@ impl Monitor {
             let earlier = self.state_violations.get(&scope);
             for violation in &found {
                 let invariant = violation.invariant();
-                let mut ongoing = earlier.into_iter().flatten().map(Violation::invariant);
-                if !ongoing.any(|it| it == invariant) {
+                let is_ongoing =
+                    earlier.into_iter().flatten().any(|old| old.invariant() == invariant);
+                if !is_ongoing {
                     self.newly_violated.push(violation.clone());
                     self.ever_violated_invariants.insert(invariant);
                 }

@@ -2,7 +2,7 @@
 //!
 //! Each invariant is a method that returns `None` if it holds in one [`InvariantScope`], and
 //! otherwise a [`Violation`]. If you add one, or make one depend on more of the state, make sure
-//! that the incremental check below selects its scope whenever a step could affect it.
+//! that [`Transition::scopes_to_recheck`] selects its scope whenever a step could affect it.
 
 use std::collections::BTreeSet;
 use std::iter::zip;
@@ -29,14 +29,15 @@ pub(super) enum InvariantScope {
 /// The violations in one state, at most one per invariant and scope. No list is empty.
 pub(super) type Violations = SharedMap<InvariantScope, Vec<Violation>>;
 
-/// Returns `true` if R1 or D2 is violated in any slot.
+/// Returns `true` if [`violates_agreement_in`] holds for any slot.
 pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
     let slots = InvariantCheck::new(world, history).slots_to_check();
     let is_violated = |slot| violates_agreement_in(world, history, slot);
     slots.into_iter().any(is_violated)
 }
 
-/// Returns `true` if R1 or D2 is violated in `slot`.
+/// Returns `true` if two commands are chosen or decided for `slot` (invariant D2), or if two
+/// replicas have different decisions for it (R1).
 pub(crate) fn violates_agreement_in(world: &World, history: &History, slot: Slot) -> bool {
     let check = InvariantCheck::new(world, history);
     let chosen = check.chosen_commands(slot);
@@ -93,7 +94,7 @@ impl<'a> InvariantCheck<'a> {
         ])
     }
 
-    /// Checks `leader`, and the given `scouts` and `commanders` of it.
+    /// Checks `leader`, but only the given `scouts` and `commanders` among its threads.
     fn check_leader<'b>(
         &self,
         leader: &Leader,
@@ -196,8 +197,9 @@ impl<'a> InvariantCheck<'a> {
         })
     }
 
-    /// Section 4 weakens A3: a vote may be garbage collected, and with state reduction a pvalue with
-    /// a higher ballot may take its place.
+    /// Invariant A3 says that votes are kept, but section 4 of the paper weakens it: a vote may be
+    /// garbage collected, and with state reduction a pvalue with a higher ballot may take its
+    /// place.
     fn check_accepted_is_kept<'b>(
         &self,
         acceptor: AcceptorId,
@@ -225,16 +227,18 @@ impl<'a> InvariantCheck<'a> {
         chosen: &[(CommandId, Ballot)],
     ) -> Option<Violation> {
         chosen.iter().find_map(|&(chosen, ballot)| {
-            let mut cast = self.history.votes_in_slot(slot);
-            let (&vote, voters) =
-                cast.find(|(it, _)| it.ballot > ballot && it.command != chosen)?;
+            let (&vote, voters) = self
+                .history
+                .votes_in_slot(slot)
+                .find(|(vote, _)| vote.ballot > ballot && vote.command != chosen)?;
             Some(Violation::VoteAgainstChosen { chosen, vote, voters })
         })
     }
 
     fn check_one_commander_per_ballot(&self, slot: Slot) -> Option<Violation> {
-        let mut counts = self.history.commander_counts_in_slot(slot);
-        if let Some((pvalue, _)) = counts.find(|(_, count)| *count > 1) {
+        if let Some((pvalue, _)) =
+            self.history.commander_counts_in_slot(slot).find(|(_, count)| *count > 1)
+        {
             return Some(Violation::RepeatedCommander(*pvalue));
         }
         first_pair_with_same_ballot(self.history.proposals_in_slot(slot))
@@ -247,8 +251,10 @@ impl<'a> InvariantCheck<'a> {
         chosen: &[(CommandId, Ballot)],
     ) -> Option<Violation> {
         chosen.iter().find_map(|&(chosen, ballot)| {
-            let mut proposals = self.history.proposals_in_slot(slot);
-            let proposal = proposals.find(|it| it.ballot > ballot && it.command != chosen)?;
+            let proposal = self
+                .history
+                .proposals_in_slot(slot)
+                .find(|proposal| proposal.ballot > ballot && proposal.command != chosen)?;
             Some(Violation::ProposalAgainstChosen { chosen, proposal })
         })
     }
@@ -258,8 +264,10 @@ impl<'a> InvariantCheck<'a> {
         slot: Slot,
         chosen: &[(CommandId, Ballot)],
     ) -> Option<Violation> {
-        let mut decided = self.history.decided_commands_in_slot(slot);
-        let command = decided.find(|decided| chosen.iter().all(|(known, _)| known != decided))?;
+        let command = self
+            .history
+            .decided_commands_in_slot(slot)
+            .find(|decided| chosen.iter().all(|(known, _)| known != decided))?;
         Some(Violation::DecidedButNotChosen { slot, command })
     }
 
@@ -278,8 +286,10 @@ impl<'a> InvariantCheck<'a> {
 
     fn check_decided_was_requested(&self, slot: Slot) -> Option<Violation> {
         let context = self.world.context();
-        let mut decided = self.history.decided_commands_in_slot(slot);
-        let command = decided.find(|command| context.command(*command).is_none())?;
+        let command = self
+            .history
+            .decided_commands_in_slot(slot)
+            .find(|command| context.command(*command).is_none())?;
         Some(Violation::DecidedButNotRequested { slot, command })
     }
 
@@ -298,22 +308,22 @@ impl<'a> InvariantCheck<'a> {
         if let Some(&pvalue) = reported.iter().find(is_invented) {
             return Some(Violation::InventedReport { acceptor, pvalue });
         }
-        let mut votes = self.history.votes_of(id).filter(|vote| vote.slot >= *gc_slot);
-        let vote = *votes.find(|vote| {
-            Some(vote.ballot) < promised && !contains_or_supersedes_vote(reported, vote)
-        })?;
+        let vote =
+            *self.history.votes_of(id).filter(|vote| vote.slot >= *gc_slot).find(|vote| {
+                Some(vote.ballot) < promised && !contains_or_supersedes_vote(reported, vote)
+            })?;
         Some(Violation::UnreportedVote { acceptor, vote })
     }
 
     /// Returns the violation if `message` is a `p2b` that reports a vote that was never cast.
     fn check_p2b_is_truthful(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
-        let Message::P2b { ballot_num, to } = message else {
+        let Message::P2b { ballot_num, to: pvalue } = message else {
             return None;
         };
-        if *ballot_num != Some(to.ballot) || self.history.voters(to).contains(id) {
+        if *ballot_num != Some(pvalue.ballot) || self.history.voters(pvalue).contains(id) {
             return None;
         }
-        Some(Violation::InventedVote { acceptor: id, pvalue: *to })
+        Some(Violation::InventedVote { acceptor: id, pvalue: *pvalue })
     }
 
     fn check_leader_has_majority(&self, leader: &Leader) -> Option<Violation> {
@@ -345,10 +355,11 @@ impl<'a> InvariantCheck<'a> {
         let overrides = |higher: &PValue, lower: &PValue| {
             higher.ballot > lower.ballot && higher.command != lower.command
         };
-        // A duel has thousands of ballots, too many to compare in pairs. If any proposal overrides
-        // another, then so does the highest, or the highest with a different command.
+        // Dueling leaders can use thousands of ballots, too many to compare in pairs. Whatever is
+        // overridden at all is also overridden by `highest` or by `runner_up`.
         let highest = proposals().last()?;
-        let runner_up = proposals().filter(|it| it.command != highest.command).last()?;
+        let runner_up =
+            proposals().filter(|proposal| proposal.command != highest.command).last()?;
         let lower = proposals().find(|lower| {
             (overrides(&highest, lower) || overrides(&runner_up, lower))
                 && self.could_be_chosen(lower)
@@ -391,8 +402,10 @@ fn check_no_ballot_ahead(
 
 /// Returns the first two of `pvalues` that share a ballot. They must be sorted by ballot.
 fn first_pair_with_same_ballot(pvalues: impl Iterator<Item = PValue>) -> Option<[PValue; 2]> {
-    let mut pairs = pvalues.tuple_windows().map(|(first, second)| [first, second]);
-    pairs.find(|[first, second]| first.ballot == second.ballot)
+    pvalues
+        .tuple_windows()
+        .map(|(first, second)| [first, second])
+        .find(|[first, second]| first.ballot == second.ballot)
 }
 
 /// Returns `true` if `reported` contains `vote`, or a pvalue for its slot with a ballot at least as
@@ -403,16 +416,15 @@ fn contains_or_supersedes_vote(reported: &SharedSet<PValue>, vote: &PValue) -> b
     reported.contains(vote) || highest.is_some_and(|highest| highest.ballot >= vote.ballot)
 }
 
-// Narrows down what has to be checked after a step, so that its cost doesn't grow with the run.
-//
-// No invariant is stated here. A slot is rechecked if the step changed it. A process is rechecked
-// if [`super::state_check`] finds fault with the part of it that the step changed.
-//
-// The changes come from comparing the two states instead of trusting the handlers, which may be
-// buggy. That is cheap, because it skips the memory that both states share.
-
-/// A step that changes no option and violates no step invariant. Ballots therefore only grow, and
-/// a new vote can't contradict an earlier promise.
+/// Narrows down what has to be rechecked after a step, so that the cost doesn't grow with the run.
+///
+/// A slot is rechecked if the step changed it. A process is rechecked in full if it had a
+/// violation, or if the part that the step changed has one. The changes come from comparing the two
+/// states instead of trusting the handlers, which may be buggy. Comparing is cheap, because it
+/// skips the memory that both states share.
+///
+/// The step must change no option, and must have passed [`super::step_check`]. Ballots then only
+/// grow, and a new vote can't contradict an earlier promise.
 pub(super) struct Transition<'a> {
     pub(super) before: InvariantCheck<'a>,
     pub(super) after: InvariantCheck<'a>,
@@ -460,7 +472,9 @@ impl Transition<'_> {
         scopes
     }
 
-    /// A higher `ballot_num` can end a violation of D9 in any slot, and a new command one of D3.
+    /// Returns `true` if the step may end a violation in a slot that it didn't change. An
+    /// acceptor's higher `ballot_num` can end an `UnsafeProposal`, and a new command a
+    /// `DecidedButNotRequested`.
     fn may_end_violations(&self) -> bool {
         let (before, after) = (self.before.world, self.after.world);
         before.context().commands.len() != after.context().commands.len()

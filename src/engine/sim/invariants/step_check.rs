@@ -1,4 +1,5 @@
-//! Checks the invariants that constrain a step rather than a state, such as A1 and fresh reads.
+//! Checks the invariants that constrain a step rather than a state: for example, that an acceptor's
+//! `ballot_num` never decreases, and that the response to a `get` is not stale.
 
 use super::Violation;
 use crate::engine::protocol::{
@@ -60,7 +61,7 @@ fn check_collected_is_performed(
     if gc_slot <= old_gc_slot {
         return None;
     }
-    let slot_outs = after.replicas().iter().map(|it| it.state.slot_out);
+    let slot_outs = after.replicas().iter().map(|replica| replica.state.slot_out);
     let slot = after.cluster().majority_slot_out(slot_outs);
     (slot < gc_slot).then_some(Violation::CollectedTooEarly { process, slot })
 }
@@ -85,7 +86,7 @@ fn check_accepts_only_promised(event: &Event, after: &World) -> Option<Violation
 pub(super) struct PrecedingWrites(SharedMap<CommandId, CommandId>);
 
 impl PrecedingWrites {
-    /// Notes the write that precedes a new `get`, or checks the first response to a `get`.
+    /// Records the write that precedes a new `get`, or checks the first response to a `get`.
     pub(super) fn record_and_check_step(
         &mut self,
         before: &World,
@@ -119,11 +120,14 @@ fn last_completed_write(world: &World, read: CommandId) -> Option<CommandId> {
         return None;
     };
     let is_completed = |command: &CommandId| {
-        let mut clients = world.clients().iter();
-        clients.any(|client| client.state.responses.contains_key(command))
+        world.clients().iter().any(|client| client.state.responses.contains_key(command))
     };
-    let mut log = world.most_advanced_replica().log.iter().copied();
-    log.rfind(|&command| written_key(context, command) == Some(key) && is_completed(&command))
+    world
+        .most_advanced_replica()
+        .log
+        .iter()
+        .copied()
+        .rfind(|&command| written_key(context, command) == Some(key) && is_completed(&command))
 }
 
 fn written_key(context: &ProtocolContext, command: CommandId) -> Option<&String> {
@@ -133,7 +137,8 @@ fn written_key(context: &ProtocolContext, command: CommandId) -> Option<&String>
     }
 }
 
-/// A result is stale if `read` would have had it before `write`, but at no point since.
+/// Checks the result of `read`. It is stale if the key had that value before `write`, but at no
+/// point since.
 fn check_response(
     world: &World,
     client: ClientId,

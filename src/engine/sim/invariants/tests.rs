@@ -1,5 +1,5 @@
-//! Every invariant fires when a step breaks it. No injectable bug breaks some of them, so the
-//! faulty steps here are made by hand.
+//! Tests that the monitor reports every invariant in the step that breaks it. Some invariants can't
+//! be broken by any injectable bug, so the incorrect steps here are made by hand.
 
 use super::{Monitor, Violation};
 use crate::engine::protocol::{
@@ -33,12 +33,12 @@ fn correct_state() -> State {
 }
 
 /// A step that no handler would take.
-struct FaultyStep {
+struct IncorrectStep {
     after: World,
     events: Vec<Event>,
 }
 
-impl FaultyStep {
+impl IncorrectStep {
     /// Breaks `invariant`, starting from [`correct_state`]. It may break others too.
     fn violate(&mut self, invariant: Invariant) {
         let replica = self.after.replicas[0].state_mut();
@@ -46,7 +46,7 @@ impl FaultyStep {
         let acceptor = self.after.acceptors[0].state_mut();
         let ballot = leader.ballot_num;
         let higher = Ballot { seqnum: 1, ..ballot };
-        let [same_ballot, higher_ballot] =
+        let [b_in_same_ballot, b_in_higher_ballot] =
             [ballot, higher].map(|ballot| PValue { ballot, slot: SLOT, command: B });
         match invariant {
             Invariant::SameDecisions => replica.decisions.insert(SLOT, B),
@@ -58,16 +58,16 @@ impl FaultyStep {
             Invariant::BallotNeverDecreases => acceptor.ballot_num = None,
             Invariant::AcceptedIsKept => acceptor.accepted = SharedSet::new(),
             Invariant::AcceptsOnlyPromised | Invariant::ChosenStaysChosen => {
-                self.vote(A0, higher_ballot);
+                self.vote(A0, b_in_higher_ballot);
             }
-            Invariant::OneCommandPerBallot => self.vote(A0, same_ballot),
+            Invariant::OneCommandPerBallot => self.vote(A0, b_in_same_ballot),
             Invariant::OneCommandChosen => {
-                self.vote(A0, higher_ballot);
-                self.vote(A1, higher_ballot);
+                self.vote(A0, b_in_higher_ballot);
+                self.vote(A1, b_in_higher_ballot);
             }
-            Invariant::OneCommander => self.spawn_commander(same_ballot),
+            Invariant::OneCommander => self.spawn_commander(b_in_same_ballot),
             Invariant::LeadersKeepChosen | Invariant::ProposalsAreSafe => {
-                self.spawn_commander(higher_ballot);
+                self.spawn_commander(b_in_higher_ballot);
             }
             Invariant::DecidedIsChosen => self.decide(B),
             Invariant::DecidedWasRequested => self.decide(CommandId::lettered(2)),
@@ -82,7 +82,7 @@ impl FaultyStep {
                 self.send(A0, L0, promise);
             }
             Invariant::ReportedVotesAreReal => {
-                let vote = Message::P2b { ballot_num: Some(ballot), to: same_ballot };
+                let vote = Message::P2b { ballot_num: Some(ballot), to: b_in_same_ballot };
                 self.send(A0, L0, vote);
             }
             Invariant::LeaderHasMajority => leader.ballot_num = higher,
@@ -135,7 +135,7 @@ fn every_invariant_fires_in_the_step_that_breaks_it() {
     let state = correct_state();
     assert!(state.monitor.ever_violated_invariants().is_empty());
     for invariant in Invariant::ALL {
-        let mut step = FaultyStep { after: state.world.clone(), events: Vec::new() };
+        let mut step = IncorrectStep { after: state.world.clone(), events: Vec::new() };
         step.violate(invariant);
         let mut monitor = Monitor::clone(&state.monitor);
         monitor.record_and_check_step(&state.world, &Action::Wait, &step.events, &step.after);
