@@ -1,4 +1,6 @@
 //! Actions: the inputs that move a cluster from one state to the next.
+//!
+//! Users and files write them in the *action language*, one per line: `crash A1`, `deliver L0>A1`.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -39,8 +41,8 @@ pub enum Action {
     Wipe(Machine),
     /// The network is partitioned. This replaces any earlier partition.
     Partition(Partition),
-    /// Messages to and from a machine become slow: they take longer in timed mode, and otherwise
-    /// the default schedule delivers them last.
+    /// Messages to and from a machine become slow. In timed mode they take longer. In a run without
+    /// a clock, they are delivered last by default.
     Slow(Machine),
     /// All cut links are restored, and no machine is slow anymore.
     Heal,
@@ -58,8 +60,8 @@ pub enum Action {
     Wait,
 }
 
-/// What an [`Action`] amounts to for those who only observe a run: the clock, the metrics, the
-/// jump list and the diagrams. A new action that fits one of these classes needs no change in them.
+/// A coarse classification of [`Action`]s, for code that only observes a run, such as the clock,
+/// the metrics and the diagrams. That code need not change for a new action that fits a class.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ActionClass<'a> {
     /// A process starts an exchange, such as a command or an election.
@@ -76,7 +78,7 @@ pub enum ActionClass<'a> {
     Duplication(&'a Envelope),
     /// A machine loses its memory and stays down.
     Crash(Machine),
-    /// A machine loses its memory, if it had any, and is up afterward.
+    /// A machine restarts, after crashing if it was up.
     Restart(Machine),
     /// Some links stop working.
     LinkCut,
@@ -97,7 +99,7 @@ impl Action {
         Some(*bug)
     }
 
-    /// Returns the name by which this action hands a leader a command, if it does.
+    /// Returns the command's name if this action proposes a command by name: `propose L0 1 A`.
     pub(crate) const fn proposed_name(&self) -> Option<CommandName> {
         if let Self::Propose(proposal) = self
             && let CommandArgument::Named(name) = proposal.command
@@ -130,7 +132,7 @@ impl Action {
         }
     }
 
-    /// Returns what this action amounts to for an observer.
+    /// Returns the class of this action.
     pub fn class(&self) -> ActionClass<'_> {
         match *self {
             Self::Submit(client, _) => ActionClass::Initiative(client.into()),
@@ -156,10 +158,11 @@ impl Action {
         }
     }
 
-    /// If this action is outside the assumptions of Paxos, returns the nearest one that is not.
+    /// If this action is outside the assumptions of Paxos, returns the closest action within them:
+    /// a restart instead of a wipe.
     ///
-    /// The model checker rules a state out only if no such action has had an effect. The arguments
-    /// in `checker` have to cover every action for which this returns `None`.
+    /// The model checker calls a state unreachable only if the run has kept to those assumptions.
+    /// Its reasoning (see `checker`) has to cover every action for which this returns `None`.
     pub(crate) const fn tolerated_substitute(&self) -> Option<Self> {
         match self {
             Self::Wipe(machine) => Some(Self::Restart(*machine)),
@@ -278,7 +281,7 @@ pub enum ActionKind {
     Partition,
     /// A process or server becomes slow: `slow A2`.
     Slow,
-    /// The partition heals, and slow nodes recover: `heal`.
+    /// The partition heals, and slow machines recover: `heal`.
     Heal,
     /// A client, replica or leader retransmits its unanswered messages: `resend L0`.
     /// `resend L0 A2` repeats an active leader's p1a for one acceptor.

@@ -1,5 +1,4 @@
-//! The cost of each command and election, in messages and one-way message delays (slides: "What are
-//! the costs to using Paxos?").
+//! The cost of each command and election, in messages and one-way message delays.
 //!
 //! Delays are counted with logical clocks. A message arrives one time unit after it is sent, and
 //! advances its receiver's clock to that time. An action that no message causes, such as a request,
@@ -27,7 +26,7 @@ pub struct MessageCost {
     /// Message delays from the client's first request to the first response, or from the `p1a` to
     /// the ballot's adoption. `None` until then.
     pub message_delays: Option<u32>,
-    /// Those of a command's message delays that its proposal spent waiting for an election.
+    /// How many of a command's `message_delays` its proposal spent waiting for an election.
     pub election_delays: u32,
     started_at: Option<u32>,
     /// The time at which the command's proposal first reached a leader.

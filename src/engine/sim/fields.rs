@@ -1,5 +1,5 @@
-//! The variables of each process by name. The boxes, the State tab, line mode and a lesson's
-//! assertions all read this one list.
+//! The variables (*fields*) of each process, as a list of names and values. Every display of a
+//! process's state reads this list, and so do the assertions in lessons.
 
 use std::fmt;
 
@@ -78,15 +78,15 @@ impl FieldReader {
             (ProcessField::Commanders, self.list(commanders)),
         ];
         if self.has_gc_fields(state.gc_slot) {
-            let slot_outs = state.slot_outs.iter();
-            let slot_outs = slot_outs.map(|(id, slot)| FieldValue::Text(format!("{id}: {slot}")));
+            let slot_outs =
+                state.slot_outs.iter().map(|(id, slot)| FieldValue::Text(format!("{id}: {slot}")));
             fields.push((ProcessField::GcSlot, text(&state.gc_slot)));
             fields.push((ProcessField::SlotOuts, self.list(slot_outs)));
         }
         fields
     }
 
-    /// The variables of garbage collection exist only once it is in use. They come last.
+    /// Returns `true` if garbage collection is on, or has already raised `gc_slot`.
     fn has_gc_fields(self, gc_slot: Slot) -> bool {
         self.collects_garbage || gc_slot > Slot(0)
     }
@@ -167,7 +167,7 @@ pub enum ProcessField {
     Active,
     /// A leader's or an acceptor's ballot.
     BallotNum,
-    /// Whether a leader has spawned a scout.
+    /// Whether a leader has run for office, by spawning a scout.
     Ran,
     /// The ballot that preempted a leader.
     Rival,
@@ -191,8 +191,8 @@ impl ProcessField {
 
     /// Returns `true` if this field of `process` survives a crash.
     pub fn is_on_disk(self, world: &World, process: ProcessId) -> bool {
-        let field = self.stable_field(process);
-        field.is_some_and(|field| world.context().options.survives_crash(field))
+        self.stable_field(process)
+            .is_some_and(|field| world.context().options.survives_crash(field))
     }
 
     /// Returns where `process` stores this field, or `None` if a crash always loses it.
@@ -211,7 +211,8 @@ impl ProcessField {
     }
 }
 
-/// The value of a process variable, or an entry of one. It is displayed as in a lesson's `expect`.
+/// The value of a process variable, or one entry of a list. It is displayed the way that a lesson's
+/// assertions write it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FieldValue {
     /// A ballot, or `None` for the paper's ⊥.
@@ -266,7 +267,7 @@ impl Notation {
                 self.tuple(&[self.command(*command), self.result(result)])
             }
             FieldValue::KeyValue(key, value) => {
-                format!("{} = {}", self.data(key), self.data(value))
+                format!("{} = {}", self.key_or_value(key), self.key_or_value(value))
             }
             FieldValue::List { omitted, entries } => {
                 let entries: Vec<String> = entries.iter().map(|entry| self.value(entry)).collect();

@@ -1,4 +1,5 @@
-//! Machines: the units of failure.
+//! Machines: the units that crash, restart and are partitioned. A machine runs either one process
+//! or, in a colocated cluster, the three processes of a *server*.
 
 use std::fmt;
 use std::str::FromStr;

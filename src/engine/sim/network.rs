@@ -18,8 +18,8 @@ pub struct Envelope {
 }
 
 impl Envelope {
-    /// Returns `true` if the message stays within one machine. Such a message is free, and can't be
-    /// dropped or duplicated, and no partition affects it.
+    /// Returns `true` if the message stays within one machine. A local message takes no time, can't
+    /// be dropped or duplicated, and is not affected by partitions.
     pub(crate) fn is_local(&self, cluster: Cluster) -> bool {
         Machine::hosting(self.from, cluster) == Machine::hosting(self.to, cluster)
     }
@@ -60,20 +60,21 @@ impl Network {
 
     /// Returns the distinct messages in sorted order, each with its number of copies.
     pub fn messages_with_copy_counts(&self) -> impl ExactSizeIterator<Item = (&Envelope, u32)> {
-        let copies = self.copy_counts.iter();
-        copies.map(|(envelope, copies)| (envelope.as_ref(), *copies))
+        self.copy_counts.iter().map(|(envelope, copies)| (envelope.as_ref(), *copies))
     }
 
     /// Returns the messages in sorted order, once per copy.
     pub fn all_copies(&self) -> impl Iterator<Item = &Envelope> {
-        let copies = self.copy_counts.iter();
-        copies.flat_map(|(envelope, copies)| repeat_n(envelope.as_ref(), *copies as usize))
+        self.copy_counts
+            .iter()
+            .flat_map(|(envelope, copies)| repeat_n(envelope.as_ref(), *copies as usize))
     }
 
     /// Returns the distinct messages sent by `from`, in sorted order.
     pub fn sent_by(&self, from: ProcessId) -> impl Iterator<Item = &Envelope> {
-        let rest = self.iter_starting_at_link(from, ClientId(0).into());
-        rest.take_while(move |envelope| envelope.from == from)
+        let lowest_id = ClientId(0).into();
+        self.iter_starting_at_link(from, lowest_id)
+            .take_while(move |envelope| envelope.from == from)
     }
 
     /// Returns the distinct messages from `from` to `to`, in sorted order.
@@ -103,8 +104,9 @@ impl Network {
     ) -> impl Iterator<Item = &Envelope> {
         // The message that sorts before all others.
         let message = Message::Request { command: CommandId::MIN };
-        let rest = self.copy_counts.range(Envelope { from, to, message }..);
-        rest.map(|(envelope, _)| envelope.as_ref())
+        self.copy_counts
+            .range(Envelope { from, to, message }..)
+            .map(|(envelope, _)| envelope.as_ref())
     }
 
     /// Removes all copies of the messages for which `keep` returns `false`.

@@ -1,4 +1,5 @@
-//! The names of nodes, ballots and commands, and messages as text at several levels of detail.
+//! Writes messages and pvalues as text, at several levels of detail, and parses the names of
+//! processes (`A1`) and ballots (`0.1`).
 
 use std::fmt;
 use std::num::ParseIntError;
@@ -13,10 +14,11 @@ use crate::engine::wording::format_count;
 /// How much of a message is written.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Detail {
-    /// The action language, which is ASCII and never abbreviates: `p2a(0.1, 1, A)`, or
-    /// `p1b(0.1, [(0.0, 1, A)], to 0.0)` for a rejection.
+    /// As in typed actions and files (the action language), in ASCII and never abbreviated:
+    /// `p2a(0.1, 1, A)`, or `p1b(0.1, [(0.0, 1, A)], to 0.0)` for a rejection.
     Exact,
-    /// The slides' notation: `p2a(⟨0.1, 1, A⟩)`, `p1b(0.1, [⟨0.0, 1, A⟩])`, `p1b(0.1, 3 pvalues)`.
+    /// As in the lecture slides: `p2a(⟨0.1, 1, A⟩)`, `p1b(0.1, [⟨0.0, 1, A⟩])`,
+    /// `p1b(0.1, 3 pvalues)`.
     Full,
     /// Without spaces: `p2a(⟨0.1,1,A⟩)`, `p1b(0.1,[⟨0.0,1,A⟩])`, `p1b(0.1,2 pvalues)`.
     Compact,
@@ -39,8 +41,9 @@ pub struct Notation {
 }
 
 impl Notation {
-    /// Invisible characters that tell a command's name from a word that is spelled the same, such as the
-    /// article "A". The commands take them in turn, so the mark before a name also gives its color.
+    /// The invisible characters (*marks*) that precede a command's name, so that a widget can color
+    /// the command `A` but not the article "A". Successive commands cycle through the four marks,
+    /// and each mark stands for a color.
     pub const COMMAND_MARKS: [char; 4] = ['\u{2061}', '\u{2062}', '\u{2063}', '\u{2064}'];
     /// The invisible character after a marked name.
     pub const END_MARK: char = '\u{2060}';
@@ -63,7 +66,7 @@ impl Notation {
         name
     }
 
-    /// Returns `⟨0.1, 1, A⟩`.
+    /// Returns `pvalue` as text, such as `⟨0.1, 1, A⟩`.
     pub fn pvalue(self, pvalue: PValue) -> String {
         self.tuple(&self.pvalue_components(pvalue))
     }
@@ -78,7 +81,8 @@ impl Notation {
         self.message_listing(message, max_pvalues)
     }
 
-    /// Like [`Self::message`], but lists up to `max_pvalues` of a `p1b` before it only counts them.
+    /// Like [`Self::message`], but lists up to `max_pvalues` pvalues. If the message has more, only
+    /// their number is written.
     pub fn message_listing(self, message: &Message, max_pvalues: usize) -> String {
         let kind = message.kind();
         let mut arguments = self.arguments(message, max_pvalues);
@@ -87,7 +91,7 @@ impl Notation {
             (Detail::Minimal, Message::P2a { pvalue }) => {
                 return format!("{kind}{}", self.pvalue(*pvalue));
             }
-            // A promise must not seem to carry only its ballot.
+            // Without the ellipsis, `p1b(0.1)` would suggest that the acceptor reports no votes.
             (Detail::Minimal, Message::P1b { accepted, .. }) if !accepted.is_empty() => {
                 arguments.push("…".to_owned());
             }
@@ -96,7 +100,7 @@ impl Notation {
         format!("{kind}({})", self.join(&arguments))
     }
 
-    /// Like [`Self::message`], but shortens each pvalue of a `p1b` to its command: `p1b(0.1,…Ann)`.
+    /// Like [`Self::message`], but shortens each pvalue of a `p1b` to its command: `p1b(0.1,…A)`.
     /// If there are more than two, it only counts them.
     pub fn message_with_short_pvalues(self, message: &Message) -> String {
         match message {
@@ -111,18 +115,18 @@ impl Notation {
         }
     }
 
-    /// Returns `message` together with those like it for `other_slots`: `p2a(0.1) slots 1–3, 5`, or
-    /// at the least `p2a(0.1,1–3,5)`.
+    /// Returns one text for a bundle: `message`, and the corresponding messages for `other_slots`.
+    /// For example, `p2a(0.1) slots 1–3, 5`, or `p2a(0.1,1–3,5)` with [`Detail::Minimal`].
     pub fn bundle(self, message: &Message, other_slots: &[Slot]) -> String {
         let mut slots = other_slots.to_vec();
         slots.extend(message.slot());
         slots.sort_unstable();
-        let range = |run: &[Slot]| match run {
+        let format_range = |consecutive: &[Slot]| match consecutive {
             [first, .., last] => format!("{first}–{last}"),
-            _ => run[0].to_string(),
+            _ => consecutive[0].to_string(),
         };
-        let runs = slots.chunk_by(|slot, next| slot.next() == *next);
-        let ranges: Vec<_> = runs.map(range).collect();
+        let ranges: Vec<_> =
+            slots.chunk_by(|slot, next| slot.next() == *next).map(format_range).collect();
         let (kind, slots) = (message.kind(), self.join(&ranges));
         let ballot = message.request_ballot().map(|_| self.ballot_of(message));
         match (ballot, self.detail == Detail::Minimal) {
@@ -133,12 +137,16 @@ impl Notation {
         }
     }
 
-    /// Returns `put k1 v1`, or `put price “1.1”`.
+    /// Returns `op` as text, such as `put k1 v1` or `put price “1.1”`.
     pub fn op(self, op: &Op) -> String {
         match op {
-            Op::Put { key, value } => format!("put {} {}", self.data(key), self.data(value)),
-            Op::Append { key, value } => format!("append {} {}", self.data(key), self.data(value)),
-            Op::Get { key } => format!("get {}", self.data(key)),
+            Op::Put { key, value } => {
+                format!("put {} {}", self.key_or_value(key), self.key_or_value(value))
+            }
+            Op::Append { key, value } => {
+                format!("append {} {}", self.key_or_value(key), self.key_or_value(value))
+            }
+            Op::Get { key } => format!("get {}", self.key_or_value(key)),
             Op::Noop | Op::Reconfigure(_) => op.to_string(),
         }
     }
@@ -146,14 +154,14 @@ impl Notation {
     /// Returns the result of a command: `v1`, `“1.1”` or `ok`.
     pub fn result(self, result: &OpResult) -> String {
         match result {
-            OpResult::Value(value) => self.data(value),
+            OpResult::Value(value) => self.key_or_value(value),
             OpResult::Absent | OpResult::Done | OpResult::TooLong => result.to_string(),
         }
     }
 
     /// Returns a key or a value. On screen it is quoted if it has a capital or a period, because it
-    /// could then pass for a ballot, a node or a command.
-    pub(super) fn data(self, text: &str) -> String {
+    /// could then pass for a ballot, a process or a command.
+    pub(super) fn key_or_value(self, text: &str) -> String {
         let resembles_notation =
             text.contains(|char: char| char.is_ascii_uppercase() || char == '.');
         if resembles_notation && self.detail != Detail::Exact {
@@ -180,7 +188,7 @@ impl Notation {
 
     fn ballot_of(self, message: &Message) -> String {
         match message.ballot() {
-            // `p2b(0, 1)` would read like ballot 0.1.
+            // The paper's ⊥ is usually written `0`, but `p2b(0, 1)` would read like ballot 0.1.
             None if self.detail != Detail::Exact => "none".to_owned(),
             ballot => BallotNum(ballot).to_string(),
         }
@@ -216,7 +224,7 @@ impl Notation {
                 Detail::Exact => self.pvalue_components(*pvalue).into(),
                 Detail::Full | Detail::Compact | Detail::Minimal => vec![self.pvalue(*pvalue)],
             },
-            Message::P2b { to, .. } => vec![ballot(), to.slot.to_string()],
+            Message::P2b { to: pvalue, .. } => vec![ballot(), pvalue.slot.to_string()],
         }
     }
 
@@ -233,14 +241,14 @@ impl Notation {
     }
 }
 
-/// Returns the arguments that the slides leave out: the ballot that a rejection answers, and a
-/// configuration other than the first.
+/// Returns the arguments that only [`Detail::Exact`] writes: the ballot that a rejection replies
+/// to, and a configuration other than the first.
 fn implied_arguments(message: &Message) -> Vec<String> {
     let mut arguments = Vec::new();
-    if let Some(to) = message.request_ballot()
-        && Some(to) != message.ballot()
+    if let Some(requested) = message.request_ballot()
+        && Some(requested) != message.ballot()
     {
-        arguments.push(format!("to {to}"));
+        arguments.push(format!("to {requested}"));
     }
     if let Some(installed @ Configuration::Installed { .. }) = message.configuration() {
         arguments.push(installed.to_string());

@@ -1,4 +1,7 @@
-//! Network partitions.
+//! Network partitions, stored as the set of links that they cut.
+//!
+//! A *link* leads from one machine to another, in one direction. For display, the cut links are
+//! turned back into *groupings* such as `L0 A0 | L1 A1 A2`, whose groups can't reach one another.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,8 +13,8 @@ use super::Machine;
 use crate::engine::protocol::{Cluster, ProcessId, ServerId};
 use crate::engine::wording::comma_separated;
 
-/// A non-empty set of cut links. A cut link loses the messages that are sent over it, and holds
-/// those that are already in flight.
+/// A non-empty set of cut links. A message that is sent over a cut link is lost. A message that was
+/// already in flight waits until the link is restored.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Partition {
     /// Pairs of a sender and a receiver.
@@ -75,23 +78,26 @@ impl Partition {
     pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
         let hosts = |process: ProcessId| {
             let machines = [process.into(), Machine::Server(ServerId(process.index()))];
-            machines.into_iter().filter(move |it| it.hosts(process))
+            machines.into_iter().filter(move |machine| machine.hosts(process))
         };
-        let mut links = hosts(from).cartesian_product(hosts(to));
-        !links.any(|link| self.cut_links.contains(&link))
+        !hosts(from).cartesian_product(hosts(to)).any(|link| self.cut_links.contains(&link))
     }
 
-    /// Returns the partition of `cluster` in which each machine has the links that `like` of it has
-    /// here. Returns `None` if no cut link remains.
+    /// Carries this partition over to `cluster`. Each machine there is cut off in the same way as
+    /// `counterpart(machine)` is here. Returns `None` if no cut link remains.
     pub(crate) fn extended_to(
         &self,
         cluster: Cluster,
-        like: impl Fn(Machine) -> Machine,
+        counterpart: impl Fn(Machine) -> Machine,
     ) -> Option<Self> {
         let machines = Machine::all(cluster).collect();
         let links = links_between(&machines, &machines);
         Self::from_links(
-            links.filter(|&(from, to)| self.cut_links.contains(&(like(from), like(to)))).collect(),
+            links
+                .filter(|&(from, to)| {
+                    self.cut_links.contains(&(counterpart(from), counterpart(to)))
+                })
+                .collect(),
         )
     }
 
@@ -128,8 +134,7 @@ impl Partition {
                 senders.insert(sender);
             }
         }
-        let cuts = senders_by_receivers.into_iter();
-        cuts.map(|(receivers, senders)| [senders, receivers]).collect()
+        senders_by_receivers.into_iter().map(|(receivers, senders)| [senders, receivers]).collect()
     }
 
     /// Returns groupings that together cover the links that are cut in both directions.
@@ -195,8 +200,7 @@ impl fmt::Display for Partition {
 }
 
 fn format_groups(groups: &[BTreeSet<Machine>], separator: &str) -> String {
-    let mut names = groups.iter().map(|group| group.iter().join(" "));
-    names.join(separator)
+    groups.iter().map(|group| group.iter().join(" ")).join(separator)
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use crate::engine::protocol::{
 pub struct Process<T> {
     /// Whether the process is running.
     pub up: bool,
-    /// The role's variables. States share them until the process takes a step.
+    /// The role's variables. Successive states of a run share them until the process takes a step.
     pub state: Arc<T>,
 }
 
@@ -52,8 +52,8 @@ impl<R: Clone> Process<R> {
         })
     }
 
-    /// Loses all that is not in stable storage, and is then up or down. A restart does this too:
-    /// the process may still be up, or the set of stable fields may have shrunk since it crashed.
+    /// Erases all that is not in stable storage, and sets `up`. A restart erases too: the process
+    /// may not have crashed first, or the set of stable fields may have shrunk since it did.
     pub(super) fn reset(&mut self, ctx: &ProtocolContext, is_up: bool)
     where
         R: Injectable,
@@ -63,8 +63,8 @@ impl<R: Clone> Process<R> {
     }
 }
 
-/// Lets a leader handle the `adopted` and `preempted` messages of its own threads at once, in
-/// order.
+/// Lets a leader handle the `adopted` and `preempted` messages of its own scouts and commanders at
+/// once, in order.
 fn deliver_local_messages<R: Injectable>(
     role: &mut R,
     ctx: &ProtocolContext,
@@ -72,8 +72,8 @@ fn deliver_local_messages<R: Injectable>(
 ) {
     while let Some(index) = output.sent.iter().position(|(_, message)| message.is_leader_internal())
     {
-        let (to, message) = output.sent.remove(index);
-        role.handle_with_bugs(ctx, to, &message, output);
+        let (leader, message) = output.sent.remove(index);
+        role.handle_with_bugs(ctx, leader, &message, output);
     }
 }
 
@@ -114,7 +114,7 @@ pub enum Event {
     },
     /// A process sent a message, which is now in flight.
     Sent(Envelope),
-    /// A process sent a message to a node that is down, or over a cut link, so it was lost.
+    /// A process sent a message to a machine that is down, or over a cut link, so it was lost.
     Lost(Envelope),
 }
 

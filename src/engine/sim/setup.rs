@@ -9,7 +9,7 @@ use crate::engine::protocol::{
     AcceptorId, ClientId, Cluster, CommandName, LeaderId, Op, ProtocolOptions, Slot,
 };
 
-/// Leaves room for far more slots than any run can use, so slot numbers never overflow.
+/// The limit on the option `first_slot`. It is low enough that slot numbers never overflow.
 const MAX_FIRST_SLOT: u32 = 1_000_000_000;
 
 /// The initial state of a run.
@@ -19,9 +19,9 @@ pub struct Setup {
     pub cluster: Cluster,
     /// The protocol variant and the enabled bugs.
     pub options: ProtocolOptions,
-    /// The requests that searches and random runs may submit, in this order.
+    /// The requests that the model checker and random runs may submit, in this order.
     pub workload: Vec<ClientRequest>,
-    /// The names of the first commands that are not given one. Later commands get letters.
+    /// The names to give to new commands, in order. When they run out, commands get `A`, `B`, …
     pub names: Vec<CommandName>,
 }
 
@@ -57,7 +57,7 @@ pub struct DirectProposal {
 pub enum CommandArgument {
     /// A new command with this operation.
     New(Op),
-    /// The command with this name. If there is none, a new one that writes its name as its value.
+    /// The command with this name. If there is none, `put k1 <name>` is created under that name.
     Named(CommandName),
 }
 
@@ -75,7 +75,7 @@ pub enum SetupError {
         /// The number requested.
         count: u8,
     },
-    /// A cluster of servers has standby acceptors.
+    /// A colocated cluster, whose roles share servers, has standby acceptors.
     #[error("a cluster of servers can't have standby acceptors")]
     StandbyOnServers,
     /// A reconfiguration in the workload is invalid.

@@ -83,7 +83,8 @@ impl State {
         violates_agreement(&self.world, self.history())
     }
 
-    /// Replaces the remaining workload, from which searches take their requests, with `requests`.
+    /// Replaces the workload, the requests that the model checker may still submit, with
+    /// `requests`.
     #[must_use]
     pub fn with_workload(mut self, requests: Vec<ClientRequest>) -> Self {
         (self.world.workload, self.world.requests_issued) = (Arc::new(requests), 0);
@@ -130,12 +131,12 @@ impl Step {
         self.events.iter().filter_map(Event::sent_message)
     }
 
-    /// Returns those of the sent messages that were put in flight.
+    /// Returns the messages that were sent and not lost.
     pub fn messages_put_in_flight(&self) -> impl Iterator<Item = &Envelope> {
         self.events.iter().filter_map(Event::message_in_flight)
     }
 
-    /// Returns those of the sent messages that a crash or a cut link has lost.
+    /// Returns the messages that were lost because their receiver was down or their link was cut.
     pub fn lost_messages(&self) -> impl Iterator<Item = &Envelope> {
         self.events.iter().filter_map(|event| match event {
             Event::Lost(envelope) => Some(envelope),
@@ -143,7 +144,7 @@ impl Step {
         })
     }
 
-    /// Returns `true` if a leader answers its preemption with another election, as in Figure 7.
+    /// Returns `true` if a leader reacts to its preemption with another election, as in Figure 7.
     pub fn retries_at_once(&self) -> bool {
         matches!(self.action, Action::Deliver(_)) && self.started_election_ballot().is_some()
     }
@@ -151,7 +152,10 @@ impl Step {
     /// Returns `true` if an acceptor rejects a p2a only because it has not adopted that ballot yet.
     pub fn rejects_higher_p2a(&self) -> bool {
         self.sent_messages().any(|sent| {
-            matches!(sent.message, Message::P2b { ballot_num, to } if ballot_num < Some(to.ballot))
+            matches!(
+                sent.message,
+                Message::P2b { ballot_num, to: pvalue } if ballot_num < Some(pvalue.ballot)
+            )
         })
     }
 

@@ -145,8 +145,8 @@ impl World {
         Ok(())
     }
 
-    /// Returns `true` if `envelope`, which is in flight, has to wait because its receiver is down or
-    /// its link is cut.
+    /// Returns `true` if `envelope`, which is in flight, has to wait because its receiver is down
+    /// or its link is cut.
     pub fn is_held(&self, envelope: &Envelope) -> bool {
         !self.can_send(envelope.from, envelope.to)
     }
@@ -249,9 +249,13 @@ impl World {
         self.require_up(process)?;
         let (ctx, index) = (&self.context, usize::from(process.index()));
         let output = match process {
-            ProcessId::Client(_) => self.clients[index].run(|it, out| it.resend(ctx, out)),
-            ProcessId::Replica(_) => self.replicas[index].run(|it, out| it.resend(ctx, out)),
-            ProcessId::Leader(_) => self.leaders[index].run(|it, out| it.resend(out)),
+            ProcessId::Client(_) => {
+                self.clients[index].run(|client, output| client.resend(ctx, output))
+            }
+            ProcessId::Replica(_) => {
+                self.replicas[index].run(|replica, output| replica.resend(ctx, output))
+            }
+            ProcessId::Leader(_) => self.leaders[index].run(|leader, output| leader.resend(output)),
             ProcessId::Acceptor(_) => return Err(NotEnabled::NothingToResend(process)),
         };
         Ok(self.send(process, output))
@@ -296,11 +300,12 @@ impl World {
         self.send(to, output)
     }
 
-    /// Sends the messages of one input of `process`, and returns its events: the handler branches,
-    /// and then the messages.
+    /// Sends the messages in `output`, which a handler of `process` has produced. Returns the
+    /// events: the handler's branches, and then the messages.
     ///
-    /// A message to a node that is down, or over a cut link, is lost. This is the only place where
-    /// a crash or a partition loses a message between two machines: one that is in flight waits.
+    /// A message to a machine that is down, or over a cut link, is lost. Crashes and partitions
+    /// lose no other message between machines: a message that is already in flight only has to
+    /// wait.
     pub(super) fn send(&mut self, process: ProcessId, output: HandlerOutput) -> Vec<Event> {
         let executed = |branch| Event::Executed { process, branch };
         let mut events: Vec<_> = output.branches.into_iter().map(executed).collect();
@@ -341,7 +346,8 @@ impl World {
 /// The highest round that can be picked. It leaves room for all later elections of a run.
 pub(crate) const MAX_ROUND: u32 = 1_000_000;
 
-/// The number of empty slots that a direct proposal may leave. Replicas ask about every gap.
+/// The number of empty slots that a direct proposal may leave. It is limited because replicas send
+/// `learn` messages for every empty slot.
 const MAX_SLOT_GAP: u32 = 100;
 
 impl World {
@@ -349,7 +355,7 @@ impl World {
         self.require_up(picked.leader.into())?;
         let leader = self.leader_state(picked.leader);
         let ballot = self.context.effective_ballot(picked);
-        // D7: a leader's ballots increase.
+        // Invariant D7: a leader's ballots increase.
         if leader.has_scouted && ballot <= leader.ballot_num {
             let current = leader.ballot_num;
             return Err(NotEnabled::BallotTooLow { leader: leader.id, ballot, current });
@@ -375,7 +381,7 @@ impl World {
             command: self.find_or_add_command(&proposal.command)?,
             configuration: Configuration::Initial,
         };
-        self.note_unchecked_proposal(proposal.slot);
+        self.record_unchecked_proposal(proposal.slot);
         // A leader ignores which replica a proposal comes from.
         Ok(self.receive(ReplicaId(0).into(), proposal.leader.into(), &message))
     }
@@ -411,8 +417,8 @@ impl World {
 
 // Compares a step with the one that correct Paxos would take.
 impl World {
-    /// Returns `true` if correct Paxos would not have started in this world. With `start: run`, a
-    /// bug can affect the first elections, which are not steps.
+    /// Returns `true` if this initial world differs from that of correct Paxos. With the option
+    /// `start: run`, the leaders start elections before the first step, and a bug can affect those.
     pub(crate) fn start_deviates(&self) -> bool {
         let options = self.with_correct_paxos_options().context.options.clone();
         let correct = Self::new(&Setup::new(self.cluster(), options));

@@ -9,18 +9,17 @@ use crate::engine::sim::{
 impl World {
     /// Returns the [enabled actions of each kind](Self::enabled_actions_of_kind).
     pub fn enabled_actions(&self) -> Vec<Action> {
-        let kinds = ActionKind::ALL.iter();
-        kinds.flat_map(|&kind| self.enabled_actions_of_kind(kind)).collect()
+        ActionKind::ALL.iter().flat_map(|&kind| self.enabled_actions_of_kind(kind)).collect()
     }
 
     /// Returns the actions of `kind` that [`World::apply`] accepts, in a fixed order.
     ///
     /// Actions whose arguments are open-ended are left out: partitions, option changes, picked
-    /// ballots and proposals, and all requests but the workload's next one. So are wipes, which
-    /// Paxos does not tolerate, and the actions that only affect timing.
+    /// ballots and proposals, and all requests but [`Self::next_workload_request`]. So are disk
+    /// wipes, which Paxos does not tolerate, and the actions that only affect timing.
     pub fn enabled_actions_of_kind(&self, kind: ActionKind) -> Vec<Action> {
         let cluster = self.cluster();
-        let in_flight = || self.network.messages_with_copy_counts().map(|(it, _)| it);
+        let in_flight = || self.network.messages_with_copy_counts().map(|(envelope, _)| envelope);
         let deliverable = in_flight().filter(|envelope| self.check_deliverable(envelope).is_ok());
         let droppable = in_flight().filter(|envelope| self.check_droppable(envelope).is_ok());
         let leaders = cluster.leaders();
@@ -63,8 +62,7 @@ impl World {
 
     /// Returns the messages that can be delivered now, once per copy.
     pub fn deliverable_messages(&self) -> impl Iterator<Item = &Envelope> {
-        let messages = self.network.all_copies();
-        messages.filter(|envelope| self.check_deliverable(envelope).is_ok())
+        self.network.all_copies().filter(|envelope| self.check_deliverable(envelope).is_ok())
     }
 
     /// Returns the machines that are down.
@@ -145,7 +143,8 @@ pub enum NotEnabled {
     /// A reconfiguration command names an impossible configuration.
     #[error(transparent)]
     InvalidReconfiguration(#[from] InvalidReconfiguration),
-    /// Replicas that used different windows could disagree on the configuration of a slot.
+    /// The window can't change after a reconfiguration is requested, or replicas could disagree on
+    /// the configuration of a slot.
     #[error(
         "the window can't change once a reconfiguration has been requested: it determines \
          where a new configuration takes effect"
@@ -183,7 +182,8 @@ pub enum NotEnabled {
         /// The highest valid slot.
         last: Slot,
     },
-    /// Only a replica knows which configuration decides a slot.
+    /// A direct proposal is combined with a reconfiguration, but only a replica knows which
+    /// configuration decides a slot.
     #[error(
         "in a run with a reconfiguration, proposals must come from a replica; use `submit` instead"
     )]

@@ -35,6 +35,7 @@ pub struct World {
     pub(crate) network: Network,
     pub(crate) partition: Option<Partition>,
     slow: BTreeSet<Machine>,
+    /// The requests that the model checker and random runs may submit, in this order.
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) requests_issued: usize,
@@ -86,7 +87,7 @@ impl World {
         if machine.exists_in(cluster) {
             return Ok(());
         }
-        // In `elect S3`, the server stands for its leader L3, but it is the server that is missing.
+        // `elect S3` is parsed as an election of `L3`, but the error should name the server `S3`.
         let machine = match machine {
             Machine::Process(process) => Machine::hosting(process, cluster),
             Machine::Server(_) => machine,
@@ -105,7 +106,7 @@ impl World {
         id
     }
 
-    /// Returns an operation for the next command, for when any will do.
+    /// Returns a default operation for the next command: `put k1 v1`, `put k1 v2` and so on.
     pub(crate) fn next_op(&self) -> Op {
         let number = self.context.commands.len() + 1;
         Op::writing(format!("v{number}"))
@@ -207,8 +208,7 @@ impl World {
 
     /// Returns every process with its id, in the order of [`Cluster::processes`].
     pub fn processes(&self) -> impl Iterator<Item = (ProcessId, ProcessRef<'_>)> {
-        let processes = self.cluster().processes();
-        processes.filter_map(|process| Some((process, self.process(process)?)))
+        self.cluster().processes().filter_map(|process| Some((process, self.process(process)?)))
     }
 
     /// Returns `true` if `process` exists and is running.
@@ -231,11 +231,10 @@ impl World {
 }
 
 fn start_processes<T>(states: impl Iterator<Item = T>) -> Vec<Process<T>> {
-    let states = states.map(Arc::new);
-    states.map(|state| Process { up: true, state }).collect()
+    states.map(Arc::new).map(|state| Process { up: true, state }).collect()
 }
 
-// Reachability between processes, given the current crashes and partition.
+// Who leads, and who can reach whom despite the current crashes and partition.
 impl World {
     /// Returns the leader with the highest ballot among those that are active or campaigning.
     pub(crate) fn current_leader(&self) -> Option<&Leader> {
@@ -264,15 +263,19 @@ impl World {
 
     /// Returns `true` if `leader` is up, and a running replica can send it proposals.
     pub(crate) fn hears_a_replica(&self, leader: LeaderId) -> bool {
-        let mut replicas = self.cluster().replicas().map(ProcessId::from);
-        replicas.any(|it| self.is_up(it) && self.can_send(it, leader.into()))
+        self.cluster()
+            .replicas()
+            .map(ProcessId::from)
+            .any(|replica| self.is_up(replica) && self.can_send(replica, leader.into()))
     }
 
-    /// Returns a leader that `leader` monitors, and that answers its pings.
+    /// Returns a leader that `leader` monitors, and that replies to its pings.
     pub(crate) fn answering_rival(&self, leader: LeaderId) -> Option<LeaderId> {
         let monitored = self.leader_state(leader).monitored_ballots(self.context());
-        let mut rivals = monitored.into_iter().map(|ballot| ballot.leader);
-        rivals.find(|&rival| self.can_reach(leader, rival) && !self.leader_state(rival).is_idle())
+        monitored
+            .into_iter()
+            .map(|ballot| ballot.leader)
+            .find(|&rival| self.can_reach(leader, rival) && !self.leader_state(rival).is_idle())
     }
 
     /// Returns `true` if `leader` can reach enough members of `configuration` to complete `phase`.
@@ -285,7 +288,8 @@ impl World {
         self.reachable_quorum(leader, configuration, phase).is_reached()
     }
 
-    /// Returns the quorum that `leader` needs for `phase`, with a reply from every member that it reaches.
+    /// Returns the quorum that `leader` needs for `phase`, with a reply from every member that it
+    /// reaches.
     pub(crate) fn reachable_quorum(
         &self,
         leader: LeaderId,
@@ -297,7 +301,7 @@ impl World {
     }
 }
 
-// Shorthands for schedulers, which only use ids that they took from the cluster.
+// Shorthands for ids that are known to exist in the cluster. They panic on any other id.
 impl World {
     pub(crate) fn leader_state(&self, leader: LeaderId) -> &Leader {
         &self.leaders()[usize::from(leader)].state

@@ -1,6 +1,7 @@
 //! Queries about reconfiguration, and the validation of reconfiguration commands.
 //!
-//! The queries follow the replica that has performed the most slots.
+//! A *configuration* is the set of acceptors that decides a range of slots. Replicas learn of a new
+//! one at different times, so the queries use the replica that has performed the most slots.
 
 use std::collections::BTreeSet;
 
@@ -29,9 +30,9 @@ pub enum AcceptorStatus {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Display, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 pub enum MembershipChange {
-    /// Swaps one member, preferably a crashed one, for a running acceptor outside.
+    /// Swaps one member, preferably a crashed one, for a running acceptor that is not a member.
     Replace,
-    /// Adds every running acceptor outside.
+    /// Adds every running acceptor that is not a member.
     Grow,
     /// Removes two members, preferably crashed ones, but never the last.
     Shrink,
@@ -41,14 +42,12 @@ impl World {
     /// Returns the configurations that reconfiguration commands have installed, oldest first,
     /// including those that have yet to take effect.
     pub fn installed_configurations(&self) -> Vec<Configuration> {
-        let replica = self.most_advanced_replica();
-        replica.installed_configurations(self.context())
+        self.most_advanced_replica().installed_configurations(self.context())
     }
 
     /// Returns the slots at which a new configuration takes effect, in order.
     pub fn new_configuration_start_slots(&self) -> Vec<Slot> {
-        let installed = self.installed_configurations().into_iter();
-        installed.map(Configuration::first_slot).collect()
+        self.installed_configurations().into_iter().map(Configuration::first_slot).collect()
     }
 
     /// Returns the configuration of the first slot that no replica has performed.
@@ -69,16 +68,15 @@ impl World {
     /// Returns whether `acceptor` is a member, a standby or retired.
     pub fn acceptor_status(&self, acceptor: AcceptorId) -> AcceptorStatus {
         let includes = |&configuration: &Configuration| {
-            let members = self.context().acceptors_of(configuration);
-            members.contains(acceptor)
+            self.context().acceptors_of(configuration).contains(acceptor)
         };
         let in_use = self.configurations_in_use();
         if includes(&in_use[0]) {
             return AcceptorStatus::Member;
         }
-        let is_named = includes(&Configuration::Initial)
+        let is_in_any_configuration = includes(&Configuration::Initial)
             || self.installed_configurations().iter().any(includes);
-        if is_named && !in_use.iter().any(includes) {
+        if is_in_any_configuration && !in_use.iter().any(includes) {
             AcceptorStatus::Retired
         } else {
             AcceptorStatus::Standby
@@ -93,7 +91,7 @@ impl World {
         let mut outsiders: Vec<AcceptorId> = self.cluster().acceptors().collect();
         outsiders.retain(|&id| !old.contains(id) && self.is_up(id.into()));
         outsiders.sort_by_key(|&id| self.acceptor_status(id) == AcceptorStatus::Retired);
-        // The members that are first to go come first.
+        // Crashed members sort first, so they are the first to be replaced or removed.
         let mut members: Vec<AcceptorId> = old.iter().collect();
         members.sort_by_key(|&id| self.is_up(id.into()));
         match change {
@@ -147,18 +145,18 @@ impl World {
         }
     }
 
-    /// Notes that a leader gets a proposal for `slot` that no replica's window has limited.
-    pub(super) fn note_unchecked_proposal(&mut self, slot: Slot) {
+    /// Records that `slot` may have been proposed without regard to the current window.
+    pub(super) fn record_unchecked_proposal(&mut self, slot: Slot) {
         self.last_unchecked_slot = self.last_unchecked_slot.max(Some(slot));
     }
 
-    /// Checks that the window may change, and notes how far the old one has let replicas propose.
+    /// Checks that the window may change, and records how far the old one has let replicas propose.
     pub(super) fn prepare_window_change(&mut self) -> Result<(), NotEnabled> {
         if self.context.has_reconfiguration() {
             return Err(NotEnabled::WindowIsFixed);
         }
         if !self.context.commands.is_empty() {
-            self.note_unchecked_proposal(Slot(self.end_of_window().0 - 1));
+            self.record_unchecked_proposal(Slot(self.end_of_window().0 - 1));
         }
         Ok(())
     }
@@ -172,8 +170,10 @@ impl World {
 
     /// Returns a replica that has performed the most slots.
     pub(crate) fn most_advanced_replica(&self) -> &Replica {
-        let replicas = self.replicas().iter().map(|process| &process.state);
-        let replica = replicas.max_by_key(|replica| replica.slot_out);
-        replica.expect("a cluster has at least one replica")
+        self.replicas()
+            .iter()
+            .map(|process| &process.state)
+            .max_by_key(|replica| replica.slot_out)
+            .expect("a cluster has at least one replica")
     }
 }
