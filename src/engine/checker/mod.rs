@@ -14,11 +14,11 @@
 
 mod ballot_search;
 mod bfs;
-mod plan;
 mod query;
 mod reach_question;
 mod reachability_check;
 mod reason;
+mod run_builder;
 mod summary;
 mod verdict_text;
 

@@ -11,7 +11,7 @@ use std::fmt;
 use itertools::Itertools;
 
 use super::ballot_search::BallotSearch;
-use super::plan::replayed_run;
+use super::run_builder::replayed_run;
 use super::summary::summarize_ballots;
 use crate::engine::protocol::{
     Ballot, Bug, Cluster, LeaderId, LeaderStart, ProtocolContext, ProtocolOptions,

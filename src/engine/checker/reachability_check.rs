@@ -7,9 +7,9 @@ use crate::engine::sim::{Action, ActionKind, Machine, State, next_client_request
 
 use super::ballot_search::BallotSearch;
 use super::bfs::BreadthFirstSearch;
-use super::plan::planned_run;
 use super::query::{Budget, Goal, Query, SearchOutcome};
 use super::reason::Reason;
+use super::run_builder::planned_run;
 
 /// The work after which a search by ballot gives up. It takes a few seconds.
 const MAX_STEPS: usize = 440_000;
