@@ -1,30 +1,31 @@
-//! What the search has to try in order to expose each bug.
+//! What the search by ballot has to try in order to expose each injected bug.
 //!
-//! Under any bug, it tries a few elections and late messages, and restarts if a field is missing
-//! from stable storage. It never rules a goal out, so a wrong entry here can only lose a run.
+//! Under any bug, the search tries a few elections and delayed messages. It also tries restarts if
+//! a field is missing from stable storage. With a bug on, it never calls a goal unreachable, so a
+//! wrong entry here can only make it miss a run.
 
 use crate::engine::protocol::{Bug, ProtocolOptions};
 
 /// Something that the search tries only if a bug needs it, because it multiplies the states.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Extra {
+pub(super) enum CostlyFeature {
     /// One reply is delivered twice.
-    Duplicate,
+    DuplicateReply,
     /// Two slots are searched together.
     SecondSlot,
 }
 
-impl Extra {
+impl CostlyFeature {
     /// Returns `true` if one of the enabled bugs needs this.
     pub(super) fn is_needed(self, options: &ProtocolOptions) -> bool {
-        options.bugs.iter().any(|&bug| extra_for(bug) == Some(self))
+        options.bugs.iter().any(|&bug| feature_needed_by(bug) == Some(self))
     }
 }
 
-const fn extra_for(bug: Bug) -> Option<Extra> {
+const fn feature_needed_by(bug: Bug) -> Option<CostlyFeature> {
     match bug {
-        Bug::CountDuplicates => Some(Extra::Duplicate),
-        Bug::NewestLog => Some(Extra::SecondSlot),
+        Bug::CountDuplicates => Some(CostlyFeature::DuplicateReply),
+        Bug::NewestLog => Some(CostlyFeature::SecondSlot),
         Bug::Amnesia
         | Bug::ForgetAccepted
         | Bug::ForgetBallot

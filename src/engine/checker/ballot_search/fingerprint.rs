@@ -1,21 +1,23 @@
-//! The part of a state on which the rest of a sorted run depends, like a `VIEW` in TLC.
+//! A *fingerprint* is a hash of the part of a state on which the rest of a [`SortedRun`] depends,
+//! like a `VIEW` in TLC. The search uses it to skip runs that are equivalent to an earlier one.
 //!
-//! A fingerprint leaves out whatever no later move can read:
+//! In a sorted run, the ballots take turns in increasing order, and a ballot is live as long as its
+//! messages may still be delivered. A fingerprint leaves out whatever no later step can read:
 //!
-//! - **The rounds that are over**: their messages, scouts and commanders, and who voted in them.
+//! - **The turns that are over**: their messages, scouts and commanders, and who voted in them.
 //!   What remains of them is the acceptors' pvalues, and which commands were chosen and decided.
-//! - **All but the highest pvalue of a set**, since `pmax` ignores the others. A bug may not, so
-//!   only an exhaustive pass does this.
-//! - **The numbers of ballots**, except those whose rounds are still to come. Handlers only compare
+//! - **All but the highest pvalue of a set**, since `pmax` ignores the others. A leader with a bug
+//!   may read them, so they are left out only in [`Mode::Exhaustive`].
+//! - **The numbers of ballots**, except those whose turns are still to come. Handlers only compare
 //!   ballots, so their order is enough.
-//! - **The proposals of a leader whose round is over**, if it restarts before its next election.
-//! - **The order in which commands were created.** It breaks a tie between two pvalues of one ballot,
-//!   which only a bug can produce.
+//! - **The proposals of a leader whose turn is over**, if it restarts before its next election.
+//! - **The order in which commands were created.** It breaks a tie between two pvalues of one
+//!   ballot, which only a bug can produce.
 //! - **The names of the acceptors**, unless the goal or a partition tells them apart.
 //!
-//! That leaves finitely many fingerprints. Of two runs with the same one, the run in the lower
-//! round can do all that the other can, and may have room for more ballots below the next one in
-//! use. The tests audit this claim. Only the 64-bit hash is stored, as in the breadth-first search.
+//! That leaves finitely many fingerprints. If two runs have the same fingerprint, the run in the
+//! lower ballot's turn can do all that the other can, and may have more unused ballots ahead of it.
+//! The tests audit this claim. Only the 64-bit hash is stored, as in the breadth-first search.
 
 use std::hash::{BuildHasher, Hash, Hasher};
 
@@ -30,107 +32,112 @@ use crate::engine::protocol::{
 use super::sorted_run::{Mode, SortedRun};
 
 impl SortedRun {
-    /// Returns a hash of everything that the run's future depends on, except [`Self::round`].
+    /// Returns a hash of everything that the run's future depends on, except whose turn it is.
     pub fn fingerprint(&self) -> u64 {
-        let names = Names::new(self);
-        let mut facts = Facts::new(self.world().acceptors().len());
-        self.describe_progress(&names, &mut facts);
-        self.describe_acceptors(&names, &mut facts);
-        self.describe_leaders(&names, &mut facts);
-        self.describe_history(&names, &mut facts);
-        self.describe_messages(&names, &mut facts);
-        facts.finish()
+        let canonical = Canonicalizer::new(self);
+        let mut hasher = SymmetricHasher::new(self.world().acceptors().len());
+        self.hash_search_position(&canonical, &mut hasher);
+        self.hash_acceptors(&canonical, &mut hasher);
+        self.hash_leaders(&canonical, &mut hasher);
+        self.hash_history(&canonical, &mut hasher);
+        self.hash_messages(&canonical, &mut hasher);
+        hasher.finish()
     }
 
-    fn describe_progress(&self, names: &Names<'_>, facts: &mut Facts) {
-        facts.add((self.pass().mode, self.budget, self.late_messages_left));
-        facts.add((self.is_open, names.live_ballot(self.round())));
-        facts.add(self.world().context().commands.len());
+    fn hash_search_position(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
+        hasher.add((self.pass().mode, self.budget, self.late_messages_left));
+        hasher.add((self.is_turn_running, canonical.live_ballot(self.round())));
+        hasher.add(self.world().context().commands.len());
         for ballot in self.scope.goal.named_ballots() {
-            facts.add(names.live_ballot(Some(ballot)));
+            hasher.add(canonical.live_ballot(Some(ballot)));
         }
     }
 
-    fn describe_acceptors(&self, names: &Names<'_>, facts: &mut Facts) {
+    fn hash_acceptors(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         let world = self.world();
         for (id, acceptor) in world.cluster().acceptors().zip(world.acceptors()) {
             let wanted = match &self.scope.goal {
                 Goal::HighestPValues(wanted) => wanted.by_acceptor.get(&id),
                 Goal::Predicate(_) | Goal::AgreementViolated => None,
             };
-            let name = (wanted, world.partition().map(|_| id));
-            let ballot = names.live_ballot(acceptor.state.ballot_num);
-            let accepted = names.pvalues(&acceptor.state.accepted);
-            facts.add_about(id, (name, acceptor.up, ballot, accepted));
+            let identity = (wanted, world.partition().map(|_| id));
+            let ballot = canonical.live_ballot(acceptor.state.ballot_num);
+            let accepted = canonical.pvalues(&acceptor.state.accepted);
+            hasher.add_about(id, (identity, acceptor.up, ballot, accepted));
         }
     }
 
-    fn describe_leaders(&self, names: &Names<'_>, facts: &mut Facts) {
+    fn hash_leaders(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         for process in self.world().leaders() {
             let leader = &process.state;
-            let ballot = names.live_ballot(leader.has_scouted.then_some(leader.ballot_num));
-            facts.add(("leader", process.up, ballot.map(|it| (it, leader.active))));
-            // In an exhaustive pass, a leader whose round is over restarts before it acts again.
+            let ballot = canonical.live_ballot(leader.has_scouted.then_some(leader.ballot_num));
+            hasher.add(("leader", process.up, ballot.map(|ballot| (ballot, leader.active))));
+            // In an exhaustive pass, a leader whose turn is over restarts before it acts again.
             if ballot.is_some() || self.pass().mode != Mode::Exhaustive {
                 for (&slot, &command) in &leader.proposals {
-                    facts.add(("proposal", names.slot(slot), names.command(command)));
+                    hasher.add(("proposal", canonical.slot(slot), canonical.command(command)));
                 }
             }
-            for (&ballot, scout) in leader.scouts.iter().filter(|it| self.is_live(*it.0)) {
-                let name = ("scout", leader.id, names.ballot(ballot));
-                facts.add((name, names.pvalues(&scout.pvalues)));
-                facts.add_about_each(scout.waitfor, name);
+            for (&ballot, scout) in
+                leader.scouts.iter().filter(|(ballot, _)| self.is_live(**ballot))
+            {
+                let name = ("scout", leader.id, canonical.ballot(ballot));
+                hasher.add((name, canonical.pvalues(&scout.pvalues)));
+                hasher.add_about_each(scout.waitfor, name);
             }
             for (pvalue, commander) in &leader.commanders {
                 if self.is_live(pvalue.ballot) {
-                    let name = ("commander", leader.id, names.pvalue(pvalue));
-                    facts.add(name);
-                    facts.add_about_each(commander.waitfor, name);
+                    let name = ("commander", leader.id, canonical.pvalue(pvalue));
+                    hasher.add(name);
+                    hasher.add_about_each(commander.waitfor, name);
                 }
             }
         }
     }
 
-    fn describe_history(&self, names: &Names<'_>, facts: &mut Facts) {
+    fn hash_history(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         let history = &self.state.history;
         for &slot in &self.pass().slots {
             for (pvalue, voters) in history.votes_in_slot(slot) {
                 if self.is_live(pvalue.ballot) {
-                    facts.add_about_each(voters, ("vote", names.pvalue(pvalue)));
+                    hasher.add_about_each(voters, ("vote", canonical.pvalue(pvalue)));
                 }
             }
             for (command, _) in history.chosen_commands_in_slot(slot) {
-                facts.add(("chosen", names.slot(slot), names.command(command)));
+                hasher.add(("chosen", canonical.slot(slot), canonical.command(command)));
             }
             for command in history.decided_commands_in_slot(slot) {
-                facts.add(("decided", names.slot(slot), names.command(command)));
+                hasher.add(("decided", canonical.slot(slot), canonical.command(command)));
             }
         }
     }
 
-    fn describe_messages(&self, names: &Names<'_>, facts: &mut Facts) {
+    fn hash_messages(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         for (envelope, copies) in self.live_messages() {
             let message = &envelope.message;
             let content = (
                 (message.kind(), copies),
-                message.request_ballot().map(|it| names.ballot(it)),
-                names.live_ballot(message.ballot()),
-                message.slot().map(|it| names.slot(it)),
-                message.command().map(|it| names.command(it)),
-                reported_pvalues(message).map(|it| names.pvalues(it)),
+                message.request_ballot().map(|ballot| canonical.ballot(ballot)),
+                canonical.live_ballot(message.ballot()),
+                message.slot().map(|slot| canonical.slot(slot)),
+                message.command().map(|command| canonical.command(command)),
+                reported_pvalues(message).map(|pvalues| canonical.pvalues(pvalues)),
             );
             match (envelope.from, envelope.to) {
                 (ProcessId::Acceptor(id), leader) | (leader, ProcessId::Acceptor(id)) => {
-                    facts.add_about(id, ("message", leader, content));
+                    hasher.add_about(id, ("message", leader, content));
                 }
-                link => facts.add(("message", link, content)),
+                link => hasher.add(("message", link, content)),
             }
         }
     }
 
     /// Returns the pvalues of `set` that a leader could act on.
-    fn usable<'a>(&self, set: &'a SharedSet<PValue>) -> impl Iterator<Item = &'a PValue> + use<'a> {
-        // An exhaustive pass has only one slot.
+    fn usable_pvalues<'a>(
+        &self,
+        set: &'a SharedSet<PValue>,
+    ) -> impl Iterator<Item = &'a PValue> + use<'a> {
+        // An exhaustive pass has only one slot, so the last pvalue is the one that `pmax` picks.
         let is_exhaustive = self.pass().mode == Mode::Exhaustive;
         let count = if is_exhaustive { 1 } else { set.len() };
         set.iter().rev().take(count)
@@ -146,58 +153,59 @@ const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
 
 /// As much of a ballot as can still make a difference.
 #[derive(Clone, Copy, Hash)]
-enum BallotName {
-    /// Its round is over, and this many lower ballots are still mentioned.
+enum CanonicalBallot {
+    /// The ballot's turn is over, and usable pvalues have this many distinct lower ballots.
     Rank(usize),
+    /// It is the ballot's turn.
     Current,
+    /// The ballot's turn is still to come, or a message may still be delivered after its turn.
     Exact(Ballot),
 }
 
-/// The names under which ballots, slots and commands enter a fingerprint.
-struct Names<'a> {
+/// Reduces ballots, slots and commands to what matters, so that equivalent runs hash alike.
+struct Canonicalizer<'a> {
     run: &'a SortedRun,
     /// The ballots of all usable pvalues, in order.
     ballots: Vec<Ballot>,
 }
 
-impl<'a> Names<'a> {
+impl<'a> Canonicalizer<'a> {
     fn new(run: &'a SortedRun) -> Self {
         let world = run.world();
-        let accepted = world.acceptors().iter().map(|it| &it.state.accepted);
-        let scouts = world.leaders().iter().flat_map(|it| &it.state.scouts);
+        let accepted = world.acceptors().iter().map(|acceptor| &acceptor.state.accepted);
+        let scouts = world.leaders().iter().flat_map(|leader| &leader.state.scouts);
         let live_scouts = scouts.filter(|(ballot, _)| run.is_live(**ballot));
         let collected = live_scouts.map(|(_, scout)| &scout.pvalues);
-        let messages = run.live_messages();
-        let reported = messages.filter_map(|(envelope, _)| reported_pvalues(&envelope.message));
+        let reported =
+            run.live_messages().filter_map(|(envelope, _)| reported_pvalues(&envelope.message));
         let sets = accepted.chain(collected).chain(reported);
-        let pvalues = sets.flat_map(|set| run.usable(set));
+        let pvalues = sets.flat_map(|set| run.usable_pvalues(set));
         let mut ballots: Vec<Ballot> = pvalues.map(|pvalue| pvalue.ballot).collect();
         ballots.sort_unstable();
         ballots.dedup();
         Self { run, ballots }
     }
 
-    fn ballot(&self, ballot: Ballot) -> BallotName {
+    fn ballot(&self, ballot: Ballot) -> CanonicalBallot {
         if !self.run.is_live(ballot) {
-            BallotName::Rank(self.ballots.partition_point(|&other| other < ballot))
+            CanonicalBallot::Rank(self.ballots.partition_point(|&other| other < ballot))
         } else if self.run.is_current(ballot) && self.run.late_messages_left == 0 {
-            BallotName::Current
+            CanonicalBallot::Current
         } else {
-            BallotName::Exact(ballot)
+            CanonicalBallot::Exact(ballot)
         }
     }
 
-    /// Names a `ballot_num`. All later messages are above one whose round is over, as they are
-    /// above `None`.
-    fn live_ballot(&self, ballot: Option<Ballot>) -> Option<BallotName> {
-        let live = ballot.filter(|&ballot| self.run.is_live(ballot));
-        live.map(|ballot| self.ballot(ballot))
+    /// Reduces a `ballot_num`, to `None` if it is no longer live. Every message that can still
+    /// arrive then has a higher ballot, just as if `ballot_num` were `None`.
+    fn live_ballot(&self, ballot: Option<Ballot>) -> Option<CanonicalBallot> {
+        ballot.filter(|&ballot| self.run.is_live(ballot)).map(|ballot| self.ballot(ballot))
     }
 
-    // The passes of a search share their fingerprints. Without their numbers and chosen commands,
-    // most slots of a long run are alike, and only one of them is searched.
+    // Slots are hashed by position, and the command that was already chosen is hashed as `None`.
+    // Most slots of a long run then have the same fingerprints, so only one of them is searched.
     fn slot(&self, slot: Slot) -> Option<usize> {
-        self.run.pass().slots.iter().position(|&it| it == slot)
+        self.run.pass().slots.iter().position(|&other| other == slot)
     }
 
     fn command(&self, command: CommandId) -> Option<CommandName> {
@@ -211,35 +219,35 @@ impl<'a> Names<'a> {
 
     fn pvalues(&self, set: &SharedSet<PValue>) -> u64 {
         let mut hasher = new_hasher();
-        for pvalue in self.run.usable(set) {
+        for pvalue in self.run.usable_pvalues(set) {
             self.pvalue(pvalue).hash(&mut hasher);
         }
         hasher.finish()
     }
 }
 
-/// A hash of facts that does not change if two acceptors trade places.
-struct Facts {
+/// A hasher whose result does not change if two acceptors trade places.
+struct SymmetricHasher {
     general: FoldHasher<'static>,
     by_acceptor: Vec<FoldHasher<'static>>,
 }
 
-impl Facts {
+impl SymmetricHasher {
     fn new(acceptors: usize) -> Self {
         Self { general: new_hasher(), by_acceptor: vec![new_hasher(); acceptors] }
     }
 
-    fn add(&mut self, fact: impl Hash) {
-        fact.hash(&mut self.general);
+    fn add(&mut self, value: impl Hash) {
+        value.hash(&mut self.general);
     }
 
-    fn add_about(&mut self, acceptor: AcceptorId, fact: impl Hash) {
-        fact.hash(&mut self.by_acceptor[usize::from(acceptor)]);
+    fn add_about(&mut self, acceptor: AcceptorId, value: impl Hash) {
+        value.hash(&mut self.by_acceptor[usize::from(acceptor)]);
     }
 
-    fn add_about_each(&mut self, acceptors: AcceptorSet, fact: impl Hash) {
+    fn add_about_each(&mut self, acceptors: AcceptorSet, value: impl Hash) {
         for acceptor in acceptors.iter() {
-            self.add_about(acceptor, &fact);
+            self.add_about(acceptor, &value);
         }
     }
 

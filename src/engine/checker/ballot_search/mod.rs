@@ -1,8 +1,12 @@
 //! A search that runs one ballot at a time, in increasing order.
 //!
-//! It tries only *sorted* runs, in which each ballot has one *round*, and a message that its round
-//! did not deliver is never delivered. Every step runs the real handlers, and a run is replayed
-//! before it is reported, so a "yes" needs no argument. A "no" rests on the following one.
+//! It tries only *sorted* runs, in which each ballot has one *turn*. A message that is not
+//! delivered during its ballot's turn is never delivered. The search consists of *passes*, each
+//! with its own slots and limits.
+//!
+//! Every step runs the real handlers, and a run is replayed before it is reported, so a "yes" needs
+//! no proof. A "no" rests on the argument below, in which "the start" is the state that the search
+//! begins in.
 //!
 //! # Why sorting loses nothing
 //!
@@ -19,15 +23,15 @@
 //!    drops the local messages of a colocated server. All of these belong to its lower ballots,
 //!    so change 3 goes together with change 5, which lets those ballots finish first.
 //! 4. **Delete the rejections and the crashes.** They change no acceptor. They stop a leader, which
-//!    may as well take no more steps, and they affect its next ballot, which it now picks. A message
-//!    that a crash lost now stays in flight, and need not be delivered.
+//!    may as well take no more steps, and they affect its next ballot, which it now picks. A
+//!    message that a crash lost now stays in flight, and need not be delivered.
 //! 5. **Sort the steps by ballot.** An acceptor's `ballot_num` never decreases (invariant A1), so
 //!    each acceptor already takes its steps in that order. A reply matters only to the scout or
 //!    commander of its own ballot. Every acceptor therefore casts the same votes as before.
 //! 6. **Deliver each reply right after its request.** To keep a scout's quorum the same, move its
 //!    other `p1a` messages to after that quorum is complete, or delete them if it never is.
 //! 7. **Once a leader is active, let every acceptor that it can reach adopt its ballot.** An extra
-//!    promise shuts out only lower ballots, whose rounds are over, and the other acceptors could
+//!    promise shuts out only lower ballots, whose turns are over, and the other acceptors could
 //!    not have voted. If the `p1a` is lost, [`Action::ResendP1a`] repeats it. The sender is taken
 //!    to be the ballot's owner, since no other leader uses that ballot.
 //! 8. **Delete the duplicates, and resend only once, at the start.** Of the copies of a request,
@@ -38,7 +42,7 @@
 //!    brings back all that resending later could.
 //!
 //! Changes 2 and 3 leave alone the elections that began before the start. Such a ballot gets its
-//! round with the leader, scouts, commanders and messages that the start has. A proposal that the
+//! turn with the leader, scouts, commanders and messages that the start has. A proposal that the
 //! leader has already stored is binding there unless phase 1 reports a pvalue, as in any run: the
 //! leader ignores a second proposal, and after a restart it needs a new ballot.
 //!
@@ -55,8 +59,9 @@
 //!   been turned off. Two leaders may then share a ballot.
 //! - With garbage collection, now or earlier, which breaks change 1.
 //!
-//! The search then also tries runs with a few elections and a few late messages. It can find a
-//! run, but never reports that there is none. It does not start at all in these cases:
+//! The search then also tries runs with a few elections and a few *late* messages, which are
+//! delivered after their ballot's turn. It can find a run, but never reports that there is none. It
+//! does not start at all in these cases:
 //!
 //! - After a reconfiguration has been submitted, since a slot's acceptors depend on other slots.
 //! - For a goal that these changes could destroy, such as one about replicas, messages or a passive
@@ -75,21 +80,22 @@ use crate::engine::sim::{Action, ActionKind, Pattern, Predicate, State, World};
 
 use super::query::{Budget, Goal, SearchOutcome};
 
-use bugs::Extra;
+use bugs::CostlyFeature;
 pub use sorted_run::SortedRun;
 use sorted_run::{Mode, Pass};
 
 /// The number of elections in a pass that is not exhaustive. Some bugs need three to show.
 const MAX_ELECTIONS: u8 = 3;
-/// Where sorting loses runs, this many messages may be delivered after their round.
+/// The most messages that may be delivered after their turn, in a pass that is not exhaustive.
 const MAX_LATE_MESSAGES: u8 = 2;
-/// The work that is spent on avoiding a leader's restart, once a run with one is known.
+/// After finding a run that restarts a leader, the search spends this much on finding one without.
 const MAX_STEPS_TO_AVOID_RESTART: usize = 50_000;
 
 /// A resumable breadth-first search over sorted runs.
 ///
 /// [`SearchOutcome::Exhausted`] covers every order of messages and any number of elections. A run
-/// that it finds may pick a ballot or hand a leader a command, and needs each of its steps.
+/// that the search finds has no needless steps, but may use [`Action::StartElectionWith`] and
+/// [`Action::Propose`].
 #[derive(Debug)]
 pub struct BallotSearch {
     start: State,
@@ -97,7 +103,7 @@ pub struct BallotSearch {
     /// The passes that have yet to begin.
     passes: VecDeque<Pass>,
     queue: VecDeque<SortedRun>,
-    /// The lowest round in which each fingerprint has been seen.
+    /// For each fingerprint, the lowest ballot in whose turn it has been seen.
     visited: FxHashMap<u64, Option<Ballot>>,
     /// The best run so far.
     found: Option<Vec<Action>>,
@@ -155,13 +161,14 @@ impl BallotSearch {
         self.visited.len()
     }
 
-    /// Returns the empty run at which the next pass begins, so that a test can audit the reduction.
+    /// Returns the empty run at which the next pass begins. Tests use it to audit the fingerprints.
     pub fn next_root(&self) -> Option<SortedRun> {
         let pass = self.passes.front()?.clone();
         Some(SortedRun::new(&self.start, &self.goal, pass))
     }
 
-    /// Runs the search for about `steps` units of work. In a small cluster, a unit is one move.
+    /// Runs the search for about `steps` units of work. In a small cluster, trying one extension of
+    /// a run costs one unit.
     ///
     /// Returns the outcome once the search has ended, or `None` if it needs to be advanced again.
     pub fn advance(&mut self, steps: usize) -> Option<SearchOutcome> {
@@ -174,7 +181,7 @@ impl BallotSearch {
                 self.steps_left = self.steps_left.saturating_sub(run.cost());
                 if !run.reaches_goal() {
                     self.enqueue_if_new(run);
-                } else if self.accept(&run) {
+                } else if self.record_found_run(&run) {
                     break;
                 }
             }
@@ -214,24 +221,25 @@ impl BallotSearch {
     fn enqueue_if_new(&mut self, run: SortedRun) {
         let fingerprint = run.fingerprint();
         let earlier = self.visited.get(&fingerprint);
-        if earlier.is_none_or(|&round| run.round() < round) {
+        if earlier.is_none_or(|&turn| run.round() < turn) {
             self.visited.insert(fingerprint, run.round());
             self.queue.push_back(run);
         }
     }
 
-    /// Makes `run` the result and returns `true`, unless it fails in the whole cluster.
+    /// Makes `run` the result and returns `true`, unless it misses the goal when it is replayed
+    /// with all slots.
     ///
-    /// If it takes a shortcut, a few more passes look for a run that doesn't.
-    fn accept(&mut self, run: &SortedRun) -> bool {
+    /// If the run hands a leader a command directly, or restarts a leader to erase its proposal, a
+    /// few more passes look for a more natural run.
+    fn record_found_run(&mut self, run: &SortedRun) -> bool {
         self.is_complete = false;
         let Some(actions) = run.needed_actions(&self.start) else {
             return false;
         };
         let pass = run.pass();
-        let elections = pass.budget.remaining_of_kind(ActionKind::Elect);
-        let elections = elections.or(Some(MAX_ELECTIONS));
-        let pass_in = |mode| Pass {
+        let elections = pass.budget.remaining_of_kind(ActionKind::Elect).or(Some(MAX_ELECTIONS));
+        let pass_with_mode = |mode| Pass {
             mode,
             budget: pass.budget.with_limit(ActionKind::Elect, elections),
             ..pass.clone()
@@ -241,10 +249,10 @@ impl BallotSearch {
         self.queue.clear();
         self.passes.clear();
         if restarts_to_forget || has_action(ActionKind::Propose) {
-            self.passes.push_back(pass_in(Mode::ThroughReplicas));
+            self.passes.push_back(pass_with_mode(Mode::ThroughReplicas));
         }
         if restarts_to_forget {
-            self.passes.push_back(pass_in(Mode::Bounded));
+            self.passes.push_back(pass_with_mode(Mode::Bounded));
             self.steps_left = self.steps_left.min(MAX_STEPS_TO_AVOID_RESTART);
         }
         self.found = Some(actions);
@@ -263,12 +271,15 @@ fn slot_groups(start: &State, goal: &Goal) -> Option<Vec<Vec<Slot>>> {
         Goal::Predicate(_) => None,
         Goal::HighestPValues(_) => Some(vec![vec![options.first_slot]]),
         Goal::AgreementViolated => {
-            let leaders = start.world.leaders().iter();
-            let proposed = leaders.filter_map(|leader| leader.state.proposals.keys().next_back());
+            let proposed = start
+                .world
+                .leaders()
+                .iter()
+                .filter_map(|leader| leader.state.proposals.keys().next_back());
             let last_used = proposed.copied().max().max(start.history().last_slot());
-            // One unused slot stands for all of them.
+            // All unused slots behave alike, so searching one is enough.
             let unused = last_used.map_or(options.first_slot, Slot::next);
-            let width = 1 + u32::from(Extra::SecondSlot.is_needed(options));
+            let width = 1 + u32::from(CostlyFeature::SecondSlot.is_needed(options));
             let group = |first| (first..first + width).map(Slot).collect();
             Some((options.first_slot.0..=unused.0).map(group).collect())
         }
@@ -280,11 +291,11 @@ fn slot_groups(start: &State, goal: &Goal) -> Option<Vec<Vec<Slot>>> {
 fn bounded_passes(world: &World, slot_groups: &[Vec<Slot>]) -> Vec<Pass> {
     let options = &world.context().options;
     let mut budget = Budget::default();
-    if !StableField::REQUIRED.iter().all(|&it| options.survives_crash(it)) {
+    if !StableField::REQUIRED.iter().all(|&field| options.survives_crash(field)) {
         let restarts = 1 + world.crashed_machines().count();
         budget = budget.with_limit(ActionKind::Restart, u8::try_from(restarts).ok());
     }
-    if Extra::Duplicate.is_needed(options) {
+    if CostlyFeature::DuplicateReply.is_needed(options) {
         budget = budget.with_limit(ActionKind::Duplicate, Some(1));
     }
     let mut passes = Vec::new();

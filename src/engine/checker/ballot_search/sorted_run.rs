@@ -1,6 +1,8 @@
 //! A run that is sorted by ballot, and the moves that extend it.
 //!
-//! A number in parentheses refers to a change in the parent module's argument.
+//! The ballots take turns, in increasing order. A *move* is a few actions that the search takes
+//! together, such as the delivery of a request and of its reply. "Change 3" and the like refer to
+//! the numbered argument in the [parent module](super), which shows that these moves are enough.
 
 use std::iter::successors;
 use std::rc::Rc;
@@ -15,26 +17,27 @@ use crate::engine::sim::{
     NotEnabled, Pattern, Predicate, State, World, violates_agreement_in,
 };
 
-/// The freedom that leaders have in a pass.
+/// How leaders get and forget their proposals in a [`Pass`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(super) enum Mode {
-    /// A leader restarts before each election, and is handed a command once it is active (2 and 3).
+    /// A leader restarts before each election, and is handed a command once it is active (changes 2
+    /// and 3). Only this mode can prove a goal unreachable.
     Exhaustive,
-    /// A leader keeps its proposals, and may be handed a command at any time in its round.
+    /// A leader keeps its proposals, and may be handed a command at any time in its turn.
     Bounded,
     /// A leader keeps its proposals, and gets only those that replicas really send.
     ThroughReplicas,
 }
 
-/// The limits of one of the searches that together answer a question.
+/// The limits of one pass. A search makes several passes, with different slots or limits.
 #[derive(Clone, Debug)]
 pub(super) struct Pass {
     pub(super) mode: Mode,
-    /// The slots that take part.
+    /// The slots that are searched. All others are removed from the state.
     pub(super) slots: Vec<Slot>,
     /// The elections, restarts and duplicates that a run may have.
     pub(super) budget: Budget,
-    /// The number of messages that may be delivered after their round.
+    /// The number of messages that may be delivered after their turn.
     pub(super) late_messages: u8,
 }
 
@@ -51,65 +54,72 @@ impl Pass {
 
 /// What all runs of a pass have in common.
 #[derive(Debug)]
-pub(super) struct Scope {
+pub(super) struct PassScope {
     pub(super) pass: Pass,
     pub(super) goal: Goal,
-    /// The start of the search, without the other slots.
+    /// The state that the search begins in, with only the slots of the pass.
     start: SearchState,
-    /// The command that is chosen for the first of the slots at the start.
+    /// The command that is already chosen in `start` for the first slot of the pass.
     pub(super) chosen_at_start: Option<CommandId>,
 }
 
-impl Scope {
+impl PassScope {
     fn is_goal(&self, state: &SearchState) -> bool {
         if self.goal != Goal::AgreementViolated {
             return self.goal.holds_in(state);
         }
-        let mut slots = self.pass.slots.iter();
-        slots.any(|&slot| violates_agreement_in(&state.world, &state.history, slot))
+        self.pass
+            .slots
+            .iter()
+            .any(|&slot| violates_agreement_in(&state.world, &state.history, slot))
     }
 }
 
-/// The last action of a run, and those before it.
+/// The actions of a run, as a linked list, so that runs share their common beginning.
 #[derive(Debug)]
-struct Path(Action, Option<Rc<Path>>);
+struct Path {
+    last: Action,
+    earlier: Option<Rc<Path>>,
+}
 
 /// A run in which the ballots take turns, in increasing order: a node of a
 /// [`BallotSearch`](super::BallotSearch).
 #[derive(Clone, Debug)]
 pub struct SortedRun {
-    pub(super) scope: Rc<Scope>,
+    pub(super) scope: Rc<PassScope>,
     pub(super) state: SearchState,
     pub(super) budget: Budget,
     pub(super) late_messages_left: u8,
-    round: Option<Ballot>,
-    /// Whether `round` is still running.
-    pub(super) is_open: bool,
+    turn: Option<Ballot>,
+    /// `false` between one turn and the next.
+    pub(super) is_turn_running: bool,
     path: Option<Rc<Path>>,
 }
 
 impl SortedRun {
-    /// Returns the run that is about to begin its first round.
+    /// Returns the run that is about to begin its first turn.
     pub(super) fn new(start: &State, goal: &Goal, pass: Pass) -> Self {
         let mut state = SearchState::from(start);
         keep_only_slots(&mut state.world, &pass.slots);
-        let first_slot = pass.slots.first();
-        let chosen = first_slot.and_then(|&it| start.history().chosen_commands_in_slot(it).next());
+        let chosen = pass
+            .slots
+            .first()
+            .and_then(|&slot| start.history().chosen_commands_in_slot(slot).next());
         let mut run = Self {
             budget: pass.budget,
             late_messages_left: pass.late_messages,
-            scope: Rc::new(Scope {
+            scope: Rc::new(PassScope {
                 pass,
                 goal: goal.clone(),
                 start: state.clone(),
                 chosen_at_start: chosen.map(|(command, _)| command),
             }),
             state,
-            round: None,
-            is_open: false,
+            turn: None,
+            is_turn_running: false,
             path: None,
         };
-        // One retransmission brings back all that can come back (8).
+        // Resending once, at the start, recovers as much as any later resending (change 8).
         for process in start.world.cluster().processes() {
             let mut resent = run.clone();
             let events = resent.apply(Action::Resend(process)).unwrap_or_default();
@@ -118,12 +128,12 @@ impl SortedRun {
                 run = resent;
             }
         }
-        run.after_round()
+        run.after_turn()
     }
 
-    /// Returns the ballot of the latest round, or `None` before the first.
+    /// Returns the ballot of the latest turn, or `None` before the first.
     pub const fn round(&self) -> Option<Ballot> {
-        self.round
+        self.turn
     }
 
     /// Returns `true` if the run ends in a goal state.
@@ -139,13 +149,13 @@ impl SortedRun {
     /// ballot is too high to be picked.
     pub fn extensions(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
-        if self.is_open {
+        if self.is_turn_running {
             runs.extend(self.exchanges());
             runs.extend(self.direct_proposals()?);
             runs.extend(self.elections()?);
-            runs.push(self.after_round());
+            runs.push(self.after_turn());
         } else {
-            runs.extend(self.next_rounds()?);
+            runs.extend(self.next_turns()?);
         }
         if self.budget.allows(ActionKind::Restart) {
             for restart in self.world().enabled_actions_of_kind(ActionKind::Restart) {
@@ -161,62 +171,69 @@ impl SortedRun {
         Ok(runs)
     }
 
-    /// Begins the round of the next ballot that is already in use, or of a new one below it.
-    fn next_rounds(&self) -> Result<Vec<Self>, NotEnabled> {
-        let begin = |ballot| Self { round: Some(ballot), is_open: true, ..self.clone() };
+    /// Begins the turn of the next ballot that is already in use, or of a new one below it.
+    fn next_turns(&self) -> Result<Vec<Self>, NotEnabled> {
+        let begin = |ballot| Self { turn: Some(ballot), is_turn_running: true, ..self.clone() };
         let in_use = self.next_ballot_in_use();
         let mut runs = Vec::from_iter(in_use.map(begin));
-        // A leader's lowest new ballot leaves the most room for others, so it stands for the rest.
-        let leaders = self.world().cluster().leaders();
-        let mut ballots: Vec<_> = leaders.map(|it| lowest_ballot_above(self.round, it)).collect();
+        // Only each leader's lowest new ballot is tried: it leaves the most room for later turns.
+        let mut ballots: Vec<_> = self
+            .world()
+            .cluster()
+            .leaders()
+            .map(|leader| lowest_ballot_above(self.turn, leader))
+            .collect();
         ballots.retain(|&ballot| in_use.is_none_or(|in_use| ballot < in_use));
         ballots.sort_unstable();
         for ballot in ballots {
             let elections = begin(ballot).elections()?;
-            let stands_for_all_leaders = !elections.is_empty() && self.are_leaders_alike();
+            let is_one_leader_enough = !elections.is_empty() && self.are_leaders_alike();
             runs.extend(elections);
-            if stands_for_all_leaders {
+            if is_one_leader_enough {
                 break;
             }
         }
         Ok(runs)
     }
 
-    /// Returns `true` if any leader can do in a new round whatever another could (3).
+    /// Returns `true` if it makes no difference which leader runs a new turn (change 3).
     fn are_leaders_alike(&self) -> bool {
         self.pass().mode == Mode::Exhaustive
             && self.world().partition().is_none()
             && !matches!(self.scope.goal, Goal::Predicate(Predicate::Active(_)))
     }
 
-    /// Returns the lowest ballot above the latest round that the state or the goal mentions.
+    /// Returns the lowest ballot above the latest turn that the state or the goal mentions.
     fn next_ballot_in_use(&self) -> Option<Ballot> {
         let world = self.world();
-        let leaders = world.leaders().iter().filter(|it| it.state.has_scouted);
+        let leaders = world.leaders().iter().filter(|leader| leader.state.has_scouted);
         let of_leaders = leaders.map(|leader| leader.state.ballot_num);
-        let acceptors = world.acceptors().iter();
-        let of_acceptors = acceptors.filter_map(|acceptor| acceptor.state.ballot_num);
-        let messages = self.live_messages();
-        let of_messages = messages.filter_map(|(envelope, _)| envelope.message.request_ballot());
-        let ballots = of_leaders.chain(of_acceptors).chain(of_messages);
-        let ballots = ballots.chain(self.scope.goal.named_ballots());
-        ballots.filter(|&ballot| Some(ballot) > self.round).min()
+        let of_acceptors =
+            world.acceptors().iter().filter_map(|acceptor| acceptor.state.ballot_num);
+        let of_messages =
+            self.live_messages().filter_map(|(envelope, _)| envelope.message.request_ballot());
+        of_leaders
+            .chain(of_acceptors)
+            .chain(of_messages)
+            .chain(self.scope.goal.named_ballots())
+            .filter(|&ballot| Some(ballot) > self.turn)
+            .min()
     }
 
-    /// Ends the round, and discards the messages that it did not deliver.
-    fn after_round(&self) -> Self {
+    /// Ends the turn, and discards the messages that it did not deliver.
+    fn after_turn(&self) -> Self {
         let mut next = self.clone();
-        next.is_open = false;
+        next.is_turn_running = false;
         let mut network = self.world().network().clone();
         network.retain(|envelope| next.may_deliver(envelope));
         next.state.world.network = network;
         next
     }
 
-    /// Starts an election with the ballot of the round (3).
+    /// Returns one run for each leader that can start an election with the turn's ballot.
     fn elections(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
-        let Some(ballot) = self.round.filter(|_| self.budget.allows(ActionKind::Elect)) else {
+        let Some(ballot) = self.turn.filter(|_| self.budget.allows(ActionKind::Elect)) else {
             return Ok(runs);
         };
         for leader in self.running_leaders() {
@@ -235,21 +252,21 @@ impl SortedRun {
             let machine = Machine::hosting(leader.id.into(), self.world().cluster());
             ready.apply(Action::Restart(machine))?;
         }
-        // With `start: run`, a restart begins an election.
-        if ready.leads_round(leader.id) {
+        // With the option `start: run`, the restart has already begun an election.
+        if ready.leads_turn(leader.id) {
             return Ok(ready);
         }
         let next = ready.after(Action::StartElection(leader.id))?;
-        if next.leads_round(leader.id) {
+        if next.leads_turn(leader.id) {
             return Ok(next);
         }
         ready.after(Action::StartElectionWith(ballot))
     }
 
-    /// Hands the leader of the round a command (2).
+    /// Returns one run for each command that the turn's leader can be handed (change 2).
     fn direct_proposals(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
-        for leader in self.running_leaders().filter(|it| self.leads_round(it.id)) {
+        for leader in self.running_leaders().filter(|leader| self.leads_turn(leader.id)) {
             let is_open_to_proposal = |slot: &&Slot| match self.pass().mode {
                 Mode::Exhaustive => leader.active && !leader.proposals.contains_key(*slot),
                 Mode::Bounded => true,
@@ -276,9 +293,9 @@ impl SortedRun {
             Goal::Predicate(Predicate::Chosen(_, Pattern::Exact(name))) => vec![*name],
             Goal::Predicate(_) => Vec::new(),
             Goal::HighestPValues(wanted) => {
-                // Without a bug, a ballot that the goal names can have no other command.
-                let round = self.round.filter(|_| self.pass().mode == Mode::Exhaustive);
-                let named = round.and_then(|round| wanted.command_in(round));
+                // Without a bug, a ballot has only one command, so the goal may dictate it.
+                let turn = self.turn.filter(|_| self.pass().mode == Mode::Exhaustive);
+                let named = turn.and_then(|turn| wanted.command_in(turn));
                 let commands = named.map_or_else(|| wanted.commands(), |command| [command].into());
                 commands.into_iter().map(CommandId::name).collect()
             }
@@ -291,10 +308,10 @@ impl SortedRun {
         }
     }
 
-    /// Delivers a message whose round has come, together with its reply (5 and 6).
+    /// Returns the runs that deliver one due message and its reply (changes 5 and 6).
     fn exchanges(&self) -> Vec<Self> {
         let mut runs = Vec::new();
-        for (envelope, _) in self.live_messages().filter(|(it, _)| self.is_due(it)) {
+        for (envelope, _) in self.live_messages().filter(|(envelope, _)| self.is_due(envelope)) {
             runs.extend(self.after_exchange(envelope, false));
             let is_p2a = matches!(envelope.message, Message::P2a { .. });
             if is_p2a && self.budget.allows(ActionKind::Duplicate) {
@@ -304,7 +321,7 @@ impl SortedRun {
         runs
     }
 
-    /// Delivers `first`, and then whatever that sends toward the leader.
+    /// Delivers `first` and the replies that it causes, such as `p1a`, `p1b` and `adopted`.
     fn after_exchange(&self, first: &Envelope, duplicates_reply: bool) -> Option<Self> {
         let mut next = self.clone();
         let mut events = next.apply(Action::Deliver(first.clone())).ok()?;
@@ -325,9 +342,9 @@ impl SortedRun {
         self.if_changed(next)
     }
 
-    /// Once the leader of the round is active, lets every acceptor adopt its ballot (7).
+    /// Once the leader of the turn is active, lets every acceptor adopt its ballot (change 7).
     fn collect_remaining_promises(&mut self) {
-        let is_leading = |leader: &&Leader| leader.active && self.leads_round(leader.id);
+        let is_leading = |leader: &&Leader| leader.active && self.leads_turn(leader.id);
         let leading = self.running_leaders().find(is_leading);
         let Some(ballot) = leading.map(|leader| leader.ballot_num) else {
             return;
@@ -352,17 +369,20 @@ impl SortedRun {
         }
     }
 
+    /// Returns `true` if `envelope` does not have to wait for a later turn.
     fn is_due(&self, envelope: &Envelope) -> bool {
         match (&envelope.message, envelope.to) {
-            (Message::Propose { .. }, ProcessId::Leader(leader)) => self.leads_round(leader),
-            (message, _) => message.request_ballot() <= self.round,
+            (Message::Propose { .. }, ProcessId::Leader(leader)) => self.leads_turn(leader),
+            (message, _) => message.request_ballot() <= self.turn,
         }
     }
 
     /// Returns the messages that may still be delivered, each with its number of copies.
     pub(super) fn live_messages(&self) -> impl Iterator<Item = (&Envelope, u32)> {
-        let messages = self.world().network().messages_with_copy_counts();
-        messages.filter(|(envelope, _)| self.may_deliver(envelope))
+        self.world()
+            .network()
+            .messages_with_copy_counts()
+            .filter(|(envelope, _)| self.may_deliver(envelope))
     }
 
     fn may_deliver(&self, Envelope { message, .. }: &Envelope) -> bool {
@@ -375,7 +395,9 @@ impl SortedRun {
             | Message::P1b { .. }
             | Message::Adopted { .. }
             | Message::P2a { .. }
-            | Message::P2b { .. } => message.request_ballot().is_some_and(|it| self.is_live(it)),
+            | Message::P2b { .. } => {
+                message.request_ballot().is_some_and(|ballot| self.is_live(ballot))
+            }
             Message::Preempted { .. }
             | Message::Decision { .. }
             | Message::Learn { .. }
@@ -394,30 +416,29 @@ impl SortedRun {
         };
         let is_settled = |ballot: Option<Ballot>| match ballot {
             Some(ballot) => !self.is_live(ballot),
-            // Only a bug can take a pvalue away.
+            // The goal wants no vote here, and only a bug can take a vote away.
             None => self.pass().mode == Mode::Exhaustive,
         };
         !wanted.holds_where(self.world(), is_settled)
     }
 
-    /// Returns `true` if the round of `ballot` is running.
+    /// Returns `true` if the turn of `ballot` is running.
     pub(super) fn is_current(&self, ballot: Ballot) -> bool {
-        self.is_open && Some(ballot) == self.round
+        self.is_turn_running && Some(ballot) == self.turn
     }
 
     /// Returns `true` if a message of `ballot` may still be delivered.
     pub(super) fn is_live(&self, ballot: Ballot) -> bool {
-        Some(ballot) > self.round || self.is_current(ballot) || self.late_messages_left > 0
+        Some(ballot) > self.turn || self.is_current(ballot) || self.late_messages_left > 0
     }
 
-    fn leads_round(&self, leader: LeaderId) -> bool {
+    fn leads_turn(&self, leader: LeaderId) -> bool {
         let leader = self.world().leader_state(leader);
         leader.has_scouted && self.is_current(leader.ballot_num)
     }
 
     fn running_leaders(&self) -> impl Iterator<Item = &Leader> {
-        let running = self.world().leaders().iter().filter(|leader| leader.up);
-        running.map(|leader| &*leader.state)
+        self.world().leaders().iter().filter(|leader| leader.up).map(|leader| &*leader.state)
     }
 
     pub(super) fn pass(&self) -> &Pass {
@@ -437,7 +458,7 @@ impl SortedRun {
     fn apply(&mut self, action: Action) -> Result<Vec<Event>, NotEnabled> {
         let events = self.state.apply(&action)?;
         self.budget = self.budget.after_spending(action.kind());
-        self.path = Some(Rc::new(Path(action, self.path.take())));
+        self.path = Some(Rc::new(Path { last: action, earlier: self.path.take() }));
         Ok(events)
     }
 
@@ -447,14 +468,15 @@ impl SortedRun {
         Ok(next)
     }
 
-    /// Returns `next`, unless it has the same leaders and acceptors, and so has only used things up.
+    /// Returns `next`, or `None` if the move to it changed no leader or acceptor. Such a move only
+    /// uses up messages or budget.
     fn if_changed(&self, next: Self) -> Option<Self> {
         let (before, after) = (self.world(), next.world());
         (before.acceptors != after.acceptors || before.leaders != after.leaders).then_some(next)
     }
 
-    /// Returns the actions that the goal can't do without, as they apply to `start` with all its
-    /// slots. Returns `None` if they don't reach the goal there.
+    /// Returns the run's necessary actions, adapted to `start`, which still has all its slots.
+    /// Returns `None` if they don't reach the goal from there.
     pub(super) fn needed_actions(&self, start: &State) -> Option<Vec<Action>> {
         let mut state = SearchState::from(start);
         let mut actions = Vec::new();
@@ -469,10 +491,10 @@ impl SortedRun {
         self.scope.goal.holds_in(&state).then_some(actions)
     }
 
-    /// Returns the actions of the run, without those that it can reach the goal without.
+    /// Returns the actions of the run, minus those that are not needed to reach the goal.
     fn shrink(&self) -> Vec<&Action> {
-        let path = successors(self.path.as_deref(), |path| path.1.as_deref());
-        let mut actions: Vec<&Action> = path.map(|path| &path.0).collect();
+        let path = successors(self.path.as_deref(), |path| path.earlier.as_deref());
+        let mut actions: Vec<&Action> = path.map(|path| &path.last).collect();
         actions.reverse();
         let is_needless = |actions: &[&Action], index: usize| {
             let mut state = self.scope.start.clone();
@@ -492,11 +514,11 @@ impl SortedRun {
         actions
     }
 
-    /// Returns the message in `world` of which `part` is what is left without the other slots.
+    /// Returns the message in `world` that equals `part` once the other slots are removed from it.
     fn with_all_slots(&self, part: &Envelope, world: &World) -> Option<Envelope> {
-        let mut on_link = world.network().messages_on_link(part.from, part.to);
-        let has_part = |whole: &&Envelope| envelope_in(whole, &self.pass().slots) == *part;
-        on_link.find(has_part).cloned()
+        let has_part =
+            |whole: &&Envelope| envelope_with_only_slots(whole, &self.pass().slots) == *part;
+        world.network().messages_on_link(part.from, part.to).find(has_part).cloned()
     }
 }
 
@@ -505,44 +527,44 @@ fn lowest_ballot_above(floor: Option<Ballot>, leader: LeaderId) -> Ballot {
     Ballot { seqnum, leader }
 }
 
-/// Removes all other slots from the leaders, the acceptors and the network (1). A move then takes
-/// no longer after a long run than after a short one.
+/// Removes all other slots from the leaders, the acceptors and the network (change 1). A move then
+/// takes no longer after a long run than after a short one.
 fn keep_only_slots(world: &mut World, slots: &[Slot]) {
     for acceptor in &mut world.acceptors {
         let acceptor = acceptor.state_mut();
-        acceptor.accepted = pvalues_in(&acceptor.accepted, slots);
+        acceptor.accepted = pvalues_in_slots(&acceptor.accepted, slots);
     }
     for leader in &mut world.leaders {
         let leader = leader.state_mut();
         let proposal = |&slot| Some((slot, *leader.proposals.get(&slot)?));
         leader.proposals = slots.iter().filter_map(proposal).collect();
         leader.decisions = SharedMap::new();
-        leader.commanders.retain(|it, _| slots.contains(&it.slot));
+        leader.commanders.retain(|pvalue, _| slots.contains(&pvalue.slot));
         for (ballot, mut scout) in leader.scouts.clone() {
-            scout.pvalues = pvalues_in(&scout.pvalues, slots);
+            scout.pvalues = pvalues_in_slots(&scout.pvalues, slots);
             leader.scouts.insert(ballot, scout);
         }
     }
     let mut network = Network::default();
     for envelope in world.network.all_copies() {
-        if envelope.message.slot().is_none_or(|it| slots.contains(&it)) {
-            network.add(envelope_in(envelope, slots));
+        if envelope.message.slot().is_none_or(|slot| slots.contains(&slot)) {
+            network.add(envelope_with_only_slots(envelope, slots));
         }
     }
     world.network = network;
 }
 
-fn envelope_in(envelope: &Envelope, slots: &[Slot]) -> Envelope {
+fn envelope_with_only_slots(envelope: &Envelope, slots: &[Slot]) -> Envelope {
     let mut envelope = envelope.clone();
     if let Message::P1b { accepted: set, .. } | Message::Adopted { pvalues: set, .. } =
         &mut envelope.message
     {
-        *set = pvalues_in(set, slots);
+        *set = pvalues_in_slots(set, slots);
     }
     envelope
 }
 
-fn pvalues_in(set: &SharedSet<PValue>, slots: &[Slot]) -> SharedSet<PValue> {
+fn pvalues_in_slots(set: &SharedSet<PValue>, slots: &[Slot]) -> SharedSet<PValue> {
     let of_slot = |&slot| set.range(PValue::range_for_slot(slot));
     slots.iter().flat_map(of_slot).copied().collect()
 }
