@@ -50,7 +50,7 @@ pub struct BreadthFirstSearch {
     goal_observes_network: bool,
     /// Whether the goal counts sent messages, which makes the counts part of a state's identity.
     goal_counts_messages: bool,
-    /// The fingerprints of all states seen.
+    /// The hashes of all states seen.
     visited: FxHashSet<u64>,
     /// The step that first reached each of those states.
     tree: SearchTree,
@@ -64,10 +64,10 @@ pub struct BreadthFirstSearch {
 impl BreadthFirstSearch {
     /// Creates a search from `start`. No work is done until it is advanced.
     pub fn new(start: &State, query: Query) -> Self {
-        let atoms = query.goal.leaf_predicates();
-        let goal_counts_messages = atoms.iter().any(|atom| matches!(atom, Predicate::Sent(..)));
+        let leaves = query.goal.leaf_predicates();
+        let goal_counts_messages = leaves.iter().any(|leaf| matches!(leaf, Predicate::Sent(..)));
         let goal_observes_network =
-            goal_counts_messages || atoms.into_iter().any(is_about_messages_in_flight);
+            goal_counts_messages || leaves.into_iter().any(is_about_messages_in_flight);
         let mut budget = query.budget;
         if !goal_observes_network {
             budget = budget.with_limit(ActionKind::Drop, Some(0));
@@ -128,11 +128,13 @@ impl BreadthFirstSearch {
     }
 
     fn current_node_id(&self) -> NodeId {
-        self.path[self.path.len() - 1].0
+        let (id, _) = self.path[self.path.len() - 1];
+        id
     }
 
     fn current_node(&self) -> &SearchNode {
-        &self.path[self.path.len() - 1].1
+        let (_, node) = &self.path[self.path.len() - 1];
+        node
     }
 
     /// Moves on to the next node, and lists the actions to try in it.
@@ -157,7 +159,7 @@ impl BreadthFirstSearch {
     fn replay_to_node(&mut self, mut target: NodeId) {
         let mut to_replay = Vec::new();
         while self.current_node_id() != target {
-            // The later of two nodes can't be an ancestor of the other.
+            // A node is added after its ancestors, so the higher id is not the common ancestor.
             if self.current_node_id() > target {
                 self.path.pop();
             } else {
@@ -237,9 +239,10 @@ impl BreadthFirstSearch {
 
     /// Hashes everything that can change during a search.
     ///
-    /// As in TLC, only the 64-bit fingerprint is stored, so a collision would hide a state. An
-    /// ideal hash has one among a million states with a probability of 3e-8. Foldhash is built for
-    /// statistical quality, but proves no such bound. (`FxHasher` has only 32 bits in a browser.)
+    /// As in TLC, only the 64-bit fingerprint is stored, so a collision would hide a state. With an
+    /// ideal hash and a million states, a collision has a probability of 3e-8. Foldhash is built
+    /// for statistical quality, but proves no such bound. (`FxHasher` would have only 32 bits in a
+    /// browser.)
     fn fingerprint(&self, node: &SearchNode) -> u64 {
         let World {
             clients,
@@ -258,13 +261,12 @@ impl BreadthFirstSearch {
     }
 
     fn schedule_to_current(&self) -> Vec<Action> {
-        let steps = self.path[1..].iter();
-        steps.map(|(id, _)| self.tree.incoming_action(*id).clone()).collect()
+        self.path[1..].iter().map(|(id, _)| self.tree.incoming_action(*id).clone()).collect()
     }
 }
 
-fn is_about_messages_in_flight(atom: &Predicate) -> bool {
-    matches!(atom, Predicate::InFlight(_) | Predicate::InFlightTo(_))
+fn is_about_messages_in_flight(leaf: &Predicate) -> bool {
+    matches!(leaf, Predicate::InFlight(_) | Predicate::InFlightTo(_))
 }
 
 /// A node of a [`SearchTree`]. Nodes are ordered by when they were added.
@@ -281,8 +283,8 @@ struct Edge {
     action_index: usize,
 }
 
-/// The tree of shortest paths, at two words per state. Its edges are actions. It starts with just
-/// the root, and is also the search's queue.
+/// The tree of shortest paths, at two machine words per state. Its edges are actions. It starts
+/// with just the root, and is also the search's queue.
 #[derive(Debug, Default)]
 struct SearchTree {
     /// The edge into each node except the root.

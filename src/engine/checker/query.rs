@@ -1,4 +1,4 @@
-//! The input and the result of a search.
+//! The input and the result of a model checker's search.
 
 use crate::engine::protocol::{
     Ballot, CommandId, CommandName, Message, OnDuplicateRequest, Replica, Slot,
@@ -34,9 +34,11 @@ impl Goal {
     }
 
     /// If the goal is that a command is chosen for a slot, returns that command if no replica will
-    /// ever propose it there: all of them have performed it and answer a repeated request from
-    /// their results, and no earlier proposal is left. A [`BallotSearch`](super::BallotSearch)
-    /// can't tell, because it lets a leader have any command.
+    /// ever propose it there.
+    ///
+    /// That is so if every replica has performed the command and replies to a repeated request from
+    /// its cached results, and no earlier proposal is left. A [`BallotSearch`](super::BallotSearch)
+    /// would overlook this, because it hands commands directly to the leaders.
     pub fn performed_command(&self, start: &State) -> Option<CommandId> {
         let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
         else {
@@ -47,19 +49,19 @@ impl Goal {
         let is_done = |replica: &Replica| {
             replica.results.contains_key(&command)
                 && !replica.requests.contains(&command)
-                && !replica.proposals.values().any(|&it| it == command)
+                && !replica.proposals.values().any(|&proposed| proposed == command)
         };
         let is_performed = context.is_correct_paxos()
             && context.options.duplicate_request == OnDuplicateRequest::Answer
-            && world.replicas().iter().all(|it| is_done(&it.state));
+            && world.replicas().iter().all(|replica| is_done(&replica.state));
         (is_performed && !is_proposed(start, slot, name)).then_some(command)
     }
 
     /// Returns `true` if the goal needs a command that has yet to be proposed, and no replica can
-    /// reach a leader. A [`BallotSearch`](super::BallotSearch) can't tell this either.
+    /// reach a leader. A [`BallotSearch`](super::BallotSearch) would overlook this too.
     pub(super) fn lacks_replica(&self, start: &State) -> bool {
         let world = &start.world;
-        if world.cluster().leaders().any(|it| world.hears_a_replica(it)) {
+        if world.cluster().leaders().any(|leader| world.hears_a_replica(leader)) {
             return false;
         }
         match self {
@@ -68,21 +70,22 @@ impl Goal {
             }
             Self::HighestPValues(wanted) => {
                 let slot = world.context().options.first_slot;
-                let mut commands = wanted.commands().into_iter();
-                commands.any(|command| !is_proposed(start, slot, command.name()))
+                wanted
+                    .commands()
+                    .into_iter()
+                    .any(|command| !is_proposed(start, slot, command.name()))
             }
             Self::Predicate(_) | Self::AgreementViolated => false,
         }
     }
 
-    /// Returns `true` if the goal needs a new vote, and an outage keeps the `p2a` from its acceptor.
+    /// Returns `true` if the goal needs a new vote, and a crash or a partition blocks the `p2a`.
     /// This assumes correct Paxos, in which only the leader of a ballot sends its messages.
     pub(super) fn lacks_p2a(&self, start: &State) -> bool {
         let (Self::HighestPValues(wanted), world) = (self, &start.world) else {
             return false;
         };
-        let mut votes = wanted.votes(world.context().options.first_slot).into_iter();
-        votes.any(|(pvalue, acceptor)| {
+        wanted.votes(world.context().options.first_slot).into_iter().any(|(pvalue, acceptor)| {
             let leader = pvalue.ballot.leader;
             let is_p2a = |message: &Message| *message == Message::P2a { pvalue };
             let in_flight = world.network().find_on_link(leader, acceptor, is_p2a);
@@ -111,18 +114,21 @@ impl Goal {
     }
 }
 
-/// Returns `true` if a leader may propose the command called `name` for `slot` without hearing from a
-/// replica again.
+/// Returns `true` if a leader may propose the command called `name` for `slot` without hearing from
+/// a replica again.
 fn is_proposed(state: &State, slot: Slot, name: CommandName) -> bool {
     let Some(command) = state.world.context().command_named(name) else {
         return false;
     };
-    let mut pvalues = state.history().proposals_in_slot(slot);
-    let mut leaders = state.world.leaders().iter();
-    let mut messages = state.world.network().all_copies().map(|it| &it.message);
-    pvalues.any(|pvalue| pvalue.command == command)
-        || leaders.any(|leader| leader.state.proposals.get(&slot) == Some(&command))
-        || messages.any(|it| it.slot() == Some(slot) && it.command() == Some(command))
+    let mut messages = state.world.network().all_copies().map(|envelope| &envelope.message);
+    state.history().proposals_in_slot(slot).any(|pvalue| pvalue.command == command)
+        || state
+            .world
+            .leaders()
+            .iter()
+            .any(|leader| leader.state.proposals.get(&slot) == Some(&command))
+        || messages
+            .any(|message| message.slot() == Some(slot) && message.command() == Some(command))
 }
 
 fn leaf_predicates(predicate: &Predicate) -> Vec<&Predicate> {
@@ -186,8 +192,7 @@ impl Budget {
 
     /// Returns the kinds of action that a search may take next.
     pub fn allowed_action_kinds(self) -> impl Iterator<Item = ActionKind> {
-        let kinds = Self::SEARCHED_KINDS.into_iter();
-        kinds.filter(move |&kind| self.allows(kind))
+        Self::SEARCHED_KINDS.into_iter().filter(move |&kind| self.allows(kind))
     }
 
     /// Returns the budget that is left after one action of `kind`.
@@ -214,7 +219,7 @@ pub struct Query {
 pub enum SearchOutcome {
     /// The goal is reachable.
     Found {
-        /// A schedule that ends in a goal state. It is empty if the start state is one.
+        /// The actions that lead to a goal state. There are none if the start is a goal state.
         actions: Vec<Action>,
     },
     /// Every state that the search covers was visited, and none satisfies the goal.

@@ -1,9 +1,12 @@
-//! Exam questions about the state of the acceptors, and the cluster in which each is decided.
+//! Exam questions of the form "can the acceptors get into this state?", and the cluster in which
+//! each is decided.
 //!
-//! In Lamport's Paxos, a ballot is a whole number and has no owner. Such a question is decided from
-//! a fresh start, with a [`Numbering`] that leaves no ballot between `n` and `n + 1`. In correct
-//! Paxos, one leader owns all the ballots. That loses no run, because a leader that restarts can do
-//! whatever several can: see change 3 in `ballot_search`.
+//! A question writes its ballots either *dotted*, as PMMC's `round.leader`, or as whole numbers
+//! without an owner, as in Lamport's Paxos. A question in whole numbers is decided from a *fresh
+//! start*: a new cluster instead of the user's current run. Its [`Numbering`] leaves no ballot
+//! between `n` and `n + 1`. Unless a bug is on, that cluster has only one leader. That loses no
+//! run, because a leader that restarts can do whatever several can: see change 3 in the
+//! documentation of `ballot_search`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,18 +14,18 @@ use std::fmt;
 use itertools::Itertools;
 
 use super::ballot_search::BallotSearch;
-use super::run_builder::replayed_run;
+use super::run_builder::build_run_from_summaries;
 use super::summary::summarize_ballots;
 use crate::engine::protocol::{
     Ballot, Bug, Cluster, LeaderId, LeaderStart, ProtocolContext, ProtocolOptions,
 };
 use crate::engine::sim::{Action, AskedVotes, HighestPValues, LastVotes, Setup, State, World};
 
-/// Each further leader slows a search down, and takes room on the screen.
-const MAX_RIVALS: u8 = 9;
+/// The most leaders for a question in whole numbers. Each slows the search and takes screen space.
+const MAX_LEADERS: u8 = 9;
 
-/// Lamport's way to share the whole numbers: among `k` leaders, ballot `n` is round `n / k` of
-/// leader `n mod k`.
+/// Maps whole numbers to ballots, as Lamport does: among `k` leaders, ballot `n` is round `n / k`
+/// of leader `n mod k`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Numbering {
     leaders: u32,
@@ -52,21 +55,21 @@ pub struct ReachQuestion {
     pub wanted: HighestPValues,
     /// The cluster in which to decide the question, or `None` if it is about the current run.
     pub fresh_start: Option<Setup>,
-    /// What the question calls the ballots of `wanted`, or `None` if it writes them as `round.leader`.
+    /// How the question's whole numbers map to the ballots of `wanted`, or `None` if it is dotted.
     pub numbering: Option<Numbering>,
 }
 
 impl ReachQuestion {
-    /// Returns the question that `votes` asks in `world`. A name that no command has stands for a new one.
+    /// Returns the question whether `world` can reach `votes`. An unknown name is a new command.
     pub fn new(votes: &AskedVotes, world: &World) -> Self {
         match votes {
-            AskedVotes::Whole(votes) => Self::with_whole_ballots(votes, world),
+            AskedVotes::Whole(votes) => Self::with_whole_number_ballots(votes, world),
             AskedVotes::Dotted(votes) => Self::with_dotted_ballots(votes, world),
         }
     }
 
-    /// Returns a question about the run that is in `world`. If it names a leader that `world` lacks,
-    /// it is about a fresh start with enough leaders instead.
+    /// Returns a question about the current run, which has reached `world`. If `votes` names a
+    /// leader that `world` lacks, the question is about a fresh start with enough leaders instead.
     fn with_dotted_ballots(votes: &LastVotes<Ballot>, world: &World) -> Self {
         let owners = votes.values().flatten().map(|(ballot, _)| ballot.leader.0);
         let leaders = owners.max().map_or(0, |last| last.saturating_add(1));
@@ -81,12 +84,13 @@ impl ReachQuestion {
     }
 
     /// Returns a question about a fresh start with the acceptors, quorums and bugs of `world`.
-    fn with_whole_ballots(votes: &LastVotes<u32>, world: &World) -> Self {
+    fn with_whole_number_ballots(votes: &LastVotes<u32>, world: &World) -> Self {
         let start = State::new(&fresh_setup(world, 1));
-        let is_correct = start.is_ok_and(|it| BallotSearch::can_rule_out(&it));
-        // Many bugs show only between rivals, and the search doesn't restart a leader for them.
-        let leaders = if is_correct { 1 } else { rival_count(votes) };
-        // Without the leader's id, a ballot is just its round.
+        let is_correct = start.is_ok_and(|start| BallotSearch::can_rule_out(&start));
+        // With a bug, one leader is not enough: many bugs show only when leaders compete, and the
+        // search no longer restarts a leader to let it act like another.
+        let leaders = if is_correct { 1 } else { competing_leader_count(votes) };
+        // This bug drops the leader's id from ballots, so only their rounds can tell them apart.
         let numbering = if world.context().options.has_bug(Bug::NoTiebreak) {
             Numbering::BY_ROUND
         } else {
@@ -107,24 +111,25 @@ impl ReachQuestion {
         Self { wanted: with_command_ids(votes, context), fresh_start: Some(setup), numbering }
     }
 
-    /// Retells `actions`, a run that answers a question in whole numbers, so that it is easier to
-    /// follow: each command gets a leader of its own, and ballot `n` is a ballot of round `n`.
+    /// Rebuilds `actions`, a run that was found for a question in whole numbers, so that it is
+    /// easier to follow: each command gets a leader of its own, and ballot `n` is in round `n`.
     ///
-    /// Returns that run and the question that it answers, or `None` if a bug prevents it.
+    /// Returns the question with those new ballots, and the new run. Returns `None` if the question
+    /// is dotted, or if a bug prevents the new run.
     pub fn retold(&self, actions: &[Action]) -> Option<(Self, Vec<Action>)> {
         let (numbering, mut setup) = (self.numbering?, self.fresh_start.clone()?);
-        let mut ballots = summarize_ballots(&World::new(&setup).ok()?, actions);
-        // Two commands in one ballot would end up in two ballots.
-        if !ballots.iter().map(|it| it.pvalue.ballot).all_unique() {
+        let mut summaries = summarize_ballots(&World::new(&setup).ok()?, actions);
+        // With a bug, one ballot can have two commands. A leader for each would split that ballot.
+        if !summaries.iter().map(|summary| summary.pvalue.ballot).all_unique() {
             return None;
         }
-        let commands = ballots.iter().map(|it| it.pvalue.command.name());
-        let commands = commands.unique().collect_vec();
+        let commands =
+            summaries.iter().map(|summary| summary.pvalue.command.name()).unique().collect_vec();
         let with_own_leader = |ballot, name| Ballot {
             seqnum: numbering.number(ballot),
-            leader: LeaderId(commands.iter().take_while(|&&it| it != name).count() as u8),
+            leader: LeaderId(commands.iter().take_while(|&&command| command != name).count() as u8),
         };
-        for pvalue in ballots.iter_mut().map(|it| &mut it.pvalue) {
+        for pvalue in summaries.iter_mut().map(|summary| &mut summary.pvalue) {
             pvalue.ballot = with_own_leader(pvalue.ballot, pvalue.command.name());
         }
         let mut wanted = self.wanted.clone();
@@ -132,7 +137,7 @@ impl ReachQuestion {
             *ballot = with_own_leader(*ballot, command.name());
         }
         setup.cluster.leaders = Cluster::default().leaders.max(commands.len() as u8);
-        let actions = replayed_run(&World::new(&setup).ok()?, &ballots, &wanted)?;
+        let actions = build_run_from_summaries(&World::new(&setup).ok()?, &summaries, &wanted)?;
         let question =
             Self { wanted, fresh_start: Some(setup), numbering: Some(Numbering::BY_ROUND) };
         Some((question, actions))
@@ -155,19 +160,19 @@ impl fmt::Display for ReachQuestion {
 
 /// Returns `ballot` as a whole number if there is a `numbering`, and otherwise as `round.leader`.
 pub(super) fn format_ballot(ballot: Ballot, numbering: Option<Numbering>) -> String {
-    numbering.map_or(ballot.to_string(), |it| it.number(ballot).to_string())
+    numbering.map_or(ballot.to_string(), |numbering| numbering.number(ballot).to_string())
 }
 
-/// Returns the fewest leaders among which no two ballots with different commands have the same one,
-/// or two if that takes too many.
-fn rival_count(votes: &LastVotes<u32>) -> u8 {
+/// Returns the fewest leaders, at least two, for which no leader owns ballots of `votes` with
+/// different commands. Falls back to two if [`MAX_LEADERS`] are not enough.
+fn competing_leader_count(votes: &LastVotes<u32>) -> u8 {
     let separates_commands = |&count: &u8| {
         let leader_of = |number| Numbering::among(count).ballot(number).leader;
         let ballots = votes.values().flatten().unique_by(|(number, _)| number);
         let proposals = ballots.map(|&(number, name)| (leader_of(number), name));
         proposals.unique().map(|(leader, _)| leader).all_unique()
     };
-    (2..=MAX_RIVALS).find(separates_commands).unwrap_or(2)
+    (2..=MAX_LEADERS).find(separates_commands).unwrap_or(2)
 }
 
 /// Returns the start of a run with the acceptors and the options of `world`, in which nothing
@@ -191,7 +196,7 @@ fn fresh_setup(world: &World, leaders: u8) -> Setup {
 /// lowest ballot up, so that their names can't affect the order of a search.
 fn with_command_ids(votes: &LastVotes<Ballot>, mut scratch: ProtocolContext) -> HighestPValues {
     let mut by_acceptor = BTreeMap::new();
-    let by_ballot = votes.iter().sorted_by_key(|(_, vote)| vote.map(|it| it.0));
+    let by_ballot = votes.iter().sorted_by_key(|(_, vote)| vote.map(|(ballot, _)| ballot));
     for (&acceptor, vote) in by_ballot {
         let pvalue = vote.map(|(ballot, name)| (ballot, scratch.find_or_add_command(name)));
         by_acceptor.insert(acceptor, pvalue);

@@ -1,4 +1,5 @@
-//! Answers a question with the cheapest method that can: a reason, a plan, or one of the searches.
+//! Decides whether a goal is reachable, with the cheapest method that works: a [`Reason`] why not,
+//! a run that is built directly, or one of the two searches.
 
 use itertools::Itertools;
 
@@ -9,27 +10,27 @@ use super::ballot_search::BallotSearch;
 use super::bfs::BreadthFirstSearch;
 use super::query::{Budget, Goal, Query, SearchOutcome};
 use super::reason::Reason;
-use super::run_builder::planned_run;
+use super::run_builder::build_run;
 
-/// The work after which a search by ballot gives up. It takes a few seconds.
+/// The units of work after which a [`BallotSearch`] gives up. They take a few seconds.
 const MAX_STEPS: usize = 440_000;
 /// The number of states after which a breadth-first search gives up.
 const MAX_STATES: usize = 40_000;
 
-/// The answer to "can this goal be reached from here?"
+/// The model checker's conclusion on whether a goal can be reached from a given state.
 ///
-/// A negative answer covers every order of messages, and any number of elections, lost messages and
-/// restarts. It assumes that the options stay as they are, that no disk is wiped, and, for a goal
-/// beyond the first slot, that the acceptors are not reconfigured.
+/// A negative verdict covers every order of messages, and any number of elections, lost messages
+/// and restarts. It assumes that the options stay as they are, that no disk is wiped, and, for a
+/// goal beyond the first slot, that the acceptors are not reconfigured.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Verdict {
     /// This run reaches the goal. It is empty if the start already does.
     Yes(Vec<Action>),
-    /// No run reaches the goal, even if every outage ends. There may be a short reason.
+    /// No run reaches the goal, even if every [`Outage`] ends. There may be a short reason.
     No(Option<Reason>),
     /// No run reaches the goal as long as all these outages last.
     NotWhile(Vec<Outage>),
-    /// The run that was found hands a proposal to this leader, which no replica can reach.
+    /// Inconclusive: the run found hands a proposal to this leader, which no replica can reach.
     NeedsReplica(LeaderId),
     /// The search saw this many states, but not all.
     Inconclusive(usize),
@@ -44,7 +45,7 @@ pub enum Outage {
     Partition,
 }
 
-/// A resumable computation of an [`Verdict`].
+/// A resumable computation of a [`Verdict`].
 #[derive(Debug)]
 pub struct ReachabilityCheck {
     start: State,
@@ -56,7 +57,7 @@ pub struct ReachabilityCheck {
 enum Stage {
     Done(Verdict),
     ByBallot(Box<BallotSearch>),
-    /// The search by ballot does not support the run. This one tries too little to rule a goal out.
+    /// The fallback where [`BallotSearch`] does not apply. Its budget is too small to prove a "no".
     BreadthFirst(Box<BreadthFirstSearch>),
     /// The goal can't be reached as things are. This stage finds out which outages are to blame.
     Blame(Box<Blame>),
@@ -68,10 +69,10 @@ impl ReachabilityCheck {
         Self { start: start.clone(), goal: goal.clone(), stage: first_stage(start, goal) }
     }
 
-    /// Works for about `steps` [units](BallotSearch::advance), and returns the answer if it is known.
+    /// Works for about `steps` [units](BallotSearch::advance), and returns the verdict once known.
     pub fn advance(&mut self, steps: usize) -> Option<Verdict> {
         let outcome = match &mut self.stage {
-            Stage::Done(answer) => return Some(answer.clone()),
+            Stage::Done(verdict) => return Some(verdict.clone()),
             Stage::Blame(blame) => return blame.advance(&self.goal, steps),
             Stage::BreadthFirst(search) => search.advance(steps)?.clone(),
             Stage::ByBallot(search) => match search.advance(steps)? {
@@ -99,11 +100,11 @@ impl ReachabilityCheck {
         }
     }
 
-    /// Works until the answer is known.
+    /// Works until the verdict is known.
     pub fn run_to_completion(&mut self) -> Verdict {
         loop {
-            if let Some(answer) = self.advance(usize::MAX) {
-                return answer;
+            if let Some(verdict) = self.advance(usize::MAX) {
+                return verdict;
             }
         }
     }
@@ -116,10 +117,10 @@ fn first_stage(start: &State, goal: &Goal) -> Stage {
     if let Some(reason) = Reason::find(start, goal) {
         return Stage::Done(Verdict::No(Some(reason)));
     }
-    if is_cut_off(start, goal) {
+    if is_blocked_by_outages(start, goal) {
         return Stage::Blame(Box::new(Blame::new(start)));
     }
-    if let Some(actions) = plan(start, goal) {
+    if let Some(actions) = directly_built_run(start, goal) {
         return Stage::Done(Verdict::Yes(actions));
     }
     match BallotSearch::new(start, goal, MAX_STEPS) {
@@ -129,15 +130,16 @@ fn first_stage(start: &State, goal: &Goal) -> Stage {
 }
 
 /// Returns `true` if it takes no search to see that the outages rule `goal` out.
-fn is_cut_off(start: &State, goal: &Goal) -> bool {
+fn is_blocked_by_outages(start: &State, goal: &Goal) -> bool {
     goal.lacks_replica(start) || (BallotSearch::can_rule_out(start) && goal.lacks_p2a(start))
 }
 
-fn plan(start: &State, goal: &Goal) -> Option<Vec<Action>> {
+fn directly_built_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
     let Goal::HighestPValues(wanted) = goal else {
         return None;
     };
-    planned_run(&start.world, wanted).filter(|it| leader_without_replica(start, it).is_none())
+    build_run(&start.world, wanted)
+        .filter(|actions| leader_without_replica(start, actions).is_none())
 }
 
 fn bounded_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
@@ -162,17 +164,18 @@ fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId>
     })
 }
 
-/// Ends one outage after another, unless that might make the goal reachable.
+/// Finds the outages that keep the goal out of reach. It repairs one at a time, and blames an
+/// outage if the goal might be reachable without it.
 ///
-/// An outage is ended at the start. Ending it later allows no other runs: it only loses messages
-/// that could as well stay in flight.
+/// Each repair comes before the first step of the search. A later repair would allow no other runs:
+/// it only loses messages that could as well stay in flight.
 #[derive(Debug)]
 struct Blame {
     /// The start, without the outages that have made no difference. The goal is ruled out here.
     state: State,
     blamed: Vec<Outage>,
     untried: Vec<Outage>,
-    /// The search from `state` without the last of `untried`.
+    /// The search from `state` with the last of `untried` repaired.
     search: Option<BallotSearch>,
 }
 
@@ -190,13 +193,14 @@ impl Blame {
 
     fn advance(&mut self, goal: &Goal, steps: usize) -> Option<Verdict> {
         let Some(&outage) = self.untried.last() else {
-            return Some(self.answer());
+            return Some(self.verdict());
         };
         let repaired = after_repair(&self.state, outage);
         match self.search_from(&repaired, goal, steps)? {
             SearchOutcome::Exhausted => self.state = repaired,
             SearchOutcome::Found { .. } => self.blamed.push(outage),
-            // The other searches would take as long, and listing too much is not wrong.
+            // The remaining searches would take as long, so all remaining outages are blamed. The
+            // verdict stays true if it lists too many.
             SearchOutcome::LimitReached => self.blamed.extend(self.untried.drain(..).rev()),
         }
         self.untried.pop();
@@ -206,10 +210,10 @@ impl Blame {
 
     fn search_from(&mut self, state: &State, goal: &Goal, steps: usize) -> Option<SearchOutcome> {
         if self.search.is_none() {
-            if is_cut_off(state, goal) {
+            if is_blocked_by_outages(state, goal) {
                 return Some(SearchOutcome::Exhausted);
             }
-            if let Some(actions) = plan(state, goal) {
+            if let Some(actions) = directly_built_run(state, goal) {
                 return Some(SearchOutcome::Found { actions });
             }
             self.search = BallotSearch::new(state, goal, MAX_STEPS);
@@ -220,7 +224,7 @@ impl Blame {
         }
     }
 
-    fn answer(&self) -> Verdict {
+    fn verdict(&self) -> Verdict {
         if self.blamed.is_empty() {
             return Verdict::No(None);
         }
@@ -243,7 +247,7 @@ fn after_repair(state: &State, outage: Outage) -> State {
 pub struct NextProposal {
     /// The acceptors from which the leader is assumed to get its quorum.
     pub quorum: Quorum,
-    /// It must propose the command of the first case in which it hears from one of the acceptors.
+    /// The leader must propose the command of the first entry with an acceptor that it hears from.
     pub cases: Vec<(AcceptorSet, CommandId)>,
     /// The command that it must propose if no case applies, or `None` if it may then propose any.
     pub otherwise: Option<CommandId>,
@@ -253,7 +257,7 @@ impl NextProposal {
     /// Returns what may be proposed once a run from `start` has reached `goal`.
     ///
     /// Returns `None` unless the goal gives the highest pvalues of at least a phase 1 quorum, all
-    /// those acceptors can answer, and the protocol is correct.
+    /// those acceptors can reply, and the protocol is correct.
     pub fn after(start: &State, goal: &Goal) -> Option<Self> {
         let (Goal::HighestPValues(wanted), world) = (goal, &start.world) else {
             return None;
@@ -287,7 +291,7 @@ impl NextProposal {
             cases.push((votes.map(|&(_, acceptor)| acceptor).collect(), command));
         }
         let every_quorum_has_voted = votes.len() > quorum.spare();
-        let otherwise = cases.pop_if(|_| every_quorum_has_voted).map(|it| it.1);
+        let otherwise = cases.pop_if(|_| every_quorum_has_voted).map(|(_, command)| command);
         Some(Self { quorum, cases, otherwise })
     }
 }

@@ -1,27 +1,28 @@
 //! Short reasons why the acceptors can't get into a given state. Finding one takes no search.
 //!
-//! The reasons are about the first slot, and about the votes that have been cast so far together
-//! with those that the question asks for. They hold where [`BallotSearch::can_rule_out`] does, and
-//! don't depend on crashes or partitions. Finding no reason proves nothing.
+//! The *question* is the goal: it *asks for* a highest vote, or for no vote, at some acceptors. The
+//! reasons are about the first slot, and about the votes cast so far together with those asked for.
+//! They hold where [`BallotSearch::can_rule_out`] does, and don't depend on crashes or partitions.
+//! Finding no reason proves nothing.
 //!
-//! # Why a stretch of ballots stops other commands
+//! # Why the votes in a range of ballots rule out other commands
 //!
 //! Let `f` be the number of acceptors that a phase 1 quorum can miss. A leader takes its command
 //! from the highest vote that its quorum reports. That vote's leader did the same, and so on, back
 //! to a leader that heard of no vote. Call these ballots the *chain* of the last one.
 //!
-//! Now take a [`BallotRange`], and a vote above it for a command that is not in it. The lowest ballot
-//! of that vote's chain that is not below the stretch must be above it. Say that this ballot
-//! *brings in* the command: its quorum reported no vote from the start of the stretch on.
+//! Now take a [`BallotRange`], and a vote above the range for a command that no ballot in the range
+//! has. That vote's chain has no ballot in the range. Say that its lowest ballot above the range
+//! *brings in* the command: that ballot's quorum reported no vote in or above the range.
 //!
-//! - That quorum missed every acceptor that voted in the stretch, so at most `f` did.
+//! - That quorum missed every acceptor that voted in the range, so at most `f` did.
 //! - Let `k` different commands be brought in, the last in ballot `b`. Each of the other `k − 1` is
 //!   some acceptor's highest vote below `b`: the vote that is asked for, or the one that is
 //!   reported where its chain crosses `b`. The quorum of `b` missed these acceptors, and the `m`
-//!   whose last vote is in the stretch. They are all different, so `m + k − 1 ≤ f`.
-//! - The same argument for an empty stretch below all ballots gives `k − 1 ≤ f`.
-//! - If the range has `u` ballots that can still get any command, these can bring in `u` of the
-//!   commands early. With `k > u`, `b` is above the range all the same, and the bound holds.
+//!   whose last vote is in the range. They are all different, so `m + k − 1 ≤ f`.
+//! - The same argument for an empty range below all ballots gives `k − 1 ≤ f`.
+//! - If the range has `u` *open* ballots, which can still get any command, these can bring in `u`
+//!   of the commands early. With `k > u`, `b` is above the range all the same, and the bound holds.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -87,34 +88,35 @@ pub enum Reason {
         /// The pvalue that no acceptor can get.
         asked: PValue,
     },
-    /// Every phase 1 quorum includes a voter of a stretch that lacks the command of `asked`.
+    /// Every phase 1 quorum includes an acceptor that voted in a range of ballots, none of which
+    /// has the command of `asked`.
     EveryQuorumReports {
-        /// The stretch, which is below the ballot of `asked`.
+        /// The range, which is below the ballot of `asked`.
         stretch: BallotRange,
         /// The pvalue that no acceptor can get.
         asked: PValue,
     },
-    /// These commands are asked for. Without a holder of all but one, no phase 1 quorum is left.
+    /// These commands are all asked for. To bring in the last one, a phase 1 quorum would have to
+    /// miss a voter for each of the others, and it can't miss that many.
     TooManyCommands(BTreeSet<CommandId>),
-    /// Without the voters of a stretch and a holder of all but one of `commands`, no phase 1 quorum
-    /// is left.
+    /// Like [`Self::TooManyCommands`], but the quorum would also have to miss a range's voters.
     TooFewAcceptors {
-        /// The stretch. Only the acceptors whose last vote is in it count as its voters.
+        /// The range. Only the acceptors whose last vote is in it count as its voters.
         stretch: BallotRange,
-        /// The exceptions in it, which can still get any command. There are fewer than `commands`.
+        /// The open ballots in the range. There are fewer of them than of `commands`.
         unused: BTreeSet<Ballot>,
-        /// At least two commands that are asked for above the stretch, and are not in it.
+        /// At least two commands that are asked for above the range, and are not in it.
         commands: BTreeSet<CommandId>,
     },
-    /// Too many acceptors have adopted higher ballots for that of `asked` to complete phase 1.
+    /// The ballot of `asked` can't complete phase 1: too many acceptors have adopted higher ones.
     NoQuorumLeft {
-        /// The acceptors that have done so without promising it first.
+        /// The acceptors that adopted a higher ballot without first promising this one.
         refusers: AcceptorSet,
         /// The pvalue that no acceptor can get.
         asked: PValue,
     },
-    /// The leader of `asked` is in its ballot with another proposal, and no lower ballot can have a
-    /// vote that would replace that with the command of `asked`.
+    /// The leader has started the ballot of `asked` with another proposal. Only a reported vote for
+    /// the command of `asked` could replace that proposal, and no lower ballot can have one.
     OwnProposal {
         /// The leader's proposal.
         proposal: CommandId,
@@ -182,7 +184,7 @@ impl Reason {
     }
 }
 
-/// A question, and what is true of the first slot at the end of any run that answers it with "yes".
+/// A question, and what is true of the first slot at the end of any run that reaches its state.
 struct Question<'a> {
     start: &'a State,
     wanted: &'a HighestPValues,
@@ -217,8 +219,7 @@ impl<'a> Question<'a> {
         }
         for &(pvalue, acceptor) in &question.asked {
             question.commands.insert(pvalue.ballot, pvalue.command);
-            let voters = question.voters.entry(pvalue.ballot).or_default();
-            voters.insert(acceptor);
+            question.voters.entry(pvalue.ballot).or_default().insert(acceptor);
         }
         question
     }
@@ -233,14 +234,16 @@ impl<'a> Question<'a> {
     }
 
     fn standby(&self) -> Option<Reason> {
-        let mut voters = self.asked.iter().map(|&(_, acceptor)| acceptor);
-        let standby = voters.find(|&acceptor| !self.phase1.members().contains(acceptor))?;
+        let standby = self
+            .asked
+            .iter()
+            .map(|&(_, acceptor)| acceptor)
+            .find(|&acceptor| !self.phase1.members().contains(acceptor))?;
         Some(Reason::Standby(standby))
     }
 
     fn two_commands(&self) -> Option<Reason> {
-        let pvalues = self.asked.iter().map(|&(pvalue, _)| pvalue);
-        let mut pairs = pvalues.dedup().tuple_windows();
+        let mut pairs = self.asked.iter().map(|&(pvalue, _)| pvalue).dedup().tuple_windows();
         let (one, other) = pairs.find(|(one, other)| one.ballot == other.ballot)?;
         Some(Reason::TwoCommands([one, other]))
     }
@@ -249,8 +252,7 @@ impl<'a> Question<'a> {
 // The reasons that come from the run so far.
 impl Question<'_> {
     fn already_voted(&self) -> Option<Reason> {
-        let mut acceptors = self.wanted.by_acceptor.iter();
-        acceptors.find_map(|(&acceptor, wanted)| {
+        self.wanted.by_acceptor.iter().find_map(|(&acceptor, wanted)| {
             let (ballot, _) = HighestPValues::of_acceptor(self.world(), acceptor)?;
             let is_higher = wanted.is_none_or(|(wanted, _)| ballot > wanted);
             is_higher.then_some(Reason::AlreadyVoted { acceptor, ballot })
@@ -258,8 +260,7 @@ impl Question<'_> {
     }
 
     fn too_late_to_vote(&self) -> Option<Reason> {
-        let mut votes = self.asked.iter();
-        votes.find_map(|&(asked, acceptor)| self.obstacle_to_vote(acceptor, asked))
+        self.asked.iter().find_map(|&(asked, acceptor)| self.obstacle_to_vote(acceptor, asked))
     }
 
     fn obstacle_to_vote(&self, acceptor: AcceptorId, asked: PValue) -> Option<Reason> {
@@ -267,11 +268,11 @@ impl Question<'_> {
             return None;
         }
         let proposed = self.proposed_in(asked.ballot);
-        if let Some(proposed) = proposed.filter(|&it| it != asked.command) {
+        if let Some(proposed) = proposed.filter(|&proposed| proposed != asked.command) {
             return Some(Reason::AlreadyProposed { proposed, asked });
         }
         let adopted = self.world().promised_ballot(acceptor);
-        if let Some(adopted) = adopted.filter(|&it| it > asked.ballot) {
+        if let Some(adopted) = adopted.filter(|&adopted| adopted > asked.ballot) {
             return Some(Reason::AlreadyAdopted { acceptor, adopted, asked });
         }
         if proposed.is_none() {
@@ -281,8 +282,11 @@ impl Question<'_> {
     }
 
     fn phase1_fails(&self) -> Option<Reason> {
-        let pvalues = self.asked.iter().map(|&(pvalue, _)| pvalue);
-        let mut unproposed = pvalues.filter(|it| self.proposed_in(it.ballot).is_none());
+        let mut unproposed = self
+            .asked
+            .iter()
+            .map(|&(pvalue, _)| pvalue)
+            .filter(|pvalue| self.proposed_in(pvalue.ballot).is_none());
         unproposed.find_map(|asked| self.obstacle_to_proposal(asked))
     }
 
@@ -293,7 +297,8 @@ impl Question<'_> {
         }
         let leader = self.world().leader_state(asked.ballot.leader);
         let proposal = *leader.proposals.get(&self.slot)?;
-        // Before its first election, a leader could restart and still use `ballot_num`.
+        // Before its first election, a leader is not bound to its proposal: it could restart to
+        // forget the proposal, and still use `ballot_num`.
         let is_in_ballot = leader.has_scouted && leader.ballot_num == asked.ballot;
         let is_bound = is_in_ballot && proposal != asked.command && !self.may_be_reported(asked);
         is_bound.then_some(Reason::OwnProposal { proposal, asked })
@@ -301,14 +306,15 @@ impl Question<'_> {
 
     /// Returns `true` if a ballot below that of `asked` can have a vote for its command.
     fn may_be_reported(&self, asked: PValue) -> bool {
-        let mut below = self.commands.range(..asked.ballot);
-        below.any(|(_, &command)| command == asked.command)
+        self.commands.range(..asked.ballot).any(|(_, &command)| command == asked.command)
             || self.open_ballots_between(None, asked.ballot).next().is_some()
     }
 
     fn proposed_in(&self, ballot: Ballot) -> Option<CommandId> {
-        let mut proposals = self.start.history().proposals_in_slot(self.slot);
-        proposals.find_map(|pvalue| (pvalue.ballot == ballot).then_some(pvalue.command))
+        self.start
+            .history()
+            .proposals_in_slot(self.slot)
+            .find_map(|pvalue| (pvalue.ballot == ballot).then_some(pvalue.command))
     }
 
     /// Returns `true` if the `p2a` for `pvalue` is on its way to `acceptor`, or can be sent again.
@@ -352,7 +358,8 @@ impl Question<'_> {
             self.leader_may_use(ballot)
                 && !self.is_too_many_to_miss(self.refusers_of(ballot).count())
         };
-        // What closes a leader's ballot also closes its lower ones, except the one that it is in.
+        // If one of a leader's ballots is not open, neither are its lower ones, so the scan stops
+        // there. The exception is the leader's current ballot, which is checked separately.
         let ballots_of = move |leader: LeaderId| {
             let current = self.world().leader_state(leader).ballot_num;
             let descending = (0..=high.seqnum).rev();
@@ -362,7 +369,10 @@ impl Question<'_> {
                 .take_while(move |ballot| *ballot > current && is_between(ballot))
                 .filter(is_unknown)
                 .take_while(is_open);
-            later.chain(Some(current).filter(|it| is_between(it) && is_unknown(it) && is_open(it)))
+            later.chain(
+                Some(current)
+                    .filter(|ballot| is_between(ballot) && is_unknown(ballot) && is_open(ballot)),
+            )
         };
         self.world().cluster().leaders().flat_map(ballots_of)
     }
@@ -379,7 +389,7 @@ impl Question<'_> {
         let is_quorum = |voters| phase2.with_replies(voters).is_reached();
         let mut quorums = self.voters.iter().filter(|&(_, &voters)| is_quorum(voters));
         quorums.find_map(|(&ballot, &voters)| {
-            let asked = self.asked_beyond(&self.stretch(ballot..=ballot)).next()?;
+            let asked = self.asked_beyond(&self.ballot_range(ballot..=ballot)).next()?;
             let chosen = PValue { slot: self.slot, ballot, command: self.commands[&ballot] };
             Some(Reason::Chosen { chosen, voters, asked })
         })
@@ -387,10 +397,10 @@ impl Question<'_> {
 
     fn every_quorum_reports(&self) -> Option<Reason> {
         self.ranges().find_map(|ballots| {
-            let has_gap = self.unused_in(&ballots).next().is_some();
-            let stretch = self.stretch(ballots);
+            let has_open_ballot = self.open_ballots_in(&ballots).next().is_some();
+            let stretch = self.ballot_range(ballots);
             let asked = self.asked_beyond(&stretch).next()?;
-            let is_reported = !has_gap && self.is_too_many_to_miss(stretch.voters.count());
+            let is_reported = !has_open_ballot && self.is_too_many_to_miss(stretch.voters.count());
             is_reported.then_some(Reason::EveryQuorumReports { stretch, asked })
         })
     }
@@ -402,43 +412,44 @@ impl Question<'_> {
 
     fn too_few_acceptors(&self) -> Option<Reason> {
         self.ranges().find_map(|ballots| {
-            let votes = self.asked.iter();
-            let last_votes = votes.filter(|(pvalue, _)| ballots.contains(&pvalue.ballot));
+            let last_votes =
+                self.asked.iter().filter(|(pvalue, _)| ballots.contains(&pvalue.ballot));
             let stretch = BallotRange {
                 voters: last_votes.map(|&(_, acceptor)| acceptor).collect(),
-                ..self.stretch(ballots)
+                ..self.ballot_range(ballots)
             };
-            let later: BTreeSet<_> = self.asked_beyond(&stretch).map(|it| it.command).collect();
-            let unused: BTreeSet<_> = self.unused_in(&stretch.ballots).take(later.len()).collect();
+            let later: BTreeSet<_> =
+                self.asked_beyond(&stretch).map(|pvalue| pvalue.command).collect();
+            let unused: BTreeSet<_> =
+                self.open_ballots_in(&stretch.ballots).take(later.len()).collect();
             let commands =
                 self.too_many_to_bring_in(later, stretch.voters.count(), unused.len())?;
             Some(Reason::TooFewAcceptors { stretch, unused, commands })
         })
     }
 
-    /// Returns the fewest of `commands` that can't all be brought in past `voter_count` acceptors
-    /// with the help of `unused_count` ballots: `k` of them, where `k > u` and `m + k − 1 > f`.
+    /// Returns the fewest of `commands` that can't all be brought in: `k` of them, where `k > u`
+    /// and `m + k − 1 > f`. In the module's argument, `voter_count` is `m` and `open_count` is `u`.
     fn too_many_to_bring_in(
         &self,
         commands: BTreeSet<CommandId>,
         voter_count: usize,
-        unused_count: usize,
+        open_count: usize,
     ) -> Option<BTreeSet<CommandId>> {
         let count = (2..=commands.len())
-            .find(|&k| k > unused_count && self.is_too_many_to_miss(voter_count + k - 1))?;
+            .find(|&k| k > open_count && self.is_too_many_to_miss(voter_count + k - 1))?;
         Some(commands.into_iter().take(count).collect())
     }
 
-    /// Returns the pvalues that are asked for above `stretch`, with commands that are not in it.
+    /// Returns the pvalues that are asked for above `range`, with commands that are not in it.
     fn asked_beyond(&self, stretch: &BallotRange) -> impl Iterator<Item = PValue> {
-        let pvalues = self.asked.iter().map(|&(pvalue, _)| pvalue);
-        pvalues.filter(|pvalue| {
+        self.asked.iter().map(|&(pvalue, _)| pvalue).filter(|pvalue| {
             pvalue.ballot > *stretch.ballots.end() && !stretch.commands.contains(&pvalue.command)
         })
     }
 
-    /// Returns the ranges from one voted ballot to another, those with the fewest such ballots
-    /// first. One for each acceptor is enough to cover all last votes.
+    /// Returns the ranges that begin and end at a ballot with a vote, shortest first. Each acceptor
+    /// has only one last vote, so a range has at most as many voted ballots as there are acceptors.
     fn ranges(&self) -> impl Iterator<Item = RangeInclusive<Ballot>> {
         (0..self.phase1.members().count()).flat_map(|distance| {
             let ends = self.voters.keys().zip(self.voters.keys().skip(distance));
@@ -446,11 +457,11 @@ impl Question<'_> {
         })
     }
 
-    fn unused_in(&self, ballots: &RangeInclusive<Ballot>) -> impl Iterator<Item = Ballot> {
+    fn open_ballots_in(&self, ballots: &RangeInclusive<Ballot>) -> impl Iterator<Item = Ballot> {
         self.open_ballots_between(Some(*ballots.start()), *ballots.end())
     }
 
-    fn stretch(&self, ballots: RangeInclusive<Ballot>) -> BallotRange {
+    fn ballot_range(&self, ballots: RangeInclusive<Ballot>) -> BallotRange {
         let commands = self.commands.range(ballots.clone());
         let voters = self.voters.range(ballots.clone());
         BallotRange {

@@ -1,9 +1,9 @@
 //! Builds a run that gets the acceptors into a given state, without searching orders of messages.
 //!
-//! A plan is a list of rounds, one for each ballot: whom its leader hears from, what it proposes,
-//! and who votes. The plan is then played on the simulator, and counts only if that reaches the
-//! goal. A mistake here can therefore lose a "yes", but never give a wrong one. Planning assumes
-//! that nothing is down and that no election is halfway done; otherwise it may find nothing.
+//! It first finds an *outline*, which says for each ballot whom its leader hears from, what it
+//! proposes, and who votes. The outline is then played on the simulator, and counts only if that
+//! reaches the wanted state. A mistake here can therefore miss a run, but never return a wrong one.
+//! If a machine is down or an election is halfway done, there may be no result.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,133 +18,142 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, CommandArgument, DirectProposal, HighestPValues, Machine, World};
 
-/// Planning gives up after this many partial plans, which take a fraction of a second.
-const MAX_PARTIAL_PLANS: usize = 40_000;
+/// The search gives up after this many partial outlines, which take a fraction of a second.
+const MAX_PARTIAL_OUTLINES: usize = 40_000;
 
 /// Returns a run from `start` to the state `wanted`, with as few ballots as it can find, and then
 /// as few restarts. `None` does not mean that there is no such run.
-pub(super) fn planned_run(start: &World, wanted: &HighestPValues) -> Option<Vec<Action>> {
-    play(start, &Planner::new(start, wanted).cheapest_plan()?, wanted)
+pub(super) fn build_run(start: &World, wanted: &HighestPValues) -> Option<Vec<Action>> {
+    play(start, &OutlineSearch::new(start, wanted).cheapest_outline()?, wanted)
 }
 
-/// Returns a run from `start` in which each of `ballots` has the promises and the votes that its
+/// Returns a run from `start` in which each ballot has the promises and the votes that its
 /// summary lists, if that leads to the state `wanted`.
-pub(super) fn replayed_run(
+pub(super) fn build_run_from_summaries(
     start: &World,
-    ballots: &[BallotSummary],
+    summaries: &[BallotSummary],
     wanted: &HighestPValues,
 ) -> Option<Vec<Action>> {
     let members = start.context().acceptors_of(Configuration::Initial);
-    let mut rounds = Vec::new();
-    for ballot in ballots {
-        let heard = ballot.origin?.heard;
-        rounds.push(Round {
-            pvalue: ballot.pvalue,
-            source: Source::Own,
+    let mut ballots = Vec::new();
+    for summary in summaries {
+        let heard = summary.origin?.heard;
+        ballots.push(BallotOutline {
+            pvalue: summary.pvalue,
+            source: CommandSource::Own,
             missed: members.filter(|acceptor| !heard.contains(acceptor)),
-            voters: ballot.voters,
+            voters: summary.voters,
         });
     }
-    play(start, &rounds, wanted)
+    play(start, &ballots, wanted)
 }
 
-fn play(start: &World, rounds: &[Round], wanted: &HighestPValues) -> Option<Vec<Action>> {
-    let mut player = Player { world: start.clone(), actions: Vec::new() };
-    for round in rounds {
-        player.play(round);
+fn play(start: &World, ballots: &[BallotOutline], wanted: &HighestPValues) -> Option<Vec<Action>> {
+    let mut builder = RunBuilder { world: start.clone(), actions: Vec::new() };
+    for ballot in ballots {
+        builder.play(ballot);
     }
-    wanted.holds_in(&player.world).then_some(player.actions)
+    wanted.holds_in(&builder.world).then_some(builder.actions)
 }
 
 /// What happens in one ballot.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Round {
+struct BallotOutline {
     pvalue: PValue,
-    source: Source,
+    source: CommandSource,
     /// The acceptors that the leader must not hear from, because they would report another command.
     missed: AcceptorSet,
     voters: AcceptorSet,
 }
 
-/// Where the leader of a [`Round`] gets its command.
+/// Where the leader of a ballot gets its command.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Source {
+enum CommandSource {
     /// This acceptor reports it.
     Report(AcceptorId),
     /// It is the leader's own proposal, so no acceptor needs to report it.
     Own,
-    /// The same, but the leader first has to restart to forget another proposal.
+    /// It is the leader's own proposal, but the leader first has to restart to forget another.
     OwnAfterRestart,
 }
 
-/// All that later rounds can notice of the earlier ones.
+/// The state that earlier ballots leave behind, as far as it affects later ones.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Memory {
+struct Carryover {
     /// The acceptors whose vote can be the highest of a quorum, from the highest vote down.
     reports: Vec<(AcceptorId, CommandId)>,
-    /// The proposal of each leader that has one, as long as a quorum can report nothing.
+    /// The proposal of each leader that has one. It is empty once every quorum reports a vote,
+    /// because own proposals then no longer matter.
     proposals: BTreeMap<LeaderId, CommandId>,
 }
 
-/// A plan for the first few ballots. The order of the fields makes the best one the least.
+/// An outline of the first few ballots. The derived order sorts the cheapest first.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct PartialPlan {
-    /// The number of rounds in ballots that the question does not name. An exam allows none.
-    extra_rounds: usize,
+struct PartialOutline {
+    /// The number of ballots used that the wanted state does not name. This cost comes first,
+    /// because an exam question usually allows only the ballots that it names.
+    extra_ballots: usize,
     restarts: usize,
     ballots_left: usize,
-    memory: Memory,
-    rounds: Vec<Round>,
+    carryover: Carryover,
+    ballots: Vec<BallotOutline>,
 }
 
-struct Planner<'a> {
+struct OutlineSearch<'a> {
     start: &'a World,
     phase1: Quorum,
-    /// The votes that are asked for and have yet to be cast, by ballot.
-    asked: Vec<(PValue, AcceptorId)>,
+    /// The wanted votes that have yet to be cast, sorted by ballot.
+    wanted_votes: Vec<(PValue, AcceptorId)>,
 }
 
-impl<'a> Planner<'a> {
+impl<'a> OutlineSearch<'a> {
     fn new(start: &'a World, wanted: &HighestPValues) -> Self {
-        let mut asked = wanted.votes(start.context().options.first_slot);
-        asked.retain(|&(pvalue, acceptor)| {
+        let mut wanted_votes = wanted.votes(start.context().options.first_slot);
+        wanted_votes.retain(|&(pvalue, acceptor)| {
             !start.acceptor_state(acceptor).accepted.contains(&pvalue)
         });
-        Self { start, phase1: start.context().quorum(Phase::One, Configuration::Initial), asked }
+        Self {
+            start,
+            phase1: start.context().quorum(Phase::One, Configuration::Initial),
+            wanted_votes,
+        }
     }
 
     /// Dijkstra's algorithm, over the ballots in increasing order.
-    fn cheapest_plan(&self) -> Option<Vec<Round>> {
+    fn cheapest_outline(&self) -> Option<Vec<BallotOutline>> {
         let ballots = self.useful_ballots();
-        let mut queue = BTreeSet::from([PartialPlan {
-            extra_rounds: 0,
+        let mut queue = BTreeSet::from([PartialOutline {
+            extra_ballots: 0,
             restarts: 0,
             ballots_left: ballots.len(),
-            memory: self.memory_at_start(),
-            rounds: Vec::new(),
+            carryover: self.carryover_at_start(),
+            ballots: Vec::new(),
         }]);
         let mut extended = BTreeSet::new();
-        while extended.len() + queue.len() < MAX_PARTIAL_PLANS {
-            let mut plan = queue.pop_first()?;
-            let Some(&ballot) = ballots.get(ballots.len() - plan.ballots_left) else {
-                return Some(plan.rounds);
+        while extended.len() + queue.len() < MAX_PARTIAL_OUTLINES {
+            let mut outline = queue.pop_first()?;
+            let Some(&ballot) = ballots.get(ballots.len() - outline.ballots_left) else {
+                return Some(outline.ballots);
             };
-            if extended.insert((ballot, plan.memory.clone())) {
-                plan.ballots_left -= 1;
-                queue.extend(self.extensions(plan, ballot));
+            if extended.insert((ballot, outline.carryover.clone())) {
+                outline.ballots_left -= 1;
+                queue.extend(self.extensions(outline, ballot));
             }
         }
         None
     }
 
-    /// Returns the ballots of the question, and enough unused ones below each to pass every command
-    /// on, and to give every leader a turn.
+    /// Returns the ballots of the wanted votes, and some unused ballots below each: one per command
+    /// and one per leader, so that every command can be proposed again and every leader can run.
     fn useful_ballots(&self) -> Vec<Ballot> {
         let cluster = self.start.cluster();
-        let pvalues = || self.asked.iter().map(|(pvalue, _)| pvalue);
+        let pvalues = || self.wanted_votes.iter().map(|(pvalue, _)| pvalue);
         let commands: BTreeSet<_> = pvalues().map(|pvalue| pvalue.command).collect();
-        let promises = cluster.acceptors().map(|it| self.start.promised_ballot(it));
-        let highest_promise = promises.max().flatten();
+        let highest_promise = cluster
+            .acceptors()
+            .map(|acceptor| self.start.promised_ballot(acceptor))
+            .max()
+            .flatten();
         let is_unused = |&ballot: &Ballot| {
             Some(ballot) > highest_promise
                 && ballot >= self.start.leader_state(ballot.leader).ballot_num
@@ -152,87 +161,93 @@ impl<'a> Planner<'a> {
         let previous = |ballot: &Ballot| previous_ballot(*ballot, cluster.leaders);
         let mut ballots = BTreeSet::new();
         for pvalue in pvalues() {
-            let below = successors(previous(&pvalue.ballot), previous);
-            let below = below.take(commands.len() + usize::from(cluster.leaders));
+            let below = successors(previous(&pvalue.ballot), previous)
+                .take(commands.len() + usize::from(cluster.leaders));
             ballots.extend(below.filter(is_unused));
             ballots.insert(pvalue.ballot);
         }
         ballots.into_iter().collect()
     }
 
-    fn memory_at_start(&self) -> Memory {
+    fn carryover_at_start(&self) -> Carryover {
         let slot = self.start.context().options.first_slot;
         let votes = self.phase1.members().iter().filter_map(|acceptor| {
             let (ballot, command) = HighestPValues::of_acceptor(self.start, acceptor)?;
             Some((Reverse(ballot), (acceptor, command)))
         });
         let leaders = self.start.leaders().iter().map(|leader| &leader.state);
-        let proposals = leaders.filter_map(|it| Some((it.id, *it.proposals.get(&slot)?)));
-        self.without_irrelevant(Memory {
+        let proposals =
+            leaders.filter_map(|leader| Some((leader.id, *leader.proposals.get(&slot)?)));
+        self.trim_carryover(Carryover {
             reports: votes.sorted().map(|(_, report)| report).collect(),
             proposals: proposals.collect(),
         })
     }
 
-    fn without_irrelevant(&self, mut memory: Memory) -> Memory {
-        // This bug lets an examiner draw a state that correct Paxos can't reach.
+    /// Drops what can't affect a later ballot. A quorum misses at most `spare()` acceptors, so it
+    /// always hears one of the highest `spare() + 1` reports.
+    fn trim_carryover(&self, mut carryover: Carryover) -> Carryover {
+        // With this bug, leaders ignore the reports. An instructor can use it to show a state that
+        // correct Paxos can't reach.
         if self.start.context().options.has_bug(Bug::IgnorePvalues) {
-            memory.reports.clear();
+            carryover.reports.clear();
         }
-        if memory.reports.len() > self.phase1.spare() {
-            memory.reports.truncate(self.phase1.spare() + 1);
-            memory.proposals.clear();
+        if carryover.reports.len() > self.phase1.spare() {
+            carryover.reports.truncate(self.phase1.spare() + 1);
+            carryover.proposals.clear();
         }
-        memory
+        carryover
     }
 
-    /// Returns `plan` with each of the things that can usefully happen in `ballot`.
-    fn extensions(&self, plan: PartialPlan, ballot: Ballot) -> Vec<PartialPlan> {
-        let upcoming = &self.asked[self.asked.partition_point(|it| it.0.ballot < ballot)..];
-        if let Some(&(pvalue, _)) = upcoming.first().filter(|it| it.0.ballot == ballot) {
-            let in_ballot = upcoming.iter().take_while(|it| it.0 == pvalue);
+    /// Returns `outline` with each of the things that can usefully happen in `ballot`.
+    fn extensions(&self, outline: PartialOutline, ballot: Ballot) -> Vec<PartialOutline> {
+        let upcoming = &self.wanted_votes
+            [self.wanted_votes.partition_point(|(vote, _)| vote.ballot < ballot)..];
+        if let Some(&(pvalue, _)) = upcoming.first().filter(|(vote, _)| vote.ballot == ballot) {
+            let in_ballot = upcoming.iter().take_while(|(vote, _)| *vote == pvalue);
             let voters = in_ballot.map(|&(_, acceptor)| acceptor).collect();
-            return Vec::from_iter(self.with_round(plan, pvalue, voters));
+            return Vec::from_iter(self.with_ballot(outline, pvalue, voters));
         }
-        // A ballot that the question doesn't name can only keep a command among the reports. The
-        // vote must be overwritten, so it goes to the next acceptor that is to hold that command.
+        // No vote is wanted in this ballot, so it is only useful for keeping a command among the
+        // reports. A later vote must supersede the vote cast here, so the voter is the next
+        // acceptor that has to vote for that command anyway.
         let mut extensions = Vec::new();
-        for &(later, acceptor) in upcoming.iter().unique_by(|it| it.0.command) {
-            let mut next = plan.clone();
-            next.extra_rounds += 1;
+        for &(later, acceptor) in upcoming.iter().unique_by(|(vote, _)| vote.command) {
+            let mut next = outline.clone();
+            next.extra_ballots += 1;
             let pvalue = PValue { ballot, ..later };
-            extensions.extend(self.with_round(next, pvalue, AcceptorSet::from_iter([acceptor])));
+            extensions.extend(self.with_ballot(next, pvalue, AcceptorSet::from_iter([acceptor])));
         }
-        extensions.push(plan);
+        extensions.push(outline);
         extensions
     }
 
-    /// Adds a round, or returns `None` if no quorum lets its leader propose `pvalue`.
-    fn with_round(
+    /// Adds the ballot of `pvalue`, or returns `None` if no quorum lets its leader propose that.
+    fn with_ballot(
         &self,
-        mut plan: PartialPlan,
+        mut outline: PartialOutline,
         pvalue: PValue,
         voters: AcceptorSet,
-    ) -> Option<PartialPlan> {
-        let (mut memory, command) = (plan.memory, pvalue.command);
-        let others = memory.reports.iter().take_while(|it| it.1 != command);
+    ) -> Option<PartialOutline> {
+        let (mut carryover, command) = (outline.carryover, pvalue.command);
+        let others = carryover.reports.iter().take_while(|(_, reported)| *reported != command);
         let missed: AcceptorSet = others.map(|&(acceptor, _)| acceptor).collect();
         if missed.count() > self.phase1.spare() {
             return None;
         }
-        let earlier_proposal = memory.proposals.insert(pvalue.ballot.leader, command);
-        let source = match memory.reports.get(missed.count()) {
-            Some(&(reporter, _)) => Source::Report(reporter),
-            None if earlier_proposal.is_none_or(|it| it == command) => Source::Own,
-            None => Source::OwnAfterRestart,
+        let earlier_proposal = carryover.proposals.insert(pvalue.ballot.leader, command);
+        let source = match carryover.reports.get(missed.count()) {
+            Some(&(reporter, _)) => CommandSource::Report(reporter),
+            None if earlier_proposal.is_none_or(|earlier| earlier == command) => CommandSource::Own,
+            None => CommandSource::OwnAfterRestart,
         };
-        memory.reports.retain(|it| !voters.contains(it.0));
+        carryover.reports.retain(|&(acceptor, _)| !voters.contains(acceptor));
         let newest = voters.iter().map(|acceptor| (acceptor, command));
-        memory.reports = newest.chain(memory.reports).collect();
-        plan.memory = self.without_irrelevant(memory);
-        plan.restarts += usize::from(source == Source::OwnAfterRestart);
-        plan.rounds.push(Round { pvalue, source, missed, voters });
-        Some(plan)
+        carryover.reports = newest.chain(carryover.reports).collect();
+        outline.carryover = self.trim_carryover(carryover);
+        outline.restarts += usize::from(source == CommandSource::OwnAfterRestart);
+        outline.ballots.push(BallotOutline { pvalue, source, missed, voters });
+        Some(outline)
     }
 }
 
@@ -244,24 +259,24 @@ fn previous_ballot(ballot: Ballot, leader_count: u8) -> Option<Ballot> {
     Some(Ballot { seqnum, leader })
 }
 
-/// Plays rounds on the simulator. It skips the steps that are not enabled, which are often those
-/// that the run has already taken.
-struct Player {
+/// Plays an outline on the simulator, and records the actions. It skips those that are not enabled,
+/// which the run has often taken already.
+struct RunBuilder {
     world: World,
     actions: Vec<Action>,
 }
 
-impl Player {
-    fn play(&mut self, round: &Round) {
-        let ballot = round.pvalue.ballot;
-        if round.source == Source::OwnAfterRestart {
+impl RunBuilder {
+    fn play(&mut self, outline: &BallotOutline) {
+        let ballot = outline.pvalue.ballot;
+        if outline.source == CommandSource::OwnAfterRestart {
             let machine = Machine::hosting(ballot.leader.into(), self.world.cluster());
             self.apply(Action::Restart(machine));
         }
         self.start_election(ballot);
-        self.complete_phase1(round);
-        self.hand_over_proposal(round.pvalue);
-        for voter in round.voters.iter() {
+        self.complete_phase1(outline);
+        self.hand_over_proposal(outline.pvalue);
+        for voter in outline.voters.iter() {
             let needs_p1a = self.world.context().options.p2a == P2aRule::Equal;
             if needs_p1a && self.world.promised_ballot(voter) < Some(ballot) {
                 self.deliver(ballot.leader, voter, MessageKind::P1a, ballot);
@@ -285,17 +300,16 @@ impl Player {
         }
     }
 
-    fn complete_phase1(&mut self, round: &Round) {
-        let ballot = round.pvalue.ballot;
-        let reporter = match round.source {
-            Source::Report(acceptor) => Some(acceptor),
-            Source::Own | Source::OwnAfterRestart => None,
+    fn complete_phase1(&mut self, outline: &BallotOutline) {
+        let ballot = outline.pvalue.ballot;
+        let reporter = match outline.source {
+            CommandSource::Report(acceptor) => Some(acceptor),
+            CommandSource::Own | CommandSource::OwnAfterRestart => None,
         };
         // The voters come early, because they have to adopt the ballot anyway.
         let members = self.world.context().acceptors_of(Configuration::Initial);
-        let acceptors = reporter.into_iter().chain(round.voters.iter());
-        let acceptors = acceptors.chain(members.iter());
-        for acceptor in acceptors.filter(|&it| !round.missed.contains(it)) {
+        let acceptors = reporter.into_iter().chain(outline.voters.iter()).chain(members.iter());
+        for acceptor in acceptors.filter(|&acceptor| !outline.missed.contains(acceptor)) {
             if self.leader_of(ballot).is_scouting() {
                 self.deliver(ballot.leader, acceptor, MessageKind::P1a, ballot);
                 self.deliver(acceptor, ballot.leader, MessageKind::P1b, ballot);

@@ -1,4 +1,5 @@
-//! A run, told one ballot at a time, as the answer to an exam question would tell it.
+//! Summarizes a run one ballot at a time, as the solution to an exam question would: whom the
+//! leader hears from, what it proposes, and who votes.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +9,7 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, Event, Machine, World};
 
-/// What some steps of a run do for the first slot in one ballot.
+/// What happens to the first slot in one ballot, during the summarized steps.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct BallotSummary {
     /// The ballot and its command.
@@ -54,7 +55,7 @@ pub fn summarize_ballots(start: &World, actions: &[Action]) -> Vec<BallotSummary
 struct Recorder {
     /// The proposal that each leader has lost since it last proposed.
     forgotten: BTreeMap<LeaderId, CommandId>,
-    /// The ballots that have yet to propose anything.
+    /// What has happened so far in each ballot whose leader has yet to propose.
     elections: BTreeMap<Ballot, ProposalOrigin>,
     proposals: BTreeMap<PValue, ProposalOrigin>,
     ballots: BTreeMap<PValue, BallotSummary>,
@@ -72,14 +73,20 @@ impl Recorder {
         }
     }
 
-    fn record_branch(&mut self, after: &World, step: usize, by: ProcessId, branch: HandlerBranch) {
+    fn record_branch(
+        &mut self,
+        after: &World,
+        step: usize,
+        process: ProcessId,
+        branch: HandlerBranch,
+    ) {
         let slot = after.context().options.first_slot;
         if let HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, waitfor }) = branch {
             let members = after.context().acceptors_of(Configuration::Initial);
             self.elections.entry(ballot).or_default().heard =
                 members.filter(|acceptor| !waitfor.contains(acceptor));
         } else if let HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) = branch
-            && let ProcessId::Leader(leader) = by
+            && let ProcessId::Leader(leader) = process
             && accepted.slot == slot
         {
             let ballot = after.leader_state(leader).ballot_num;
@@ -91,7 +98,7 @@ impl Recorder {
             origin.forgotten = self.forgotten.remove(&pvalue.ballot.leader);
             self.proposals.insert(pvalue, origin);
         } else if let HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) = branch
-            && let ProcessId::Acceptor(acceptor) = by
+            && let ProcessId::Acceptor(acceptor) = process
             && pvalue.slot == slot
         {
             let summary = self.ballots.entry(pvalue).or_insert(BallotSummary {

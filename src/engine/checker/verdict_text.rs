@@ -1,4 +1,7 @@
-//! The model checker's answers in words. Each begins with "Yes", "No" or "Inconclusive".
+//! The model checker's verdicts in words. Each begins with "Yes", "No" or "Inconclusive".
+//!
+//! The user either picks a goal from a list, or enters an exam question about the acceptors'
+//! highest votes (a [`ReachQuestion`]).
 
 use std::collections::BTreeSet;
 
@@ -21,7 +24,7 @@ const NO_WIPED_DISK: &str = "This assumes that no disk is wiped.";
 const COPIES_HIGHEST_VOTE: &str =
     "A leader copies the command of the highest vote that it hears of";
 
-/// Words the answers to one question.
+/// Puts the verdict on one goal into words.
 pub struct VerdictWriter<'a> {
     /// What was asked for.
     pub goal: &'a Goal,
@@ -29,26 +32,26 @@ pub struct VerdictWriter<'a> {
     pub clause: &'a str,
     /// The state that the question starts from.
     pub start: &'a State,
-    /// The question as it was typed, unless the goal was picked from a list.
+    /// The question that the user entered, or `None` if the goal was picked from a list.
     pub typed: Option<&'a ReachQuestion>,
 }
 
-/// An [`Verdict`] in words.
+/// A [`Verdict`] in words.
 #[derive(Clone, Debug, Default)]
 pub struct VerdictText {
-    /// The answer with its reason or its qualifications.
+    /// The verdict with its reason or its qualifications.
     pub summary: String,
-    /// For a run, one line per ballot, each with the index of the step that completes it.
+    /// For a "Yes", one line per ballot of the run, with the index of the step that completes it.
     pub ballot_lines: Vec<(usize, String)>,
-    /// For a question about votes, one sentence on what is chosen after that run, and one on what a
-    /// higher ballot then proposes, unless the question leaves that open.
+    /// For a question about votes, a sentence on what is chosen after the run. A second sentence
+    /// says what a higher ballot then proposes, if the votes in the question determine that.
     pub conclusions: Vec<String>,
 }
 
 impl VerdictWriter<'_> {
-    /// Puts `answer` into words.
-    pub fn write(&self, answer: &Verdict) -> VerdictText {
-        let summary = match answer {
+    /// Puts `verdict` into words.
+    pub fn write(&self, verdict: &Verdict) -> VerdictText {
+        let summary = match verdict {
             Verdict::Yes(actions) if actions.is_empty() => {
                 let yes = format!("Yes, that is already the case{}.", self.bug_clause());
                 chain([yes], self.conclusions(actions)).join(" ")
@@ -77,14 +80,14 @@ impl VerdictWriter<'_> {
         chain([self.what_is_chosen(wanted, &end.history)], self.next_proposal()).collect()
     }
 
-    /// Says what is chosen at the `end` of a run to the `wanted` votes, and whether those votes prove it.
+    /// Says what is chosen at the `end` of a run, and whether the `wanted` votes alone prove it.
     fn what_is_chosen(&self, wanted: &HighestPValues, end: &History) -> String {
         let slot = self.start.world.context().options.first_slot;
         let chosen =
             end.chosen_commands_in_slot(slot).map(|(command, _)| command.name()).collect_vec();
         let quorum = end.quorum_for_slot(slot);
         let may_have_voted = |acceptor| wanted.by_acceptor.get(&acceptor) != Some(&None);
-        // A bug or a wiped disk can erase votes, and then `none` proves nothing.
+        // A bug or a wiped disk can erase votes, so an acceptor without any may still have voted.
         if BallotSearch::can_rule_out(self.start)
             && !quorum.with_replies_where(may_have_voted).is_reached()
         {
@@ -139,16 +142,17 @@ impl VerdictWriter<'_> {
         let steps = format_count(actions.len(), "step", "steps") + self.bug_clause();
         let mut ballot_lines = Vec::new();
         let mut summary = match self.goal {
-            // Such a question is too long to repeat.
+            // The clause lists the acceptors' votes, which is too long to repeat.
             Goal::HighestPValues(_) => {
                 let ballots = summarize_ballots(&self.start.world, actions);
                 // With a bug, a leader may break the rules that the lines take for granted.
                 if BallotSearch::can_rule_out(self.start) {
-                    let line = |it: &BallotSummary| (it.last_step, self.ballot_line(it));
+                    let line =
+                        |ballot: &BallotSummary| (ballot.last_step, self.ballot_line(ballot));
                     ballot_lines.extend(ballots.iter().map(line));
                 }
                 let unnamed = self.note_on_unnamed_ballots(&ballots);
-                format!("Yes, in {steps}.{unnamed}{}", self.note_on_leaders())
+                format!("Yes, in {steps}.{unnamed}{}", self.note_on_numbering())
             }
             Goal::Predicate(_) | Goal::AgreementViolated => {
                 format!("Yes, in {steps}: {}.", self.clause)
@@ -183,46 +187,49 @@ impl VerdictWriter<'_> {
         format!("{ballot}: {leader} {}; {votes}.", clauses.join(", "))
     }
 
-    /// An exam usually means that its ballots are the only ones, so it may expect a "No".
+    /// Warns if the run uses ballots that the question doesn't name. An exam usually means that its
+    /// ballots are the only ones, so it may expect a "No".
     fn note_on_unnamed_ballots(&self, used: &[BallotSummary]) -> String {
         let named: BTreeSet<_> = self.goal.named_ballots().collect();
-        let used: BTreeSet<_> = used.iter().map(|it| it.pvalue.ballot).collect();
+        let used: BTreeSet<_> = used.iter().map(|summary| summary.pvalue.ballot).collect();
         let noun = match used.difference(&named).count() {
             0 => return String::new(),
             1 => "ballot",
             _ => "ballots",
         };
         let unnamed = self.ballots(used.difference(&named).copied());
-        let remark = format!(" This run also uses {noun} {unnamed}, which you didn't name.");
+        let note = format!(" This run also uses {noun} {unnamed}, which you didn't name.");
         let cluster = self.start.world.cluster();
         let numbering = self.numbering().unwrap_or(Numbering::among(cluster.leaders));
-        let numbers = named.iter().map(|&it| numbering.number(it)).collect_vec();
+        let numbers = named.iter().map(|&ballot| numbering.number(ballot)).collect_vec();
         let lowest = numbers.first().copied().unwrap_or_default();
         let consecutive = (lowest..).take(numbers.len()).collect_vec();
-        // Numbering the ballots anew leaves no room between them, but still leaves it below. After
-        // an election, the new numbers could also be taken.
-        let mut leaders = self.start.world.leaders().iter();
-        let has_had_election = leaders.any(|leader| leader.state.has_scouted);
+        // Renumbering ballots 1 and 5 as 1 and 2 leaves no room for others between them. That
+        // doesn't help if the run uses a lower ballot, or if an election may have used the numbers.
+        let has_had_election =
+            self.start.world.leaders().iter().any(|leader| leader.state.has_scouted);
         if consecutive == numbers || used.first() < named.first() || has_had_election {
-            return remark;
+            return note;
         }
-        let ballots = self.ballots(consecutive.into_iter().map(|it| numbering.ballot(it)));
+        let ballots = self.ballots(consecutive.into_iter().map(|number| numbering.ballot(number)));
         format!(
-            "{remark} If yours are the only ballots, ask again with them renumbered as {ballots}."
+            "{note} If yours are the only ballots, ask again with them renumbered as {ballots}."
         )
     }
 
-    /// Says what the whole numbers of a question look like in the run that answers it.
-    fn note_on_leaders(&self) -> String {
+    /// For a question in whole numbers, says which `round.leader` each ballot is in the run.
+    fn note_on_numbering(&self) -> String {
         if self.numbering().is_none() {
             return String::new();
         }
         let named: BTreeSet<_> = self.goal.named_ballots().collect();
-        let describe = |it: Ballot| format!("{} is {}'s {it}", self.ballot(it), it.leader);
+        let describe =
+            |ballot: Ballot| format!("{} is {}'s {ballot}", self.ballot(ballot), ballot.leader);
         let ballots = join_with_and(named.into_iter().map(describe));
         format!(" In the picture, ballot {ballots}.")
     }
 
+    /// Explains the steps that may look artificial: restarts, and proposals without a replica.
     fn notes_on_shortcuts(&self, actions: &[Action]) -> String {
         let restarted: BTreeSet<_> = actions
             .iter()
@@ -231,20 +238,20 @@ impl VerdictWriter<'_> {
                 _ => None,
             })
             .collect();
-        let mut remarks = String::new();
-        // With a bug, a restart may be the point of the run.
+        let mut notes = String::new();
+        // With a bug, the restart may be what triggers it, and not a way to erase a proposal.
         if !restarted.is_empty() && BallotSearch::can_rule_out(self.start) {
             let machines = join_with_and(restarted);
-            remarks += &format!(" This run restarts {machines} to erase an earlier proposal.");
+            notes += &format!(" This run restarts {machines} to erase an earlier proposal.");
         }
-        if actions.iter().any(|it| it.kind() == ActionKind::Propose) {
-            remarks += " Leaders are handed their commands directly, as if by a replica.";
+        if actions.iter().any(|action| action.kind() == ActionKind::Propose) {
+            notes += " Leaders are handed their commands directly, as if by a replica.";
         }
-        remarks
+        notes
     }
 }
 
-// The other verdicts.
+// The verdicts other than "Yes".
 impl VerdictWriter<'_> {
     fn no(&self, reason: Option<&Reason>) -> String {
         let Some(reason) = reason else {
@@ -287,7 +294,7 @@ impl VerdictWriter<'_> {
                 (state.as_str(), "This assumes that no disk is wiped and no acceptor is replaced.")
             }
         };
-        let is_fresh = self.typed.is_some_and(|it| it.fresh_start.is_some());
+        let is_fresh = self.typed.is_some_and(|question| question.fresh_start.is_some());
         let leads = if is_fresh { "leads" } else { "leads from here" };
         format!("No order of messages and elections {leads} to {result}. {assumption}")
     }
@@ -395,7 +402,7 @@ impl VerdictWriter<'_> {
 
     fn every_quorum_reports(&self, stretch: &BallotRange, asked: PValue) -> String {
         let (quorum, voters) = (self.quorum_noun(), join_with_or(stretch.voters.iter()));
-        let (ballot, commands) = (self.ballot_in(stretch), &stretch.commands);
+        let (ballot, commands) = (self.some_ballot_in(stretch), &stretch.commands);
         let (commands, other) = (join_with_or(commands), asked.command);
         let which = if stretch.voters.count() == 1 { "which" } else { "each of which" };
         let no_gap = if stretch.ballots.start() == stretch.ballots.end() {
@@ -415,7 +422,7 @@ impl VerdictWriter<'_> {
             "{COPIES_HIGHEST_VOTE}, so {} were each introduced in a ballot whose leader heard of \
              no vote. {}",
             join_with_and(commands),
-            self.highest_origin_lacks_quorum(commands.len() - 1, AcceptorSet::default())
+            self.last_command_lacks_quorum(commands.len() - 1, AcceptorSet::default())
         )
     }
 
@@ -445,14 +452,15 @@ impl VerdictWriter<'_> {
             "{}{each} last voted in {}. {room} {COPIES_HIGHEST_VOTE}, so {introduced} in a ballot \
              above {last}, whose leader heard of no vote in ballot {first} or higher. {}",
             join_with_and(stretch.voters.iter()),
-            self.ballot_in(stretch),
-            self.highest_origin_lacks_quorum(commands.len() - 1, stretch.voters)
+            self.some_ballot_in(stretch),
+            self.last_command_lacks_quorum(commands.len() - 1, stretch.voters)
         )
     }
 
-    /// Ends an argument about the ballots that introduce commands. The leader of the highest one
-    /// has missed `voters`, and one more acceptor for each of `other_count` commands.
-    fn highest_origin_lacks_quorum(&self, other_count: usize, voters: AcceptorSet) -> String {
+    /// Returns the last sentences of a proof that there are too many commands: the highest ballot
+    /// that introduces a command has no quorum. Its leader can't have heard from `voters`, nor from
+    /// one more acceptor for each of the `other_count` other commands.
+    fn last_command_lacks_quorum(&self, other_count: usize, voters: AcceptorSet) -> String {
         let more = if voters.count() == 0 { "" } else { " more" };
         let holders = match other_count {
             1 => {
@@ -502,22 +510,22 @@ impl VerdictWriter<'_> {
         self.typed?.numbering
     }
 
-    /// Returns `ballot` as the question writes it. The reasons that come from the run so far have no
-    /// need for this, because a question in whole numbers has no such run.
+    /// Returns `ballot` as the question writes it. Reasons such as `AlreadyVoted` print their
+    /// ballots directly: they are about earlier steps, and a question in whole numbers has none.
     fn ballot(&self, ballot: Ballot) -> String {
         format_ballot(ballot, self.numbering())
     }
 
     fn ballots(&self, ballots: impl Iterator<Item = Ballot>) -> String {
-        join_with_and(ballots.map(|it| self.ballot(it)))
+        join_with_and(ballots.map(|ballot| self.ballot(ballot)))
     }
 
     fn ends_of(&self, stretch: &BallotRange) -> [String; 2] {
-        [stretch.ballots.start(), stretch.ballots.end()].map(|&it| self.ballot(it))
+        [stretch.ballots.start(), stretch.ballots.end()].map(|&ballot| self.ballot(ballot))
     }
 
     /// Returns `ballot 0.0` or `some ballot from 0.0 to 1.0`.
-    fn ballot_in(&self, stretch: &BallotRange) -> String {
+    fn some_ballot_in(&self, stretch: &BallotRange) -> String {
         match self.ends_of(stretch) {
             [first, last] if first == last => format!("ballot {first}"),
             [first, last] => format!("some ballot from {first} to {last}"),
