@@ -1,4 +1,4 @@
-//! An acceptor's steps, as sentences and as pseudocode (Figure 4).
+//! An acceptor's steps, as sentences and as pseudocode (Figure 4 of the paper).
 
 use crate::engine::narration::ViewOptions;
 use crate::engine::narration::description::{
@@ -50,11 +50,11 @@ impl AcceptorStepNarrator<'_> {
         let reply = self.step.sent_messages().next();
         let reported = reply.and_then(|reply| view.p1b_report(&reply.message, 2));
         let context = self.step.after.world.context();
-        let is_binding = view.may_claim_promises_hold(context);
+        let may_claim_promise_holds = view.may_claim_promises_hold(context);
         StepDescription {
             text: match reported {
                 Some(pvalues) => format!("{id} adopts ballot {ballot} and reports {pvalues}."),
-                None if is_binding => {
+                None if may_claim_promise_holds => {
                     format!("{id} adopts ballot {ballot} and will reject lower ballots.")
                 }
                 None => format!("{id} adopts ballot {ballot}."),
@@ -122,7 +122,7 @@ impl AcceptorStepNarrator<'_> {
         StepDescription { text, summary: format!("{id} accepts {triple}") }
     }
 
-    /// Adds the pvalue that state reduction discards, if there is one and the line has room.
+    /// Adds the pvalue that state reduction (section 4.1) discards, if the narration has room.
     fn append_discarded_pvalue(self, description: StepDescription) -> StepDescription {
         let discarded = self.step.handler_branches().find_map(|branch| match *branch {
             HandlerBranch::Acceptor(AcceptorBranch::PValueDiscarded { pvalue }) => {
@@ -179,6 +179,7 @@ listing!(
     DISCARD_PVALUES = header("state reduction: discard slot s's other pvalues"),
 );
 
+/// Records the lines of pseudocode that `branch` ran. `before` is the acceptor before the step.
 pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Acceptor, branch: AcceptorBranch) {
     let ballot_num = before.ballot_num;
     match branch {
@@ -188,12 +189,12 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Acceptor, branch: Acc
             trace.record_with_values(&SEND_P1B, reply_values(trace));
         }
         AcceptorBranch::P2aAccept { pvalue } | AcceptorBranch::P2aReject { pvalue } => {
-            let relation = match trace.context.options.p2a {
+            let operator = match trace.context.options.p2a {
                 P2aRule::Equal => BallotOperator::Equal,
                 P2aRule::AtLeast => BallotOperator::AtLeast,
             };
             trace.record_lines(&[&ON_P2A]);
-            trace.record_ballot_comparison(&P2A_CHECK, pvalue.ballot, relation, ballot_num);
+            trace.record_ballot_comparison(&P2A_CHECK, pvalue.ballot, operator, ballot_num);
             trace.record_with_values(&SEND_P2B, reply_values(trace));
         }
         AcceptorBranch::PValueDiscarded { .. } => trace.record_lines(&[&DISCARD_PVALUES]),

@@ -45,7 +45,7 @@ fn describe_submission(
         },
         _ => {
             let client = step.before.world.client(id);
-            let text = if client.is_some_and(|it| it.state.pending.contains(&command)) {
+            let text = if client.is_some_and(|client| client.state.pending.contains(&command)) {
                 format!(
                     "The timer at {id} fires. It has no response to {name}, so it resubmits {name}."
                 )
@@ -85,6 +85,7 @@ listing!(
     FIRST_RESPONSE_CHECK = line("  if c not in responses: responses[c] := result"),
 );
 
+/// Records the lines of pseudocode that `branch` ran.
 pub(crate) fn trace_branch(trace: &mut Trace<'_>, branch: ClientBranch) {
     match branch {
         ClientBranch::Request { .. } => trace.record_lines(&[&SUBMIT, &SEND_REQUEST]),

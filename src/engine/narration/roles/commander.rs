@@ -1,4 +1,4 @@
-//! A commander's steps, as sentences and as pseudocode (Figure 6a).
+//! A commander's steps, as sentences and as pseudocode (Figure 6a of the paper).
 
 use super::leader::{LeaderStepNarrator, verb_and_reply_count};
 use crate::engine::narration::description::{
@@ -9,7 +9,7 @@ use crate::engine::narration::phrases::{format_n_more, spell_number};
 use crate::engine::protocol::{Ballot, CommanderBranch, Leader, OnLowerP2b, PValue, Phase, Quorum};
 
 impl LeaderStepNarrator<'_> {
-    /// Returns `None` for a branch that only follows another.
+    /// Describes a commander's step, or returns `None` if another branch of the step describes it.
     pub(super) fn describe_commander_branch(
         self,
         branch: CommanderBranch,
@@ -54,14 +54,14 @@ impl LeaderStepNarrator<'_> {
     fn describe_counted_vote(self, pvalue: PValue, quorum: Quorum) -> StepDescription {
         let Self { view, id, .. } = self;
         let voters = self.step.after.history().voters(&pvalue);
-        let (has, vote_count) = verb_and_reply_count(quorum, voters, "vote");
+        let (verb, vote_count) = verb_and_reply_count(quorum, voters, "vote");
         let name = view.command_name(pvalue.command);
         let triple = view.pvalue_notation(pvalue);
         let missing = quorum.missing();
         let more = spell_number(missing);
         let needs = format!("{id} needs {}", format_n_more(missing, "vote"));
         StepDescription {
-            text: format!("{id} {has} {vote_count} for {triple} and needs {more} more."),
+            text: format!("{id} {verb} {vote_count} for {triple} and needs {more} more."),
             summary: first_fitting_summary([format!("{needs} for {name}"), needs]),
         }
     }
@@ -69,13 +69,13 @@ impl LeaderStepNarrator<'_> {
     fn describe_decision(self, pvalue: PValue, quorum: Quorum) -> StepDescription {
         let Self { view, id, .. } = self;
         let voters = self.step.after.history().voters(&pvalue);
-        let (has, vote_count) = verb_and_reply_count(quorum, voters, "vote");
+        let (verb, vote_count) = verb_and_reply_count(quorum, voters, "vote");
         let slot = pvalue.slot;
         let name = view.command_name(pvalue.command);
         let triple = view.pvalue_notation(pvalue);
         StepDescription {
             text: format!(
-                "{id} {has} {vote_count} for {triple} and sends decision({slot}, {name})."
+                "{id} {verb} {vote_count} for {triple} and sends decision({slot}, {name})."
             ),
             summary: format!("{id} decides {name} for slot {slot}"),
         }
@@ -99,7 +99,7 @@ impl LeaderStepNarrator<'_> {
     }
 }
 
-// Has an extra branch for a lower ballot, which the paper's `else` treats like a higher one.
+// The last line handles a p2b with a lower ballot, which the paper treats like a higher one.
 listing!(
     LISTING,
     Some("Commander (the last line is not in the paper)"),
@@ -120,6 +120,7 @@ listing!(
     ),
 );
 
+/// Records the lines of pseudocode that `branch` ran. `before` is the leader before the step.
 pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: CommanderBranch) {
     let reply = trace.reply_ballot();
     let label = |pvalue| trace.view.pvalue_notation(pvalue);

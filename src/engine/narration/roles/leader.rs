@@ -1,7 +1,8 @@
-//! A leader's steps, as sentences and as pseudocode (Figure 7).
+//! A leader's steps, as sentences and as pseudocode (Figure 7 of the paper).
 //!
-//! A step can run several branches, and is described by the one with the highest precedence.
-//! The three matches on a branch choose what to say. The functions that they call only word it.
+//! One step can run several branches of the handlers: the last `p1b` ends the scout, activates the
+//! leader and starts commanders. The branch with the highest [`NarrationPrecedence`] describes the
+//! step. A *takeover* is a step in which a leader's ballot is adopted.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -52,7 +53,7 @@ pub(super) struct LeaderStepNarrator<'a> {
 }
 
 impl<'a> LeaderStepNarrator<'a> {
-    /// Returns `None` for a branch that only follows another.
+    /// Describes a leader's step, or returns `None` if another branch of the step describes it.
     fn describe_leader_branch(self, branch: LeaderBranch) -> Option<StepDescription> {
         let is_timeout = matches!(self.step.action, Action::Timeout(_));
         Some(match branch {
@@ -121,9 +122,12 @@ impl<'a> LeaderStepNarrator<'a> {
     /// Names the acceptors to which the leader sends a message in this step: `all acceptors`,
     /// `A0, A1 and A3`, or `5 acceptors`.
     fn recipient_acceptors(self) -> String {
-        let recipients = self.step.sent_messages().map(|envelope| envelope.to);
-        let acceptors = recipients.filter(|to| matches!(to, ProcessId::Acceptor(_)));
-        let acceptors: BTreeSet<ProcessId> = acceptors.collect();
+        let acceptors: BTreeSet<ProcessId> = self
+            .step
+            .sent_messages()
+            .map(|envelope| envelope.to)
+            .filter(|to| matches!(to, ProcessId::Acceptor(_)))
+            .collect();
         if acceptors.len() == self.step.after.world.acceptors().len() {
             return "all acceptors".to_owned();
         }
@@ -139,8 +143,8 @@ impl<'a> LeaderStepNarrator<'a> {
         }
     }
 
-    /// Describes a reply that arrives after the leader has stopped counting those for `subject`.
-    /// `noun` names the reply if it is not a rejection.
+    /// Describes a reply that arrives after its scout or commander has exited. `subject` is the
+    /// ballot or pvalue that the reply is about.
     pub(super) fn describe_late_reply(
         self,
         subject: &str,
@@ -290,8 +294,8 @@ impl<'a> LeaderStepNarrator<'a> {
     }
 }
 
-/// Returns `has` and `two votes`, or `counts` and `two votes` if a bug makes the leader count
-/// more replies than the acceptors in `actual` have given.
+/// Returns the verb and the object of `L0 has two votes`. The verb is `counts` if a bug makes the
+/// leader count more replies than there are acceptors in `actual`, which really replied.
 pub(super) fn verb_and_reply_count(
     quorum: Quorum,
     actual: AcceptorSet,
@@ -315,7 +319,7 @@ struct ForcedProposal {
 /// What a leader proposes in the step in which its ballot is adopted, in the order of the slots.
 struct Takeover {
     proposals: Vec<(Slot, CommandId)>,
-    /// Those of the proposals that phase 1 has reported.
+    /// The proposals whose commands phase 1 has reported.
     forced: Vec<ForcedProposal>,
 }
 
@@ -327,7 +331,7 @@ impl Takeover {
                 HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => {
                     proposals.push((pvalue.slot, pvalue.command));
                 }
-                // What a buggy leader picks is not what it must propose.
+                // With a bug, the leader may pick the wrong pvalue, so no pick is called forced.
                 HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
                     if step.after.world.context().is_correct_paxos() =>
                 {
@@ -338,32 +342,38 @@ impl Takeover {
         }
         // A slot whose configuration has not adopted the ballot gets no commander yet.
         let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
-        forced.retain(|it| slots.contains(&it.accepted.slot));
+        forced.retain(|proposal| slots.contains(&proposal.accepted.slot));
         Self { proposals, forced }
     }
 
     /// Returns the forced proposals that the leader didn't have already.
-    fn unwanted(&self) -> impl Iterator<Item = ForcedProposal> + Clone {
-        let forced = self.forced.iter().copied();
-        forced.filter(|it| it.own != Some(it.accepted.command))
+    fn new_to_leader(&self) -> impl Iterator<Item = ForcedProposal> + Clone {
+        self.forced
+            .iter()
+            .copied()
+            .filter(|proposal| proposal.own != Some(proposal.accepted.command))
     }
 
-    /// Returns the forced proposal that is the news, however many slots are repeated with it: one
-    /// that replaces the leader's own, or else the only one that is new to it.
-    fn news(&self) -> Option<ForcedProposal> {
-        let replacement = self.unwanted().filter(|it| it.own.is_some()).last();
-        replacement.or_else(|| self.unwanted().exactly_one().ok())
+    /// Returns the forced proposal that the narration singles out: the last one that replaces the
+    /// leader's own proposal, or else the only one that is new to the leader.
+    fn most_notable(&self) -> Option<ForcedProposal> {
+        let replacement = self.new_to_leader().filter(|proposal| proposal.own.is_some()).last();
+        replacement.or_else(|| self.new_to_leader().exactly_one().ok())
     }
 
     fn forced_slots_and_commands(&self) -> Vec<(Slot, CommandId)> {
-        let pvalues = self.forced.iter().map(|it| it.accepted);
-        pvalues.map(|it| (it.slot, it.command)).collect()
+        self.forced
+            .iter()
+            .map(|proposal| (proposal.accepted.slot, proposal.accepted.command))
+            .collect()
     }
 }
 
-/// Returns what the narration of a takeover of several slots has no room for, if `step` is one:
-/// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).` A note has only one row, so the
-/// sentences that no box can replace come first.
+/// If `step` is a takeover of several slots, returns the details that its narration omits:
+/// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).`
+///
+/// The note may be cut to one row. The list of other proposals comes last, because the screen also
+/// shows it among the leader's variables.
 pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     let takeover = Takeover::of(step);
     let ProcessId::Leader(id) = step.action.envelope()?.to else {
@@ -375,31 +385,35 @@ pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
         return None;
     }
 
-    // The slots of another configuration may have votes that are yet to be reported.
+    // After a reconfiguration, an unreported slot need not be free: its acceptors may not have been
+    // asked yet.
     let free = describe_free_slots(&takeover, first_slot..=last_slot)
         .filter(|_| !world.context().has_reconfiguration());
-    let vote = |it: PValue| format!("{} ({})", view.command_name(it.command), it.ballot);
-    let choices = takeover.forced.iter().filter_map(|it| {
-        let (winner, loser) = (vote(it.accepted), vote(beaten_vote(step, it.accepted)?));
-        let slot = it.accepted.slot;
+    let vote =
+        |pvalue: PValue| format!("{} ({})", view.command_name(pvalue.command), pvalue.ballot);
+    let choices = takeover.forced.iter().filter_map(|proposal| {
+        let (winner, loser) =
+            (vote(proposal.accepted), vote(beaten_vote(step, proposal.accepted)?));
+        let slot = proposal.accepted.slot;
         Some(format!("In slot {slot}, {winner} beats {loser}."))
     });
     let sentences = chain(free, choices.take(MAX_LISTED)).collect_vec();
-    let Some(news) = takeover.news().filter(|_| takeover.forced.len() > 1) else {
+    let Some(notable) = takeover.most_notable().filter(|_| takeover.forced.len() > 1) else {
         return (!sentences.is_empty()).then(|| sentences.join(" "));
     };
     let mut others = takeover.forced_slots_and_commands();
-    others.retain(|(slot, _)| *slot != news.accepted.slot);
+    others.retain(|(slot, _)| *slot != notable.accepted.slot);
     let note = |list| chain(&sentences, [&format!("{id} must also propose {list}.")]).join(" ");
     let notes = view.proposal_wordings(&others).map(note);
     Some(first_fitting_narration(notes))
 }
 
-/// Names those of `slots` for which phase 1 has reported no vote.
+/// Names the free `slots`: those for which phase 1 has reported no vote.
 fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
-    let reported: BTreeSet<_> = takeover.forced.iter().map(|it| it.accepted.slot).collect();
+    let reported: BTreeSet<_> =
+        takeover.forced.iter().map(|proposal| proposal.accepted.slot).collect();
     let slots = (slots.start().0..=slots.end().0).map(Slot);
-    let free = slots.filter(|it| !reported.contains(it));
+    let free = slots.filter(|slot| !reported.contains(slot));
     Some(match &free.take(MAX_LISTED + 1).collect_vec()[..] {
         [] => return None,
         [only] => format!("Slot {only} is free."),
@@ -416,9 +430,9 @@ pub(crate) fn beaten_vote(step: &Step, winner: PValue) -> Option<PValue> {
         return None;
     };
     let scout = leader.state.scouts.get(&leader.state.ballot_num);
-    let reports = chain(scout.map(|it| &it.pvalues), reported_pvalues(&envelope.message));
+    let reports = chain(scout.map(|scout| &scout.pvalues), reported_pvalues(&envelope.message));
     let in_slot = reports.flat_map(|pvalues| pvalues.range(PValue::range_for_slot(winner.slot)));
-    in_slot.filter(|it| it.command != winner.command).max().copied()
+    in_slot.filter(|pvalue| pvalue.command != winner.command).max().copied()
 }
 
 /// Returns the pvalues in a `p1b` or an `adopted`.
@@ -433,8 +447,8 @@ const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
 impl LeaderStepNarrator<'_> {
     fn describe_becoming_active(self, ballot: Ballot) -> StepDescription {
         let takeover = Takeover::of(self.step);
-        let text = match takeover.news() {
-            Some(news) => self.narrate_one_forced_proposal(ballot, news),
+        let text = match takeover.most_notable() {
+            Some(notable) => self.narrate_one_forced_proposal(ballot, notable),
             None if takeover.forced.is_empty() => {
                 self.narrate_own_proposals(ballot, &takeover.proposals)
             }
@@ -446,11 +460,14 @@ impl LeaderStepNarrator<'_> {
     /// Says that `ballot` is adopted, followed by the sentence `outcome`.
     fn adopted_ballot_text(self, ballot: Ballot, outcome: &str) -> String {
         let after = &self.step.after;
-        let scouted = self.before.scouts.get(&ballot).map(|it| it.configuration);
+        let scouted = self.before.scouts.get(&ballot).map(|scout| scout.configuration);
         let reported = self.delivered_message().and_then(Message::configuration);
         let configuration = reported.or(scouted).unwrap_or_default();
-        let quorum = after.world.context().quorum(Phase::One, configuration);
-        let quorum = quorum.with_replies(after.history().acceptors_that_promised(ballot));
+        let quorum = after
+            .world
+            .context()
+            .quorum(Phase::One, configuration)
+            .with_replies(after.history().acceptors_that_promised(ballot));
         if !quorum.is_reached() {
             let promises = spell_count_with_noun(quorum.replies().count(), "promise");
             return format!("Ballot {ballot} wins with just {promises}. {outcome}");
@@ -459,7 +476,7 @@ impl LeaderStepNarrator<'_> {
         format!("Ballot {ballot} has a {quorum}. {outcome}")
     }
 
-    /// Narrates a new leader on which phase 1 forces no command.
+    /// Narrates a takeover in which phase 1 forces no command.
     fn narrate_own_proposals(self, ballot: Ballot, proposals: &[(Slot, CommandId)]) -> String {
         let id = self.id;
         if proposals.is_empty() {
@@ -469,7 +486,7 @@ impl LeaderStepNarrator<'_> {
         first_fitting_narration(self.view.proposal_wordings(proposals).map(sentence))
     }
 
-    /// Narrates a new leader on which phase 1 forces several commands, or only what it wanted.
+    /// Narrates a takeover in which phase 1 forces several new commands, or only the leader's own.
     fn narrate_forced_proposals(self, takeover: &Takeover) -> String {
         let Self { view, id, .. } = self;
         if let [(_, command)] = takeover.proposals[..] {
@@ -478,7 +495,7 @@ impl LeaderStepNarrator<'_> {
                 "{id} wins. Phase 1 reported {name}, which {id} already meant to propose."
             );
         }
-        let (verb, reason) = match takeover.unwanted().next() {
+        let (verb, reason) = match takeover.new_to_leader().next() {
             Some(_) => ("It must propose", ", as reported".to_owned()),
             None => ("Phase 1 reported", format!(", as {id} wanted")),
         };
@@ -488,10 +505,10 @@ impl LeaderStepNarrator<'_> {
         first_fitting_narration(sentences)
     }
 
-    /// Narrates a new leader on which phase 1 forces one command, and says which report does so.
-    fn narrate_one_forced_proposal(self, ballot: Ballot, obligation: ForcedProposal) -> String {
+    /// Narrates one forced proposal of a takeover, and says which reported vote forces it.
+    fn narrate_one_forced_proposal(self, ballot: Ballot, proposal: ForcedProposal) -> String {
         let Self { view, id, .. } = self;
-        let ForcedProposal { accepted, own } = obligation;
+        let ForcedProposal { accepted, own } = proposal;
         let must_propose =
             format!("{id} wins. It must propose {}", view.command_name(accepted.command));
         let pvalue = view.pvalue_notation(accepted);
@@ -513,7 +530,8 @@ impl LeaderStepNarrator<'_> {
     /// the step doesn't show which one did.
     ///
     /// A scout doesn't record who reported what, and a voter may have lost its disk or voted after
-    /// it promised. So an earlier promise is named only if no other can have carried `pvalue`.
+    /// it promised. So an acceptor that promised in an earlier step is named only if no other
+    /// acceptor that the scout had counted has voted for `pvalue`.
     fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
         let scout = self.before.scouts.get(&ballot)?;
         let counted = scout.quorum(self.context()).replies();
@@ -522,18 +540,17 @@ impl LeaderStepNarrator<'_> {
         if scout.pvalues.contains(&pvalue) && candidates.count() == 1 {
             return candidates.iter().next();
         }
-        let (last, _) = self.step.delivered_reply()?;
+        let (sender, _) = self.step.delivered_reply()?;
         let reports = reported_pvalues(self.delivered_message()?)?;
-        reports.contains(&pvalue).then_some(last)
+        reports.contains(&pvalue).then_some(sender)
     }
 }
 
 // Narration of the steps in which a leader learns of a configuration or waits for one.
 impl LeaderStepNarrator<'_> {
-    /// Returns the further configuration in which the leader starts phase 1 in this step, if any.
+    /// Returns the new configuration for which the leader starts phase 1 in this step, if any.
     fn newly_scouted_configuration(self) -> Option<Configuration> {
-        let mut branches = self.step.handler_branches();
-        branches.find_map(|branch| match *branch {
+        self.step.handler_branches().find_map(|branch| match *branch {
             HandlerBranch::Leader(LeaderBranch::ScoutConfiguration { configuration, .. }) => {
                 Some(configuration)
             }
@@ -599,10 +616,12 @@ impl LeaderStepNarrator<'_> {
 
 /// Returns the branch of `step` with the highest precedence. `before` is the leader's old state.
 ///
-/// Only the iterations of one loop can tie, so the order of a handler's lines doesn't matter.
+/// Two branches tie only if they are iterations of one loop, so reordering the lines of a handler
+/// can't change the narration.
 fn main_branch(step: &Step, before: &Leader) -> Option<HandlerBranch> {
-    let branches = step.handler_branches().copied();
-    branches.min_by_key(|&branch| Reverse(NarrationPrecedence::of_branch(branch, before)))
+    step.handler_branches()
+        .copied()
+        .min_by_key(|&branch| Reverse(NarrationPrecedence::of_branch(branch, before)))
 }
 
 /// Returns `true` if `leader` has already been preempted by the ballot `by` or a higher one.
@@ -610,18 +629,18 @@ fn is_known_preemption(leader: &Leader, by: Ballot) -> bool {
     !leader.active && leader.preempted_by >= Some(by)
 }
 
-/// The claim of a branch to describe its step, from weakest to strongest.
+/// How important a branch is for the description of its step, from least to most.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum NarrationPrecedence {
-    /// A part of another branch's work, or a thread's report that tells the leader nothing new.
+    /// Part of another branch's work, or an `adopted` or `preempted` that says nothing new.
     Detail,
     /// The direct response to the step's input.
     Response,
-    /// A proposal has to wait.
+    /// A proposal has to wait until its slot's configuration adopts the ballot.
     Deferral,
-    /// The leader starts a phase that no proposal asked for.
+    /// The leader starts phase 1, or starts phase 2 for a proposal that had to wait.
     NewPhase,
-    /// The leader hears how its current ballot has fared.
+    /// The leader's current ballot is adopted or preempted.
     BallotOutcome,
 }
 
@@ -701,6 +720,7 @@ listing!(
     STEPPED_DOWN_CHECK = line("  if preempted since becoming active: ignore it"),
 );
 
+/// Records the lines of pseudocode that `branch` ran. `before` is the leader before the step.
 pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: LeaderBranch) {
     match branch {
         LeaderBranch::SpawnScout { ballot } => {

@@ -1,4 +1,7 @@
-//! Each role's steps, as sentences and as lines of pseudocode. The files match those of `protocol/roles`.
+//! Each role's steps, as sentences and as pseudocode. The files match those of `protocol/roles`.
+//!
+//! A step records each *branch* that its handlers took, such as `P1aAdopt`. Each file turns its
+//! role's branches into sentences, and into the lines of pseudocode that ran.
 
 pub(super) mod acceptor;
 pub(super) mod client;

@@ -1,4 +1,4 @@
-//! A replica's steps, as sentences and as pseudocode (Figure 1).
+//! A replica's steps, as sentences and as pseudocode (Figure 1 of the paper).
 
 use crate::engine::narration::ViewOptions;
 use crate::engine::narration::description::{
@@ -25,7 +25,7 @@ pub(crate) fn describe_replica_step(
             _ => None,
         })
     };
-    // A reconfiguration matters more than the decision that brought it.
+    // If a decision installs a new configuration, the narration is about that configuration.
     let reconfigurations =
         branches().filter(|branch| matches!(branch, ReplicaBranch::Reconfigure { .. }));
     let description =
@@ -61,7 +61,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         Self { view, step, id, proposed, performed, after: step.after.world.replica_state(id) }
     }
 
-    /// Returns `None` for a branch that is narrated as part of another.
+    /// Describes a replica's step, or returns `None` if another branch of the step describes it.
     fn describe_branch(&self, branch: ReplicaBranch) -> Option<StepDescription> {
         Some(match branch {
             ReplicaBranch::RequestAlreadyQueued { command } if self.proposed.is_empty() => {
@@ -151,8 +151,8 @@ impl<'a> ReplicaStepNarrator<'a> {
         let count = format_count(self.proposed.len(), "command", "commands");
         let summaries = lists().chain([count]);
         StepDescription {
-            text: first_fitting_narration(lists().map(|it| format!("{id} proposes {it}."))),
-            summary: first_fitting_summary(summaries.map(|it| format!("{id} proposes {it}"))),
+            text: first_fitting_narration(lists().map(|list| format!("{id} proposes {list}."))),
+            summary: first_fitting_summary(summaries.map(|list| format!("{id} proposes {list}"))),
         }
     }
 
@@ -199,7 +199,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         StepDescription { text, summary }
     }
 
-    /// Returns the earlier slot with the same command, if the replica skipped `slot`.
+    /// If the replica skipped the slot `skipped` as a duplicate, returns the original's slot.
     fn earlier_slot_of_duplicate(&self, skipped: Slot) -> Option<Slot> {
         self.step.handler_branches().find_map(|branch| match *branch {
             HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, command })
@@ -253,7 +253,8 @@ impl<'a> ReplicaStepNarrator<'a> {
         description.with_sentence(&format!("It {}.", self.performed_commands_clause()))
     }
 
-    /// Adds the proposals that a decision triggers, by displacing them or by opening the window.
+    /// Adds what the replica proposes after a decision: commands that lost their slot to it, or
+    /// that were waiting for the window to move.
     fn append_new_proposals(&self, description: StepDescription) -> StepDescription {
         if self.proposed.is_empty() {
             return description;
@@ -302,7 +303,7 @@ listing!(
     NEW_CONFIGURATION = line("  from slot s + WINDOW: acceptors := c's acceptors"),
 );
 
-// No correct replica runs this line.
+// Only a replica with the injected bug `LocalReads` runs this line.
 listing!(
     LOCAL_READS,
     None,
@@ -313,18 +314,19 @@ pub(crate) fn caches_results(options: &ProtocolOptions) -> bool {
     options.duplicate_request == OnDuplicateRequest::Answer
 }
 
+/// Records the lines of pseudocode that `branch` ran. `before` is the replica before the step.
 pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: ReplicaBranch) {
     let after = trace.step.after.world.replica_state(before.id);
     let view = trace.view;
     let name = |command| view.command_name(command);
     match branch {
         ReplicaBranch::RequestQueued { command } => {
-            trace_unanswered_request(trace, command, true);
+            trace_request_to_queue(trace, command, true);
             trace.record_lines(&[&PROPOSE, &WINDOW_CHECK]);
         }
         ReplicaBranch::RequestAlreadyQueued { command }
         | ReplicaBranch::RequestAlreadyProposed { command } => {
-            trace_unanswered_request(trace, command, false);
+            trace_request_to_queue(trace, command, false);
         }
         ReplicaBranch::RequestAlreadyPerformed { command } => {
             let values = format!("{} was performed", name(command));
@@ -382,7 +384,7 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
     }
 }
 
-fn trace_unanswered_request(trace: &mut Trace<'_>, command: CommandId, is_new: bool) {
+fn trace_request_to_queue(trace: &mut Trace<'_>, command: CommandId, is_new: bool) {
     let name = trace.view.command_name(command);
     trace.record_lines(&[&ON_REQUEST]);
     if caches_results(&trace.context.options) {
@@ -420,7 +422,7 @@ fn trace_displaced_check(
     proposed: CommandId,
     decided: CommandId,
 ) {
-    let [proposed, decided] = [proposed, decided].map(|it| trace.view.command_name(it));
+    let [proposed, decided] = [proposed, decided].map(|command| trace.view.command_name(command));
     trace.record_condition(&DISPLACED_CHECK, true, format!("slot {slot}: {proposed} ≠ {decided}"));
 }
 
@@ -428,9 +430,10 @@ fn trace_perform_call(trace: &mut Trace<'_>, before: &Replica, slot: Slot, comma
     trace.record_condition(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
     let proposed = before.proposals.get(&slot).copied();
     let after = trace.step.after.world.replica_state(before.id);
-    match proposed.filter(|&it| it != command) {
+    match proposed.filter(|&proposed| proposed != command) {
         None => trace.record_condition(&DISPLACED_CHECK, false, trace.slot_entry(slot, proposed)),
-        // No branch reports a displaced command that is not queued again.
+        // The displaced command is decided in another slot, so the replica doesn't queue it again.
+        // The step then has no `ProposalDisplaced` branch, so the check is recorded here.
         Some(lost)
             if caches_results(&trace.context.options)
                 && after.decisions.first_slot_of(lost).is_some() =>

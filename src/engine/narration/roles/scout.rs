@@ -1,4 +1,4 @@
-//! A scout's steps, as sentences and as pseudocode (Figure 6b).
+//! A scout's steps, as sentences and as pseudocode (Figure 6b of the paper).
 
 use super::leader::{LeaderStepNarrator, verb_and_reply_count};
 use crate::engine::narration::description::{
@@ -23,7 +23,8 @@ impl LeaderStepNarrator<'_> {
                 let scout = self.before.scouts.get(&ballot)?;
                 let quorum = scout.quorum(self.context()).waiting_for(waitfor);
                 if quorum.is_reached() {
-                    // Only with stepped local delivery: the leader has yet to hear from its scout.
+                    // Reached only with the option `local stepped`, which makes `adopted` a step of
+                    // its own. Otherwise the leader's `Adopted` branch describes this step.
                     self.describe_last_promise(ballot, quorum)
                 } else if waitfor == scout.waitfor {
                     self.describe_duplicate_reply(from, "promise")
@@ -45,10 +46,10 @@ impl LeaderStepNarrator<'_> {
     fn describe_last_promise(self, ballot: Ballot, quorum: Quorum) -> StepDescription {
         let id = self.id;
         let promisers = self.step.after.history().acceptors_that_promised(ballot);
-        let (has, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
+        let (verb, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
         StepDescription {
-            text: format!("{id} {has} {promise_count}, so it sends itself adopted({ballot})."),
-            summary: format!("{id} {has} enough promises"),
+            text: format!("{id} {verb} {promise_count}, so it sends itself adopted({ballot})."),
+            summary: format!("{id} {verb} enough promises"),
         }
     }
 
@@ -60,17 +61,17 @@ impl LeaderStepNarrator<'_> {
     ) -> StepDescription {
         let Self { view, id, .. } = self;
         let promisers = self.step.after.history().acceptors_that_promised(ballot);
-        let (has, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
+        let (verb, promise_count) = verb_and_reply_count(quorum, promisers, "promise");
         let missing = quorum.missing();
         let more = spell_number(missing);
-        let progress = format!("{id} {has} {promise_count} and needs {more} more.");
+        let progress = format!("{id} {verb} {promise_count} and needs {more} more.");
         let with_report = |max_listed| {
             let report = view.p1b_report(self.delivered_message()?, max_listed)?;
             Some(format!("{progress} {from} reports {report}."))
         };
         let text = match [2, 0].map(with_report) {
             [Some(listed), Some(counted)] => first_fitting_narration([listed, counted]),
-            _ => format!("{id} {has} {promise_count} for ballot {ballot} and needs {more} more."),
+            _ => format!("{id} {verb} {promise_count} for ballot {ballot} and needs {more} more."),
         };
         StepDescription {
             text,
@@ -103,6 +104,7 @@ listing!(
     SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),
 );
 
+/// Records the lines of pseudocode that `branch` ran. `before` is the leader before the step.
 pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: ScoutBranch) {
     let reply = trace.reply_ballot();
     match branch {
@@ -115,7 +117,8 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: Scout
         }
         ScoutBranch::P1bQuorum => {
             trace.record_lines(&[&SEND_ADOPTED]);
-            // Unless it takes a step of its own, the leader's lines show what `adopted` carries.
+            // `adopted` is among the sent messages only with the option `local stepped`. Otherwise
+            // the leader handles it in this step, and the leader's lines show the pvalues.
             for sent in trace.step.sent_messages() {
                 if let Message::Adopted { pvalues, .. } = &sent.message {
                     let count = format_count(pvalues.len(), "pvalue", "pvalues");
