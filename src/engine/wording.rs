@@ -1,4 +1,4 @@
-//! Counts, lists and shortened text, for the messages of every layer.
+//! Formats counts, ages, lists and shortened text for the user to read.
 
 use std::fmt;
 

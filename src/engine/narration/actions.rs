@@ -1,4 +1,4 @@
-//! Names for actions that have not happened yet. They do not reveal the outcome.
+//! Describes an action that has not happened yet, without revealing its outcome.
 
 use super::phrases::{join_with_and, machines_with_is_or_are, monitored_leader_names};
 use super::view_options::ViewOptions;
@@ -7,7 +7,7 @@ use crate::engine::sim::{
     Action, Detail, ElectionReason, Envelope, OptionChange, Partition, SetChange, World,
 };
 
-/// Returns a sentence that names `action` without its outcome, for the "Next" line:
+/// Returns a sentence that announces `action` as the next step:
 /// `A0 receives p2a(⟨0.1, 1, A⟩) from L1.`
 ///
 /// `world` is the world before the action, which need not be enabled.
@@ -109,8 +109,8 @@ fn option_change_label(world: &World, change: OptionChange) -> String {
         OptionChange::Select(value) => format!("The option {} is now {value}", value.option().name),
         OptionChange::Window(slots) => format!("The window is now {slots}"),
         OptionChange::Bugs(SetChange::Add(bug)) => {
-            let (initial, rest) = bug.help_text().trim_end_matches('.').split_at(1);
-            format!("From now on, {}{rest}", initial.to_lowercase())
+            let (first_letter, rest) = bug.help_text().trim_end_matches('.').split_at(1);
+            format!("From now on, {}{rest}", first_letter.to_lowercase())
         }
         OptionChange::Stable(SetChange::Remove(field)) => {
             format!("From now on, a crash erases {}", field.name_with_owner())

@@ -1,4 +1,14 @@
-//! The contents of a box: a leader's tally, what a process is waiting for, and its variables.
+//! The text in the *box* in which the screen draws a process: its variables, its status (such as
+//! `waiting for slot 2`), and a leader's *tally* of promises or votes.
+//!
+//! ```text
+//! ┏ Leader L0 ━━━━━━ ACTIVE ┓
+//! ┃ active: true            ┃
+//! ┃ ballot_num: 0.0         ┃  <- a VisibleField
+//! ┗━━━ slot 2 ○ ○ ○ 2 to go ┛  <- the Tally: subject, replies, progress
+//! ```
+//!
+//! Wordings are versions of one text, longest first. The screen uses the first that fits.
 
 use std::fmt;
 
@@ -18,17 +28,17 @@ use crate::engine::wording::{comma_separated, format_count};
 /// The replies that a leader has received to one p1a or p2a.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Tally {
-    /// What is being counted, such as `slot 2: L0 heard`, in ever shorter wordings.
+    /// Wordings of what is being counted, such as `slot 2: L0 heard` and `slot 2`.
     pub subjects: Vec<String>,
     /// The reply of each acceptor that was asked.
     pub replies: Vec<(AcceptorId, Reply)>,
-    /// The number of replies that it takes, or `None` if that would give a bug away.
+    /// The quorum size, or `None` if it could give away a bug that the student is meant to find.
     pub needed: Option<usize>,
     /// Whether the last step changed one of the replies.
     pub has_changed: bool,
 }
 
-/// An acceptor's place in a [`Tally`].
+/// What the leader has heard from one acceptor.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reply {
     /// It has promised or voted.
@@ -42,8 +52,8 @@ pub enum Reply {
 impl Tally {
     /// Returns the tally that `leader` shows in `state`, or `None` if it is counting nothing.
     ///
-    /// That is the one to which `last_step` brought a reply, even if the reply finished it.
-    /// Otherwise it is that of the election, or of the first slot that is waiting for votes.
+    /// If `last_step` delivered a reply, this is the tally of that reply, even if it is now
+    /// complete. Otherwise it is the tally of the election, or of the first slot that awaits votes.
     pub fn new(
         view: &ViewOptions,
         state: &State,
@@ -54,10 +64,10 @@ impl Tally {
         if updated.is_some() {
             return updated;
         }
-        // The threads of an older ballot matter only if there are no others.
+        // A commander of an older ballot is shown only if the current ballot has none.
         let is_current = |pvalue: &&PValue| pvalue.ballot == leader.ballot_num;
-        let mut pvalues = leader.commanders.keys();
-        let pvalue = leader.commanders.keys().find(is_current).or_else(|| pvalues.next());
+        let pvalue =
+            leader.commanders.keys().find(is_current).or_else(|| leader.commanders.keys().next());
         let requests =
             [Some(PhaseRequest::P1a(leader.ballot_num)), pvalue.copied().map(PhaseRequest::P2a)];
         requests
@@ -68,14 +78,13 @@ impl Tally {
 
     /// Returns the number of acceptors that have promised or voted.
     pub fn counted(&self) -> usize {
-        let replies = self.replies.iter();
-        replies.filter(|(_, reply)| *reply == Reply::Counted).count()
+        self.replies.iter().filter(|(_, reply)| *reply == Reply::Counted).count()
     }
 
-    /// Returns `1 to go`, or `✓ enough` once the quorum is reached. Returns `None` if its size is
-    /// withheld, or if a rejection has just arrived.
+    /// Returns `1 to go`, or `✓ enough` once the quorum is reached. Returns `None` if the quorum
+    /// size is hidden, or if a rejection has just arrived.
     pub fn progress(&self) -> Option<String> {
-        if self.replies.iter().any(|(_, it)| *it == Reply::Rejected) {
+        if self.replies.iter().any(|(_, reply)| *reply == Reply::Rejected) {
             return None;
         }
         let (counted, needed) = (self.counted(), self.needed?);
@@ -101,9 +110,10 @@ impl Tally {
         let before = Self::of_request(view, &step.before, before, request)?;
         let running = Self::of_request(view, &step.after, leader, request);
         let mut tally = running.clone().unwrap_or_else(|| before.clone());
-        let mut replies = tally.replies.iter_mut();
-        let (_, reply) = replies.find(|(acceptor, _)| *from == (*acceptor).into())?;
-        // While the thread runs, its own count is the truth, whatever a bug has made of the reply.
+        let (_, reply) =
+            tally.replies.iter_mut().find(|(acceptor, _)| *from == (*acceptor).into())?;
+        // A scout or commander that has exited no longer has a count, so its last reply is added
+        // here. If it still runs, its own count is kept, because a bug may have miscounted.
         if message.is_rejection() {
             *reply = Reply::Rejected;
         } else if running.is_none() {
@@ -113,7 +123,7 @@ impl Tally {
         Some(tally)
     }
 
-    /// Returns `None` if no thread is counting the replies to `request`, or if the view hides them.
+    /// Returns the tally for `request`, or `None` if it has no scout or commander, or is hidden.
     fn of_request(
         view: &ViewOptions,
         state: &State,
@@ -147,18 +157,19 @@ impl Tally {
     }
 }
 
-/// Words the votes for `pvalue` so that a chosen slot that is proposed again doesn't seem to have reopened.
+/// Returns the [`Tally::subjects`] of the votes for `pvalue`.
 fn vote_subjects(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> {
     let PValue { slot, ballot, .. } = pvalue;
 
-    // Phase 1 has then reported the command, so the leader knows that it is not new.
+    // "Again" keeps a chosen slot from looking undecided when a new leader repeats phase 2. The
+    // leader knows that it is repeating the command, because phase 1 reported it.
     let is_repeated = state.history().is_reproposal(pvalue);
     let wordings = if ballot != leader.ballot_num {
         [format!("slot {slot} votes in {ballot}"), format!("slot {slot} in {ballot}")]
     } else if is_repeated {
         [format!("slot {slot} again, votes"), format!("slot {slot} again")]
     } else {
-        // The slot may be chosen before the leader has heard enough.
+        // It says "heard" because the slot may be chosen before the votes reach the leader.
         [format!("slot {slot}: {} heard", leader.id), format!("slot {slot}")]
     };
     wordings.into()
@@ -180,8 +191,8 @@ impl fmt::Display for Tally {
             (Reply::Missing, "none yet from"),
         ];
         let mut clauses = Vec::new();
-        for (kind, words) in groups {
-            let replies = self.replies.iter().filter(|(_, reply)| *reply == kind);
+        for (status, words) in groups {
+            let replies = self.replies.iter().filter(|(_, reply)| *reply == status);
             let acceptors = join_with_and(replies.map(|(acceptor, _)| acceptor));
             if !acceptors.is_empty() {
                 clauses.push(format!("{words} {acceptors}"));
@@ -195,8 +206,8 @@ impl fmt::Display for Tally {
     }
 }
 
-/// Returns what else `process` is waiting for or has heard, in ever shorter wordings. There are
-/// none if it is down or has nothing to say.
+/// Returns wordings of the status of `process`, such as `preempted by 0.1`. There are none if the
+/// process is down or has no status.
 ///
 /// `last_step` is the step that led to `world`, if it is on screen.
 pub fn process_status_wordings(
@@ -210,45 +221,44 @@ pub fn process_status_wordings(
     let wordings = match world.process(process).filter(|_| world.is_up(process)) {
         Some(ProcessRef::Leader(leader)) if leader.state.is_scouting() && shows_reports => {
             let scout = leader.state.scouts.get(&leader.state.ballot_num);
-            scout.and_then(|it| {
-                reported_votes(view, &it.pvalues.iter().copied().collect::<Vec<_>>())
+            scout.and_then(|scout| {
+                reported_votes(view, &scout.pvalues.iter().copied().collect::<Vec<_>>())
             })
         }
         Some(ProcessRef::Leader(leader)) if leader.state.active && shows_reports => last_step
-            .filter(|step| step.action.envelope().is_some_and(|it| it.to == process))
+            .filter(|step| step.action.envelope().is_some_and(|envelope| envelope.to == process))
             .and_then(|step| reason_for_pmax(view, step)),
         Some(ProcessRef::Leader(leader)) if shows_status => {
-            let rival = leader.state.preempted_by;
-            rival.map(|ballot| vec![format!("preempted by {ballot}")])
+            leader.state.preempted_by.map(|ballot| vec![format!("preempted by {ballot}")])
         }
         Some(ProcessRef::Replica(replica)) if shows_status && replica.state.awaits_decision() => {
             Some(vec![format!("waiting for slot {}", replica.state.slot_out)])
         }
         Some(ProcessRef::Acceptor(_)) => {
-            last_step.and_then(|it| forgotten_votes(view, it, process))
+            last_step.and_then(|step| forgotten_votes(view, step, process))
         }
         Some(_) | None => None,
     };
     wordings.unwrap_or_default()
 }
 
-/// Marks the votes that a fault in `step` has erased, which would otherwise just vanish.
+/// Returns wordings such as `✗ lost 2 votes` if a restart in `step` erased an acceptor's votes.
 fn forgotten_votes(view: &ViewOptions, step: &Step, process: ProcessId) -> Option<Vec<String>> {
     let (ProcessId::Acceptor(id), ActionClass::Restart(_)) = (process, step.action.class()) else {
         return None;
     };
-    let [before, after] = [&step.before, &step.after].map(|it| it.world.acceptor(id));
+    let [before, after] = [&step.before, &step.after].map(|state| state.world.acceptor(id));
     let (lost, kept) = (&before?.state.accepted, &after?.state.accepted);
     let is_shown = view.shows_field(process, ProcessField::Accepted);
     let wordings = [
-        comma_separated(lost.iter().map(|&it| view.pvalue_notation(it))),
+        comma_separated(lost.iter().map(|&pvalue| view.pvalue_notation(pvalue))),
         format_count(lost.len(), "vote", "votes"),
     ];
     (is_shown && kept.is_empty() && !lost.is_empty())
         .then(|| wordings.map(|votes| format!("✗ lost {votes}")).into())
 }
 
-/// The pvalues that the promises have reported are worth a line as long as there is only one slot.
+/// Returns wordings of the `pvalues` that phase 1 reported, provided that they are all in one slot.
 fn reported_votes(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<String>> {
     let (lowest, highest) = (pvalues.first()?, pvalues.last()?);
     if lowest.slot != highest.slot {
@@ -259,13 +269,15 @@ fn reported_votes(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<String>>
     Some(vec![format!("reported: {listed}"), format!("knows of a vote for {command}")])
 }
 
-/// In the step that applies pmax, its reason stays on screen.
+/// If `step` applies pmax, returns wordings of the reports that determined the result.
 fn reason_for_pmax(view: &ViewOptions, step: &Step) -> Option<Vec<String>> {
-    let highest = step.handler_branches().filter_map(|branch| match branch {
-        HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) => Some(*accepted),
-        _ => None,
-    });
-    let highest: Vec<_> = highest.collect();
+    let highest: Vec<_> = step
+        .handler_branches()
+        .filter_map(|branch| match branch {
+            HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) => Some(*accepted),
+            _ => None,
+        })
+        .collect();
     let beaten = beaten_report(view, step, &highest).unwrap_or_default();
     Some([beaten, reported_votes(view, &highest)?].concat())
 }
@@ -278,13 +290,13 @@ fn beaten_report(view: &ViewOptions, step: &Step, highest: &[PValue]) -> Option<
     };
     let beaten = &beaten_vote(step, *winner)?;
     let wordings = [Detail::Full, Detail::Compact].map(|detail| {
-        let [winner, beaten] = [winner, beaten].map(|it| view.notation(detail).pvalue(*it));
+        let [winner, beaten] = [winner, beaten].map(|pvalue| view.notation(detail).pvalue(*pvalue));
         format!("{winner} beats {beaten}")
     });
     Some(wordings.into())
 }
 
-/// A formatted variable.
+/// A variable of a process, formatted for its box.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct VisibleField {
     /// The variable.
@@ -296,7 +308,8 @@ pub struct VisibleField {
     pub values: Vec<(String, bool)>,
     /// The value that the last step replaced, unless the variable is a list.
     pub replaced: Option<String>,
-    /// What to add to the value if there is room. The slides' ballot `0` looks equal to `0.0`.
+    /// Text to append if there is room. It is ` (none)` for an acceptor's initial ballot, which is
+    /// written `0` and could be mistaken for `0.0`.
     pub remark: &'static str,
     /// Number of earlier entries that were left out of `values`.
     pub omitted: usize,
@@ -335,8 +348,7 @@ pub fn visible_fields(
             FieldValue::List { omitted, .. } => (true, *omitted),
             _ => (false, 0),
         };
-        let entries = new.entries().iter();
-        let values = entries.map(|entry| format_entry(notation, entry, old.entries()));
+        let values = new.entries().iter().map(|entry| format_entry(notation, entry, old.entries()));
         fields.push(VisibleField {
             field: *field,
             is_list,

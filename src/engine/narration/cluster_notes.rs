@@ -1,4 +1,5 @@
-//! Remarks about the state of the cluster as a whole.
+//! Notes on the cluster as a whole: what it is waiting for, a pending reconfiguration, outdated
+//! leaders, a repeated proposal, or a lagging replica. The screen shows them with the narration.
 
 use std::collections::BTreeMap;
 
@@ -11,6 +12,7 @@ use crate::engine::protocol::{
 use crate::engine::sim::{AwaitedReply, Step, Wait, WaitCause, World};
 use crate::engine::wording::format_count;
 
+/// Says what a process is waiting for: `L0 needs 1 more vote for slot 2, but A1 and A2 are down.`
 pub(super) fn describe_wait(world: &World, wait: &Wait) -> String {
     let subject = format!("{} needs {}", wait.waiter, describe_awaited(world, wait));
     let obstacle = match &wait.cause {
@@ -23,7 +25,7 @@ pub(super) fn describe_wait(world: &World, wait: &Wait) -> String {
         WaitCause::Abandoned(leader) => format!("{leader}'s commander has given up on it"),
         WaitCause::AlreadyAnswered(replica) => format!("{replica} responds only once"),
     };
-    let is_collected = |slot| world.leaders().iter().any(|it| slot < it.state.gc_slot);
+    let is_collected = |slot| world.leaders().iter().any(|leader| slot < leader.state.gc_slot);
     if matches!(wait.awaited, AwaitedReply::Decision(slot) if is_collected(slot)) {
         return format!("{subject}, but {obstacle}. The slot has been garbage collected.");
     }
@@ -31,7 +33,7 @@ pub(super) fn describe_wait(world: &World, wait: &Wait) -> String {
 }
 
 fn describe_awaited(world: &World, wait: &Wait) -> String {
-    // With a bug, a leader may use a ballot that is not its own.
+    // The leader is found by the waiter's id, because with a bug its ballot may name another.
     let leader = || world.leader_state(LeaderId(wait.waiter.index()));
     let missing =
         |quorum: Quorum, noun: &str| match (quorum.replies().count(), quorum.missing().max(1)) {
@@ -66,18 +68,18 @@ pub(super) fn describe_unreachable(
     for &peer in peers {
         let links =
             [(waiter, peer), (peer, waiter)].map(|(from, to)| world.are_connected(from, to));
-        let fault = world.is_up(peer).then_some(links);
-        by_fault.entry(fault).or_default().push(peer);
+        let links_if_up = world.is_up(peer).then_some(links);
+        by_fault.entry(links_if_up).or_default().push(peer);
     }
     if by_fault.is_empty() {
         return "there is no node left to ask".to_owned();
     }
-    join_with_and(by_fault.into_iter().map(|(fault, peers)| {
+    join_with_and(by_fault.into_iter().map(|(links_if_up, peers)| {
         let names = match peers.len() {
             count if count > MAX_LISTED => format!("{} and {} others", peers[0], count - 1),
             _ => join_with_and(&peers),
         };
-        match fault {
+        match links_if_up {
             None if peers.len() == 1 => format!("{names} is down"),
             None => format!("{names} are down"),
             Some([false, false]) => format!("it is cut off from {names}"),
@@ -87,8 +89,8 @@ pub(super) fn describe_unreachable(
     }))
 }
 
-/// Returns the slot at which the next reconfiguration will take effect, from when a replica proposes
-/// it until it does: `Reconfiguration B takes effect at slot 7; the log is at slot 3.`
+/// Says where the next reconfiguration will take effect, if one is proposed and not yet in effect:
+/// `Reconfiguration B takes effect at slot 7; the log is at slot 3.`
 pub fn pending_configuration_note(view: &ViewOptions, world: &World) -> Option<String> {
     let (context, replica) = (world.context(), world.most_advanced_replica());
     if let Some(&Configuration::Installed { first_slot, command }) =
@@ -120,13 +122,12 @@ pub fn outdated_leaders(world: &World) -> impl Iterator<Item = &Leader> {
         let higher = world.current_quorum(Phase::One).with_replies_where(is_higher);
         leader.active && higher.is_reached() && world.context().quorums_intersect()
     };
-    let running = world.leaders().iter().filter(|node| node.up);
-    running.map(|node| &*node.state).filter(is_outdated)
+    world.leaders().iter().filter(|node| node.up).map(|node| &*node.state).filter(is_outdated)
 }
 
-/// Explains why a leader collects votes for a slot that is already chosen, if `step` starts that.
+/// If `step` starts phase 2 for a slot that is already chosen, explains why the leader does that.
 pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
-    // The leader may then have the chosen command by luck.
+    // Once a bug has had an effect, the leader may be proposing the chosen command only by luck.
     if step.after.monitor.has_deviated() {
         return None;
     }
@@ -135,11 +136,10 @@ pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
         HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => Some(*pvalue),
         _ => None,
     });
-    // A decision that was sent may have been lost.
-    let is_decided = |it: &PValue| {
-        let mut replicas = step.after.world.replicas().iter();
-        replicas.any(|node| {
-            node.state.slot_out > it.slot || node.state.decisions.contains_key(&it.slot)
+    // This checks the replicas and not the history, because a decision may be sent and then lost.
+    let is_decided = |pvalue: &PValue| {
+        step.after.world.replicas().iter().any(|node| {
+            node.state.slot_out > pvalue.slot || node.state.decisions.contains_key(&pvalue.slot)
         })
     };
     let repeated = spawned.filter(|pvalue| history.is_reproposal(*pvalue));
@@ -154,22 +154,25 @@ pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
     Some(format!("{name} is chosen, but no replica knows that yet. {leader} proposes it again."))
 }
 
-/// Returns a remark if a running replica has missed a decision, has no timer running for it, and
-/// would hear of the next one.
+/// Returns a note if a running replica has missed a decision without knowing it, and only the next
+/// decision will show it the gap.
 pub fn lagging_replica_note(world: &World) -> Option<String> {
     if world.deliverable_messages().next().is_some() {
         return None;
     }
     let leader = world.current_leader()?.id;
-    let is_stranded = |id: ProcessId| {
-        let has_mail = world.network().all_copies().any(|held| held.to == id);
-        world.can_reach(leader, id) && !has_mail
+    let is_reachable_and_idle = |id: ProcessId| {
+        let has_incoming_message = world.network().all_copies().any(|envelope| envelope.to == id);
+        world.can_reach(leader, id) && !has_incoming_message
     };
     let end = world.most_advanced_replica().slot_out;
-    let running = world.replicas().iter().filter(|node| node.up);
-    let replicas = running.map(|node| &node.state);
-    let mut behind = replicas.filter(|it| it.slot_out < end && !it.awaits_decision());
-    let lagging = behind.find(|it| is_stranded(it.id.into()))?;
+    let lagging = world
+        .replicas()
+        .iter()
+        .filter(|node| node.up)
+        .map(|node| &node.state)
+        .filter(|replica| replica.slot_out < end && !replica.awaits_decision())
+        .find(|replica| is_reachable_and_idle(replica.id.into()))?;
     Some(format!(
         "{} has missed slot {}'s decision. Only a later command will reveal that.",
         lagging.id, lagging.slot_out

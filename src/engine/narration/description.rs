@@ -1,13 +1,14 @@
-//! The description of a step, which each role words for its own steps.
+//! The two texts that describe a step, its narration and its short summary, and the helpers that
+//! all roles use to write them.
 
 use super::ViewOptions;
 use super::phrases::{NARRATION_WIDTH, first_that_fits};
 use crate::engine::protocol::{CommandId, ProcessId, Slot};
 
-/// Maximum width of an event summary, in columns.
+/// Maximum width of a step's summary, in columns.
 pub const SUMMARY_WIDTH: usize = 32;
 
-/// Describes how a replica or a leader answers `learn`, given the decision that it has.
+/// Describes the reply to `learn`, which asks a replica or a leader for the decision of `slot`.
 pub(super) fn describe_reply_to_learn(
     view: &ViewOptions,
     id: ProcessId,
@@ -29,14 +30,14 @@ pub(super) fn describe_reply_to_learn(
 
 /// The texts for one step.
 pub(super) struct StepDescription {
-    /// Full sentences.
+    /// The narration, in full sentences.
     pub(super) text: String,
-    /// A line for the event list, without a period.
+    /// A line for the screen's list of events, without a period.
     pub(super) summary: String,
 }
 
 impl StepDescription {
-    /// Describes a step in which `process` runs no branch that has a sentence of its own.
+    /// Describes a step in which `process` receives a message and does nothing worth narrating.
     pub(super) fn for_ignored_message(process: impl Into<ProcessId>) -> Self {
         let process = process.into();
         Self {

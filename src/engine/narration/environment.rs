@@ -17,7 +17,7 @@ use crate::engine::sim::{
 };
 use crate::engine::wording::format_count;
 
-/// Describes a step whose label says all there is to say.
+/// Describes a step whose narration only names its action, as in `A0 crashes.`
 pub(super) fn describe_with_action_label(
     view: &ViewOptions,
     step: &Step,
@@ -57,8 +57,12 @@ pub(super) fn describe_partition(
         [larger, smaller] => {
             let cut_off = format!("{} cut off", machines_with_is_or_are(smaller));
             let in_full = format!("{cut_off} from {}", join_with_and(larger));
-            let is_split = partition_covers_cluster(&step.after.world, partition);
-            first_fitting_summary([in_full, if is_split { cut_off } else { listing }, unspecific])
+            let covers_cluster = partition_covers_cluster(&step.after.world, partition);
+            first_fitting_summary([
+                in_full,
+                if covers_cluster { cut_off } else { listing },
+                unspecific,
+            ])
         }
         _ => first_fitting_summary([listing, unspecific]),
     };
@@ -84,7 +88,8 @@ pub(super) fn describe_option_change(
     step: &Step,
     change: OptionChange,
 ) -> StepDescription {
-    // The panels list the steps of a page's set-up, which may hide a bug for the learner to find.
+    // A lesson may inject a bug for the student to find. That step still appears in the list of
+    // events, so its summary must not name the bug.
     if !view.shows_concept(HideableConcept::Rules) {
         return describe_with_action_label(view, step, "The rules change".to_owned());
     }
@@ -100,16 +105,21 @@ pub(super) fn describe_option_change(
     }
 }
 
-/// Returns `change` in a few words, such as `Duel starts` or `Inject bug amnesia`.
+/// Returns `change` in a few words, such as `Inject bug amnesia` or `Duel starts`. In a duel,
+/// preempted leaders retry at once.
 pub fn summarize_option_change(change: OptionChange) -> String {
-    let replaces = |on_preempted| {
+    let switches_away_from = |on_preempted| {
         let mut options = ProtocolOptions { on_preempted, ..ProtocolOptions::default() };
         change.apply_to(&mut options);
         options.on_preempted != on_preempted
     };
     match change {
-        OptionChange::Select(_) if replaces(OnPreempted::Wait) => "Duel starts".to_owned(),
-        OptionChange::Select(_) if replaces(OnPreempted::Rescout) => "Duel ends".to_owned(),
+        OptionChange::Select(_) if switches_away_from(OnPreempted::Wait) => {
+            "Duel starts".to_owned()
+        }
+        OptionChange::Select(_) if switches_away_from(OnPreempted::Rescout) => {
+            "Duel ends".to_owned()
+        }
         OptionChange::Bugs(SetChange::Add(bug)) => format!("Inject bug {bug}"),
         OptionChange::Bugs(SetChange::Remove(bug)) => format!("Remove bug {bug}"),
         OptionChange::Select(_) | OptionChange::Window(_) | OptionChange::Stable(_) => {
@@ -151,7 +161,7 @@ pub(super) fn describe_disk_wipe(
 
 /// Returns the clause that says how much of its durable state a restarted machine recovers.
 ///
-/// It is empty if the machine has no disk, or if the learner is meant to find out what is missing.
+/// It is empty if the machine has no disk, or if the student is meant to find out what is missing.
 fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> String {
     let context = step.after.world.context();
     let fields = machine.processes().flat_map(required_stable_fields);
@@ -200,12 +210,12 @@ pub(super) fn resets_diskless_replica(step: &Step) -> bool {
         return false;
     };
     let options = &step.after.world.context().options;
-    let mut fields = required_stable_fields(process).iter();
-    let is_diskless = !fields.any(|&field| options.survives_crash(field));
+    let is_diskless =
+        !required_stable_fields(process).iter().any(|&field| options.survives_crash(field));
     matches!(process, ProcessId::Replica(_)) && is_diskless && !options.garbage_collection
 }
 
-/// Says which timer has fired, and what it repairs.
+/// Says whose retransmission timer has fired, and what that process sends again.
 pub(super) fn describe_resend(
     view: &ViewOptions,
     step: &Step,
@@ -223,29 +233,30 @@ pub(super) fn describe_resend(
     }
     let count = format_count(sent.len(), "message", "messages");
     let summary = format!("{process} resends {count}");
-    let counted = format!("The timer at {process} fires. It resends {count} that got no reply.");
-    let Ok(message) = sent.iter().map(|it| &it.message).all_equal_value() else {
-        return StepDescription { text: counted, summary };
+    let with_count = format!("The timer at {process} fires. It resends {count} that got no reply.");
+    let Ok(message) = sent.iter().map(|envelope| &envelope.message).all_equal_value() else {
+        return StepDescription { text: with_count, summary };
     };
     let group = format_count(sent.len(), "node", "nodes");
-    let receivers = view.process_list(sent.iter().map(|it| it.to), &group);
+    let receivers = view.process_list(sent.iter().map(|envelope| envelope.to), &group);
     let label = view.message_notation(message);
     let text = first_fitting_narration([
         format!("The timer at {process} fires. It resends {label} to {receivers}."),
-        counted,
+        with_count,
     ]);
     StepDescription { text, summary }
 }
 
 /// Describes the timer of a replica, which repeats its proposals and asks for missing decisions.
 fn describe_catch_up(replica: ProcessId, sent: &[&Envelope]) -> StepDescription {
-    let slots: BTreeSet<Slot> = sent.iter().filter_map(|it| it.message.slot()).collect();
+    let slots: BTreeSet<Slot> =
+        sent.iter().filter_map(|envelope| envelope.message.slot()).collect();
     let missing = match slots.len() {
         1 => format!("slot {}", join_with_and(&slots)),
         2 => format!("slots {}", join_with_and(&slots)),
         count => format!("{count} slots"),
     };
-    let is_proposal = |it: &&Envelope| it.message.kind() == MessageKind::Propose;
+    let is_proposal = |envelope: &&Envelope| envelope.message.kind() == MessageKind::Propose;
     let text = if sent.iter().any(is_proposal) {
         format!("The timer at {replica} fires. It proposes again and asks about {missing}.")
     } else {

@@ -1,4 +1,4 @@
-//! Garbage collection in any role, as sentences and as pseudocode (section 4.2).
+//! Garbage collection in any role, as sentences and as pseudocode (section 4.2 of the paper).
 
 use super::ViewOptions;
 use super::description::{StepDescription, join_effect_and_cause};
@@ -9,8 +9,8 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Event, ProcessRef, Step};
 
-/// Replaces the `description` of a step that is all about garbage collection, and adds to that of
-/// a step in which it plays a part.
+/// Adds garbage collection to the `description` that a role gave of `step`. If the step is only
+/// about collection, such as the delivery of `collect`, the description is replaced.
 pub(super) fn revise_description(
     view: &ViewOptions,
     step: &Step,
@@ -24,10 +24,12 @@ pub(super) fn revise_description(
             Event::Executed { .. } | Event::Sent(_) | Event::Lost(_) => None,
         })
     };
-    if let Some(own) = branches().find_map(|(branch, id)| describe_branch(view, step, id, branch)) {
-        return own;
+    if let Some(replacement) =
+        branches().find_map(|(branch, id)| describe_branch(view, step, id, branch))
+    {
+        return replacement;
     }
-    // Otherwise a leader can only have heard of a collection in a `p1b`.
+    // The remaining case is a leader that learns of a higher `gc_slot` from a `p1b`.
     let collects = branches().find(|(branch, _)| *branch == CollectionBranch::LeaderCollects);
     let Some((_, ProcessId::Leader(id))) = collects else {
         return description;
@@ -36,7 +38,7 @@ pub(super) fn revise_description(
     description.with_sentence(&format!("It skips slots below {gc_slot}."))
 }
 
-/// Returns `None` for a branch that only follows another.
+/// Returns `None` for a branch of a handler that is never the main event of its step.
 fn describe_branch(
     view: &ViewOptions,
     step: &Step,
@@ -80,8 +82,12 @@ fn describe_progress(
     let slot_out = reported_slot_out(after, from);
     let notes = format!("{id} notes that {from} has reached slot {slot_out}");
     let text = if slot_out > gc_slot {
-        let replicas = step.after.world.cluster().replicas();
-        let behind = replicas.filter(|&replica| reported_slot_out(after, replica) < slot_out);
+        let behind = step
+            .after
+            .world
+            .cluster()
+            .replicas()
+            .filter(|&replica| reported_slot_out(after, replica) < slot_out);
         let behind = view.process_list(behind, "the others");
         format!("{notes}, and waits to hear from {behind}.")
     } else {
@@ -128,6 +134,7 @@ listing!(
     DISCARD_VOTE = header("after a vote in a slot below gc_slot: discard it"),
 );
 
+/// Records the lines of pseudocode that `branch` ran. `before` is the process before the step.
 pub(super) fn trace_branch(
     trace: &mut Trace<'_>,
     before: ProcessRef<'_>,

@@ -1,4 +1,12 @@
-//! The contents of the vote grid (ballots by acceptor) and of the log grid (slots by replica).
+//! The contents of two grids. The *log grid* has a row per replica and a column per slot. The *vote
+//! grid* is about one slot, and has a row per pvalue and a column per acceptor:
+//!
+//! ```text
+//! Slot 2: accepted by ───
+//!       A0 A1 A2
+//! 0.0 B ✓  ·  ·
+//! not chosen
+//! ```
 
 use std::collections::BTreeSet;
 
@@ -28,14 +36,14 @@ pub struct PValueVoteRow {
     pub label: String,
     /// Whether each acceptor has accepted it, indexed by acceptor.
     pub accepted_by: Vec<bool>,
-    /// Whether each acceptor is shown to have promised a higher ballot.
+    /// Whether each acceptor has promised a higher ballot. All `false` if the view hides promises.
     pub ruled_out_by: Vec<bool>,
     /// Whether a quorum has accepted it, and the view shows that.
     pub is_chosen: bool,
 }
 
 impl VoteGrid {
-    /// Returns the table for `slot`. The cost depends only on the number of ballots in that slot.
+    /// Returns the grid for `slot`. The cost depends only on the number of ballots in that slot.
     pub fn new(view: &ViewOptions, state: &State, slot: Slot) -> Self {
         let (world, history) = (&state.world, state.history());
         let acceptors: Vec<_> = world.cluster().acceptors().collect();
@@ -52,7 +60,8 @@ impl VoteGrid {
                 is_chosen: shows_chosen && history.is_pvalue_chosen(&pvalue),
             }
         };
-        let pvalues: BTreeSet<PValue> = history.votes_in_slot(slot).map(|(it, _)| *it).collect();
+        let pvalues: BTreeSet<PValue> =
+            history.votes_in_slot(slot).map(|(pvalue, _)| *pvalue).collect();
         let rows: Vec<_> = pvalues.into_iter().rev().map(row_of).collect();
         Self {
             slot,
@@ -70,14 +79,14 @@ pub struct LogGrid {
     pub slots: Vec<Slot>,
     /// The chosen commands of each column. There is more than one only if agreement is violated.
     pub chosen: Vec<Vec<CommandId>>,
-    /// The cell of each column, indexed by replica.
+    /// One row per replica, with one cell per slot.
     pub rows: Vec<Vec<LogCell>>,
 }
 
 /// The state of one slot at one replica.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogCell {
-    /// It has neither a proposal nor a decision.
+    /// The replica has neither a proposal nor a decision.
     Empty,
     /// It has proposed this command and knows no decision.
     Proposed(CommandId),
@@ -106,17 +115,12 @@ impl LogGrid {
     pub fn new(state: &State, first_slot: Slot, columns: usize) -> Self {
         let slots: Vec<Slot> = (first_slot.0..=u32::MAX).take(columns).map(Slot).collect();
         let chosen_in = |slot: &Slot| {
-            let chosen = state.history().chosen_commands_in_slot(*slot);
-            chosen.map(|(command, _)| command).collect()
+            state.history().chosen_commands_in_slot(*slot).map(|(command, _)| command).collect()
         };
-        let row_of = |replica| {
-            let cells = slots.iter().map(|slot| replica_log_cell(replica, *slot));
-            cells.collect()
-        };
-        let replicas = state.world.replicas().iter();
+        let row_of = |replica| slots.iter().map(|slot| replica_log_cell(replica, *slot)).collect();
         Self {
             chosen: slots.iter().map(chosen_in).collect(),
-            rows: replicas.map(|replica| row_of(&replica.state)).collect(),
+            rows: state.world.replicas().iter().map(|replica| row_of(&replica.state)).collect(),
             slots,
         }
     }
@@ -131,17 +135,20 @@ impl LogGrid {
         let end = next_proposals.chain(after_last_vote).max();
 
         let earlier_columns = u32::try_from(columns.saturating_sub(1)).unwrap_or(u32::MAX);
-        let following = Slot(end.unwrap_or(first_slot).0.saturating_sub(earlier_columns));
+        let start_to_show_end = Slot(end.unwrap_or(first_slot).0.saturating_sub(earlier_columns));
         let running = replicas.iter().filter(|replica| replica.up);
-        let start = running.map(|replica| replica.state.slot_out).fold(following, Slot::min);
+        let start =
+            running.map(|replica| replica.state.slot_out).fold(start_to_show_end, Slot::min);
         Self::new(state, start.max(first_slot), columns)
     }
 }
 
 fn replica_log_cell(replica: &Replica, slot: Slot) -> LogCell {
-    // Only a crash leaves `slot_out` at a decided slot.
-    let has_no_gap =
-        || (replica.slot_out.0..slot.0).all(|it| replica.decisions.contains_key(&Slot(it)));
+    // A replica performs a decision as soon as no gap precedes it. If a decision without a gap is
+    // not yet performed, a crash must have reset `slot_out`.
+    let has_no_gap = || {
+        (replica.slot_out.0..slot.0).all(|earlier| replica.decisions.contains_key(&Slot(earlier)))
+    };
     match (replica.decisions.get(&slot), replica.proposals.get(&slot)) {
         (Some(command), _) if slot < replica.slot_out => LogCell::Performed(*command),
         (Some(command), _) if has_no_gap() => LogCell::Repeated(*command),

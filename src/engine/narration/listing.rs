@@ -1,4 +1,5 @@
-//! The structure of a pseudocode listing, and the trace of the lines that a step runs.
+//! The building blocks of the pseudocode. A *listing* is the code of one role or timer. A *trace*
+//! records which lines a step ran, and with which values.
 
 use std::cmp::Ordering;
 use std::{fmt, ptr};
@@ -12,7 +13,7 @@ use crate::engine::wording::comma_separated;
 /// The pseudocode of one role or timer.
 #[derive(Debug)]
 pub struct Listing {
-    /// Heading on the pseudocode page. A listing without one is left off that page.
+    /// The heading on the page with all the pseudocode, which omits listings without a title.
     pub title: Option<&'static str>,
     /// The lines, indented by two spaces per level.
     pub lines: &'static [&'static CodeLine],
@@ -105,8 +106,8 @@ pub(super) enum BallotOperator {
 
 /// The lines executed in one step.
 ///
-/// A condition is shown as the listing states it, with the values that the process really had and
-/// received, so a bug that bypasses it appears as a `no` whose body ran.
+/// Each condition is evaluated as the listing states it, on the process's real values. If a bug
+/// bypasses a condition, the trace therefore shows a false condition whose body ran.
 #[derive(Clone)]
 pub(super) struct Trace<'a> {
     pub(super) view: &'a ViewOptions,
@@ -120,26 +121,27 @@ impl<'a> Trace<'a> {
         Self { view, step, context: step.before.world.context(), executions: Vec::new() }
     }
 
-    /// Returns the `b'` of the `p1b` or `p2b` that the step delivers.
+    /// Returns the acceptor's ballot in the delivered `p1b` or `p2b`, which the listings call `b'`.
     pub(super) fn reply_ballot(&self) -> Option<Ballot> {
-        self.step.delivered_reply()?.1
+        let (_, ballot) = self.step.delivered_reply()?;
+        ballot
     }
 
-    /// Marks each line on which this trace differs from `correct`, that of the same step without
-    /// bugs, so that a bug shows even where it breaks no condition.
+    /// Annotates each line on which this trace differs from `correct`, the trace of the same step
+    /// without bugs. A bug then shows even if it bypasses no condition.
     pub(super) fn compare_with(&mut self, correct: &Trace<'_>) {
-        let mut remarks = Vec::new();
+        let mut notes = Vec::new();
         for (line, annotation) in &correct.executions {
             if self.first_execution_index(line).is_none() {
-                remarks.push((*line, "the bug skips this line".to_owned()));
+                notes.push((*line, "the bug skips this line".to_owned()));
             } else if let Some(annotation) = annotation
                 && !self.distinct_annotations(line).contains(annotation)
             {
-                remarks.push((*line, format!("without the bug, {annotation}")));
+                notes.push((*line, format!("without the bug, {annotation}")));
             }
         }
-        for (line, remark) in remarks {
-            self.record_with_values(line, remark);
+        for (line, note) in notes {
+            self.record_with_values(line, note);
         }
     }
 
@@ -150,8 +152,7 @@ impl<'a> Trace<'a> {
 
     /// Records `line` with the `values` that it used.
     pub(super) fn record_with_values(&mut self, line: &'static CodeLine, values: String) {
-        let holds = None;
-        let annotation = ValueAnnotation { values, holds };
+        let annotation = ValueAnnotation { values, holds: None };
         self.executions.push((line, Some(annotation)));
     }
 
@@ -162,8 +163,7 @@ impl<'a> Trace<'a> {
         holds: bool,
         values: String,
     ) {
-        let holds = Some(holds);
-        let annotation = ValueAnnotation { values, holds };
+        let annotation = ValueAnnotation { values, holds: Some(holds) };
         self.executions.push((line, Some(annotation)));
     }
 
@@ -172,11 +172,11 @@ impl<'a> Trace<'a> {
         &mut self,
         line: &'static CodeLine,
         left: impl Into<Option<Ballot>>,
-        relation: BallotOperator,
+        operator: BallotOperator,
         right: impl Into<Option<Ballot>>,
     ) {
         let (left, right) = (left.into(), right.into());
-        let holds = match relation {
+        let holds = match operator {
             BallotOperator::Equal => left == right,
             BallotOperator::Greater => left > right,
             BallotOperator::AtLeast => left >= right,
@@ -212,8 +212,7 @@ impl<'a> Trace<'a> {
 
     /// Returns how many lines ran before `line` first did, or `None` if it never did.
     pub(super) fn first_execution_index(&self, line: &CodeLine) -> Option<usize> {
-        let mut executions = self.executions.iter();
-        executions.position(|&(executed, _)| ptr::eq(executed, line))
+        self.executions.iter().position(|&(executed, _)| ptr::eq(executed, line))
     }
 
     pub(super) fn distinct_annotations(&self, line: &CodeLine) -> Vec<ValueAnnotation> {

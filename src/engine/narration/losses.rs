@@ -1,4 +1,7 @@
-//! Remarks about the messages that crashes and partitions lose.
+//! Notes that tell the user which messages a crash or a partition has lost.
+//!
+//! A message is lost if it is sent to a crashed machine or over a cut link. A message that was
+//! already in flight is only held until the restart or the heal.
 
 use itertools::Itertools;
 
@@ -6,8 +9,8 @@ use super::phrases::join_with_and;
 use crate::engine::sim::{ActionClass, Envelope, Machine, Step};
 use crate::engine::wording::format_count;
 
-/// Returns what a restarted machine has missed, what a healed partition has lost or, at the first
-/// loss of a run, how a lost message differs from a held one.
+/// Returns a note if the last step restarts a machine that missed messages, heals a partition that
+/// lost some, or is the first step of the run to lose one.
 ///
 /// `steps` is the run so far, newest step first.
 pub fn loss_note<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String> {
@@ -39,8 +42,7 @@ fn first_loss<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> O
     } else {
         (format!("{to} is down, so this {kind} is lost."), "its restart")
     };
-    let mut in_flight = world.network().all_copies();
-    if in_flight.any(|it| it.to == *to && world.is_held(it)) {
+    if world.network().all_copies().any(|envelope| envelope.to == *to && world.is_held(envelope)) {
         return Some(format!("{loss} Older messages wait for {repair}."));
     }
     Some(loss)
@@ -52,7 +54,8 @@ fn missed_while_down<'a>(
 ) -> Option<String> {
     let outage = earlier.take_while(|step| !step.after.world.is_machine_up(machine));
     let lost = outage.flat_map(Step::lost_messages);
-    let kinds = lost.filter(|it| machine.hosts(it.to)).map(|it| it.message.kind());
+    let kinds =
+        lost.filter(|envelope| machine.hosts(envelope.to)).map(|envelope| envelope.message.kind());
     let counts = kinds.sorted().dedup_with_count().collect_vec();
     let missed = match counts[..] {
         [] => return None,
@@ -71,7 +74,8 @@ fn missed_while_down<'a>(
 fn lost_in_partition<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option<String> {
     let partitioned = earlier.take_while(|step| step.after.world.partition().is_some());
     let lost_on_cut_links = |step: &Step| {
-        let is_cut = |it: &&Envelope| !step.after.world.are_connected(it.from, it.to);
+        let is_cut =
+            |envelope: &&Envelope| !step.after.world.are_connected(envelope.from, envelope.to);
         step.lost_messages().filter(is_cut).count()
     };
     let lost = match partitioned.map(lost_on_cut_links).sum() {

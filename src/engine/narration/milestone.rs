@@ -1,4 +1,5 @@
-//! Milestones: the steps of a run that a class must not miss.
+//! A *milestone* is a step that stands out from the routine deliveries of a run, such as an
+//! election result or a decision.
 
 use super::ViewOptions;
 use crate::engine::protocol::{
@@ -6,15 +7,14 @@ use crate::engine::protocol::{
 };
 use crate::engine::sim::{Action, Envelope, Step};
 
-/// A timeout, a retransmission, an election result, a rejection, a decision, a new configuration or
-/// a violation.
+/// What makes a step a milestone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Milestone {
     /// An invariant became violated.
     Violation,
     /// This leader gave up on the others, and started an election.
     Timeout(LeaderId),
-    /// This process repeated its unanswered messages, or asked for the decisions that it had missed.
+    /// This process resent messages that got no reply, or asked for decisions that it had missed.
     Retransmission(ProcessId),
     /// The leader of this ballot became active.
     Elected(Ballot),
@@ -76,7 +76,7 @@ impl Milestone {
         if after.active && !before.active {
             return Some(Self::Elected(after.ballot_num));
         }
-        // A leader that retries at once has a new ballot instead of a rival.
+        // A leader that retries at once has no `preempted_by`, but its ballot has changed.
         let has_given_up = after.preempted_by.is_some() || after.ballot_num != before.ballot_num;
         (before.preempted_by.is_none() && has_given_up)
             .then_some(Self::Preempted(before.ballot_num))
@@ -97,15 +97,17 @@ impl Milestone {
         };
         let requested = sent.message.request_ballot()?;
         let leader = &step.before.world.leader(requested.leader)?.state;
-        let is_news = leader.ballot_num == requested && leader.is_active_or_campaigning();
-        (is_news && sent.message.is_rejection()).then_some(Self::Rejection(acceptor, requested))
+        let is_still_in_ballot =
+            leader.ballot_num == requested && leader.is_active_or_campaigning();
+        (is_still_in_ballot && sent.message.is_rejection())
+            .then_some(Self::Rejection(acceptor, requested))
     }
 
     fn first_decision(step: &Step, sent: &Envelope) -> Option<Self> {
         let Message::Decision { slot, command } = sent.message else {
             return None;
         };
-        let mut earlier = step.before.history().decided_commands_in_slot(slot);
-        earlier.next().is_none().then_some(Self::Decision(slot, command))
+        let is_first = step.before.history().decided_commands_in_slot(slot).next().is_none();
+        is_first.then_some(Self::Decision(slot, command))
     }
 }

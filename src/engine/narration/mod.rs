@@ -1,9 +1,14 @@
-//! Text and tables that describe a run: narration, message labels, status lines, the log grid, the
-//! vote table and the pseudocode.
+//! Describes a run in text: the narration, the contents of each process's box, the log and vote
+//! grids, and the pseudocode.
+//!
+//! - A step's *narration* says what happened: `A0 accepts ⟨0.0, 1, A⟩.`
+//! - Its *summary* is a few words for the list of events: `L0 decides A for slot 1`.
+//! - A *note* adds background, such as the messages that a machine missed while it was down.
+//! - *Wordings* are versions of one text, longest first. The screen uses the first that fits.
 //!
 //! Everything here is a pure function of a [`State`](crate::engine::sim::State) or a
 //! [`Step`](crate::engine::sim::Step) and the [`ViewOptions`]; nothing is drawn. All text uses the
-//! slides' notation.
+//! notation of the lecture slides.
 
 mod actions;
 mod box_contents;

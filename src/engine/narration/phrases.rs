@@ -46,7 +46,7 @@ pub fn first_that_fits(width: usize, candidates: impl IntoIterator<Item = String
     text
 }
 
-/// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as on the slides.
+/// Formats an acceptor's `ballot_num`. The initial value, ⊥, is written `0`, as in the lecture.
 pub(super) fn format_ballot_num(ballot: Option<Ballot>) -> String {
     BallotNum(ballot).to_string()
 }
@@ -110,14 +110,14 @@ impl ViewOptions {
         let mut items = if accepted.len() > room {
             vec![format_count(accepted.len(), "pvalue", "pvalues")]
         } else {
-            accepted.iter().map(|&it| self.pvalue_notation(it)).collect()
+            accepted.iter().map(|&pvalue| self.pvalue_notation(pvalue)).collect()
         };
         items.extend(collected);
         (!items.is_empty()).then(|| join_with_and(items))
     }
 
-    /// Returns ever shorter wordings of `proposals`: `A for slot 1 and B for slot 2`, then
-    /// `⟨1, A⟩ and ⟨2, B⟩`, then `2 commands up to slot 2`. A single proposal has only the first.
+    /// Returns versions of `proposals` from longest to shortest: `A for slot 1 and B for slot 2`,
+    /// `⟨1, A⟩ and ⟨2, B⟩`, and `2 commands up to slot 2`. A single proposal has only the first.
     pub(super) fn proposal_wordings(
         &self,
         proposals: &[(Slot, CommandId)],
@@ -157,16 +157,16 @@ impl ViewOptions {
         self.process_list(acceptors, &count)
     }
 
-    /// Returns the visible `processes` by name, or `group` if there are none or too many.
+    /// Returns the visible `processes` by name, or `fallback` if there are none or too many.
     pub(super) fn process_list<P: Into<ProcessId>>(
         &self,
         processes: impl IntoIterator<Item = P>,
-        group: &str,
+        fallback: &str,
     ) -> String {
         let mut processes: Vec<ProcessId> = processes.into_iter().map(Into::into).collect();
         processes.retain(|process| self.shows_process(*process));
         if processes.is_empty() || processes.len() > MAX_LISTED {
-            return group.to_owned();
+            return fallback.to_owned();
         }
         join_with_and(processes)
     }

@@ -1,4 +1,5 @@
-//! The verdict on progress in words: its label, its cause, and the repair that it calls for.
+//! Puts the verdict on [`Progress`] into words: whether the cluster can still decide commands, what
+//! blocks it, and what the user can do about that.
 
 use std::time::Duration;
 
@@ -33,7 +34,7 @@ fn summarize_blocker(world: &World, blocker: &Blocker) -> String {
         Blocker::Loss(percent) => format!("{percent}% of messages are lost"),
         Blocker::NoLeader => "no leader is up".to_owned(),
         Blocker::NoQuorum(_, phase, quorum) => {
-            let running = quorum.with_replies_where(|it| world.is_up(it.into()));
+            let running = quorum.with_replies_where(|acceptor| world.is_up(acceptor.into()));
             let is_current = quorum.members() == world.current_acceptors();
             let acceptors = if is_current { "acceptors" } else { "new acceptors" };
             match (phase, running.replies().count(), quorum.members().count()) {
@@ -140,7 +141,8 @@ fn verb_and_object(repair: &Action) -> Option<(&'static str, String)> {
 
 /// Explains why a run without a clock has no next step, or returns `None` if its work is done.
 ///
-/// The verdict speaks for the cluster. Only if that can decide does a single process's wait count.
+/// A fault that blocks the whole cluster comes first. Without one, this says what a single process
+/// is waiting for.
 pub fn untimed_stall_reason(state: &State) -> Option<String> {
     let world = &state.world;
     Some(match Progress::of(state, None).fault() {
@@ -149,7 +151,7 @@ pub fn untimed_stall_reason(state: &State) -> Option<String> {
     })
 }
 
-/// Returns the reason why a timed run completes no commands at `now`, lasting or not.
+/// Explains why a run with a clock completes no commands at `now`, even if the stall is temporary.
 pub fn timed_stall_reason(state: &State, clock: &Clock, now: Duration) -> Option<String> {
     let world = &state.world;
     if !clock.is_stalled(now) {

@@ -1,4 +1,4 @@
-//! Help text for the protocol's messages and stable fields.
+//! Help text for the protocol's messages, and for the fields that can be kept on stable storage.
 
 use crate::engine::protocol::{MessageKind, StableField};
 

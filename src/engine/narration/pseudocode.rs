@@ -103,7 +103,7 @@ static LEADER_TIMER: Listing = Listing {
     ],
 };
 
-/// An acceptor that never saw the p1a rejects every p2a.
+/// The recovery for an acceptor that missed the p1a, and would otherwise reject every p2a.
 static MISSED_P1A: Listing = Listing {
     title: Some("Recovery from a missed p1a (not in the paper)"),
     lines: &[
@@ -123,7 +123,7 @@ static ELECTION_TIMEOUT: Listing = Listing {
     ],
 };
 
-/// A loop over slots is annotated for this many iterations. An election may have thousands.
+/// A loop over slots is annotated for this many iterations. An election may cover thousands.
 const MAX_ITERATIONS: usize = 8;
 
 /// A line of a handler that runs in a step.
@@ -161,13 +161,13 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     lines
 }
 
-/// Like [`executed_lines`], but with the lines that each handler skipped, and with the step's
-/// message beside the first line.
+/// Like [`executed_lines`], but includes the lines that each handler skipped, and annotates the
+/// first line with the delivered message.
 pub fn executed_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    with_message(view, step, whole_handlers(view, step))
+    annotate_with_message(view, step, whole_handlers(view, step))
 }
 
-/// Returns the first handler that `step` is going to run, without anything that tells how it turns out.
+/// Returns the first handler that `step` is going to run, without revealing which lines will run.
 pub fn upcoming_handler(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let lines = whole_handlers(view, step);
     let first = lines.chunk_by(|_, next| !next.is_header).next();
@@ -176,10 +176,10 @@ pub fn upcoming_handler(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
         annotations: Vec::new(),
         ..*line
     });
-    with_message(view, step, pending.collect())
+    annotate_with_message(view, step, pending.collect())
 }
 
-fn with_message(
+fn annotate_with_message(
     view: &ViewOptions,
     step: &Step,
     mut lines: Vec<ExecutedLine>,
@@ -193,11 +193,13 @@ fn with_message(
     lines
 }
 
+/// Returns every line of the handlers that `step` entered, including the lines that it skipped.
 fn whole_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let context = step.before.world.context();
     let actual = trace_step(view, step);
     let mut trace = actual.clone();
-    // The replay also repairs unsafe quorums, and no bug is to blame for what that changes.
+    // `replay_without_bugs` also repairs quorums that don't intersect. The differences that this
+    // causes must not be annotated as the work of a bug.
     let can_blame_bug = context.quorums_intersect() && !view.hides_bug(context);
     let correct = step.replay_without_bugs().filter(|_| can_blame_bug);
     if let Some(correct) = &correct {
@@ -211,13 +213,13 @@ fn whole_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
         .flat_map(|listing| listing.lines.chunk_by(|_, next| !next.is_header))
         .filter(|handler| handler.iter().any(|line| first_execution(line).is_some()));
     let handler_lines = handlers.flatten().map(|line| {
-        let has_body = line.text(&context.options).contains(": ");
+        let has_inline_body = line.text(&context.options).contains(": ");
         let outcomes = actual.distinct_annotations(line).into_iter().map(|values| values.holds);
         let is_false = outcomes.dedup().eq([Some(false)]);
         let status = match actual.first_execution_index(line) {
             None => LineStatus::Skipped,
             // A bug may run the body although the condition is false.
-            Some(_) if has_body && is_false && correct.is_none() => LineStatus::OnlyTested,
+            Some(_) if has_inline_body && is_false && correct.is_none() => LineStatus::OnlyTested,
             Some(_) => LineStatus::Ran,
         };
         (line, status)

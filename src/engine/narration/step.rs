@@ -1,8 +1,8 @@
 //! Narration of steps, in the present tense.
 //!
-//! Each role's module turns a step into a [`StepDescription`], which holds its narration and its
-//! event summary. Node names, ballots and commands are always separate words, so that the screen
-//! can color them, and no sentence begins with the article "A".
+//! Each role's module turns a step into a [`StepDescription`], which holds its narration and a
+//! short summary. Node names, ballots and commands are always separate words, so that the screen
+//! can color them. No sentence begins with the article "A", which is also a command's name.
 
 use super::actions::action_label;
 use super::description::{SUMMARY_WIDTH, StepDescription};
@@ -13,11 +13,11 @@ use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, NotEnabled, State, Step};
 use crate::engine::wording::truncate;
 
-/// Returns what happens in `step`, most important fact first, for the "Last" line.
+/// Returns what happens in `step`, most important fact first.
 ///
-/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The exception is the first
-/// step that an injected bug changes: there it goes on to say what correct Paxos would have done,
-/// unless the view hides [`HideableConcept::Rules`].
+/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The
+/// exception is the first step that an injected bug changes: there it goes on to say what correct
+/// Paxos would have done, unless the view hides [`HideableConcept::Rules`].
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
     let actual = describe_step(view, step).text;
     if !view.shows_concept(HideableConcept::Rules)
@@ -60,7 +60,6 @@ pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Acti
     if let Action::StartElection(leader) = action
         && state.world.leader(*leader).is_none()
     {
-        // A lesson adds a leader to the cluster when it is first told to run.
         return format!("{leader} joins and starts an election.");
     }
     match state.step(action.clone()) {
@@ -76,11 +75,11 @@ pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Acti
 }
 
 fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
-    let description = describe_action(view, step);
+    let description = describe_without_collection(view, step);
     garbage_collection::revise_description(view, step, description)
 }
 
-fn describe_action(view: &ViewOptions, step: &Step) -> StepDescription {
+fn describe_without_collection(view: &ViewOptions, step: &Step) -> StepDescription {
     match &step.action {
         Action::Submit(id, _) | Action::Resubmit(id, _) => {
             client::describe_client_step(view, step, *id)

@@ -1,4 +1,5 @@
-//! Display settings for a run: what is visible.
+//! A *view* says which processes, fields, messages and concepts of a run are displayed and
+//! narrated. The sandbox uses the default view, and a lesson's page lists only what it needs.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -11,14 +12,15 @@ use crate::engine::sim::{
     Action, Detail, Envelope, Machine, Notation, ParseNameError, ProcessField,
 };
 
-/// Display settings for a run. The default shows everything.
+/// What is visible of a run. The default shows all but a few items that only lessons use.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ViewOptions {
     /// The concepts and fields that are displayed.
     pub visible: BTreeSet<ViewItem>,
     /// Kinds of message that are not displayed.
     pub hidden_messages: BTreeSet<MessageKind>,
-    /// Whether the names of commands are [marked](Notation::COMMAND_MARKS), so that they can be colored.
+    /// Whether commands' names are wrapped in invisible [marks](Notation::COMMAND_MARKS), by which
+    /// the screen finds and colors them.
     pub marks_commands: bool,
 }
 
@@ -43,7 +45,7 @@ impl ViewOptions {
         }
     }
 
-    /// Returns this view for text that will be colored.
+    /// Returns this view with [`Self::marks_commands`] set, for text that will be colored.
     #[must_use]
     pub fn marking_commands(&self) -> Self {
         Self { marks_commands: true, ..self.clone() }
@@ -71,9 +73,9 @@ impl ViewOptions {
             || ProcessGroup::of_process(process).is_some_and(for_group)
     }
 
-    /// Returns `true` if `field` has a line in the box of `process`, space permitting.
+    /// Returns `true` if `field` gets a line in the box that shows `process`, space permitting.
     pub fn shows_in_box(&self, process: ProcessId, field: ProcessField) -> bool {
-        // Scouts and commanders appear as status lines.
+        // Scouts and commanders appear as a count of their replies instead.
         if matches!(field, ProcessField::Scouts | ProcessField::Commanders) {
             return false;
         }
@@ -89,8 +91,7 @@ impl ViewOptions {
         let Some(group) = ProcessGroup::of_process(process) else {
             return self.shows_concept(HideableConcept::Clients);
         };
-        let mut fields = group.fields().iter();
-        fields.any(|field| self.shows_field(process, *field))
+        group.fields().iter().any(|field| self.shows_field(process, *field))
     }
 
     /// Returns `true` if any process on `machine` is displayed.
@@ -104,8 +105,8 @@ impl ViewOptions {
             && (self.shows_process(envelope.from) || self.shows_process(envelope.to))
     }
 
-    /// Returns `true` if a bug is enabled that the learner is meant to find. The narration must not
-    /// give it away, not even by leaving out a claim that it makes under other bugs.
+    /// Returns `true` if a bug is enabled that the student is meant to find. The narration must
+    /// then make the same claims under every bug, since an omitted claim would give the bug away.
     pub fn hides_bug(&self, context: &ProtocolContext) -> bool {
         !self.shows_concept(HideableConcept::Rules) && !context.is_correct_paxos()
     }
@@ -121,8 +122,11 @@ impl ViewOptions {
             Invariant::AcceptsOnlyPromised,
             Invariant::BallotsUsedOnce,
         ];
-        let mut violated = options.bugs.iter().flat_map(|it| it.violated_invariants());
-        let has_bug = violated.any(|invariant| relied_on.contains(invariant));
+        let has_bug = options
+            .bugs
+            .iter()
+            .flat_map(|bug| bug.violated_invariants())
+            .any(|invariant| relied_on.contains(invariant));
         let has_disk = options.survives_crash(StableField::AcceptorBallotNum)
             && options.survives_crash(StableField::AcceptorAccepted);
         has_disk && !has_bug
@@ -146,30 +150,30 @@ impl ViewOptions {
         }
     }
 
-    /// If `process` is displayed without `field`, makes that visible in its whole role.
+    /// If `process` is displayed without `field`, shows that field for its whole group.
     pub fn reveal_field(&mut self, process: ProcessId, field: ProcessField) {
         let is_missing = self.shows_process(process) && !self.shows_field(process, field);
-        if is_missing && let Some(role) = ProcessGroup::of_process(process) {
-            self.share_fields_within(role);
-            self.visible.insert(ViewItem::GroupField(role, field));
+        if is_missing && let Some(group) = ProcessGroup::of_process(process) {
+            self.share_fields_within(group);
+            self.visible.insert(ViewItem::GroupField(group, field));
         }
     }
 
-    /// If `process` is hidden, gives its whole role the fields that any of its peers shows.
+    /// If `process` is hidden, shows its whole group with every field that any member shows.
     pub fn reveal_like_peers(&mut self, process: ProcessId) {
         if !self.shows_process(process)
-            && let Some(role) = ProcessGroup::of_process(process)
+            && let Some(group) = ProcessGroup::of_process(process)
         {
-            self.share_fields_within(role);
+            self.share_fields_within(group);
         }
     }
 
-    fn share_fields_within(&mut self, role: ProcessGroup) {
+    fn share_fields_within(&mut self, group: ProcessGroup) {
         for item in self.visible.clone() {
             if let ViewItem::Field(peer, field) = item
-                && ProcessGroup::of_process(peer) == Some(role)
+                && ProcessGroup::of_process(peer) == Some(group)
             {
-                self.visible.insert(ViewItem::GroupField(role, field));
+                self.visible.insert(ViewItem::GroupField(group, field));
             }
         }
     }
@@ -199,14 +203,14 @@ pub enum HideableConcept {
     Chosen,
     /// The status line of each process.
     Status,
-    /// The protocol rules that are turned off.
+    /// Which rules of the protocol are turned off, for example by an injected bug.
     Rules,
     /// The clients.
     Clients,
-    /// Whatever else the sandbox adds to the slides: further state, the tags on stable fields,
-    /// remarks on the cluster, and violations of invariants other than agreement.
+    /// What the sandbox shows beyond the lecture slides: further state, which fields are on disk,
+    /// notes on the cluster, and violations of invariants other than agreement.
     Details,
-    /// Marks in the vote grid for the votes that a promise rules out. The sandbox has none.
+    /// In the grid of votes, the votes that a promise has ruled out. Hidden by default.
     Promises,
 }
 
@@ -216,7 +220,7 @@ impl HideableConcept {
         [Self::Chosen, Self::Status, Self::Rules, Self::Clients, Self::Details];
 }
 
-/// A role whose processes are drawn as boxes.
+/// All processes of one role. Clients have no group, because none of their fields is displayed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum ProcessGroup {
@@ -256,8 +260,7 @@ impl ProcessGroup {
 
     /// Returns one item for each field of this group.
     pub(crate) fn field_view_items(self) -> impl Iterator<Item = ViewItem> {
-        let fields = self.fields().iter();
-        fields.map(move |field| ViewItem::GroupField(self, *field))
+        self.fields().iter().map(move |field| ViewItem::GroupField(self, *field))
     }
 }
 
@@ -283,8 +286,7 @@ impl ViewItem {
     /// Returns every item that exists in `cluster`.
     pub(crate) fn all_in_cluster(cluster: Cluster) -> impl Iterator<Item = Self> {
         let per_process = cluster.processes().flat_map(Self::fields_of_process);
-        let general = Self::default_view_items().chain(Self::OPTIONAL);
-        general.chain(per_process)
+        Self::default_view_items().chain(Self::OPTIONAL).chain(per_process)
     }
 
     /// Returns one item for each field of `process`.

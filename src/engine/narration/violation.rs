@@ -1,4 +1,4 @@
-//! Reports of invariant violations, for the header and for the narration.
+//! Invariant violations in words: a short verdict for the top of the screen, and a full sentence.
 
 use super::phrases::{format_ballot_num, join_with_and};
 use super::view_options::ViewOptions;
@@ -15,7 +15,8 @@ pub enum SafetyStatus {
     Holds,
     /// A slot has two commands.
     AgreementViolated(CommandConflict),
-    /// Another invariant is violated in this state or by the last step. This one was the first.
+    /// Agreement holds, but another invariant is violated now. The field is the invariant that the
+    /// run violated first.
     InvariantViolated(Invariant),
     /// All invariants hold now, but this one was violated.
     ViolatedEarlier(Invariant),
@@ -29,13 +30,14 @@ impl SafetyStatus {
             Violation::Conflict(conflict) => Some(*conflict),
             _ => None,
         });
-        // Two chosen commands are the cause, and replicas that disagree are the effect.
-        let is_effect =
+        // If two commands are chosen, that is reported, since it is why the replicas disagree.
+        let is_between_replicas =
             |conflict: &CommandConflict| matches!(conflict.kind, ConflictKind::Learned(_));
-        if let Some(conflict) = conflicts.min_by_key(is_effect) {
+        if let Some(conflict) = conflicts.min_by_key(is_between_replicas) {
             return Self::AgreementViolated(conflict);
         }
-        // Later violations follow from the first, and may begin on a harmless step.
+        // The first violation is reported. Later ones follow from it, and may first appear in a
+        // step that did nothing wrong.
         match state.monitor.first_violated_invariant() {
             None => Self::Holds,
             Some(first) if violations.is_empty() => Self::ViolatedEarlier(first),
@@ -43,7 +45,7 @@ impl SafetyStatus {
         }
     }
 
-    /// Returns the verdict as one line, for the header.
+    /// Returns the verdict as one line, for the screen's header.
     pub fn label(self, view: &ViewOptions) -> String {
         match self {
             Self::Holds => "safe".to_owned(),
@@ -99,11 +101,11 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             let [from, to] = [from, to].map(format_ballot_num);
             format!("The ballot_num of {acceptor} has dropped from {from} to {to}.")
         }
-        Violation::VoteInOtherBallot { acceptor, vote, ballot_num: own } => {
+        Violation::VoteInOtherBallot { acceptor, vote, ballot_num } => {
             format!(
                 "{acceptor} has accepted {} although its ballot_num is {}.",
                 triple(vote),
-                format_ballot_num(own)
+                format_ballot_num(ballot_num)
             )
         }
         Violation::LostVote { acceptor, vote } => {
@@ -144,10 +146,10 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
         Violation::DecidedButNotRequested { slot, command } => {
             format!("{} is decided for slot {slot}, but no client requested it.", name(command))
         }
-        Violation::BrokenPromise { acceptor, promised, ballot_num: own } => {
-            let [promised, own] = [promised, own].map(format_ballot_num);
+        Violation::BrokenPromise { acceptor, promised, ballot_num } => {
+            let [promised, ballot_num] = [promised, ballot_num].map(format_ballot_num);
             format!(
-                "{acceptor} has sent a p1b for ballot {promised}, but its ballot_num is now {own}."
+                "{acceptor} has sent a p1b for ballot {promised}, but its ballot_num is now {ballot_num}."
             )
         }
         Violation::InventedReport { acceptor, pvalue } => {
