@@ -20,8 +20,8 @@ mod rows;
 mod run_tree;
 mod scenario;
 mod suggested_action;
+mod templates;
 mod timetable;
-mod twins;
 
 pub use annotations::BranchInfo;
 pub use bug_free_replay::BugFreeReplayPlan;

@@ -19,7 +19,7 @@ use itertools::{Itertools, iproduct};
 
 use super::plan::Plan;
 use super::run_tree::RunTree;
-use super::twins::Twins;
+use super::templates::Twins;
 use crate::engine::protocol::{
     AcceptorId, Ballot, Cluster, CommandName, Message, MessageKind, PhaseRequest, ProcessId,
     Quorum, Slot,
