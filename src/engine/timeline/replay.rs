@@ -1,14 +1,17 @@
-//! Replays a run in another cluster, or with other quorum sizes.
+//! Replays a run in another cluster or with other quorum sizes, for questions such as "what if
+//! there were five acceptors?"
 //!
 //! The same actions happen in the same order, except for those of processes that no longer exist.
 //! Two kinds of step are added:
 //!
-//! - An added process shares the fate of its [twin](Twins). It is on the same side of a partition,
-//!   and its messages are delivered or dropped together with the twin's.
-//! - A leader that had a quorum gets one before the run goes on: from replies that would have come
-//!   later anyway, or else from the new acceptors. If it can't, the replay stops there.
+//! - An added process imitates an old one, its [template](Templates). Its messages are delivered or
+//!   dropped together with the template's, and it joins the template's side of a partition.
+//! - Where a leader reached a quorum in the original, it may need more replies in the replay.
+//!   Before the next step, it gets replies from the added acceptors, or replies that the original
+//!   delivers later. If there aren't enough, the replay stops early.
 //!
-//! Nothing follows the last step, so its quorum may fall short. That is what the user asked about.
+//! If the original's current step is what completed the quorum, those extra replies are only
+//! planned, so the user sees that the leader would still be waiting.
 
 use std::cmp::max_by_key;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,7 +22,7 @@ use itertools::{Itertools, iproduct};
 
 use super::plan::Plan;
 use super::run_tree::RunTree;
-use super::templates::Twins;
+use super::templates::Templates;
 use crate::engine::protocol::{
     AcceptorId, Ballot, Cluster, CommandName, Message, MessageKind, PhaseRequest, ProcessId,
     Quorum, Slot,
@@ -31,24 +34,29 @@ use crate::engine::sim::{Action, Envelope, Setup, SetupError, Step, World};
 pub struct Replay {
     /// The new run, at the step that corresponds to the current one of the original.
     pub run: RunTree,
-    /// The steps that make up for the `shortfall`, and then those that the original has ahead.
+    /// The steps that complete `missing_quorum`, followed by the original's steps after its current
+    /// step.
     pub plan: Plan,
-    /// For each step of the original that was repeated or left out, the number of steps that come
-    /// before it in the new run. If the replay has stopped early, the later steps are missing.
+    /// `steps_before[i]` is the length of the new run just before it replays the original's step
+    /// `i`, counted from 0. Skipped steps have an entry too. The list ends where the replay
+    /// stopped.
     pub steps_before: Vec<u32>,
     /// The processes that no longer exist, and whose steps were therefore left out.
     pub left_out: BTreeSet<ProcessId>,
-    /// The quorum at which the replay has stopped. If it hasn't stopped early, this is the one that
-    /// the last step counts toward, provided that the original reached it or needed another size.
+    /// A quorum that a leader is still waiting for at the end of `run`, in one of two cases:
+    ///
+    /// - The original reached this quorum, but the replay has not.
+    /// - The last step is a reply that completes the quorum in neither run, and the quorum's size
+    ///   has changed.
     pub missing_quorum: Option<MissingQuorum>,
 }
 
-/// A leader that is still waiting for replies.
+/// A quorum of replies that a leader is still waiting for.
 #[derive(Clone, Copy, Debug)]
 pub struct MissingQuorum {
-    /// What it is waiting for.
+    /// The request that needs more replies.
     pub round_trip: RoundTrip,
-    /// The replies that it has, and the number that it needs.
+    /// The replies that the leader has, and the number that it needs.
     pub quorum: Quorum,
 }
 
@@ -61,9 +69,10 @@ pub struct RoundTrip {
     pub slot: Option<Slot>,
 }
 
-/// Identifies a request or a reply without its contents, which depend on the cluster.
+/// Identifies a p1a, p1b, p2a or p2b across both runs. It omits the command and the reported
+/// pvalues, which may differ between the runs.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Leg {
+struct MessageKey {
     acceptor: AcceptorId,
     round_trip: RoundTrip,
     kind: MessageKind,
@@ -77,14 +86,16 @@ impl Replay {
     ///
     /// Returns a [`SetupError`] if `setup` is invalid.
     pub fn new(original: &RunTree, setup: &Setup) -> Result<Self, SetupError> {
-        let setup = &Setup { names: first_names(original, setup.cluster), ..setup.clone() };
+        let setup =
+            &Setup { names: preserved_command_names(original, setup.cluster), ..setup.clone() };
         let replay = Self::attempt(original, setup, true)?;
         if replay.reaches_step(original.branch_length()) {
             return Ok(replay);
         }
-        // With four acceptors, say, a quorum may need the very message whose twin was dropped.
-        let luckier = Self::attempt(original, setup, false)?;
-        Ok(max_by_key(luckier, replay, |it| it.steps_before.len()))
+        // Try again without imitating drops. With four acceptors, a quorum is three, so a leader
+        // that loses its message to A2 can't also afford to lose the one to A3.
+        let with_fewer_drops = Self::attempt(original, setup, false)?;
+        Ok(max_by_key(with_fewer_drops, replay, |attempt| attempt.steps_before.len()))
     }
 
     /// Returns `true` unless the replay has stopped before step `number` of the original.
@@ -92,11 +103,17 @@ impl Replay {
         self.steps_before.len() >= number as usize
     }
 
-    fn attempt(original: &RunTree, setup: &Setup, shares_drops: bool) -> Result<Self, SetupError> {
+    fn attempt(
+        original: &RunTree,
+        setup: &Setup,
+        imitates_drops: bool,
+    ) -> Result<Self, SetupError> {
         let steps = original.steps_to_node(original.branch_end());
         let (past, future) = steps.split_at(original.step_number() as usize);
-        let deliveries = steps.iter().enumerate();
-        let deliveries = deliveries.filter_map(|(index, it)| Some((Leg::delivered_by(it)?, index)));
+        let deliveries = steps
+            .iter()
+            .enumerate()
+            .filter_map(|(index, step)| Some((MessageKey::delivered_by(step)?, index)));
         let mut replayer = Replayer {
             replay: Self {
                 run: RunTree::new(setup.clone())?,
@@ -105,66 +122,71 @@ impl Replay {
                 left_out: BTreeSet::new(),
                 missing_quorum: None,
             },
-            twins: Twins::new(original.setup().cluster, setup.cluster, &steps),
-            shares_drops,
+            templates: Templates::new(original.setup().cluster, setup.cluster, &steps),
+            imitates_drops,
             surplus_replies: Vec::new(),
             last_delivery: deliveries.collect(),
         };
-        if past.iter().try_for_each(|step| replayer.take(step)).is_continue() {
+        if past.iter().try_for_each(|step| replayer.replay_step(step)).is_continue() {
             replayer.plan_ahead(future);
             if let Some(last) = past.last() {
-                replayer.compare_open_quorum(last);
+                replayer.record_resized_quorum(last);
             }
         }
         Ok(replayer.replay)
     }
 }
 
-/// Returns the names with which each command of `original` keeps its own in `cluster`, even if an
-/// earlier one is left out.
-fn first_names(original: &RunTree, cluster: Cluster) -> Vec<CommandName> {
+/// Returns the [`Setup::names`] for a replay in `cluster`. Commands are named in order of creation,
+/// so without this list, leaving out command A would rename B to A.
+fn preserved_command_names(original: &RunTree, cluster: Cluster) -> Vec<CommandName> {
     let mut steps = original.steps_to_node(original.branch_end());
     steps.retain(|step| matches!(step.action, Action::Propose(_) | Action::Submit(..)));
-    let carries_over =
-        |step: &&Step| step.action.actors().into_iter().all(|it| cluster.contains(it));
-    if steps.iter().all(carries_over) {
+    let is_replayed =
+        |step: &&Step| step.action.actors().into_iter().all(|actor| cluster.contains(actor));
+    if steps.iter().all(is_replayed) {
         return original.setup().names.clone();
     }
     steps.retain(|step| step.action.proposed_name().is_none());
-    let kept = steps.into_iter().filter(carries_over);
-    kept.filter_map(|step| step.before.world.context().unused_names().next()).collect()
+    steps
+        .into_iter()
+        .filter(is_replayed)
+        .filter_map(|step| step.before.world.context().unused_names().next())
+        .collect()
 }
 
 /// A [`Replay`] in progress.
 #[derive(Clone)]
 struct Replayer {
     replay: Replay,
-    twins: Twins,
-    /// Whether an added process loses a message if its twin does.
-    shares_drops: bool,
-    /// The deliveries of the added acceptors' replies that the last step's quorum didn't need.
+    templates: Templates,
+    /// Whether an added process loses a message if its template does.
+    imitates_drops: bool,
+    /// The added acceptors' replies that the last step's quorum didn't need. They are delivered
+    /// before the next step.
     surplus_replies: Vec<Action>,
-    /// The index of the last step of the original that delivers each message.
-    last_delivery: BTreeMap<Leg, usize>,
+    /// For each message, the index of the last step that delivers it in the original.
+    last_delivery: BTreeMap<MessageKey, usize>,
 }
 
 impl Replayer {
-    /// Takes `step` of the original, with the added steps that go before it.
-    fn take(&mut self, step: &Step) -> ControlFlow<()> {
+    /// Replays `step` of the original, after the added steps that it needs. Returns `Break` if the
+    /// replay can't go on.
+    fn replay_step(&mut self, step: &Step) -> ControlFlow<()> {
         for delivery in std::mem::take(&mut self.surplus_replies) {
             _ = self.apply(delivery);
         }
         self.complete_quorum()?;
         let steps_before = self.replay.run.step_number();
-        // The twins go first, so that the replay ends on a step that the user knows.
-        self.repeat_for_twins(step);
+        // The added processes go first, so that the replay ends on the same step as the original.
+        self.repeat_for_imitators(step);
         self.repeat(step)?;
         self.replay.steps_before.push(steps_before);
-        let Some(leg) = Leg::delivered_by(step) else {
+        let Some(key) = MessageKey::delivered_by(step) else {
             return ControlFlow::Continue(());
         };
-        if leg.round_trip.is_completed_by(step) {
-            self.replay.missing_quorum = leg.round_trip.missing_quorum_in(self.replay.run.world());
+        if key.round_trip.is_completed_by(step) {
+            self.replay.missing_quorum = key.round_trip.missing_quorum_in(self.replay.run.world());
         }
         ControlFlow::Continue(())
     }
@@ -172,16 +194,17 @@ impl Replayer {
     /// Takes the `future` steps of the original on a copy, and makes them the plan.
     fn plan_ahead(&mut self, future: &[&Step]) {
         let mut ahead = self.clone();
-        _ = future.iter().try_for_each(|step| ahead.take(step));
+        _ = future.iter().try_for_each(|step| ahead.replay_step(step));
         _ = ahead.complete_quorum();
         let position = self.replay.run.step_number() as usize;
         self.replay.plan = Plan::queued(ahead.replay.run.actions().split_off(position));
         self.replay.steps_before = ahead.replay.steps_before;
     }
 
-    /// Reports a quorum that neither run has reached with the reply of `last`, if its size differs.
-    fn compare_open_quorum(&mut self, last: &Step) {
-        let reply = Leg::delivered_by(last).filter(|leg| leg.is_reply());
+    /// Sets `missing_quorum` if `last` delivers a reply, the leader is still waiting in both runs,
+    /// and the runs have different quorum sizes.
+    fn record_resized_quorum(&mut self, last: &Step) {
+        let reply = MessageKey::delivered_by(last).filter(|key| key.is_reply());
         let worlds = [&last.after.world, self.replay.run.world()];
         if let [Some(old), Some(new)] =
             worlds.map(|world| reply?.round_trip.missing_quorum_in(world))
@@ -191,11 +214,12 @@ impl Replayer {
         }
     }
 
-    /// Makes up for the shortfall, if there is one.
+    /// Delivers further requests and replies until `missing_quorum` is reached.
     fn complete_quorum(&mut self) -> ControlFlow<()> {
         while let Some(MissingQuorum { round_trip, .. }) = self.replay.missing_quorum {
-            let may_help =
-                |leg: Leg| self.twins.is_added(leg.acceptor) || self.is_delivered_later(leg);
+            let may_help = |key: MessageKey| {
+                self.templates.is_added(key.acceptor) || self.is_delivered_later(key)
+            };
             let Some(envelope) = self.next_message(round_trip, may_help) else {
                 return ControlFlow::Break(());
             };
@@ -218,9 +242,9 @@ impl Replayer {
         if let Action::Partition(partition) = &action
             && world.cluster().is_colocated == step.before.world.cluster().is_colocated
         {
-            let twin_of = |machine| self.twins.of_machine(machine, &step.before.world);
+            let template_of = |machine| self.templates.of_machine(machine, &step.before.world);
             action = partition
-                .extended_to(world.cluster(), twin_of)
+                .extended_to(world.cluster(), template_of)
                 .map_or(Action::Heal, Action::Partition);
         }
         // A step can't use a command whose creation was left out.
@@ -246,45 +270,52 @@ impl Replayer {
             let matches = |other: &Message| is_counterpart(other, &envelope.message);
             match world.network().find_on_link(envelope.from, envelope.to, matches) {
                 Some(counterpart) => *envelope = counterpart.clone(),
-                // A quorum has not needed it, or has needed it earlier.
-                None if Leg::of(envelope).is_some() => return ControlFlow::Continue(()),
+                // This p1a, p1b, p2a or p2b was never sent in the replay, or was delivered early to
+                // complete a quorum.
+                None if MessageKey::of(envelope).is_some() => return ControlFlow::Continue(()),
                 None => return ControlFlow::Break(()),
             }
         }
         self.apply(action)
     }
 
-    /// Does to the added processes what `step` does to their twins, as far as that is possible.
-    fn repeat_for_twins(&mut self, step: &Step) {
-        let twin_of = |process| self.twins.of(process, &step.before.world);
+    /// Applies to each added process the action that `step` applies to its template, if possible.
+    fn repeat_for_imitators(&mut self, step: &Step) {
+        let template_of = |process| self.templates.of(process, &step.before.world);
         let actions: Vec<_> = match &step.action {
-            Action::Deliver(it) => self.twin_messages(it, twin_of).map(Action::Deliver).collect(),
-            Action::Duplicate(it) => {
-                self.twin_messages(it, twin_of).map(Action::Duplicate).collect()
+            Action::Deliver(envelope) => {
+                self.imitated_messages(envelope, template_of).map(Action::Deliver).collect()
             }
-            Action::Drop(it) if self.shares_drops => {
-                self.twin_messages(it, twin_of).map(Action::Drop).collect()
+            Action::Duplicate(envelope) => {
+                self.imitated_messages(envelope, template_of).map(Action::Duplicate).collect()
             }
-            // That is how a replica catches up.
+            Action::Drop(envelope) if self.imitates_drops => {
+                self.imitated_messages(envelope, template_of).map(Action::Drop).collect()
+            }
+            // A replica's resend asks for the decisions that it missed, and its imitators missed
+            // them too.
             &Action::Resend(replica @ ProcessId::Replica(_)) => {
-                let twins = self.twins.added().filter(|&it| twin_of(it) == replica);
-                twins.map(Action::Resend).collect()
+                let imitators =
+                    self.templates.added_processes().filter(|&added| template_of(added) == replica);
+                imitators.map(Action::Resend).collect()
             }
             &Action::ResendP1a(leader, acceptor) => {
                 let acceptors = self.replay.run.world().cluster().acceptors();
-                let twins =
-                    acceptors.filter(|&it| it != acceptor && twin_of(it.into()) == acceptor.into());
-                twins.map(|it| Action::ResendP1a(leader, it)).collect()
+                let imitators = acceptors.filter(|&other| {
+                    other != acceptor && template_of(other.into()) == acceptor.into()
+                });
+                imitators.map(|imitator| Action::ResendP1a(leader, imitator)).collect()
             }
             _ => Vec::new(),
         };
-        // The reply that completes a quorum in the original does so here too.
-        let round_trip = Leg::delivered_by(step).map(|leg| leg.round_trip);
-        let completed = round_trip.filter(|it| it.is_completed_by(step));
+        // If `step` completed a quorum in the original, it should be the step that does so here
+        // too. An added acceptor's reply that would complete the quorum first is postponed.
+        let round_trip = MessageKey::delivered_by(step).map(|key| key.round_trip);
+        let completed = round_trip.filter(|round_trip| round_trip.is_completed_by(step));
         for action in actions {
-            let missing_quorum =
-                completed.and_then(|it| it.missing_quorum_in(self.replay.run.world()));
-            if missing_quorum.is_some_and(|it| it.quorum.missing() == 1) {
+            let missing_quorum = completed
+                .and_then(|round_trip| round_trip.missing_quorum_in(self.replay.run.world()));
+            if missing_quorum.is_some_and(|awaited| awaited.quorum.missing() == 1) {
                 self.surplus_replies.push(action);
             } else {
                 _ = self.apply(action);
@@ -292,41 +323,48 @@ impl Replayer {
         }
     }
 
-    /// Returns the messages in flight that are to the added processes what `original` is to their twins.
-    fn twin_messages(
+    /// Returns the added processes' versions of `original` that are in flight. If A3 imitates A2,
+    /// for example, a p1a from L0 to A2 yields the p1a from L0 to A3.
+    fn imitated_messages(
         &self,
         original: &Envelope,
-        twin_of: impl Fn(ProcessId) -> ProcessId,
+        template_of: impl Fn(ProcessId) -> ProcessId,
     ) -> impl Iterator<Item = Envelope> {
-        let with_twins = |end| {
-            let twins = self.twins.added().filter(|&it| twin_of(it) == end);
-            once(end).chain(twins).collect_vec()
+        let with_imitators = |end| {
+            let imitators =
+                self.templates.added_processes().filter(|&added| template_of(added) == end);
+            once(end).chain(imitators).collect_vec()
         };
-        let links = iproduct!(with_twins(original.from), with_twins(original.to)).skip(1);
+        // The first pair is the link of `original` itself.
+        let links = iproduct!(with_imitators(original.from), with_imitators(original.to)).skip(1);
         let network = self.replay.run.world().network();
         links.filter_map(|(from, to)| {
-            let same = network.find_on_link(from, to, |it| *it == original.message);
+            let same = network.find_on_link(from, to, |message| *message == original.message);
             same.or_else(|| {
-                network.find_on_link(from, to, |it| is_counterpart(it, &original.message))
+                network.find_on_link(from, to, |message| is_counterpart(message, &original.message))
             })
             .cloned()
         })
     }
 
-    /// Returns the next message of `round_trip`, or of its ballot's phase 1, that `is_allowed`. A
-    /// rejection is never added, because it could preempt a leader that carries on in the original.
+    /// Returns a deliverable message that advances `round_trip`, or phase 1 of the same ballot, and
+    /// satisfies `is_allowed`. Rejections are skipped, because they could preempt a leader that
+    /// carries on in the original.
     fn next_message(
         &self,
         round_trip: RoundTrip,
-        is_allowed: impl Fn(Leg) -> bool,
+        is_allowed: impl Fn(MessageKey) -> bool,
     ) -> Option<Envelope> {
         let phase1 = RoundTrip { slot: None, ..round_trip };
-        let messages = self.replay.run.world().deliverable_messages();
-        let (_, envelope) = messages
+        let (_, envelope) = self
+            .replay
+            .run
+            .world()
+            .deliverable_messages()
             .filter(|envelope| !envelope.message.is_rejection())
-            .filter_map(|envelope| Some((Leg::of(envelope)?, envelope)))
-            .filter(|(leg, _)| [phase1, round_trip].contains(&leg.round_trip) && is_allowed(*leg))
-            .min_by_key(|(leg, _)| *leg)?;
+            .filter_map(|envelope| Some((MessageKey::of(envelope)?, envelope)))
+            .filter(|(key, _)| [phase1, round_trip].contains(&key.round_trip) && is_allowed(*key))
+            .min_by_key(|(key, _)| *key)?;
         Some(envelope.clone())
     }
 
@@ -337,22 +375,23 @@ impl Replayer {
         }
     }
 
-    fn is_delivered_later(&self, leg: Leg) -> bool {
+    fn is_delivered_later(&self, key: MessageKey) -> bool {
         let next_index = self.replay.steps_before.len();
-        let last = self.last_delivery.get(&leg);
-        last.is_some_and(|index| *index >= next_index)
+        self.last_delivery.get(&key).is_some_and(|index| *index >= next_index)
     }
 }
 
-/// Returns `true` if two messages differ at most in the contents that depend on the cluster.
+/// Returns `true` if two messages play the same part in the original and in the replay. Decisions
+/// and messages of the two phases may differ in their commands and reported pvalues.
 fn is_counterpart(one: &Message, other: &Message) -> bool {
-    let outline = |it: &Message| (it.kind(), it.request_ballot(), it.slot());
-    let is_about_votes = one.request_ballot().is_some() || one.kind() == MessageKind::Decision;
-    // Where a command is left out, the later ones have other ids.
-    outline(one) == outline(other) && (is_about_votes || one.to_string() == other.to_string())
+    let header = |message: &Message| (message.kind(), message.request_ballot(), message.slot());
+    let may_contents_differ = one.request_ballot().is_some() || one.kind() == MessageKind::Decision;
+    // Leaving out a command shifts the ids of later commands, so `==` would fail. The text of a
+    // message has the commands' names, which are preserved.
+    header(one) == header(other) && (may_contents_differ || one.to_string() == other.to_string())
 }
 
-impl Leg {
+impl MessageKey {
     /// Returns `None` unless `envelope` is a message of phase 1 or phase 2.
     fn of(envelope: &Envelope) -> Option<Self> {
         let (ballot, slot) = match envelope.message.phase_request()? {
@@ -390,8 +429,9 @@ impl RoundTrip {
         let quorum = match self.slot {
             None => leader.scouts.get(&self.ballot)?.quorum(world.context()),
             Some(slot) => {
-                let mut commanders = leader.commanders.iter();
-                let (_, commander) = commanders
+                let (_, commander) = leader
+                    .commanders
+                    .iter()
                     .find(|(pvalue, _)| (pvalue.ballot, pvalue.slot) == (self.ballot, slot))?;
                 commander.quorum(world.context())
             }
@@ -399,7 +439,7 @@ impl RoundTrip {
         Some(MissingQuorum { round_trip: self, quorum })
     }
 
-    /// Returns `true` if `step`, which delivers one of its messages, gives the leader its quorum.
+    /// Returns `true` if `step`, a delivery in this round trip, gives the leader its quorum.
     fn is_completed_by(self, step: &Step) -> bool {
         let reply = step.action.envelope();
         let is_rejection = reply.is_some_and(|reply| reply.message.is_rejection());

@@ -1,4 +1,9 @@
-//! The *twin* of a process that a replay adds: the old process whose fate it shares.
+//! Decides what happens to the added processes when a run is replayed in a larger cluster.
+//!
+//! The original run has no steps for an added process, such as A3 after going from three acceptors
+//! to five. A3 therefore imitates an old process of the same role, its *template*. It joins the
+//! template's side of a partition, and gets a message whenever the template does. It does not
+//! imitate a crash.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -7,55 +12,49 @@ use std::mem::discriminant;
 use itertools::Itertools;
 
 use crate::engine::protocol::{Cluster, ProcessId};
-use crate::engine::sim::{ActionClass, Machine, Step, World};
+use crate::engine::sim::{ActionClass, Machine, Partition, Step, World};
 
-/// The twin of each added process.
+/// The template of each added process.
 #[derive(Clone)]
-pub(super) struct Twins {
-    cluster: Cluster,
-    /// The twin, and then the processes that stand in for it while it is down.
+pub(super) struct Templates {
+    new_cluster: Cluster,
+    /// The possible templates of each added process, best first. The first that is up is used.
     candidates: BTreeMap<ProcessId, Vec<ProcessId>>,
 }
 
-impl Twins {
-    /// Deals out the processes that `new` adds among those of `old`, which takes `steps`.
+impl Templates {
+    /// Picks templates for the processes that `new` adds to `old`. `steps` is the original run.
     ///
-    /// They are dealt evenly, so any two of three acceptors, with their twins, are still a majority
-    /// of five, seven or nine. Those with the fewest faults go first, so that a fault stays
-    /// the size that the user gave it. A crash is never shared.
+    /// The old processes take turns as templates, so any two of three acceptors, together with
+    /// their imitators, are still a majority of five, seven or nine. The processes with the fewest
+    /// faults take the first turns, so that a fault spreads to few added processes.
     pub(super) fn new(old: Cluster, new: Cluster, steps: &[&Step]) -> Self {
-        let is_crash = |step: &&&Step| {
-            matches!(step.action.class(), ActionClass::Crash(_) | ActionClass::Restart(_))
-        };
-        let failures = steps.iter().filter(is_crash);
-        let crashed: BTreeSet<_> = failures.flat_map(|it| it.action.involved_processes()).collect();
+        let crashed = crashed_processes(steps);
         let partitions =
-            steps.iter().filter_map(|it| it.after.world.partition()).dedup().collect_vec();
-        let cut_links = |process| {
-            let links = partitions.iter().cartesian_product(old.processes().collect_vec());
-            links
-                .filter(|&(cut, peer)| !cut.connects(process, peer) || !cut.connects(peer, process))
-                .count()
+            steps.iter().filter_map(|step| step.after.world.partition()).dedup().collect_vec();
+        let rank = |process: &ProcessId| {
+            let cut_links = count_cut_links(*process, old, &partitions);
+            let has_crashed = crashed.contains(process);
+            // This orders three acceptors as A2, A0, A1. Among five, the usual quorum of A0 and A1
+            // then gains only the one imitator that it needs.
+            let tiebreak = (process.index() % 2, Reverse(*process));
+            (cut_links, has_crashed, tiebreak)
         };
-        let [old_members, new_members] = [old, new].map(|it| Cluster { standby: 0, ..it });
+        let without_standby = |cluster| Cluster { standby: 0, ..cluster };
+        let [old_members, new_members] = [old, new].map(without_standby);
         let mut candidates = BTreeMap::new();
-        for added in new_members.processes().filter(|&it| !old_members.contains(it)) {
-            let peers =
-                old_members.processes().filter(|it| discriminant(it) == discriminant(&added));
-            // A2, then A0: the usual quorum, A0 and A1, must not get more twins than it needs.
-            let mut peers = peers
-                .sorted_by_cached_key(|it| {
-                    (cut_links(*it), crashed.contains(it), it.index() % 2, Reverse(*it))
-                })
-                .collect_vec();
-            let turn = usize::from(added.index()).checked_rem(peers.len());
-            peers.rotate_left(turn.unwrap_or(0));
+        for added in new_members.processes().filter(|&process| !old_members.contains(process)) {
+            let has_same_role = |process: &ProcessId| discriminant(process) == discriminant(&added);
+            let mut peers = old_members.processes().filter(has_same_role).collect_vec();
+            peers.sort_by_cached_key(rank);
+            let turn = usize::from(added.index()).checked_rem(peers.len()).unwrap_or(0);
+            peers.rotate_left(turn);
             candidates.insert(added, peers);
         }
-        Self { cluster: new, candidates }
+        Self { new_cluster: new, candidates }
     }
 
-    pub(super) fn added(&self) -> impl Iterator<Item = ProcessId> {
+    pub(super) fn added_processes(&self) -> impl Iterator<Item = ProcessId> {
         self.candidates.keys().copied()
     }
 
@@ -63,15 +62,38 @@ impl Twins {
         self.candidates.contains_key(&process.into())
     }
 
-    /// Returns the twin of `process` when the original is at `world`. An old process is its own.
+    /// Returns the template of `process` in `world`, a state of the original run. An old process is
+    /// its own template.
     pub(super) fn of(&self, process: ProcessId, world: &World) -> ProcessId {
         let candidates = self.candidates.get(&process).into_iter().flatten().copied();
-        candidates.find_or_first(|&it| world.is_up(it)).unwrap_or(process)
+        candidates.find_or_first(|&candidate| world.is_up(candidate)).unwrap_or(process)
     }
 
-    /// Like [`Self::of`], for a whole machine.
+    /// Like [`Self::of`], for a machine, which may host several processes.
     pub(super) fn of_machine(&self, machine: Machine, world: &World) -> Machine {
-        let twin = machine.processes().next().map(|it| self.of(it, world));
-        twin.map_or(machine, |it| Machine::hosting(it, self.cluster))
+        let template = machine.processes().next().map(|process| self.of(process, world));
+        template.map_or(machine, |template| Machine::hosting(template, self.new_cluster))
     }
+}
+
+/// Returns the processes that crash or restart in `steps`.
+fn crashed_processes(steps: &[&Step]) -> BTreeSet<ProcessId> {
+    steps
+        .iter()
+        .filter(|step| {
+            matches!(step.action.class(), ActionClass::Crash(_) | ActionClass::Restart(_))
+        })
+        .flat_map(|step| step.action.involved_processes())
+        .collect()
+}
+
+/// Counts the links of `process` that are cut in either direction, summed over `partitions`.
+fn count_cut_links(process: ProcessId, cluster: Cluster, partitions: &[&Partition]) -> usize {
+    cluster
+        .processes()
+        .cartesian_product(partitions)
+        .filter(|&(peer, partition)| {
+            !partition.connects(process, peer) || !partition.connects(peer, process)
+        })
+        .count()
 }
