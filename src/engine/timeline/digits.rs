@@ -1,4 +1,8 @@
-//! The digits that pick messages, and the bundles of messages that share one.
+//! Assigns the keys 1 to 9 to the messages in flight.
+//!
+//! A message's *digit* is the key that delivers it, and is shown beside the message. A *bundle* is
+//! a set of messages that differ only in their slot and its command, like the p2a messages that a
+//! new leader sends to one acceptor. A bundle usually shares one digit.
 
 use std::sync::Arc;
 
@@ -7,11 +11,10 @@ use rustc_hash::FxHashMap;
 use crate::engine::protocol::{Ballot, MessageKind, ProcessId};
 use crate::engine::sim::Envelope;
 
-/// What messages have in common if they differ only in their slot and its command, like the p2a
-/// messages that a new leader sends to one acceptor.
+/// Identifies a bundle by what its messages have in common.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Bundle {
-    ends: [ProcessId; 2],
+    sender_and_receiver: [ProcessId; 2],
     kind: MessageKind,
     ballots: [Option<Ballot>; 2],
 }
@@ -21,7 +24,7 @@ impl Bundle {
     pub fn of(envelope: &Envelope) -> Option<Self> {
         let message = &envelope.message;
         message.slot().map(|_| Self {
-            ends: [envelope.from, envelope.to],
+            sender_and_receiver: [envelope.from, envelope.to],
             kind: message.kind(),
             ballots: [message.ballot(), message.request_ballot()],
         })
@@ -30,71 +33,86 @@ impl Bundle {
 
 /// The message that each of the keys 1 to 9 delivers.
 ///
-/// Only the oldest deliverable message of a [`Bundle`] has a digit. The exception is a message that is
-/// sent as the second of a pair, until a third joins them or it is held. When a message is gone, its
-/// digit passes to the next of its bundle, or else to its reply. If all nine are in use, a message has
-/// to wait for one.
+/// - In a [`Bundle`], only the oldest deliverable message has a digit.
+/// - As an exception, a new message that brings its bundle to two gets a digit of its own. It loses
+///   the digit if the bundle grows to three, or if a crash or partition blocks its delivery.
+/// - When a message is gone, its digit passes to the next message of its bundle, or else to its
+///   reply.
+/// - If all nine digits are in use, further messages wait for a free digit.
 #[derive(Clone, Debug, Default)]
-pub struct Digits([Option<Arc<Envelope>>; 9]);
+pub struct Digits {
+    envelopes: [Option<Arc<Envelope>>; 9],
+}
 
 impl Digits {
     /// Returns the digit of `envelope`, from 1 to 9, or `None` if it has none.
     pub fn of(&self, envelope: &Envelope) -> Option<u8> {
-        let index = self.holders().iter().position(|it| *it == Some(envelope))?;
+        let index = self.envelopes().iter().position(|owner| *owner == Some(envelope))?;
         Some(index as u8 + 1)
     }
 
     /// Returns the message of each digit, in order.
-    pub fn holders(&self) -> [Option<&Envelope>; 9] {
-        self.0.each_ref().map(Option::as_deref)
+    pub fn envelopes(&self) -> [Option<&Envelope>; 9] {
+        self.envelopes.each_ref().map(Option::as_deref)
     }
 
-    /// Deals the digits to the deliverable `messages`. They come oldest first, each with a flag that
-    /// says whether it has just been sent.
+    /// Reassigns the digits after a step. `messages` lists the deliverable messages, oldest first,
+    /// as `(envelope, is_new)`. A message is new if that step sent it.
     pub(super) fn update(&mut self, mut messages: Vec<(&Arc<Envelope>, bool)>) {
-        self.retain_those_due_a_digit(&mut messages);
-        for index in 0..self.0.len() {
-            let is_due = |holder: &Arc<Envelope>| messages.iter().any(|(it, _)| *it == holder);
-            if let Some(gone) = self.0[index].take_if(|holder| !is_due(holder)) {
-                self.0[index] = self.heir_of(&gone, &messages);
+        self.retain_eligible(&mut messages);
+        let is_eligible = |owner: &Arc<Envelope>| messages.iter().any(|(other, _)| *other == owner);
+        for index in 0..self.envelopes.len() {
+            if let Some(old_owner) = self.envelopes[index].take_if(|owner| !is_eligible(owner)) {
+                self.envelopes[index] = self.successor_of(&old_owner, &messages);
             }
         }
         for (envelope, _) in messages {
-            let Some(free) = self.0.iter().position(Option::is_none) else {
+            let Some(free) = self.envelopes.iter().position(Option::is_none) else {
                 return;
             };
-            if self.of(envelope).is_none() {
-                self.0[free] = Some(Arc::clone(envelope));
+            if !self.has_digit(envelope) {
+                self.envelopes[free] = Some(Arc::clone(envelope));
             }
         }
     }
 
-    fn retain_those_due_a_digit(&self, messages: &mut Vec<(&Arc<Envelope>, bool)>) {
-        let mut oldest_and_sizes = FxHashMap::default();
+    fn has_digit(&self, envelope: &Envelope) -> bool {
+        self.of(envelope).is_some()
+    }
+
+    /// Keeps only the `messages` that may have a digit of their own.
+    fn retain_eligible(&self, messages: &mut Vec<(&Arc<Envelope>, bool)>) {
+        let mut bundles = FxHashMap::default();
         for &(envelope, _) in messages.iter() {
             if let Some(bundle) = Bundle::of(envelope) {
-                oldest_and_sizes.entry(bundle).or_insert((envelope, 0)).1 += 1;
+                let (_oldest, size) = bundles.entry(bundle).or_insert((envelope, 0));
+                *size += 1;
             }
         }
         messages.retain(|&(envelope, is_new)| {
-            let Some((oldest, size)) = Bundle::of(envelope).map(|it| oldest_and_sizes[&it]) else {
+            let Some(bundle) = Bundle::of(envelope) else {
                 return true;
             };
-            envelope == oldest || size == 2 && (is_new || self.of(envelope).is_some())
+            let (oldest, size) = bundles[&bundle];
+            let starts_pair = size == 2 && is_new;
+            let keeps_digit_in_pair = size == 2 && self.has_digit(envelope);
+            envelope == oldest || starts_pair || keeps_digit_in_pair
         });
     }
 
-    fn heir_of(
+    /// Returns the message that takes over the digit of `old_owner`.
+    fn successor_of(
         &self,
-        gone: &Envelope,
+        old_owner: &Envelope,
         messages: &[(&Arc<Envelope>, bool)],
     ) -> Option<Arc<Envelope>> {
-        let is_sibling = |it| Bundle::of(gone).is_some() && Bundle::of(it) == Bundle::of(gone);
-        let is_reply = |it: &Envelope| (it.from, it.to) == (gone.to, gone.from);
-        // The rest of the bundle is older than the reply, and so comes first.
-        let mut heirs =
-            messages.iter().filter(|(it, is_new)| is_sibling(it) || *is_new && is_reply(it));
-        let (heir, _) = heirs.find(|(it, _)| self.of(it).is_none())?;
-        Some(Arc::clone(heir))
+        let bundle = Bundle::of(old_owner);
+        // The rest of the bundle is older than the reply, so the search finds it first.
+        let (successor, _) = messages.iter().find(|&&(envelope, is_new)| {
+            let is_same_bundle = bundle.is_some() && Bundle::of(envelope) == bundle;
+            let is_reply = is_new && (envelope.from, envelope.to) == (old_owner.to, old_owner.from);
+            (is_same_bundle || is_reply) && !self.has_digit(envelope)
+        })?;
+        Some(Arc::clone(successor))
     }
 }

@@ -1,7 +1,8 @@
-//! The messages in flight: the order in which Space delivers them, and the digits that pick them.
+//! Tracks the age of the messages in flight, and picks the one to deliver by default.
 //!
-//! The network is an unordered multiset, so a message's age is tracked here. Each state's queue is
-//! derived from the previous one and shares most of its memory.
+//! The network itself is an unordered multiset. Each state's queue is derived from the previous
+//! state's, and shares most of its memory. A message is *held* while its receiver is down or its
+//! link is cut, and *deliverable* otherwise.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -27,7 +28,9 @@ pub struct InFlightMessage<'a> {
 pub(super) struct MessageQueue {
     /// Keyed by the step that sent the message, and by its order within that step.
     messages: OrdMap<(u32, usize), Arc<Envelope>>,
+    /// Which of the keys 1 to 9 delivers which message.
     pub(super) digits: Digits,
+    /// The row on screen of each message that has a digit.
     pub(super) rows: Rows,
 }
 
@@ -39,7 +42,8 @@ enum LinkPriority {
     /// From a leader in phase 1 to an acceptor.
     ElectionRequest,
     Ordinary,
-    /// These wait for the reply to the previous request, which keeps few messages in flight.
+    /// Any other request to an acceptor. It comes last, so that the reply to one request is
+    /// delivered before the next request. That keeps few messages in flight.
     ToAcceptor,
 }
 
@@ -69,37 +73,42 @@ impl MessageQueue {
     pub(super) fn after_step(&self, number: u32, step: &Step) -> Self {
         let world = &step.after.world;
         let target = step.action.envelope();
-        let resent: BTreeSet<_> = step.messages_put_in_flight().collect();
+        let just_sent: BTreeSet<_> = step.messages_put_in_flight().collect();
         let mut next = self.clone();
         for (key, envelope) in &self.messages {
             let envelope = &**envelope;
-            // An action on one message removes no other, which saves a lookup for each of them.
+            // Delivering or dropping `target` removes no other message, so the others need no
+            // lookup in the network.
             let may_be_gone = target.is_none_or(|target| target == envelope);
             let is_gone = may_be_gone && !world.network().contains(envelope);
-            if is_gone || resent.contains(envelope) {
+            if is_gone || just_sent.contains(envelope) {
                 next.messages.remove(key);
             }
         }
         next.push_messages(number, step.messages_put_in_flight());
-        let messages = next.messages.iter().filter(|(_, it)| !world.is_held(it));
-        let deliverable = messages.map(|((sent, _), envelope)| (envelope, *sent == number));
+        let deliverable = next
+            .messages
+            .iter()
+            .filter(|(_, envelope)| !world.is_held(envelope))
+            .map(|((sent, _), envelope)| (envelope, *sent == number));
         next.digits.update(deliverable.collect());
-        next.rows = self.rows.followed_by(&next.digits);
+        next.rows = self.rows.updated_for(&next.digits);
         next
     }
 
     pub(super) fn oldest_first(&self) -> impl DoubleEndedIterator<Item = InFlightMessage<'_>> {
-        let messages = self.messages.iter();
-        messages.map(|(&(sent_at_step, _), envelope)| InFlightMessage { envelope, sent_at_step })
+        self.messages
+            .iter()
+            .map(|(&(sent_at_step, _), envelope)| InFlightMessage { envelope, sent_at_step })
     }
 
-    /// Returns the oldest deliverable message of the highest [`LinkPriority`]. The messages of a
-    /// slow node come after the others, and those from a node that has crashed come last.
+    /// Returns the oldest deliverable message of the most urgent [`LinkPriority`]. The messages of
+    /// a slow node come after the others, and those from a node that has crashed come last.
     ///
     /// The priority depends only on the sender and the receiver, so every link stays in order.
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
-        let messages = self.messages.values().map(Arc::as_ref);
-        let deliverable = messages.filter(|envelope| !world.is_held(envelope));
+        let deliverable =
+            self.messages.values().map(Arc::as_ref).filter(|envelope| !world.is_held(envelope));
         deliverable.min_by_key(|&&Envelope { from, to, .. }| {
             let is_slow = world.is_slow(from) || world.is_slow(to);
             (!world.is_up(from), is_slow, LinkPriority::of(from, to, world))
@@ -114,12 +123,14 @@ impl MessageQueue {
         }
     }
 
-    /// Numbers the messages that are `shown` from 1, oldest first.
+    /// Reassigns the digits from 1, oldest first, to the messages that satisfy `is_shown`.
     pub(super) fn renumber(&mut self, world: &World, is_shown: impl Fn(&Envelope) -> bool) {
-        let messages = self.messages.values();
-        let deliverable = messages.filter(|it| is_shown(it) && !world.is_held(it));
+        let deliverable = self
+            .messages
+            .values()
+            .filter(|envelope| is_shown(envelope) && !world.is_held(envelope));
         self.digits = Digits::default();
-        self.digits.update(deliverable.map(|it| (it, true)).collect());
-        self.rows = Rows::default().followed_by(&self.digits);
+        self.digits.update(deliverable.map(|envelope| (envelope, true)).collect());
+        self.rows = Rows::default().updated_for(&self.digits);
     }
 }

@@ -1,7 +1,9 @@
-//! The row in which each message waits, so that its label doesn't jump as others come and go.
+//! Assigns a row on screen to each message in flight, so that its label doesn't jump as other
+//! messages come and go.
 //!
-//! A row belongs to a digit, for as long as that digit stays beside the same process. An acceptor's
-//! reply inherits the digit of its request, so it appears where the request was:
+//! A message is drawn beside one process, its *anchor*, with the [digit](Digits) that the user
+//! presses to deliver it. A digit keeps its row for as long as its anchor stays the same. An
+//! acceptor's reply inherits the digit of the request, so it appears where the request was:
 //!
 //! ```text
 //!  2▾ L1 p1a(0.1)                         2▴ p1b(0.1, []) to L1
@@ -9,8 +11,10 @@
 //! ╭ Acceptor A0 ──────────╮              ╭ Acceptor A0 ──────────╮
 //! ```
 //!
-//! Like the digits, the rows are stored with each state, which therefore looks the same however the
-//! user got to it.
+//! A *crowd* is more messages than anyone can read. In a crowd, the screen draws most of the
+//! messages at the acceptors as dots.
+//!
+//! The rows are stored with each state, so a state looks the same after an undo or a jump.
 
 use itertools::Itertools;
 
@@ -18,15 +22,16 @@ use super::digits::Digits;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::Envelope;
 
-/// The height of the lane above the acceptors on a screen of 30 rows.
+/// The number of labels that fit above an acceptor on a screen of 30 rows.
 const ROWS_PER_PROCESS: u8 = 4;
-/// More digits than this are a crowd. It allows for two broadcasts to three acceptors.
+/// With more digits in use, the messages are a crowd. Six allow two broadcasts to three acceptors.
 const MAX_UNCROWDED_DIGITS: usize = 6;
 
 /// The row of each digit, and whether the messages are a crowd.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Rows {
-    /// The anchor and the row of each digit, unless it is unused or all rows there are taken.
+    /// The anchor and the row of each digit. `None` if the digit is unused, or if its anchor has no
+    /// free row.
     places: [Option<(ProcessId, u8)>; 9],
     is_crowded: bool,
 }
@@ -43,31 +48,39 @@ impl Rows {
     }
 
     /// Returns the rows of the next state, which has these `digits`.
-    pub(super) fn followed_by(&self, digits: &Digits) -> Self {
-        let anchors = digits.holders().map(|it| it.map(anchor_in_flight));
+    pub(super) fn updated_for(&self, digits: &Digits) -> Self {
+        let anchors = digits.envelopes().map(|envelope| envelope.map(anchor_in_flight));
         let is_acceptor = |process: &ProcessId| matches!(process, ProcessId::Acceptor(_));
-        // With a single threshold, the picture would flicker between labels and dots.
-        let in_use = anchors.into_iter().flatten();
-        let is_crowded = in_use.clone().count() > MAX_UNCROWDED_DIGITS
-            || self.is_crowded && !in_use.filter(is_acceptor).all_unique();
-        // A crowd leaves one label at each acceptor, which is drawn in the first row by then.
+        let has_too_many_digits = anchors.iter().flatten().count() > MAX_UNCROWDED_DIGITS;
+        let digits_share_an_acceptor =
+            || !anchors.into_iter().flatten().filter(is_acceptor).all_unique();
+        // If a crowd ended at the threshold at which it began, the screen would flicker between
+        // labels and dots.
+        let crowd_persists = self.is_crowded && digits_share_an_acceptor();
+        let is_crowded = has_too_many_digits || crowd_persists;
         let has_crowd_ended = self.is_crowded && !is_crowded;
 
         let mut places = self.places;
         for (place, anchor) in places.iter_mut().zip(anchors) {
-            place.take_if(|(at, _)| Some(*at) != anchor || has_crowd_ended && is_acceptor(at));
+            place.take_if(|(old_anchor, _)| {
+                let has_left_anchor = Some(*old_anchor) != anchor;
+                // At the end of a crowd, an acceptor's only label is already drawn in row 0.
+                let needs_first_row = has_crowd_ended && is_acceptor(old_anchor);
+                has_left_anchor || needs_first_row
+            });
         }
         for (index, anchor) in anchors.into_iter().enumerate() {
             if let (None, Some(anchor)) = (places[index], anchor) {
-                let mut candidates = (0..ROWS_PER_PROCESS).map(|row| (anchor, row));
-                places[index] = candidates.find(|place| !places.contains(&Some(*place)));
+                places[index] = (0..ROWS_PER_PROCESS)
+                    .map(|row| (anchor, row))
+                    .find(|place| !places.contains(&Some(*place)));
             }
         }
         Self { places, is_crowded }
     }
 }
 
-/// Returns the process beside which `envelope` waits while it can be delivered.
+/// Returns the process beside which `envelope` is drawn while it can be delivered.
 ///
 /// That is its receiver, except that an acceptor's reply stays where its request was.
 pub const fn anchor_in_flight(envelope: &Envelope) -> ProcessId {
