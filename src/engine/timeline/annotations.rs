@@ -1,4 +1,8 @@
-//! What the user adds to a run tree: the names of branches, captions and undo groups.
+//! What the user adds to a run tree: branch names, captions and undo groups.
+//!
+//! A *caption* is a text that is attached to a step, saved with the run, and shown when the run
+//! reaches that step. An *undo group* is a series of steps that are undone and redone together,
+//! such as the four deliveries of `phase1 L0 A0 A1`. Groups are saved too.
 
 use indexmap::IndexSet;
 
@@ -12,7 +16,7 @@ pub struct BranchInfo {
     pub start: NodeId,
     /// The last node.
     pub end: NodeId,
-    /// Index of the parent branch in the list; 0 for the first branch.
+    /// Index of the parent branch in [`RunTree::branches`]; 0 for the first branch.
     pub parent: usize,
     /// Number of steps shared with the parent branch.
     pub fork_step: u32,
@@ -50,8 +54,10 @@ impl RunTree {
 
     /// Returns `true` if the last step, or its undo group, is the start of a named branch.
     pub fn has_just_branched(&self) -> bool {
-        let mut ancestors = self.nodes.ancestors(self.current_node_id());
-        let start = ancestors.find(|&node| !self.continues_undo_group(node));
+        let start = self
+            .nodes
+            .ancestors(self.current_node_id())
+            .find(|&node| !self.continues_undo_group(node));
         start.is_some_and(|start| start != ROOT && self.branch_name(start).is_some())
     }
 
@@ -66,8 +72,8 @@ impl RunTree {
         })
     }
 
-    /// Returns the name of the branch of [`Self::branches`] that contains `node`, unless that is
-    /// the first branch, whose name is the title of the whole tree.
+    /// Returns the name of the [branch](Self::branches) that contains `node`. Returns `None` for
+    /// the first branch, because its name is the title of the whole tree.
     pub(super) fn name_of_branch_containing(&self, mut node: NodeId) -> Option<&str> {
         while node != ROOT {
             let parent = self.nodes.parent(node);
@@ -117,7 +123,7 @@ impl RunTree {
     }
 }
 
-// Captions: texts that are attached to steps, saved with the run, and shown when it is replayed.
+// Captions.
 impl RunTree {
     /// Returns the caption of the current step.
     pub fn caption(&self) -> Option<&str> {
@@ -155,10 +161,7 @@ impl RunTree {
     }
 }
 
-// Groups of steps that are undone and redone as a unit.
-//
-// Some user actions take several steps: `phase1 L0 A0 A1`, for example, is four deliveries. Groups
-// survive saving and loading.
+// Undo groups.
 impl RunTree {
     /// Groups the steps after step number `step`, up to the current state.
     pub fn group_steps_since(&mut self, step: u32) {

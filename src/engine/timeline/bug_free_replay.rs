@@ -1,4 +1,6 @@
 //! Replays the first faulty step of a run with its bugs disabled, to show what correct Paxos does.
+//!
+//! A step is *faulty* if it deviates from correct Paxos, usually because of an injected [`Bug`].
 
 use super::run_tree::RunTree;
 use crate::engine::protocol::Bug;
@@ -12,7 +14,7 @@ use crate::engine::sim::{Action, OptionChange, SetChange, Step};
 pub struct BugFreeReplayPlan {
     /// The rewound run.
     pub run: RunTree,
-    /// The action of the faulty step, followed by any action needed to see the difference.
+    /// The action of the faulty step. A crash is followed by a restart.
     pub actions: Vec<Action>,
     /// The rule of Paxos that the faulty step broke.
     pub restored_rule: &'static str,
@@ -29,7 +31,7 @@ impl BugFreeReplayPlan {
         let mut run = faulty_run.clone();
         run.jump(faulty_node);
         run.back();
-        // If the bug was enabled just before, go back further instead of disabling it again.
+        // If the preceding step enabled the bug, undo that step instead of disabling the bug.
         while matches!(run.last_action(), Some(Action::SetOption(_))) {
             run.back();
         }
@@ -54,18 +56,19 @@ fn rule_broken_by_bug(faulty_step: &Step) -> Option<&'static str> {
         return Some(Bug::Amnesia.violated_rule());
     }
     let options = &faulty_step.before.world.context().options;
-    let mut bugs = options.bugs.iter().copied();
-    if let Some(bug) = bugs.find(|&bug| deviates_with_only(bug, faulty_step)) {
+    if let Some(bug) =
+        options.bugs.iter().copied().find(|&bug| deviates_with_only(bug, faulty_step))
+    {
         return Some(bug.violated_rule());
     }
     if options.missing_stable_fields().next().is_some() {
         return Some("state that Paxos relies on is kept in stable storage");
     }
-    // It took several bugs together.
+    // No bug causes the deviation on its own, so name the first enabled bug.
     options.bugs.first().map(|bug| bug.violated_rule())
 }
 
-/// Returns `true` if `step` would deviate from correct Paxos with no other flaw than `bug`.
+/// Returns `true` if `step` would deviate from correct Paxos with `bug` as the only unsafe setting.
 fn deviates_with_only(bug: Bug, step: &Step) -> bool {
     let mut before = step.before.world.with_correct_paxos_options();
     let enable = Action::SetOption(OptionChange::Bugs(SetChange::Add(bug)));

@@ -23,12 +23,13 @@ struct Entry<T> {
     depth: u32,
 }
 
-/// A tree that only grows, with a cursor on one of its nodes. Its copies share their nodes.
+/// A tree that only grows, with a cursor on one of its nodes. Clones share their nodes.
 #[derive(Clone, Debug)]
 pub(super) struct Tree<T: Clone> {
     entries: Vector<Entry<T>>,
     cursor: NodeId,
-    /// The path along the redo links, indexed by depth. It passes through the cursor.
+    /// The path that follows each `redo_child` from the root, indexed by depth. It passes through
+    /// the cursor.
     branch: Vec<NodeId>,
     /// Counts the changes to the nodes, the cursor and the branch.
     revision: u64,
@@ -79,7 +80,7 @@ impl<T: Clone> Tree<T> {
         self.entries[node.0].depth
     }
 
-    /// Returns the parent of `node`, or the root itself.
+    /// Returns the parent of `node`, or the root if `node` is the root.
     pub(super) fn parent(&self, node: NodeId) -> NodeId {
         self.entries[node.0].parent
     }
@@ -103,14 +104,13 @@ impl<T: Clone> Tree<T> {
 
     /// Returns the ancestor of `node` at `depth`, or `node` if it is not that deep.
     pub(super) fn ancestor_at(&self, node: NodeId, depth: u32) -> NodeId {
-        let found = self.ancestors(node).find(|&id| self.depth(id) <= depth);
-        found.unwrap_or(ROOT)
+        self.ancestors(node).find(|&id| self.depth(id) <= depth).unwrap_or(ROOT)
     }
 
     /// Returns the path from the root to `node`, without the nodes up to `depth`.
     pub(super) fn path_below_depth(&self, depth: u32, node: NodeId) -> Vec<NodeId> {
-        let ancestors = self.ancestors(node);
-        let mut path: Vec<_> = ancestors.take_while(|&id| self.depth(id) > depth).collect();
+        let mut path: Vec<_> =
+            self.ancestors(node).take_while(|&id| self.depth(id) > depth).collect();
         path.reverse();
         path
     }

@@ -1,4 +1,5 @@
-//! The steps that are listed in the jump list.
+//! Finds the *marks* of a run: notable events, such as elections and crashes, that the user can
+//! jump to from a list.
 
 use crate::engine::protocol::{Ballot, PValue};
 use crate::engine::sim::{ActionClass, Machine, Step};
@@ -12,7 +13,7 @@ pub struct TimelineMark {
     pub kind: MarkKind,
 }
 
-/// The kinds of events that the jump list offers.
+/// The kinds of notable event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MarkKind {
     /// A leader started phase 1 with this ballot.

@@ -1,4 +1,5 @@
-//! Steps that are chosen in advance, in order to show something.
+//! A *plan* is a list of steps that the program works out in advance, for example to demonstrate a
+//! preemption.
 
 use std::collections::BTreeMap;
 
@@ -10,9 +11,9 @@ use crate::engine::sim::Action;
 pub struct Plan {
     /// The actions that happen at once, and are undone together.
     pub immediate: Vec<Action>,
-    /// The actions after those, which are recorded ahead for the user to step through.
+    /// The actions that follow. The user steps through them one at a time.
     pub queued: Vec<Action>,
-    /// Captions, by their index in `queued`.
+    /// The texts to show at some of the steps, by the index of the step in `queued`.
     pub captions: BTreeMap<usize, String>,
 }
 
@@ -32,7 +33,7 @@ impl Plan {
         Self { queued: actions.split_off(count.min(actions.len())), ..Self::immediate(actions) }
     }
 
-    /// Returns the plan that stages the steps ahead in `run` again, with their captions.
+    /// Returns a plan that queues the steps after the current state of `run`, with their captions.
     pub fn of_steps_ahead(run: &RunTree) -> Self {
         let mut plan = Self::default();
         let nodes = (run.step_number() + 1..).map_while(|step| run.node_at_step(step));
@@ -45,7 +46,9 @@ impl Plan {
 
     /// Adds `text` to the caption of the last queued step.
     pub fn conclude(&mut self, text: &str) {
-        let caption = self.captions.entry(self.queued.len().saturating_sub(1));
-        caption.and_modify(|it| *it += &format!(" {text}")).or_insert_with(|| text.to_owned());
+        self.captions
+            .entry(self.queued.len().saturating_sub(1))
+            .and_modify(|caption| *caption += &format!(" {text}"))
+            .or_insert_with(|| text.to_owned());
     }
 }

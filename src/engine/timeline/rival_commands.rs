@@ -2,7 +2,7 @@
 //!
 //! Left alone, every replica proposes the same command for a slot, and to every leader. Here each
 //! of two commands reaches only one replica and one leader, because its other copies are dropped.
-//! A cluster without two replicas to do that has the commands handed to its leaders directly.
+//! If the cluster lacks two up-to-date replicas, the commands are handed to the leaders directly.
 
 use itertools::Itertools;
 
@@ -15,18 +15,20 @@ use crate::engine::sim::{
     next_client_request, pick_rival, plan_preemption,
 };
 
-/// The steps by which a rival that wants one command is made to propose another.
+/// A takeover in which `pmax` makes the new leader, the *rival*, give up its own command.
 #[derive(Clone, Debug)]
 pub struct RivalCommands {
     /// The slot that both leaders want.
     pub slot: Slot,
-    /// The active leader, whose command one acceptor votes for, and then its rival.
+    /// The active leader and the rival, in that order. One acceptor votes for the active leader's
+    /// command.
     pub contenders: [Contender; 2],
-    /// The leaders get their commands at once. The last queued step completes the rival's phase 1.
+    /// The immediate steps give the leaders their commands. The queued steps cast the one vote, and
+    /// then run the rival's phase 1.
     pub plan: Plan,
 }
 
-/// A leader, and the command that only it hears of.
+/// A leader, and the command that was proposed to it alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Contender {
     /// The leader.
@@ -38,7 +40,7 @@ pub struct Contender {
 /// The reason why two leaders can't be given rival commands.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum NoRivalCommands {
-    /// The messages in flight don't run out.
+    /// The cluster does not become idle within the step limit.
     #[error("the cluster is too busy; let it finish its work first")]
     Busy,
     /// No leader is or becomes active.
@@ -65,25 +67,31 @@ impl RivalCommands {
     pub fn plan(start: &RunTree) -> Result<Self, NoRivalCommands> {
         let idle = run_until_idle(start).ok_or(NoRivalCommands::Busy)?;
         let world = idle.world();
-        let leader = world.current_leader().filter(|leader| leader.active);
-        let leader = leader.ok_or(NoRivalCommands::NoLeader)?.id;
+        let leader = world
+            .current_leader()
+            .filter(|leader| leader.active)
+            .ok_or(NoRivalCommands::NoLeader)?
+            .id;
         let rival = pick_rival(world, leader)?;
         let no_voter = NoRivalCommands::NoVoter(leader);
         let voter = last_to_promise(world, leader, rival).ok_or(no_voter)?;
 
         let slot = first_unused_slot(&idle);
-        let mut ways = [propose_through_replicas, propose_directly].into_iter();
-        let proposed = ways.find_map(|propose| {
-            let run = propose(idle.clone(), slot, [leader, rival])?;
-            let [first, second] = [leader, rival].map(|it| Contender::find(run.world(), it, slot));
-            Some((run, [first?, second?]))
-        });
+        let proposed =
+            [propose_through_replicas, propose_directly].into_iter().find_map(|propose| {
+                let run = propose(idle.clone(), slot, [leader, rival])?;
+                let [first, second] =
+                    [leader, rival].map(|id| Contender::find(run.world(), id, slot));
+                Some((run, [first?, second?]))
+            });
         let (run, contenders) = proposed.ok_or(NoRivalCommands::NoProposals)?;
         let mut plan = Plan::immediate(run.actions().split_off(start.step_number() as usize));
 
-        // The p2b stays in flight. Otherwise the rival would prefer the acceptors that have yet to vote.
+        // The voter's p2b is not delivered. `plan_preemption` has the rival first ask the acceptors
+        // that the old leader is waiting for, and the voter must be among them.
         let mut world = run.world().clone();
-        let p2a = world.network().find_on_link(leader, voter, |it| it.slot() == Some(slot));
+        let p2a =
+            world.network().find_on_link(leader, voter, |message| message.slot() == Some(slot));
         let vote = Action::Deliver(p2a.ok_or(no_voter)?.clone());
         world.apply(&vote).map_err(|_| no_voter)?;
         plan.queued.push(vote);
@@ -106,8 +114,11 @@ impl Contender {
 }
 
 fn first_unused_slot(run: &RunTree) -> Slot {
-    let leaders = run.world().leaders().iter();
-    let proposed = leaders.filter_map(|node| node.state.proposals.keys().next_back().copied());
+    let proposed = run
+        .world()
+        .leaders()
+        .iter()
+        .filter_map(|node| node.state.proposals.keys().next_back().copied());
     let last = proposed.chain(run.history().last_slot()).max();
     last.map_or(run.world().context().options.first_slot, Slot::next)
 }
@@ -118,9 +129,9 @@ fn propose_through_replicas(
     leaders: [LeaderId; 2],
 ) -> Option<RunTree> {
     // A replica that lags would propose for an old slot.
-    let replicas = run.world().replicas().iter();
-    let current = replicas.filter(|node| node.up && node.state.slot_out == slot);
-    let replicas: [_; 2] = current.map(|node| node.state.id).next_array()?;
+    let up_to_date =
+        run.world().replicas().iter().filter(|node| node.up && node.state.slot_out == slot);
+    let replicas: [_; 2] = up_to_date.map(|node| node.state.id).next_array()?;
     for (replica, leader) in replicas.into_iter().zip(leaders) {
         let request = next_client_request(run.world())?;
         run.apply(Action::Submit(request.client, request.op)).ok()?;
@@ -138,22 +149,23 @@ fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Opt
     Some(run)
 }
 
-/// Returns the acceptor that will complete the phase 1 of `rival`, so that its report is on screen
-/// together with its effect.
+/// Returns the acceptor whose p1b will complete the phase 1 of `rival`. If that acceptor casts the
+/// vote, a single step shows both the reported vote and its effect on the rival's proposal.
 fn last_to_promise(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
     let quorum = world.context().effective_quorum(Phase::One, world.current_configuration());
-    let reachable = quorum.members().filter(|it| world.can_reach(leader, it));
-    let shared = reachable.filter(|it| world.can_reach(rival, it));
+    let reachable = quorum.members().filter(|acceptor| world.can_reach(leader, acceptor));
+    let shared = reachable.filter(|acceptor| world.can_reach(rival, acceptor));
     // With quorums that don't overlap, the rival may never hear of the vote.
     shared.iter().take(quorum.size()).last().or(reachable.iter().next())
 }
 
-/// Drops the copies of the last step's broadcast, except for the one that it delivers.
+/// Delivers the last step's broadcast to `receiver`, and drops the other copies.
 fn deliver_only_to(run: &mut RunTree, receiver: ProcessId) -> Option<()> {
     let (kept, others): (Vec<_>, Vec<_>) =
         last_sent_messages(run).into_iter().partition(|envelope| envelope.to == receiver);
     for copy in others {
-        // A copy within one server can't be dropped. It stays in flight, and comes too late.
+        // A message between two roles of one server can't be dropped. It stays in flight, and
+        // arrives too late to matter.
         _ = run.apply(Action::Drop(copy));
     }
     let envelope = kept.into_iter().next()?;
@@ -161,6 +173,5 @@ fn deliver_only_to(run: &mut RunTree, receiver: ProcessId) -> Option<()> {
 }
 
 fn last_sent_messages(run: &RunTree) -> Vec<Envelope> {
-    let step = run.last_step().into_iter();
-    step.flat_map(Step::messages_put_in_flight).cloned().collect()
+    run.last_step().into_iter().flat_map(Step::messages_put_in_flight).cloned().collect()
 }

@@ -1,4 +1,7 @@
-//! The run tree and navigation in it.
+//! Records the steps of a run and of its branches, and moves back and forth among them.
+//!
+//! A *node* here is a state in the tree, not a machine. In *timed mode*, each step also has a time
+//! on a virtual [`Clock`].
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,7 +22,7 @@ use crate::engine::sim::{
 };
 use crate::engine::syntax::{TimedLine, format_action};
 
-/// The number of steps between two nodes that store their costs.
+/// The number of steps between two nodes that cache their [`RunCosts`].
 const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
 
 /// Maximum number of steps in all branches together, which limits a tree to about 300 MB.
@@ -31,7 +34,7 @@ const MAX_EVENTS: usize = 250_000;
 
 /// Maximum number of messages in flight, summed over all steps. A step takes time in proportion to
 /// their number, so this limits how long a file takes to load.
-const MAX_BACKLOG: usize = 20_000_000;
+const MAX_IN_FLIGHT_SUM: usize = 20_000_000;
 
 /// All runs tried from one initial state, and the current position among them.
 ///
@@ -60,11 +63,11 @@ pub struct RunTree {
     pub(super) nodes: Tree<Node>,
     /// Number of events in all branches.
     event_count: usize,
-    /// See [`MAX_BACKLOG`].
-    backlog: usize,
+    /// Number of messages in flight, summed over all steps.
+    in_flight_sum: usize,
     /// Keyed by the first node of the branch.
     pub(super) branch_names: BTreeMap<NodeId, String>,
-    /// In the order in which they were first written.
+    /// The texts that are attached to steps, in the order in which they were first written.
     pub(super) captions: IndexMap<NodeId, String, FxBuildHasher>,
     /// Counts the changes to the branch names and the captions.
     pub(super) text_revision: u64,
@@ -83,7 +86,7 @@ impl RunTree {
             nodes: Tree::new(Node::root(&start.world)),
             start,
             event_count: 0,
-            backlog: 0,
+            in_flight_sum: 0,
             branch_names: BTreeMap::new(),
             captions: IndexMap::default(),
             text_revision: 0,
@@ -103,7 +106,8 @@ impl RunTree {
         self.apply_at_time(Duration::ZERO, action)
     }
 
-    /// Like [`Self::apply`], but in timed mode first advances the clock to `time` if it is later.
+    /// Like [`Self::apply`], but in timed mode first advances the clock to `time` if the clock is
+    /// behind it.
     ///
     /// # Errors
     ///
@@ -124,14 +128,14 @@ impl RunTree {
     pub fn is_full(&self) -> bool {
         self.step_count() >= MAX_STEPS
             || self.event_count >= MAX_EVENTS
-            || self.backlog >= MAX_BACKLOG
+            || self.in_flight_sum >= MAX_IN_FLIGHT_SUM
     }
 
     /// Returns `true` if the tree has used at least half of its size limit.
     pub fn is_half_full(&self) -> bool {
         self.step_count() >= MAX_STEPS / 2
             || self.event_count >= MAX_EVENTS / 2
-            || self.backlog >= MAX_BACKLOG / 2
+            || self.in_flight_sum >= MAX_IN_FLIGHT_SUM / 2
     }
 
     /// Returns a number that grows with every change to the tree, or to the position in it.
@@ -176,7 +180,7 @@ impl RunTree {
     fn push_step(&mut self, time: Duration, step: Arc<Step>) {
         let number = self.step_number() + 1;
         self.event_count += step.events.len();
-        self.backlog += step.after.world.network().messages_with_copy_counts().len();
+        self.in_flight_sum += step.after.world.network().messages_with_copy_counts().len();
         let child = self.nodes.current().new_child(number, time, step);
         self.nodes.push_child_and_descend(child);
         if number.is_multiple_of(COSTS_CHECKPOINT_INTERVAL) {
@@ -214,18 +218,18 @@ impl RunTree {
         self.nodes.current().message_queue.oldest_first()
     }
 
-    /// Returns the digits of the messages in flight.
+    /// Returns which of the keys 1 to 9 delivers which message in flight.
     pub fn digits(&self) -> &Digits {
         &self.nodes.current().message_queue.digits
     }
 
-    /// Returns the rows in which the messages with a digit wait.
+    /// Returns the row on screen of each message that has a [digit](Self::digits).
     pub fn rows(&self) -> &Rows {
         &self.nodes.current().message_queue.rows
     }
 
-    /// Numbers the messages in flight from 1, leaving out those that are not shown. New steps from
-    /// this state go on from these digits.
+    /// Reassigns the [digits](Self::digits) from 1, to the messages that satisfy `is_shown`. New
+    /// steps from this state inherit the new digits.
     pub fn renumber_messages(&mut self, is_shown: impl Fn(&Envelope) -> bool) {
         let mut queue = self.nodes.current().message_queue.clone();
         queue.renumber(self.world(), is_shown);
@@ -234,8 +238,7 @@ impl RunTree {
 
     /// Returns the messages and message delays spent up to the current state.
     pub fn costs(&self) -> RunCosts {
-        let mut ancestors = self.nodes.ancestors(self.current_node_id());
-        let checkpoint = ancestors.find_map(|node| {
+        let checkpoint = self.nodes.ancestors(self.current_node_id()).find_map(|node| {
             let costs = self.nodes[node].costs_checkpoint.as_deref()?;
             Some((self.step_number_of(node), costs.clone()))
         });
@@ -268,14 +271,14 @@ impl RunTree {
 
     /// Returns the actions that led to the current state, in order.
     pub fn actions(&self) -> Vec<Action> {
-        let steps = self.steps_after_step_number(0);
-        steps.map(|(_, step)| step.action.clone()).collect()
+        self.steps_after_step_number(0).map(|(_, step)| step.action.clone()).collect()
     }
 
     /// Returns the steps that led to the current state, newest first, each with its resulting node.
     pub fn past_steps_newest_first(&self) -> impl Iterator<Item = (NodeId, &Step)> {
-        let ancestors = self.nodes.ancestors(self.current_node_id());
-        ancestors.map_while(|id| Some((id, self.nodes[id].step.as_deref()?)))
+        self.nodes
+            .ancestors(self.current_node_id())
+            .map_while(|id| Some((id, self.nodes[id].step.as_deref()?)))
     }
 
     /// Returns the steps from `from` to the current state, oldest first, each with its resulting
@@ -288,13 +291,17 @@ impl RunTree {
 
     /// Returns the steps from the initial state to `node`, which must be from this tree.
     pub fn steps_to_node(&self, node: NodeId) -> Vec<&Step> {
-        let path = self.nodes.path_below_depth(0, node).into_iter();
-        path.filter_map(|node| self.nodes[node].step.as_deref()).collect()
+        self.nodes
+            .path_below_depth(0, node)
+            .into_iter()
+            .filter_map(|node| self.nodes[node].step.as_deref())
+            .collect()
     }
 
     fn steps_after_step_number(&self, step: u32) -> impl Iterator<Item = (NodeId, &Step)> {
-        let path = self.path_after_step(step).into_iter();
-        path.filter_map(|node| Some((node, self.nodes[node].step.as_deref()?)))
+        self.path_after_step(step)
+            .into_iter()
+            .filter_map(|node| Some((node, self.nodes[node].step.as_deref()?)))
     }
 
     /// Returns the nodes after step number `step`, up to the current one.
@@ -304,8 +311,7 @@ impl RunTree {
 
     /// Returns the votes so far that completed a quorum for a new command, newest first.
     pub fn quorum_completing_votes(&self) -> impl Iterator<Item = PValue> {
-        let marks = self.nodes.current().marks.iter();
-        marks.rev().filter_map(|mark| match mark.kind {
+        self.nodes.current().marks.iter().rev().filter_map(|mark| match mark.kind {
             MarkKind::Chosen(pvalue) => Some(pvalue),
             _ => None,
         })
@@ -358,10 +364,10 @@ impl RunTree {
         self.nodes[self.redo_node()?].action()
     }
 
-    /// Returns the marks of the current branch, in order, including those ahead.
+    /// Returns the notable events of the current branch, such as elections and crashes, in order.
+    /// This includes the steps ahead.
     pub fn marks(&self) -> Vec<TimelineMark> {
-        let marks = &self.nodes[self.branch_end()].marks;
-        marks.iter().copied().collect()
+        self.nodes[self.branch_end()].marks.iter().copied().collect()
     }
 
     /// Returns the children of the current node, in creation order.
@@ -425,16 +431,16 @@ pub(super) enum UndoGroupPosition {
     Continuation,
 }
 
-/// A step, and what follows from the path that ends with it.
+/// A step, with the data that is derived from all the steps up to it.
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     /// `None` for the root.
     pub(super) step: Option<Arc<Step>>,
-    /// The step in the action language. Naming a message takes a search of its link, which is too
-    /// slow to repeat for every step on every save.
+    /// The step as it is saved, such as `deliver L0>A1 p1a(0.0)`. It is cached because formatting a
+    /// message may scan the other messages on its link, which is too slow to repeat on every save.
     pub(super) line: Arc<str>,
     pub(super) undo_position: UndoGroupPosition,
-    /// The marks since the root.
+    /// The notable events since the root.
     marks: imbl::Vector<TimelineMark>,
     /// The costs since the root. Only some nodes store them, to save memory.
     costs_checkpoint: Option<Arc<RunCosts>>,
@@ -481,7 +487,8 @@ impl Node {
         }
     }
 
-    /// The first timed step lists every setting, so that the run doesn't depend on the defaults.
+    /// Prefixes `actions` with the time on `clock` and the settings that have changed. The first
+    /// timed step lists every setting, so that a saved run doesn't depend on the defaults.
     fn timed_line_of_child(&self, clock: &Clock, actions: String) -> TimedLine {
         let settings = match &self.clock {
             Some(earlier) => clock.settings().changes_since(earlier.settings()),
@@ -523,10 +530,10 @@ impl RunTree {
         Ok(())
     }
 
-    /// Returns the number of the first step so far that jumps past a step that was due earlier.
+    /// Returns the number of the first step so far that happened later than the time at which the
+    /// clock had scheduled its next action.
     pub fn first_step_that_skips_time(&self) -> Option<u32> {
-        let mut path = self.path_after_step(0).into_iter();
-        let late = path.find(|&id| {
+        let late = self.path_after_step(0).into_iter().find(|&id| {
             let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes.parent(id)]);
             let (Some(step), Some(before)) = (&node.step, &parent.next_clock) else {
                 return false;

@@ -1,4 +1,7 @@
-//! Conversion between a run tree and text: lines of actions, and scenario files.
+//! Saves a run tree as a [`Scenario`] file or as lines of actions, and loads it again.
+//!
+//! A file calls each branch a "run", and numbers them from 0. It calls each group of steps that are
+//! undone together an "intervention".
 
 use std::sync::Arc;
 
@@ -12,8 +15,8 @@ use crate::engine::syntax::{
     TimedLine, parse_action, parse_actions, quote_user_input,
 };
 
-/// Replays every branch of `scenario` and moves to its saved position. Without one, the tree is
-/// at the initial state, with the scenario's actions and the steps of its timetable ahead.
+/// Replays every branch of `scenario` and moves to its saved position. If no position was saved,
+/// the tree is at the initial state, with all the steps ahead.
 ///
 /// # Errors
 ///
@@ -62,7 +65,7 @@ pub fn run_from_scenario_until_error(
         let node = find_node_at_saved_position(&run, &path, &ends, position)?;
         run.set_caption(node, &caption.text);
     }
-    // One that was deleted from the file by hand is not worth an error.
+    // A missing step is not an error here: the user may have deleted it from the file.
     for &position in &scenario.interventions {
         if let Ok(node) = find_node_at_saved_position(&run, &root, &ends, position) {
             run.start_undo_group_at(node);
@@ -79,7 +82,7 @@ pub fn run_from_scenario_until_error(
     Ok((run, None))
 }
 
-/// Turns timed mode on with `settings`, the list at `path`, or off if there are none.
+/// Turns timed mode on with `settings`, or off if the list is empty. `path` locates errors.
 fn restore_timing(
     run: &mut RunTree,
     path: &FieldPath,
@@ -91,7 +94,7 @@ fn restore_timing(
     run.set_timing(timing).map_err(|error| path.error(error))
 }
 
-/// Returns the whole tree and the current position as a scenario, whose main line is the current
+/// Returns the whole tree and the current position as a scenario, whose run 0 is the current
 /// branch.
 pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
     let branches = run.branches_with_current_first();
@@ -102,8 +105,8 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
         actions: branch_action_lines(run, branch),
     });
     let settings = run.clock().into_iter().flat_map(|clock| clock.settings().all());
-    let requests = run.setup().workload.iter();
-    let workload = requests.map(|ClientRequest { client, op }| format!("{client} {op}"));
+    let workload =
+        run.setup().workload.iter().map(|ClientRequest { client, op }| format!("{client} {op}"));
     Scenario {
         format: FormatVersion,
         title: title.to_owned(),
@@ -162,24 +165,27 @@ fn find_node_at_saved_position(
     }
 }
 
-/// Applies `lines`, the `actions` list of the struct at `owner`.
+/// Applies `lines`. Errors point into the `actions` field under `parent_path`.
 fn replay_saved_lines(
     run: &mut RunTree,
-    owner: &FieldPath,
+    parent_path: &FieldPath,
     lines: &[Arc<str>],
 ) -> Result<(), FieldError> {
     for (index, line) in lines.iter().enumerate() {
         if let Err(error) = run.replay_saved_line(line) {
             let message = format!("action {}, {}: {error}", index + 1, quote_user_input(line));
-            return Err(owner.join_field("actions").join_index(index).error(message));
+            return Err(parent_path.join_field("actions").join_index(index).error(message));
         }
     }
     Ok(())
 }
 
 fn branch_action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
-    let path = run.nodes.path_below_depth(branch.fork_step, branch.end).into_iter();
-    path.map(|node| run.saved_line(node)).collect()
+    run.nodes
+        .path_below_depth(branch.fork_step, branch.end)
+        .into_iter()
+        .map(|node| run.saved_line(node))
+        .collect()
 }
 
 /// Marks every step of an undo group except the first.
@@ -188,8 +194,9 @@ const CONTINUATION_PREFIX: &str = "and ";
 impl RunTree {
     /// Parses `line` as one or more actions and applies them.
     ///
-    /// A line that begins with `and ` joins the undo group of the previous step. A
-    /// [`TimedLine`] is a timed step; any other happens now, in the current mode.
+    /// A line that begins with `and ` joins the undo group of the previous step. A [`TimedLine`],
+    /// such as `at 93ms: crash L0`, happens at its time. Any other line happens now, without
+    /// turning timed mode on or off.
     ///
     /// # Errors
     ///
@@ -201,7 +208,8 @@ impl RunTree {
         if text.starts_with(TimedLine::PREFIX) {
             self.apply_timed_line(&text.parse()?)?;
         } else if let Ok(action) = parse_action(text, self.world()) {
-            // A saved run has one action per line, which is faster to load without a dry run.
+            // A shortcut for saved runs, which have one action per line: `parse_actions` would
+            // first try each action on a copy of the world.
             self.apply(action).map_err(ActionError::new)?;
         } else {
             for action in parse_actions(text, self.world())? {
@@ -234,7 +242,8 @@ impl RunTree {
         let is_fork = self.children_of_current_node().next().is_some();
         let old_clock = self.nodes[parent].next_clock.take();
         let result = self.apply_line(line);
-        // A fork keeps the mode of the branch that was loaded first, which is the current one.
+        // Where branches fork, the branch that was loaded first decides whether new steps are
+        // timed. That branch was the current one when the file was saved.
         if is_fork || result.is_err() {
             self.nodes[parent].next_clock = old_clock;
         }
@@ -243,8 +252,10 @@ impl RunTree {
 
     /// Returns the steps after step number `step`, as lines for [`Self::apply_line`].
     pub fn action_lines_after_step(&self, step: u32) -> Vec<String> {
-        let path = self.path_after_step(step).into_iter();
-        path.map(|node| self.saved_line(node).to_string()).collect()
+        self.path_after_step(step)
+            .into_iter()
+            .map(|node| self.saved_line(node).to_string())
+            .collect()
     }
 
     fn saved_line(&self, node: NodeId) -> Arc<str> {

@@ -1,4 +1,7 @@
-//! The step that a run takes when the user does not pick one, in timed and in untimed mode.
+//! Picks the next step of a run when the user does not.
+//!
+//! In timed mode, a virtual clock picks it. Otherwise the *default schedule* does: the fixed rules
+//! of [`suggested_action()`].
 
 use std::time::Duration;
 
@@ -8,7 +11,7 @@ use crate::engine::sim::{
     Action, CommandSubmissionMode, Envelope, Progress, recovery_action, takeover_action,
 };
 
-/// Bounds the wait for an idle cluster, which a duel puts off forever.
+/// Limits [`run_until_idle`], because dueling leaders never become idle.
 const MAX_STEPS_UNTIL_IDLE: usize = 500;
 
 /// Returns the action that the clock schedules next, and its time. Returns `None` in untimed
@@ -19,31 +22,37 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 
 /// Returns the next step of the default schedule, regardless of any recorded steps ahead.
 ///
-/// The oldest message is delivered first, except that an election's messages go first, other
-/// messages to acceptors go late, and those of a slow node go after those. No message overtakes
-/// another on its link.
+/// Messages are delivered in this order, and oldest first within each class, so no message
+/// overtakes another on its link:
+///
+/// 1. Messages between the acceptors and a leader in phase 1, replies before requests.
+/// 2. Other messages to leaders, replicas and clients.
+/// 3. Other messages to acceptors.
+/// 4. Messages to or from a slow node, again in the order above.
+/// 5. Messages whose sender has crashed.
 ///
 /// Every message is delivered, even one that changes nothing. Only when none is deliverable does
 /// the schedule elect a leader, retransmit what was lost, or submit the next command. A failed
 /// leader is replaced only after a ping and a timeout.
 ///
-/// The messages that a node sent before it crashed go last of all, even after that ping and that
-/// timeout, so that the new leader finds the votes as they were at the crash.
+/// That ping and timeout come before class 5, so that the new leader finds the votes as they were
+/// at the crash.
 ///
 /// The schedule never restarts a node or heals the network. In a cluster that is
-/// [stuck](Progress::Stuck), it only delivers what is in flight, unless a leader can still finish an
-/// open slot. It returns `None` after that, and once every client is waiting for something that can't
-/// arrive.
-pub fn suggested_action(run: &RunTree, workload: CommandSubmissionMode) -> Option<Action> {
+/// [stuck](Progress::Stuck), it only delivers what is in flight, unless a leader can still finish
+/// an open slot. The result is `None` when a stuck cluster has nothing left to do, or when every
+/// client is waiting for something that can't arrive.
+pub fn suggested_action(run: &RunTree, submission_mode: CommandSubmissionMode) -> Option<Action> {
     let (world, queue) = (run.world(), &run.nodes.current().message_queue);
     let next = queue.next_to_deliver(world);
-    let initiative = match next {
-        None => recovery_action(world, workload, sender_of_latest_ping(run)),
+    let non_delivery = match next {
+        None => recovery_action(world, submission_mode, sender_of_latest_ping(run)),
         Some(envelope) if world.is_up(envelope.from) => None,
         Some(_) => takeover_action(world, sender_of_latest_ping(run)),
     };
-    let initiative = initiative.filter(|action| !is_futile(run, action));
-    initiative.or_else(|| next.cloned().map(Action::Deliver))
+    non_delivery
+        .filter(|action| !is_futile(run, action))
+        .or_else(|| next.cloned().map(Action::Deliver))
 }
 
 /// Returns a copy of `run` that has followed the schedule to its end, without new commands. Returns
@@ -59,11 +68,14 @@ pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
     None
 }
 
-fn is_futile(run: &RunTree, initiative: &Action) -> bool {
+/// Returns `true` if `action` can't help: either the cluster is stuck, or `action` is a resend
+/// while the log is blocked at one slot, for example by a bug that makes an acceptor refuse to
+/// vote.
+fn is_futile(run: &RunTree, action: &Action) -> bool {
     let progress = Progress::of(run.state(), None);
-    let has_stalled_slot = progress.fault().is_some_and(|it| it.stalled_slot().is_some());
+    let has_stalled_slot = progress.fault().is_some_and(|blocker| blocker.stalled_slot().is_some());
     let is_hopeless = progress.is_stuck() && !Progress::may_finish_open_slot(run.state(), None);
-    is_hopeless || has_stalled_slot && matches!(initiative, Action::Resend(_))
+    is_hopeless || has_stalled_slot && matches!(action, Action::Resend(_))
 }
 
 /// Returns the leader that sent the latest ping, if only pings have been handled since.

@@ -1,7 +1,8 @@
-//! Timetables: a few timed events, with the clock running in between.
+//! Plays timetables. A *timetable* is a list of lines such as `at 5s: crash leader`. Between the
+//! lines, a virtual clock picks the steps.
 //!
-//! A saved run lists every step, and fails to load if one of them is no longer possible. An
-//! timetable lists only the interventions, so it is short, but its steps depend on the scheduler.
+//! A timetable is much shorter than a saved run, which lists every step. On the other hand, its
+//! steps change whenever the clock's scheduling rules do.
 
 use std::time::Duration;
 
@@ -42,7 +43,7 @@ pub enum TimetableError {
 }
 
 /// A run that can play a timetable: a [`RunTree`], which keeps its steps, or a [`Simulation`],
-/// which doesn't. Both take the same steps.
+/// which doesn't. A timetable leads to the same steps in both.
 pub trait TimedRun {
     /// Returns the cluster in the current state, and its clock unless timed mode is off.
     fn world_and_clock(&self) -> (&World, Option<&Clock>);
@@ -90,9 +91,9 @@ pub trait TimedRun {
     ///
     /// # Errors
     ///
-    /// Returns an [`TimetableError`] if that is not possible. The steps so far remain.
+    /// Returns a [`TimetableError`] if the line can't be played. The steps taken so far remain.
     fn play_line(&mut self, line: &TimedLine) -> Result<(), TimetableError> {
-        let clock = self.world_and_clock().1;
+        let (_, clock) = self.world_and_clock();
         let now = clock.map(Clock::now).unwrap_or_default();
         let settings = clock.map(Clock::settings).cloned().unwrap_or_default();
         let time = line.time;
@@ -111,21 +112,27 @@ pub trait TimedRun {
         if line.actions.is_empty() {
             return Ok(());
         }
-        for action in parse_actions(&line.actions, self.world_and_clock().0)? {
+        let (world, _) = self.world_and_clock();
+        for action in parse_actions(&line.actions, world)? {
             self.take_step(time, action).map_err(too_long)?;
         }
         Ok(())
     }
 
-    /// Plays `lines`, the `timetable` field of the struct at `owner`.
+    /// Plays `lines`. Errors point into the `timetable` field under `parent_path`.
     ///
     /// # Errors
     ///
     /// Returns a [`FieldError`] for the first line that can't be played.
-    fn play_timetable(&mut self, owner: &FieldPath, lines: &[TimedLine]) -> Result<(), FieldError> {
+    fn play_timetable(
+        &mut self,
+        parent_path: &FieldPath,
+        lines: &[TimedLine],
+    ) -> Result<(), FieldError> {
         for (index, line) in lines.iter().enumerate() {
-            self.play_line(line)
-                .map_err(|error| owner.join_field("timetable").join_index(index).error(error))?;
+            self.play_line(line).map_err(|error| {
+                parent_path.join_field("timetable").join_index(index).error(error)
+            })?;
         }
         Ok(())
     }
