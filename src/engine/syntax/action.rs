@@ -1,4 +1,4 @@
-//! Parses and formats single actions.
+//! Parses and formats single actions, such as `elect L0` or `deliver L0>A1 p1a`.
 //!
 //! Verbs, operations, message kinds and node names are case-insensitive. Keys, values and the names
 //! of commands are not.
@@ -24,7 +24,8 @@ use crate::engine::sim::{
 const EXPECTED_CLIENT: &str = "a client, such as `C0`";
 pub(super) const EXPECTED_LEADER: &str = "a leader, such as `L0`";
 
-/// Verbs that expand to several actions. They are only listed here, for spelling suggestions.
+/// Verbs that expand to several actions. `action_script` parses them, and this list serves only for
+/// spelling suggestions.
 const MULTI_STEP_VERBS: [&str; 2] = ["phase1", "phase2"];
 
 /// Formats `action` as one line. [`parse_action`] turns it back into `action` in the same `world`.
@@ -61,7 +62,7 @@ pub fn format_action(action: &Action, world: &World) -> String {
 /// Parses exactly one action, resolving message descriptions against the network of `world`.
 ///
 /// This does not check that the action is enabled. For user input, prefer
-/// [`parse_actions`](super::parse_actions), which does and which accepts several actions.
+/// [`parse_actions`](super::parse_actions), which makes that check and accepts several actions.
 ///
 /// # Errors
 ///
@@ -81,7 +82,7 @@ fn parse_action_kind(lexer: &mut Lexer<'_>, world: &World) -> Result<ActionKind,
         return Ok(ActionKind::Submit);
     }
     let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
-    // The key bar uses these words for what the language calls a partition.
+    // The key hints on screen say "cut" and "isolate", so users may type those for `partition`.
     if matches!(verb.to_ascii_lowercase().as_str(), "cut" | "isolate") {
         let (from, to) = if world.cluster().is_colocated { ("S0", "S1") } else { ("L0", "A0") };
         return Err(ActionError::new(format!(
@@ -128,8 +129,8 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
     }
     let token = lexer.take_while(|_| true);
     let number = words(token).join(".");
-    let whole = number.parse().map(|seqnum| Ballot { seqnum, leader });
-    let Ok(ballot) = whole.or_else(|_| number.parse()) else {
+    let from_round = number.parse().map(|seqnum| Ballot { seqnum, leader });
+    let Ok(ballot) = from_round.or_else(|_| number.parse()) else {
         let example = Ballot { seqnum: 5, leader };
         return Err(ActionError::unexpected(token, &format!("a ballot, such as `{example}`")));
     };
@@ -170,11 +171,9 @@ fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Actio
     Ok(Action::Resubmit(client, command))
 }
 
-/// Returns the first client that is up. If none is, applying the request reports why `C0` fails.
+/// Returns the first client that is up, or else `C0`, whose request then fails with an explanation.
 fn default_client(world: &World) -> ClientId {
-    let mut clients = world.cluster().clients();
-    let running = clients.find(|&client| world.is_up(client.into()));
-    running.unwrap_or_default()
+    world.cluster().clients().find(|&client| world.is_up(client.into())).unwrap_or_default()
 }
 
 /// Parses an entry of a scenario's `workload`, such as `C0 put k1 v1`.
@@ -190,7 +189,7 @@ pub(super) fn parse_workload_request(text: &str) -> Result<ClientRequest, Action
 fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, ActionError> {
     let leader: LeaderId = lexer.expect_id(EXPECTED_LEADER)?;
     let token = lexer.next_token();
-    // A lone number, as in `propose L0 42`, could be either.
+    // A lone number, as in `propose L0 42`, is rejected: it could be a slot or a command's name.
     let (Ok(slot), false) = (token.parse::<Slot>(), lexer.is_at_end()) else {
         return Err(ActionError::new(format!(
             "expected a slot and then a command, as in `propose {leader} 1 v1`"
@@ -213,7 +212,7 @@ pub(super) fn parse_command_name(word: &str) -> Result<CommandName, ActionError>
     word.parse().map_err(explain)
 }
 
-/// Fails if no command of `context` has this `name`, but one has it in another case.
+/// Fails if `name` is new, but differs from an existing command's name only in case: `a` and `A`.
 pub(super) fn check_case_of_name(
     name: CommandName,
     context: &ProtocolContext,
@@ -271,8 +270,7 @@ fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, Action
 fn parse_server_or_process(token: &str, world: &World) -> Result<Machine, ActionError> {
     if token.eq_ignore_ascii_case("leader") {
         let message = "no leader is active or in phase 1 at this point; name one, such as `L0`";
-        let leader = world.current_leader();
-        let leader = leader.ok_or_else(|| ActionError::new(message))?;
+        let leader = world.current_leader().ok_or_else(|| ActionError::new(message))?;
         return Ok(Machine::hosting(leader.id.into(), world.cluster()));
     }
     if let Some(server) = parse_id(token) {
@@ -348,7 +346,7 @@ fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionErro
     let names = changeable.map(|option| option.name);
     let name =
         lexer.require_next_token(&format!("an option: {}", format_or_list(names.clone())))?;
-    let Some(option) = ProtocolOption::ALL.iter().find(|it| it.name == name) else {
+    let Some(option) = ProtocolOption::ALL.iter().find(|option| option.name == name) else {
         return Err(ActionError::unknown_name("option", name, names));
     };
     let expected = format!("the new value of `{}`", option.name);
@@ -365,8 +363,7 @@ fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionErro
 
 fn parse_window(lexer: &mut Lexer<'_>, expected: &str) -> Result<u32, ActionError> {
     let token = lexer.require_next_token(expected)?;
-    let slots = token.parse().map(NonZeroU32::get);
-    slots.map_err(|_| {
+    token.parse().map(NonZeroU32::get).map_err(|_| {
         ActionError::unexpected(token, &format!("a whole number from 1 to {}", u32::MAX))
     })
 }
@@ -380,7 +377,7 @@ fn parse_set_change<T: Copy + Display>(
     parse_one_of(lexer, expected, elements.iter().flat_map(add_or_remove))
 }
 
-/// Returns the one of `values` that is displayed as the next token.
+/// Consumes the next token, and returns the value whose `Display` text equals it.
 fn parse_one_of<T: Display>(
     lexer: &mut Lexer<'_>,
     expected: &str,

@@ -47,8 +47,8 @@ pub fn parse_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionErr
 ///
 /// # Errors
 ///
-/// Also fails if `propose` would create a command `a` beside an existing `A`. A file may do that,
-/// because a saved run must load whatever its commands are called.
+/// Also fails if `propose` would create a command `a` while `A` exists, which is probably a typo.
+/// Files skip this check, so that a saved run always loads.
 pub fn parse_typed_actions(text: &str, world: &World) -> Result<Vec<Action>, ActionError> {
     let actions = parse_actions(text, world)?;
     let mut world = world.clone();
@@ -61,7 +61,7 @@ pub fn parse_typed_actions(text: &str, world: &World) -> Result<Vec<Action>, Act
     Ok(actions)
 }
 
-/// The requests that a round trip delivers.
+/// Selects the requests that a `phase1` or `phase2` statement delivers.
 #[derive(Clone, Copy)]
 enum PhaseRoundTrip {
     Phase1,
@@ -206,15 +206,15 @@ impl DryRun {
     }
 }
 
-/// Returns lines of the action language that lead through `steps`, which must be consecutive.
+/// Returns lines of the action language that reproduce `steps`, which must be consecutive.
 ///
 /// A line such as `phase1 L0 A0 A1` stands for several steps if it ends in the same state, even
 /// though it may deliver their messages in another order.
 pub fn format_steps(mut steps: &[&Step]) -> Vec<String> {
     let mut lines = Vec::new();
     while let Some(first) = steps.first() {
-        let shorthands = shorthand_candidates(steps).into_iter();
-        let longest = shorthands
+        let longest = shorthand_candidates(steps)
+            .into_iter()
             .filter_map(|line| Some((steps_replaced_by(&line, steps)?, line)))
             .max_by_key(|(count, _)| *count);
         let single = || (1, format_action(&first.action, &first.before.world));
@@ -246,7 +246,7 @@ fn shorthand_candidates(steps: &[&Step]) -> Vec<String> {
     candidates
 }
 
-/// If `step` delivers a p1a or p2a, returns the verb for its round trip, its sender and its receiver.
+/// If `step` delivers a p1a or p2a, returns "phase1" or "phase2", the sender and the receiver.
 fn delivered_request(step: &Step) -> Option<(&'static str, LeaderId, AcceptorId)> {
     let Action::Deliver(envelope) = &step.action else {
         return None;
@@ -270,6 +270,7 @@ fn steps_replaced_by(line: &str, steps: &[&Step]) -> Option<usize> {
     for action in &actions {
         world.apply(action).ok()?;
     }
-    // A page narrates its last step, so that one has to be the same.
+    // The lines become a lesson page, which describes its last step. `line` may therefore reorder
+    // the other steps, but not the last.
     (actions.last() == Some(&last.action) && world == last.after.world).then_some(actions.len())
 }

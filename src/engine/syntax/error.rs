@@ -1,4 +1,6 @@
-//! Diagnostics. Each one says where the problem is, what was found and what was expected.
+//! Errors in typed actions and in files, and "did you mean" suggestions.
+//!
+//! Each error says where the problem is, what was found and what was expected.
 
 use std::fmt;
 
@@ -26,7 +28,8 @@ impl ActionError {
         Self { message }
     }
 
-    /// Says that `expected` should have come instead of `found`, which is empty at the end.
+    /// Says that `expected` should have come instead of `found`, which is empty at the end of the
+    /// input.
     pub(super) fn unexpected(found: &str, expected: &str) -> Self {
         if found.is_empty() {
             return Self::new(format!("expected {expected}"));
@@ -35,7 +38,7 @@ impl ActionError {
         Self::new(format!("expected {expected}, but found {found}"))
     }
 
-    /// Says that `typed` is not one of the valid `names` of its `kind`.
+    /// Says that `typed` is not among `names`. `kind` is a noun for them, such as "action".
     pub(super) fn unknown_name<'a>(
         kind: &str,
         typed: &str,
@@ -162,7 +165,7 @@ pub fn suggestion_suffix<'a>(typed: &str, names: impl IntoIterator<Item = &'a st
     }
 }
 
-/// Returns a message saying that `typed` is not one of the valid `names` of its `kind`.
+/// Returns a message such as "unknown field `expct`; did you mean `expect`?"
 pub(super) fn unknown_name_message<'a>(
     kind: &str,
     typed: &str,
@@ -211,7 +214,7 @@ pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -
     let max_edits = (typed.chars().count() / 3).max(1);
     let closest = names
         .iter()
-        // With another initial, a short word is another word: `set` is not a typo for `get`.
+        // A short word must match in its first letter: `set` is not a typo for `get`.
         .filter(|name| {
             typed.len() > MIN_PREFIX_LEN
                 || lowercase_and_truncate(name).chars().next() == typed.chars().next()
@@ -229,8 +232,7 @@ pub fn did_you_mean<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -
 }
 
 fn lowercase_and_truncate(text: &str) -> String {
-    let lowercase = text.chars().flat_map(char::to_lowercase);
-    lowercase.take(MAX_COMPARED_CHARS).collect()
+    text.chars().flat_map(char::to_lowercase).take(MAX_COMPARED_CHARS).collect()
 }
 
 #[cfg(test)]

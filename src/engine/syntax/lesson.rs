@@ -18,10 +18,10 @@ use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions
 use crate::engine::sim::Setup;
 use crate::engine::wording::truncate;
 
-/// Leaves room for every step of the longest run that can be saved.
+/// Large enough for a lesson that was generated from the longest possible run.
 const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
-/// With the right answer, each has a digit.
+/// Students answer with the keys 1 to 9, and the right answer takes one of them.
 const MAX_WRONG_ANSWERS: usize = 8;
 const MAX_PANELS: usize = 2;
 const MAX_ID_LEN: usize = 64;
@@ -43,8 +43,8 @@ pub struct Lesson {
     /// The contents of the file, for [locating](Self::to_file_error) errors.
     #[serde(skip)]
     source: Arc<str>,
-    /// The lesson's identity, such as `log-gaps`. Progress is saved under it, and it names the lesson
-    /// on the command line.
+    /// The lesson's identity, such as `log-gaps`. Progress is saved under it, and it names the
+    /// lesson on the command line.
     pub id: String,
     /// The name shown on screen.
     pub title: LessonText,
@@ -59,7 +59,8 @@ pub struct Lesson {
     /// The terms that the lesson introduces.
     #[serde(default)]
     pub new_terms: Vec<LessonText>,
-    /// The names of the first commands in each of the lesson's runs. Later commands get letters.
+    /// Names for the Paxos commands of each run, in order of creation. Once these are used up,
+    /// commands are named with letters.
     #[serde(default)]
     pub names: Vec<CommandName>,
     /// The processes, fields and concepts to display, or `None` for all of them.
@@ -92,7 +93,7 @@ fn check_choices(question: &QuestionSpec, path: &FieldPath) -> Result<(), FieldE
         return Err(path.join_field("wrong").error(message));
     }
     let count = question.wrong.len() + 1;
-    if question.position.is_some_and(|it| !(1..=count).contains(&it)) {
+    if question.position.is_some_and(|position| !(1..=count).contains(&position)) {
         let message = format!("expected a position from 1 to {count}, the number of answers");
         return Err(path.join_field("position").error(message));
     }
@@ -165,7 +166,7 @@ impl Lesson {
     }
 
     fn check_structure(&self) -> Result<(), FieldError> {
-        check_setup(&self.initial_setup())?;
+        check_setup(&self.cluster_setup())?;
         if !is_valid_lesson_id(&self.id) {
             return Err(FieldPath::ROOT.join_field("id").error(format!(
                 "invalid id: expected up to {MAX_ID_LEN} lowercase letters, digits and hyphens, \
@@ -185,7 +186,7 @@ impl Lesson {
         self.check_shown_items_exist()
     }
 
-    /// Limits the lists that a page lays out, which takes more than linear time.
+    /// Limits each page's answers and panels, because long lists are slow to lay out.
     fn check_page_limits(&self) -> Result<(), FieldError> {
         for (index, page) in self.pages.iter().enumerate() {
             let path = Self::page_field_path(index);
@@ -210,18 +211,20 @@ impl Lesson {
                 existing.extend(ViewItem::all_in_cluster(run.cluster));
             }
         }
-        for (owner, shows) in lists {
-            let mut items = shows.iter().flatten().enumerate();
-            if let Some((index, item)) = items.find(|(_, item)| !existing.contains(item)) {
+        for (path, shows) in lists {
+            if let Some((index, item)) =
+                shows.iter().flatten().enumerate().find(|(_, item)| !existing.contains(item))
+            {
                 let message = format!("can't show `{item}`: the lesson has no such process");
-                return Err(owner.join_field("shows").join_index(index).error(message));
+                return Err(path.join_field("shows").join_index(index).error(message));
             }
         }
         Ok(())
     }
 
-    /// Returns the cluster, options and names from which the lesson's initial state is built.
-    pub fn initial_setup(&self) -> Setup {
+    /// Returns the cluster, options and names from which the lesson's initial state is built. The
+    /// actions in [`Self::setup`] are applied to that state.
+    pub fn cluster_setup(&self) -> Setup {
         Setup { names: self.names.clone(), ..Setup::new(self.cluster, self.options.clone()) }
     }
 
@@ -232,35 +235,34 @@ impl Lesson {
 
     /// Returns the number of the first shown page after page `number`, if there is one.
     pub fn page_after(&self, number: usize) -> Option<usize> {
-        let mut shown = self.shown_pages().map(|(number, _)| number);
-        shown.find(|other| *other > number)
+        self.shown_pages().map(|(number, _)| number).find(|other| *other > number)
     }
 
-    /// Returns `number` if that page is shown. For a hidden page, returns the next one that is shown,
-    /// or else the last one. Returns `None` if the lesson has no such page.
+    /// Returns `number` if that page is shown. For a hidden page, returns the next one that is
+    /// shown, or else the last one. Returns `None` if the lesson has no such page.
     pub fn shown_page_near(&self, number: usize) -> Option<usize> {
-        let index = number.checked_sub(1).filter(|it| *it < self.pages.len())?;
+        let index = number.checked_sub(1).filter(|index| *index < self.pages.len())?;
         let last = || self.shown_pages().last().map(|(number, _)| number);
         self.page_after(index).or_else(last)
     }
 
-    /// Returns the pages that count toward the lesson's result, each with its number (from 1): the
-    /// questions and tasks. A lecture has none, because its questions are for the class.
+    /// Returns the pages on which a student is graded, each with its number (from 1): the questions
+    /// and tasks. A lecture has none, because its questions are for the whole class.
     pub fn exercises(&self) -> impl Iterator<Item = (usize, &Page)> {
         let is_lecture = self.track == Some(LessonTrack::Lecture);
-        let pages = self.shown_pages().filter(move |_| !is_lecture);
-        pages.filter(|(_, page)| page.question().is_some() || page.task().is_some())
+        self.shown_pages()
+            .filter(move |_| !is_lecture)
+            .filter(|(_, page)| page.question().is_some() || page.task().is_some())
     }
 
-    /// Returns the index of the page that the page at `index` takes its starting state from.
+    /// Returns the index of the *parent* of page `index`, which supplies its starting state.
     ///
     /// Returns `None` if the page starts a run, or names a page that does not precede it.
-    pub fn continued_page_index(&self, index: usize) -> Option<usize> {
+    pub fn parent_page_index(&self, index: usize) -> Option<usize> {
         match &self.pages.get(index)?.start {
             PageStart::Previous => index.checked_sub(1),
             PageStart::SameAs(title) => {
-                let mut earlier = self.pages[..index].iter();
-                earlier.position(|page| page.title == *title)
+                self.pages[..index].iter().position(|page| page.title == *title)
             }
             PageStart::NewRun(_) => None,
         }
@@ -268,7 +270,7 @@ impl Lesson {
 
     /// Returns `index`, its parent page and so on, back to the page that starts their run.
     pub fn page_ancestry(&self, index: usize) -> impl Iterator<Item = usize> {
-        std::iter::successors(Some(index), |&index| self.continued_page_index(index))
+        std::iter::successors(Some(index), |&index| self.parent_page_index(index))
     }
 
     /// Returns the display settings for the page at `index`.

@@ -1,4 +1,4 @@
-//! The tokenizer of the action language.
+//! Splits an action, such as `deliver L0>A1 p1a`, into tokens.
 
 use std::str::FromStr;
 
@@ -6,8 +6,8 @@ use super::error::{ActionError, quote_user_input};
 use crate::engine::protocol::ServerId;
 use crate::engine::sim::{Machine, World};
 
-/// Parses the name of a node, such as `L0` or `l0`. Where a leader or an acceptor is expected, a
-/// server stands for the one that it runs.
+/// Parses the name of a node, such as `L0` or `l0`. Where a leader or an acceptor is expected, the
+/// server `S1` stands for its own `L1` or `A1`.
 pub(super) fn parse_id<T: FromStr>(token: &str) -> Option<T> {
     let name = token.to_ascii_uppercase();
     name.parse().ok().or_else(|| {
@@ -30,7 +30,8 @@ where
 pub(super) const OPENING_BRACKETS: [char; 7] = ['(', '[', '{', '<', '⟨', '〈', '（'];
 pub(super) const CLOSING_BRACKETS: [char; 7] = [')', ']', '}', '>', '⟩', '〉', '）'];
 
-/// Splits `text` at whitespace, at brackets and quotes of any kind, and at the marks between fields.
+/// Splits `text` at whitespace, at brackets and quotes of any kind, and at punctuation such as `,`
+/// and `=`.
 pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
     let is_separator = |char: char| {
         char.is_whitespace()
@@ -41,7 +42,7 @@ pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(is_separator).filter(|word| !word.is_empty())
 }
 
-/// A cursor in the text of one action. Its tokens are empty at the end of the input.
+/// A cursor in the text of one action. At the end of the input, it returns empty tokens.
 #[derive(Clone)]
 pub(super) struct Lexer<'a> {
     rest: &'a str,

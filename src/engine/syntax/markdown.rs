@@ -41,7 +41,7 @@ pub struct Paragraph {
 pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
     let parse_line = |line: &str| {
         let item = line.strip_prefix(LIST_MARKER);
-        let (spans, _) = parse_spans_and_final_emphasis(item.unwrap_or(line));
+        let (spans, _) = parse_spans_and_final_style(item.unwrap_or(line));
         Paragraph { is_list_item: item.is_some(), spans }
     };
     text.lines().map(parse_line).collect()
@@ -50,7 +50,7 @@ pub fn parse_markdown(text: &str) -> Vec<Paragraph> {
 /// Returns `text` without its bold and code delimiters. List markers are kept.
 pub fn strip_markdown(text: &str) -> String {
     let strip_line = |line: &str| -> String {
-        let (spans, _) = parse_spans_and_final_emphasis(line);
+        let (spans, _) = parse_spans_and_final_style(line);
         spans.into_iter().map(|span| span.text).collect()
     };
     text.lines().map(strip_line).collect::<Vec<_>>().join("\n")
@@ -97,7 +97,8 @@ pub(super) fn join_wrapped_lines(text: &str) -> String {
 pub(super) fn unclosed_delimiter_name(text: &str) -> Option<&'static str> {
     // This runs for every text of every lesson at start-up, and most lines have no delimiter.
     text.lines().filter(|line| line.contains('*') || line.contains('`')).find_map(|line| {
-        match parse_spans_and_final_emphasis(line).1 {
+        let (_, final_style) = parse_spans_and_final_style(line);
+        match final_style {
             SpanStyle::Plain => None,
             SpanStyle::Bold => Some("`**`"),
             SpanStyle::Code => Some("a backtick"),
@@ -106,7 +107,7 @@ pub(super) fn unclosed_delimiter_name(text: &str) -> Option<&'static str> {
 }
 
 /// Splits `line` into spans, and also returns the style in effect at its end.
-fn parse_spans_and_final_emphasis(line: &str) -> (Vec<StyledSpan>, SpanStyle) {
+fn parse_spans_and_final_style(line: &str) -> (Vec<StyledSpan>, SpanStyle) {
     let mut spans: Vec<StyledSpan> = Vec::new();
     let mut style = SpanStyle::Plain;
     let mut chars = line.chars().peekable();

@@ -1,4 +1,5 @@
-//! Formats in-flight messages, and finds the message that a typed description refers to.
+//! Formats in-flight messages, and finds the message that the user means by a description such as
+//! `L0>A1 p1a`.
 
 use itertools::Itertools;
 
@@ -108,18 +109,18 @@ fn matching_envelopes<'a>(
             return Err(ActionError::unknown_name("message", kind, kinds));
         }
     }
-    // The screen writes the first `ballot_num` as `none` in a reply.
-    if let Some(ballot) = typed.get_mut(1).filter(|it| *it == "none") {
+    // If an acceptor has adopted no ballot yet, the screen shows `none` in its reply, whereas the
+    // text that is compared below has `0`.
+    if let Some(ballot) = typed.get_mut(1).filter(|field| *field == "none") {
         *ballot = BallotNum(None).to_string();
     }
     let mut exact_matches = Vec::new();
     let mut prefix_matches = Vec::new();
     // After an election, a link can hold a message for each of a thousand slots. A slot is always
     // one of the first two fields, and comparing it is much cheaper than formatting the message.
-    let typed_slots = typed.get(1..3).map(|fields| {
-        let slots = fields.iter().filter_map(|field| field.parse().ok());
-        slots.collect::<Vec<Slot>>()
-    });
+    let typed_slots = typed
+        .get(1..3)
+        .map(|fields| fields.iter().filter_map(|field| field.parse().ok()).collect::<Vec<Slot>>());
     for envelope in envelopes {
         if let (Some(typed_slots), Some(slot)) = (&typed_slots, envelope.message.slot())
             && !typed_slots.contains(&slot)
@@ -139,11 +140,14 @@ fn matching_envelopes<'a>(
     Ok(exact_matches)
 }
 
-/// Returns `true` if `fields` begin with `typed`, in which a ballot may be just its round.
+/// Returns `true` if `fields` begin with `typed`. A round alone matches a ballot: `5` matches
+/// `5.1`.
 fn abbreviates(typed: &[String], fields: &[String]) -> bool {
-    let mut pairs = typed.iter().zip(fields);
     typed.len() <= fields.len()
-        && pairs.all(|(typed, field)| typed == field || field.split('.').next() == Some(typed))
+        && typed
+            .iter()
+            .zip(fields)
+            .all(|(typed, field)| typed == field || field.split('.').next() == Some(typed))
 }
 
 /// Reports that nothing matches, and lists the messages with the same sender or receiver.
@@ -173,8 +177,7 @@ fn not_in_flight_error(
 }
 
 fn format_quoted_list(texts: &[String]) -> String {
-    let shown = texts.iter().take(MAX_LISTED_MESSAGES);
-    let list = shown.map(|text| quote_user_input(text)).join(", ");
+    let list = texts.iter().take(MAX_LISTED_MESSAGES).map(|text| quote_user_input(text)).join(", ");
     match texts.len().saturating_sub(MAX_LISTED_MESSAGES) {
         0 => list,
         omitted => format!("{list} or {omitted} more"),

@@ -1,10 +1,12 @@
-//! The action language, scenario and lesson files, and their diagnostics.
+//! Parses and formats the action language, scenario files and lesson files.
+//!
+//! The *action language* is how users and files write steps: `elect L0; deliver L0>A1 p1a`.
 //!
 //! - [`parse_actions`] turns typed input into [`Action`](crate::engine::sim::Action)s, and
 //!   [`format_action`] turns an action back into text.
 //! - [`Scenario`] and [`Lesson`] are the two file formats. Both are loaded by [`parse_ron`].
 //! - A [`FileError`] has a line and a column. An error that is found after parsing is a
-//!   [`FieldError`], which can be converted to one.
+//!   [`FieldError`], which can be converted to a `FileError`.
 //!
 //! This module works on strings and does no I/O. `paxoscope help formats` prints the reference.
 

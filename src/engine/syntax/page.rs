@@ -1,4 +1,4 @@
-//! The pages of a lesson file.
+//! The pages of a lesson file, as their author writes them. `docs/writing-lessons.md` has examples.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -25,8 +25,8 @@ pub struct Page {
     /// The body text, in Markdown. It may be empty if the page asks a question.
     #[serde(default)]
     pub say: LessonText,
-    /// Whether `say` is set at the top of the screen, with room around it, above as much of the
-    /// cluster as fits. Questions and tasks keep the usual layout.
+    /// Whether `say` is the main content, like the statement of a theorem. It is then drawn at the
+    /// top of the screen, above as much of the cluster as fits. Questions and tasks ignore this.
     #[serde(default)]
     pub statement: bool,
     /// Speaker notes, which only the lecturer sees.
@@ -48,12 +48,13 @@ pub struct Page {
     /// Assertions about the state after the page's actions, such as `A0.ballot_num: 0.1`.
     #[serde(default)]
     pub expect: Vec<LessonText>,
-    /// A timetable in timed mode, which follows the rest of the page.
+    /// A simulation on a virtual clock, which is shown after the rest of the page.
     pub timed: Option<TimedSpec>,
     /// Whether Enter lists the pseudocode of all roles on this page.
     #[serde(default)]
     pub lists_pseudocode: bool,
-    /// Whether to neither describe nor highlight the last step, which could answer a question.
+    /// Whether to omit the description and highlighting of the last step, because they would give
+    /// away the answer to a question.
     #[serde(default)]
     pub hides_last_step: bool,
 
@@ -70,7 +71,7 @@ pub struct Page {
     /// The titles of FAQ entries to list first while this page is shown.
     #[serde(default)]
     pub related_questions: Vec<LessonText>,
-    /// The lines of pseudocode that lead to this page, because it shows why they are needed.
+    /// The lines of pseudocode that this page explains. On screen, they link to it.
     #[serde(default)]
     pub explains: Vec<CodeLineName>,
 }
@@ -116,16 +117,16 @@ pub enum PageKind {
     },
     /// The text is shown first, and then each key press applies one action.
     Walkthrough {
-        /// The label of the key that starts the actions, instead of the usual one.
+        /// A custom hint for the key that applies the first action, such as "deliver the p1a".
         press: Option<LessonText>,
         /// The actions.
         actions: Vec<LessonText>,
         /// The text shown after the last action; by default, the page's text stays.
         after: Option<LessonText>,
     },
-    /// The learner answers a multiple-choice question.
+    /// The student answers a multiple-choice question.
     Question(QuestionSpec),
-    /// The learner steers the run to a goal.
+    /// The student steers the run to a goal.
     Task(TaskSpec),
 }
 
@@ -157,11 +158,11 @@ impl PagePanel {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct SlotStripSpec {
-    /// Its `slot_in`, its `slot_out`, and the requests that wait for a slot.
+    /// Whether to show `slot_in`, `slot_out`, and the requests that wait for a slot.
     pub counters: bool,
-    /// The slots for which it may propose.
+    /// Whether to show the slots for which the replica may propose.
     pub window: bool,
-    /// The acceptors that it expects to decide each slot.
+    /// Whether to show which acceptors the replica expects to decide each slot.
     pub acceptors: bool,
 }
 
@@ -216,7 +217,7 @@ impl CodeLineName {
     }
 }
 
-/// A continuation of a demo, like the next build of a slide. It starts where the last one ended.
+/// Further text and actions of a [`PageKind::Demo`]. A stage starts where the previous stage ended.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DemoStage {
@@ -235,7 +236,8 @@ pub struct DemoStage {
     pub expect: Vec<LessonText>,
 }
 
-/// A timetable in a cluster of its own, shown as a plot that grows with each key press.
+/// A simulation in a cluster of its own, shown as a plot that grows with each key press. It follows
+/// a timetable: a list of lines such as `at 5s: crash leader`.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TimedSpec {
@@ -262,8 +264,8 @@ pub struct TimedPartSpec {
     pub say: LessonText,
     /// The lines of the timetable. The part ends at the time of the last one.
     pub timetable: Vec<TimedLine>,
-    /// Assertions about the final state, or about the part's figures: `elections: 0 to 2`. The
-    /// plot's caption shows the first two figures that they name.
+    /// Assertions about the final state, or about what was measured during the part, such as
+    /// `elections: 0 to 2`. The plot's caption shows the first two measurements named here.
     #[serde(default)]
     pub expect: Vec<LessonText>,
 }
@@ -278,7 +280,8 @@ pub struct QuestionSpec {
     pub right: ChoiceSpec,
     /// The other answers, in the order in which they are shown: one to eight.
     pub wrong: Vec<ChoiceSpec>,
-    /// The place of the right answer among all of them, from 1. By default, it looks random.
+    /// The place of the right answer among all of them, from 1. By default, it is derived from a
+    /// hash of `ask`.
     pub position: Option<usize>,
     /// Actions that run once the question has been answered.
     #[serde(default)]
@@ -291,23 +294,23 @@ pub struct QuestionSpec {
 pub struct ChoiceSpec {
     /// The answer as it is shown.
     pub text: LessonText,
-    /// The explanation shown when the learner picks this answer.
+    /// The explanation shown when the student picks this answer.
     pub why: LessonText,
 }
 
-/// A task, as its author wrote it.
+/// An exercise in which the student steers a run to a goal, as its author wrote it.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TaskSpec {
-    /// The state that the learner must reach.
+    /// The state that the student must reach.
     pub goal: Predicate,
-    /// The condition that ends a task whose goal is deliberately unreachable. Validating the lesson
-    /// confirms by search that it is.
+    /// For a task whose goal is impossible on purpose, the condition that ends it instead.
+    /// Validation proves by search that the goal is unreachable.
     pub ends: Option<Predicate>,
-    /// The kinds of action that the learner may use; by default, only `deliver`.
+    /// The kinds of action that the student may use; by default, only `deliver`.
     #[serde(default = "deliver_only")]
     pub allow: BTreeSet<ActionKind>,
-    /// How often the learner may use a kind of action. Those not listed are unlimited.
+    /// How often the student may use a kind of action. Those not listed are unlimited.
     #[serde(default)]
     pub limits: BTreeMap<ActionKind, u16>,
     /// States from which the goal is no longer reachable.
@@ -320,7 +323,8 @@ pub struct TaskSpec {
     pub solution: Vec<LessonText>,
     /// The text shown once the task is solved.
     pub after: Option<LessonText>,
-    /// Whether to end by replaying the first faulty step with the injected bug disabled.
+    /// Whether the page ends by replaying, without the injected bug, the first step that broke a
+    /// rule.
     #[serde(default)]
     pub replay_without_bug: bool,
 }
@@ -335,17 +339,17 @@ fn deliver_only() -> BTreeSet<ActionKind> {
 pub struct DeadEnd {
     /// The condition that identifies the situation.
     pub when: Predicate,
-    /// The explanation shown to the learner.
+    /// The explanation shown to the student.
     pub say: LessonText,
 }
 
-// An item is written as a string, because its name may contain a dot.
+// An entry of `shows` is a string, because a name such as `leaders.active` contains a dot.
 impl<'de> Deserialize<'de> for ViewItem {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let name = String::deserialize(deserializer)?;
         name.parse().map_err(|_| {
-            let items = Self::all_in_cluster(Cluster::default());
-            let names: Vec<String> = items.map(|item| item.to_string()).collect();
+            let names: Vec<String> =
+                Self::all_in_cluster(Cluster::default()).map(|item| item.to_string()).collect();
             let names = names.iter().map(String::as_str);
             D::Error::custom(unknown_name_message("item", &name, names))
         })

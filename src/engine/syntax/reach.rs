@@ -1,5 +1,9 @@
-//! The question that a user can type for the model checker: `reach A0 1.0 A, A1 2.1 B, A2 none`, or
-//! in Lamport's notation, `reach A0 (1, v1), A1 (5, v2), A2 none`.
+//! Parses `reach`, which asks the model checker whether the acceptors can end up with given votes.
+//!
+//! - With *dotted* ballots, `round.leader`, the question is about the current run:
+//!   `reach A0 1.0 A, A1 2.1 B, A2 none`.
+//! - With *whole* numbers, as in Lamport's notation, it is about a *fresh start*, a new cluster in
+//!   which nothing has happened: `reach A0 (1, v1), A1 (5, v2), A2 none`.
 
 use std::collections::BTreeMap;
 use std::{fmt, mem};
@@ -42,10 +46,11 @@ enum Part<'a> {
 ///
 /// # Errors
 ///
-/// Returns an [`ActionError`] that ends with a corrected question or an example if `text` is
-/// malformed, mixes whole and dotted ballots, lists an acceptor twice, or names a later slot or an
-/// acceptor that `state` lacks. A question with dotted ballots is also rejected if a likely typo would
-/// change its meaning: a missing leader once the run has votes, or a name in the wrong case.
+/// Returns an [`ActionError`] with advice if `text`:
+/// - is malformed, mixes whole and dotted ballots, or lists an acceptor twice;
+/// - names a slot other than the first, or an acceptor that doesn't exist;
+/// - has dotted ballots and a likely typo: `a` for the command `A` or, in a run that already has
+///   votes, a ballot whose leader doesn't exist.
 pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError> {
     let world = &state.world;
     let first_slot = world.context().options.first_slot;
@@ -79,12 +84,13 @@ pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError>
     Err(with_example(&ActionError::new(problem), world))
 }
 
-/// Fails if a typo would silently turn `votes` into another question than one about the run in `state`.
+/// Fails if a ballot or a command in `votes` looks like a typo, given the run that led to `state`.
 fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), ActionError> {
     let has_votes = state.history().last_voted_slot().is_some();
     let mut context = state.world.context().clone();
     for &(ballot, name) in votes.values().flatten() {
-        // A missing leader takes a fresh start, which would ignore the votes.
+        // For ballot 1.5 in a cluster without L5, the checker would switch to a fresh start with
+        // more leaders. That would silently discard the votes already cast in this run.
         if has_votes {
             state.world.check_exists(ballot.leader).map_err(ActionError::new)?;
         }
@@ -109,7 +115,7 @@ pub fn resembles_reach(text: &str) -> bool {
     })
 }
 
-/// Returns a whole question that is valid in `cluster`.
+/// Returns an example that is valid in `cluster`, such as `reach A0 1.0 A, A1 2.1 B, A2 3.0 A`.
 pub fn reach_example(cluster: Cluster) -> String {
     let parts = (0..cluster.acceptors.min(3)).map(|index| {
         let (round, leader) = (index + 1, index % cluster.leaders);
@@ -122,7 +128,7 @@ pub fn reach_example(cluster: Cluster) -> String {
 fn with_example(error: &ActionError, world: &World) -> ActionError {
     let acceptors = (0..world.cluster().acceptors).map(AcceptorId);
     let votes = ["1 v1", "5 v2"].into_iter().chain(std::iter::repeat("none"));
-    let example = comma_separated(acceptors.zip(votes).map(|(id, it)| format!("{id} {it}")));
+    let example = comma_separated(acceptors.zip(votes).map(|(id, vote)| format!("{id} {vote}")));
     ActionError::new(format!(
         "{error}. List each acceptor with the ballot and the command that it accepted last. \
          Promises can't be asked about. Example: reach {example}"
@@ -179,8 +185,8 @@ fn words_without_fillers(text: &str) -> impl Iterator<Item = &str> {
     words(text).filter(|word| !FILLERS.contains(&word.to_lowercase().as_str()))
 }
 
-/// Splits `text` into parts. Brackets around one part or around an acceptor form no tuple, and empty
-/// ones mean `none`.
+/// Splits `text` into words and tuples. Brackets are ignored if they hold a single part, as in
+/// `(5)`, or include an acceptor, as in `(A0, 5, v1)`. Empty brackets mean `none`.
 fn parse_parts(text: &str) -> Result<Vec<Part<'_>>, ActionError> {
     const MAX_DEPTH: usize = 5;
     let unbalanced = || ActionError::new("the brackets don't match");
@@ -194,7 +200,7 @@ fn parse_parts(text: &str) -> Result<Vec<Part<'_>>, ActionError> {
             let inner = mem::replace(&mut parts, enclosing.pop().ok_or_else(unbalanced)?);
             if inner.is_empty() {
                 parts.push(Part::Word("none"));
-            } else if inner.len() == 1 || inner.iter().any(|it| it.as_acceptor().is_some()) {
+            } else if inner.len() == 1 || inner.iter().any(|part| part.as_acceptor().is_some()) {
                 parts.extend(inner);
             } else {
                 parts.push(Part::Tuple(inner));
@@ -211,22 +217,22 @@ fn parse_parts(text: &str) -> Result<Vec<Part<'_>>, ActionError> {
 }
 
 fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, ActionError> {
-    // Otherwise an action that follows the question could pass for a value.
-    let statements = text.split(';');
-    let mut starts = statements.filter_map(|it| words_without_fillers(it).next());
-    if let Some(word) = starts.find(|it| !is_acceptor(it)) {
+    // An acceptor must follow each `;`. Otherwise `A0 1; heal` would be read as a vote for "heal".
+    let mut first_words =
+        text.split(';').filter_map(|statement| words_without_fillers(statement).next());
+    if let Some(word) = first_words.find(|word| !is_acceptor(word)) {
         return Err(ActionError::unexpected(word, EXPECTED_ACCEPTOR));
     }
     let text = text.trim_end_matches(['.', '?']);
-    // The end of `<-, ->` is not an arrow.
+    // Arrows, as in `A0 -> (1, v1)`, are dropped. The empty vote `<-, ->` contains no arrow.
     let text = text.replace(", ->", ",->").replace(",->", ",- >");
     let text = text.replace("->", " ").replace("=>", " ").replace('→', " ");
     let parts = parse_parts(&text)?;
     check_no_node_as_command(&parts)?;
     let mut parts = parts.into_iter().peekable();
     let mut votes = BTreeMap::new();
-    while let Some(acceptor) = parts.next().and_then(|it| it.as_acceptor()) {
-        let fields = parts.peeking_take_while(|it| it.as_acceptor().is_none());
+    while let Some(acceptor) = parts.next().and_then(|part| part.as_acceptor()) {
+        let fields = parts.peeking_take_while(|part| part.as_acceptor().is_none());
         let vote = parse_vote(&fields.collect_vec(), first_slot)?;
         if votes.insert(acceptor, vote).is_some() {
             return Err(ActionError::new(format!(
@@ -241,7 +247,8 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
     Ok(votes)
 }
 
-/// Fails on the `a1` of `A0 (1, a1)`: an acceptor's name that follows a ballot and has no vote of its own.
+/// Fails if a command is named like an acceptor, as in `A0 (1, a1)`. Such a name follows a ballot,
+/// and has no vote after it.
 fn check_no_node_as_command(parts: &[Part<'_>]) -> Result<(), ActionError> {
     let entries = parts.chunk_by(|_, next| next.as_acceptor().is_none());
     for pair in entries.tuple_windows() {
@@ -309,9 +316,9 @@ fn parse_ballot(word: &str) -> Result<TypedBallot, ActionError> {
     Ok(typed)
 }
 
-/// Fails if `votes` names an acceptor that `world` lacks, and suggests a question that starts at A0.
+/// Fails if `votes` names an acceptor that `world` lacks, and suggests renumbering from A0.
 fn check_acceptors(votes: &LastVotes<TypedBallot>, world: &World) -> Result<(), ActionError> {
-    let Err(error) = votes.keys().try_for_each(|&it| world.check_exists(it)) else {
+    let Err(error) = votes.keys().try_for_each(|&acceptor| world.check_exists(acceptor)) else {
         return Ok(());
     };
     let advice = if votes.len() > world.cluster().acceptors().count() {

@@ -36,13 +36,13 @@ pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileE
         let message = format!("invisible character {}; remove it", char.escape_unicode());
         return Err(FileError::new(file, Some(position), message));
     }
-    let parsed = ron_options().from_str(text);
-    parsed.map_err(|error| to_file_error(file, text, error))
+    ron_options().from_str(text).map_err(|error| to_file_error(file, text, error))
 }
 
 /// Rewords an `error` in `text` for an author who doesn't know RON.
 fn to_file_error(file: &str, text: &str, error: SpannedError) -> FileError {
-    // The span covers the last thing that was read, which is to blame unless the syntax is wrong.
+    // The span covers the last token that was read. An unknown name or an invalid value is that
+    // token, so it is reported at `start`. A syntax error follows the token, at `end`.
     let Span { start, end } = error.span;
     let expected = |what| {
         let found = describe_text_at(text, end.into());
@@ -100,8 +100,8 @@ fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-/// The version of the scenario format in which crashes and partitions only delayed messages. No other
-/// kind of file has an older version.
+/// The version of the scenario format in which crashes and partitions only delayed messages. No
+/// other kind of file has an older version.
 const FORMAT_WITHOUT_LOSS: u32 = 1;
 
 /// The `format` field of a file. It is written as `SUPPORTED`, and any other version is rejected.
@@ -133,7 +133,8 @@ impl<'de, const SUPPORTED: u32> Deserialize<'de> for FormatVersion<SUPPORTED> {
     }
 }
 
-/// Reads the `format` of a lesson, into which an author may have copied that of a scenario.
+/// Reads the `format` of a lesson, with advice for an author who copied `format: 2` from a
+/// scenario.
 pub(super) fn lesson_format<'de, D: Deserializer<'de>>(
     input: D,
 ) -> Result<FormatVersion<1>, D::Error> {

@@ -1,4 +1,6 @@
-//! The scenario file format: a setup and a list of actions. Saved runs use it too, with branches.
+//! The file format of a *scenario*: a cluster, its options and a list of actions.
+//!
+//! A saved run is a scenario too, with its branches and with what it takes to resume it.
 
 use std::str::FromStr;
 use std::sync::Arc;
@@ -21,7 +23,7 @@ use crate::engine::sim::{ClientRequest, Setup, TimingSetting, World};
 /// A parsed scenario file.
 ///
 /// Its actions are still text, because they can only be resolved against the state in which they
-/// run. [`RunTree`](crate::engine::timeline::RunTree) does that. Fields with default values are not written.
+/// run. The `timeline` module does that. Fields with default values are not written.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
@@ -40,7 +42,8 @@ pub struct Scenario {
     /// The requests that searches and random runs may submit, such as `C0 put k1 v1`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub workload: Vec<String>,
-    /// The names of the first commands that are not given one. Later commands get letters.
+    /// Names for the Paxos commands that an action creates without naming them, in order of
+    /// creation. Once these are used up, commands are named with letters.
     #[serde(default, skip_serializing_if = "is_default")]
     pub names: Vec<CommandName>,
     /// The texts that are attached to steps, in the order in which they were written.
@@ -49,8 +52,9 @@ pub struct Scenario {
     /// The step that was on screen when the run was saved.
     #[serde(default, skip_serializing_if = "is_default")]
     pub at: Option<RunPosition>,
-    /// The timing settings for new steps from `at`, such as `delay=100`, or none if timed mode is
-    /// off. `None` leaves the mode as the steps imply.
+    /// The settings of the virtual clock at the step [`Self::at`], such as `delay=100`. An empty
+    /// list turns the clock off. With `None`, the timestamps in the actions decide whether it is
+    /// on.
     #[serde(default, skip_serializing_if = "is_default")]
     pub timing: Option<Vec<String>>,
     /// Present in a run that was saved automatically.
@@ -58,22 +62,23 @@ pub struct Scenario {
     pub autosave: Option<Box<Autosave>>,
 
     // The long lists come last, so that `parse_head` can stop here.
-    /// The lines of the main run, which is run 0. They are shared to keep autosaving cheap.
+    /// The actions of the main run, which is run 0. `Arc` saves copying each line on every
+    /// autosave.
     #[serde(default, skip_serializing_if = "is_default")]
     pub actions: Vec<Arc<str>>,
-    /// The events of a timetable that follows `actions`. The clock runs between them.
+    /// Lines such as `at 5s: crash leader`, played after `actions`. The clock runs between them.
     #[serde(default, skip_serializing_if = "is_default")]
     pub timetable: Vec<TimedLine>,
     /// The other runs of a saved tree, numbered from 1.
     #[serde(default, skip_serializing_if = "is_default")]
     pub branches: Vec<Branch>,
-    /// The first step of each intervention of the user, such as a fault. After it is undone, the
-    /// run goes on without it.
+    /// The first step of each *intervention*: something that the user did to the run, such as a
+    /// crash. If the user undoes an intervention, stepping forward does not repeat it.
     #[serde(default, skip_serializing_if = "is_default")]
     pub interventions: Vec<RunPosition>,
 }
 
-/// What it takes to list a saved run without playing it, and to resume it as it was left.
+/// The data for showing a run in the list of saved runs without replaying it, and for resuming it.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Autosave {
@@ -83,22 +88,24 @@ pub struct Autosave {
     pub last_step: String,
     /// The number of steps in all branches.
     pub steps: usize,
-    /// The step of the main run at which the intervention begins that was undone last.
+    /// The first step of the most recently undone intervention, in the main run.
     #[serde(skip_serializing_if = "is_default")]
     pub undone_step: Option<u32>,
-    /// Whether [`Scenario::names`] comes from a what-if that left out a command, so that a reset drops it.
+    /// Whether [`Scenario::names`] skips a name, because a replay in a smaller cluster left out
+    /// that command. Resetting the run then discards the list.
     #[serde(skip_serializing_if = "is_default")]
     pub skips_names: bool,
-    /// `None` for a sandbox.
+    /// `None` if the run began in the sandbox, and is therefore not an experiment.
     #[serde(skip_serializing_if = "is_default")]
     pub experiment: Option<SavedExperiment>,
 }
 
-/// Where an experiment began, and the parts of the cluster that it shows.
+/// Where an experiment began, and the parts of the cluster that it shows. An experiment is a run
+/// that was forked for the user to play with, for example from a lesson's page.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedExperiment {
-    /// The step at which the experiment first appeared.
+    /// The step at which the experiment began.
     pub start: u32,
     /// The names of the visible items, as in a lesson's `shows`.
     pub shows: Vec<String>,
@@ -107,12 +114,12 @@ pub struct SavedExperiment {
     /// The frame of a lesson on which the experiment began, if any.
     #[serde(default, skip_serializing_if = "is_default")]
     pub origin: Option<SavedFrame>,
-    /// The model checker's "Yes" that the run demonstrates, if any.
+    /// The text of the model checker's verdict, if the run demonstrates that a state is reachable.
     #[serde(default, skip_serializing_if = "is_default")]
     pub verdict: Option<String>,
 }
 
-/// Identifies a frame of a lesson.
+/// Identifies a frame: what a lesson shows between two key presses.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SavedFrame {
@@ -122,10 +129,11 @@ pub struct SavedFrame {
     pub page: String,
     /// The number of the step that the frame shows.
     pub step: u32,
-    /// The step of the experiment at which the page begins, or `None` if it is the same as in the lesson.
+    /// The number of the page's first step in the experiment's run, which a replay in another
+    /// cluster can shift. `None` means the same number as in the lesson.
     #[serde(default)]
     pub first_step: Option<u32>,
-    /// Whether the experiment has switched to the layout of the sandbox.
+    /// Whether the experiment has switched from the page's layout to the sandbox's.
     #[serde(default, skip_serializing_if = "is_default")]
     pub has_left_picture: bool,
 }
@@ -186,14 +194,16 @@ impl Scenario {
     /// Returns a [`FileError`] if `text` is malformed or describes an invalid setup.
     pub fn parse(file: &str, text: &str) -> Result<Self, FileError> {
         let mut scenario: Self = parse_ron(file, text)?;
-        let checked = scenario.setup().and_then(|setup| check_setup(&setup));
-        checked.map_err(|error| error.to_file_error(file, text))?;
+        scenario
+            .setup()
+            .and_then(|setup| check_setup(&setup))
+            .map_err(|error| error.to_file_error(file, text))?;
         scenario.sanitize_texts();
         Ok(scenario)
     }
 
-    /// Like [`Self::parse`], but may leave out the fields after `autosave`. That is enough to list a
-    /// saved run, and much faster for a long one.
+    /// Like [`Self::parse`], but may leave out the fields after `autosave`. That is enough to list
+    /// a saved run, and much faster for a long one.
     ///
     /// # Errors
     ///
@@ -204,7 +214,7 @@ impl Scenario {
         let head = long_lists.iter().find_map(|start| text.split_once(start));
         match head.map(|(head, _)| Self::parse(file, &format!("{head})"))) {
             Some(Ok(head)) if head.autosave.is_some() => Ok(head),
-            // The fields may be in another order.
+            // A handwritten file may have its fields in another order, so read all of it.
             _ => Self::parse(file, text),
         }
     }
@@ -249,8 +259,8 @@ impl Scenario {
     }
 }
 
-fn strip_unprintable(name: &mut String) {
-    *name = name.replace(char::is_whitespace, " ").replace(is_unprintable, "");
+fn strip_unprintable(text: &mut String) {
+    *text = text.replace(char::is_whitespace, " ").replace(is_unprintable, "");
 }
 
 fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
@@ -263,7 +273,7 @@ fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
     lines.iter().enumerate().map(parse_line).collect()
 }
 
-/// Checks that a run can start from `setup`, which the fields of a file describe.
+/// Checks that a run can start from `setup`. An error names the field of the file that is to blame.
 ///
 /// The options are blamed for an error only if the setup is valid with the default options.
 pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
@@ -352,8 +362,9 @@ impl Serialize for Cluster {
 #[expect(clippy::expect_used, clippy::missing_panics_doc, reason = "serialization cannot fail")]
 pub fn format_cluster_and_options(setup: &Setup) -> String {
     let one_line = PrettyConfig::new().depth_limit(0);
-    let cluster = ron_options().to_string_pretty(&setup.cluster, one_line);
-    let cluster = cluster.expect("a cluster has only numbers");
+    let cluster = ron_options()
+        .to_string_pretty(&setup.cluster, one_line)
+        .expect("a cluster has only numbers");
     let options =
         format_changed_options(&setup.options).expect("options have only names and numbers");
     format!("cluster: {cluster}, options: {options}")
