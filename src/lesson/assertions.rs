@@ -1,7 +1,8 @@
-//! The assertions in a page's `expect` list.
+//! Checks the assertions in a lesson page's `expect` list against the page's run.
 //!
 //! There are three forms: `A0.ballot_num: 0.1`, `slot 1.chosen: A` and `in flight: A0>L0 p1b`.
-//! A part of a timetable can also bound its figures: `elections: 0 to 2`.
+//! After an interval of a timed simulation, an assertion can also give a range for a measurement:
+//! `elections: 0 to 2`.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +26,7 @@ pub(super) enum AssertionError {
     #[error("`{0}` is not a number or a range: expected one such as `0` or `2.5 to 3`")]
     InvalidRange(String),
     #[error("`{0}` is not a figure or a field{1}")]
-    NoSuchFigure(String, String),
+    NoSuchMeasurement(String, String),
     #[error(transparent)]
     NoSuchProcess(SetupError),
     #[error("{process} has no field `{field}`{suggestion}")]
@@ -62,10 +63,11 @@ pub(super) fn check_assertion(assertion: &str, run: &RunTree) -> Result<(), Asse
     })
 }
 
-/// Checks `assertion` against `figures` if it names one, and otherwise against the state of `run`.
+/// Checks `assertion` against `measurements` if it names one, and otherwise against the state of
+/// `run`.
 pub(super) fn check_timed_assertion(
     assertion: &str,
-    figures: &Measurements,
+    measurements: &Measurements,
     run: &RunTree,
 ) -> Result<(), AssertionError> {
     let (subject, expected) = assertion.split_once(':').unwrap_or((assertion, ""));
@@ -73,10 +75,15 @@ pub(super) fn check_timed_assertion(
     if subject.contains('.') || subject == "in flight" {
         return check_assertion(assertion, run);
     }
-    let Some(Measurement { value: actual, .. }) = asserted_figure(assertion, figures) else {
-        let names: Vec<_> = figures.figures().iter().map(|it| it.name.to_lowercase()).collect();
+    let Some(Measurement { value: actual, .. }) = asserted_measurement(assertion, measurements)
+    else {
+        let names: Vec<_> = measurements
+            .figures()
+            .iter()
+            .map(|measurement| measurement.name.to_lowercase())
+            .collect();
         let suggestion = suggestion_suffix(subject, names.iter().map(String::as_str));
-        return Err(AssertionError::NoSuchFigure(subject.to_owned(), suggestion));
+        return Err(AssertionError::NoSuchMeasurement(subject.to_owned(), suggestion));
     };
     let (min, max) = expected.split_once(" to ").unwrap_or((expected, expected));
     let (Ok(min), Ok(max)) = (min.trim().parse::<f64>(), max.trim().parse()) else {
@@ -92,11 +99,16 @@ pub(super) fn check_timed_assertion(
     })
 }
 
-/// Returns the figure that `assertion` is about, if it is about one.
-pub(super) fn asserted_figure(assertion: &str, figures: &Measurements) -> Option<Measurement> {
+/// Returns the measurement that `assertion` names, if any.
+pub(super) fn asserted_measurement(
+    assertion: &str,
+    measurements: &Measurements,
+) -> Option<Measurement> {
     let subject = assertion.split(':').next()?.trim();
-    let mut figures = figures.figures().into_iter();
-    figures.find(|figure| figure.name.eq_ignore_ascii_case(subject))
+    measurements
+        .figures()
+        .into_iter()
+        .find(|measurement| measurement.name.eq_ignore_ascii_case(subject))
 }
 
 fn check_in_flight(message: &str, world: &World) -> Result<(), AssertionError> {

@@ -1,4 +1,5 @@
-//! The lessons that are compiled into the program.
+//! The lessons that are compiled into the program, and the links from each line of pseudocode to
+//! the page that explains it.
 
 use std::sync::{Arc, LazyLock};
 
@@ -95,8 +96,8 @@ pub struct LinkedCodeLine {
     pub page: Option<(&'static Arc<Lesson>, usize)>,
 }
 
-/// Returns the pseudocode of every role as it reads under `options`, including lines that `options`
-/// never executes. A line that no page explains shares the page of the line above it.
+/// Returns the pseudocode of every role as it reads under `options`, including lines that never run
+/// under them. If no page explains a line, it links to the same page as the line above.
 pub fn pseudocode_with_lesson_links(options: &ProtocolOptions) -> Vec<LinkedCodeLine> {
     let mut lines = Vec::new();
     for listing in LISTINGS {

@@ -1,7 +1,10 @@
 //! Compiling, playing and validating lessons.
 //!
-//! [`lesson_frames`] runs a parsed [`Lesson`](crate::engine::syntax::Lesson) on the simulator and returns
-//! one [`LessonFrame`] per key press, so every state that a lesson shows is reachable.
+//! A lesson is a list of pages. A page shows text and a simulated cluster, and may ask a
+//! multiple-choice question or set a [`Task`].
+//!
+//! [`lesson_frames`] runs a parsed [`Lesson`](crate::engine::syntax::Lesson) on the simulator and
+//! returns one [`LessonFrame`] per key press, so every state that a lesson shows is reachable.
 //! [`validate_lesson`] also checks the lesson's assertions and tasks.
 //!
 //! This module performs no I/O.

@@ -1,4 +1,7 @@
-//! Writes a recorded run as a lesson file, with a page for each caption or milestone.
+//! Writes a recorded run as a lesson file.
+//!
+//! Each caption, a text that the user attached to a step, becomes a page. A run without captions
+//! gets a page for each [`Milestone`], such as an election or a decision.
 
 use std::collections::BTreeSet;
 
@@ -19,18 +22,19 @@ const HEADER: &str = "\
 // To take them one key press at a time instead, change `Demo` to `Walkthrough`.
 ";
 
-/// What every page shows. Below a page's text, an 80x24 screen can't also fit the replicas without
-/// cutting off `accepted`, so only a page whose last step involves them adds [`REPLICA_ITEMS`].
+/// The `shows` list of every page. It omits the replicas, because on an 80x24 screen they would cut
+/// off the acceptors' `accepted`.
 const SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "leaders.proposals",
         "acceptors.ballot_num", "acceptors.accepted", "acceptors.gc_slot", "rules""#;
-/// What a page shows too, unless its caption asks a question that these could answer.
-const CONCLUSION_ITEMS: &str = r#""chosen", "status""#;
+/// Added to `shows` unless the caption asks a question, whose answer these could give away.
+const SPOILER_ITEMS: &str = r#""chosen", "status""#;
+/// Added to `shows` if the page's last step involves a replica.
 const REPLICA_ITEMS: &str = r#""replicas.proposals", "replicas.log""#;
 
 /// Maximum number of milestones that get a page, in a run without captions.
 const MAX_MILESTONES: usize = 15;
 
-/// Leaves room in the header of an 80-column screen for the position in the lesson.
+/// Leaves room in the header of an 80-column screen for the page number.
 const MAX_QUESTION_TITLE_WIDTH: usize = 50;
 
 /// A run that is to become a lesson.
@@ -46,10 +50,9 @@ pub struct Recording<'a> {
 impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
-    /// It has a page for each caption, on any branch, and after a caption with a question, a second one
-    /// with what that withheld. A run without captions gets pages for the milestones of its current branch, and
-    /// one for its end. The lesson has no clock. Hundreds of captions, or dozens late in a very long
-    /// run, make it too large to be valid.
+    /// It covers the captions of all branches, or else the milestones and the end of the current
+    /// branch. Timing is not kept. With hundreds of captions, or dozens late in a very long run,
+    /// the lesson is too large to be valid.
     pub fn to_lesson_source(&self) -> String {
         let (id, title) = (self.id, strip_markdown(self.title));
         let mut text =
@@ -58,7 +61,7 @@ impl Recording<'_> {
         if !self.run.setup().names.is_empty() {
             text += &format!("    names: {:?},\n", self.run.setup().names);
         }
-        text += &format!("    shows: [{SHOWN_ITEMS}, {CONCLUSION_ITEMS}],\n    pages: [\n");
+        text += &format!("    shows: [{SHOWN_ITEMS}, {SPOILER_ITEMS}],\n    pages: [\n");
         let mut titles = BTreeSet::new();
         let mut previous = Vec::new();
         for node in self.page_ends() {
@@ -75,26 +78,30 @@ impl Recording<'_> {
         if !captioned.is_empty() {
             return captioned;
         }
-        let mut whole = self.run.clone();
-        whole.jump_to_end();
-        let steps = whole.past_steps_newest_first();
-        let milestones = steps.filter_map(|(node, step)| Some((node, Milestone::of(step)?)));
-        let mut milestones: Vec<_> = milestones.collect();
+        let mut at_end = self.run.clone();
+        at_end.jump_to_end();
+        let mut milestones: Vec<_> = at_end
+            .past_steps_newest_first()
+            .filter_map(|(node, step)| Some((node, Milestone::of(step)?)))
+            .collect();
         milestones.reverse();
         if milestones.len() > MAX_MILESTONES {
             // In a series of decisions, the first one stands for all.
             let is_decision = |milestone| matches!(milestone, Milestone::Decision(..));
-            milestones.dedup_by(|next, first| is_decision(next.1) && is_decision(first.1));
+            milestones.dedup_by(|(_, next), (_, first)| is_decision(*next) && is_decision(*first));
             milestones.truncate(MAX_MILESTONES);
         }
         let mut nodes: Vec<_> = milestones.into_iter().map(|(node, _)| node).collect();
-        nodes.push(whole.current_node_id());
+        nodes.push(at_end.current_node_id());
         nodes.dedup();
         nodes
     }
 
-    /// Returns the page that ends at `node`, after `steps`, and if it asks a question, a page with
-    /// what it withholds. The page before it ended after `previous`.
+    /// Returns the RON for the page that ends at `node`. If its caption asks a question, the page
+    /// hides its last step and what is chosen, and a second page may follow to reveal them.
+    ///
+    /// `steps` lead from the initial state to `node`, and `previous` to the end of the previous
+    /// page.
     fn pages_source(
         &self,
         node: NodeId,
@@ -104,7 +111,7 @@ impl Recording<'_> {
     ) -> String {
         let last = steps.last().copied();
         let caption = self.run.caption_at_node(node);
-        // A page narrates its last step by itself.
+        // Without a caption the text can be empty, because a page describes its last step anyway.
         let say = caption.unwrap_or_default();
         let mut page = |name: &str, say: &str, more_fields: Vec<String>| {
             let say = escape_markdown(say);
@@ -117,43 +124,44 @@ impl Recording<'_> {
         let mut items = vec![SHOWN_ITEMS];
         items.extend(shows_replicas.then_some(REPLICA_ITEMS));
         let items = items.join(", ");
-        let shows_conclusions =
-            shows_replicas.then(|| format!("shows: [{items}, {CONCLUSION_ITEMS}]"));
+        let shows_override = shows_replicas.then(|| format!("shows: [{items}, {SPOILER_ITEMS}]"));
 
         let actions = self.action_fields(steps, previous);
         let Some(question) = caption.and_then(first_question) else {
-            let fields = shows_conclusions.into_iter().chain(actions);
-            return page(&Self::describe(last), say, fields.collect());
+            let fields = shows_override.into_iter().chain(actions);
+            return page(&Self::page_title(last), say, fields.collect());
         };
         let question = truncate(question, MAX_QUESTION_TITLE_WIDTH);
         let fields = [format!("shows: [{items}]"), "hides_last_step: true".to_owned()];
         let question_page = page(&question, say, chain(fields, actions).collect());
-        // Only the lecturer knows the answer, but what the page has hidden may be part of it.
+        // Unless the next caption answers the question, add a page that reveals what was hidden.
         let unanswered = last.filter(|_| !self.is_answered_by_next_step(node));
         let Some(step) = unanswered else {
             return question_page;
         };
-        // A stage of the same page could say it too, but a walkthrough has no stages.
-        let fields = shows_conclusions.into_iter().collect();
+        // This is a separate page, not an entry in the `stages` of the `Demo`, so that the author
+        // can change `Demo` to `Walkthrough`, which has no `stages`.
+        let fields = shows_override.into_iter().collect();
         let narration = narrate_step(&ViewOptions::default(), step);
-        let withheld = chain([narration], Self::describe_chosen(step)).join(" ");
-        question_page + &page(&Self::describe(last), &withheld, fields)
+        let revealed = chain([narration], Self::describe_chosen(step)).join(" ");
+        question_page + &page(&Self::page_title(last), &revealed, fields)
     }
 
     /// Returns `true` if the caption after that of `node` is one step later, and asks nothing.
     fn is_answered_by_next_step(&self, node: NodeId) -> bool {
-        let next = self.run.captioned_nodes().skip_while(|&it| it != node).nth(1);
-        next.filter(|&it| self.run.step_number_of(it) == self.run.step_number_of(node) + 1)
-            .and_then(|it| self.run.caption_at_node(it))
+        let next = self.run.captioned_nodes().skip_while(|&other| other != node).nth(1);
+        next.filter(|&next| self.run.step_number_of(next) == self.run.step_number_of(node) + 1)
+            .and_then(|next| self.run.caption_at_node(next))
             .is_some_and(|caption| first_question(caption).is_none())
     }
 
-    /// Says what is chosen for the last slot that is in use after `step`, if any is.
+    /// Says what is chosen for the highest slot in use after `step`. Returns `None` if no slot is
+    /// in use.
     fn describe_chosen(step: &Step) -> Option<String> {
         let history = step.after.history();
         let slot = history.used_slots().next_back()?;
-        let chosen = history.chosen_commands_in_slot(slot);
-        let names: Vec<_> = chosen.map(|(command, _)| command).collect();
+        let names: Vec<_> =
+            history.chosen_commands_in_slot(slot).map(|(command, _)| command).collect();
         Some(match &names[..] {
             [] => format!("Nothing is chosen for slot {slot} yet."),
             [only] => format!("{only} is chosen for slot {slot}."),
@@ -161,13 +169,18 @@ impl Recording<'_> {
         })
     }
 
-    /// Returns the fields that take a page to the end of `steps`, from the end of `previous`.
+    /// Returns the `start` and `kind` fields that lead from the end of `previous` to the end of
+    /// `steps`.
     fn action_fields(&self, steps: &[&Step], previous: &[&Step]) -> Vec<String> {
-        let pairs = steps.iter().zip(previous);
-        let shared = pairs.take_while(|(step, other)| step.action == other.action).count();
+        let shared = steps
+            .iter()
+            .zip(previous)
+            .take_while(|(step, other)| step.action == other.action)
+            .count();
         let mut fields = Vec::new();
         if shared < previous.len() {
-            // The page is on another branch, so it starts over from where the two part.
+            // The page is on another branch than the previous page, so a new run replays the shared
+            // steps.
             let cluster = format_cluster_and_options(self.run.setup());
             let setup = action_list(&steps[..shared]);
             fields.push(format!("start: NewRun({cluster}, setup: {setup})"));
@@ -180,7 +193,7 @@ impl Recording<'_> {
     }
 
     /// Names a page after its last step.
-    fn describe(last: Option<&Step>) -> String {
+    fn page_title(last: Option<&Step>) -> String {
         match last.map(|step| (step, Milestone::of(step))) {
             Some((_, Some(milestone))) => milestone.describe(&ViewOptions::default()),
             Some((step, None)) => summarize_step(&ViewOptions::default(), step),
@@ -200,7 +213,7 @@ fn first_question(caption: &str) -> Option<&str> {
     up_to_mark.rsplit(". ").next()
 }
 
-/// Returns `name`, with a number if it is `taken`. Progress is saved by title.
+/// Returns `name`, with a number if it is `taken`. A student's progress identifies pages by title.
 fn unique_title(name: &str, taken: &mut BTreeSet<String>) -> String {
     let mut title = name.to_owned();
     let mut number = 1;
@@ -218,7 +231,9 @@ fn involves_replica(step: &Step) -> bool {
 }
 
 fn action_list(steps: &[&Step]) -> String {
-    let lines = format_steps(steps).into_iter();
-    let lines: String = lines.map(|line| format!("                {line:?},\n")).collect();
+    let lines: String = format_steps(steps)
+        .into_iter()
+        .map(|line| format!("                {line:?},\n"))
+        .collect();
     format!("[\n{lines}            ]")
 }

@@ -1,4 +1,8 @@
-//! A task as the learner attempts it: progress, hints and detection of dead ends.
+//! Follows a student's attempt at a task: detects success and dead ends, and suggests the next
+//! step.
+//!
+//! A *task* asks the student to steer a run to a goal, such as getting A chosen. A *dead end* is a
+//! state from which the goal can't be reached.
 
 use std::collections::BTreeSet;
 
@@ -10,13 +14,13 @@ use crate::engine::sim::{Action, ActionKind, ClientRequest, Step};
 use crate::engine::syntax::{LessonText, TaskSpec};
 use crate::engine::timeline::{NodeId, RunTree};
 
-/// Units of search work spent on a hint while the learner waits.
+/// The limit passed to [`BreadthFirstSearch::advance`] while the student waits for a suggestion.
 const MAX_HINT_SEARCH_STEPS: usize = 180_000;
 
-/// An exercise in which the learner steers a run to a goal state.
+/// An exercise in which the student steers a run to a goal state.
 ///
-/// A task holds no progress of its own. Its methods take the learner's `run`, which must be a
-/// continuation of the run in the task's frame.
+/// A task holds no progress of its own. Its methods take the student's `run`, which must continue
+/// the run that the lesson showed when it set the task.
 #[derive(Clone, Debug)]
 pub struct Task {
     /// The author's solution.
@@ -25,7 +29,7 @@ pub struct Task {
     pub hints: Vec<String>,
     spec: Box<TaskSpec>,
     start: NodeId,
-    /// Kinds of messages that the page hides, and that the learner therefore can't deliver.
+    /// Kinds of messages that the page hides, and that the student therefore can't deliver.
     hidden_messages: BTreeSet<MessageKind>,
 }
 
@@ -54,8 +58,7 @@ impl Task {
     /// Returns `true` if the goal has held at any point since the start of the task.
     pub fn is_solved(&self, run: &RunTree) -> bool {
         let earlier = self.steps_in_attempt(run).into_iter().map(|step| &step.before);
-        let mut states = earlier.chain([run.state()]);
-        states.any(|state| self.spec.end_condition().holds(state))
+        earlier.chain([run.state()]).any(|state| self.spec.end_condition().holds(state))
     }
 
     /// Checks that the task permits `actions` as the next steps. Each counts toward the limits.
@@ -103,8 +106,9 @@ impl Task {
         if matches!(outcome, SearchOutcome::Found { .. }) {
             return None;
         }
-        let mut dead_ends = self.spec.dead_ends.iter();
-        if let Some(dead_end) = dead_ends.find(|dead_end| dead_end.when.holds(run.state())) {
+        if let Some(dead_end) =
+            self.spec.dead_ends.iter().find(|dead_end| dead_end.when.holds(run.state()))
+        {
             return Some(dead_end.say.to_string());
         }
         if *outcome != SearchOutcome::Exhausted || !self.is_solution_searchable() {
@@ -123,7 +127,8 @@ impl Task {
 
     /// Returns the next action toward the goal, or `None` if a brief search finds none.
     ///
-    /// The suggestion follows the author's solution for as long as the learner has.
+    /// As long as the student's steps match the author's solution, this is the solution's next
+    /// action.
     pub fn suggest_action(&self, run: &RunTree) -> Option<Action> {
         let steps = self.steps_in_attempt(run);
         let taken = steps.iter().map(|step| &step.action);
@@ -138,11 +143,10 @@ impl Task {
 
     /// Returns the kind of each action since the start of the task.
     fn used_kinds(&self, run: &RunTree) -> Vec<ActionKind> {
-        let steps = self.steps_in_attempt(run).into_iter();
-        steps.map(|step| step.action.kind()).collect()
+        self.steps_in_attempt(run).into_iter().map(|step| step.action.kind()).collect()
     }
 
-    /// Returns the requests of the solution, less one for each that the learner has issued.
+    /// Returns the client requests of the author's solution that the student has not submitted yet.
     fn unissued_solution_requests(&self, run: &RunTree) -> Vec<ClientRequest> {
         let mut left: Vec<&Action> = self.solution.iter().collect();
         for step in self.steps_in_attempt(run) {
@@ -163,13 +167,15 @@ impl Task {
             return Some(0);
         }
         let in_solution = self.solution.iter().filter(|action| action.kind() == kind);
-        // The learner may have wasted one.
+        // Allow one more than the author's solution uses, because recovering from a student's
+        // mistake may take an extra action, such as another election.
         let estimate = match in_solution.count() {
             0 => 0,
             count => count + 1,
         };
         let default = match kind {
-            // These run out by themselves. The others need a bound.
+            // These are bounded by the messages in flight, the unsubmitted requests and the network
+            // faults. Other kinds, such as elections, could be repeated forever.
             ActionKind::Deliver | ActionKind::Drop | ActionKind::Submit | ActionKind::Heal => None,
             ActionKind::Restart => Some(estimate + run.world().crashed_machines().count()),
             _ => Some(estimate),
@@ -177,13 +183,13 @@ impl Task {
         self.spec.uses_left(kind, &self.used_kinds(run)).or(default)
     }
 
-    /// Returns `false` if the solution needs an action that no search tries, such as a wipe.
+    /// Returns `false` if the solution needs an action that no search tries, such as wiping a disk.
     fn is_solution_searchable(&self) -> bool {
-        let mut kinds = self.solution.iter().map(Action::kind);
-        kinds.all(|kind| Budget::SEARCHED_KINDS.contains(&kind))
+        self.solution.iter().map(Action::kind).all(|kind| Budget::SEARCHED_KINDS.contains(&kind))
     }
 
-    /// Returns `true` if a search covers everything the task permits, so that failure is a proof.
+    /// Returns `true` if a search covers everything the task permits, so that finding nothing
+    /// proves a dead end.
     fn is_search_exhaustive(&self) -> bool {
         self.spec.allow.iter().all(|kind| match kind {
             ActionKind::Deliver | ActionKind::Drop | ActionKind::Heal => true,

@@ -1,4 +1,7 @@
-//! A task as its author specified it: the goal, the permitted actions and the known dead ends.
+//! Enforces the rules of a task, in which a student steers a run to a goal with limited actions,
+//! and checks that the author's solution obeys them.
+//!
+//! Each `path` here is the task's place in the lesson's file, such as `pages[3].kind`, for errors.
 
 use crate::engine::checker::{BreadthFirstSearch, Budget, Goal, Query};
 use crate::engine::sim::{Action, ActionKind, Predicate, State, World};
@@ -15,7 +18,8 @@ pub enum ActionNotAllowed {
     /// The attempt has reached the maximum length.
     #[error("a task can take at most {MAX_TASK_STEPS} steps")]
     TooManySteps,
-    /// The search for dead ends does not try hand-picked ballots, so tasks can't allow them.
+    /// The action names a ballot, as in `elect L0 5`. The search that tells whether the goal is
+    /// still reachable never tries such actions, so no task allows them.
     #[error("a task picks the ballot for you; omit the ballot number")]
     PickedBallot,
     /// The task permits only these kinds of action.
@@ -43,7 +47,8 @@ fn format_repeat_count(count: usize) -> String {
 }
 
 impl TaskSpec {
-    /// Returns the condition that completes the task: its `ends` if it has one, or else its `goal`.
+    /// Returns the condition that completes the task. That is normally its `goal`, but a task whose
+    /// goal is impossible on purpose gives another condition in `ends`.
     pub(super) fn end_condition(&self) -> &Predicate {
         self.ends.as_ref().unwrap_or(&self.goal)
     }
@@ -54,7 +59,8 @@ impl TaskSpec {
         self.allow.contains(&kind).then_some(limit)
     }
 
-    /// Returns what is left of the [limit](Self::limit) on `kind` after actions of the kinds `used`.
+    /// Returns how many more times `kind` may be used, if it has a [limit](Self::limit). `used` has
+    /// the kind of each action so far.
     pub(super) fn uses_left(&self, kind: ActionKind, used: &[ActionKind]) -> Option<usize> {
         let times_used = used.iter().filter(|&&other| other == kind).count();
         Some(self.limit(kind)?.saturating_sub(times_used))
@@ -83,11 +89,12 @@ impl TaskSpec {
     }
 }
 
-/// Applies the author's solution of `task`, which is at `path`, to a copy of `start`.
+/// Applies the author's solution of `task` to a copy of `start`.
 ///
 /// # Errors
 ///
-/// Fails unless every action is enabled and permitted, and the goal is first reached by the last.
+/// Fails unless every action is enabled and permitted, and the goal is first reached by the last
+/// action.
 pub(super) fn replay_solution(
     path: &FieldPath,
     task: &TaskSpec,
@@ -117,8 +124,7 @@ pub(super) fn replay_solution(
                      shorten the solution or strengthen the goal"
                 )));
             }
-            let allowed = task.check_allowed(&action, &used);
-            allowed.map_err(|error| step_error(&error))?;
+            task.check_allowed(&action, &used).map_err(|error| step_error(&error))?;
             used.push(action.kind());
             run.apply(action).map_err(|error| step_error(&error))?;
         }
@@ -130,7 +136,7 @@ pub(super) fn replay_solution(
     Ok(run)
 }
 
-/// Checks that the predicates of `task`, which is at `path`, name only processes and commands of `world`.
+/// Checks that the predicates of `task` name only processes and commands of `world`.
 fn check_names_exist(path: &FieldPath, task: &TaskSpec, world: &World) -> Result<(), FieldError> {
     let check = |path: FieldPath, predicate: &Predicate| {
         predicate.check_names_exist(world).map_err(|error| path.error(error))
