@@ -10,10 +10,12 @@ use crate::common::screen::lesson;
 use crate::engine::checker::stateright_model::parse_budget;
 use crate::rounds;
 
-/// An outcome that an answer declares impossible from the end of its run.
+/// An outcome that an FAQ entry says can no longer happen after its example run.
 struct RuledOut {
     title: &'static str,
+    /// The outcome, as a predicate to search for.
     goal: &'static str,
+    /// What the search may do besides delivering messages: `elect=1` allows one election.
     budget: &'static str,
 }
 
@@ -53,11 +55,10 @@ fn outcomes_described_as_impossible_are_not_reached() {
 }
 
 #[test]
-fn superseded_leaders_command_can_be_chosen_in_a_later_ballot() {
+fn command_of_a_superseded_leader_can_be_chosen_in_a_later_ballot() {
     let frames = lesson_frames(&lesson("faq")).unwrap();
     let title = "Can two leaders be active at once?";
-    let mut frames = frames.into_iter();
-    let last_frame = frames.rfind(|frame| frame.page_spec().title.as_str() == title);
+    let last_frame = frames.into_iter().rfind(|frame| frame.page_spec().title.as_str() == title);
     let mut run = last_frame.unwrap().run;
     run.apply_line("elect L1; deliver L1>A0 p1a(0.1); phase1 L1 A0 A1; phase2 L1 A0 A1").unwrap();
     let goal = Goal::Predicate(parse_ron("", "Chosen(1, A)").unwrap());
@@ -84,6 +85,7 @@ fn page_on_its_own_shows_the_same_runs_as_in_its_lesson() {
     for lesson in [lesson("faq"), lesson("preemption")] {
         let frames = lesson_frames(&lesson).unwrap();
         for page in frames.chunk_by(|frame, next| frame.page == next.page) {
+            // Within its lesson, an FAQ entry begins with an extra frame that shows only its title.
             let title_frames = usize::from(page[0].page_spec().is_faq_entry());
             let expected: Vec<_> = page[title_frames..].iter().map(content).collect();
             let alone = frames_for_page(&lesson, page[0].page).unwrap();
@@ -92,9 +94,9 @@ fn page_on_its_own_shows_the_same_runs_as_in_its_lesson() {
     }
 }
 
-/// The FAQ's menu shows an answer before its run is on screen.
+/// The FAQ's menu previews an entry's text without its run, so "here" would refer to nothing.
 #[test]
-fn answers_do_not_point_at_their_runs() {
+fn entry_texts_do_not_refer_to_their_runs() {
     for page in &lesson("faq").pages {
         for phrase in ["this example", "This example", "Here,", "Here "] {
             assert!(!page.say.contains(phrase), "{}: {phrase}", page.title);

@@ -1,4 +1,5 @@
-//! An FAQ answer that argues from a rule would end differently without that rule.
+//! Mutation tests of the FAQ. If an entry's example run demonstrates a rule of Paxos, injecting a
+//! bug that breaks the rule must make one of the entry's assertions fail.
 
 use paxoscope::engine::protocol::Bug;
 use paxoscope::engine::syntax::{Lesson, Page, PageKind, PageStart};
@@ -6,8 +7,8 @@ use paxoscope::lesson::validate_lesson;
 
 use crate::common::screen::lesson;
 
-/// Every answer that has a run, with the bugs that break the rules it argues from. It has none if
-/// it only defines terms, or if no bug breaks its rule.
+/// Every entry that has a run, with the bugs that break the rules it demonstrates. The list is
+/// empty if the entry only defines terms, or if no bug breaks its rule.
 #[rustfmt::skip]
 const MATCHING_BUGS: &[(&str, &[Bug])] = &[
     ("What does each role do?", &[]),
@@ -86,11 +87,11 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
 ];
 
 #[test]
-fn every_answer_with_a_run_names_its_matching_bugs() {
+fn every_entry_with_a_run_names_its_matching_bugs() {
     let faq = lesson("faq");
     let has_run = |page: &&Page| page.is_faq_entry() && has_assertions(page);
-    let answers = faq.pages.iter().filter(has_run);
-    let titles: Vec<&str> = answers.map(|page| page.title.as_str()).collect();
+    let entries = faq.pages.iter().filter(has_run);
+    let titles: Vec<&str> = entries.map(|page| page.title.as_str()).collect();
     let listed: Vec<&str> = MATCHING_BUGS.iter().map(|(title, _)| *title).collect();
     assert_eq!(titles, listed);
 }
@@ -101,23 +102,23 @@ fn has_assertions(page: &Page) -> bool {
 }
 
 #[test]
-fn matching_bug_makes_an_assertion_of_the_answer_fail() {
+fn matching_bug_makes_an_assertion_of_the_entry_fail() {
     let faq = lesson("faq");
-    let mut survivors = Vec::new();
+    let mut undetected_bugs = Vec::new();
     for (title, bugs) in MATCHING_BUGS {
         let page = faq.pages.iter().find(|page| page.title.as_str() == *title);
         let page = page.expect(title);
         assert!(!fails_an_assertion(&faq, page.clone()), "{title}");
         for &bug in *bugs {
             if !fails_an_assertion(&faq, with_bug_toggled(page, bug)) {
-                survivors.push(format!("{title} ({bug})"));
+                undetected_bugs.push(format!("{title} ({bug})"));
             }
         }
     }
-    assert!(survivors.is_empty(), "{survivors:#?}");
+    assert!(undetected_bugs.is_empty(), "{undetected_bugs:#?}");
 }
 
-/// Returns `page` with `bug` injected after its setup, or removed if the page demonstrates it.
+/// Returns `page` with `bug` injected after its setup, or removed if the page already has that bug.
 fn with_bug_toggled(page: &Page, bug: Bug) -> Page {
     let inject = format!("option bugs +{bug}");
     let starts_with_bug = matches!(&page.start, PageStart::NewRun(run) if run.options.has_bug(bug));
@@ -131,14 +132,17 @@ fn with_bug_toggled(page: &Page, bug: Bug) -> Page {
     page
 }
 
-/// Returns `true` if an assertion of `page` is false. It is not enough that one of its actions can
-/// no longer be taken, so such a demo is judged by its earlier stages.
+/// Returns `true` if an assertion of `page` is false.
+///
+/// A bug may also make an action impossible, which stops validation before any assertion is
+/// checked. That doesn't count, so the page is tried again without its last stage.
 fn fails_an_assertion(faq: &Lesson, mut page: Page) -> bool {
-    // Unlike a clone, this has no source, which each error would parse again to find its line.
+    // A clone of `faq` would be slow: each error would parse its source again to find a line
+    // number.
     let mut lesson = Lesson::default();
     lesson.cluster = faq.cluster;
     lesson.setup.clone_from(&faq.setup);
-    // An answer starts from the first page, or from a run of its own.
+    // An entry continues from the FAQ's first page or starts a new run, so it needs no other page.
     lesson.pages = vec![faq.pages[0].clone(), page.clone()];
     let errors = validate_lesson(&lesson).err().unwrap_or_default();
     let errors: String = errors.iter().map(ToString::to_string).collect();

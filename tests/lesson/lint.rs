@@ -1,5 +1,5 @@
 //! Lints for the built-in lessons: long texts, unexplained terms, guessable answers, and tasks that
-//! need no thought or that hide a process.
+//! need no thought or that hide a process. A frame is what a lesson shows between two key presses.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use paxoscope::tui::app::Session;
 use crate::common::screen::{Tui, lesson};
 
 const MAX_WORDS_PER_PAGE: usize = 55;
-/// A text with no picture below it has the whole screen, which the steps of a proof need.
+/// A page that doesn't draw the cluster has room for more, such as the whole safety proof.
 const MAX_WORDS_WITHOUT_PICTURE: usize = 140;
 const MAX_WORDS_PER_SENTENCE: usize = 28;
 const MAX_REPEATED_PRESSES: usize = 30;
@@ -28,6 +28,7 @@ fn lessons_are_concise_and_their_tasks_are_not_trivial() {
     assert!(problems.is_empty(), "{}", problems.into_iter().collect::<Vec<_>>().join("\n"));
 }
 
+/// The screen would color the `1.5` of "1.5 s" as a ballot, unless a no-break space follows it.
 #[test]
 fn no_duration_would_be_highlighted_as_a_ballot() {
     for lesson in built_in_sources() {
@@ -47,16 +48,18 @@ fn no_duration_would_be_highlighted_as_a_ballot() {
 
 /// Returns the choices of every question, in teaching order.
 fn questions() -> Vec<(String, Vec<QuizChoice>)> {
-    let questions = course_frames().filter_map(|frame| match &frame.kind {
-        FrameKind::Question(choices) => {
-            Some((frame.page_spec().title.to_string(), choices.clone()))
-        }
-        _ => None,
-    });
-    questions.collect()
+    self_study_frames()
+        .filter_map(|frame| match &frame.kind {
+            FrameKind::Question(choices) => {
+                Some((frame.page_spec().title.to_string(), choices.clone()))
+            }
+            _ => None,
+        })
+        .collect()
 }
 
-/// Scores a choice, given its position, all the choices, and the positions of the earlier right answers.
+/// Scores a choice, given its position, all the choices, and the positions of the earlier right
+/// answers.
 type Strategy = fn(usize, &[QuizChoice], &[usize]) -> i64;
 
 /// Ways to pick an answer without knowing any Paxos. Each picks a choice with the highest score.
@@ -68,14 +71,14 @@ const STRATEGIES: [(&str, Strategy); 9] = [
     ("the shortest", |index, all, _| -(all[index].text.len() as i64)),
     ("the previous position", |index, _, earlier| i64::from(earlier.last() == Some(&index))),
     ("another position", |index, _, earlier| i64::from(earlier.last() != Some(&index))),
-    ("the position that is due", |index, _, earlier| {
+    ("the position least often right in the last three questions", |index, _, earlier| {
         let recent = earlier.iter().rev().take(3);
-        -(recent.filter(|&&it| it == index).count() as i64)
+        -(recent.filter(|&&position| position == index).count() as i64)
     }),
     ("the one most like the others", |index, all, _| {
         let words: BTreeSet<_> = all[index].text.split(' ').collect();
-        let all_words = all.iter().flat_map(|it| it.text.split(' '));
-        let shared = all_words.filter(|it| words.contains(it)).count();
+        let all_words = all.iter().flat_map(|choice| choice.text.split(' '));
+        let shared = all_words.filter(|word| words.contains(word)).count();
         (100 * shared / words.len()) as i64
     }),
 ];
@@ -86,13 +89,14 @@ fn no_simple_strategy_finds_the_right_answers() {
     const MARGIN: f64 = 0.1;
     let questions = questions();
     let mean = |sum: f64| sum / questions.len() as f64;
-    let chance = mean(questions.iter().map(|it| 1.0 / it.1.len() as f64).sum());
+    let chance = mean(questions.iter().map(|(_, choices)| 1.0 / choices.len() as f64).sum());
     let mut winners = Vec::new();
     for (name, strategy) in STRATEGIES {
         let (mut earlier, mut points) = (Vec::new(), 0.0);
         for (_, choices) in &questions {
-            let right = choices.iter().position(|it| it.is_correct).unwrap();
-            let picks = (0..choices.len()).max_set_by_key(|&it| strategy(it, choices, &earlier));
+            let right = choices.iter().position(|choice| choice.is_correct).unwrap();
+            let picks =
+                (0..choices.len()).max_set_by_key(|&index| strategy(index, choices, &earlier));
             points += f64::from(picks.contains(&right)) / picks.len() as f64;
             earlier.push(right);
         }
@@ -104,53 +108,58 @@ fn no_simple_strategy_finds_the_right_answers() {
 }
 
 #[test]
-fn neither_is_sometimes_the_right_answer() {
+fn choices_like_none_of_the_above_are_sometimes_right() {
     let choices = questions().into_iter().flat_map(|(_, choices)| choices);
-    let offers = choices.filter(|it| it.text.starts_with("Neither") || it.text.starts_with("None"));
-    let (right, wrong): (Vec<_>, Vec<_>) = offers.partition(|it| it.is_correct);
-    // Among four choices, chance makes it wrong three times as often as right.
+    let none_choices = choices
+        .filter(|choice| choice.text.starts_with("Neither") || choice.text.starts_with("None"));
+    let (right, wrong): (Vec<_>, Vec<_>) = none_choices.partition(|choice| choice.is_correct);
+    // By chance, one of four choices is wrong 3 times as often as right. Allow twice that ratio.
     assert!(wrong.len() <= 6 * right.len(), "{} to {}", wrong.len(), right.len());
 }
 
 #[test]
-fn yes_or_no_question_has_two_of_each() {
+fn yes_or_no_question_has_two_yes_choices_and_two_no_choices() {
     for (title, choices) in questions() {
-        let first_words = choices.iter().filter_map(|it| it.text.split([',', '.', ':']).next());
-        let verdicts = first_words.filter(|it| ["Yes", "No"].contains(it)).collect_vec();
+        let first_words =
+            choices.iter().filter_map(|choice| choice.text.split([',', '.', ':']).next());
+        let yes_or_no = first_words.filter(|word| ["Yes", "No"].contains(word)).collect_vec();
         assert!(
-            verdicts.is_empty() || verdicts == ["Yes", "Yes", "No", "No"],
-            "{title}: {verdicts:?}"
+            yes_or_no.is_empty() || yes_or_no == ["Yes", "Yes", "No", "No"],
+            "{title}: {yes_or_no:?}"
         );
     }
 }
 
 #[test]
-fn main_course_and_tour_ask_for_something_every_ten_screens() {
-    let lessons = built_in_lessons().iter();
-    let is_strict =
-        |it: &Lesson| it.track == Some(LessonTrack::Course) || it.id == "pseudocode-tour";
-    for lesson in lessons.filter(|it| is_strict(it)) {
+fn main_course_and_pseudocode_tour_have_an_exercise_every_ten_frames() {
+    let needs_exercises = |lesson: &Lesson| {
+        lesson.track == Some(LessonTrack::Course) || lesson.id == "pseudocode-tour"
+    };
+    for lesson in built_in_lessons().iter().filter(|lesson| needs_exercises(lesson)) {
         let frames = lesson_frames(lesson).unwrap();
-        for stretch in frames.split(LessonFrame::is_exercise) {
-            assert!(stretch.len() < 10, "{}/{}", lesson.id, stretch[0].page);
+        for reading_frames in frames.split(LessonFrame::is_exercise) {
+            assert!(reading_frames.len() < 10, "{}/{}", lesson.id, reading_frames[0].page);
         }
     }
 }
 
 #[test]
-fn proof_has_the_same_steps_wherever_they_are_listed() {
+fn steps_of_the_safety_proof_are_worded_the_same_everywhere() {
     let frames = lesson_frames(&lesson("safety")).unwrap();
     let all_texts = frames.iter().flat_map(texts).map(|text| strip_markdown(&text)).join("\n");
     for step in ["Overlap: ", "Promise: ", "pmax: ", "Induction: "] {
-        let wordings =
-            all_texts.lines().filter_map(|line| Some(line.split_once(step)?.1)).collect_vec();
+        let wordings = all_texts
+            .lines()
+            .filter_map(|line| line.split_once(step))
+            .map(|(_, wording)| wording)
+            .collect_vec();
         assert!(wordings.len() > 1 && wordings.iter().all_equal(), "{wordings:#?}");
     }
 }
 
 #[test]
-fn no_text_stays_unchanged_for_several_screens() {
-    let frames = course_frames().collect_vec();
+fn no_text_stays_unchanged_for_three_frames() {
+    let frames = self_study_frames().collect_vec();
     for (first, _, third) in frames.iter().tuple_windows() {
         let is_same_page = first.lesson.id == third.lesson.id && first.page == third.page;
         assert!(!is_same_page || first.text != third.text, "{}/{}", first.lesson.id, first.page);
@@ -158,9 +167,9 @@ fn no_text_stays_unchanged_for_several_screens() {
 }
 
 /// Returns the frames of the lessons that students read on their own, in teaching order.
-fn course_frames() -> impl Iterator<Item = LessonFrame> {
-    let lessons = built_in_lessons().iter();
-    lessons
+fn self_study_frames() -> impl Iterator<Item = LessonFrame> {
+    built_in_lessons()
+        .iter()
         .filter(|lesson| !matches!(lesson.track, None | Some(LessonTrack::Lecture)))
         .flat_map(|lesson| lesson_frames(lesson).unwrap())
 }
@@ -168,7 +177,7 @@ fn course_frames() -> impl Iterator<Item = LessonFrame> {
 #[test]
 fn scouts_and_commanders_are_defined_where_they_first_appear() {
     for term in ["scout", "commander"] {
-        let mut texts = course_frames().flat_map(|frame| {
+        let mut texts = self_study_frames().flat_map(|frame| {
             let mut texts = vec![frame.lesson.about.to_string()];
             texts.extend(self::texts(&frame));
             texts
@@ -178,9 +187,10 @@ fn scouts_and_commanders_are_defined_where_they_first_appear() {
     }
 }
 
+/// The paper's labels, such as "invariant A5", belong in the speaker notes.
 #[test]
-fn labels_of_invariants_stay_in_the_notes() {
-    for text in course_frames().flat_map(|frame| texts(&frame)) {
+fn student_texts_do_not_cite_invariants_by_number() {
+    for text in self_study_frames().flat_map(|frame| texts(&frame)) {
         for (_, rest) in text.match_indices("invariant").map(|(at, _)| text.split_at(at)) {
             let next_word = rest.split(' ').nth(1).unwrap_or_default();
             assert!(!next_word.contains(char::is_numeric), "{text}");
@@ -190,7 +200,7 @@ fn labels_of_invariants_stay_in_the_notes() {
 
 #[test]
 fn no_task_offers_a_message_to_a_hidden_leader_or_acceptor() {
-    for frame in course_frames().filter(|frame| frame.task().is_some()) {
+    for frame in self_study_frames().filter(|frame| frame.task().is_some()) {
         for envelope in frame.run.world().network().all_copies() {
             let is_hidden = matches!(envelope.to, ProcessId::Leader(_) | ProcessId::Acceptor(_))
                 && !frame.view.shows_process(envelope.to);
@@ -203,12 +213,12 @@ fn no_task_offers_a_message_to_a_hidden_leader_or_acceptor() {
     }
 }
 
-/// Returns a description of each problem in `file`.
-fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
+/// Returns a description of each problem in `lesson`.
+fn lint(lesson: &std::sync::Arc<Lesson>) -> Vec<String> {
     let mut problems = Vec::new();
-    for frame in &lesson_frames(file).unwrap() {
+    for frame in &lesson_frames(lesson).unwrap() {
         let mut report = |problem: String| {
-            problems.push(format!("{} ({}): {problem}", file.file, frame.page_spec().title));
+            problems.push(format!("{} ({}): {problem}", lesson.file, frame.page_spec().title));
         };
         let max_words = if frame.view.visible.is_empty() {
             MAX_WORDS_WITHOUT_PICTURE
@@ -228,11 +238,11 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
                 ));
             }
         }
-        let is_task = matches!(frame.kind, FrameKind::Task(_))
+        let is_task_with_reachable_goal = matches!(frame.kind, FrameKind::Task(_))
             && frame.page_spec().task().is_some_and(|task| task.ends.is_none());
         for keys in [&["space"][..], &["down", "space"]]
             .into_iter()
-            .filter(|keys| is_task && is_solved_by_repeating(frame, keys))
+            .filter(|keys| is_task_with_reachable_goal && is_solved_by_repeating(frame, keys))
         {
             report(format!("the task is solved by repeating `{}`", keys.join(" ")));
         }
@@ -242,16 +252,16 @@ fn lint(file: &std::sync::Arc<Lesson>) -> Vec<String> {
 
 /// Returns `true` if pressing `keys` over and over solves `task`.
 fn is_solved_by_repeating(task: &LessonFrame, keys: &[&str]) -> bool {
-    let mut opened = Session::lesson(&task.lesson).unwrap();
-    opened.go_to_page(task.page);
-    // `Session::of` would wait for the dead-end search.
-    let mut screen = Tui::home(Vec::new());
-    _ = screen.app.open(opened);
+    let mut session = Session::lesson(&task.lesson).unwrap();
+    session.go_to_page(task.page);
+    // `Tui::of` would wait for the search that checks whether the task is still solvable.
+    let mut tui = Tui::home(Vec::new());
+    _ = tui.app.open(session);
     (0..MAX_REPEATED_PRESSES).any(|_| {
         for key in keys {
-            _ = screen.app.handle_key(key.parse().unwrap());
+            _ = tui.app.handle_key(key.parse().unwrap());
         }
-        matches!(screen.frame().kind, FrameKind::TaskSolved)
+        matches!(tui.frame().kind, FrameKind::TaskSolved)
     })
 }
 

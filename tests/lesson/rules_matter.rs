@@ -1,4 +1,5 @@
-//! A page that teaches a rule would end differently without that rule.
+//! Mutation tests of the lessons. If a page teaches a rule of Paxos, changing that rule with a bug
+//! or an option must change how the page's run ends.
 
 use paxoscope::engine::protocol::Slot;
 use paxoscope::engine::syntax::Lesson;
@@ -8,14 +9,14 @@ use paxoscope::lesson::{lesson_frames, validate_lesson};
 use crate::common::screen::lesson;
 
 /// Plays the page of lesson `id` that has `title`, with `option` set before its first step. Asserts
-/// that the page then contradicts one of its own assertions, by ending with `outcome`.
+/// that an entry of the page's `expect` list then fails, with `outcome` as the actual value.
 #[track_caller]
 fn assert_changes_outcome(id: &str, title: &str, option: &str, outcome: &str) {
     let mut changed = Lesson::clone(&lesson(id));
     let index = changed.pages.iter().position(|page| page.title.as_str() == title);
     changed.pages.truncate(index.expect("no page has this title") + 1);
     for page in &mut changed.pages {
-        // Timetables are slow, and have runs of their own.
+        // Timed simulations are slow, and run in their own clusters, which `option` doesn't affect.
         page.timed = None;
     }
     let action = ron::from_str(&format!(r#""option {option}""#)).unwrap();
@@ -108,7 +109,8 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
     }
 }
 
-/// No bug skips this phase 1, but ignoring what it reports has the same effect on the proposal.
+/// The rule is that a new configuration needs its own phase 1. No injectable bug skips that phase,
+/// but ignoring the reported pvalues has the same effect on the proposal.
 #[test]
 fn phase_1_of_a_new_configuration_finds_a_chosen_command() {
     let (title, outcome) = ("The second phase 1", "[(1, cfg), (2, X), (3, Y), (4, W)]");
@@ -146,14 +148,18 @@ fn page_ends_differently_without_its_rule() {
 }
 
 /// Returns the run at the start of the page of lesson `id` that has `title`.
-fn run_of(id: &str, title: &str) -> RunTree {
-    let mut frames = lesson_frames(&lesson(id)).unwrap().into_iter();
-    frames.find(|frame| frame.page_spec().title.as_str() == title).unwrap().run
+fn run_at_start_of_page(id: &str, title: &str) -> RunTree {
+    lesson_frames(&lesson(id))
+        .unwrap()
+        .into_iter()
+        .find(|frame| frame.page_spec().title.as_str() == title)
+        .unwrap()
+        .run
 }
 
 #[test]
-fn replacing_a_command_that_is_not_chosen_yet_gets_two_chosen() {
-    let mut run = run_of("preemption", "Conflicting pvalues");
+fn ignoring_a_reported_command_is_unsafe_even_if_it_is_not_chosen_yet() {
+    let mut run = run_at_start_of_page("preemption", "Conflicting pvalues");
     assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 0);
     run.apply_line("option bugs +prefer_own_proposal; deliver A0>L0 p1b; deliver A2>L0 p1b")
         .unwrap();
@@ -163,8 +169,9 @@ fn replacing_a_command_that_is_not_chosen_yet_gets_two_chosen() {
 
 #[test]
 fn vote_need_not_raise_ballot_num_if_no_lower_vote_replaces_it() {
-    let mut run = run_of("common-bugs", "Make A1 lose its vote for B");
+    let mut run = run_at_start_of_page("common-bugs", "Make A1 lose its vote for B");
     run.apply_line("option state_reduction false").unwrap();
     run.apply_line("deliver L1>A1 p2a; deliver L0>A1 p2a; phase1 L0 A1").unwrap();
+    // This p2a exists only if A1 kept its vote for B and reported it.
     run.apply_line("deliver L0>A0 p2a(1.0, 1, B)").unwrap();
 }

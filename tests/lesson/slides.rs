@@ -6,8 +6,7 @@ use paxoscope::lesson::{LessonFrame, built_in_lessons, lesson_frames};
 const COSTS_SLIDE: usize = 39;
 
 fn frames() -> Vec<LessonFrame> {
-    let mut lessons = built_in_lessons().iter();
-    lesson_frames(lessons.find(|lesson| lesson.id == "slides").unwrap()).unwrap()
+    lesson_frames(built_in_lessons().iter().find(|lesson| lesson.id == "slides").unwrap()).unwrap()
 }
 
 fn assert_costs_slide_says(frames: &[LessonFrame], phrase: &str) {

@@ -1,4 +1,4 @@
-//! Pages with `stages`.
+//! Demo pages with `stages`: further text and actions under the same title, one key press each.
 
 use std::sync::Arc;
 
@@ -22,8 +22,8 @@ fn first_error(pages: &str) -> String {
 
 #[test]
 fn each_stage_is_one_frame_that_continues_the_run() {
-    let (file, _) = parse_and_validate("x.ron", &lesson(PAGES)).unwrap();
-    let frames = lesson_frames(&Arc::new(file)).unwrap();
+    let (parsed, _) = parse_and_validate("x.ron", &lesson(PAGES)).unwrap();
+    let frames = lesson_frames(&Arc::new(parsed)).unwrap();
     let frames: Vec<_> = frames
         .iter()
         .map(|frame| (frame.page, frame.text.as_str(), frame.run.step_number()))

@@ -1,4 +1,5 @@
-//! The search behind hints and dead ends must try what a task allows, and nothing else.
+//! In a lesson's task, a search suggests the next step and detects dead ends, from which the goal
+//! is unreachable. It must try the actions that the task allows, and no others.
 
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use paxoscope::lesson::{FrameKind, Task, lesson_frames};
 
 use super::lesson;
 
-const NO_ORDER: &str = "No order of deliveries can reach the goal from here.";
+const PROVEN_DEAD_END_MESSAGE: &str = "No order of deliveries can reach the goal from here.";
 
 struct Attempt {
     task: Task,
@@ -16,7 +17,7 @@ struct Attempt {
 }
 
 impl Attempt {
-    /// Starts the task with the given `fields` after `setup`, and takes the learner's `steps`.
+    /// Starts the task with the given `fields` after `setup`, and takes the student's `steps`.
     fn new(setup: &str, fields: &str, steps: &[&str]) -> Self {
         let text = lesson(&format!(
             r#"cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 1), setup: ["{setup}"],
@@ -47,7 +48,7 @@ impl Attempt {
 }
 
 #[test]
-fn request_is_searched_even_if_the_setup_issued_an_identical_one() {
+fn search_tries_a_request_even_if_the_setup_issued_an_identical_one() {
     let task = r#"goal: InFlight("request(B)"), allow: [submit, drop],
         solution: ["submit C0 put k v"]"#;
     let attempt = Attempt::new("submit C0 put k v", task, &["drop C0>R0 request(A)"]);
@@ -56,7 +57,7 @@ fn request_is_searched_even_if_the_setup_issued_an_identical_one() {
 }
 
 #[test]
-fn request_is_searched_as_often_as_the_solution_repeats_it() {
+fn search_tries_a_request_as_often_as_the_solution_repeats_it() {
     let task = r#"goal: InFlight("request(B)"), allow: [submit, drop],
         solution: ["submit C0 put k v", "submit C0 put k v"]"#;
     let steps = ["submit C0 put k v", "drop C0>R0 request(A)"];
@@ -66,7 +67,7 @@ fn request_is_searched_as_often_as_the_solution_repeats_it() {
 }
 
 #[test]
-fn timeout_of_an_idle_leader_is_searched() {
+fn search_tries_the_timeout_of_an_idle_leader() {
     let task = r#"goal: Active("L1"), allow: [deliver, timeout], limits: {timeout: 1},
         solution: ["timeout L1", "deliver L1>A0 p1a", "deliver A0>L1 p1b"]"#;
     let attempt = Attempt::new("elect L0", task, &["deliver L0>A0 p1a"]);
@@ -79,7 +80,7 @@ fn crash_is_a_dead_end_if_the_task_forbids_restarts() {
     let task = r#"goal: Active("L0"), allow: [deliver, crash], limits: {crash: 2},
         solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
     let attempt = Attempt::new("elect L0", task, &["crash A0"]);
-    assert_eq!(attempt.dead_end_reason().as_deref(), Some(NO_ORDER));
+    assert_eq!(attempt.dead_end_reason().as_deref(), Some(PROVEN_DEAD_END_MESSAGE));
 }
 
 #[test]
@@ -113,7 +114,7 @@ fn partition_is_no_dead_end_if_the_task_allows_healing() {
 }
 
 #[test]
-fn failed_search_is_no_dead_end_if_the_solution_needs_an_unsearched_action() {
+fn failed_search_is_no_dead_end_if_the_solution_needs_an_action_it_never_tries() {
     let task = r#"goal: InFlight("p2a"), allow: [deliver, propose],
         solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b", "propose L0 1 put k v"]"#;
     let attempt = Attempt::new("elect L0", task, &["deliver L0>A0 p1a"]);

@@ -5,18 +5,18 @@ use paxoscope::lesson::built_in_lessons;
 
 /// Returns a lesson's table row: title, minutes, summary and new terms.
 fn row(lesson: &Lesson) -> String {
-    let words: Vec<&str> = lesson.new_terms.iter().map(|word| word.as_str()).collect();
+    let terms: Vec<&str> = lesson.new_terms.iter().map(|term| term.as_str()).collect();
     format!(
         "| `{}` {} | {} | {} | {} |\n",
         lesson.id,
         lesson.title,
         lesson.minutes,
         lesson.about,
-        words.join(", ")
+        terms.join(", ")
     )
 }
 
-fn group(track: LessonTrack) -> impl Iterator<Item = &'static Lesson> {
+fn lessons_in_track(track: LessonTrack) -> impl Iterator<Item = &'static Lesson> {
     built_in_lessons()
         .iter()
         .map(|lesson| &**lesson)
@@ -29,9 +29,9 @@ fn guide_lists_every_track() {
     for track in
         [LessonTrack::Course, LessonTrack::Intro, LessonTrack::Implement, LessonTrack::Further]
     {
-        let table: String = group(track).map(row).collect();
+        let table: String = lessons_in_track(track).map(row).collect();
         assert!(guide.contains(&table), "docs/teaching.md should have this table:\n\n{table}");
     }
-    let minutes: u16 = group(LessonTrack::Course).map(|lesson| lesson.minutes).sum();
+    let minutes: u16 = lessons_in_track(LessonTrack::Course).map(|lesson| lesson.minutes).sum();
     assert!(minutes <= 160 && guide.contains(&format!("The main course takes {minutes} minutes")));
 }

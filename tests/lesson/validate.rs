@@ -175,7 +175,7 @@ fn errors_state_the_expected_input() {
 }
 
 #[test]
-fn same_as_must_name_an_earlier_page() {
+fn page_can_start_only_from_an_earlier_page() {
     let pages = r#"pages: [
         Page(title: "Down", say: "It fails.", kind: Demo(actions: ["crash L0"])),
         Page(title: "Up", start: SameAs("Down"), say: "It runs.", expect: ["L0.up: true"]),
@@ -217,8 +217,10 @@ fn mistake_in_a_timetable_is_reported_at_its_position() {
     }
 }
 
+/// Students pick messages with the keys 1 to 9. Four elections send twelve p1a messages, so the
+/// last three get no key.
 #[test]
-fn task_that_needs_a_message_without_a_digit_is_rejected() {
+fn task_that_needs_a_message_without_a_number_key_is_rejected() {
     let text = r#"Lesson(format: 1, id: "test", title: "Test", about: "A test.", pages: [
         Page(title: "Task", say: "Go.", setup: ["elect L0; elect L0; elect L0; elect L1"],
             kind: Task(goal: BallotNum("A2", "0.1"), allow: [deliver], hints: ["Deliver."],
