@@ -1,6 +1,6 @@
 //! Whether a command means something on this screen, and would give no answer away.
 
-use super::input::faults::{plan_rival_commands, toggle_duel};
+use super::input::targeted_commands::{plan_rival_commands, toggle_duel};
 use super::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
 use super::session::Session;
 use super::session::free_play::{UnsafeSetting, options};

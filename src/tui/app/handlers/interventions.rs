@@ -8,7 +8,7 @@ use crate::engine::timeline::Plan;
 use crate::tui::app::availability::counterexample_on_offer;
 use crate::tui::app::effect::{Outcome, Reply};
 use crate::tui::app::input::InputError;
-use crate::tui::app::input::faults::{self, is_duel_on, plan_rival_commands};
+use crate::tui::app::input::targeted_commands::{self, is_duel_on, plan_rival_commands};
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::displayed_messages;
@@ -85,12 +85,12 @@ pub(crate) fn start_rival_commands(play: &mut FreePlay) -> Outcome {
 }
 
 pub(crate) fn isolate(play: &mut FreePlay, side: &BTreeSet<Machine>) -> Result<(), InputError> {
-    let partition = faults::isolate(play.run().world(), side)?;
+    let partition = targeted_commands::isolate(play.run().world(), side)?;
     play.apply_plan(&Plan::immediate(vec![partition]))
 }
 
 pub(crate) fn toggle_duel(play: &mut FreePlay) -> Outcome {
-    play.apply_plan(&faults::toggle_duel(play.run().state())?)?;
+    play.apply_plan(&targeted_commands::toggle_duel(play.run().state())?)?;
     Ok(Reply::notice(if is_duel_on(play.run().world()) {
         "Two leaders compete for an open slot. <kbd>Space</kbd> follows the duel; <kbd>D</kbd> ends it."
     } else {

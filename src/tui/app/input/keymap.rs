@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 use itertools::Itertools;
 
 use super::command::{AppCommand, Menu, Move};
-use super::faults::FAULTS;
 use super::key::{Key, KeyGroup, KeyScope};
+use super::targeted_commands::FAULTS;
 
 /// A row of the binding table.
 #[derive(Clone, Debug)]

@@ -5,10 +5,10 @@
 
 mod command;
 mod error;
-pub(super) mod faults;
 mod key;
 mod keymap;
 mod option_values;
+pub(super) mod targeted_commands;
 mod typos;
 
 pub(super) use command::Targets;

@@ -1,7 +1,7 @@
 //! The key bar of the sandbox and of experiments, with the most important keys first.
 
 use crate::engine::sim::{Progress, pick_rival};
-use crate::tui::app::input::faults::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
+use crate::tui::app::input::targeted_commands::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
 use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move};
 use crate::tui::app::session::free_play::FreePlay;
 

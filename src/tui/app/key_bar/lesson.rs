@@ -3,7 +3,7 @@
 use crate::engine::sim::Action;
 use crate::engine::syntax::LessonTrack;
 use crate::lesson::FrameKind;
-use crate::tui::app::input::faults::{CRASH, FAULTS, PREEMPT};
+use crate::tui::app::input::targeted_commands::{CRASH, FAULTS, PREEMPT};
 use crate::tui::app::input::{AppCommand, Fault, KeyHint, Menu, Move, Targets};
 use crate::tui::app::session::guide::{Choice, Ending, Guide};
 use crate::tui::scene::{SceneInput, displayed_messages};

@@ -7,7 +7,7 @@ use super::text_input::TextInput;
 use crate::engine::checker::ReachQuestion;
 use crate::engine::sim::{Action, ClientRequest, State};
 use crate::engine::syntax::{parse_reach, parse_typed_actions};
-use crate::tui::app::input::faults::leader_on;
+use crate::tui::app::input::targeted_commands::leader_on;
 use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 
 /// What a line is typed for.

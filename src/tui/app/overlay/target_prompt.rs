@@ -7,7 +7,7 @@ use crate::engine::narration::{
 };
 use crate::engine::sim::{Action, Envelope, Machine, State};
 use crate::tui::app::cycle::CycleDirection;
-use crate::tui::app::input::faults::is_client;
+use crate::tui::app::input::targeted_commands::is_client;
 use crate::tui::app::input::{
     AppCommand, Fault, InputDevice, InputError, Key, KeyHint, Move, Targets,
 };

@@ -6,9 +6,9 @@
 //! the `OpenTask`, and the `Playback` of a plot.
 
 mod choice;
-mod learner_work;
 mod playback;
 mod state;
+mod student_work;
 mod task;
 mod text;
 

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::choice::{Choice, quiz_choices, revealed_choice};
-use super::learner_work::LearnerWork;
 use super::playback::Playback;
+use super::student_work::LearnerWork;
 use super::task::OpenTask;
 use crate::engine::sim::Action;
 use crate::engine::syntax::Lesson;

@@ -1,7 +1,7 @@
 //! The task that is on screen. The learner picks every step, while a search looks for a solution
 //! from there. If there is none, the learner is at a *dead end*, and is told of their mistake.
 
-use super::learner_work::LearnerWork;
+use super::student_work::LearnerWork;
 use crate::engine::checker::BreadthFirstSearch;
 use crate::engine::sim::Action;
 use crate::engine::timeline::RunTree;
