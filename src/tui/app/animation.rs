@@ -49,8 +49,8 @@ impl Animator {
 
     /// Starts an animation if `session` is one step past `before`, whatever took that step. Of a
     /// lesson's frame that takes several steps, the last is animated.
-    pub(super) fn start_if_stepped(&mut self, before: Position, session: &Session) {
-        if !Position::of(session).is_one_step_after(before) {
+    pub(super) fn start_if_stepped(&mut self, before: StepAndFrame, session: &Session) {
+        if !StepAndFrame::of(session).is_one_step_after(before) {
             return;
         }
         self.animation = match self.last_step_time.replace(self.now) {
@@ -90,13 +90,13 @@ impl Animator {
 
 /// The place that the session on screen has reached.
 #[derive(Clone, Copy)]
-pub(super) struct Position {
+pub(super) struct StepAndFrame {
     step: u32,
     /// `None` in free play.
     frame: Option<usize>,
 }
 
-impl Position {
+impl StepAndFrame {
     pub(super) fn of(session: &Session) -> Self {
         Self { step: session.run().step_number(), frame: session.guide().map(Guide::frame_index) }
     }

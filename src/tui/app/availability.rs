@@ -50,8 +50,8 @@ const fn works_at_home(command: &AppCommand) -> bool {
 fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), InputError> {
     let world = input.run.world();
     match command {
-        AppCommand::Open(Menu::Target(fault)) => match &fault.targets {
-            Targets::Nodes(targets) if fault.eligible_nodes(world).is_empty() => {
+        AppCommand::Open(Menu::Target(targeted)) => match &targeted.targets {
+            Targets::Nodes(targets) if targeted.eligible_nodes(world).is_empty() => {
                 Err(InputError::NoTarget(targets.if_none))
             }
             Targets::Messages { .. }
@@ -94,7 +94,9 @@ fn has_faulty_step(run: &RunTree) -> bool {
 }
 
 /// Returns the bug or the unsafe quorums whose counterexample the user may see.
-pub(super) fn flaw_to_demonstrate(workspace: &Workspace) -> Result<UnsafeSetting, InputError> {
+pub(super) fn unsafe_setting_to_demonstrate(
+    workspace: &Workspace,
+) -> Result<UnsafeSetting, InputError> {
     let session = workspace.session()?;
     // A question or task stays open below an experiment.
     let mut frames = workspace.sessions().iter().filter_map(Session::frame);
@@ -108,9 +110,9 @@ pub(super) fn flaw_to_demonstrate(workspace: &Workspace) -> Result<UnsafeSetting
 
 /// Returns the flaw whose counterexample can be opened and is not on screen already.
 pub(super) fn counterexample_on_offer(workspace: &Workspace) -> Option<UnsafeSetting> {
-    let flaw = flaw_to_demonstrate(workspace).ok()?;
+    let unsafe_setting = unsafe_setting_to_demonstrate(workspace).ok()?;
     let play = workspace.session().ok()?.free_play();
-    (!play.is_some_and(|play| play.is_counterexample_of(flaw))).then_some(flaw)
+    (!play.is_some_and(|play| play.is_counterexample_of(unsafe_setting))).then_some(unsafe_setting)
 }
 
 /// Returns what the options menu starts with. On a page, those are the options of its experiment.

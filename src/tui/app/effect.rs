@@ -56,29 +56,29 @@ pub enum Effect {
 }
 
 /// The result of running a command: its reply, or why it was refused.
-pub(super) type Outcome = Result<Reply, InputError>;
+pub(super) type UpdateResult = Result<FollowUp, InputError>;
 
 /// What a command leaves for the app to show or pass on.
-pub(super) enum Reply {
-    Done,
+pub(super) enum FollowUp {
+    Nothing,
     /// Show this text until the next key. It writes a key as `<kbd>g</kbd>`, and must not name a bug
     /// that the page conceals (see `ViewOptions::hides_bug`).
     Notice(String),
     Effect(Effect),
 }
 
-impl Reply {
+impl FollowUp {
     pub(super) fn notice(text: impl Into<String>) -> Self {
         Self::Notice(text.into())
     }
 
     pub(super) fn notice_if(condition: bool, text: impl Into<String>) -> Self {
-        if condition { Self::notice(text) } else { Self::Done }
+        if condition { Self::notice(text) } else { Self::Nothing }
     }
 }
 
-impl From<Option<String>> for Reply {
+impl From<Option<String>> for FollowUp {
     fn from(notice: Option<String>) -> Self {
-        notice.map_or(Self::Done, Self::Notice)
+        notice.map_or(Self::Nothing, Self::Notice)
     }
 }

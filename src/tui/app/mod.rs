@@ -40,9 +40,9 @@ pub use effect::Effect;
 pub use help::{GLOSSARY, HelpPage, LEGEND};
 pub use home::{Home, HomeItem};
 pub use input::{
-    AppCommand, BINDINGS, ClickTarget, DescribedGoal, Fault, InputDevice, Key, KeyAvailability,
+    AppCommand, BINDINGS, ClickTarget, DescribedGoal, InputDevice, Key, KeyAvailability,
     KeyBinding, KeyGroup, KeyHint, KeyScope, Menu, Move, OptionsMenuValues, ParseKeyError,
-    described_keys,
+    TargetedCommand, described_keys,
 };
 pub use library::{ContentLibrary, DEFAULT_RUN_TITLE, SaveData, SaveFileKey, SavedRun};
 pub use overlay::{

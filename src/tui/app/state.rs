@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use super::animation::{Animator, Position};
+use super::animation::{Animator, StepAndFrame};
 use super::availability::check_available;
 use super::cycle::CycleDirection;
-use super::effect::{Effect, Outcome, Reply};
+use super::effect::{Effect, FollowUp, UpdateResult};
 use super::handlers::{autoplay, interventions, open, options, save_as};
 use super::home::Home;
 use super::input::{
@@ -102,7 +102,7 @@ impl App {
         }
         self.handle_input(|app| match app.read_key(key)? {
             Some(command) => app.update(command),
-            None => Ok(Reply::Done),
+            None => Ok(FollowUp::Nothing),
         })
     }
 
@@ -135,7 +135,7 @@ impl App {
                 Some(_) => app.overlays.handle_click(target)?,
                 None => target.command(),
             };
-            command.map_or(Ok(Reply::Done), |command| app.update(command))
+            command.map_or(Ok(FollowUp::Nothing), |command| app.update(command))
         })
     }
 
@@ -155,9 +155,9 @@ impl App {
             if menu == Menu::CommandLine && app.session().is_none() {
                 app.update(AppCommand::NewSandbox)?;
             }
-            let reply = app.update(menu.into())?;
+            let follow_up = app.update(menu.into())?;
             app.overlays.paste(text.trim_start_matches(['/', ':', ' ']));
-            Ok(reply)
+            Ok(follow_up)
         })
     }
 
@@ -170,31 +170,31 @@ impl App {
     #[must_use]
     pub fn tick(&mut self, elapsed: Duration) -> Vec<Effect> {
         self.animator.tick(elapsed);
-        let before = self.session().map(Position::of);
-        let outcome = if let Some(answer) = self.overlays.advance_search() {
-            open::search_result(&mut self.workspace, answer)
+        let before = self.session().map(StepAndFrame::of);
+        let result = if let Some(search_result) = self.overlays.advance_search() {
+            open::search_result(&mut self.workspace, search_result)
         } else if let (None, Ok(session)) = (self.overlays.current(), self.workspace.session_mut())
         {
-            session.tick(elapsed).map(|()| Reply::Done)
+            session.tick(elapsed).map(|()| FollowUp::Nothing)
         } else {
             // An open overlay pauses the session.
-            Ok(Reply::Done)
+            Ok(FollowUp::Nothing)
         };
         self.animate_step_from(before);
         self.workspace.tick(elapsed);
-        self.report(outcome)
+        self.finish_update(result)
     }
 
     /// Runs `handler` for one input, with everything that precedes and follows any input.
-    fn handle_input(&mut self, handler: impl FnOnce(&mut Self) -> Outcome) -> Vec<Effect> {
+    fn handle_input(&mut self, handler: impl FnOnce(&mut Self) -> UpdateResult) -> Vec<Effect> {
         self.notice = Notice::default();
         self.typo_guard = TypoGuard::Off;
         self.is_screen_blanked = false;
         self.animator.stop();
-        let before = self.session().map(Position::of);
+        let before = self.session().map(StepAndFrame::of);
         let verdict_before = self.verdict_at_start();
 
-        let outcome = handler(self);
+        let result = handler(self);
 
         // Coming back to the start of a run that the model checker has found brings back its verdict.
         if let Some(verdict) = self.verdict_at_start()
@@ -203,22 +203,22 @@ impl App {
             self.notify(verdict);
         }
 
-        if let Err(error) = &outcome {
+        if let Err(error) = &result {
             self.typo_guard = self.typo_guard.after_error(error);
         }
         self.save_status.forget_warning();
         self.animate_step_from(before);
         self.workspace.save_unless_long();
-        self.report(outcome)
+        self.finish_update(result)
     }
 
-    /// Shows the notice or the error of `outcome`. Returns the pending saves, and then its effect.
-    fn report(&mut self, outcome: Outcome) -> Vec<Effect> {
+    /// Shows the notice or the error of `result`. Returns the pending saves, and then its effect.
+    fn finish_update(&mut self, result: UpdateResult) -> Vec<Effect> {
         let mut effects = self.workspace.take_effects();
-        match outcome {
-            Ok(Reply::Done) => {}
-            Ok(Reply::Notice(text)) => self.notify(text),
-            Ok(Reply::Effect(effect)) => effects.push(effect),
+        match result {
+            Ok(FollowUp::Nothing) => {}
+            Ok(FollowUp::Notice(text)) => self.notify(text),
+            Ok(FollowUp::Effect(effect)) => effects.push(effect),
             Err(error) => self.notice = Notice::rejection(self.with_key_names(&error.to_string())),
         }
         effects
@@ -226,10 +226,10 @@ impl App {
 
     fn save_then_emit(&mut self, effect: Effect) -> Vec<Effect> {
         self.workspace.save_if_changed();
-        self.report(Ok(Reply::Effect(effect)))
+        self.finish_update(Ok(FollowUp::Effect(effect)))
     }
 
-    fn animate_step_from(&mut self, before: Option<Position>) {
+    fn animate_step_from(&mut self, before: Option<StepAndFrame>) {
         if let (Some(before), Ok(session)) = (before, self.workspace.session())
             && !self.settings.no_animation
         {
@@ -244,7 +244,7 @@ impl App {
     /// command that has a notice or an effect returns it. For Space, the arrows, `z` and the other
     /// moves, see `handle_move` in `free_play/navigation.rs` and in `guide/state.rs`.
     #[allow(clippy::enum_glob_use, reason = "it keeps most commands to one line")]
-    fn update(&mut self, command: AppCommand) -> Outcome {
+    fn update(&mut self, command: AppCommand) -> UpdateResult {
         use AppCommand::*;
         use CycleDirection::{Next, Previous};
         check_available(&self.workspace, &command)?;
@@ -298,8 +298,8 @@ impl App {
             SaveAs { name, may_replace } => {
                 return save_as::request_write(workspace, &name, may_replace);
             }
-            OpenSavedRun(stem) => return Ok(Reply::Effect(Effect::OpenSavedRun(stem))),
-            DeleteSavedRun(stem) => return Ok(Reply::Effect(Effect::DeleteSavedRun(stem))),
+            OpenSavedRun(stem) => return Ok(FollowUp::Effect(Effect::OpenSavedRun(stem))),
+            DeleteSavedRun(stem) => return Ok(FollowUp::Effect(Effect::DeleteSavedRun(stem))),
 
             Open(menu) => self.open_menu(menu)?,
             OpenHelp(page) => self.overlays.open(HelpScreen::new(page)),
@@ -317,28 +317,28 @@ impl App {
             Maximize => self.panel.toggle_maximized(),
             Cancel => self.panel.reset_size_and_scroll(),
 
-            Notify(text) => return Ok(Reply::Notice(text)),
+            Notify(text) => return Ok(FollowUp::Notice(text)),
             Blank => self.is_screen_blanked = true,
             Quit if workspace.sessions().is_empty() => {
-                return Ok(Reply::Effect(self.save_status.quit_effect()));
+                return Ok(FollowUp::Effect(self.save_status.quit_effect()));
             }
             Quit => self.close_sessions(Workspace::pop),
         }
-        Ok(Reply::Done)
+        Ok(FollowUp::Nothing)
     }
 
     /// Passes `movement` to what is on screen: the home menu, a maximized panel or the session. There
     /// it may stand for another command, as a digit stands for delivering its message.
-    fn handle_move(&mut self, movement: Move) -> Outcome {
+    fn handle_move(&mut self, movement: Move) -> UpdateResult {
         let Some(session) = self.session() else {
             let command = self.home.handle_move(movement, self.workspace.library())?;
-            return command.map_or(Ok(Reply::Done), |command| self.update(command));
+            return command.map_or(Ok(FollowUp::Nothing), |command| self.update(command));
         };
         if let Some(direction) = movement.vertical_direction()
             && self.panel.size() == PanelSize::Maximized
         {
             self.panel.scroll_by(direction.sign().into());
-            return Ok(Reply::Done);
+            return Ok(FollowUp::Nothing);
         }
         let has_session_below = self.workspace.sessions().len() > 1;
         match session.command_for_move(movement, has_session_below)? {
@@ -350,15 +350,15 @@ impl App {
         }
     }
 
-    fn toggle_timed_mode(&mut self) -> Outcome {
-        let reply = self.workspace.change_run_or_fork(autoplay::toggle_timed_mode)?;
+    fn toggle_timed_mode(&mut self) -> UpdateResult {
+        let follow_up = self.workspace.change_run_or_fork(autoplay::toggle_timed_mode)?;
         if self.is_timed() {
             self.panel.select_tab(PanelTab::Costs);
         }
-        Ok(reply)
+        Ok(follow_up)
     }
 
-    fn apply_options(&mut self, values: &OptionsMenuValues) -> Outcome {
+    fn apply_options(&mut self, values: &OptionsMenuValues) -> UpdateResult {
         self.shows_outcome = values.shows_outcome;
         if values.is_timed && !self.is_timed() {
             self.panel.select_tab(PanelTab::Costs);
@@ -376,18 +376,18 @@ impl App {
             history,
         )?;
         self.overlays.open(overlay);
-        if let Menu::Target(fault) = menu
-            && let Targets::Messages { .. } = fault.targets
+        if let Menu::Target(targeted) = menu
+            && let Targets::Messages { .. } = targeted.targets
         {
             self.workspace.session_mut()?.set_choosing_messages(true);
         }
         Ok(())
     }
 
-    fn ask_reach_question(&mut self, question: &str) -> Outcome {
+    fn ask_reach_question(&mut self, question: &str) -> UpdateResult {
         let state = self.workspace.session()?.run().state();
         let search = self.overlays.enter_reach_question(question, state)?;
-        search.map_or(Ok(Reply::Done), |search| self.update(search))
+        search.map_or(Ok(FollowUp::Nothing), |search| self.update(search))
     }
 
     fn ask_to_delete_run(&mut self, file_stem: &str) {
@@ -448,7 +448,7 @@ impl App {
         })
     }
 
-    fn open_alone(&mut self, session: Session) -> Reply {
+    fn open_alone(&mut self, session: Session) -> FollowUp {
         let notice = session.outdated_work_notice();
         self.close_sessions(Workspace::close_all);
         self.workspace.push(session);
@@ -463,7 +463,7 @@ impl App {
     pub fn go_home(&mut self) -> Vec<Effect> {
         self.handle_input(|app| {
             app.close_sessions(Workspace::close_all);
-            Ok(Reply::Done)
+            Ok(FollowUp::Nothing)
         })
     }
 
@@ -510,7 +510,7 @@ impl App {
         self.handle_input(|app| {
             app.workspace.change_run_or_fork(|play| {
                 play.set_title(save_as::title_for_file(path));
-                Ok(Reply::Done)
+                Ok(FollowUp::Nothing)
             })
         })
     }

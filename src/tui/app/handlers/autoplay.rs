@@ -1,7 +1,7 @@
 //! The commands that let a run play by itself: autoplay, its speed, and timed mode.
 
 use crate::tui::app::cycle::CycleDirection;
-use crate::tui::app::effect::{Outcome, Reply};
+use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::{FreePlay, options};
@@ -17,14 +17,14 @@ pub(crate) fn toggle(workspace: &mut Workspace) -> Result<(), InputError> {
 }
 
 /// Changes the speed of autoplay. That needs no notice while the run plays, because the header shows it.
-pub(crate) fn change_speed(session: &mut Session, direction: CycleDirection) -> Reply {
+pub(crate) fn change_speed(session: &mut Session, direction: CycleDirection) -> FollowUp {
     session.change_speed(direction);
     let is_playing = session.free_play().is_some_and(FreePlay::is_playing);
     let notice = format!("Autoplay speed: {}. Press <kbd>g</kbd> to play.", session.speed());
-    Reply::notice_if(!is_playing, notice)
+    FollowUp::notice_if(!is_playing, notice)
 }
 
-pub(crate) fn toggle_timed_mode(play: &mut FreePlay) -> Outcome {
+pub(crate) fn toggle_timed_mode(play: &mut FreePlay) -> UpdateResult {
     let notice = "Timed mode is on. Press <kbd>g</kbd> to run the clock, or <kbd>Space</kbd> to take one step.";
-    Ok(Reply::notice_if(options::toggle_timed_mode(play)?, notice))
+    Ok(FollowUp::notice_if(options::toggle_timed_mode(play)?, notice))
 }

@@ -6,7 +6,7 @@ use crate::engine::protocol::LeaderId;
 use crate::engine::sim::{Action, Envelope, Machine, plan_preemption};
 use crate::engine::timeline::Plan;
 use crate::tui::app::availability::counterexample_on_offer;
-use crate::tui::app::effect::{Outcome, Reply};
+use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::input::targeted_commands::{self, is_duel_on, plan_rival_commands};
 use crate::tui::app::session::free_play::FreePlay;
@@ -30,7 +30,7 @@ pub(crate) fn deliver(workspace: &mut Workspace, envelope: Envelope) -> Result<(
 
 /// Forks an experiment in which the user can pick a message. It delivers none, because the page has
 /// not shown which digit is whose.
-pub(crate) fn show_digits(workspace: &mut Workspace) -> Outcome {
+pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
     workspace.change_run_or_fork(|play| {
         let world = play.run().world();
         if displayed_messages(play.run(), play.view()).all(|envelope| world.is_held(envelope)) {
@@ -40,12 +40,12 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> Outcome {
         Ok(())
     })?;
     workspace.session_mut()?.set_choosing_messages(true);
-    Ok(Reply::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
+    Ok(FollowUp::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
 }
 
 /// Applies `actions` to the run. In a lesson, that forks an experiment, unless they are a move that
 /// the open task allows.
-pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> Outcome {
+pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateResult {
     let injects_bug = actions.iter().any(|action| action.injected_bug().is_some());
     let session = workspace.session_mut()?;
     if session.guide().is_some_and(|guide| guide.is_task_move(&actions)) {
@@ -54,7 +54,7 @@ pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> Outcome 
         workspace.change_run_or_fork(|play| play.apply_plan(&Plan::immediate(actions)))?;
     }
     let notice = "Press <kbd>B</kbd> to see a run in which this bug breaks Paxos.";
-    Ok(Reply::notice_if(injects_bug && counterexample_on_offer(workspace).is_some(), notice))
+    Ok(FollowUp::notice_if(injects_bug && counterexample_on_offer(workspace).is_some(), notice))
 }
 
 /// Takes the first step by which a rival takes over from `leader`, and queues the others.
@@ -68,13 +68,13 @@ pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> Result<(), Input
 
 /// Gives two leaders different commands for one slot, and queues the steps by which the second
 /// takes over. Returns a notice that introduces them.
-pub(crate) fn start_rival_commands(play: &mut FreePlay) -> Outcome {
+pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
     let rivals = plan_rival_commands(play.run())?;
     play.pause();
     play.apply_plan(&rivals.plan)?;
 
     let [first, second] = rivals.contenders;
-    Ok(Reply::Notice(format!(
+    Ok(FollowUp::Notice(format!(
         "{} wants {} in slot {}. {} has heard only of {}, and will take over. Press <kbd>Space</kbd>.",
         first.leader,
         play.view().command_name(first.command),
@@ -89,9 +89,9 @@ pub(crate) fn isolate(play: &mut FreePlay, side: &BTreeSet<Machine>) -> Result<(
     play.apply_plan(&Plan::immediate(vec![partition]))
 }
 
-pub(crate) fn toggle_duel(play: &mut FreePlay) -> Outcome {
+pub(crate) fn toggle_duel(play: &mut FreePlay) -> UpdateResult {
     play.apply_plan(&targeted_commands::toggle_duel(play.run().state())?)?;
-    Ok(Reply::notice(if is_duel_on(play.run().world()) {
+    Ok(FollowUp::notice(if is_duel_on(play.run().world()) {
         "Two leaders compete for an open slot. <kbd>Space</kbd> follows the duel; <kbd>D</kbd> ends it."
     } else {
         "The duel is over: the next leader that is preempted stays passive."

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::engine::sim::Setup;
 use crate::engine::syntax::Lesson;
-use crate::tui::app::availability::flaw_to_demonstrate;
-use crate::tui::app::effect::{Outcome, Reply};
+use crate::tui::app::availability::unsafe_setting_to_demonstrate;
+use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::overlay::SearchResult;
 use crate::tui::app::session::Session;
@@ -18,41 +18,41 @@ pub(crate) fn resumed_lesson(
     workspace: &mut Workspace,
     lesson: &Arc<Lesson>,
     open: fn(&mut Workspace, Session),
-) -> Outcome {
+) -> UpdateResult {
     let session = Session::resume_lesson(lesson, workspace.library())?;
     let notice = session.outdated_work_notice();
     open(workspace, session);
     Ok(notice.into())
 }
 
-pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -> Outcome {
-    let reply = resumed_lesson(workspace, lesson, Workspace::push)?;
+pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -> UpdateResult {
+    let follow_up = resumed_lesson(workspace, lesson, Workspace::push)?;
     workspace.session_mut()?.seek(0);
-    Ok(reply)
+    Ok(follow_up)
 }
 
 /// Replaces a run that can't be reset in place with a sandbox that has the same settings.
-pub(crate) fn fresh_run(workspace: &mut Workspace) -> Outcome {
+pub(crate) fn fresh_run(workspace: &mut Workspace) -> UpdateResult {
     let fresh = workspace.session()?.with_free_play(|play| {
         let context = play.run().world().context();
         options::fresh_sandbox(play, Setup::new(context.cluster, context.options.clone()))
     })?;
     let notice = options::reset_notice(&fresh, "among the saved runs");
     workspace.replace(fresh.into());
-    Ok(Reply::Notice(notice))
+    Ok(FollowUp::Notice(notice))
 }
 
 /// Opens the counterexample on top or, if it is on screen already, starts it over.
-pub(crate) fn counterexample(workspace: &mut Workspace) -> Outcome {
-    let flaw = flaw_to_demonstrate(workspace)?;
-    let counterexample = experiment::counterexample(flaw)?.into();
+pub(crate) fn counterexample(workspace: &mut Workspace) -> UpdateResult {
+    let unsafe_setting = unsafe_setting_to_demonstrate(workspace)?;
+    let counterexample = experiment::counterexample(unsafe_setting)?.into();
     let on_screen = workspace.session()?.free_play();
-    if on_screen.is_some_and(|play| play.is_counterexample_of(flaw)) {
+    if on_screen.is_some_and(|play| play.is_counterexample_of(unsafe_setting)) {
         workspace.replace(counterexample);
     } else {
         workspace.push(counterexample);
     }
-    Ok(Reply::notice(
+    Ok(FollowUp::notice(
         "<kbd>Space</kbd> takes a step, <kbd>></kbd> goes to the next milestone, and <kbd>End</kbd> shows the harm.",
     ))
 }
@@ -65,14 +65,14 @@ pub(crate) fn replay_without_bug(workspace: &mut Workspace) -> Result<(), InputE
 }
 
 /// Shows the verdict of the model checker, and opens the run that it has found, if any.
-pub(crate) fn search_result(workspace: &mut Workspace, answer: SearchResult) -> Outcome {
-    match answer {
+pub(crate) fn search_result(workspace: &mut Workspace, result: SearchResult) -> UpdateResult {
+    match result {
         SearchResult::Run { verdict, title, run, view, plan } => {
             workspace.push(
                 experiment::generated(&title, *run, view, &plan, Some(verdict.clone()))?.into(),
             );
-            Ok(Reply::Notice(verdict))
+            Ok(FollowUp::Notice(verdict))
         }
-        SearchResult::Text(verdict) => Ok(Reply::Notice(verdict)),
+        SearchResult::Text(verdict) => Ok(FollowUp::Notice(verdict)),
     }
 }

@@ -1,27 +1,28 @@
 //! Applies the options menu: to the run on screen or, for another cluster, to a replay of that run.
 
-use crate::tui::app::availability::{current_options, flaw_to_demonstrate};
-use crate::tui::app::effect::{Outcome, Reply};
+use crate::tui::app::availability::{current_options, unsafe_setting_to_demonstrate};
+use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::OptionsMenuValues;
 use crate::tui::app::session::free_play::{UnsafeSetting, options, what_if};
 use crate::tui::app::workspace::Workspace;
 
 /// Applies the options to the run. A different cluster or quorum size replaces the session.
-pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> Outcome {
+pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> UpdateResult {
     let current = current_options(workspace, values.shows_outcome)?;
     if !values.needs_another_run_than(&current) {
         workspace.change_run_or_fork(|play| options::apply(play, values))?;
-        return Ok(Reply::Done);
+        return Ok(FollowUp::Nothing);
     }
     let replay = workspace.change_run_or_fork(|play| what_if::replay(play, values))?;
     workspace.replace_with_what_if(replay.into());
     if current.is_timed {
-        return Ok(Reply::notice(
+        return Ok(FollowUp::notice(
             "A timed run can't be replayed in another cluster, so this one starts afresh.",
         ));
     }
-    let is_unsafe = matches!(flaw_to_demonstrate(workspace), Ok(UnsafeSetting::UnsafeQuorums));
+    let is_unsafe =
+        matches!(unsafe_setting_to_demonstrate(workspace), Ok(UnsafeSetting::UnsafeQuorums));
     let notice =
         "Press <kbd>B</kbd> to see how such quorums break Paxos, or <kbd>o</kbd> to change them.";
-    Ok(Reply::notice_if(is_unsafe, notice))
+    Ok(FollowUp::notice_if(is_unsafe, notice))
 }

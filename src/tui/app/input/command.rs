@@ -179,7 +179,7 @@ pub enum Menu {
     /// The pseudocode of all roles.
     Pseudocode,
     /// The prompt for the target of a fault.
-    Target(&'static Fault),
+    Target(&'static TargetedCommand),
     /// The command line.
     CommandLine,
     /// The prompt for a client's command.
@@ -194,7 +194,7 @@ pub enum Menu {
 
 /// A fault, or something else that becomes an [`AppCommand`] once the user has picked its target.
 #[derive(Debug)]
-pub struct Fault {
+pub struct TargetedCommand {
     pub(crate) key: char,
     pub(crate) scope: KeyScope,
     pub(crate) group: KeyGroup,
@@ -216,7 +216,7 @@ pub(crate) enum Targets {
     Messages {
         /// The label of Enter in the prompt.
         confirmation: &'static str,
-        action: fn(&World, Envelope) -> Result<Action, FaultError>,
+        action: fn(&World, Envelope) -> Result<Action, InterventionError>,
     },
     /// Any set of machines, which becomes one side of a partition.
     Side,
@@ -229,12 +229,12 @@ pub(crate) struct NodeTargets {
     pub(crate) is_eligible: fn(&World, Machine) -> bool,
     /// The error if no node is eligible.
     pub(crate) if_none: &'static str,
-    pub(crate) command: fn(&World, Machine) -> Result<AppCommand, FaultError>,
+    pub(crate) command: fn(&World, Machine) -> Result<AppCommand, InterventionError>,
 }
 
 /// The reason why a fault can't be applied to a target.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum FaultError {
+pub(crate) enum InterventionError {
     #[error("{0} is not a leader.")]
     NotALeader(Machine),
     #[error("{0} is not down.")]
@@ -253,7 +253,7 @@ pub(crate) enum FaultError {
     NoRivalCommands(#[from] NoRivalCommands),
 }
 
-impl PartialEq for Fault {
+impl PartialEq for TargetedCommand {
     fn eq(&self, other: &Self) -> bool {
         self.key == other.key
     }
@@ -266,7 +266,7 @@ pub struct DescribedGoal {
     pub(crate) text: String,
     pub(crate) goal: Goal,
     /// The question that the user has typed, unless the goal was picked from a list.
-    pub(crate) typed: Option<Box<ReachQuestion>>,
+    pub(crate) reach_question: Option<Box<ReachQuestion>>,
 }
 
 impl Move {

@@ -1,6 +1,6 @@
 //! The reasons why an input is rejected.
 
-use super::command::{AppCommand, FaultError};
+use super::command::{AppCommand, InterventionError};
 use super::key::Key;
 use super::keymap::KeyBinding;
 use crate::engine::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError};
@@ -40,7 +40,7 @@ pub(crate) enum InputError {
     #[error("{0}")]
     NoTarget(&'static str),
     #[error(transparent)]
-    Fault(#[from] FaultError),
+    Intervention(#[from] InterventionError),
     #[error("No message is numbered {0}. ↑ and ↓ reach every message.")]
     NoSuchDigit(char),
     #[error("This needs a message, not a node. Type its digit, or select it with ↑ and ↓.")]

@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use super::command::{AppCommand, Menu, Move};
 use super::key::{Key, KeyGroup, KeyScope};
-use super::targeted_commands::FAULTS;
+use super::targeted_commands::TARGETED_COMMANDS;
 
 /// A row of the binding table.
 #[derive(Clone, Debug)]
@@ -28,15 +28,15 @@ pub struct KeyBinding {
 
 /// Every key binding, in the order of their groups.
 pub static BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
-    let faults = FAULTS.iter().map(|fault| KeyBinding {
-        key: Key::Char(fault.key),
-        command: Menu::Target(fault).into(),
-        scope: fault.scope,
-        group: fault.group,
-        label: fault.label,
-        help: fault.help,
+    let targeted_bindings = TARGETED_COMMANDS.iter().map(|targeted| KeyBinding {
+        key: Key::Char(targeted.key),
+        command: Menu::Target(targeted).into(),
+        scope: targeted.scope,
+        group: targeted.group,
+        label: targeted.label,
+        help: targeted.help,
     });
-    let bindings = faults.chain(OTHER_BINDINGS.iter().cloned());
+    let bindings = targeted_bindings.chain(OTHER_BINDINGS.iter().cloned());
     bindings.sorted_by_key(|binding| binding.group).collect()
 });
 

@@ -12,7 +12,7 @@ pub(super) mod targeted_commands;
 mod typos;
 
 pub(super) use command::Targets;
-pub use command::{AppCommand, ClickTarget, DescribedGoal, Fault, Menu, Move};
+pub use command::{AppCommand, ClickTarget, DescribedGoal, Menu, Move, TargetedCommand};
 pub(super) use error::InputError;
 pub use key::{Key, KeyGroup, KeyScope, ParseKeyError};
 pub(super) use keymap::replace_keys;

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use itertools::{Itertools, chain};
 
-use super::command::{AppCommand, Fault, FaultError, NodeTargets, Targets};
+use super::command::{AppCommand, InterventionError, NodeTargets, TargetedCommand, Targets};
 use super::key::{KeyGroup, KeyScope};
 use crate::engine::protocol::{
     CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId, ProtocolOptions, Slot,
@@ -19,7 +19,7 @@ use crate::engine::sim::{
 use crate::engine::timeline::{Plan, RivalCommands, RunTree};
 
 /// Every fault, in the order of the fault menu.
-pub(crate) const FAULTS: &[&Fault] = &[
+pub(crate) const TARGETED_COMMANDS: &[&TargetedCommand] = &[
     &CRASH,
     &RESTART,
     &WIPE,
@@ -35,7 +35,7 @@ pub(crate) const FAULTS: &[&Fault] = &[
     &INSPECT,
 ];
 
-pub(crate) const CRASH: Fault = Fault {
+pub(crate) const CRASH: TargetedCommand = TargetedCommand {
     key: 'c',
     scope: KeyScope::Screen,
     group: KeyGroup::Nodes,
@@ -51,7 +51,7 @@ pub(crate) const CRASH: Fault = Fault {
     }),
 };
 
-pub(crate) const RESTART: Fault = Fault {
+pub(crate) const RESTART: TargetedCommand = TargetedCommand {
     key: 'r',
     scope: KeyScope::Screen,
     group: KeyGroup::Nodes,
@@ -65,14 +65,14 @@ pub(crate) const RESTART: Fault = Fault {
         if_none: "No node is down.",
         command: |world, machine| {
             if world.is_machine_up(machine) {
-                return Err(FaultError::NotDown(machine));
+                return Err(InterventionError::NotDown(machine));
             }
             Ok(Action::Restart(machine).into())
         },
     }),
 };
 
-const WIPE: Fault = Fault {
+const WIPE: TargetedCommand = TargetedCommand {
     key: 'w',
     scope: KeyScope::FaultMenu,
     group: KeyGroup::Nodes,
@@ -88,7 +88,7 @@ const WIPE: Fault = Fault {
     }),
 };
 
-const SLOW: Fault = Fault {
+const SLOW: TargetedCommand = TargetedCommand {
     key: 'l',
     scope: KeyScope::FaultMenu,
     group: KeyGroup::Nodes,
@@ -106,7 +106,7 @@ const SLOW: Fault = Fault {
     }),
 };
 
-const RESEND: Fault = Fault {
+const RESEND: TargetedCommand = TargetedCommand {
     key: 'y',
     scope: KeyScope::FaultMenu,
     group: KeyGroup::Nodes,
@@ -124,7 +124,7 @@ const RESEND: Fault = Fault {
     }),
 };
 
-pub(crate) const PREEMPT: Fault = Fault {
+pub(crate) const PREEMPT: TargetedCommand = TargetedCommand {
     key: 'p',
     scope: KeyScope::Screen,
     group: KeyGroup::Leaders,
@@ -140,7 +140,7 @@ pub(crate) const PREEMPT: Fault = Fault {
     }),
 };
 
-pub(crate) const ELECT: Fault = Fault {
+pub(crate) const ELECT: TargetedCommand = TargetedCommand {
     key: 'e',
     scope: KeyScope::Screen,
     group: KeyGroup::Leaders,
@@ -156,7 +156,7 @@ pub(crate) const ELECT: Fault = Fault {
     }),
 };
 
-const DROP: Fault = Fault {
+const DROP: TargetedCommand = TargetedCommand {
     key: 'd',
     scope: KeyScope::Screen,
     group: KeyGroup::Messages,
@@ -170,7 +170,7 @@ const DROP: Fault = Fault {
     },
 };
 
-const DUPLICATE: Fault = Fault {
+const DUPLICATE: TargetedCommand = TargetedCommand {
     key: 'u',
     scope: KeyScope::FaultMenu,
     group: KeyGroup::Messages,
@@ -184,7 +184,7 @@ const DUPLICATE: Fault = Fault {
     },
 };
 
-const CUT_LINK: Fault = Fault {
+const CUT_LINK: TargetedCommand = TargetedCommand {
     key: 'x',
     scope: KeyScope::Screen,
     group: KeyGroup::Messages,
@@ -198,7 +198,7 @@ const CUT_LINK: Fault = Fault {
     },
 };
 
-const CUT_ONE_WAY: Fault = Fault {
+const CUT_ONE_WAY: TargetedCommand = TargetedCommand {
     key: 'X',
     scope: KeyScope::FaultMenu,
     label: "one way",
@@ -214,7 +214,7 @@ const CUT_ONE_WAY: Fault = Fault {
     ..CUT_LINK
 };
 
-const PARTITION: Fault = Fault {
+const PARTITION: TargetedCommand = TargetedCommand {
     key: 'n',
     scope: KeyScope::Screen,
     group: KeyGroup::Network,
@@ -226,7 +226,7 @@ const PARTITION: Fault = Fault {
 };
 
 /// Not a fault, but its target is picked in the same way.
-const INSPECT: Fault = Fault {
+const INSPECT: TargetedCommand = TargetedCommand {
     key: 'i',
     scope: KeyScope::Screen,
     group: KeyGroup::View,
@@ -244,7 +244,7 @@ const INSPECT: Fault = Fault {
     }),
 };
 
-impl Fault {
+impl TargetedCommand {
     /// Returns the nodes that the fault can be applied to, the most likely target first.
     pub(crate) fn eligible_nodes(&self, world: &World) -> Vec<Machine> {
         let all_machines = Machine::all(world.cluster());
@@ -269,10 +269,14 @@ impl Fault {
 }
 
 /// Returns the action that cuts `side` off from all other machines except the clients.
-pub(crate) fn isolate(world: &World, side: &BTreeSet<Machine>) -> Result<Action, FaultError> {
+pub(crate) fn isolate(
+    world: &World,
+    side: &BTreeSet<Machine>,
+) -> Result<Action, InterventionError> {
     let others = Machine::all(world.cluster())
         .filter(|machine| !side.contains(machine) && !is_client(*machine));
-    let links = Partition::new([side.clone(), others.collect()]).ok_or(FaultError::EmptySide)?;
+    let links =
+        Partition::new([side.clone(), others.collect()]).ok_or(InterventionError::EmptySide)?;
     Ok(cut_as_well(world, links))
 }
 
@@ -285,7 +289,7 @@ pub(crate) fn is_duel_on(world: &World) -> bool {
 ///
 /// Once two leaders have a command to propose, the default schedule keeps the duel going by itself,
 /// because it delivers each election before the rival's p2a messages.
-pub(crate) fn toggle_duel(state: &State) -> Result<Plan, FaultError> {
+pub(crate) fn toggle_duel(state: &State) -> Result<Plan, InterventionError> {
     let world = &state.world;
     if is_duel_on(world) {
         return Ok(Plan::immediate(set_on_preempted(world, OnPreempted::Wait)));
@@ -295,7 +299,7 @@ pub(crate) fn toggle_duel(state: &State) -> Result<Plan, FaultError> {
     let mut able = leaders.filter(|&id| {
         world.hears_a_replica(id) && world.can_reach_quorum_of(id, configuration, Phase::One)
     });
-    let (first, second) = able.next_tuple().ok_or(FaultError::NoDuel)?;
+    let (first, second) = able.next_tuple().ok_or(InterventionError::NoDuel)?;
     let mut actions = set_on_preempted(world, OnPreempted::Rescout);
     let open = first_open_proposal(state, [first, second]);
     if let Some((slot, command)) = open {
@@ -305,7 +309,7 @@ pub(crate) fn toggle_duel(state: &State) -> Result<Plan, FaultError> {
             actions.push(Action::Propose(DirectProposal { leader, slot, command }));
         }
     } else {
-        actions.push(submit_new_command(world).ok_or(FaultError::NoDuel)?);
+        actions.push(submit_new_command(world).ok_or(InterventionError::NoDuel)?);
     }
     // Replicas propose to the first leader first, so its p2a must be the one that is rejected.
     if world.current_leader().is_none_or(|leader| leader.id != first) {
@@ -352,9 +356,9 @@ fn submit_new_command(world: &World) -> Option<Action> {
 }
 
 /// Plans a takeover in which the two leaders want different commands.
-pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, FaultError> {
+pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, InterventionError> {
     if is_duel_on(run.world()) {
-        return Err(FaultError::DuelIsOn);
+        return Err(InterventionError::DuelIsOn);
     }
     Ok(RivalCommands::plan(run)?)
 }
@@ -371,8 +375,8 @@ fn ends(world: &World, envelope: &Envelope) -> [BTreeSet<Machine>; 2] {
 }
 
 /// Returns the action that restores `link` if it is cut, and otherwise cuts it.
-fn toggle_link(world: &World, link: Option<Partition>) -> Result<Action, FaultError> {
-    let link = link.ok_or(FaultError::NoLink)?;
+fn toggle_link(world: &World, link: Option<Partition>) -> Result<Action, InterventionError> {
+    let link = link.ok_or(InterventionError::NoLink)?;
     Ok(match world.partition() {
         Some(cut) if cut.cuts_all_links_of(&link) => {
             cut.difference(&link).map_or(Action::Heal, Action::Partition)
@@ -391,7 +395,7 @@ fn cut_as_well(world: &World, links: Partition) -> Action {
 
 /// Returns the action by which a process on `machine` repeats its unanswered requests, or pings the
 /// leader that has preempted it.
-fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, FaultError> {
+fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, InterventionError> {
     let action_of = |process| {
         let is_waiting = match world.process(process)? {
             ProcessRef::Client(client) => !client.state.pending.is_empty(),
@@ -406,7 +410,7 @@ fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, FaultError>
         };
         is_waiting.then_some(Action::Resend(process))
     };
-    machine.processes().find_map(action_of).ok_or(FaultError::NothingToResend(machine))
+    machine.processes().find_map(action_of).ok_or(InterventionError::NothingToResend(machine))
 }
 
 /// Returns the leader on `machine` if it is active or in phase 1.
@@ -415,12 +419,12 @@ fn active_or_scouting_leader(world: &World, machine: Machine) -> Option<&Leader>
     (leader.active || leader.is_scouting()).then_some(leader)
 }
 
-pub(crate) fn leader_on(machine: Machine) -> Result<LeaderId, FaultError> {
+pub(crate) fn leader_on(machine: Machine) -> Result<LeaderId, InterventionError> {
     let leader = machine.processes().find_map(|process| match process {
         ProcessId::Leader(leader) => Some(leader),
         ProcessId::Client(_) | ProcessId::Replica(_) | ProcessId::Acceptor(_) => None,
     });
-    leader.ok_or(FaultError::NotALeader(machine))
+    leader.ok_or(InterventionError::NotALeader(machine))
 }
 
 pub(crate) const fn is_client(machine: Machine) -> bool {

@@ -58,8 +58,9 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
     let can_preempt = world.leaders().iter().any(|leader| {
         leader.up && leader.state.active && pick_rival(world, leader.state.id).is_ok()
     });
-    let faults = if can_preempt { [&PREEMPT, &CRASH, &ELECT] } else { [&CRASH, &PREEMPT, &ELECT] };
-    hints.extend(faults.map(Menu::Target).map(KeyHint::new));
+    let targeted_commands =
+        if can_preempt { [&PREEMPT, &CRASH, &ELECT] } else { [&CRASH, &PREEMPT, &ELECT] };
+    hints.extend(targeted_commands.map(Menu::Target).map(KeyHint::new));
     if play.is_timed() {
         hints.push(KeyHint::labeled(Move::NextMilestone, "milestone"));
     }

@@ -3,8 +3,8 @@
 use crate::engine::sim::Action;
 use crate::engine::syntax::LessonTrack;
 use crate::lesson::FrameKind;
-use crate::tui::app::input::targeted_commands::{CRASH, FAULTS, PREEMPT};
-use crate::tui::app::input::{AppCommand, Fault, KeyHint, Menu, Move, Targets};
+use crate::tui::app::input::targeted_commands::{CRASH, PREEMPT, TARGETED_COMMANDS};
+use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move, TargetedCommand, Targets};
 use crate::tui::app::session::guide::{Choice, Ending, Guide};
 use crate::tui::scene::{SceneInput, displayed_messages};
 
@@ -100,8 +100,9 @@ fn task_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
         None if guide.mistake().is_some() => vec![step("undo the mistake"), digits],
         None => vec![digits],
     };
-    let faults = FAULTS.iter().filter(|fault| is_allowed_in_task(fault, guide, screen));
-    hints.extend(faults.map(|fault| KeyHint::new(Menu::Target(fault))));
+    let allowed =
+        TARGETED_COMMANDS.iter().filter(|targeted| is_allowed_in_task(targeted, guide, screen));
+    hints.extend(allowed.map(|targeted| KeyHint::new(Menu::Target(targeted))));
     hints.extend([KeyHint::new(Move::Hint), back_hint(guide)]);
     hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));
     hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));
@@ -110,16 +111,16 @@ fn task_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
     hints
 }
 
-/// Returns `true` if the open task currently allows `fault` on some target.
-fn is_allowed_in_task(fault: &Fault, guide: &Guide, screen: &SceneInput<'_>) -> bool {
+/// Returns `true` if the open task currently allows `targeted` on some target.
+fn is_allowed_in_task(targeted: &TargetedCommand, guide: &Guide, screen: &SceneInput<'_>) -> bool {
     let world = screen.run.world();
     let is_allowed = |command| match command {
         Ok(AppCommand::Apply(actions)) => guide.is_task_move(&actions),
         _ => false,
     };
-    match &fault.targets {
+    match &targeted.targets {
         Targets::Nodes(targets) => {
-            let mut nodes = fault.eligible_nodes(world).into_iter();
+            let mut nodes = targeted.eligible_nodes(world).into_iter();
             nodes.any(|node| is_allowed((targets.command)(world, node)))
         }
         Targets::Messages { action, .. } => {

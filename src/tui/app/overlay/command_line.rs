@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use super::reachability_search::described_pvalues_goal;
+use super::reachability_search::goal_of_reach_question;
 use super::text_input::TextInput;
 use crate::engine::checker::ReachQuestion;
 use crate::engine::sim::{Action, ClientRequest, State};
@@ -177,7 +177,7 @@ impl CommandLine {
             "reach" => {
                 let votes = parse_reach(argument, &self.state)?;
                 let question = ReachQuestion::new(&votes, &self.state.world);
-                Ok(AppCommand::Search(described_pvalues_goal(question)))
+                Ok(AppCommand::Search(goal_of_reach_question(question)))
             }
             "preempt" => {
                 let leader = argument.to_uppercase().parse();

@@ -65,7 +65,7 @@ impl FaultMenu {
 
 const fn fault_explanation(command: &AppCommand) -> &'static str {
     match command {
-        AppCommand::Open(Menu::Target(fault)) => fault.explanation,
+        AppCommand::Open(Menu::Target(targeted)) => targeted.explanation,
         AppCommand::Heal => "Restores all links, and makes slow nodes fast again.",
         AppCommand::Open(Menu::Submit) => "A client sends a command to every replica.",
         AppCommand::Duel => "Preempted leaders retry at once, so they keep preempting each other.",

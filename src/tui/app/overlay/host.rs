@@ -110,8 +110,8 @@ impl OverlayHost {
         let Some(Overlay::Search(search)) = &mut self.open else {
             return None;
         };
-        let answer = search.run_time_slice()?;
+        let result = search.run_time_slice()?;
         self.close();
-        Some(answer)
+        Some(result)
     }
 }

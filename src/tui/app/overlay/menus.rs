@@ -47,8 +47,8 @@ pub(crate) fn overlay_for(
             Overlay::Options(Box::new(OptionsMenu::new(values)))
         }
         Menu::Pseudocode => pseudocode_line_picker(session()?.run()).into(),
-        Menu::Target(fault) => {
-            Overlay::Prompt(Box::new(TargetPrompt::new(fault, &session()?.scene_input())))
+        Menu::Target(targeted) => {
+            Overlay::Prompt(Box::new(TargetPrompt::new(targeted, &session()?.scene_input())))
         }
         Menu::CommandLine => line(LinePurpose::Actions)?,
         Menu::Submit => {

@@ -23,7 +23,7 @@ pub struct ReachabilitySearch {
     /// The run that the search starts from.
     run: RunTree,
     view: ViewOptions,
-    inquiry: ReachabilityCheck,
+    check: ReachabilityCheck,
     /// Whether the run on screen has votes for the first slot, which a fresh start ignores.
     has_votes: bool,
 }
@@ -42,13 +42,17 @@ impl ReachabilitySearch {
         current: &RunTree,
         view: ViewOptions,
     ) -> Result<Self, SetupError> {
-        let run = match question.typed.as_ref().and_then(|it| it.fresh_start.clone()) {
+        let run = match question
+            .reach_question
+            .as_ref()
+            .and_then(|question| question.fresh_start.clone())
+        {
             Some(setup) => RunTree::new(setup)?,
             None => current.clone(),
         };
         let first_slot = current.world().context().options.first_slot;
         Ok(Self {
-            inquiry: ReachabilityCheck::new(run.state(), &question.goal),
+            check: ReachabilityCheck::new(run.state(), &question.goal),
             has_votes: current.history().votes_in_slot(first_slot).next().is_some(),
             question,
             run,
@@ -58,72 +62,72 @@ impl ReachabilitySearch {
 
     pub(super) fn progress_line(&self) -> String {
         let goal = &self.question.text;
-        let states = format_count(self.inquiry.state_count(), "state", "states");
+        let states = format_count(self.check.state_count(), "state", "states");
         format!("Can it happen that {goal}? Searching… {states} so far.")
     }
 
     /// Runs the search for one time slice, and returns the answer if that ends it.
     pub(crate) fn run_time_slice(&mut self) -> Option<SearchResult> {
-        let mut answer = self.inquiry.advance(STEPS_PER_SLICE)?;
-        if let Verdict::Yes(actions) = &mut answer {
-            self.retell(actions);
+        let mut verdict = self.check.advance(STEPS_PER_SLICE)?;
+        if let Verdict::Yes(actions) = &mut verdict {
+            self.substitute_clearer_run(actions);
         }
-        let mut verdict = self.wording().write(&answer);
-        verdict.summary += &self.note_on_fresh_start(&answer);
-        if let Verdict::Yes(actions) = answer
+        let mut text = self.verdict_writer().write(&verdict);
+        text.summary += &self.note_on_fresh_start(&verdict);
+        if let Verdict::Yes(actions) = verdict
             && !actions.is_empty()
         {
-            return Some(self.answer_with_run(actions, verdict));
+            return Some(self.result_with_run(actions, text));
         }
-        Some(SearchResult::Text(verdict.summary))
+        Some(SearchResult::Text(text.summary))
     }
 
-    /// Replaces `actions` and the question with their [retold](ReachQuestion::retold) versions, if any.
-    fn retell(&mut self, actions: &mut Vec<Action>) {
-        if let Some((typed, retold)) =
-            self.question.typed.as_ref().and_then(|it| it.retold(actions))
-            && let Some(Ok(run)) = typed.fresh_start.clone().map(RunTree::new)
+    /// Replaces `actions` and the question with their [retold](ReachQuestion::clearer_actions) versions, if any.
+    fn substitute_clearer_run(&mut self, actions: &mut Vec<Action>) {
+        if let Some((reach_question, clearer_actions)) =
+            self.question.reach_question.as_ref().and_then(|question| question.retold(actions))
+            && let Some(Ok(run)) = reach_question.fresh_start.clone().map(RunTree::new)
         {
-            self.question = described_pvalues_goal(typed);
+            self.question = goal_of_reach_question(reach_question);
             self.run = run;
-            *actions = retold;
+            *actions = clearer_actions;
         }
     }
 
-    fn note_on_fresh_start(&self, answer: &Verdict) -> String {
-        let typed = self.question.typed.as_deref();
-        let Some(typed) = typed.filter(|it| it.fresh_start.is_some()) else {
+    fn note_on_fresh_start(&self, verdict: &Verdict) -> String {
+        let reach_question = self.question.reach_question.as_deref();
+        let Some(reach_question) = reach_question.filter(|question| question.fresh_start.is_some())
+        else {
             return String::new();
         };
         let options = &self.run.world().context().options;
         let quorums = if options.has_any_bug() { ", quorums and bugs" } else { " and quorums" };
-        let mut remark =
+        let mut note =
             format!(" This is from a fresh start, with this cluster's acceptors{quorums}.");
-        let is_whole = typed.numbering.is_some();
-        if !is_whole {
-            let last = self.run.world().cluster().leaders - 1;
-            remark += &format!(" It adds leaders, because the question names L{last}.");
+        let has_whole_number_ballots = reach_question.numbering.is_some();
+        if !has_whole_number_ballots {
+            let last_leader = self.run.world().cluster().leaders - 1;
+            note += &format!(" It adds leaders, because the question names L{last_leader}.");
         }
         if self.has_votes {
-            remark += " It ignores the votes on screen.";
-            remark += " A question with dotted ballots, such as 1.0, asks about this run.";
-        } else if is_whole && matches!(answer, Verdict::Inconclusive(_)) {
-            remark +=
-                " With dotted ballots, such as 1.0 and 2.1, you can pick the leaders yourself.";
+            note += " It ignores the votes on screen.";
+            note += " A question with dotted ballots, such as 1.0, asks about this run.";
+        } else if has_whole_number_ballots && matches!(verdict, Verdict::Inconclusive(_)) {
+            note += " With dotted ballots, such as 1.0 and 2.1, you can pick the leaders yourself.";
         }
-        remark
+        note
     }
 
-    fn wording(&self) -> VerdictWriter<'_> {
+    fn verdict_writer(&self) -> VerdictWriter<'_> {
         VerdictWriter {
             goal: &self.question.goal,
             clause: &self.question.text,
             start: self.run.state(),
-            typed: self.question.typed.as_deref(),
+            typed: self.question.reach_question.as_deref(),
         }
     }
 
-    fn answer_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> SearchResult {
+    fn result_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> SearchResult {
         let goal = &self.question.text;
         // The verdict is shown only at the start of the run, so its lines are also captions.
         let mut plan = Plan::queued(actions);
@@ -131,8 +135,8 @@ impl ReachabilitySearch {
         let conclusion = format!("So it can happen that {goal}.");
         plan.conclude(&chain([&conclusion], &verdict.conclusions).join(" "));
         // The title stays while other questions are asked, so it must not read as their answer.
-        let title = match &self.question.typed {
-            Some(typed) => format!("Run to {typed}"),
+        let title = match &self.question.reach_question {
+            Some(reach_question) => format!("Run to {reach_question}"),
             None => format!("Run in which {goal}"),
         };
         let lines = verdict.ballot_lines.into_iter().map(|(_, line)| line);
@@ -177,7 +181,7 @@ pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<Describe
         .map(|(text, predicate)| DescribedGoal {
             text,
             goal: Goal::Predicate(predicate),
-            typed: None,
+            reach_question: None,
         })
         .collect();
     // The answer would make no sense while the lesson hides a bug.
@@ -185,17 +189,17 @@ pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<Describe
         goals.push(DescribedGoal {
             text: "two commands are chosen or decided for one slot".to_owned(),
             goal: Goal::AgreementViolated,
-            typed: None,
+            reach_question: None,
         });
     }
     goals
 }
 
 /// Words a typed question.
-pub(super) fn described_pvalues_goal(question: ReachQuestion) -> DescribedGoal {
+pub(super) fn goal_of_reach_question(question: ReachQuestion) -> DescribedGoal {
     DescribedGoal {
         text: format!("the highest pvalues are {question}"),
         goal: Goal::HighestPValues(question.wanted.clone()),
-        typed: Some(Box::new(question)),
+        reach_question: Some(Box::new(question)),
     }
 }

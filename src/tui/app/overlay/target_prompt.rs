@@ -9,13 +9,13 @@ use crate::engine::sim::{Action, Envelope, Machine, State};
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::targeted_commands::is_client;
 use crate::tui::app::input::{
-    AppCommand, Fault, InputDevice, InputError, Key, KeyHint, Move, Targets,
+    AppCommand, InputDevice, InputError, Key, KeyHint, Move, TargetedCommand, Targets,
 };
 use crate::tui::scene::{SceneInput, Selection, displayed_messages, suggested_message};
 
 /// A fault that is waiting for its target. It keeps the candidates that it opened with.
 pub struct TargetPrompt {
-    fault: &'static Fault,
+    targeted: &'static TargetedCommand,
     /// The candidates, if the target is a node or a side.
     nodes: Vec<Machine>,
     /// The candidates with their digits, if the target is a message.
@@ -31,12 +31,12 @@ pub struct TargetPrompt {
 }
 
 impl TargetPrompt {
-    /// Creates a prompt for `fault`, which must have a candidate on `screen`.
-    pub(crate) fn new(fault: &'static Fault, screen: &SceneInput<'_>) -> Self {
+    /// Creates a prompt for `targeted`, which must have a candidate on `screen`.
+    pub(crate) fn new(targeted: &'static TargetedCommand, screen: &SceneInput<'_>) -> Self {
         let SceneInput { run, view, .. } = *screen;
-        let mut nodes = fault.eligible_nodes(run.world());
+        let mut nodes = targeted.eligible_nodes(run.world());
         nodes.sort_by_key(|node| !view.shows_machine(*node));
-        let messages = match fault.targets {
+        let messages = match targeted.targets {
             Targets::Messages { .. } => displayed_messages(run, view).collect(),
             Targets::Nodes(_) | Targets::Side => Vec::new(),
         };
@@ -44,7 +44,7 @@ impl TargetPrompt {
         let selected = messages.iter().position(|&message| Some(message) == suggested);
         let with_digit = |message: &Envelope| (message.clone(), run.digits().of(message));
         Self {
-            fault,
+            targeted,
             nodes,
             messages: messages.into_iter().map(with_digit).collect(),
             selected: selected.unwrap_or(0),
@@ -62,7 +62,7 @@ impl TargetPrompt {
 
     /// Returns the targets to mark in the cluster.
     pub(crate) fn selection(&self, device: InputDevice) -> Selection<'_> {
-        match self.fault.targets {
+        match self.targeted.targets {
             Targets::Messages { .. } => Selection::Message(&self.messages[self.selected].0),
             Targets::Nodes(_) | Targets::Side => Selection::Machines {
                 candidates: &self.nodes,
@@ -104,7 +104,7 @@ impl TargetPrompt {
     }
 
     fn suggested_command(&self) -> Result<AppCommand, InputError> {
-        match &self.fault.targets {
+        match &self.targeted.targets {
             Targets::Nodes(targets) => {
                 Ok((targets.command)(&self.state.world, self.nodes[self.selected])?)
             }
@@ -135,7 +135,7 @@ impl TargetPrompt {
         &self,
         envelope: &Envelope,
     ) -> Result<Option<AppCommand>, InputError> {
-        let Targets::Messages { action, .. } = self.fault.targets else {
+        let Targets::Messages { action, .. } = self.targeted.targets else {
             return Ok(None);
         };
         Ok(Some(action(&self.state.world, envelope.clone())?.into()))
@@ -184,7 +184,7 @@ impl TargetPrompt {
             Machine::Process(process) => Machine::hosting(process, self.state.world.cluster()),
             Machine::Server(_) => named,
         };
-        match &self.fault.targets {
+        match &self.targeted.targets {
             Targets::Nodes(targets) => {
                 let node = if targets.are_whole_machines { host } else { named };
                 return Ok(Some((targets.command)(&self.state.world, node)?));
@@ -206,8 +206,8 @@ impl TargetPrompt {
         if !self.needs_confirmation(device) {
             return Vec::new();
         }
-        let verb = self.fault.label;
-        let label = match self.fault.targets {
+        let verb = self.targeted.label;
+        let label = match self.targeted.targets {
             Targets::Nodes(_) => {
                 format!("{verb} {}", self.nodes[self.selected])
             }
@@ -222,7 +222,7 @@ impl TargetPrompt {
         device: InputDevice,
         has_shared_label: bool,
     ) -> Vec<String> {
-        let how = match (&self.fault.targets, device) {
+        let how = match (&self.targeted.targets, device) {
             (Targets::Nodes(_), InputDevice::Keyboard) => {
                 &format!("Type its name, such as {}.", self.nodes[0])
             }
@@ -232,12 +232,12 @@ impl TargetPrompt {
             (Targets::Side, InputDevice::Keyboard) => "Type them, such as L0 A0, then Enter.",
             (Targets::Side, InputDevice::Touch) => "Tap their names.",
         };
-        let remark = if has_shared_label && !self.messages.is_empty() {
+        let note = if has_shared_label && !self.messages.is_empty() {
             " A shared label gives only its oldest."
         } else {
             ""
         };
-        let mut lines = vec![format!("{} {how}{remark} {}", self.fault.question, self.typed)];
+        let mut lines = vec![format!("{} {how}{note} {}", self.targeted.question, self.typed)];
         if self.needs_confirmation(device) {
             lines.push(format!("<kbd>Enter</kbd>: {}", self.describe_suggested_command()));
         }
@@ -259,7 +259,7 @@ impl TargetPrompt {
                 let clients = if has_client { "" } else { " Clients reach both sides." };
                 format!("cut {} off from the rest.{clients}", join_with_and(side))
             }
-            Ok(_) => self.fault.explanation.to_owned(),
+            Ok(_) => self.targeted.explanation.to_owned(),
             Err(error) => error.to_string(),
         }
     }

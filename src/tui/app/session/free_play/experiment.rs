@@ -48,21 +48,25 @@ pub(crate) fn generated(
     plan: &Plan,
     verdict: Option<String>,
 ) -> Result<FreePlay, InputError> {
-    let origin = Origin::Generated { start: run.step_number(), flaw: None, verdict };
+    let origin = Origin::Generated { start: run.step_number(), unsafe_setting: None, verdict };
     let mut experiment = FreePlay::new(title, run, Visibility::new(view, origin));
     experiment.apply_plan(plan)?;
     Ok(experiment)
 }
 
-/// Opens the counterexample of `flaw`, paused before its first step.
-pub(crate) fn counterexample(flaw: UnsafeSetting) -> Result<FreePlay, FileError> {
-    let (title, text) = (&flaw.title(), flaw.counterexample());
+/// Opens the counterexample of `unsafe_setting`, paused before its first step.
+pub(crate) fn counterexample(unsafe_setting: UnsafeSetting) -> Result<FreePlay, FileError> {
+    let (title, text) = (&unsafe_setting.title(), unsafe_setting.counterexample());
     let scenario = Scenario::parse(title, text)?;
     let mut run = run_from_scenario(&scenario).map_err(|error| error.to_file_error(title, text))?;
-    if let UnsafeSetting::Bug(bug) = flaw {
+    if let UnsafeSetting::Bug(bug) = unsafe_setting {
         run.set_caption(run.current_node_id(), bug.help_text());
     }
-    let origin = Origin::Generated { start: run.step_number(), flaw: Some(flaw), verdict: None };
+    let origin = Origin::Generated {
+        start: run.step_number(),
+        unsafe_setting: Some(unsafe_setting),
+        verdict: None,
+    };
     Ok(FreePlay::new(title, run, Visibility::new(ViewOptions::default(), origin)))
 }
 

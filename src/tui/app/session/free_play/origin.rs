@@ -22,7 +22,7 @@ pub(super) enum Origin {
     Generated {
         start: u32,
         /// The flaw whose stored counterexample it is.
-        flaw: Option<UnsafeSetting>,
+        unsafe_setting: Option<UnsafeSetting>,
         /// The model checker's "Yes" that the run demonstrates.
         verdict: Option<String>,
     },
@@ -82,7 +82,8 @@ impl Origin {
         match self {
             Self::Sandbox { .. } => {}
             Self::Generated { start, .. } => {
-                *self = Self::Generated { start: renumber(*start), flaw: None, verdict: None }
+                *self =
+                    Self::Generated { start: renumber(*start), unsafe_setting: None, verdict: None }
             }
             Self::Page { start, frame, .. } => {
                 *start = renumber(*start);

@@ -59,7 +59,7 @@ pub(crate) fn restore(
         let page = experiment.origin.as_ref().and_then(|frame| find_page(frame, start, library));
         origin = page.unwrap_or(Origin::Generated {
             start,
-            flaw: None,
+            unsafe_setting: None,
             verdict: experiment.verdict.clone(),
         });
     }

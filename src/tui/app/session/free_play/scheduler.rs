@@ -14,7 +14,7 @@ use crate::engine::timeline::{NodeId, RunTree, next_timed_action, suggested_acti
 
 /// The next step and its time, as [`Self::pick_next_step`] last picked them.
 pub(super) struct Scheduler {
-    workload: CommandSubmissionMode,
+    submission_mode: CommandSubmissionMode,
     next_action: Option<Action>,
     due: Option<Duration>,
     /// The first node of the intervention that was undone last.
@@ -22,8 +22,8 @@ pub(super) struct Scheduler {
 }
 
 impl Scheduler {
-    pub(super) const fn new(workload: CommandSubmissionMode) -> Self {
-        Self { workload, next_action: None, due: None, undone_intervention: None }
+    pub(super) const fn new(submission_mode: CommandSubmissionMode) -> Self {
+        Self { submission_mode, next_action: None, due: None, undone_intervention: None }
     }
 
     /// Returns the action that Space or autoplay takes next.
@@ -70,7 +70,7 @@ impl Scheduler {
         } else if run.clock().is_some() {
             next_timed_action(run).unzip()
         } else {
-            (None, suggested_action(run, self.workload))
+            (None, suggested_action(run, self.submission_mode))
         };
     }
 

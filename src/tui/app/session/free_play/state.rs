@@ -38,13 +38,13 @@ pub(crate) struct FreePlay {
 impl FreePlay {
     pub(super) fn new(title: &str, run: RunTree, visibility: Visibility) -> Self {
         // The sandbox's clients submit commands forever. An experiment should come to an end.
-        let workload = match visibility.origin() {
+        let submission_mode = match visibility.origin() {
             Origin::Sandbox { .. } => CommandSubmissionMode::Continuous,
             Origin::Page { .. } | Origin::Generated { .. } => CommandSubmissionMode::Manual,
         };
         Self {
             title: title.to_owned(),
-            stepper: Stepper::new(run, workload),
+            stepper: Stepper::new(run, submission_mode),
             visibility,
             autoplay: Autoplay::default(),
         }
@@ -132,8 +132,8 @@ impl FreePlay {
         self.origin().verdict().filter(|_| self.is_at_experiment_start())
     }
 
-    pub(crate) fn is_counterexample_of(&self, flaw: UnsafeSetting) -> bool {
-        matches!(self.origin(), Origin::Generated { flaw: Some(own), .. } if *own == flaw)
+    pub(crate) fn is_counterexample_of(&self, unsafe_setting: UnsafeSetting) -> bool {
+        matches!(self.origin(), Origin::Generated { unsafe_setting: Some(own), .. } if *own == unsafe_setting)
     }
 
     /// Returns `true` if this is an experiment with no next step, which a presenter's clicker leaves.

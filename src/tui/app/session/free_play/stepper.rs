@@ -27,9 +27,9 @@ struct QueuedSteps {
 }
 
 impl Stepper {
-    pub(super) fn new(run: RunTree, workload: CommandSubmissionMode) -> Self {
+    pub(super) fn new(run: RunTree, submission_mode: CommandSubmissionMode) -> Self {
         let timing = run.clock().map(Clock::settings).cloned().unwrap_or_default();
-        let mut scheduler = Scheduler::new(workload);
+        let mut scheduler = Scheduler::new(submission_mode);
         scheduler.pick_next_step(&run);
         Self { run, scheduler, queued: None, timing }
     }

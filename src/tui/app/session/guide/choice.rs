@@ -59,7 +59,7 @@ impl Choice {
             number: index + 1,
             text,
             is_selected: self.selected(frame) == Some(index),
-            verdict: self.verdict(frame, index),
+            verdict: self.grade(frame, index),
         };
         texts.into_iter().enumerate().map(row).collect()
     }
@@ -68,7 +68,7 @@ impl Choice {
     /// the answer is out.
     pub(super) fn explanation(self, frame: &LessonFrame) -> Option<String> {
         let index = self.selected(frame)?;
-        let opening = match self.verdict(frame, index)? {
+        let opening = match self.grade(frame, index)? {
             Grade::Right if self.is_picked() => "Right.".to_owned(),
             Grade::Right => format!("The answer is choice {}.", index + 1),
             _ => "Wrong.".to_owned(),
@@ -80,14 +80,14 @@ impl Choice {
 
     /// Returns the verdict on the choice that the learner gave as their answer. Revealing the answer
     /// earns none, and neither does browsing through the other choices.
-    pub(super) fn own_verdict(self, frame: &LessonFrame) -> Option<Grade> {
+    pub(super) fn grade_of_answer(self, frame: &LessonFrame) -> Option<Grade> {
         match self {
             Self::Untouched | Self::Highlighted(_) => None,
-            Self::Picked(index) => self.verdict(frame, index),
+            Self::Picked(index) => self.grade(frame, index),
         }
     }
 
-    fn verdict(self, frame: &LessonFrame, index: usize) -> Option<Grade> {
+    fn grade(self, frame: &LessonFrame, index: usize) -> Option<Grade> {
         let revealed = revealed_choice(frame);
         if revealed == Some(index) {
             return Some(Grade::Right);

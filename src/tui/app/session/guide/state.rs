@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::choice::{Choice, quiz_choices, revealed_choice};
 use super::playback::Playback;
-use super::student_work::LearnerWork;
+use super::student_work::StudentWork;
 use super::task::OpenTask;
 use crate::engine::sim::Action;
 use crate::engine::syntax::Lesson;
@@ -21,7 +21,7 @@ use crate::tui::scene::{SceneInput, ScreenKind};
 /// The choice, the open task and the playback belong to the current frame. `go_to_frame` is the only
 /// way to change frames, and it resets all three.
 pub struct Guide {
-    work: LearnerWork,
+    work: StudentWork,
     ending: Ending,
     frame_index: usize,
     /// Whether the learner has ever reached the last frame.
@@ -48,7 +48,7 @@ impl Guide {
     /// Creates a guide at the first of `frames`, of which there is at least one.
     pub(crate) fn new(frames: Vec<LessonFrame>, ending: Ending) -> Self {
         let mut guide = Self {
-            work: LearnerWork::new(frames),
+            work: StudentWork::new(frames),
             ending,
             frame_index: 0,
             is_finished: false,
@@ -76,7 +76,7 @@ impl Guide {
         self.frame_index
     }
 
-    pub(super) const fn work(&self) -> &LearnerWork {
+    pub(super) const fn work(&self) -> &StudentWork {
         &self.work
     }
 
@@ -430,7 +430,7 @@ impl Guide {
     /// Applies `change` to the open task, if there is one, and goes to the next frame if that solves it.
     fn change_task(
         &mut self,
-        change: impl FnOnce(&mut OpenTask, &mut LearnerWork) -> Result<(), InputError>,
+        change: impl FnOnce(&mut OpenTask, &mut StudentWork) -> Result<(), InputError>,
     ) -> Result<(), InputError> {
         let Some(task) = &mut self.task else {
             return Ok(());

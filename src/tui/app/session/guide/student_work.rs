@@ -16,7 +16,7 @@ use crate::lesson::{
 /// The first answer to a question is the one that counts. Work that no longer fits the lesson is set
 /// aside, and never dropped.
 #[derive(Default)]
-pub(super) struct LearnerWork {
+pub(super) struct StudentWork {
     frames: Vec<LessonFrame>,
     /// The learner's run in each task, keyed by the task's frame.
     attempts: BTreeMap<usize, RunTree>,
@@ -33,7 +33,7 @@ pub(super) struct LearnerWork {
     newly_outdated_pages: BTreeSet<String>,
 }
 
-impl LearnerWork {
+impl StudentWork {
     pub(super) fn new(frames: Vec<LessonFrame>) -> Self {
         Self { frames, ..Self::default() }
     }

@@ -1,7 +1,7 @@
 //! The task that is on screen. The learner picks every step, while a search looks for a solution
 //! from there. If there is none, the learner is at a *dead end*, and is told of their mistake.
 
-use super::student_work::LearnerWork;
+use super::student_work::StudentWork;
 use crate::engine::checker::BreadthFirstSearch;
 use crate::engine::sim::Action;
 use crate::engine::timeline::RunTree;
@@ -14,7 +14,7 @@ const MAX_SLICES_PER_UNDO: usize = 50;
 
 /// A task, the hints given for it, and whether it can still be solved.
 ///
-/// The learner's steps are kept in the [`LearnerWork`], which is saved. Every change to them starts
+/// The learner's steps are kept in the [`StudentWork`], which is saved. Every change to them starts
 /// the search anew, so that its verdict is always about the state on screen.
 pub(super) struct OpenTask {
     task: Task,
@@ -37,7 +37,7 @@ enum Solvability {
 
 impl OpenTask {
     /// Opens the task of frame `frame_index` where the learner left it, if that frame has a task.
-    pub(super) fn on_frame(work: &LearnerWork, frame_index: usize) -> Option<Self> {
+    pub(super) fn on_frame(work: &StudentWork, frame_index: usize) -> Option<Self> {
         let task = work.frame(frame_index).task()?;
         let search = task.new_solution_search(work.run_for_frame(frame_index));
         Some(Self {
@@ -75,7 +75,7 @@ impl OpenTask {
     /// Applies `actions` as one move, if the task allows them.
     pub(super) fn play(
         &mut self,
-        work: &mut LearnerWork,
+        work: &mut StudentWork,
         actions: Vec<Action>,
     ) -> Result<(), InputError> {
         let mut run = self.attempt(work).clone();
@@ -89,7 +89,7 @@ impl OpenTask {
         Ok(())
     }
 
-    pub(super) fn undo(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+    pub(super) fn undo(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         let mut run = self.attempt(work).clone();
         if !run.undo() {
             return Err(InputError::AtFirstStep);
@@ -98,7 +98,7 @@ impl OpenTask {
         Ok(())
     }
 
-    pub(super) fn redo(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+    pub(super) fn redo(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         let mut run = self.attempt(work).clone();
         if !run.redo() {
             return Err(InputError::NoMessageSelected);
@@ -107,14 +107,14 @@ impl OpenTask {
         Ok(())
     }
 
-    pub(super) fn restart(&mut self, work: &mut LearnerWork) {
+    pub(super) fn restart(&mut self, work: &mut StudentWork) {
         let mut run = self.attempt(work).clone();
         run.jump_to_step(work.frame(self.frame_index).run.step_number());
         self.replace_attempt(work, run);
     }
 
     /// Shows the next hint, or takes a step of a solution once all hints have been shown.
-    pub(super) fn give_hint(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+    pub(super) fn give_hint(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         work.record_help(self.frame_index, Help::Hint);
         if self.hints_given == self.task.hints.len() {
             return self.take_solution_step(work);
@@ -124,7 +124,7 @@ impl OpenTask {
     }
 
     /// Takes the next step of a solution. If none is found from this state, restarts the task.
-    pub(super) fn take_solution_step(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+    pub(super) fn take_solution_step(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         work.record_help(self.frame_index, Help::Solution);
         self.undo_to_solvable_state(work);
         let mut recorded = self.attempt(work).clone();
@@ -140,7 +140,7 @@ impl OpenTask {
     }
 
     /// Goes back to before the mistake. Without one, Space needs a selected message, and is refused.
-    pub(super) fn undo_mistake(&mut self, work: &mut LearnerWork) -> Result<(), InputError> {
+    pub(super) fn undo_mistake(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         if self.mistake().is_none() {
             return Err(InputError::NoMessageSelected);
         }
@@ -149,7 +149,7 @@ impl OpenTask {
     }
 
     /// Runs the search for a solution for one time slice.
-    pub(super) fn advance_search(&mut self, work: &mut LearnerWork) {
+    pub(super) fn advance_search(&mut self, work: &mut StudentWork) {
         let Solvability::Searching(search) = &mut self.solvability else {
             return;
         };
@@ -166,7 +166,7 @@ impl OpenTask {
         };
     }
 
-    fn undo_to_solvable_state(&mut self, work: &mut LearnerWork) {
+    fn undo_to_solvable_state(&mut self, work: &mut StudentWork) {
         while self.mistake().is_some() && work.has_steps_in_task(self.frame_index) {
             let mut run = self.attempt(work).clone();
             run.back();
@@ -179,12 +179,12 @@ impl OpenTask {
         }
     }
 
-    fn attempt<'a>(&self, work: &'a LearnerWork) -> &'a RunTree {
+    fn attempt<'a>(&self, work: &'a StudentWork) -> &'a RunTree {
         work.run_for_frame(self.frame_index)
     }
 
     /// Makes `run` the learner's attempt or, if it reaches the goal, their solution.
-    fn replace_attempt(&mut self, work: &mut LearnerWork, run: RunTree) {
+    fn replace_attempt(&mut self, work: &mut StudentWork, run: RunTree) {
         if self.task.is_solved(&run) {
             self.solvability = Solvability::Solved;
             work.set_solution(self.frame_index, run);

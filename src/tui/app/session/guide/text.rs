@@ -44,7 +44,7 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
             ..panel
         },
         FrameKind::Read | FrameKind::Question(_) | FrameKind::Answer(_) | FrameKind::TaskSolved => {
-            TextPanel { verdict: task_verdict(guide).or(panel.verdict), ..panel }
+            TextPanel { verdict: task_grade(guide).or(panel.verdict), ..panel }
         }
     }
 }
@@ -75,13 +75,13 @@ fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
     TextPanel {
         markdown: choice.explanation(frame).unwrap_or_else(|| frame.text.clone()),
         choices: choice.rows(frame, texts.collect()),
-        verdict: choice.own_verdict(frame),
+        verdict: choice.grade_of_answer(frame),
         is_task: frame.task().is_some(),
     }
 }
 
 /// Returns the verdict on the task that the current frame concludes, unless the learner skipped it.
-fn task_verdict(guide: &Guide) -> Option<Grade> {
+fn task_grade(guide: &Guide) -> Option<Grade> {
     let frame = guide.frame();
     let task = frame.page_spec().task().filter(|_| frame.concludes_task())?;
     guide.work().solution(guide.frame_index().checked_sub(1)?)?;
