@@ -76,7 +76,7 @@ impl Animator {
             shows_outcome: after.shows_outcome,
             is_choosing_messages: after.is_choosing_messages,
             motion: Some(motion),
-            ..SceneInput::new(animation.earlier.as_ref()?, after.view)
+            ..SceneInput::new(animation.run_before_step.as_ref()?, after.view)
         })
     }
 
@@ -110,7 +110,7 @@ impl StepAndFrame {
 /// The animation that is running. Its times are values of [`Animator::now`].
 struct StepAnimation {
     /// The run without its last step, if that step delivered a message.
-    earlier: Option<RunTree>,
+    run_before_step: Option<RunTree>,
     start: Duration,
     arrival: Duration,
     end: Duration,
@@ -131,7 +131,7 @@ impl StepAnimation {
         };
         let end = if new_messages(input).is_empty() { arrival } else { arrival + DEPARTURE_TIME };
         (end > now).then(|| Self {
-            earlier: delivered.map(|_| without_last_step(input.run)),
+            run_before_step: delivered.map(|_| without_last_step(input.run)),
             start: now,
             arrival,
             end,
@@ -140,10 +140,10 @@ impl StepAnimation {
 }
 
 fn without_last_step(run: &RunTree) -> RunTree {
-    let mut earlier = run.clone();
-    earlier.back();
+    let mut run_before_step = run.clone();
+    run_before_step.back();
     if run.steps_ahead() == 0 {
-        earlier.clear_redo();
+        run_before_step.clear_redo();
     }
-    earlier
+    run_before_step
 }

@@ -1,6 +1,6 @@
 //! Whether a command means something on this screen, and would give no answer away.
 
-use super::input::targeted_commands::{plan_rival_commands, toggle_duel};
+use super::input::targeted_commands::{plan_duel_toggle, plan_rival_commands};
 use super::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
 use super::session::Session;
 use super::session::free_play::{UnsafeSetting, options};
@@ -14,9 +14,11 @@ pub(super) fn check_available(
     workspace: &Workspace,
     command: &AppCommand,
 ) -> Result<(), InputError> {
-    let is_presenting = workspace.sessions().iter().any(|session| session.guide().is_some());
+    let has_open_lesson = workspace.sessions().iter().any(|session| session.guide().is_some());
     match (command, workspace.session()) {
-        (AppCommand::Blank, _) if !is_presenting => Err(InputError::Unsupported(AppCommand::Blank)),
+        (AppCommand::Blank, _) if !has_open_lesson => {
+            Err(InputError::Unsupported(AppCommand::Blank))
+        }
         (_, Err(_)) if works_at_home(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
         // A page may lack the second leader that its experiment has.
@@ -52,7 +54,7 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
     match command {
         AppCommand::Open(Menu::Target(targeted)) => match &targeted.targets {
             Targets::Nodes(targets) if targeted.eligible_nodes(world).is_empty() => {
-                Err(InputError::NoTarget(targets.if_none))
+                Err(InputError::NoTarget(targets.error_if_none))
             }
             Targets::Messages { .. }
                 if displayed_messages(input.run, input.view).next().is_none() =>
@@ -67,7 +69,7 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
         {
             Err(InputError::NoMessageInFlight)
         }
-        AppCommand::Duel => Ok(toggle_duel(input.run.state()).map(drop)?),
+        AppCommand::Duel => Ok(plan_duel_toggle(input.run.state()).map(drop)?),
         AppCommand::RivalCommands => Ok(plan_rival_commands(input.run).map(drop)?),
         AppCommand::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
         AppCommand::Open(Menu::Submit) if world.cluster().clients == 0 => Err(InputError::NoClient),
@@ -99,10 +101,10 @@ pub(super) fn unsafe_setting_to_demonstrate(
 ) -> Result<UnsafeSetting, InputError> {
     let session = workspace.session()?;
     // A question or task stays open below an experiment.
-    let mut frames = workspace.sessions().iter().filter_map(Session::frame);
-    let is_open = frames.any(|frame| frame.is_exercise());
+    let has_open_exercise =
+        workspace.sessions().iter().filter_map(Session::frame).any(|frame| frame.is_exercise());
     let context = session.run().world().context();
-    if is_open || session.scene_input().view.hides_bug(context) {
+    if has_open_exercise || session.scene_input().view.hides_bug(context) {
         return Err(InputError::CounterexampleWouldSpoil);
     }
     UnsafeSetting::of(session.run()).ok_or(InputError::NoBug)

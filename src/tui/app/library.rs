@@ -43,7 +43,6 @@ impl SavedRun {
             }
             title => title.to_owned(),
         };
-        let captions = scenario.captions.iter();
         let autosave = scenario.autosave.as_deref();
         Self {
             file_stem,
@@ -53,7 +52,7 @@ impl SavedRun {
             saved_at: autosave.map(|saved| saved.time),
             action_count: scenario.action_count().max(autosave.map_or(0, |saved| saved.steps)),
             is_experiment: autosave.is_some_and(|saved| saved.experiment.is_some()),
-            captions: captions.map(|caption| caption.text.clone()).collect(),
+            captions: scenario.captions.iter().map(|caption| caption.text.clone()).collect(),
         }
     }
 
@@ -105,7 +104,7 @@ impl ContentLibrary {
 
     /// Returns the heading under which `lesson` is listed.
     pub fn lesson_group(&self, lesson: &Arc<Lesson>) -> &'static str {
-        let is_custom = self.custom_lessons.iter().any(|it| Arc::ptr_eq(it, lesson));
+        let is_custom = self.custom_lessons.iter().any(|custom| Arc::ptr_eq(custom, lesson));
         match lesson.track.filter(|_| !is_custom) {
             None => "From your lecturer",
             Some(LessonTrack::Lecture) => "In class",
@@ -171,8 +170,12 @@ impl ContentLibrary {
 
     /// Returns the [`Self::id_clash`] of each id that has one.
     pub fn id_clashes(&self) -> impl Iterator<Item = String> {
-        let ids = self.custom_lessons.iter().map(|lesson| &lesson.id);
-        ids.sorted().dedup().filter_map(|id| self.id_clash(id))
+        self.custom_lessons
+            .iter()
+            .map(|lesson| &lesson.id)
+            .sorted()
+            .dedup()
+            .filter_map(|id| self.id_clash(id))
     }
 
     /// Returns the user's progress in every lesson that was ever opened.
@@ -182,8 +185,7 @@ impl ContentLibrary {
 
     /// Returns the user's progress in `lesson`, if it was ever opened.
     pub fn lesson_progress(&self, lesson: &Lesson) -> Option<&LessonProgress> {
-        let mut all = self.lesson_progress.iter();
-        all.find(|progress| progress.lesson == lesson.id)
+        self.lesson_progress.iter().find(|progress| progress.lesson == lesson.id)
     }
 
     /// Returns how far the user is in `lesson`, or how long it is if they have never opened it.
@@ -208,8 +210,7 @@ impl ContentLibrary {
 
     /// Returns the lesson or deck that the user had open last.
     pub(super) fn latest_lesson(&self) -> Option<&Arc<Lesson>> {
-        let mut all = self.lesson_progress.iter();
-        all.find_map(|progress| self.find_lesson(&progress.lesson))
+        self.lesson_progress.iter().find_map(|progress| self.find_lesson(&progress.lesson))
     }
 
     /// Returns the lesson to go on with: the latest lesson or deck if it can be resumed, otherwise
@@ -226,8 +227,7 @@ impl ContentLibrary {
         let is_done = |lesson: &Lesson| {
             self.lesson_progress(lesson).is_some_and(|progress| progress.is_done(lesson))
         };
-        let next = lessons.into_iter().find(|lesson| !is_done(lesson));
-        next.unwrap_or_else(|| self.slides())
+        lessons.into_iter().find(|lesson| !is_done(lesson)).unwrap_or_else(|| self.slides())
     }
 
     /// Returns the title of the suggested lesson, and the page at which it resumes or its length.
@@ -242,13 +242,14 @@ impl ContentLibrary {
 
     /// Returns the newest sandbox run that has any steps or captions, on any branch.
     pub fn latest_resumable_run(&self) -> Option<&SavedRun> {
-        let mut sandbox_runs = self.saved_runs.iter().filter(|run| !run.is_experiment);
-        sandbox_runs.find(|run| run.action_count > 0 || !run.captions.is_empty())
+        self.saved_runs
+            .iter()
+            .filter(|run| !run.is_experiment)
+            .find(|run| run.action_count > 0 || !run.captions.is_empty())
     }
 
     pub(super) fn find_run(&self, file_stem: &str) -> Option<&SavedRun> {
-        let mut runs = self.saved_runs.iter();
-        runs.find(|run| run.file_stem == file_stem)
+        self.saved_runs.iter().find(|run| run.file_stem == file_stem)
     }
 
     /// Takes note that the saved run `file_stem` has been deleted.

@@ -208,7 +208,7 @@ impl App {
         }
         self.save_status.forget_warning();
         self.animate_step_from(before);
-        self.workspace.save_unless_long();
+        self.workspace.save_unless_run_is_long();
         self.finish_update(result)
     }
 
@@ -255,7 +255,7 @@ impl App {
                 workspace.change_run_or_fork(|play| navigation::go_to_step(play, step))?;
             }
             GoToNode(node) => workspace.change_run_or_fork(|play| {
-                play.go(|run| run.jump(node));
+                play.navigate(|run| run.jump(node));
                 Ok(())
             })?,
             GoToPage(page) => _ = workspace.session_mut()?.go_to_page(page),

@@ -8,7 +8,9 @@ use crate::engine::timeline::Plan;
 use crate::tui::app::availability::counterexample_on_offer;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
-use crate::tui::app::input::targeted_commands::{self, is_duel_on, plan_rival_commands};
+use crate::tui::app::input::targeted_commands::{
+    is_duel_on, isolation_action, plan_duel_toggle, plan_rival_commands,
+};
 use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::displayed_messages;
@@ -85,12 +87,12 @@ pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
 }
 
 pub(crate) fn isolate(play: &mut FreePlay, side: &BTreeSet<Machine>) -> Result<(), InputError> {
-    let partition = targeted_commands::isolate(play.run().world(), side)?;
+    let partition = isolation_action(play.run().world(), side)?;
     play.apply_plan(&Plan::immediate(vec![partition]))
 }
 
 pub(crate) fn toggle_duel(play: &mut FreePlay) -> UpdateResult {
-    play.apply_plan(&targeted_commands::toggle_duel(play.run().state())?)?;
+    play.apply_plan(&plan_duel_toggle(play.run().state())?)?;
     Ok(FollowUp::notice(if is_duel_on(play.run().world()) {
         "Two leaders compete for an open slot. <kbd>Space</kbd> follows the duel; <kbd>D</kbd> ends it."
     } else {

@@ -9,7 +9,7 @@ use crate::tui::app::workspace::Workspace;
 /// Applies the options to the run. A different cluster or quorum size replaces the session.
 pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> UpdateResult {
     let current = current_options(workspace, values.shows_outcome)?;
-    if !values.needs_another_run_than(&current) {
+    if !values.differs_in_cluster_or_quorums(&current) {
         workspace.change_run_or_fork(|play| options::apply(play, values))?;
         return Ok(FollowUp::Nothing);
     }

@@ -228,7 +228,7 @@ pub(crate) struct NodeTargets {
     pub(crate) are_whole_machines: bool,
     pub(crate) is_eligible: fn(&World, Machine) -> bool,
     /// The error if no node is eligible.
-    pub(crate) if_none: &'static str,
+    pub(crate) error_if_none: &'static str,
     pub(crate) command: fn(&World, Machine) -> Result<AppCommand, InterventionError>,
 }
 

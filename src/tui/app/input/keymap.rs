@@ -36,15 +36,16 @@ pub static BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
         label: targeted.label,
         help: targeted.help,
     });
-    let bindings = targeted_bindings.chain(OTHER_BINDINGS.iter().cloned());
-    bindings.sorted_by_key(|binding| binding.group).collect()
+    targeted_bindings
+        .chain(OTHER_BINDINGS.iter().cloned())
+        .sorted_by_key(|binding| binding.group)
+        .collect()
 });
 
 /// Returns each binding that has a description, with the text for all the keys that it describes,
 /// such as `+ =`, or `f w` for a key of the fault menu. Together they cover the whole table.
 pub fn described_keys() -> impl Iterator<Item = (String, &'static KeyBinding)> {
-    let entries = BINDINGS.chunk_by(|_, next| next.help.is_empty());
-    entries.map(|rows| {
+    BINDINGS.chunk_by(|_, next| next.help.is_empty()).map(|rows| {
         let keys = match (rows, rows[0].scope) {
             (_, KeyScope::FaultMenu) => {
                 format!("{} {}", KeyHint::new(Menu::Faults).key, rows[0].key)
@@ -66,48 +67,48 @@ const OTHER_BINDINGS: &[KeyBinding] = {
         KeyBinding { key, command, scope: KeyScope::Screen, group, label, help }
     }
     &[
-        bind(Key::SPACE,    Go(Move::Step),              Step,     "step",           "next step"),
-        bind(Char('1'),     Go(Move::Digit(1)),          Step,     "deliver",        "deliver a message"),
-        bind(Key::Up,       Go(Move::Up),                Step,     "select",         "select a message"),
-        bind(Key::Down,     Go(Move::Down),              Step,     "select",         ""),
-        bind(Key::Left,     Go(Move::Back),              Step,     "back",           "back one step, undo"),
-        bind(Key::Right,    Go(Move::Forward),           Step,     "forward",        "forward one step"),
-        bind(Key::PageDown, Go(Move::ClickerNext),           Step,     "next",           "next (clicker)"),
-        bind(Key::PageUp,   Go(Move::ClickerBack),           Step,     "back",           "back (clicker)"),
-        bind(Char('>'),     Go(Move::NextMilestone),     Step,     "next milestone", "next milestone"),
-        bind(Char('<'),     Go(Move::PreviousMilestone), Step,     "last milestone", "previous milestone"),
-        bind(Key::Home,     Go(Move::First),             Step,     "first step",     "first step"),
-        bind(Key::End,      Go(Move::Last),              Step,     "last step",      "last step"),
-        bind(Char('j'),     Open(Menu::Jump),            Step,     "jump",           "jump to a step"),
-        bind(Char('z'),     Go(Move::Reset),             Step,     "reset",          "reset the run"),
-        bind(Char('H'),     Go(Move::Hint),              General,  "hint",           "hint for a task"),
-        bind(Char('g'),     AppCommand::Autoplay,           Play,     "autoplay",       "autoplay, pause"),
-        bind(Char('+'),     AppCommand::Faster,             Play,     "faster",         "faster"),
-        bind(Char('='),     AppCommand::Faster,             Play,     "faster",         ""),
-        bind(Char('-'),     AppCommand::Slower,             Play,     "slower",         "slower"),
-        bind(Char('t'),     AppCommand::Timed,              Play,     "timed",          "timed mode"),
-        bind(Char('B'),     AppCommand::Counterexample,     Play,     "break",          "what a bug breaks"),
-        bind(Char('h'),     AppCommand::Heal,               Network,  "heal",           "heal all links"),
-        bind(Char('s'),     Open(Menu::Submit),          Protocol, "submit",         "submit a command"),
-        bind(Char('v'),     AppCommand::RivalCommands,      Leaders,  "rivals",         "rival commands"),
-        bind(Char('D'),     AppCommand::Duel,               Protocol, "duel",           "start or end a duel"),
-        bind(Char('!'),     Open(Menu::Bugs),            Protocol, "bug",            "toggle a bug"),
-        bind(Char('F'),     AppCommand::ReplayWithoutBug,   Protocol, "fix",            "replay without bugs"),
-        bind(Key::Tab,      AppCommand::NextPanel,          View,     "panels",         "panels"),
-        bind(Key::BackTab,  AppCommand::PreviousPanel,      View,     "panels",         ""),
-        bind(Char('m'),     AppCommand::Maximize,           View,     "maximize",       "maximize panel"),
-        bind(Char('b'),     AppCommand::Blank,              View,     "blank",          "blank a slide"),
-        bind(Char('.'),     AppCommand::Blank,              View,     "blank",          ""),
-        bind(Char('f'),     Open(Menu::Faults),          General,  "faults",         "fault menu"),
-        bind(Char('o'),     Open(Menu::Options),         General,  "options",        "options"),
-        bind(Char('C'),     Open(Menu::Caption),         General,  "caption",        "caption this step"),
-        bind(Char('S'),     Open(Menu::Save),            General,  "save",           "save under a name"),
-        bind(Char(':'),     Open(Menu::CommandLine),     General,  "command line",   "command line"),
-        bind(Char('/'),     Open(Menu::Faq),             General,  "FAQ",            "ask a question"),
-        bind(Char('?'),     Open(Menu::Help),            General,  "help",           "this help"),
-        bind(Key::Enter,    Go(Move::Confirm),           General,  "confirm",        "confirm"),
-        bind(Key::Esc,      AppCommand::Cancel,             General,  "close",          "cancel, close"),
-        bind(Char('q'),     AppCommand::Quit,               General,  "quit",           "leave the screen"),
+        bind(Key::SPACE,    Go(Move::Step),               Step,     "step",           "next step"),
+        bind(Char('1'),     Go(Move::Digit(1)),           Step,     "deliver",        "deliver a message"),
+        bind(Key::Up,       Go(Move::Up),                 Step,     "select",         "select a message"),
+        bind(Key::Down,     Go(Move::Down),               Step,     "select",         ""),
+        bind(Key::Left,     Go(Move::Back),               Step,     "back",           "back one step, undo"),
+        bind(Key::Right,    Go(Move::Forward),            Step,     "forward",        "forward one step"),
+        bind(Key::PageDown, Go(Move::ClickerNext),        Step,     "next",           "next (clicker)"),
+        bind(Key::PageUp,   Go(Move::ClickerBack),        Step,     "back",           "back (clicker)"),
+        bind(Char('>'),     Go(Move::NextMilestone),      Step,     "next milestone", "next milestone"),
+        bind(Char('<'),     Go(Move::PreviousMilestone),  Step,     "last milestone", "previous milestone"),
+        bind(Key::Home,     Go(Move::First),              Step,     "first step",     "first step"),
+        bind(Key::End,      Go(Move::Last),               Step,     "last step",      "last step"),
+        bind(Char('j'),     Open(Menu::Jump),             Step,     "jump",           "jump to a step"),
+        bind(Char('z'),     Go(Move::Reset),              Step,     "reset",          "reset the run"),
+        bind(Char('H'),     Go(Move::Hint),               General,  "hint",           "hint for a task"),
+        bind(Char('g'),     AppCommand::Autoplay,         Play,     "autoplay",       "autoplay, pause"),
+        bind(Char('+'),     AppCommand::Faster,           Play,     "faster",         "faster"),
+        bind(Char('='),     AppCommand::Faster,           Play,     "faster",         ""),
+        bind(Char('-'),     AppCommand::Slower,           Play,     "slower",         "slower"),
+        bind(Char('t'),     AppCommand::Timed,            Play,     "timed",          "timed mode"),
+        bind(Char('B'),     AppCommand::Counterexample,   Play,     "break",          "what a bug breaks"),
+        bind(Char('h'),     AppCommand::Heal,             Network,  "heal",           "heal all links"),
+        bind(Char('s'),     Open(Menu::Submit),           Protocol, "submit",         "submit a command"),
+        bind(Char('v'),     AppCommand::RivalCommands,    Leaders,  "rivals",         "rival commands"),
+        bind(Char('D'),     AppCommand::Duel,             Protocol, "duel",           "start or end a duel"),
+        bind(Char('!'),     Open(Menu::Bugs),             Protocol, "bug",            "toggle a bug"),
+        bind(Char('F'),     AppCommand::ReplayWithoutBug, Protocol, "fix",            "replay without bugs"),
+        bind(Key::Tab,      AppCommand::NextPanel,        View,     "panels",         "panels"),
+        bind(Key::BackTab,  AppCommand::PreviousPanel,    View,     "panels",         ""),
+        bind(Char('m'),     AppCommand::Maximize,         View,     "maximize",       "maximize panel"),
+        bind(Char('b'),     AppCommand::Blank,            View,     "blank",          "blank a slide"),
+        bind(Char('.'),     AppCommand::Blank,            View,     "blank",          ""),
+        bind(Char('f'),     Open(Menu::Faults),           General,  "faults",         "fault menu"),
+        bind(Char('o'),     Open(Menu::Options),          General,  "options",        "options"),
+        bind(Char('C'),     Open(Menu::Caption),          General,  "caption",        "caption this step"),
+        bind(Char('S'),     Open(Menu::Save),             General,  "save",           "save under a name"),
+        bind(Char(':'),     Open(Menu::CommandLine),      General,  "command line",   "command line"),
+        bind(Char('/'),     Open(Menu::Faq),              General,  "FAQ",            "ask a question"),
+        bind(Char('?'),     Open(Menu::Help),             General,  "help",           "this help"),
+        bind(Key::Enter,    Go(Move::Confirm),            General,  "confirm",        "confirm"),
+        bind(Key::Esc,      AppCommand::Cancel,           General,  "close",          "cancel, close"),
+        bind(Char('q'),     AppCommand::Quit,             General,  "quit",           "leave the screen"),
     ]
 };
 

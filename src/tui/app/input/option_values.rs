@@ -23,10 +23,10 @@ pub struct OptionsMenuValues {
 impl OptionsMenuValues {
     /// Returns `true` if the cluster or a quorum size differs from that in `other`. Those are fixed
     /// when a run starts.
-    pub(crate) fn needs_another_run_than(&self, other: &Self) -> bool {
-        let (own, others) = (&self.protocol, &other.protocol);
+    pub(crate) fn differs_in_cluster_or_quorums(&self, other: &Self) -> bool {
+        let (ours, theirs) = (&self.protocol, &other.protocol);
         self.cluster != other.cluster
-            || own.phase1_quorum != others.phase1_quorum
-            || own.phase2_quorum != others.phase2_quorum
+            || ours.phase1_quorum != theirs.phase1_quorum
+            || ours.phase2_quorum != theirs.phase2_quorum
     }
 }

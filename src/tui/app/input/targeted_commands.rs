@@ -46,7 +46,7 @@ pub(crate) const CRASH: TargetedCommand = TargetedCommand {
     targets: Targets::Nodes(NodeTargets {
         are_whole_machines: true,
         is_eligible: |world, machine| world.is_machine_up(machine) && !is_client(machine),
-        if_none: "Every node is already down.",
+        error_if_none: "Every node is already down.",
         command: |_, machine| Ok(Action::Crash(machine).into()),
     }),
 };
@@ -62,7 +62,7 @@ pub(crate) const RESTART: TargetedCommand = TargetedCommand {
     targets: Targets::Nodes(NodeTargets {
         are_whole_machines: true,
         is_eligible: |world, machine| !world.is_machine_up(machine),
-        if_none: "No node is down.",
+        error_if_none: "No node is down.",
         command: |world, machine| {
             if world.is_machine_up(machine) {
                 return Err(InterventionError::NotDown(machine));
@@ -83,7 +83,7 @@ const WIPE: TargetedCommand = TargetedCommand {
     targets: Targets::Nodes(NodeTargets {
         are_whole_machines: true,
         is_eligible: |_, machine| machine.hosted_acceptor().is_some(),
-        if_none: "This cluster has no acceptor.",
+        error_if_none: "This cluster has no acceptor.",
         command: |_, machine| Ok(Action::Wipe(machine).into()),
     }),
 };
@@ -101,7 +101,7 @@ const SLOW: TargetedCommand = TargetedCommand {
         is_eligible: |world, machine| {
             !is_client(machine) && !machine.processes().any(|id| world.is_slow(id))
         },
-        if_none: "Every node is already slow.",
+        error_if_none: "Every node is already slow.",
         command: |_, machine| Ok(Action::Slow(machine).into()),
     }),
 };
@@ -119,7 +119,7 @@ const RESEND: TargetedCommand = TargetedCommand {
         is_eligible: |world, machine| {
             world.is_machine_up(machine) && resend_or_ping(world, machine).is_ok()
         },
-        if_none: "No node is waiting for a reply.",
+        error_if_none: "No node is waiting for a reply.",
         command: |world, machine| Ok(resend_or_ping(world, machine)?.into()),
     }),
 };
@@ -135,7 +135,7 @@ pub(crate) const PREEMPT: TargetedCommand = TargetedCommand {
     targets: Targets::Nodes(NodeTargets {
         are_whole_machines: false,
         is_eligible: |world, machine| active_or_scouting_leader(world, machine).is_some(),
-        if_none: "No leader is active or in phase 1. Press <kbd>e</kbd> to start an election.",
+        error_if_none: "No leader is active or in phase 1. Press <kbd>e</kbd> to start an election.",
         command: |_, machine| Ok(AppCommand::Preempt(leader_on(machine)?)),
     }),
 };
@@ -151,7 +151,7 @@ pub(crate) const ELECT: TargetedCommand = TargetedCommand {
     targets: Targets::Nodes(NodeTargets {
         are_whole_machines: false,
         is_eligible: |world, machine| world.is_machine_up(machine) && leader_on(machine).is_ok(),
-        if_none: "No leader is up.",
+        error_if_none: "No leader is up.",
         command: |_, machine| Ok(Action::StartElection(leader_on(machine)?).into()),
     }),
 };
@@ -194,7 +194,7 @@ const CUT_LINK: TargetedCommand = TargetedCommand {
     question: "Cut or restore which message's link?",
     targets: Targets::Messages {
         confirmation: "cut or restore its link",
-        action: |world, envelope| toggle_link(world, Partition::new(ends(world, &envelope))),
+        action: |world, envelope| toggle_link(world, Partition::new(link_ends(world, &envelope))),
     },
 };
 
@@ -207,7 +207,7 @@ const CUT_ONE_WAY: TargetedCommand = TargetedCommand {
     targets: Targets::Messages {
         confirmation: "cut or restore its link in that direction",
         action: |world, envelope| {
-            let [from, to] = ends(world, &envelope);
+            let [from, to] = link_ends(world, &envelope);
             toggle_link(world, Partition::one_way(&from, &to))
         },
     },
@@ -237,7 +237,7 @@ const INSPECT: TargetedCommand = TargetedCommand {
     targets: Targets::Nodes(NodeTargets {
         are_whole_machines: false,
         is_eligible: |_, _| true,
-        if_none: "This cluster is empty.",
+        error_if_none: "This cluster is empty.",
         command: |_, machine| {
             Ok(machine.processes().next().map_or(AppCommand::Cancel, AppCommand::Inspect))
         },
@@ -261,15 +261,15 @@ impl TargetedCommand {
             let rank = active_or_scouting_leader(world, node)
                 .map(|leader| (leader.active, leader.ballot_num));
             // An election is most interesting for a leader that is not in charge.
-            let is_pointless = *self == ELECT && rank.is_some();
-            (is_pointless, Reverse(rank), is_client(node), leader_on(node).is_err())
+            let needs_no_election = *self == ELECT && rank.is_some();
+            (needs_no_election, Reverse(rank), is_client(node), leader_on(node).is_err())
         });
         nodes
     }
 }
 
 /// Returns the action that cuts `side` off from all other machines except the clients.
-pub(crate) fn isolate(
+pub(crate) fn isolation_action(
     world: &World,
     side: &BTreeSet<Machine>,
 ) -> Result<Action, InterventionError> {
@@ -289,22 +289,21 @@ pub(crate) fn is_duel_on(world: &World) -> bool {
 ///
 /// Once two leaders have a command to propose, the default schedule keeps the duel going by itself,
 /// because it delivers each election before the rival's p2a messages.
-pub(crate) fn toggle_duel(state: &State) -> Result<Plan, InterventionError> {
+pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, InterventionError> {
     let world = &state.world;
     if is_duel_on(world) {
         return Ok(Plan::immediate(set_on_preempted(world, OnPreempted::Wait)));
     }
     let configuration = world.current_configuration();
-    let leaders = world.cluster().leaders();
-    let mut able = leaders.filter(|&id| {
+    let mut contenders = world.cluster().leaders().filter(|&id| {
         world.hears_a_replica(id) && world.can_reach_quorum_of(id, configuration, Phase::One)
     });
-    let (first, second) = able.next_tuple().ok_or(InterventionError::NoDuel)?;
+    let (first, second) = contenders.next_tuple().ok_or(InterventionError::NoDuel)?;
     let mut actions = set_on_preempted(world, OnPreempted::Rescout);
-    let open = first_open_proposal(state, [first, second]);
-    if let Some((slot, command)) = open {
-        let lacks_it = |id: &LeaderId| !world.leader_state(*id).proposals.contains_key(&slot);
-        for leader in [first, second].into_iter().filter(lacks_it) {
+    let open_proposal = first_open_proposal(state, [first, second]);
+    if let Some((slot, command)) = open_proposal {
+        let lacks_proposal = |id: &LeaderId| !world.leader_state(*id).proposals.contains_key(&slot);
+        for leader in [first, second].into_iter().filter(lacks_proposal) {
             let command = CommandArgument::Named(command.name());
             actions.push(Action::Propose(DirectProposal { leader, slot, command }));
         }
@@ -318,7 +317,7 @@ pub(crate) fn toggle_duel(state: &State) -> Result<Plan, InterventionError> {
     actions.push(Action::StartElection(second));
     let mut plan = Plan::immediate(actions);
     // The schedule would let a p2a that is under way overtake this election, and finish the slot.
-    if open.is_some() {
+    if open_proposal.is_some() {
         plan.queued = p1a_deliveries(world.clone(), &plan.immediate, second);
     }
     Ok(plan)
@@ -327,10 +326,14 @@ pub(crate) fn toggle_duel(state: &State) -> Result<Plan, InterventionError> {
 /// Returns the deliveries of the p1a messages that `leader` has in flight after `actions`.
 fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec<Action> {
     // An action that fails here fails again, with its reason, when the plan is applied.
-    _ = actions.iter().try_for_each(|it| world.apply(it).map(drop));
+    _ = actions.iter().try_for_each(|action| world.apply(action).map(drop));
     let ballot = world.leader_state(leader).ballot_num;
-    let p1as = world.deliverable_messages().filter(|it| it.message == Message::P1a { ballot });
-    p1as.cloned().map(Action::Deliver).collect()
+    world
+        .deliverable_messages()
+        .filter(|envelope| envelope.message == Message::P1a { ballot })
+        .cloned()
+        .map(Action::Deliver)
+        .collect()
 }
 
 /// Returns the first slot that has a proposal but no chosen command, with that proposal. Only
@@ -338,21 +341,25 @@ fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec
 fn first_open_proposal(state: &State, leaders: [LeaderId; 2]) -> Option<(Slot, CommandId)> {
     let world = &state.world;
     let of_leaders = leaders.map(|id| &world.leader_state(id).proposals);
-    let replicas = world.cluster().replicas();
-    let heard = replicas.filter(|&id| leaders.iter().all(|&leader| world.can_reach(id, leader)));
-    let of_replicas = heard.map(|id| &world.replica_state(id).proposals);
+    let connected_replicas = world
+        .cluster()
+        .replicas()
+        .filter(|&id| leaders.iter().all(|&leader| world.can_reach(id, leader)));
+    let of_replicas = connected_replicas.map(|id| &world.replica_state(id).proposals);
     let slot_out = world.most_advanced_replica().slot_out;
-    let proposals = chain(of_leaders, of_replicas).flat_map(|it| it.range(slot_out..));
+    let proposals = chain(of_leaders, of_replicas).flat_map(|by_slot| by_slot.range(slot_out..));
     let history = state.history();
-    let open = proposals.filter(|(slot, _)| history.chosen_commands_in_slot(**slot).count() == 0);
-    open.map(|(slot, command)| (*slot, *command)).min()
+    proposals
+        .filter(|(slot, _)| history.chosen_commands_in_slot(**slot).count() == 0)
+        .map(|(slot, command)| (*slot, *command))
+        .min()
 }
 
 fn submit_new_command(world: &World) -> Option<Action> {
     let ClientRequest { client, op } = next_client_request(world)?;
-    let mut replicas = world.cluster().replicas();
-    let is_heard = replicas.any(|replica| world.can_send(client.into(), replica.into()));
-    is_heard.then_some(Action::Submit(client, op))
+    let reaches_a_replica =
+        world.cluster().replicas().any(|replica| world.can_send(client.into(), replica.into()));
+    reaches_a_replica.then_some(Action::Submit(client, op))
 }
 
 /// Plans a takeover in which the two leaders want different commands.
@@ -366,11 +373,10 @@ pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, Interv
 fn set_on_preempted(world: &World, on_preempted: OnPreempted) -> Vec<Action> {
     let old = &world.context().options;
     let new = ProtocolOptions { on_preempted, ..old.clone() };
-    let changes = OptionChange::between(old, &new).into_iter();
-    changes.map(Action::SetOption).collect()
+    OptionChange::between(old, &new).into_iter().map(Action::SetOption).collect()
 }
 
-fn ends(world: &World, envelope: &Envelope) -> [BTreeSet<Machine>; 2] {
+fn link_ends(world: &World, envelope: &Envelope) -> [BTreeSet<Machine>; 2] {
     [envelope.from, envelope.to].map(|end| [Machine::hosting(end, world.cluster())].into())
 }
 

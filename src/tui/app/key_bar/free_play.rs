@@ -35,13 +35,13 @@ fn playback_hints(play: &FreePlay) -> Vec<KeyHint> {
         KeyHint::new(Move::Step).available_if(has_next)
     };
     // In timed mode, running the clock is the usual way forward.
-    let faster = if play.is_timed() {
+    let fast_forward = if play.is_timed() {
         KeyHint::new(AppCommand::Autoplay)
     } else {
         KeyHint::labeled(Move::NextMilestone, "milestone").available_if(has_next)
     };
     let back = KeyHint::new(Move::Back).available_if(play.run().step_number() > 0);
-    vec![step, faster, back]
+    vec![step, fast_forward, back]
 }
 
 fn other_hints(play: &FreePlay) -> Vec<KeyHint> {

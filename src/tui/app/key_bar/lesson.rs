@@ -8,16 +8,19 @@ use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move, TargetedCommand, T
 use crate::tui::app::session::guide::{Choice, Ending, Guide};
 use crate::tui::scene::{SceneInput, displayed_messages};
 
-pub(crate) fn lesson_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
+pub(crate) fn lesson_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     let frame = guide.frame();
     let mut hints = match &frame.kind {
-        FrameKind::Task(_) => return task_hints(guide, screen),
-        FrameKind::Result => return result_hints(guide, screen),
+        FrameKind::Task(_) => return task_hints(guide, scene_input),
+        FrameKind::Result => return result_hints(guide, scene_input),
         FrameKind::Question(choices) => question_hints(guide.choice(), choices.len()),
         FrameKind::Answer(choices) => {
-            vec![step_hint(guide, screen), KeyHint::for_digit_range(choices.len(), "other answers")]
+            vec![
+                step_hint(guide, scene_input),
+                KeyHint::for_digit_range(choices.len(), "other answers"),
+            ]
         }
-        FrameKind::Read | FrameKind::TaskSolved => vec![step_hint(guide, screen)],
+        FrameKind::Read | FrameKind::TaskSolved => vec![step_hint(guide, scene_input)],
     };
     if frame.page_spec().lists_pseudocode {
         hints.insert(0, KeyHint::labeled(Move::Confirm, "pseudocode"));
@@ -34,7 +37,7 @@ pub(crate) fn lesson_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHin
 }
 
 /// Returns the hint for Space, which says where it leads.
-fn step_hint(guide: &Guide, screen: &SceneInput<'_>) -> KeyHint {
+fn step_hint(guide: &Guide, scene_input: &SceneInput<'_>) -> KeyHint {
     let step = |label: &str| KeyHint::labeled(Move::Step, label);
     let Some(next) = guide.next_frame() else {
         return match guide.ending() {
@@ -45,7 +48,7 @@ fn step_hint(guide: &Guide, screen: &SceneInput<'_>) -> KeyHint {
     };
     let frame = guide.frame();
     let is_one_step = next.run.step_number() == frame.run.step_number() + 1;
-    match (&frame.next_label, screen.next_action) {
+    match (&frame.next_label, scene_input.next_action) {
         _ if next.is_result() => step("your result"),
         (Some(label), _) => step(label),
         (None, Some(Action::Deliver(_))) if is_one_step => step("deliver"),
@@ -74,12 +77,12 @@ fn question_hints(choice: Choice, choice_count: usize) -> Vec<KeyHint> {
     }
 }
 
-fn result_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
+fn result_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     let count = guide.frame().lesson.exercises().count();
     let step = if guide.is_result_row_selected() {
         KeyHint::labeled(Move::Step, "go there")
     } else {
-        step_hint(guide, screen)
+        step_hint(guide, scene_input)
     };
     vec![
         step,
@@ -90,18 +93,19 @@ fn result_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
     ]
 }
 
-fn task_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
+fn task_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     let step = |label| KeyHint::labeled(Move::Step, label);
-    let mut messages = displayed_messages(screen.run, screen.view);
-    let can_deliver = messages.any(|message| !screen.run.world().is_held(message));
+    let can_deliver = displayed_messages(scene_input.run, scene_input.view)
+        .any(|message| !scene_input.run.world().is_held(message));
     let digits = KeyHint::new(Move::Digit(1)).available_if(can_deliver);
-    let mut hints = match screen.next_message() {
+    let mut hints = match scene_input.next_message() {
         Some(_) => vec![step("deliver")],
         None if guide.mistake().is_some() => vec![step("undo the mistake"), digits],
         None => vec![digits],
     };
-    let allowed =
-        TARGETED_COMMANDS.iter().filter(|targeted| is_allowed_in_task(targeted, guide, screen));
+    let allowed = TARGETED_COMMANDS
+        .iter()
+        .filter(|targeted| is_allowed_in_task(targeted, guide, scene_input));
     hints.extend(allowed.map(|targeted| KeyHint::new(Menu::Target(targeted))));
     hints.extend([KeyHint::new(Move::Hint), back_hint(guide)]);
     hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));
@@ -112,21 +116,23 @@ fn task_hints(guide: &Guide, screen: &SceneInput<'_>) -> Vec<KeyHint> {
 }
 
 /// Returns `true` if the open task currently allows `targeted` on some target.
-fn is_allowed_in_task(targeted: &TargetedCommand, guide: &Guide, screen: &SceneInput<'_>) -> bool {
-    let world = screen.run.world();
+fn is_allowed_in_task(
+    targeted: &TargetedCommand,
+    guide: &Guide,
+    scene_input: &SceneInput<'_>,
+) -> bool {
+    let world = scene_input.run.world();
     let is_allowed = |command| match command {
         Ok(AppCommand::Apply(actions)) => guide.is_task_move(&actions),
         _ => false,
     };
     match &targeted.targets {
-        Targets::Nodes(targets) => {
-            let mut nodes = targeted.eligible_nodes(world).into_iter();
-            nodes.any(|node| is_allowed((targets.command)(world, node)))
-        }
-        Targets::Messages { action, .. } => {
-            let mut messages = displayed_messages(screen.run, screen.view);
-            messages.any(|message| is_allowed(action(world, message.clone()).map(AppCommand::from)))
-        }
+        Targets::Nodes(targets) => targeted
+            .eligible_nodes(world)
+            .into_iter()
+            .any(|node| is_allowed((targets.command)(world, node))),
+        Targets::Messages { action, .. } => displayed_messages(scene_input.run, scene_input.view)
+            .any(|message| is_allowed(action(world, message.clone()).map(AppCommand::from))),
         Targets::Side => false,
     }
 }

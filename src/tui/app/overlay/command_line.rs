@@ -163,8 +163,8 @@ impl CommandLine {
 
     fn parse_actions(&self, line: &str) -> Result<AppCommand, InputError> {
         // The guides print each line with the key that opens the prompt.
-        let statements = line.split(';').map(|it| it.trim_start_matches([':', ' ']));
-        let line = &statements.filter(|it| !it.is_empty()).join("; ");
+        let statements = line.split(';').map(|statement| statement.trim_start_matches([':', ' ']));
+        let line = &statements.filter(|statement| !statement.is_empty()).join("; ");
         if let Some(command) = Key::for_habitual_word(line).and_then(AppCommand::from_key) {
             return Ok(command);
         }
@@ -180,8 +180,8 @@ impl CommandLine {
                 Ok(AppCommand::Search(goal_of_reach_question(question)))
             }
             "preempt" => {
-                let leader = argument.to_uppercase().parse();
-                let leader = leader.map_err(|_| InputError::ExpectedLeader)?;
+                let leader =
+                    argument.to_uppercase().parse().map_err(|_| InputError::ExpectedLeader)?;
                 self.state.world.check_exists(leader)?;
                 Ok(AppCommand::Preempt(leader_on(leader)?))
             }

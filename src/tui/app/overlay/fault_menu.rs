@@ -15,8 +15,8 @@ impl FaultMenu {
     pub(crate) fn new(check_available: impl Fn(&AppCommand) -> Result<(), InputError>) -> Self {
         let bindings = BINDINGS.iter().filter(|binding| KeyGroup::FAULTS.contains(&binding.group));
         let rows = bindings.map(|binding| {
-            let obstacle = check_available(&binding.command).err();
-            (binding, obstacle.map(|error| error.to_string()))
+            let why_disabled = check_available(&binding.command).err();
+            (binding, why_disabled.map(|error| error.to_string()))
         });
         Self { rows: rows.collect(), selected: 0 }
     }
@@ -41,7 +41,8 @@ impl FaultMenu {
                 self.selected = CycleDirection::Next.neighbor_index(self.selected, len);
             }
             Some(AppCommand::Move(Move::Confirm | Move::Step)) => {
-                return Ok(Some(self.rows[self.selected].0.command.clone()));
+                let (binding, _) = self.rows[self.selected];
+                return Ok(Some(binding.command.clone()));
             }
             Some(command) if self.rows.iter().any(|(binding, _)| binding.command == command) => {
                 return Ok(Some(command));
@@ -51,19 +52,19 @@ impl FaultMenu {
         Ok(None)
     }
 
-    pub(super) fn explain_selected_fault(&self) -> Vec<String> {
-        let (binding, obstacle) = &self.rows[self.selected];
-        let second = obstacle.as_deref().unwrap_or(match binding.scope {
+    pub(super) fn explain_selected_row(&self) -> Vec<String> {
+        let (binding, why_disabled) = &self.rows[self.selected];
+        let advice = why_disabled.as_deref().unwrap_or(match binding.scope {
             KeyScope::Screen => {
                 "Type its key, then the target. This key also works without the menu."
             }
             KeyScope::FaultMenu => "Type its key, then the target.",
         });
-        vec![fault_explanation(&binding.command).to_owned(), second.to_owned()]
+        vec![explanation_of(&binding.command).to_owned(), advice.to_owned()]
     }
 }
 
-const fn fault_explanation(command: &AppCommand) -> &'static str {
+const fn explanation_of(command: &AppCommand) -> &'static str {
     match command {
         AppCommand::Open(Menu::Target(targeted)) => targeted.explanation,
         AppCommand::Heal => "Restores all links, and makes slow nodes fast again.",

@@ -16,7 +16,7 @@ pub(crate) struct OverlayHost {
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
     /// Where the list of saved runs was when the user asked to delete one.
-    place_in_saved_runs: PickerPosition,
+    position_in_saved_runs: PickerPosition,
 }
 
 impl OverlayHost {
@@ -39,7 +39,7 @@ impl OverlayHost {
     /// Opens `saved_runs` with the filter and the row that it had before the question whether to
     /// delete a run.
     pub(crate) fn return_to_saved_runs(&mut self, saved_runs: Picker) {
-        self.open(saved_runs.at(&self.place_in_saved_runs));
+        self.open(saved_runs.with_position(&self.position_in_saved_runs));
     }
 
     /// Passes `key` to the open overlay, and returns the command that it completes, if any.
@@ -55,7 +55,7 @@ impl OverlayHost {
                 line.add_to_history(&mut self.command_history);
             }
             (Some(Overlay::Picker(list)), AppCommand::AskToDeleteRun(_)) => {
-                self.place_in_saved_runs = list.position();
+                self.position_in_saved_runs = list.position();
             }
             _ => {}
         }

@@ -195,7 +195,7 @@ impl Overlay {
             Self::Help(_) | Self::Picker(_) => Vec::new(),
             // A tap picks a fault without selecting it first.
             Self::FaultMenu(_) if device == InputDevice::Touch => Vec::new(),
-            Self::FaultMenu(menu) => menu.explain_selected_fault(),
+            Self::FaultMenu(menu) => menu.explain_selected_row(),
             Self::Prompt(prompt) => {
                 let has_shared_label = scene.is_some_and(|scene| scene.picture.has_shared_label());
                 prompt.question_and_preview(device, has_shared_label)

@@ -32,20 +32,20 @@ pub struct OptionRow {
     /// Its current value.
     pub value: String,
     help: String,
-    step: OptionStepper,
+    adjust: OptionAdjuster,
 }
 
 /// Changes an option by one notch.
-type OptionStepper = Box<dyn Fn(&mut OptionsMenuValues, CycleDirection)>;
+type OptionAdjuster = Box<dyn Fn(&mut OptionsMenuValues, CycleDirection)>;
 
 impl OptionRow {
     fn new(
         label: &'static str,
         value: impl Display,
         help: impl Into<String>,
-        step: impl Fn(&mut OptionsMenuValues, CycleDirection) + 'static,
+        adjust: impl Fn(&mut OptionsMenuValues, CycleDirection) + 'static,
     ) -> Self {
-        Self { label, value: value.to_string(), help: help.into(), step: Box::new(step) }
+        Self { label, value: value.to_string(), help: help.into(), adjust: Box::new(adjust) }
     }
 }
 
@@ -85,10 +85,10 @@ impl OptionsMenu {
             Some(AppCommand::Move(Move::Up)) => self.move_selection(CycleDirection::Previous),
             Some(AppCommand::Move(Move::Down)) => self.move_selection(CycleDirection::Next),
             Some(AppCommand::Move(Move::Forward | Move::Step) | AppCommand::Faster) => {
-                self.step_selected_option(CycleDirection::Next);
+                self.adjust_selected_option(CycleDirection::Next);
             }
             Some(AppCommand::Move(Move::Back) | AppCommand::Slower) => {
-                self.step_selected_option(CycleDirection::Previous);
+                self.adjust_selected_option(CycleDirection::Previous);
             }
             Some(AppCommand::Move(Move::Confirm)) => {
                 return Ok(Some(AppCommand::ApplyOptions(Box::new(self.draft.clone()))));
@@ -104,7 +104,7 @@ impl OptionsMenu {
 
     pub(super) fn selected_setting_explanation(&self) -> Vec<String> {
         let mut sentences = vec![self.selected_row().help];
-        if self.draft.needs_another_run_than(&self.original) {
+        if self.draft.differs_in_cluster_or_quorums(&self.original) {
             let effect = if self.original.is_timed {
                 "<kbd>Enter</kbd> starts afresh, because a timed run can't be replayed. The original is kept."
             } else {
@@ -124,9 +124,9 @@ impl OptionsMenu {
         self.selected = direction.neighbor_index(self.selected, self.rows().len());
     }
 
-    fn step_selected_option(&mut self, direction: CycleDirection) {
+    fn adjust_selected_option(&mut self, direction: CycleDirection) {
         let row = self.selected_row();
-        (row.step)(&mut self.draft, direction);
+        (row.adjust)(&mut self.draft, direction);
         if self.draft.cluster.is_colocated {
             self.draft.reconfiguration = None;
         }
@@ -143,7 +143,7 @@ fn cluster_rows(cluster: Cluster, protocol: &ProtocolOptions) -> Vec<OptionRow> 
             "Acceptors",
             cluster.acceptors,
             describe_quorums(cluster, protocol),
-            role_count_stepper(|cluster| &mut cluster.acceptors, MAX_ACCEPTORS),
+            role_count_adjuster(|cluster| &mut cluster.acceptors, MAX_ACCEPTORS),
         ),
         quorum_row(Phase::One, cluster, protocol),
         quorum_row(Phase::Two, cluster, protocol),
@@ -151,13 +151,13 @@ fn cluster_rows(cluster: Cluster, protocol: &ProtocolOptions) -> Vec<OptionRow> 
             "Leaders",
             cluster.leaders,
             "One leader is enough for progress. Tolerating f crashes takes f + 1.",
-            role_count_stepper(|cluster| &mut cluster.leaders, MAX_PER_OTHER_ROLE),
+            role_count_adjuster(|cluster| &mut cluster.leaders, MAX_PER_OTHER_ROLE),
         ),
         OptionRow::new(
             "Replicas",
             cluster.replicas,
             "Each replica keeps a copy of the log and of the key-value state.",
-            role_count_stepper(|cluster| &mut cluster.replicas, MAX_PER_OTHER_ROLE),
+            role_count_adjuster(|cluster| &mut cluster.replicas, MAX_PER_OTHER_ROLE),
         ),
         OptionRow::new(
             "Clients",
@@ -191,8 +191,9 @@ fn quorum_row(phase: Phase, cluster: Cluster, protocol: &ProtocolOptions) -> Opt
     let help = describe_quorums(cluster, protocol);
     OptionRow::new(label, value, help, move |draft, direction| {
         let majority = u32::from(cluster.acceptors / 2 + 1);
-        let stepped = size.unwrap_or(majority).saturating_add_signed(direction.sign().into());
-        let size = Some(stepped.clamp(1, cluster.acceptors.into())).filter(|it| *it != majority);
+        let adjusted = size.unwrap_or(majority).saturating_add_signed(direction.sign().into());
+        let size =
+            Some(adjusted.clamp(1, cluster.acceptors.into())).filter(|size| *size != majority);
         match phase {
             Phase::One => draft.protocol.phase1_quorum = size,
             Phase::Two => draft.protocol.phase2_quorum = size,
@@ -214,20 +215,20 @@ fn reconfiguration_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
             change.map_or_else(|| "no".to_owned(), |change| change.to_string()),
             "Replaces one acceptor, adds all standbys, or removes two. Decided in slot s, the \
              change takes effect at slot s + window.",
-            step_reconfiguration,
+            adjust_reconfiguration,
         ),
     ];
     if options.cluster.is_colocated {
         for row in &mut rows {
             "Reconfiguration is not available with colocated roles.".clone_into(&mut row.help);
-            row.step = Box::new(|_, _| {});
+            row.adjust = Box::new(|_, _| {});
         }
     }
     rows
 }
 
 /// Selects the next kind of reconfiguration, and adds the standbys that it needs.
-fn step_reconfiguration(draft: &mut OptionsMenuValues, direction: CycleDirection) {
+fn adjust_reconfiguration(draft: &mut OptionsMenuValues, direction: CycleDirection) {
     let changes = MembershipChange::VARIANTS.iter().copied().map(Some);
     let choices: Vec<_> = iter::once(None).chain(changes).collect();
     draft.reconfiguration = wrapping_neighbor(&choices, draft.reconfiguration, direction);
@@ -266,7 +267,7 @@ fn cost_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             "Delay",
             format_millis(timing.delay),
             "The average time that a message takes.",
-            duration_preset_stepper(|timing| &mut timing.delay, DELAY_PRESETS_MS),
+            duration_preset_adjuster(|timing| &mut timing.delay, DELAY_PRESETS_MS),
         ),
         OptionRow::new(
             "Jitter",
@@ -290,13 +291,13 @@ fn cost_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             "Service time",
             format_millis(timing.service_time),
             "The time that a node takes to send or receive one message. A busy node has a queue.",
-            duration_preset_stepper(|timing| &mut timing.service_time, SERVICE_PRESETS_MS),
+            duration_preset_adjuster(|timing| &mut timing.service_time, SERVICE_PRESETS_MS),
         ),
         OptionRow::new(
             "Disk write",
             format_millis(timing.disk_delay),
             "The time that an acceptor waits for its disk before it promises or accepts.",
-            duration_preset_stepper(|timing| &mut timing.disk_delay, DISK_PRESETS_MS),
+            duration_preset_adjuster(|timing| &mut timing.disk_delay, DISK_PRESETS_MS),
         ),
     ]
 }
@@ -317,14 +318,14 @@ fn leader_timer_rows(timing: &TimingSettings) -> Vec<OptionRow> {
             format_millis(timing.timeout),
             "A leader starts an election after this much silence. A short timeout preempts \
              healthy leaders; a long one delays failover.",
-            duration_preset_stepper(|timing| &mut timing.timeout, TIMEOUT_PRESETS_MS),
+            duration_preset_adjuster(|timing| &mut timing.timeout, TIMEOUT_PRESETS_MS),
         ),
         OptionRow::new(
             "Ping every",
             format_millis(timing.ping_interval),
             "The time between a passive leader's pings to its rival. The timeout should cover \
              several, so that a lost ping doesn't start an election.",
-            duration_preset_stepper(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
+            duration_preset_adjuster(|timing| &mut timing.ping_interval, PING_PRESETS_MS),
         ),
     ]
 }
@@ -350,11 +351,11 @@ fn protocol_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
     );
     let variants = ProtocolOption::selectable().filter_map(|option| {
         let current = option.value_in(protocol)?;
-        let step = move |draft: &mut OptionsMenuValues, direction| {
+        let adjust = move |draft: &mut OptionsMenuValues, direction| {
             let values: Vec<_> = option.values().collect();
             wrapping_neighbor(&values, current, direction).apply_to(&mut draft.protocol);
         };
-        Some(OptionRow::new(option.name, current, option.help(), step))
+        Some(OptionRow::new(option.name, current, option.help(), adjust))
     });
     iter::once(window).chain(variants).collect()
 }
@@ -376,7 +377,7 @@ fn stable_storage_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
 }
 
 /// Steps the number of processes in one role or, if the roles are colocated, in all three.
-fn role_count_stepper(
+fn role_count_adjuster(
     count: fn(&mut Cluster) -> &mut u8,
     max: u8,
 ) -> impl Fn(&mut OptionsMenuValues, CycleDirection) {
@@ -391,7 +392,7 @@ fn role_count_stepper(
 }
 
 /// Steps a duration to the next of `presets_ms` above or below it, if there is one.
-fn duration_preset_stepper(
+fn duration_preset_adjuster(
     duration: fn(&mut TimingSettings) -> &mut Duration,
     presets_ms: &'static [u64],
 ) -> impl Fn(&mut OptionsMenuValues, CycleDirection) {
@@ -408,8 +409,8 @@ fn duration_preset_stepper(
 
 /// Adds or subtracts one. A count that is already above `max` can only shrink.
 fn adjust_count(count: &mut u8, min: u8, max: u8, direction: CycleDirection) {
-    let stepped = count.saturating_add_signed(direction.sign());
-    *count = stepped.clamp(min, max.max(*count));
+    let adjusted = count.saturating_add_signed(direction.sign());
+    *count = adjusted.clamp(min, max.max(*count));
 }
 
 fn format_millis(duration: Duration) -> String {
@@ -418,7 +419,8 @@ fn format_millis(duration: Duration) -> String {
 
 fn describe_quorums(cluster: Cluster, protocol: &ProtocolOptions) -> String {
     let context = ProtocolContext::new(cluster, protocol.clone());
-    let quorums = [Phase::One, Phase::Two].map(|it| context.quorum(it, Configuration::Initial));
+    let quorums =
+        [Phase::One, Phase::Two].map(|phase| context.quorum(phase, Configuration::Initial));
     let [phase1, phase2] = quorums.map(|quorum| quorum.size());
     let acceptors = usize::from(cluster.acceptors);
     if !quorums.iter().all(|quorum| quorum.is_majority()) {

@@ -9,7 +9,7 @@ use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 /// The number of entries by which Page Up and Page Down move. That many fit on any screen.
 const PAGE_LENGTH: usize = 15;
 /// The largest number of entries that are listed for a question.
-const MAX_ANSWERS: usize = 8;
+const MAX_MATCHES_FOR_QUESTION: usize = 8;
 /// An entry is listed for a question only if it has this share of the best entry's score.
 const MIN_SHARE_OF_BEST_SCORE: f32 = 0.4;
 
@@ -27,7 +27,7 @@ pub struct Picker {
     /// The searchable text of each entry, if the list has a filter.
     documents: Vec<Document>,
     open_folder: Option<String>,
-    typed_entry: Option<fn(&str) -> Option<PickerEntry>>,
+    entry_from_filter: Option<fn(&str) -> Option<PickerEntry>>,
 }
 
 /// The text in the filter of a [`Picker`], and its selected row.
@@ -126,7 +126,7 @@ impl PickerEntry {
 
     /// Returns `true` if `query` is the beginning of the label, or a whole phrasing. So `1` names
     /// page 1, and `what is a slot` its definition, although many entries mention slots more often.
-    fn is_named_by(&self, query: &str) -> bool {
+    fn is_direct_match(&self, query: &str) -> bool {
         let normalize = |text: &str| text.trim().trim_end_matches('?').to_lowercase();
         let query = normalize(query);
         normalize(&self.label).starts_with(&query)
@@ -182,8 +182,8 @@ impl Picker {
     }
 
     /// Lets `build` make an entry from the text in the filter. If it does, that entry is listed first.
-    pub(crate) fn with_typed_entry(mut self, build: fn(&str) -> Option<PickerEntry>) -> Self {
-        self.typed_entry = Some(build);
+    pub(crate) fn with_entry_from_filter(mut self, build: fn(&str) -> Option<PickerEntry>) -> Self {
+        self.entry_from_filter = Some(build);
         self
     }
 
@@ -213,7 +213,7 @@ impl Picker {
     }
 
     /// Restores `position`. If its row is gone, selects the last one.
-    pub(super) fn at(mut self, position: &PickerPosition) -> Self {
+    pub(super) fn with_position(mut self, position: &PickerPosition) -> Self {
         self.edit_input(|filter| filter.set_text(&position.filter));
         let last_row = self.visible_indices().len().saturating_sub(1);
         self.with_selected(position.row.min(last_row))
@@ -229,8 +229,7 @@ impl Picker {
     /// Returns the entries that match the filter. Without a filter, returns all entries that are
     /// neither search-only nor in a collapsed folder. If nothing matches, only the folders are left.
     pub fn visible_entries(&self) -> Vec<&PickerEntry> {
-        let indices = self.visible_indices().into_iter();
-        indices.map(|index| &self.entries[index]).collect()
+        self.visible_indices().into_iter().map(|index| &self.entries[index]).collect()
     }
 
     fn visible_indices(&self) -> Vec<usize> {
@@ -268,8 +267,8 @@ impl Picker {
 
     /// Returns `true` if text has been typed that matches no entry.
     fn has_unmatched_filter(&self) -> bool {
-        let is_typed = |filter: &TextInput| !filter.text().trim().is_empty();
-        self.matches.is_empty() && self.filter.as_ref().is_some_and(is_typed)
+        let has_text = |filter: &TextInput| !filter.text().trim().is_empty();
+        self.matches.is_empty() && self.filter.as_ref().is_some_and(has_text)
     }
 
     /// Returns `true` if `entry` is the expanded folder.
@@ -364,11 +363,11 @@ impl Picker {
         let mut matches = rank(&self.documents, query);
         let best_score = matches.first().map_or(0.0, |best| best.score);
         matches.sort_by_cached_key(|&Match { index, .. }| {
-            if self.entries[index].is_named_by(query) { index } else { usize::MAX }
+            if self.entries[index].is_direct_match(query) { index } else { usize::MAX }
         });
         if self.takes_questions {
             matches.retain(|found| found.score >= MIN_SHARE_OF_BEST_SCORE * best_score);
-            matches.truncate(MAX_ANSWERS);
+            matches.truncate(MAX_MATCHES_FOR_QUESTION);
         }
         matches.into_iter().map(|found| found.index).collect()
     }
@@ -380,7 +379,7 @@ impl Picker {
         // Removes the entry for the text that was typed before.
         self.entries.truncate(self.documents.len());
         self.matches = self.matching_entries(query);
-        if let Some(entry) = self.typed_entry.and_then(|build| build(query.trim())) {
+        if let Some(entry) = self.entry_from_filter.and_then(|build| build(query.trim())) {
             self.matches.insert(0, self.entries.len());
             self.entries.push(entry);
         }

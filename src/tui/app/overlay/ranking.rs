@@ -67,8 +67,7 @@ pub(super) struct Match {
 impl Document {
     /// Creates a document from its fields, each with the weight of its words.
     pub(super) fn new(fields: &[(&str, f32)]) -> Self {
-        let fields = fields.iter();
-        let words = fields.flat_map(|&(text, weight)| split_words(text, weight));
+        let words = fields.iter().flat_map(|&(text, weight)| split_words(text, weight));
         Self { words: words.collect(), weight: 1.0 }
     }
 
@@ -77,16 +76,18 @@ impl Document {
     }
 
     fn frequency(&self, term: &Term) -> f32 {
-        let frequencies = self.words.iter().map(|word| {
-            if word.stem == term.word.stem || term.synonym == Some(&word.stem) {
-                word.weight
-            } else if term.is_unfinished && word.text.starts_with(&term.word.text) {
-                word.weight * PREFIX_WEIGHT
-            } else {
-                0.0
-            }
-        });
-        frequencies.sum()
+        self.words
+            .iter()
+            .map(|word| {
+                if word.stem == term.word.stem || term.synonym == Some(&word.stem) {
+                    word.weight
+                } else if term.is_unfinished && word.text.starts_with(&term.word.text) {
+                    word.weight * PREFIX_WEIGHT
+                } else {
+                    0.0
+                }
+            })
+            .sum()
     }
 }
 
@@ -97,9 +98,12 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
     let average_length = documents.iter().map(Document::length).sum::<f32>() / count;
     let mut scores = vec![0.0; documents.len()];
     for term in query_terms(query) {
-        let frequencies = documents.iter().map(|document| document.frequency(&term));
-        let matches: Vec<(usize, f32)> =
-            frequencies.enumerate().filter(|&(_, frequency)| frequency > 0.0).collect();
+        let matches: Vec<(usize, f32)> = documents
+            .iter()
+            .map(|document| document.frequency(&term))
+            .enumerate()
+            .filter(|&(_, frequency)| frequency > 0.0)
+            .collect();
         let match_count = matches.len() as f32;
         let rarity = ((count - match_count + 0.5) / (match_count + 0.5)).ln_1p();
         for (index, frequency) in matches {
@@ -108,18 +112,18 @@ pub(super) fn rank(documents: &[Document], query: &str) -> Vec<Match> {
             scores[index] += rarity * frequency / (frequency + damping);
         }
     }
-    let matching = (0..scores.len()).filter(|&index| scores[index] > 0.0);
-    let matches =
-        matching.map(|index| Match { index, score: documents[index].weight * scores[index] });
-    let ranked = matches.sorted_by(|first, second| second.score.total_cmp(&first.score));
-    ranked.collect()
+    (0..scores.len())
+        .filter(|&index| scores[index] > 0.0)
+        .map(|index| Match { index, score: documents[index].weight * scores[index] })
+        .sorted_by(|first, second| second.score.total_cmp(&first.score))
+        .collect()
 }
 
 /// Returns the distinct words of `query` other than stop words. If there are only stop words,
 /// returns those, because `a` may be the beginning of `acceptor`.
 fn query_terms(query: &str) -> Vec<Term> {
-    let words = split_words(query, 1.0).into_iter();
-    let mut terms: Vec<Term> = words
+    let mut terms: Vec<Term> = split_words(query, 1.0)
+        .into_iter()
         .map(|word| Term { synonym: synonym_of(&word.text), is_unfinished: false, word })
         .collect();
     if let Some(last) = terms.last_mut() {
@@ -145,14 +149,13 @@ fn synonym_of(word: &str) -> Option<&'static str> {
 /// Returns the words of `text`. A ballot is one word, and `phase 1` yields `phase` and `phase1`.
 /// Symbols count as words too, and come first.
 fn split_words(text: &str, weight: f32) -> Vec<Word> {
-    let text = text.to_lowercase();
-    let text = text.replace("phase 1", "phase phase1");
-    let text = text.replace("phase 2", "phase phase2");
+    let text =
+        text.to_lowercase().replace("phase 1", "phase phase1").replace("phase 2", "phase phase2");
     // The first half of `no-op` must not match the word "no".
     let text = text.replace("no-op", "noop");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
     // The legend shows most marks as part of an example, such as `2▾`.
-    words.extend(text.matches(is_mark));
+    words.extend(text.matches(is_geometric_shape));
     for chunk in text.split(|char| !is_word_char(char) && char != '.') {
         let chunk = chunk.trim_end_matches('.');
         if is_ballot(chunk) {
@@ -161,9 +164,10 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
             words.extend(chunk.split('.').filter(|word| !word.is_empty()));
         }
     }
-    let words =
-        words.into_iter().map(|word| Word { text: word.to_owned(), stem: stem_of(word), weight });
-    words.collect()
+    words
+        .into_iter()
+        .map(|word| Word { text: word.to_owned(), stem: stem_of(word), weight })
+        .collect()
 }
 
 /// Returns `chunk` without the punctuation around it, if the rest is a symbol such as `>=`, `⊘` or
@@ -179,7 +183,7 @@ fn as_symbol(chunk: &str) -> Option<&str> {
 }
 
 /// Returns `true` for an arrowhead, a dot or another of Unicode's geometric shapes.
-const fn is_mark(char: char) -> bool {
+const fn is_geometric_shape(char: char) -> bool {
     matches!(char, '\u{25a0}'..='\u{25ff}')
 }
 
@@ -205,8 +209,10 @@ mod tests {
 
     fn ranked<'a>(query: &str, texts: &[&'a str]) -> Vec<&'a str> {
         let documents = texts.iter().map(|text| Document::new(&[(text, 1.0)]));
-        let matches = rank(&documents.collect::<Vec<_>>(), query).into_iter();
-        matches.map(|found| texts[found.index]).collect()
+        rank(&documents.collect::<Vec<_>>(), query)
+            .into_iter()
+            .map(|found| texts[found.index])
+            .collect()
     }
 
     #[test]

@@ -153,8 +153,7 @@ impl ReachabilitySearch {
 /// Returns the goals to offer in the current state of `run`.
 pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<DescribedGoal> {
     let world = run.world();
-    let commands = world.context().command_ids();
-    let newest = commands.sorted().tail(MAX_SUGGESTED_COMMANDS).collect_vec();
+    let newest = world.context().command_ids().sorted().tail(MAX_SUGGESTED_COMMANDS).collect_vec();
     let chosen_goals = |slot: Slot, suffix: &'static str| {
         newest.iter().map(move |&command| {
             let predicate = Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command.name()));

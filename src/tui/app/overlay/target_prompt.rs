@@ -25,22 +25,22 @@ pub struct TargetPrompt {
     /// The nodes of a side that have been picked so far.
     side: BTreeSet<Machine>,
     /// The partial node name typed so far.
-    typed: String,
+    partial_name: String,
     state: State,
     view: ViewOptions,
 }
 
 impl TargetPrompt {
-    /// Creates a prompt for `targeted`, which must have a candidate on `screen`.
-    pub(crate) fn new(targeted: &'static TargetedCommand, screen: &SceneInput<'_>) -> Self {
-        let SceneInput { run, view, .. } = *screen;
+    /// Creates a prompt for `targeted`, which must have a candidate on `scene_input`.
+    pub(crate) fn new(targeted: &'static TargetedCommand, scene_input: &SceneInput<'_>) -> Self {
+        let SceneInput { run, view, .. } = *scene_input;
         let mut nodes = targeted.eligible_nodes(run.world());
         nodes.sort_by_key(|node| !view.shows_machine(*node));
         let messages = match targeted.targets {
             Targets::Messages { .. } => displayed_messages(run, view).collect(),
             Targets::Nodes(_) | Targets::Side => Vec::new(),
         };
-        let suggested = suggested_message(screen);
+        let suggested = suggested_message(scene_input);
         let selected = messages.iter().position(|&message| Some(message) == suggested);
         let with_digit = |message: &Envelope| (message.clone(), run.digits().of(message));
         Self {
@@ -49,7 +49,7 @@ impl TargetPrompt {
             messages: messages.into_iter().map(with_digit).collect(),
             selected: selected.unwrap_or(0),
             side: BTreeSet::new(),
-            typed: String::new(),
+            partial_name: String::new(),
             state: run.state().clone(),
             view: view.clone(),
         }
@@ -63,7 +63,10 @@ impl TargetPrompt {
     /// Returns the targets to mark in the cluster.
     pub(crate) fn selection(&self, device: InputDevice) -> Selection<'_> {
         match self.targeted.targets {
-            Targets::Messages { .. } => Selection::Message(&self.messages[self.selected].0),
+            Targets::Messages { .. } => {
+                let (envelope, _) = &self.messages[self.selected];
+                Selection::Message(envelope)
+            }
             Targets::Nodes(_) | Targets::Side => Selection::Machines {
                 candidates: &self.nodes,
                 selected: match device {
@@ -89,12 +92,12 @@ impl TargetPrompt {
                 self.selected = CycleDirection::Previous.neighbor_index(self.selected, count);
             }
             Key::Down => self.selected = CycleDirection::Next.neighbor_index(self.selected, count),
-            Key::Enter | Key::SPACE if self.typed.chars().count() > 1 => {
+            Key::Enter | Key::SPACE if self.partial_name.chars().count() > 1 => {
                 return self.pick_typed_node();
             }
-            Key::Enter => return self.suggested_command().map(Some),
+            Key::Enter => return self.selected_command().map(Some),
             Key::Char(' ' | ',') => {}
-            Key::Backspace => _ = self.typed.pop(),
+            Key::Backspace => _ = self.partial_name.pop(),
             Key::Char('q') => return Err(InputError::OverlayIsOpen),
             Key::Char(symbol) if self.nodes.is_empty() => return self.pick_digit(symbol),
             Key::Char(symbol) => return self.type_node_name(symbol),
@@ -103,13 +106,14 @@ impl TargetPrompt {
         Ok(None)
     }
 
-    fn suggested_command(&self) -> Result<AppCommand, InputError> {
+    fn selected_command(&self) -> Result<AppCommand, InputError> {
         match &self.targeted.targets {
             Targets::Nodes(targets) => {
                 Ok((targets.command)(&self.state.world, self.nodes[self.selected])?)
             }
             Targets::Messages { action, .. } => {
-                Ok(action(&self.state.world, self.messages[self.selected].0.clone())?.into())
+                let (envelope, _) = &self.messages[self.selected];
+                Ok(action(&self.state.world, envelope.clone())?.into())
             }
             Targets::Side => Ok(AppCommand::Isolate(self.selected_nodes())),
         }
@@ -117,16 +121,15 @@ impl TargetPrompt {
 
     fn pick_digit(&mut self, symbol: char) -> Result<Option<AppCommand>, InputError> {
         // The 1 of `A1` is not the digit of a message.
-        let follows_letter = self.typed.pop().is_some();
+        let follows_letter = self.partial_name.pop().is_some();
         if symbol.is_alphabetic() {
-            self.typed.push(symbol);
+            self.partial_name.push(symbol);
         }
         if follows_letter || symbol.is_alphabetic() {
             return Err(InputError::NameInsteadOfDigit);
         }
-        let typed = symbol.to_digit(10).map(|digit| digit as u8);
-        let mut messages = self.messages.iter();
-        let found = messages.find(|(_, digit)| typed.is_some() && *digit == typed);
+        let pressed = symbol.to_digit(10).map(|digit| digit as u8);
+        let found = self.messages.iter().find(|(_, digit)| pressed.is_some() && *digit == pressed);
         let (envelope, _) = found.ok_or(InputError::NoSuchDigit(symbol))?;
         self.pick_message(envelope)
     }
@@ -143,19 +146,19 @@ impl TargetPrompt {
 
     fn type_node_name(&mut self, symbol: char) -> Result<Option<AppCommand>, InputError> {
         if "ACLRS".contains(symbol.to_ascii_uppercase()) {
-            self.typed = symbol.to_ascii_uppercase().to_string();
+            self.partial_name = symbol.to_ascii_uppercase().to_string();
             return Ok(None);
         }
-        if self.typed.is_empty() {
-            self.typed.extend(self.implied_letter());
+        if self.partial_name.is_empty() {
+            self.partial_name.extend(self.implied_letter());
         }
-        if self.typed.is_empty() || !symbol.is_ascii_digit() {
-            self.typed.clear();
+        if self.partial_name.is_empty() || !symbol.is_ascii_digit() {
+            self.partial_name.clear();
             return Err(InputError::IncompleteNodeName);
         }
-        self.typed.push(symbol);
+        self.partial_name.push(symbol);
         // In a large cluster, A1 may be the beginning of A10.
-        let longer = format!("{}0", self.typed).parse::<Machine>();
+        let longer = format!("{}0", self.partial_name).parse::<Machine>();
         if symbol != '0' && longer.is_ok_and(|longer| longer.exists_in(self.state.world.cluster()))
         {
             return Ok(None);
@@ -171,7 +174,7 @@ impl TargetPrompt {
     }
 
     fn pick_typed_node(&mut self) -> Result<Option<AppCommand>, InputError> {
-        let name = std::mem::take(&mut self.typed);
+        let name = std::mem::take(&mut self.partial_name);
         match name.parse::<Machine>() {
             Ok(machine) if machine.exists_in(self.state.world.cluster()) => self.pick_node(machine),
             _ => Err(InputError::NoSuchNode(name)),
@@ -237,19 +240,20 @@ impl TargetPrompt {
         } else {
             ""
         };
-        let mut lines = vec![format!("{} {how}{note} {}", self.targeted.question, self.typed)];
+        let mut lines =
+            vec![format!("{} {how}{note} {}", self.targeted.question, self.partial_name)];
         if self.needs_confirmation(device) {
-            lines.push(format!("<kbd>Enter</kbd>: {}", self.describe_suggested_command()));
+            lines.push(format!("<kbd>Enter</kbd>: {}", self.describe_selected_command()));
         }
         lines
     }
 
-    fn describe_suggested_command(&self) -> String {
+    fn describe_selected_command(&self) -> String {
         let describe = |action: &Action| match action {
             Action::Crash(_) => preview_action_narration(&self.view, &self.state, action),
             _ => describe_action(&self.view, &self.state.world, action),
         };
-        match self.suggested_command() {
+        match self.selected_command() {
             Ok(AppCommand::Apply(actions)) => actions.iter().map(describe).collect(),
             Ok(AppCommand::Preempt(leader)) => {
                 format!("another leader starts an election with a ballot above {leader}'s.")

@@ -49,24 +49,24 @@ impl MessageSelector {
     }
 }
 
-/// Returns the message on `screen` that has `digit`.
+/// Returns the message on `scene_input` that has `digit`.
 pub(crate) fn message_with_digit(
-    screen: &SceneInput<'_>,
+    scene_input: &SceneInput<'_>,
     digit: u8,
 ) -> Result<Envelope, InputError> {
-    let SceneInput { run, view, .. } = *screen;
+    let SceneInput { run, view, .. } = *scene_input;
     displayed_messages(run, view)
         .find(|envelope| run.digits().of(envelope) == Some(digit))
         .cloned()
         .ok_or(InputError::NoSuchDigit((b'0' + digit).into()))
 }
 
-/// Returns the message on `screen` before or after the one that Space would deliver.
+/// Returns the message on `scene_input` before or after the one that Space would deliver.
 pub(crate) fn neighbor_of_next_message(
-    screen: &SceneInput<'_>,
+    scene_input: &SceneInput<'_>,
     direction: CycleDirection,
 ) -> Result<Envelope, InputError> {
-    let (messages, next) = (messages_by_box(screen), screen.next_message());
+    let (messages, next) = (messages_by_box(scene_input), scene_input.next_message());
     let position = messages.iter().position(|&message| Some(message) == next);
     let index =
         direction.next_selection(position, messages.len()).ok_or(InputError::NoMessageInFlight)?;

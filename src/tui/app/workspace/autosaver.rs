@@ -22,7 +22,7 @@ pub(crate) struct Autosaver {
     run_file_count: usize,
     /// The revision that needs no saving: the one that was saved last, or one that holds no work of
     /// the user's.
-    saved: Option<Revision>,
+    saved_revision: Option<Revision>,
     since_periodic_save: Duration,
 }
 
@@ -39,20 +39,20 @@ impl Autosaver {
     }
 
     pub(crate) fn mark_saved(&mut self, session: &Session) {
-        self.saved = Some(session.revision());
+        self.saved_revision = Some(session.revision());
     }
 
     pub(crate) fn mark_unsaved(&mut self) {
-        self.saved = None;
+        self.saved_revision = None;
     }
 
     /// Returns what to write if `session` has changed, and from then on counts it as saved.
     pub(crate) fn take_changes(&mut self, session: &Session) -> Option<SaveData> {
         let revision = Some(session.revision());
-        if self.saved == revision {
+        if self.saved_revision == revision {
             return None;
         }
-        self.saved = revision;
+        self.saved_revision = revision;
         save_data(session)
     }
 

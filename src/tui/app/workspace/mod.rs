@@ -69,8 +69,7 @@ impl Workspace {
 
     /// Returns the files to which the open sessions are saved.
     pub fn open_save_files(&self) -> impl Iterator<Item = &SaveFileKey> {
-        let sessions = self.sessions.iter();
-        sessions.filter_map(Session::file)
+        self.sessions.iter().filter_map(Session::file)
     }
 
     /// Returns the file of the open lesson, unless that lesson is built in.
@@ -209,12 +208,12 @@ impl Workspace {
         };
         // A version that doesn't run must not replace the one in the library.
         Session::lesson(&Arc::new(lesson.clone()))?;
-        let own = old.progress();
+        let open_progress = old.progress();
         let lesson = self.library.add_lesson_file(lesson);
         // If the id has changed to that of another lesson, its progress must not be overwritten.
         let progress = match self.library.lesson_progress(&lesson) {
-            Some(saved) if saved.lesson != own.lesson => saved.clone(),
-            Some(_) | None => own,
+            Some(saved) if saved.lesson != open_progress.lesson => saved.clone(),
+            Some(_) | None => open_progress,
         };
         self.sessions[0] = Session::lesson_with_progress(&lesson, &self.library, Some(&progress))?;
         self.mark_saved();
@@ -255,7 +254,7 @@ impl Workspace {
     }
 
     /// Saves unless that would delay the next key press. The periodic save covers a long run.
-    pub(super) fn save_unless_long(&mut self) {
+    pub(super) fn save_unless_run_is_long(&mut self) {
         let is_long = |session: &Session| {
             session.guide().is_none() && session.run().step_count() > SaveData::MAX_IMMEDIATE_STEPS
         };

@@ -24,32 +24,32 @@ const SEARCH_GROUP: &str = "Model checker";
 /// Maximum number of slots listed in the answer about chosen commands. The newest are kept.
 const MAX_LISTED_SLOTS: usize = 5;
 
-/// Returns the FAQ picker. `screen` is the run on screen, if any, and `suggested` holds the
+/// Returns the FAQ picker. `scene_input` is the run on screen, if any, and `suggested` holds the
 /// titles of the entries to list first for the current lesson page.
 pub(crate) fn faq_picker(
     library: &ContentLibrary,
-    screen: Option<&SceneInput<'_>>,
+    scene_input: Option<&SceneInput<'_>>,
     suggested: &[LessonText],
 ) -> Picker {
-    let answers = library.all_lessons().flat_map(faq_answers_in_lesson);
-    let (related, others): (Vec<_>, Vec<_>) =
-        answers.partition(|(_, entry)| suggested.iter().any(|title| title.as_str() == entry.label));
+    let entries_with_topics = library.all_lessons().flat_map(faq_entries_in_lesson);
+    let (related, others): (Vec<_>, Vec<_>) = entries_with_topics
+        .partition(|(_, entry)| suggested.iter().any(|title| title.as_str() == entry.label));
     let mut entries: Vec<PickerEntry> =
         related.into_iter().map(|(_, entry)| entry.with_group(CURRENT_PAGE_GROUP)).collect();
     // A typed question is more often about Paxos in general than about this run.
-    let about_run = screen.into_iter().flat_map(current_run_question_entries);
-    let searches = screen.into_iter().flat_map(reachability_questions);
+    let about_run = scene_input.into_iter().flat_map(current_run_question_entries);
+    let searches = scene_input.into_iter().flat_map(reachability_questions);
     entries.extend(about_run.map(PickerEntry::secondary));
     entries.extend(group_into_topic_folders(others));
     entries.extend(searches.map(PickerEntry::secondary));
     entries.extend(reference_entries().map(|entry| entry.secondary().search_only()));
     Picker::new("Type a question, or browse", entries)
-        .with_typed_entry(typed_reach_entry)
+        .with_entry_from_filter(reach_entry_from_filter)
         .taking_questions()
 }
 
 /// Returns an entry that passes `text` to the model checker, if it begins like a `reach` question.
-fn typed_reach_entry(text: &str) -> Option<PickerEntry> {
+fn reach_entry_from_filter(text: &str) -> Option<PickerEntry> {
     if !resembles_reach(text) {
         return None;
     }
@@ -61,7 +61,7 @@ fn typed_reach_entry(text: &str) -> Option<PickerEntry> {
 }
 
 /// Returns the topic and the entry of each page of `lesson` that answers a question.
-fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, PickerEntry)> {
+fn faq_entries_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, PickerEntry)> {
     lesson.shown_pages().filter_map(|(number, page)| {
         let faq = page.faq.as_ref()?;
         let mut detail = page.say.to_string();
@@ -69,8 +69,8 @@ fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, Pi
             detail.push_str("\n\nEnter shows it in a run.");
         }
         let phrasings = faq.phrasings.iter().map(LessonText::to_string);
-        let event = AppCommand::OpenFaqEntry(Arc::clone(lesson), number);
-        let entry = PickerEntry::new(page.title.as_str(), event)
+        let command = AppCommand::OpenFaqEntry(Arc::clone(lesson), number);
+        let entry = PickerEntry::new(page.title.as_str(), command)
             .with_detail(detail)
             .with_keywords(faq.keywords.iter().join(" "))
             .with_phrasings(phrasings.collect());
@@ -82,7 +82,7 @@ fn faq_answers_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, Pi
 /// out, because only their `faq` pages are meant to be read out of order.
 fn reference_entries() -> impl Iterator<Item = PickerEntry> {
     let is_for_students =
-        |lesson: &&Arc<Lesson>| lesson.track.is_some_and(|it| it != LessonTrack::Lecture);
+        |lesson: &&Arc<Lesson>| lesson.track.is_some_and(|track| track != LessonTrack::Lecture);
     let lessons = built_in_lessons().iter().filter(is_for_students);
     definition_entries(HelpPage::Legend, LEGEND)
         .chain(definition_entries(HelpPage::Glossary, GLOSSARY))
@@ -118,10 +118,10 @@ fn lesson_entries(lesson: &Arc<Lesson>) -> Vec<PickerEntry> {
 }
 
 /// Returns a folder for each topic, in order of first appearance, each followed by its questions.
-fn group_into_topic_folders(mut answers: Vec<(&str, PickerEntry)>) -> Vec<PickerEntry> {
+fn group_into_topic_folders(mut entries_with_topics: Vec<(&str, PickerEntry)>) -> Vec<PickerEntry> {
     let mut entries = Vec::new();
-    while let Some(&(topic, _)) = answers.first() {
-        let questions: Vec<PickerEntry> = answers
+    while let Some(&(topic, _)) = entries_with_topics.first() {
+        let questions: Vec<PickerEntry> = entries_with_topics
             .extract_if(.., |(other, _)| *other == topic)
             .map(|(_, entry)| entry.in_folder(topic).with_group(TOPICS_GROUP))
             .collect();
@@ -137,41 +137,42 @@ fn group_into_topic_folders(mut answers: Vec<(&str, PickerEntry)>) -> Vec<Picker
     entries
 }
 
-fn current_run_question_entries(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
-    let experiment = |question: &str, keywords: &str, command| {
+fn current_run_question_entries(scene_input: &SceneInput<'_>) -> Vec<PickerEntry> {
+    let try_it_entry = |question: &str, keywords: &str, command| {
         PickerEntry::new(question, command)
             .with_detail("Enter tries it on this run. Space then shows what happens next.")
             .with_keywords(keywords)
     };
     let mut entries = Vec::new();
-    if let Some(leader) = screen.run.world().current_leader() {
+    if let Some(leader) = scene_input.run.world().current_leader() {
         let crash =
-            Action::Crash(Machine::hosting(leader.id.into(), screen.run.world().cluster())).into();
+            Action::Crash(Machine::hosting(leader.id.into(), scene_input.run.world().cluster()))
+                .into();
         let preempt = AppCommand::Preempt(leader.id);
-        entries.push(experiment("What if the leader crashes now?", "fails dies failover", crash));
-        entries.push(experiment(
+        entries.push(try_it_entry("What if the leader crashes now?", "fails dies failover", crash));
+        entries.push(try_it_entry(
             "What if the leader is preempted now?",
             "rival election takeover",
             preempt,
         ));
     }
-    if let Some(Action::Deliver(envelope)) = screen.next_action {
-        entries.push(experiment(
+    if let Some(Action::Deliver(envelope)) = scene_input.next_action {
+        entries.push(try_it_entry(
             "What if this message is dropped?",
             "lost loss",
             Action::Drop(envelope.clone()).into(),
         ));
-        entries.push(experiment(
+        entries.push(try_it_entry(
             "What if this message is duplicated?",
             "twice",
             Action::Duplicate(envelope.clone()).into(),
         ));
     }
     let question = "Is anything chosen yet?";
-    let answer = describe_chosen_commands(screen);
+    let chosen_commands = describe_chosen_commands(scene_input);
     entries.push(
-        PickerEntry::new(question, AppCommand::Notify(format!("{question} {answer}")))
-            .with_detail(answer)
+        PickerEntry::new(question, AppCommand::Notify(format!("{question} {chosen_commands}")))
+            .with_detail(chosen_commands)
             .with_keywords("decided already"),
     );
     entries.push(
@@ -182,13 +183,15 @@ fn current_run_question_entries(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
     entries.into_iter().map(|entry| entry.with_group(CURRENT_RUN_GROUP)).collect()
 }
 
-fn describe_chosen_commands(screen: &SceneInput<'_>) -> String {
-    if RunHistory::new(screen).spoiler == Some(Spoiler::Answer) {
+fn describe_chosen_commands(scene_input: &SceneInput<'_>) -> String {
+    if RunHistory::new(scene_input).spoiler == Some(Spoiler::Answer) {
         return "Answer the question on this page first.".to_owned();
     }
-    let votes = screen.run.quorum_completing_votes().take(MAX_LISTED_SLOTS);
+    let votes = scene_input.run.quorum_completing_votes().take(MAX_LISTED_SLOTS);
     let mut chosen: Vec<String> = votes
-        .map(|vote| format!("{} for slot {}", screen.view.command_name(vote.command), vote.slot))
+        .map(|vote| {
+            format!("{} for slot {}", scene_input.view.command_name(vote.command), vote.slot)
+        })
         .collect();
     chosen.reverse();
     match chosen.len() {
@@ -200,23 +203,22 @@ fn describe_chosen_commands(screen: &SceneInput<'_>) -> String {
 
 /// Returns the reachability questions, unless a search would give away the answer to a task or
 /// quiz.
-fn reachability_questions(screen: &SceneInput<'_>) -> Vec<PickerEntry> {
-    if RunHistory::new(screen).spoiler.is_some() {
+fn reachability_questions(scene_input: &SceneInput<'_>) -> Vec<PickerEntry> {
+    if RunHistory::new(scene_input).spoiler.is_some() {
         return Vec::new();
     }
-    let goals = suggested_goals(screen.run, screen.view).into_iter();
-    let entries = goals.map(|goal| {
+    let entries = suggested_goals(scene_input.run, scene_input.view).into_iter().map(|goal| {
         PickerEntry::new(format!("Can it happen that {}?", goal.text), AppCommand::Search(goal))
             .with_group(SEARCH_GROUP)
             .with_detail("Enter searches for a run from here that gets there.")
     });
-    let example = reach_example(screen.run.world().cluster());
-    let typed = PickerEntry::new(format!("Type: {example}"), Menu::Reach.into())
+    let example = reach_example(scene_input.run.world().cluster());
+    let own_question = PickerEntry::new(format!("Type: {example}"), Menu::Reach.into())
         .with_group(SEARCH_GROUP)
         .with_keywords("acceptors state possible exam happen")
         .with_detail(
             "Can the acceptors be in this state? It gives the ballot and command of each one's \
              highest pvalue for the first slot.\n\nEnter lets you type your own question.",
         );
-    entries.chain([typed]).collect()
+    entries.chain([own_question]).collect()
 }

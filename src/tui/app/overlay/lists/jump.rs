@@ -27,7 +27,7 @@ pub(crate) fn jump_picker(session: &Session, library: &ContentLibrary, unix_time
         entries.extend(others.map(|run| saved_run_entry(run, unix_time).with_group("Other runs")));
     }
     Picker::new("Jump to a step number or event", entries)
-        .with_typed_entry(typed_step_entry)
+        .with_entry_from_filter(step_entry_from_filter)
         .with_filtering_enabled()
 }
 
@@ -47,7 +47,7 @@ fn page_picker(guide: &Guide) -> Picker {
     Picker::new("Jump to a page", entries).with_filtering_enabled().with_selected(selected)
 }
 
-fn typed_step_entry(text: &str) -> Option<PickerEntry> {
+fn step_entry_from_filter(text: &str) -> Option<PickerEntry> {
     let step = text.parse().ok()?;
     Some(PickerEntry::new(format!("Step {step}"), AppCommand::GoToStep(step)))
 }
@@ -56,8 +56,10 @@ fn other_runs<'a>(
     session: &Session,
     library: &'a ContentLibrary,
 ) -> impl Iterator<Item = &'a SavedRun> {
-    let runs = library.saved_runs().iter();
-    runs.filter(|run| session.file() != Some(&SaveFileKey::Run(run.file_stem.clone())))
+    library
+        .saved_runs()
+        .iter()
+        .filter(|run| session.file() != Some(&SaveFileKey::Run(run.file_stem.clone())))
 }
 
 /// Returns the start, and then the events of the current branch.

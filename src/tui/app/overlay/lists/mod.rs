@@ -18,8 +18,8 @@ use crate::tui::app::library::{ContentLibrary, SavedRun};
 
 /// Returns a picker of the lessons, grouped by track, with the suggested lesson selected.
 pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
-    let lessons = library.menu_lessons().filter(|lesson| !Arc::ptr_eq(lesson, library.slides()));
-    let lessons: Vec<&Arc<Lesson>> = lessons.collect();
+    let lessons: Vec<&Arc<Lesson>> =
+        library.menu_lessons().filter(|lesson| !Arc::ptr_eq(lesson, library.slides())).collect();
     let suggested = library.suggested_lesson();
     let selected = lessons.iter().position(|lesson| Arc::ptr_eq(suggested, lesson));
     let entries = lessons.into_iter().map(|lesson| {
@@ -63,8 +63,9 @@ pub(crate) fn saved_run_picker(
     let entries = listed_runs(library).into_iter().map(|run| {
         let ask = AppCommand::AskToDeleteRun(run.file_stem.clone());
         let delete = KeyHint::shortcut(Key::Delete, "delete", ask);
+        let (_rank, heading) = run_group(run);
         saved_run_entry(run, unix_time)
-            .with_group(run_group(run).1)
+            .with_group(heading)
             .with_detail(describe_run(run))
             .with_shortcuts(vec![delete])
     });
@@ -125,15 +126,17 @@ pub(crate) fn replace_file_picker(name: &str) -> Picker {
 
 /// Returns a question that `n` or `y` answers, given the label and the command of each answer.
 /// Enter alone answers no.
-fn confirmation_picker(question: &str, no: (&str, AppCommand), yes: (&str, AppCommand)) -> Picker {
+fn confirmation_picker(
+    question: &str,
+    (no_label, on_no): (&str, AppCommand),
+    (yes_label, on_yes): (&str, AppCommand),
+) -> Picker {
     let shortcuts = vec![
-        KeyHint::shortcut(Key::Char('y'), "yes", yes.1.clone()),
-        KeyHint::shortcut(Key::Char('n'), "no", no.1.clone()),
+        KeyHint::shortcut(Key::Char('y'), "yes", on_yes.clone()),
+        KeyHint::shortcut(Key::Char('n'), "no", on_no.clone()),
     ];
-    let entry = |(label, command): (&str, AppCommand)| {
-        PickerEntry::new(label, command).with_shortcuts(shortcuts.clone())
-    };
-    Picker::new(question, vec![entry(no), entry(yes)])
+    let entry = |label, command| PickerEntry::new(label, command).with_shortcuts(shortcuts.clone());
+    Picker::new(question, vec![entry(no_label, on_no), entry(yes_label, on_yes)])
 }
 
 /// Returns a picker of the injectable bugs. Picking a bug toggles it.

@@ -40,7 +40,7 @@ pub(crate) fn handle_move(
 ) -> Result<Option<String>, InputError> {
     play.pause();
     match movement {
-        Move::Forward if play.run().steps_ahead() > 0 => play.go(|run| _ = run.redo()),
+        Move::Forward if play.run().steps_ahead() > 0 => play.navigate(|run| _ = run.redo()),
         Move::Step | Move::Confirm | Move::ClickerNext | Move::Forward => play.take_next_step()?,
         Move::Back | Move::ClickerBack => {
             check_can_go_back(play)?;
@@ -53,7 +53,7 @@ pub(crate) fn handle_move(
             check_can_go_back(play)?;
             play.seek(play.first_step());
         }
-        Move::Last if play.run().steps_ahead() > 0 => play.go(RunTree::jump_to_end),
+        Move::Last if play.run().steps_ahead() > 0 => play.navigate(RunTree::jump_to_end),
         Move::Last if play.next_action().is_some() => return Err(InputError::AtLatestStep),
         Move::Last => return Err(InputError::AtFinalStep),
         Move::NextMilestone => return go_to_next_milestone(play),
@@ -85,7 +85,7 @@ pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputErro
 fn reset(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     let (options, timing) = (protocol_options(play).clone(), play.timing().clone());
     let (is_timed, first_step) = (play.is_timed(), play.first_step());
-    play.go(|run| {
+    play.navigate(|run| {
         run.jump_to_step(first_step);
         run.clear_redo();
     });
@@ -120,7 +120,7 @@ fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputErro
 fn go_to_previous_milestone(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     check_can_go_back(play)?;
     let first_step = play.first_step();
-    play.go(|run| {
+    play.navigate(|run| {
         run.back();
         while run.step_number() > first_step && !is_at_milestone_or_caption(run) {
             run.back();

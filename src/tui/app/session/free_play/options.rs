@@ -78,16 +78,18 @@ pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     Some(sentences.join(" "))
 }
 
-/// Returns the notice after a reset, which says where to find the `earlier_run`.
-pub(crate) fn reset_notice(play: &FreePlay, earlier_run: &str) -> String {
-    let notice = format!("Started over with the same settings. The earlier run is {earlier_run}.");
+/// Returns the notice after a reset, which says where to find the `location`.
+pub(crate) fn reset_notice(play: &FreePlay, location: &str) -> String {
+    let notice = format!("Started over with the same settings. The earlier run is {location}.");
     chain([notice], unsafe_settings_reminder(play)).join(" ")
 }
 
 /// Returns the actions that change the protocol options of `play` to `options`.
 pub(super) fn actions_to_set(play: &FreePlay, options: &ProtocolOptions) -> Vec<Action> {
-    let changes = OptionChange::between(protocol_options(play), options);
-    changes.into_iter().map(Action::SetOption).collect()
+    OptionChange::between(protocol_options(play), options)
+        .into_iter()
+        .map(Action::SetOption)
+        .collect()
 }
 
 pub(super) fn protocol_options(play: &FreePlay) -> &ProtocolOptions {

@@ -11,8 +11,7 @@ use crate::tui::app::library::ContentLibrary;
 
 /// Returns the state of free play, without the time of the save.
 pub(crate) fn capture(play: &FreePlay) -> Autosave {
-    let last_step = play.run().last_step();
-    let last_step = last_step.map(|step| summarize_step(play.view(), step));
+    let last_step = play.run().last_step().map(|step| summarize_step(play.view(), step));
     Autosave {
         last_step: last_step.unwrap_or_default(),
         steps: play.run().step_count(),
@@ -24,12 +23,11 @@ pub(crate) fn capture(play: &FreePlay) -> Autosave {
 }
 
 fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
-    let hidden = play.view().hidden_messages.iter();
     SavedExperiment {
         start,
         verdict: play.origin().verdict().map(str::to_owned),
         shows: play.view().visible.iter().map(ToString::to_string).collect(),
-        hides: hidden.map(|kind| kind.name().to_owned()).collect(),
+        hides: play.view().hidden_messages.iter().map(|kind| kind.name().to_owned()).collect(),
         origin: play.origin().frame().map(|frame| SavedFrame {
             lesson: frame.lesson.id.clone(),
             page: frame.page_spec().title.to_string(),
@@ -72,8 +70,7 @@ pub(crate) fn restore(
 /// page's last frame.
 fn find_page(saved: &SavedFrame, start: u32, library: &ContentLibrary) -> Option<Origin> {
     let lesson = library.find_lesson(&saved.lesson)?;
-    let mut pages = lesson.pages.iter();
-    let index = pages.position(|page| page.title.as_str() == saved.page)?;
+    let index = lesson.pages.iter().position(|page| page.title.as_str() == saved.page)?;
     let frames = frames_for_page(lesson, index + 1).ok()?;
     let is_saved = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
     let mut frame = Box::new(frames.iter().find(is_saved).or(frames.last())?.clone());

@@ -80,7 +80,6 @@ impl Scheduler {
         if Some(next) != self.undone_intervention {
             return Some(next);
         }
-        let children = run.children_of_current_node();
-        children.filter(|node| !run.is_in_undo_group(*node)).last()
+        run.children_of_current_node().filter(|node| !run.is_in_undo_group(*node)).last()
     }
 }

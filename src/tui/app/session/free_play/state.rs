@@ -155,7 +155,7 @@ impl FreePlay {
 
     pub(crate) fn take_step(&mut self, action: &Action) -> Result<(), InputError> {
         self.stepper.take_step(action, self.virtual_time(), self.visibility.view())?;
-        self.follow_run([action]);
+        self.after_run_change([action]);
         Ok(())
     }
 
@@ -163,7 +163,7 @@ impl FreePlay {
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
         let result = self.stepper.apply_plan(plan, self.virtual_time(), self.visibility.view());
         // If an action fails, the steps before it have been taken.
-        self.follow_run(chain(&plan.immediate, &plan.queued));
+        self.after_run_change(chain(&plan.immediate, &plan.queued));
         result?;
         if !plan.captions.is_empty() {
             self.pause();
@@ -172,31 +172,31 @@ impl FreePlay {
     }
 
     /// Pauses autoplay, and lets `movement` go to another recorded state.
-    pub(crate) fn go(&mut self, movement: impl FnOnce(&mut RunTree)) {
+    pub(crate) fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) {
         self.pause();
-        self.stepper.go(movement);
-        self.follow_run([]);
+        self.stepper.navigate(movement);
+        self.after_run_change([]);
     }
 
     /// Goes to `step` of the current branch, or to its last step if it has fewer.
     pub(crate) fn seek(&mut self, step: u32) {
-        self.go(|run| run.jump_to_step(step));
+        self.navigate(|run| run.jump_to_step(step));
     }
 
     pub(super) fn undo(&mut self) {
         self.stepper.undo();
-        self.follow_run([]);
+        self.after_run_change([]);
     }
 
     pub(super) fn restore_undone_step(&mut self, step: Option<u32>) {
         self.stepper.restore_undone_step(step);
-        self.follow_run([]);
+        self.after_run_change([]);
     }
 
     /// Makes the current step the start of the experiment, so that stepping back closes it.
     pub(crate) fn start_experiment_here(&mut self) {
         self.visibility.set_experiment_start(self.run().step_number());
-        self.follow_run([]);
+        self.after_run_change([]);
     }
 
     /// Makes the messages and their digits visible in an experiment that has just been forked.
@@ -209,7 +209,8 @@ impl FreePlay {
         let lacks_digit =
             |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
         if displayed_messages(run, view).any(lacks_digit) {
-            self.stepper.go(|run| run.renumber_messages(|envelope| view.shows_message(envelope)));
+            self.stepper
+                .navigate(|run| run.renumber_messages(|envelope| view.shows_message(envelope)));
         }
     }
 
@@ -274,7 +275,7 @@ impl FreePlay {
 
     /// Follows every change to the run: reveals what the `taken` steps and the next one involve, and
     /// starts to wait for that one.
-    fn follow_run<'a>(&mut self, taken: impl IntoIterator<Item = &'a Action>) {
+    fn after_run_change<'a>(&mut self, taken: impl IntoIterator<Item = &'a Action>) {
         let cluster = self.run().world().cluster();
         for action in taken {
             self.visibility.reveal_taken_step(action, cluster);

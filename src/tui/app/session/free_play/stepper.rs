@@ -48,7 +48,7 @@ impl Stepper {
     }
 
     /// Lets `movement` go to another recorded state.
-    pub(super) fn go(&mut self, movement: impl FnOnce(&mut RunTree)) {
+    pub(super) fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) {
         movement(&mut self.run);
         self.scheduler.pick_next_step(&self.run);
     }

@@ -42,7 +42,7 @@ impl UnsafeSetting {
 fn latest_bug(run: &RunTree) -> Option<Bug> {
     let enabled = &run.world().context().options.bugs;
     let first = enabled.first().copied()?;
-    let steps = run.past_steps_newest_first();
-    let mut injected = steps.filter_map(|(_, step)| step.action.injected_bug());
+    let mut injected =
+        run.past_steps_newest_first().filter_map(|(_, step)| step.action.injected_bug());
     injected.find(|bug| enabled.contains(bug)).or(Some(first))
 }

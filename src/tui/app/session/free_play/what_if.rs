@@ -14,21 +14,25 @@ use crate::tui::app::input::{InputError, OptionsMenuValues};
 pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
     if play.is_timed() {
         // A replay adds steps for the new processes, which would falsify the recorded times.
-        let mut other =
+        let mut what_if =
             options::fresh_sandbox(play, Setup::new(values.cluster, values.protocol.clone()))?;
-        options::apply(&mut other, values)?;
-        return Ok(other);
+        options::apply(&mut what_if, values)?;
+        return Ok(what_if);
     }
 
     let replay = replay_with(play, values)?;
-    let mut other = continue_from(play, &replay);
-    other.apply_plan(&replay.plan)?;
-    options::apply(&mut other, values)?;
+    let mut what_if = continue_from(play, &replay);
+    what_if.apply_plan(&replay.plan)?;
+    options::apply(&mut what_if, values)?;
     let is_empty_sandbox = play.run().branch_length() == 0 && !play.is_experiment();
     if !is_empty_sandbox {
-        other.set_caption(&what_if_caption::describe_difference(play.view(), play.run(), &replay));
+        what_if.set_caption(&what_if_caption::describe_difference(
+            play.view(),
+            play.run(),
+            &replay,
+        ));
     }
-    Ok(other)
+    Ok(what_if)
 }
 
 /// Replays the run with the cluster and the quorum sizes of `values`.

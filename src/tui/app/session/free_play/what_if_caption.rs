@@ -20,8 +20,8 @@ pub(super) fn describe_difference(
         .map(|missing_quorum| describe_missing_quorum(missing_quorum, original.world()));
     if replay.reaches_step(original.step_number()) {
         sentences.extend(missing_quorum);
-        sentences.extend(describe_other_choice(view, original, &replay.run));
-        sentences.extend(describe_other_cost(view, original, &replay.run));
+        sentences.extend(describe_chosen_difference(view, original, &replay.run));
+        sentences.extend(describe_cost_difference(view, original, &replay.run));
         if !replay.reaches_step(original.branch_length()) {
             sentences.push("Not all of the steps ahead carry over.".to_owned());
         }
@@ -63,7 +63,7 @@ fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String
 
 /// Compares the number of messages that the newest completed command takes, once both runs have
 /// been played to their end. Returns `None` if it is the same.
-fn describe_other_cost(
+fn describe_cost_difference(
     view: &ViewOptions,
     original: &RunTree,
     replayed: &RunTree,
@@ -123,16 +123,17 @@ fn describe_missing_quorum(
 }
 
 /// Describes the first slot in which `replayed` has not chosen what `original` has.
-fn describe_other_choice(
+fn describe_chosen_difference(
     view: &ViewOptions,
     original: &RunTree,
     replayed: &RunTree,
 ) -> Option<String> {
     original.history().used_slots().find_map(|slot| {
         let [before, now] = [original, replayed].map(|run| {
-            let chosen = run.history().chosen_commands_in_slot(slot);
-            let names = chosen.map(|(command, _)| view.command_name(command));
-            names.collect::<Vec<_>>()
+            run.history()
+                .chosen_commands_in_slot(slot)
+                .map(|(command, _)| view.command_name(command))
+                .collect::<Vec<_>>()
         });
         if now == before {
             return None;

@@ -92,8 +92,8 @@ impl Choice {
         if revealed == Some(index) {
             return Some(Grade::Right);
         }
-        let is_judged = revealed.is_some() || self.is_picked();
-        (is_judged && self.selected(frame) == Some(index)).then_some(Grade::Wrong)
+        let is_graded = revealed.is_some() || self.is_picked();
+        (is_graded && self.selected(frame) == Some(index)).then_some(Grade::Wrong)
     }
 
     const fn is_picked(self) -> bool {

@@ -332,8 +332,7 @@ impl Guide {
         if frame.is_result() {
             return self.progress().result_details(&frame.lesson);
         }
-        let choices = quiz_choices(frame).iter();
-        choices.map(|choice| choice.text.clone()).collect()
+        quiz_choices(frame).iter().map(|choice| choice.text.clone()).collect()
     }
 
     /// Returns `true` if the learner has selected one of the questions and tasks that the result lists.
@@ -357,11 +356,11 @@ impl Guide {
     fn highlight_neighbor(
         &mut self,
         direction: CycleDirection,
-        key: Move,
+        movement: Move,
     ) -> Result<(), InputError> {
         let selected = self.choice.selected(self.frame());
         let index = direction.next_selection(selected, self.choice_texts().len());
-        self.choice = Choice::Highlighted(index.ok_or(InputError::Unsupported(key.into()))?);
+        self.choice = Choice::Highlighted(index.ok_or(InputError::Unsupported(movement.into()))?);
         Ok(())
     }
 

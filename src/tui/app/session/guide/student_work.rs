@@ -63,13 +63,13 @@ impl StudentWork {
             for (page, actions) in current {
                 let work =
                     OutdatedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
-                if !self.take_back(&work) {
+                if !self.try_restore(&work) {
                     self.newly_outdated_pages.insert(page.clone());
                     self.outdated.insert(work);
                 }
             }
             for work in &saved.outdated {
-                if work.is_solution == is_solution && !self.take_back(work) {
+                if work.is_solution == is_solution && !self.try_restore(work) {
                     self.outdated.insert(work.clone());
                 }
             }
@@ -78,7 +78,7 @@ impl StudentWork {
 
     /// Makes `work` the solution or the attempt of its task. Returns `false` if it doesn't fit the
     /// task, or if the task has one already.
-    fn take_back(&mut self, work: &OutdatedAttempt) -> bool {
+    fn try_restore(&mut self, work: &OutdatedAttempt) -> bool {
         let Some((index, run)) = self.replay(&work.page, &work.actions) else {
             return false;
         };
@@ -112,17 +112,21 @@ impl StudentWork {
     /// Returns the work in the form in which it is saved, with frame `index` as the position.
     pub(super) fn to_progress(&self, index: usize) -> LessonProgress {
         let frame = &self.frames[index];
-        let solutions = self.solutions.iter();
-        let attempts = self.attempts.iter();
         LessonProgress {
             lesson: frame.lesson.id.clone(),
             page: frame.page_spec().title.to_string(),
             page_number: frame.page,
             frame: index - self.page_frame_range(index).start,
-            solutions: solutions
+            solutions: self
+                .solutions
+                .iter()
                 .filter_map(|(task, frames)| self.saved_steps(*task, &frames[0].run))
                 .collect(),
-            attempts: attempts.filter_map(|(task, run)| self.saved_steps(*task, run)).collect(),
+            attempts: self
+                .attempts
+                .iter()
+                .filter_map(|(task, run)| self.saved_steps(*task, run))
+                .collect(),
             answers: self.answers.clone(),
             wrong_answers: self.wrong_answers.clone(),
             help: self.help.clone(),
@@ -178,8 +182,8 @@ impl StudentWork {
     pub(super) fn record_help(&mut self, index: usize, help: Help) {
         let title = self.frames[index].page_spec().title.to_string();
         if !self.answers.contains_key(&title) && !self.solutions.contains_key(&index) {
-            let most = self.help.entry(title).or_insert(help);
-            *most = help.max(*most);
+            let greatest_help = self.help.entry(title).or_insert(help);
+            *greatest_help = help.max(*greatest_help);
         }
     }
 

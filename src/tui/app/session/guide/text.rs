@@ -109,7 +109,7 @@ pub(crate) fn position_label(guide: &Guide) -> String {
         _ if frame.is_result() => String::new(),
         (None, Ending::Stop | Ending::NextLesson(_)) => {
             let page = format!("{} of {}", frame.page, frame.lesson.pages.len());
-            page + &build_label(guide).unwrap_or_default()
+            page + &frame_counter(guide).unwrap_or_default()
         }
     };
     match earlier_work_label(guide) {
@@ -130,10 +130,12 @@ fn earlier_work_label(guide: &Guide) -> Option<&'static str> {
 
 /// Returns ` (2/4)` on the second of a page's four frames to read, which are its *builds*, as on a
 /// slide. Questions and tasks have no builds.
-fn build_label(guide: &Guide) -> Option<String> {
+fn frame_counter(guide: &Guide) -> Option<String> {
     let page = guide.work().page_frame_range(guide.frame_index());
-    let build = guide.frame_index() - page.start + 1;
-    let frames = guide.frames()[page].iter();
-    let count = frames.take_while(|frame| matches!(frame.kind, FrameKind::Read)).count();
-    (count > 1).then(|| format!(" ({build}/{count})"))
+    let number = guide.frame_index() - page.start + 1;
+    let count = guide.frames()[page]
+        .iter()
+        .take_while(|frame| matches!(frame.kind, FrameKind::Read))
+        .count();
+    (count > 1).then(|| format!(" ({number}/{count})"))
 }
