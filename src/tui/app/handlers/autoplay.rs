@@ -1,4 +1,4 @@
-//! The commands that let a run play by itself: autoplay, its speed, and timed mode.
+//! The app commands that let a run play by itself: autoplay, its speed, and timed mode.
 
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
@@ -7,7 +7,7 @@ use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::{FreePlay, options};
 use crate::tui::app::workspace::Workspace;
 
-/// Starts or pauses autoplay. On a lesson's page, that forks an experiment.
+/// Starts or pauses autoplay. In a lesson, it plays on a copy of the page's run.
 pub(crate) fn toggle(workspace: &mut Workspace) -> Result<(), InputError> {
     workspace.session_mut()?.set_choosing_messages(false);
     workspace.change_run_or_fork(|play| {
@@ -16,7 +16,8 @@ pub(crate) fn toggle(workspace: &mut Workspace) -> Result<(), InputError> {
     })
 }
 
-/// Changes the speed of autoplay. That needs no notice while the run plays, because the header shows it.
+/// Changes the speed of autoplay. The header shows the speed only while the run plays, so a paused
+/// run gets a notice instead.
 pub(crate) fn change_speed(session: &mut Session, direction: CycleDirection) -> FollowUp {
     session.change_speed(direction);
     let is_playing = session.free_play().is_some_and(FreePlay::is_playing);

@@ -1,4 +1,8 @@
-//! The commands by which the user changes the course of a run: deliveries, faults and takeovers.
+//! The app commands by which the user changes the course of a run: deliveries, faults and
+//! takeovers.
+//!
+//! In a lesson, they act on a copy of the page's run, called an *experiment*. The exception is a
+//! page with a task, which the student solves by changing the page's own run.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +19,7 @@ use crate::tui::app::session::free_play::FreePlay;
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::displayed_messages;
 
-/// Delivers the message that the user has picked. On a page without a task, that forks an experiment.
+/// Delivers the message that the user has picked.
 pub(crate) fn deliver(workspace: &mut Workspace, envelope: Envelope) -> Result<(), InputError> {
     let session = workspace.session_mut()?;
     let delivery = Action::Deliver(envelope);
@@ -30,8 +34,8 @@ pub(crate) fn deliver(workspace: &mut Workspace, envelope: Envelope) -> Result<(
     Ok(())
 }
 
-/// Forks an experiment in which the user can pick a message. It delivers none, because the page has
-/// not shown which digit is whose.
+/// Responds to a number key on a lesson's page by opening an experiment with numbered messages.
+/// Nothing is delivered yet: the page showed no numbers, so the user can't have meant a message.
 pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
     workspace.change_run_or_fork(|play| {
         let world = play.run().world();
@@ -45,8 +49,7 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
     Ok(FollowUp::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
 }
 
-/// Applies `actions` to the run. In a lesson, that forks an experiment, unless they are a move that
-/// the open task allows.
+/// Applies `actions` in the open task if it allows them as one move, and otherwise in free play.
 pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateResult {
     let injects_bug = actions.iter().any(|action| action.injected_bug().is_some());
     let session = workspace.session_mut()?;

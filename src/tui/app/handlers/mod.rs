@@ -1,8 +1,7 @@
-//! What `App::update` calls for the commands that take more than a line, with the notices that they
-//! leave.
+//! The functions that `App::update` calls for the app commands that take more than a line.
 //!
-//! These are plain functions. One that takes a `FreePlay` is passed to
-//! `Workspace::change_run_or_fork`, so on a lesson's page it acts on a new experiment.
+//! A function that takes a `FreePlay` is called through `Workspace::change_run_or_fork`, so in a
+//! lesson it acts on a copy of the page's run.
 
 pub(super) mod autoplay;
 pub(super) mod interventions;

@@ -1,4 +1,5 @@
-//! The commands that open another session: a lesson, a fresh run, or a run that the program has made.
+//! The app commands that open another session: a lesson, a fresh run, or a generated run such as a
+//! counterexample.
 
 use std::sync::Arc;
 
@@ -13,7 +14,7 @@ use crate::tui::app::session::free_play::{experiment, options};
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::SceneInput;
 
-/// Resumes `lesson`, and lets `open` put it on the stack.
+/// Resumes `lesson`. `open` either pushes the new session or replaces the one on screen with it.
 pub(crate) fn resumed_lesson(
     workspace: &mut Workspace,
     lesson: &Arc<Lesson>,
@@ -42,7 +43,8 @@ pub(crate) fn fresh_run(workspace: &mut Workspace) -> UpdateResult {
     Ok(FollowUp::Notice(notice))
 }
 
-/// Opens the counterexample on top or, if it is on screen already, starts it over.
+/// Opens the stored run that shows how the current bug or unsafe quorums break Paxos. If that run
+/// is already on screen, starts it over.
 pub(crate) fn counterexample(workspace: &mut Workspace) -> UpdateResult {
     let unsafe_setting = unsafe_setting_to_demonstrate(workspace)?;
     let counterexample = experiment::counterexample(unsafe_setting)?.into();

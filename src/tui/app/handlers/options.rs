@@ -1,4 +1,4 @@
-//! Applies the options menu: to the run on screen or, for another cluster, to a replay of that run.
+//! Applies the settings that the user has confirmed in the options menu.
 
 use crate::tui::app::availability::{current_options, unsafe_setting_to_demonstrate};
 use crate::tui::app::effect::{FollowUp, UpdateResult};
@@ -6,7 +6,8 @@ use crate::tui::app::input::OptionsMenuValues;
 use crate::tui::app::session::free_play::{UnsafeSetting, options, what_if};
 use crate::tui::app::workspace::Workspace;
 
-/// Applies the options to the run. A different cluster or quorum size replaces the session.
+/// Applies `values` to the run. The cluster and the quorum sizes can't change in mid-run, so
+/// changing them replaces the run with a [`what_if`]: a replay with the new values.
 pub(crate) fn apply(workspace: &mut Workspace, values: &OptionsMenuValues) -> UpdateResult {
     let current = current_options(workspace, values.shows_outcome)?;
     if !values.differs_in_cluster_or_quorums(&current) {

@@ -1,4 +1,5 @@
-//! Everything that the user can ask for.
+//! Everything that the user can ask the app to do. An [`AppCommand`] has nothing to do with the
+//! commands that Paxos decides.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -14,14 +15,14 @@ use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::panel::PanelTab;
 
-/// The meaning of a key, a click or the result of an overlay.
+/// The meaning of a key, a click, or a completed menu or prompt.
 #[derive(Clone, PartialEq, Debug)]
 pub enum AppCommand {
     /// Move through the run, the lesson or the home menu.
     Move(Move),
     /// Go to this step of the current branch.
     GoToStep(u32),
-    /// Go to a state on any branch.
+    /// Go to this node of the run's tree, which may be on another branch.
     GoToNode(NodeId),
     /// Go to this page of the lesson, from 1.
     GoToPage(usize),
@@ -30,21 +31,21 @@ pub enum AppCommand {
     Apply(Vec<Action>),
     /// Let a rival take over from this leader, one step at a time.
     Preempt(LeaderId),
-    /// Start a duel between two leaders, or end it.
+    /// Start or end a duel, in which two leaders keep preempting each other.
     Duel,
-    /// Make two leaders want different commands for one slot, and let the rival take over.
+    /// Give two leaders different Paxos commands for one slot, and let the second take over.
     RivalCommands,
     /// Cut these machines off from all others except the clients.
     Isolate(BTreeSet<Machine>),
     /// Deliver this message.
     Deliver(Envelope),
-    /// Open an experiment on the page, in which the messages show their digits.
+    /// Open a copy of the lesson's run in which each message shows the digit key that delivers it.
     ShowDigits,
     /// Restore all links.
     Heal,
     /// Apply the settings of the options menu.
     ApplyOptions(Box<OptionsMenuValues>),
-    /// Replace the caption of the current step. An empty text removes it.
+    /// Replace the caption, the user's own text about the current step. An empty text removes it.
     Caption(String),
     /// Name the run, and write it to a file of that name.
     SaveAs {
@@ -55,7 +56,7 @@ pub enum AppCommand {
     },
     /// Open the prompt for the name to save the run under, with this name in it.
     ChangeFileName(String),
-    /// Start over in a new run with the same settings, because this one has too little room left.
+    /// Start a new run with the same settings, because this one can't be reset in place.
     FreshRun,
 
     /// Toggle autoplay.
@@ -79,25 +80,25 @@ pub enum AppCommand {
     OpenLesson(Arc<Lesson>),
     /// Close the lesson, and open this one.
     NextLesson(Arc<Lesson>),
-    /// Ask whether to erase the learner's work in the open lesson.
+    /// Ask whether to erase the student's work in the open lesson.
     AskToStartOver,
-    /// Erase the learner's work in the open lesson, and go to its start.
+    /// Erase the student's work in the open lesson, and go to its start.
     StartOver,
-    /// Open one page of a lesson (from 1) as the answer to a question.
+    /// Open one page of a lesson (from 1) on its own, as an FAQ entry.
     OpenFaqEntry(Arc<Lesson>, usize),
     /// Open the saved run with this file stem.
     OpenSavedRun(String),
-    /// Open the list of saved runs as it was before the question whether to delete one.
+    /// Go back to the list of saved runs after [`Self::AskToDeleteRun`].
     ReturnToSavedRuns,
     /// Ask whether to delete the saved run with this file stem.
     AskToDeleteRun(String),
     /// Delete the saved run with this file stem.
     DeleteSavedRun(String),
-    /// Ask the model checker this `reach` question.
+    /// Ask the model checker this question, such as `reach A0 0.0 A, A1 0.1 B`.
     Reach(String),
     /// Search for a run that reaches the goal.
     Search(DescribedGoal),
-    /// Replay the first faulty step with all bugs disabled.
+    /// Replay the run with all bugs disabled, from the first step that a bug affected.
     ReplayWithoutBug,
     /// Open the counterexample of the bug that was switched on last.
     Counterexample,
@@ -116,28 +117,29 @@ pub enum AppCommand {
     Notify(String),
     /// Blank the screen until the next key.
     Blank,
-    /// Close the overlay or the panel. It never leaves a session.
+    /// Close the open menu, prompt or panel. The run or lesson stays open.
     Cancel,
-    /// Leave the session, or quit from the home screen. It closes no overlay but a list.
+    /// Leave the run or lesson, or quit from the home screen.
     Quit,
 }
 
 /// A way to move through a run, a lesson or a list.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Move {
-    /// Take the next step, or show the next frame.
+    /// Take the next step of the run or lesson.
     Step,
     /// Confirm the selection. Where nothing else is selected, this is [`Self::Step`].
     Confirm,
-    /// Like [`Self::Step`], but never wait for a choice, so that a presenter needs only a clicker.
+    /// Page Down, which a presenter's clicker sends. Like [`Self::Step`], but doesn't wait for the
+    /// answer to a question.
     ClickerNext,
-    /// Undo [`Self::ClickerNext`].
+    /// Page Up, which undoes [`Self::ClickerNext`].
     ClickerBack,
     /// Go back one step, or decrease the selected value.
     Back,
-    /// Redo one recorded step or else take a new one, or increase the selected value.
+    /// Redo a recorded step, or take a new one if there is none. In a menu, increase a value.
     Forward,
-    /// Go to the next milestone of a run, or the next page of a lesson.
+    /// Go to a run's next milestone, such as an election or a decision, or to a lesson's next page.
     NextMilestone,
     /// Go to the previous milestone of a run, or the previous page of a lesson.
     PreviousMilestone,
@@ -178,7 +180,7 @@ pub enum Menu {
     Options,
     /// The pseudocode of all roles.
     Pseudocode,
-    /// The prompt for the target of a fault.
+    /// The prompt that asks which node or message to act on.
     Target(&'static TargetedCommand),
     /// The command line.
     CommandLine,
@@ -192,7 +194,7 @@ pub enum Menu {
     Save,
 }
 
-/// A fault, or something else that becomes an [`AppCommand`] once the user has picked its target.
+/// An app command that first asks for its target, as "crash" asks for a node.
 #[derive(Debug)]
 pub struct TargetedCommand {
     pub(crate) key: char,
@@ -209,7 +211,7 @@ pub struct TargetedCommand {
     pub(crate) targets: Targets,
 }
 
-/// The things that a fault can be applied to, and the result of picking one.
+/// The things that a [`TargetedCommand`] can be applied to, and the result of picking one.
 #[derive(Debug)]
 pub(crate) enum Targets {
     Nodes(NodeTargets),
@@ -224,15 +226,14 @@ pub(crate) enum Targets {
 
 #[derive(Debug)]
 pub(crate) struct NodeTargets {
-    /// Whether the colocated roles of a server are hit together.
+    /// Whether the target is a whole server, if a replica, a leader and an acceptor share one.
     pub(crate) are_whole_machines: bool,
     pub(crate) is_eligible: fn(&World, Machine) -> bool,
-    /// The error if no node is eligible.
     pub(crate) error_if_none: &'static str,
     pub(crate) command: fn(&World, Machine) -> Result<AppCommand, InterventionError>,
 }
 
-/// The reason why a fault can't be applied to a target.
+/// The reason why a fault, a duel or another change to the run is impossible.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InterventionError {
     #[error("{0} is not a leader.")]
@@ -265,17 +266,17 @@ pub struct DescribedGoal {
     /// The goal as a clause, such as "L1 becomes active".
     pub(crate) text: String,
     pub(crate) goal: Goal,
-    /// The question that the user has typed, unless the goal was picked from a list.
+    /// The `reach` question that the user entered, or `None` if the goal was picked from a list.
     pub(crate) reach_question: Option<Box<ReachQuestion>>,
 }
 
 impl Move {
-    /// Returns `true` for the moves that go forward by one step or frame.
+    /// Returns `true` for the moves that go one step forward in a run or lesson.
     pub(crate) const fn is_forward(self) -> bool {
         matches!(self, Self::Step | Self::Confirm | Self::ClickerNext | Self::Forward)
     }
 
-    /// Returns `true` for the moves that go back by one step or frame.
+    /// Returns `true` for the moves that go one step back in a run or lesson.
     pub(crate) const fn is_backward(self) -> bool {
         matches!(self, Self::Back | Self::ClickerBack)
     }
@@ -315,7 +316,7 @@ pub enum ClickTarget {
     Key(Key),
     /// A row of the open menu, by 0-based index.
     Row(usize),
-    /// A choice that has no digit, by its number from 1.
+    /// A lesson's choice with this number, which is above 9 and therefore has no key.
     Choice(u8),
     /// A tab of the panel.
     Tab(PanelTab),
@@ -326,7 +327,8 @@ pub enum ClickTarget {
 }
 
 impl ClickTarget {
-    /// Returns the command of a click while no overlay is open. A [`Self::Key`] is handled as a key.
+    /// Returns what the click means while no menu or prompt is open. Returns `None` for a
+    /// [`Self::Key`], which the app handles as a key press.
     pub(crate) fn command(&self) -> Option<AppCommand> {
         match self {
             Self::Message(envelope) => Some(AppCommand::Deliver(envelope.clone())),

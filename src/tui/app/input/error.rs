@@ -7,7 +7,9 @@ use crate::engine::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError};
 use crate::engine::syntax::{ActionError, FileError};
 use crate::lesson::ActionNotAllowed;
 
-/// A rejected input. Its message is shown as a notice, and any open overlay stays open.
+/// A rejected input. Its message is shown to the user, and any open menu or prompt stays open.
+///
+/// The app replaces `<kbd>g</kbd>` with the key's name or, on a phone, the label of its button.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InputError {
     // Keys.
@@ -70,7 +72,7 @@ pub(crate) enum InputError {
     NoMilestone(usize),
 
     // Changing a run.
-    // Its key, `h`, is a common guess for help.
+    // `h` heals the links, but is also a common guess for help.
     #[error("No link is cut. Press <kbd>?</kbd> for help.")]
     NoLinkIsCut,
     #[error("This cluster has no client.")]

@@ -74,7 +74,8 @@ impl Key {
     /// The space bar.
     pub const SPACE: Self = Self::Char(' ');
 
-    /// Returns the key that does what `word` does at the prompt of a shell or an editor.
+    /// Returns our key for a `word` that users type out of habit from a shell or Vim: `q` for
+    /// `exit`.
     pub fn for_habitual_word(word: &str) -> Option<Self> {
         match word.to_lowercase().as_str() {
             "help" | "h" | "?" => Some(Self::Char('?')),
@@ -120,9 +121,10 @@ impl FromStr for Key {
 /// Where a key works.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum KeyScope {
-    /// Without any menu.
+    /// Directly, without opening a menu first.
     Screen,
-    /// In the fault menu, so that nobody hits it by accident, and in a task whose key bar offers it.
+    /// Only in the fault menu, so that nobody hits it by accident. It also works directly in a
+    /// lesson's task that offers it.
     FaultMenu,
 }
 
@@ -141,7 +143,7 @@ pub enum KeyGroup {
     Messages,
     /// Partitions.
     Network,
-    /// Commands and deliberate bugs.
+    /// Client commands, dueling leaders and injected bugs.
     Protocol,
     /// Panels.
     View,

@@ -1,5 +1,8 @@
-//! The table of key bindings. The help and the fault menu list its rows. The key bar picks its keys
-//! by hand, in `key_bar`, and takes only their labels from here.
+//! The table of key bindings, which the help and the fault menu list, and the [`KeyHint`]s of the
+//! *key bar*, the bottom row of the screen.
+//!
+//! Notices and status lines write a key as `<kbd>g</kbd>`. Before such a text is shown, the app
+//! uses `replace_keys` to put in the key's name or, on a phone, the label of its button.
 
 use std::sync::LazyLock;
 
@@ -14,15 +17,15 @@ use super::targeted_commands::TARGETED_COMMANDS;
 pub struct KeyBinding {
     /// The key.
     pub key: Key,
-    /// The command that the key is bound to.
+    /// The app command that the key is bound to.
     pub command: AppCommand,
     /// Where the key works.
     pub scope: KeyScope,
-    /// Its heading in the help. One of the [`KeyGroup::FAULTS`] also puts it in the fault menu.
+    /// Its heading in the help. The fault menu also lists the groups in [`KeyGroup::FAULTS`].
     pub group: KeyGroup,
     /// The short label shown in the key bar.
     pub label: &'static str,
-    /// The description in the help and the fault menu. If empty, that of the row above applies.
+    /// The description in the help and the fault menu. Empty if it is shared with the row above.
     pub help: &'static str,
 }
 
@@ -42,8 +45,8 @@ pub static BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
         .collect()
 });
 
-/// Returns each binding that has a description, with the text for all the keys that it describes,
-/// such as `+ =`, or `f w` for a key of the fault menu. Together they cover the whole table.
+/// Returns the rows of the help: the keys as text, and the binding that describes them. The text is
+/// `+ =` for two keys that share a description, and `f w` for a key inside the fault menu.
 pub fn described_keys() -> impl Iterator<Item = (String, &'static KeyBinding)> {
     BINDINGS.chunk_by(|_, next| next.help.is_empty()).map(|rows| {
         let keys = match (rows, rows[0].scope) {
@@ -57,7 +60,7 @@ pub fn described_keys() -> impl Iterator<Item = (String, &'static KeyBinding)> {
     })
 }
 
-/// The keys that need no target. The others are in the table of faults.
+/// The keys that need no target. The others come from [`TARGETED_COMMANDS`].
 #[rustfmt::skip]
 const OTHER_BINDINGS: &[KeyBinding] = {
     use AppCommand::{Move as Go, Open};
@@ -113,11 +116,11 @@ const OTHER_BINDINGS: &[KeyBinding] = {
 };
 
 impl AppCommand {
-    /// Returns the command that `key` is bound to, or `None` if it is unbound.
+    /// Returns the app command that `key` is bound to, or `None` if it is unbound.
     pub fn from_key(key: Key) -> Option<Self> {
         let key = match key {
             Key::Char(digit @ '1'..='9') => return Some(Move::Digit(digit as u8 - b'0').into()),
-            // Only a text field has words to move by.
+            // Outside a text field, Alt with an arrow acts as the plain arrow.
             Key::WordLeft => Key::Left,
             Key::WordRight => Key::Right,
             other => other,
@@ -148,10 +151,10 @@ impl KeyBinding {
     }
 }
 
-/// An entry of the key bar.
+/// An entry of the key bar, such as `[Space] step`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct KeyHint {
-    /// The command that the key is bound to.
+    /// The app command that the key is bound to.
     pub command: AppCommand,
     /// The key, or the first of a range of keys.
     pub key: Key,
@@ -249,7 +252,7 @@ pub enum InputDevice {
     Touch,
 }
 
-/// Replaces each key that `text` writes as `<kbd>g</kbd>` with its `name`.
+/// Replaces each `<kbd>g</kbd>` in `text` with what `name` returns for that key.
 pub(crate) fn replace_keys(mut text: &str, name: impl Fn(Key) -> String) -> String {
     let mut replaced = String::new();
     while let Some((before, rest)) = text.split_once("<kbd>")

@@ -1,7 +1,7 @@
 //! What the user can ask for, and by which key.
 //!
 //! An [`AppCommand`] is the meaning of a key or a click, and `keymap` is the table that binds the
-//! keys. Nothing here runs a command or holds any of the app's state, apart from the [`TypoGuard`].
+//! keys. Nothing here runs an app command, and only the [`TypoGuard`] holds state.
 
 mod command;
 mod error;

@@ -16,13 +16,13 @@ pub struct OptionsMenuValues {
     pub timing: TimingSettings,
     /// The reconfiguration that a client submits, if any.
     pub reconfiguration: Option<MembershipChange>,
-    /// Whether the Next line reveals the outcome of the step.
+    /// Whether the "Next:" status line also says what the next step will lead to.
     pub shows_outcome: bool,
 }
 
 impl OptionsMenuValues {
-    /// Returns `true` if the cluster or a quorum size differs from that in `other`. Those are fixed
-    /// when a run starts.
+    /// Returns `true` if the cluster or a quorum size differs from `other`. Neither can change once
+    /// a run has started.
     pub(crate) fn differs_in_cluster_or_quorums(&self, other: &Self) -> bool {
         let (ours, theirs) = (&self.protocol, &other.protocol);
         self.cluster != other.cluster

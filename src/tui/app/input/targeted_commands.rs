@@ -1,6 +1,8 @@
-//! The table of faults: each with its key, its texts, its targets, and what it does to one.
+//! The table of [`TargetedCommand`]s, which ask for a node or a message: crash, drop, elect and so
+//! on. Their key bindings, prompts and rows in the fault menu and the help are all made from it.
 //!
-//! The key bindings, the fault menu, the help and the prompt for a target are all made from it.
+//! The functions after the table work out the actions for these, and for a *duel*, in which two
+//! leaders keep preempting each other.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -18,7 +20,7 @@ use crate::engine::sim::{
 };
 use crate::engine::timeline::{Plan, RivalCommands, RunTree};
 
-/// Every fault, in the order of the fault menu.
+/// Every targeted command, in the order in which the fault menu and the help list them.
 pub(crate) const TARGETED_COMMANDS: &[&TargetedCommand] = &[
     &CRASH,
     &RESTART,
@@ -225,7 +227,6 @@ const PARTITION: TargetedCommand = TargetedCommand {
     targets: Targets::Side,
 };
 
-/// Not a fault, but its target is picked in the same way.
 const INSPECT: TargetedCommand = TargetedCommand {
     key: 'i',
     scope: KeyScope::Screen,
@@ -245,7 +246,7 @@ const INSPECT: TargetedCommand = TargetedCommand {
 };
 
 impl TargetedCommand {
-    /// Returns the nodes that the fault can be applied to, the most likely target first.
+    /// Returns the nodes that can be picked as the target, the most likely one first.
     pub(crate) fn eligible_nodes(&self, world: &World) -> Vec<Machine> {
         let all_machines = Machine::all(world.cluster());
         let mut nodes: Vec<Machine> = match &self.targets {
@@ -280,15 +281,15 @@ pub(crate) fn isolation_action(
     Ok(cut_as_well(world, links))
 }
 
-/// Returns `true` if preempted leaders retry at once, as in Figure 7.
+/// Returns `true` if preempted leaders retry at once, as in Figure 7 of the PMMC paper.
 pub(crate) fn is_duel_on(world: &World) -> bool {
     world.context().options.on_preempted == OnPreempted::Rescout
 }
 
 /// Plans the start of a duel or, if one is on, its end.
 ///
-/// Once two leaders have a command to propose, the default schedule keeps the duel going by itself,
-/// because it delivers each election before the rival's p2a messages.
+/// Once two leaders have a command to propose, the duel needs no further help: by default, an
+/// election's messages are delivered before the other leader's p2a messages.
 pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, InterventionError> {
     let world = &state.world;
     if is_duel_on(world) {
@@ -310,13 +311,15 @@ pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, InterventionError>
     } else {
         actions.push(submit_new_command(world).ok_or(InterventionError::NoDuel)?);
     }
-    // Replicas propose to the first leader first, so its p2a must be the one that is rejected.
+    // Proposals reach `first` before `second`, so `first` sends the first p2a. It needs the lower
+    // ballot, so that this p2a is rejected.
     if world.current_leader().is_none_or(|leader| leader.id != first) {
         actions.push(Action::StartElection(first));
     }
     actions.push(Action::StartElection(second));
     let mut plan = Plan::immediate(actions);
-    // The schedule would let a p2a that is under way overtake this election, and finish the slot.
+    // A p2a that is already in flight would be delivered before the new p1a messages, and the slot
+    // would be decided. Queue the p1a messages ahead of it.
     if open_proposal.is_some() {
         plan.queued = p1a_deliveries(world.clone(), &plan.immediate, second);
     }
@@ -336,8 +339,8 @@ fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec
         .collect()
 }
 
-/// Returns the first slot that has a proposal but no chosen command, with that proposal. Only
-/// what `leaders` hold or can hear of counts.
+/// Returns the first slot that has a proposal but no chosen command, with that proposal. Only the
+/// proposals of `leaders`, and of the replicas that can reach both of them, count.
 fn first_open_proposal(state: &State, leaders: [LeaderId; 2]) -> Option<(Slot, CommandId)> {
     let world = &state.world;
     let of_leaders = leaders.map(|id| &world.leader_state(id).proposals);

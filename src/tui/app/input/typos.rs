@@ -1,26 +1,27 @@
-//! Forgives keys that were pressed by mistake: says what the user probably meant, and keeps the rest
-//! of a mistyped sequence from changing the run.
+//! Forgives keys that were pressed by mistake: says what the user probably meant, and keeps the
+//! rest of a mistyped sequence from changing the run.
 
 use super::command::AppCommand;
 use super::error::InputError;
 use super::key::{Key, KeyScope};
 use super::keymap::KeyHint;
 
-/// A key to ignore, because it would only finish what the user typed before.
-///
-/// It guards against the very next input, and no later one.
+/// Which key to ignore if it is the very next input, because the user probably meant it as the end
+/// of what they were typing.
 #[derive(Clone, Copy, Default)]
 pub(crate) enum TypoGuard {
     #[default]
     Off,
-    /// The user probably typed the `A` of `A1` with no prompt open. The `1` would deliver a message.
+    /// The user probably typed the `A` of `A1` with no prompt open. The `1` would deliver a
+    /// message.
     AgainstDigit,
-    /// The user typed a target such as `A1`, which needs no Enter. An Enter would take a step.
+    /// The user typed a target such as `A1`, and the prompt closed without waiting for Enter. An
+    /// Enter out of habit would take a step.
     AgainstEnter,
 }
 
 impl TypoGuard {
-    /// Returns the guard as it is once the input has been refused with `error`.
+    /// Returns the guard to use after an input has been refused with `error`.
     pub(crate) const fn after_error(self, error: &InputError) -> Self {
         match error {
             InputError::NodeWithoutAction | InputError::KeyNeedsFaultMenu(_) => Self::AgainstDigit,
@@ -52,8 +53,8 @@ pub(crate) fn explain_unbound_key(key: Key, has_run: bool) -> InputError {
     }
 }
 
-/// Checks that the key of `command` works outside the fault menu. One such as `w`, which wipes a
-/// disk, does so only while `key_bar` offers it.
+/// Checks that the key of `command` works outside the fault menu. A key that belongs to that menu,
+/// such as `w` (wipe a disk), works only while `key_bar`, the bottom row of the screen, offers it.
 pub(crate) fn check_key_scope(
     command: &AppCommand,
     has_run: bool,
@@ -68,7 +69,7 @@ pub(crate) fn check_key_scope(
     } else if key_bar().iter().any(|hint| hint.command == *command) {
         Ok(())
     } else if binding.key == Key::Char('u') {
-        // It duplicates a message, but is also a common guess for undo.
+        // `u` duplicates a message, but is also a common guess for undo.
         Err(InputError::GuessedUndoOrFault(binding))
     } else {
         Err(InputError::KeyNeedsFaultMenu(binding))

@@ -1,4 +1,9 @@
-//! The key bar of the sandbox and of experiments, with the most important keys first.
+//! The keys that the bottom row offers outside lessons, the most important first.
+//!
+//! ```text
+//! [Space] step [>] milestone [←] back [r] restart [f] faults  [?] help  [q] home
+//! └──────────── playback ───────────┘ └ repairs ┘ └ other ─┘
+//! ```
 
 use crate::engine::sim::{Progress, pick_rival};
 use crate::tui::app::input::targeted_commands::{CRASH, ELECT, PREEMPT, RESTART, is_duel_on};
@@ -10,7 +15,8 @@ pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
     hints.push(KeyHint::new(AppCommand::Counterexample));
     hints.extend(repairs().map(KeyHint::new));
     if play.is_finished_experiment() && !play.is_playing() {
-        // If the cluster is stuck, the repairs come first. On a phone, one of them is the main button.
+        // "Leave" comes first, unless the cluster is stuck. Then it follows the repairs, so that a
+        // phone's main button is a repair such as "restart".
         let is_stuck = Progress::of(play.run().state(), play.run().clock()).is_stuck();
         let place = if is_stuck { hints.len() } else { 0 };
         hints.insert(place, KeyHint::labeled(Move::ClickerNext, "leave"));
@@ -53,7 +59,7 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
         hints.push(KeyHint::labeled(AppCommand::Timed, "untimed"));
     }
     hints.push(KeyHint::new(Menu::Faults));
-    // At 80 columns, only the first of these fits.
+    // At 80 columns, only one of "preempt", "crash" and "elect" fits, so their order matters.
     let world = play.run().world();
     let can_preempt = world.leaders().iter().any(|leader| {
         leader.up && leader.state.active && pick_rival(world, leader.state.id).is_ok()
@@ -77,7 +83,7 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
     hints
 }
 
-/// Returns the commands that undo a fault.
+/// Returns the app commands that undo a fault or a bug.
 pub(super) fn repairs() -> [AppCommand; 3] {
     [Menu::Target(&RESTART).into(), AppCommand::Heal, AppCommand::ReplayWithoutBug]
 }

@@ -1,4 +1,9 @@
-//! The key bar of a lesson or a slide, with the most important keys first.
+//! The keys that the bottom row offers in a lesson, the most important first. They depend on the
+//! current *frame*, which is what the lesson shows between two key presses. On a question:
+//!
+//! ```text
+//! [1-2] answer  [PgDn] show the answer  [←] back  [f] faults  [?] help  [q] home
+//! ```
 
 use crate::engine::sim::Action;
 use crate::engine::syntax::LessonTrack;

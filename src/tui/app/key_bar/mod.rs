@@ -1,5 +1,11 @@
-//! The keys that the bottom row offers in a session. The most important come first, because a narrow
-//! screen drops the last ones. An overlay and the home menu list their own.
+//! Picks the keys for the *key bar*, the bottom row of the screen, while a run or lesson is open.
+//!
+//! ```text
+//! [Space] step [>] milestone [←] back [f] faults [p] preempt  [?] help  [q] home
+//! ```
+//!
+//! The most important keys come first, because a narrow screen drops the last ones before "help".
+//! Menus, prompts and the home screen pick their own keys.
 
 mod free_play;
 mod lesson;
@@ -35,7 +41,7 @@ pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec
     hints
 }
 
-/// Returns where leaving the session on top leads.
+/// Returns the label of `q`, which says where closing the session on screen leads.
 fn quit_label(workspace: &Workspace) -> &'static str {
     let Some(below) = workspace.sessions().iter().nth_back(1) else {
         return "home";
