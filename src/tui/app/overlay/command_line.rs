@@ -1,4 +1,4 @@
-//! The command line, which accepts actions, and the other prompts for one line of text.
+//! The command line, which accepts actions such as `crash A1`, and the other one-line prompts.
 
 use itertools::Itertools;
 
@@ -12,9 +12,9 @@ use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 
 /// What a line is typed for.
 pub(crate) enum LinePurpose {
-    /// Any actions of the action language.
+    /// Actions, separated by semicolons.
     Actions,
-    /// A command of this request's client. Enter submits its operation if nothing is typed.
+    /// A command for a client to submit. Enter submits this suggested request if nothing is typed.
     Submit(ClientRequest),
     /// A `reach` question for the model checker. Enter asks this example if nothing is typed.
     Reach(String),
@@ -29,8 +29,8 @@ pub struct CommandLine {
     purpose: LinePurpose,
     input: TextInput,
     state: State,
-    /// The earlier lines, oldest first, and then the unfinished one. Each keeps its edits until the
-    /// prompt closes.
+    /// The history, oldest first, followed by the new line. Edits to a recalled line are kept until
+    /// the prompt closes.
     lines: Vec<String>,
     /// The index in `lines` of the one that is being edited.
     line_index: usize,
@@ -144,7 +144,7 @@ impl CommandLine {
         self.line_index = index;
     }
 
-    /// Returns the command that the line stands for.
+    /// Returns the app command that the line stands for.
     fn to_command(&self) -> Result<AppCommand, InputError> {
         match (&self.purpose, self.input.text().trim()) {
             (LinePurpose::Caption(_), text) => Ok(AppCommand::Caption(text.to_owned())),
@@ -162,7 +162,8 @@ impl CommandLine {
     }
 
     fn parse_actions(&self, line: &str) -> Result<AppCommand, InputError> {
-        // The guides print each line with the key that opens the prompt.
+        // The documentation writes `:elect L1`, with the key that opens this prompt. Drop the
+        // colon.
         let statements = line.split(';').map(|statement| statement.trim_start_matches([':', ' ']));
         let line = &statements.filter(|statement| !statement.is_empty()).join("; ");
         if let Some(command) = Key::for_habitual_word(line).and_then(AppCommand::from_key) {

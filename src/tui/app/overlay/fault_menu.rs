@@ -5,7 +5,7 @@ use crate::tui::app::input::{
     AppCommand, BINDINGS, InputError, Key, KeyBinding, KeyGroup, KeyScope, Menu, Move,
 };
 
-/// The fault menu. It lists every binding of the [`KeyGroup::FAULTS`], even one that is disabled now.
+/// The fault menu. It lists every binding in [`KeyGroup::FAULTS`], including disabled ones.
 pub struct FaultMenu {
     rows: Vec<(&'static KeyBinding, Option<String>)>,
     selected: usize,

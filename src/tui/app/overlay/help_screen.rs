@@ -1,4 +1,4 @@
-//! The open help, whose pages Tab and the arrows turn.
+//! The state of the help screen. Tab and the arrow keys switch between its pages.
 
 use strum::VariantArray;
 
@@ -7,7 +7,7 @@ use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::help::HelpPage;
 use crate::tui::app::input::{AppCommand, InputError, Key};
 
-/// The open help. If it was opened from a menu or prompt, it keeps that to return to.
+/// The current page of the help, and the menu or prompt to return to, if the help covers one.
 pub struct HelpScreen {
     page: HelpPage,
     covered: Option<Box<Overlay>>,

@@ -1,4 +1,4 @@
-//! Holds the open overlay, and what the overlays remember from one use to the next.
+//! Holds the open [`Overlay`] (a menu or prompt), and what overlays remember between uses.
 
 use super::picker::PickerPosition;
 use super::reachability_search::SearchResult;
@@ -8,14 +8,14 @@ use crate::tui::app::input::{AppCommand, ClickTarget, InputError, Key};
 
 /// The open overlay, if there is one.
 ///
-/// An overlay closes as soon as it yields a command. It stays open after an error, so that the user
-/// can correct it.
+/// An overlay closes as soon as it yields an app command. It stays open after an error, so that the
+/// user can correct their input.
 #[derive(Default)]
 pub(crate) struct OverlayHost {
     open: Option<Overlay>,
     /// The lines entered on the command line, oldest first.
     command_history: Vec<String>,
-    /// Where the list of saved runs was when the user asked to delete one.
+    /// The filter and selected row of the list of saved runs when the user asked to delete a run.
     position_in_saved_runs: PickerPosition,
 }
 
@@ -36,13 +36,12 @@ impl OverlayHost {
         self.open = None;
     }
 
-    /// Opens `saved_runs` with the filter and the row that it had before the question whether to
-    /// delete a run.
+    /// Reopens the list `saved_runs` as it was when the user asked to delete a run.
     pub(crate) fn return_to_saved_runs(&mut self, saved_runs: Picker) {
         self.open(saved_runs.with_position(&self.position_in_saved_runs));
     }
 
-    /// Passes `key` to the open overlay, and returns the command that it completes, if any.
+    /// Passes `key` to the open overlay, and returns the app command that it completes, if any.
     pub(crate) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         let Some(overlay) = &mut self.open else {
             return Ok(None);
@@ -59,11 +58,11 @@ impl OverlayHost {
             }
             _ => {}
         }
-        // Esc has closed the overlay, and must not close the panel as well.
+        // `Cancel` has closed the overlay. If it were passed on, it would close the side panel too.
         Ok(Some(command).filter(|command| *command != AppCommand::Cancel))
     }
 
-    /// Passes a click to the open overlay, and returns the command that it completes, if any.
+    /// Passes a click to the open overlay, and returns the app command that it completes, if any.
     pub(crate) fn handle_click(
         &mut self,
         target: &ClickTarget,
@@ -78,8 +77,8 @@ impl OverlayHost {
         Ok(command)
     }
 
-    /// Enters the `reach` question `text` as if it had been typed on the command line, and returns
-    /// its command. If it has an error, leaves it there to be corrected.
+    /// Submits `text`, a `reach` question for the model checker, as if the user had typed it. If it
+    /// has an error, the command line stays open with `text` in it.
     pub(crate) fn enter_reach_question(
         &mut self,
         text: &str,
@@ -105,7 +104,8 @@ impl OverlayHost {
         }
     }
 
-    /// Runs the open search, if there is one, for a moment. Returns its answer once it has one.
+    /// Gives the model checker one time slice, if it is searching. Returns its result once it is
+    /// done.
     pub(crate) fn advance_search(&mut self) -> Option<SearchResult> {
         let Some(Overlay::Search(search)) = &mut self.open else {
             return None;

@@ -1,4 +1,4 @@
-//! Builds the [`Overlay`] that a command opens, from the state of the workspace.
+//! Builds the [`Overlay`] (a menu or prompt) that an app command opens.
 
 use super::lists::faq::faq_picker;
 use super::lists::jump::jump_picker;
@@ -17,8 +17,8 @@ use crate::tui::app::session::Session;
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::{RunHistory, SceneInput};
 
-/// Returns the overlay of `menu`. The options menu starts with `shows_outcome`, and a prompt
-/// recalls the lines of `history`.
+/// Returns the overlay of `menu`. `shows_outcome` is the current value of that setting, for the
+/// options menu. `history` holds the lines that the command line can recall.
 pub(crate) fn overlay_for(
     menu: Menu,
     workspace: &Workspace,
@@ -84,7 +84,7 @@ fn command_line(
 
 fn bug_overlay(session: &Session) -> Result<Overlay, InputError> {
     let SceneInput { run, view, .. } = session.scene_input();
-    // The list says which bug is on, which would give away a task that hides its rules.
+    // The list says which bug is on, which this task hides from the student.
     if session.has_open_task() && !view.shows_concept(HideableConcept::Rules) {
         return Err(InputError::RulesAreFixed);
     }

@@ -1,5 +1,5 @@
-//! Menus and prompts. At most one is open at a time. It captures all key input, and Esc closes it.
-//! So does `q`, unless the overlay has a text field.
+//! An *overlay* is a menu or prompt on top of the screen. At most one is open at a time, and it
+//! receives all keys. Esc closes it, and so does `q` unless the overlay has a text field.
 
 mod command_line;
 mod fault_menu;
@@ -35,7 +35,7 @@ pub enum Overlay {
     Help(HelpScreen),
     /// The fault menu.
     FaultMenu(FaultMenu),
-    /// A prompt for the target of an operation.
+    /// A prompt for the node or message to act on.
     Prompt(Box<TargetPrompt>),
     /// A list to pick from.
     Picker(Picker),
@@ -66,7 +66,7 @@ impl From<CommandLine> for Overlay {
 }
 
 impl Overlay {
-    /// Returns `true` if the help can be opened from here. In a text field, its key is text.
+    /// Returns `true` if `?` opens the help from here. In a text field, it types a question mark.
     fn offers_help(&self) -> bool {
         self.text_input().is_none() && !matches!(self, Self::Help(_))
     }
@@ -80,7 +80,7 @@ impl Overlay {
         }
     }
 
-    /// Handles a key press. Returning a command closes the overlay.
+    /// Handles a key press. Returning an app command closes the overlay.
     fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         if self.offers_help() && AppCommand::from_key(key) == Some(Menu::Help.into()) {
             let covered = std::mem::replace(self, HelpScreen::new(HelpPage::Keys).into());
@@ -106,7 +106,8 @@ impl Overlay {
             (Self::Picker(picker), Key::PageUp | Key::PageDown) if picker.is_paged() => {
                 picker.handle_key(key)
             }
-            // A presenter with only a clicker must be able to get out of anything.
+            // A presenter's clicker sends only Page Up and Page Down, so these close an overlay
+            // too.
             (_, Key::PageUp | Key::PageDown | Key::Esc)
             | (Self::Search(_), Key::SPACE | Key::Enter) => Ok(Some(AppCommand::Cancel)),
             (Self::Search(_), _) => Err(InputError::OverlayIsOpen),
@@ -150,7 +151,7 @@ impl Overlay {
             text.starts_with(['\n', '\r']) || after_prompt.starts_with(char::is_alphabetic);
         let takes_actions = matches!(self, Self::CommandLine(line) if line.takes_actions());
         self.edit_input(|input| {
-            // One pasted action must not run into another.
+            // Separate a pasted action from the text before it, and from the next paste.
             if takes_actions && starts_action && !input.text().is_empty() {
                 input.insert("; ");
             }
@@ -185,7 +186,7 @@ impl Overlay {
         hints
     }
 
-    /// Returns the explanatory text that replaces the narration while the overlay is open.
+    /// Returns the text that replaces the status lines below the cluster while the overlay is open.
     pub(super) fn explanation_lines(
         &self,
         device: InputDevice,
@@ -193,7 +194,7 @@ impl Overlay {
     ) -> Vec<String> {
         match self {
             Self::Help(_) | Self::Picker(_) => Vec::new(),
-            // A tap picks a fault without selecting it first.
+            // A tap runs a row at once, so there is no selected row to explain.
             Self::FaultMenu(_) if device == InputDevice::Touch => Vec::new(),
             Self::FaultMenu(menu) => menu.explain_selected_row(),
             Self::Prompt(prompt) => {

@@ -35,7 +35,7 @@ pub struct OptionRow {
     adjust: OptionAdjuster,
 }
 
-/// Changes an option by one notch.
+/// Changes an option to its next or previous value.
 type OptionAdjuster = Box<dyn Fn(&mut OptionsMenuValues, CycleDirection)>;
 
 impl OptionRow {
@@ -376,7 +376,8 @@ fn stable_storage_rows(protocol: &ProtocolOptions) -> Vec<OptionRow> {
     StableField::ALL.iter().copied().map(row).collect()
 }
 
-/// Steps the number of processes in one role or, if the roles are colocated, in all three.
+/// Returns a function that adjusts the number of processes in one role. With colocated roles, it
+/// adjusts the replicas, leaders and acceptors together.
 fn role_count_adjuster(
     count: fn(&mut Cluster) -> &mut u8,
     max: u8,
@@ -391,7 +392,7 @@ fn role_count_adjuster(
     }
 }
 
-/// Steps a duration to the next of `presets_ms` above or below it, if there is one.
+/// Returns a function that moves a duration to the next higher or lower of `presets_ms`, if any.
 fn duration_preset_adjuster(
     duration: fn(&mut TimingSettings) -> &mut Duration,
     presets_ms: &'static [u64],

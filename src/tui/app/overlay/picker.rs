@@ -1,4 +1,5 @@
-//! A list to pick from, optionally filtered as the user types.
+//! A list to pick from. It may have a *filter*: a text field that searches the list as the user
+//! types. In the FAQ, the text in the filter is a question.
 
 use super::ranking::{Document, Match, SECONDARY_WEIGHT, rank};
 use super::text_input::TextInput;
@@ -10,7 +11,7 @@ use crate::tui::app::input::{AppCommand, InputError, Key, KeyHint, Move};
 const PAGE_LENGTH: usize = 15;
 /// The largest number of entries that are listed for a question.
 const MAX_MATCHES_FOR_QUESTION: usize = 8;
-/// An entry is listed for a question only if it has this share of the best entry's score.
+/// An entry is listed for a question only if it scores at least this share of the best score.
 const MIN_SHARE_OF_BEST_SCORE: f32 = 0.4;
 
 /// A list with one selected entry. Typing into its filter selects the best match.
@@ -21,7 +22,8 @@ pub struct Picker {
     is_paged: bool,
     takes_questions: bool,
     entries: Vec<PickerEntry>,
-    /// The indices of the entries that match the filter, best first. Empty if it selects nothing.
+    /// The indices of the entries that match the filter, best first. Empty if nothing has been
+    /// typed or nothing matches.
     matches: Vec<usize>,
     filter: Option<TextInput>,
     /// The searchable text of each entry, if the list has a filter.
@@ -124,8 +126,9 @@ impl PickerEntry {
         self
     }
 
-    /// Returns `true` if `query` is the beginning of the label, or a whole phrasing. So `1` names
-    /// page 1, and `what is a slot` its definition, although many entries mention slots more often.
+    /// Returns `true` if `query` is the beginning of the label, or equals one of the phrasings.
+    /// Direct matches are listed first, so that `what is a slot` finds the definition before the
+    /// entries that mention slots more often.
     fn is_direct_match(&self, query: &str) -> bool {
         let normalize = |text: &str| text.trim().trim_end_matches('?').to_lowercase();
         let query = normalize(query);
@@ -181,7 +184,8 @@ impl Picker {
         self
     }
 
-    /// Lets `build` make an entry from the text in the filter. If it does, that entry is listed first.
+    /// Lets `build` make an entry from the text in the filter, such as "Step 12" from `12`. That
+    /// entry is listed first.
     pub(crate) fn with_entry_from_filter(mut self, build: fn(&str) -> Option<PickerEntry>) -> Self {
         self.entry_from_filter = Some(build);
         self
@@ -202,8 +206,7 @@ impl Picker {
         self.is_paged
     }
 
-    /// Returns `true` if the filter takes a question. The best match may then answer a different
-    /// one, so the reader must see what it answers.
+    /// Returns `true` if the user types a question into the filter, as in the FAQ.
     pub const fn takes_questions(&self) -> bool {
         self.takes_questions
     }
@@ -227,7 +230,8 @@ impl Picker {
     }
 
     /// Returns the entries that match the filter. Without a filter, returns all entries that are
-    /// neither search-only nor in a collapsed folder. If nothing matches, only the folders are left.
+    /// neither search-only nor in a collapsed folder. If nothing matches, only the folders are
+    /// left.
     pub fn visible_entries(&self) -> Vec<&PickerEntry> {
         self.visible_indices().into_iter().map(|index| &self.entries[index]).collect()
     }
@@ -281,8 +285,8 @@ impl Picker {
         self.visible_entries().get(self.selected).copied()
     }
 
-    /// Returns the Markdown that describes the selected entry. An answer comes below its own
-    /// question, so that a "No" isn't read as the reply to the one that was typed.
+    /// Returns the Markdown that describes the selected entry. In the FAQ, it begins with the
+    /// entry's own question. That may differ from the user's, so a bare "No" would mislead.
     pub fn selected_detail(&self) -> String {
         let Some(entry) = self.selected_entry() else {
             return String::new();
@@ -293,7 +297,7 @@ impl Picker {
         format!("**{}**\n\n{}", escape_markdown(&entry.label), entry.detail)
     }
 
-    /// Returns the keys that the selected entry adds to those of every list.
+    /// Returns the extra keys that work on the selected entry, such as Delete on a saved run.
     pub(super) fn shortcuts(&self) -> &[KeyHint] {
         self.selected_entry().map_or(&[], |entry| &entry.shortcuts)
     }
@@ -314,6 +318,7 @@ impl Picker {
             Some(AppCommand::Move(Move::Down)) => {
                 CycleDirection::Next.neighbor_index(self.selected, len)
             }
+            // Page Up and Page Down turn a page. Past either end, they close the list.
             Some(AppCommand::Move(Move::ClickerBack)) if self.selected > 0 => {
                 self.selected.saturating_sub(PAGE_LENGTH)
             }
@@ -333,7 +338,7 @@ impl Picker {
         Ok(None)
     }
 
-    /// Toggles the folder in `row`, or hands over the command of the entry, which closes the picker.
+    /// Returns the app command of the entry in `row`. If it is a folder, toggles it instead.
     pub(super) fn activate_row(&mut self, row: usize) -> Option<AppCommand> {
         let index = *self.visible_indices().get(row)?;
         if self.entries[index].is_folder() {
@@ -357,8 +362,8 @@ impl Picker {
         self.apply_filter();
     }
 
-    /// Returns the indices of the entries to list for `query`. Those that it names come first, and
-    /// the others follow by relevance.
+    /// Returns the indices of the entries to list for `query`: first the direct matches in list
+    /// order, and then the others by relevance.
     fn matching_entries(&self, query: &str) -> Vec<usize> {
         let mut matches = rank(&self.documents, query);
         let best_score = matches.first().map_or(0.0, |best| best.score);
@@ -376,7 +381,7 @@ impl Picker {
         let Some(query) = self.filter.as_ref().map(TextInput::text) else {
             return;
         };
-        // Removes the entry for the text that was typed before.
+        // Remove the entry that `entry_from_filter` made for the previous text. It has no document.
         self.entries.truncate(self.documents.len());
         self.matches = self.matching_entries(query);
         if let Some(entry) = self.entry_from_filter.and_then(|build| build(query.trim())) {

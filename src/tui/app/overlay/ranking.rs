@@ -15,7 +15,7 @@ const SATURATION: f32 = 3.0;
 const LENGTH_PENALTY: f32 = 0.75;
 /// The weight of a word that only begins with the query word, relative to one with the same stem.
 const PREFIX_WEIGHT: f32 = 0.3;
-/// The factor by which the score of a secondary entry is multiplied.
+/// Scales down the score of an entry that should rank below others that match about as well.
 pub(super) const SECONDARY_WEIGHT: f32 = 0.7;
 
 /// Words that say nothing about the subject of a question. `s` and `t` are left from contractions.
@@ -51,7 +51,7 @@ struct Word {
 /// A word of the query.
 struct Term {
     word: Word,
-    /// Our own word for the same thing.
+    /// Our term for the word, such as "leader" for "proposer".
     synonym: Option<&'static str>,
     /// Whether nothing follows the word, so that it may be the beginning of a longer one.
     is_unfinished: bool,
@@ -146,15 +146,15 @@ fn synonym_of(word: &str) -> Option<&'static str> {
     Some(ours)
 }
 
-/// Returns the words of `text`. A ballot is one word, and `phase 1` yields `phase` and `phase1`.
-/// Symbols count as words too, and come first.
+/// Returns the words of `text`, including symbols such as `>=`. A ballot such as `0.1` is one word.
+/// `phase 1` yields `phase` and `phase1`, so that it doesn't match `slot 1`.
 fn split_words(text: &str, weight: f32) -> Vec<Word> {
     let text =
         text.to_lowercase().replace("phase 1", "phase phase1").replace("phase 2", "phase phase2");
     // The first half of `no-op` must not match the word "no".
     let text = text.replace("no-op", "noop");
     let mut words: Vec<&str> = text.split_whitespace().filter_map(as_symbol).collect();
-    // The legend shows most marks as part of an example, such as `2▾`.
+    // A search for `▾` must find the help's legend, which has that shape only as part of `2▾`.
     words.extend(text.matches(is_geometric_shape));
     for chunk in text.split(|char| !is_word_char(char) && char != '.') {
         let chunk = chunk.trim_end_matches('.');
@@ -171,12 +171,13 @@ fn split_words(text: &str, weight: f32) -> Vec<Word> {
 }
 
 /// Returns `chunk` without the punctuation around it, if the rest is a symbol such as `>=`, `⊘` or
-/// `(a)`: one letter or digit at most, and something else.
+/// `(a)`. A symbol has at most one letter or digit, and at least one other character.
 fn as_symbol(chunk: &str) -> Option<&str> {
     let chunk = chunk.trim_matches(['.', ',', ':', ';', '"', '`', '*']);
     match chunk.matches(is_word_char).count() {
         0 => Some(chunk.trim_end_matches('?')).filter(|symbol| !symbol.is_empty()),
-        // The log shows a command that is only proposed as `A?`.
+        // Keep the question mark here: `A?` is how the screen shows a command that is only
+        // proposed.
         1 if !chunk.chars().all(is_word_char) => Some(chunk),
         _ => None,
     }
@@ -188,7 +189,7 @@ const fn is_geometric_shape(char: char) -> bool {
 }
 
 fn stem_of(word: &str) -> String {
-    // The stemmer would turn a commander into a command.
+    // The stemmer would reduce "commander" to "command", which is another thing in Paxos.
     if word.starts_with("commander") {
         return "commander".to_owned();
     }

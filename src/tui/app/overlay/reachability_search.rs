@@ -1,4 +1,8 @@
-//! "Can it happen that…?": goals that fit the current state, and the search that answers them.
+//! Asks the model checker "Can it happen that…?", and turns its verdict into a text or a run.
+//!
+//! The user picks a suggested goal, or enters a `reach` question about the acceptors' pvalues. With
+//! dotted ballots such as `1.0`, the question is about the run on screen. With whole-number
+//! ballots, or a leader that this run lacks, the search makes a *fresh start* in a new cluster.
 
 use itertools::{Itertools, chain};
 
@@ -16,8 +20,8 @@ use crate::tui::app::input::DescribedGoal;
 /// Goals are suggested for this many of the newest commands.
 const MAX_SUGGESTED_COMMANDS: usize = 3;
 
-/// A search for a run that reaches a goal, from the current state or from a fresh start. It works on
-/// a copy of the run.
+/// A search for a run that reaches a goal, from the current state or from a fresh start. It works
+/// on a copy of the run.
 pub struct ReachabilitySearch {
     question: DescribedGoal,
     /// The run that the search starts from.
@@ -30,7 +34,7 @@ pub struct ReachabilitySearch {
 
 /// The result of a [`ReachabilitySearch`].
 pub(crate) enum SearchResult {
-    /// The run that the question was about, and the plan by which it reaches the goal.
+    /// The goal is reachable: the steps of `plan` lead to it from the current state of `run`.
     Run { verdict: String, title: String, run: Box<RunTree>, plan: Plan, view: ViewOptions },
     /// The verdict, if there is no run to show.
     Text(String),
@@ -66,7 +70,7 @@ impl ReachabilitySearch {
         format!("Can it happen that {goal}? Searching… {states} so far.")
     }
 
-    /// Runs the search for one time slice, and returns the answer if that ends it.
+    /// Runs the search for one time slice, and returns the result if the search has ended.
     pub(crate) fn run_time_slice(&mut self) -> Option<SearchResult> {
         let mut verdict = self.check.advance(STEPS_PER_SLICE)?;
         if let Verdict::Yes(actions) = &mut verdict {
@@ -82,7 +86,8 @@ impl ReachabilitySearch {
         Some(SearchResult::Text(text.summary))
     }
 
-    /// Replaces `actions` and the question with their [retold](ReachQuestion::clearer_actions) versions, if any.
+    /// If possible, replaces `actions` with a run that is easier to follow, in which each command
+    /// has its own leader. The question and the starting cluster are changed to match.
     fn substitute_clearer_run(&mut self, actions: &mut Vec<Action>) {
         if let Some((reach_question, clearer_actions)) =
             self.question.reach_question.as_ref().and_then(|question| question.retold(actions))
@@ -129,12 +134,13 @@ impl ReachabilitySearch {
 
     fn result_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> SearchResult {
         let goal = &self.question.text;
-        // The verdict is shown only at the start of the run, so its lines are also captions.
+        // The verdict disappears once the user takes a step, so each of its lines is repeated as
+        // the caption of the step that it describes.
         let mut plan = Plan::queued(actions);
         plan.captions.extend(verdict.ballot_lines.clone());
         let conclusion = format!("So it can happen that {goal}.");
         plan.conclude(&chain([&conclusion], &verdict.conclusions).join(" "));
-        // The title stays while other questions are asked, so it must not read as their answer.
+        // The title stays on screen during later searches, so it must not read like their verdict.
         let title = match &self.question.reach_question {
             Some(reach_question) => format!("Run to {reach_question}"),
             None => format!("Run in which {goal}"),
@@ -183,7 +189,7 @@ pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<Describe
             reach_question: None,
         })
         .collect();
-    // The answer would make no sense while the lesson hides a bug.
+    // With a hidden bug, the student would get a "Yes" for what looks like correct Paxos.
     if !view.hides_bug(world.context()) {
         goals.push(DescribedGoal {
             text: "two commands are chosen or decided for one slot".to_owned(),
@@ -194,7 +200,7 @@ pub(crate) fn suggested_goals(run: &RunTree, view: &ViewOptions) -> Vec<Describe
     goals
 }
 
-/// Words a typed question.
+/// Returns the goal that `question` asks about, with its description.
 pub(super) fn goal_of_reach_question(question: ReachQuestion) -> DescribedGoal {
     DescribedGoal {
         text: format!("the highest pvalues are {question}"),

@@ -1,4 +1,6 @@
-//! The prompt for the target of a fault: a node, a message or one side of a partition.
+//! The prompt that asks what to crash, drop or otherwise act on: a node, a message, or one *side*
+//! of a partition. The user picks a node by its name, and a message by the *digit* shown next to
+//! it.
 
 use std::collections::BTreeSet;
 
@@ -13,25 +15,25 @@ use crate::tui::app::input::{
 };
 use crate::tui::scene::{SceneInput, Selection, displayed_messages, suggested_message};
 
-/// A fault that is waiting for its target. It keeps the candidates that it opened with.
+/// A [`TargetedCommand`] that is waiting for its target. The candidates are fixed when it opens.
 pub struct TargetPrompt {
     targeted: &'static TargetedCommand,
     /// The candidates, if the target is a node or a side.
     nodes: Vec<Machine>,
     /// The candidates with their digits, if the target is a message.
     messages: Vec<(Envelope, Option<u8>)>,
-    /// The index of the suggested candidate.
+    /// The index of the candidate that Enter picks.
     selected: usize,
     /// The nodes of a side that have been picked so far.
     side: BTreeSet<Machine>,
-    /// The partial node name typed so far.
+    /// The part of a node's name that has been typed so far.
     partial_name: String,
     state: State,
     view: ViewOptions,
 }
 
 impl TargetPrompt {
-    /// Creates a prompt for `targeted`, which must have a candidate on `scene_input`.
+    /// Creates a prompt for `targeted`, which must have at least one possible target.
     pub(crate) fn new(targeted: &'static TargetedCommand, scene_input: &SceneInput<'_>) -> Self {
         let SceneInput { run, view, .. } = *scene_input;
         let mut nodes = targeted.eligible_nodes(run.world());
@@ -60,7 +62,7 @@ impl TargetPrompt {
         &self.nodes
     }
 
-    /// Returns the targets to mark in the cluster.
+    /// Returns the targets to highlight in the picture of the cluster.
     pub(crate) fn selection(&self, device: InputDevice) -> Selection<'_> {
         match self.targeted.targets {
             Targets::Messages { .. } => {
@@ -77,7 +79,7 @@ impl TargetPrompt {
         }
     }
 
-    /// Returns the side that has been picked so far, or else the suggested node.
+    /// Returns the side that has been picked so far or, if it is empty, the selected node.
     fn selected_nodes(&self) -> BTreeSet<Machine> {
         if self.side.is_empty() {
             return [self.nodes[self.selected]].into();
@@ -120,7 +122,7 @@ impl TargetPrompt {
     }
 
     fn pick_digit(&mut self, symbol: char) -> Result<Option<AppCommand>, InputError> {
-        // The 1 of `A1` is not the digit of a message.
+        // If the user types a node's name such as `A1`, its `1` must not pick message 1.
         let follows_letter = self.partial_name.pop().is_some();
         if symbol.is_alphabetic() {
             self.partial_name.push(symbol);
@@ -166,7 +168,8 @@ impl TargetPrompt {
         self.pick_typed_node()
     }
 
-    /// Returns the letter with which the names of all candidates begin, if they have one role.
+    /// Returns the first letter of the candidates' names if all share it, so that `1` can mean
+    /// `A1`.
     fn implied_letter(&self) -> Option<char> {
         let mut letters = self.nodes.iter().map(|node| node.to_string().remove(0));
         let first = letters.next()?;
@@ -199,8 +202,8 @@ impl TargetPrompt {
         Ok(None)
     }
 
-    /// Returns `true` if the pick has to be confirmed. A tap picks a single target at once, and a
-    /// suggested one would look like advice.
+    /// Returns `true` if the prompt offers to confirm a selection. On a phone, only a side needs
+    /// that: a tap picks any other target at once, and a preselected target would look like advice.
     fn needs_confirmation(&self, device: InputDevice) -> bool {
         device == InputDevice::Keyboard || !self.side.is_empty()
     }
@@ -220,6 +223,8 @@ impl TargetPrompt {
         vec![KeyHint::labeled(Move::Confirm, label), KeyHint::new(Move::Up)]
     }
 
+    /// Returns the question, and what Enter would do. `has_shared_label` says whether the picture
+    /// draws several messages under one label.
     pub(super) fn question_and_preview(
         &self,
         device: InputDevice,

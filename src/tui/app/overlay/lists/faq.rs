@@ -1,5 +1,5 @@
-//! The FAQ: questions about the run on screen, then the lesson pages that answer general ones.
-//! Its search also finds the legend, the glossary and the lessons.
+//! The entries of the FAQ: questions about the run on screen, and general questions, each of which
+//! opens a lesson's page. Searching the FAQ also finds the legend, the glossary and the lessons.
 
 use std::sync::Arc;
 
@@ -21,10 +21,10 @@ const CURRENT_RUN_GROUP: &str = "About this run";
 const CURRENT_PAGE_GROUP: &str = "About this page";
 const TOPICS_GROUP: &str = "Topics";
 const SEARCH_GROUP: &str = "Model checker";
-/// Maximum number of slots listed in the answer about chosen commands. The newest are kept.
+/// Maximum number of slots listed under "Is anything chosen yet?". The newest are kept.
 const MAX_LISTED_SLOTS: usize = 5;
 
-/// Returns the FAQ picker. `scene_input` is the run on screen, if any, and `suggested` holds the
+/// Returns the FAQ picker. `scene_input` has the run on screen, if any, and `suggested` holds the
 /// titles of the entries to list first for the current lesson page.
 pub(crate) fn faq_picker(
     library: &ContentLibrary,
@@ -36,7 +36,8 @@ pub(crate) fn faq_picker(
         .partition(|(_, entry)| suggested.iter().any(|title| title.as_str() == entry.label));
     let mut entries: Vec<PickerEntry> =
         related.into_iter().map(|(_, entry)| entry.with_group(CURRENT_PAGE_GROUP)).collect();
-    // A typed question is more often about Paxos in general than about this run.
+    // Users ask about Paxos in general more often than about this run, so a search ranks these
+    // lower.
     let about_run = scene_input.into_iter().flat_map(current_run_question_entries);
     let searches = scene_input.into_iter().flat_map(reachability_questions);
     entries.extend(about_run.map(PickerEntry::secondary));
@@ -60,7 +61,7 @@ fn reach_entry_from_filter(text: &str) -> Option<PickerEntry> {
     Some(PickerEntry::new(line.clone(), AppCommand::Reach(line)).with_detail(detail))
 }
 
-/// Returns the topic and the entry of each page of `lesson` that answers a question.
+/// Returns the topic and the entry of each page of `lesson` that has an `faq` field.
 fn faq_entries_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, PickerEntry)> {
     lesson.shown_pages().filter_map(|(number, page)| {
         let faq = page.faq.as_ref()?;
@@ -78,8 +79,8 @@ fn faq_entries_in_lesson(lesson: &Arc<Lesson>) -> impl Iterator<Item = (&str, Pi
     })
 }
 
-/// Returns the entries for what the help and the lessons explain. A lecturer's own lessons are left
-/// out, because only their `faq` pages are meant to be read out of order.
+/// Returns entries for the legend, the glossary and the built-in lessons. Lessons from a lecturer's
+/// files are left out, because only their `faq` pages are meant to be read out of order.
 fn reference_entries() -> impl Iterator<Item = PickerEntry> {
     let is_for_students =
         |lesson: &&Arc<Lesson>| lesson.track.is_some_and(|track| track != LessonTrack::Lecture);

@@ -1,4 +1,5 @@
-//! The jump list: the pages of a lesson, or the events and branches of a run.
+//! The list of places that `j` jumps to: the pages of a lesson, or the events and branches of a
+//! run.
 
 use super::saved_run_entry;
 use crate::engine::narration::ViewOptions;
@@ -62,7 +63,7 @@ fn other_runs<'a>(
         .filter(|run| session.file() != Some(&SaveFileKey::Run(run.file_stem.clone())))
 }
 
-/// Returns the start, and then the events of the current branch.
+/// Returns entries for the start of the run and for the current branch's events, such as crashes.
 fn event_entries(play: &FreePlay) -> Vec<PickerEntry> {
     let start = play.first_step();
     let marks = play.run().marks();
