@@ -1,10 +1,14 @@
-//! A [`Session`] is one open run, together with whatever decides its next step.
+//! A [`Session`] is one open run, together with whatever decides its next step. Every screen that
+//! shows a run is a session, in one of two modes:
 //!
-//! - In a lesson, that is a [`Guide`], which follows the lesson's script.
-//! - In the sandbox and in experiments, it is [`FreePlay`], which leaves the choice to the user.
+//! - In a lesson, the slides or an FAQ entry, a [`Guide`] supplies the text and the next step.
+//! - In [`FreePlay`], the user picks the steps.
 //!
-//! The session itself handles what both have in common: selecting a message, the speed of autoplay
-//! and the file that the work is saved to.
+//! Leaving a lesson's script *forks* an *experiment*: free play on a copy of the run, in a new
+//! session on top of the lesson's.
+//!
+//! The session itself handles what both modes have in common: selecting a message, the speed of
+//! autoplay and the file that the work is saved to.
 
 pub(super) mod free_play;
 pub(super) mod guide;
@@ -29,11 +33,12 @@ use selector::{MessageSelector, message_with_digit, neighbor_of_next_message};
 
 /// A run on screen.
 ///
-/// Whatever may change the run also ends the selection, because its message may be gone.
+/// Every method that may change the run deselects the selected message, which may then be gone.
 pub struct Session {
     mode: Mode,
     selector: MessageSelector,
-    /// The speed of autoplay. A lesson's page has none, and passes the speed on to its experiments.
+    /// The speed of autoplay. A lesson doesn't autoplay, but passes the speed on to its
+    /// experiments.
     speed: AutoplaySpeed,
     /// The file that the session is saved to, or `None` if it isn't saved.
     file: Option<SaveFileKey>,
@@ -43,7 +48,7 @@ pub struct Session {
 pub(super) enum Mode {
     /// A sandbox or an experiment.
     FreePlay(Box<FreePlay>),
-    /// A lesson, the slides or an FAQ answer.
+    /// A lesson, the slides or an FAQ entry.
     Guided(Box<Guide>),
 }
 
@@ -76,7 +81,8 @@ impl Session {
     ///
     /// Returns a [`SetupError`] if `cluster` lacks a role or is too large.
     pub fn sandbox(cluster: Cluster) -> Result<Self, SetupError> {
-        // Otherwise a client whose responses were all dropped would never get one.
+        // Replicas reply to a repeated request, or a client whose responses were lost would wait
+        // forever.
         let options = ProtocolOptions {
             duplicate_request: OnDuplicateRequest::Answer,
             ..ProtocolOptions::default()
@@ -96,7 +102,8 @@ impl Session {
         Self::from(FreePlay::sandbox(title, run))
     }
 
-    /// Loads the scenario `text` into a sandbox, at its saved step or at the end of its experiment.
+    /// Loads the scenario `text` into a sandbox, at its saved step. If it has no saved step but has
+    /// a `timetable` of timed actions, it opens at its end.
     ///
     /// If one of its actions fails, the run is truncated before that action and returned along with
     /// the error.
@@ -164,13 +171,13 @@ impl Session {
         Ok(session)
     }
 
-    /// Opens `page` (from 1) of `lesson` as the answer to an FAQ. Moving past either end closes it.
+    /// Opens `page` (from 1) of `lesson` as an FAQ entry. Moving past either end closes it.
     pub(super) fn faq_entry(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
         Ok(Guide::new(frames_for_page(lesson, page)?, Ending::Close).into())
     }
 
-    /// Returns a new experiment on the page that is on screen, or `None` in free play. If the page has
-    /// only one leader, the experiment has a second.
+    /// Returns a new experiment on the page that is on screen, or `None` in free play. If the page
+    /// has only one leader, the experiment has a second.
     pub(super) fn fork(&self) -> Option<Self> {
         let guide = self.guide()?;
         let mut fork = Self::from(experiment::on_page(guide.frame(), guide.run()));
@@ -210,8 +217,8 @@ impl Session {
         }
     }
 
-    /// Calls `read` with the state of free play. On a lesson's page, it gets a temporary experiment,
-    /// so that a menu can offer what would be possible there.
+    /// Calls `read` with the state of free play. In a lesson, `read` gets a temporary experiment,
+    /// so that a menu can offer what would be possible after a fork.
     pub(super) fn with_free_play<T>(&self, read: impl FnOnce(&FreePlay) -> T) -> T {
         match &self.mode {
             Mode::FreePlay(play) => read(play),
@@ -235,12 +242,13 @@ impl Session {
         }
     }
 
-    /// Returns the lesson's current frame, or `None` in free play.
+    /// Returns what the lesson currently shows, or `None` in free play.
     pub fn frame(&self) -> Option<&LessonFrame> {
         self.guide().map(Guide::frame)
     }
 
-    /// Returns `true` if this is an experiment: free play on a copy of a page, or on a generated run.
+    /// Returns `true` if this is an experiment: free play on a copy of a page, or on a generated
+    /// run.
     pub fn is_experiment(&self) -> bool {
         self.free_play().is_some_and(FreePlay::is_experiment)
     }
@@ -311,7 +319,7 @@ impl Session {
         }
     }
 
-    /// Returns what to tell the learner if some of their work was set aside when this was opened.
+    /// Returns a notice if the lesson was edited so that some of the student's work no longer fits.
     pub(super) fn outdated_work_notice(&self) -> Option<String> {
         let pages = self.guide()?.newly_outdated_pages();
         if pages.is_empty() {
@@ -323,8 +331,8 @@ impl Session {
         ))
     }
 
-    /// Returns the command that `movement` stands for here, such as delivering the selected message
-    /// or leaving an experiment. Any other move is for [`Self::handle_move`].
+    /// Returns the app command that `movement` stands for here, such as delivering the selected
+    /// message or leaving an experiment. Any other move is for [`Self::handle_move`].
     pub(super) fn command_for_move(
         &self,
         movement: Move,
@@ -339,7 +347,8 @@ impl Session {
         })
     }
 
-    /// Returns the message that `movement` delivers: that of a digit, or the selected one.
+    /// Returns the message that `movement` delivers: the one labeled with the digit that was
+    /// pressed, or the selected one.
     fn message_delivered_by(&self, movement: Move) -> Result<Option<Envelope>, InputError> {
         let selected = self.selector.selected();
         Ok(match movement {
@@ -387,12 +396,12 @@ impl Session {
         Ok(())
     }
 
-    /// Records whether the user chooses the messages now, or lets the program pick them.
+    /// Records whether the user is picking messages by hand. The picture then labels more of them.
     pub(super) const fn set_choosing_messages(&mut self, is_choosing: bool) {
         self.selector.set_choosing(is_choosing);
     }
 
-    /// Ends the selection and the choosing, because a [fork](Self::fork) has taken them over.
+    /// Resets the message selector, because the user carries on in a [fork](Self::fork).
     pub(super) fn stop_choosing_messages(&mut self) {
         self.selector = MessageSelector::default();
     }
@@ -436,7 +445,7 @@ impl Session {
         }
     }
 
-    /// Erases the learner's work in the lesson, and goes to its start.
+    /// Erases the student's work in the lesson, and goes to its start.
     pub(super) fn start_lesson_over(&mut self) {
         if let Mode::Guided(guide) = &mut self.mode {
             guide.start_over();
@@ -444,7 +453,7 @@ impl Session {
         }
     }
 
-    /// Takes over the work in this lesson that another window has `saved`.
+    /// Adopts the work in this lesson that another Paxoscope window has `saved`.
     pub(super) fn sync_progress(&mut self, saved: &LessonProgress) {
         if let Mode::Guided(guide) = &mut self.mode
             && guide.sync_progress(saved)
@@ -462,7 +471,7 @@ impl Session {
         self.file = Some(file);
     }
 
-    /// Lets `elapsed` pass. Nothing is selected while autoplay is on.
+    /// Lets `elapsed` pass. There is no message to deselect, because selecting one pauses autoplay.
     pub(super) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
         match &mut self.mode {
             Mode::FreePlay(play) => play.tick(self.speed.scale(elapsed))?,
@@ -484,8 +493,8 @@ impl From<FreePlay> for Session {
     }
 }
 
-/// Returns the title and the run of the `scenario` that was parsed from `text`, and the error of the
-/// action at which the run was cut short, if any.
+/// Returns the title and the run of `scenario`, which was parsed from `text`. If an action fails,
+/// the run ends before it, and its error is returned as well.
 pub(super) fn load_scenario<'a>(
     scenario: &'a Scenario,
     file: &str,

@@ -7,8 +7,9 @@ use crate::tui::scene::{SceneInput, Selection, displayed_messages, messages_by_b
 
 /// The message that is selected with the arrow keys, and whether the user is choosing messages.
 ///
-/// A selection lasts only until the run changes. The user counts as choosing for longer, until they
-/// let the program pick a step again, and all that time no label is folded into a dot.
+/// A selection lasts only until the run changes. `is_choosing` lasts until the user lets the
+/// program pick a step again. While it is set, a crowded picture labels the messages that it would
+/// otherwise draw as dots.
 #[derive(Default)]
 pub(crate) struct MessageSelector {
     /// The delivery of the selected message.
@@ -49,7 +50,7 @@ impl MessageSelector {
     }
 }
 
-/// Returns the message on `scene_input` that has `digit`.
+/// Returns the message on screen that is labeled with `digit`, the key that delivers it.
 pub(crate) fn message_with_digit(
     scene_input: &SceneInput<'_>,
     digit: u8,
@@ -61,7 +62,7 @@ pub(crate) fn message_with_digit(
         .ok_or(InputError::NoSuchDigit((b'0' + digit).into()))
 }
 
-/// Returns the message on `scene_input` before or after the one that Space would deliver.
+/// Returns the message on screen before or after the one that Space would deliver.
 pub(crate) fn neighbor_of_next_message(
     scene_input: &SceneInput<'_>,
     direction: CycleDirection,

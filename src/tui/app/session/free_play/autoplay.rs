@@ -1,4 +1,4 @@
-//! The state of autoplay, in which free play takes its steps by itself.
+//! The state of *autoplay*, in which a run takes its steps without key presses.
 
 use std::fmt;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use crate::tui::app::cycle::CycleDirection;
 #[derive(Default)]
 pub(super) struct Autoplay {
     is_on: bool,
-    /// Measured at normal speed.
+    /// The time waited, multiplied by the speed: one real second at 2× counts as two.
     waited: Duration,
 }
 
@@ -54,7 +54,7 @@ impl AutoplaySpeed {
         Self { exponent }
     }
 
-    /// Returns the time at normal speed that passes during `elapsed`.
+    /// Returns `elapsed` multiplied by the speed.
     pub(crate) fn scale(self, elapsed: Duration) -> Duration {
         elapsed.mul_f64(2_f64.powi(self.exponent))
     }

@@ -1,4 +1,5 @@
-//! The ways in which an experiment begins.
+//! Creates *experiments*: runs that open on top of another session for the user to play with. An
+//! experiment is a copy of the run on a lesson's page, or a generated run such as a counterexample.
 
 use super::origin::Origin;
 use super::visibility::Visibility;
@@ -10,7 +11,7 @@ use crate::engine::timeline::{BugFreeReplayPlan, Plan, Replay, RunTree, run_from
 use crate::lesson::LessonFrame;
 use crate::tui::app::input::InputError;
 
-/// Creates an experiment on `frame`, which shows `run`.
+/// Creates an experiment from a copy of `run`, which a lesson is showing at `frame`.
 pub(crate) fn on_page(frame: &LessonFrame, run: &RunTree) -> FreePlay {
     use HideableConcept::{Chosen, Details, Rules, Status};
     let title = format!("Experiment on {}/{}", frame.lesson.id, frame.page);
@@ -40,7 +41,7 @@ pub(crate) fn on_page(frame: &LessonFrame, run: &RunTree) -> FreePlay {
     FreePlay::new(&title, run, Visibility::new(view, origin))
 }
 
-/// Creates an experiment on a `run` that the program has made, with the steps of `plan` ahead.
+/// Creates an experiment on a generated `run`, with `plan` recorded for the user to step through.
 pub(crate) fn generated(
     title: &str,
     run: RunTree,
@@ -84,8 +85,8 @@ pub(crate) fn replay_without_bug(
     generated("Replay without the bug", replay.run, view, &plan, None)
 }
 
-/// Replays `run` with a passive second leader. Returns `None` if it already has one, or if adding
-/// one would change the scenario.
+/// Replays `run` with a passive second leader. Returns `None` if it already has a second leader, or
+/// if adding one would change what happens.
 fn replay_with_second_leader(run: &RunTree) -> Option<Replay> {
     let mut setup = run.setup().clone();
     let has_lone_leader = setup.cluster.leaders == 1 && !setup.cluster.is_colocated;

@@ -1,12 +1,18 @@
-//! Free play: a run that the user steps through and changes at will, with no lesson to guide them.
+//! *Free play*: a run that the user steps through and changes at will, with no lesson's script.
 //!
-//! It is either the *sandbox* or an *experiment*. An experiment has a run of its own, and
-//! stepping back from its start returns to the session below it. Crashing a node on a
-//! lesson's page opens one, and so does a counterexample.
+//! It is either the *sandbox*, which stands alone, or an *experiment*, which opens on top of
+//! another session. Leaving a lesson's script, say by crashing a node, opens an experiment on a
+//! copy of the page's run. A generated run, such as a counterexample, is an experiment too, and its
+//! `Origin` says which kind it is. An experiment is saved like any other run. Stepping back from
+//! its start closes it.
 //!
-//! [`FreePlay`] combines three parts that know nothing of each other: a `Stepper` (the run and its
-//! next step), a `Visibility` (what is visible) and `Autoplay`. The public modules are plain functions
-//! on top of it.
+//! Steps that the program works out in advance, such as those of a takeover, are a `Plan`.
+//! [`FreePlay::apply_plan`] records them ahead of the current step, for the user to step through.
+//! In timed mode, each planned message still takes its time to arrive.
+//!
+//! [`FreePlay`] combines three independent parts: a `Stepper` (the run and its next step), a
+//! `Visibility` (which processes and fields are shown) and `Autoplay`. The public modules are plain
+//! functions on top of it.
 
 mod autoplay;
 pub(crate) mod experiment;

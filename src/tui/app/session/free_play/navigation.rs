@@ -1,6 +1,7 @@
-//! Moving through the run: by one step, to a milestone, or to either end.
+//! Moving through a run in free play: by one step, to a milestone, or to either end.
 //!
-//! A [`Milestone`] is a step that changes the big picture, such as an election or a decision.
+//! A [`Milestone`] is a major step, such as an election or a decision. An *experiment* is a run
+//! that was opened on top of another session, usually a lesson.
 
 use super::FreePlay;
 use super::options::{actions_to_set, protocol_options, reset_notice};
@@ -12,7 +13,8 @@ use crate::tui::app::input::{AppCommand, InputError, Move};
 /// Bounds the search for the next milestone, which a bug can put off forever.
 const MAX_STEPS_TO_MILESTONE: usize = 1000;
 
-/// Returns the command that `movement` stands for, if it leaves the run instead of moving within it.
+/// Returns the app command that `movement` stands for, if it leaves the run instead of moving
+/// within it.
 pub(crate) fn command_for_move(
     play: &FreePlay,
     movement: Move,
@@ -21,13 +23,14 @@ pub(crate) fn command_for_move(
     match movement {
         // Moving past either end of an experiment closes it.
         Move::ClickerNext if play.is_finished_experiment() => Some(AppCommand::Quit),
-        // One that was reopened from the saved runs has no page below it to go back to.
+        // An experiment that was reopened from the saved runs has no session below it, so it stays.
         Move::Back | Move::ClickerBack if play.is_at_experiment_start() && has_session_below => {
             Some(AppCommand::Quit)
         }
-        // A reset keeps the old branches, which would leave the new one too little room.
+        // A reset keeps the old branches, which count toward the limit on the size of a run.
         Move::Reset if play.run().is_half_full() => Some(AppCommand::FreshRun),
-        // All branches of a run name their commands alike, so only a fresh run can use B again.
+        // A replay has left out a command, so this run calls its commands A and C, say. All
+        // branches share those names, so only a fresh run can use B again.
         Move::Reset if play.skips_names() => Some(AppCommand::FreshRun),
         _ => None,
     }
@@ -77,11 +80,10 @@ pub(crate) fn go_to_step(play: &mut FreePlay, step: u32) -> Result<(), InputErro
 }
 
 /// Returns to the first step, and keeps the current options and timing. Space then starts a new
-/// branch instead of repeating the recorded steps. An experiment's first step is the state after the
-/// fault that opened it.
+/// branch instead of repeating the recorded steps. An experiment's first step is the state after
+/// the fault that opened it.
 ///
-/// A long run never gets here: [`command_for_move`] replaces it with a fresh one, which has a notice
-/// of its own.
+/// A long run never gets here: [`command_for_move`] replaces it with a fresh run.
 fn reset(play: &mut FreePlay) -> Result<Option<String>, InputError> {
     let (options, timing) = (protocol_options(play).clone(), play.timing().clone());
     let (is_timed, first_step) = (play.is_timed(), play.first_step());
@@ -139,7 +141,8 @@ fn is_at_milestone_or_caption(run: &RunTree) -> bool {
     is_milestone || run.caption().is_some()
 }
 
-/// Announces a reconfiguration. Any other milestone is evident from the "Last:" line.
+/// Returns a notice if the last step was a reconfiguration. Any other milestone is evident from the
+/// status line that describes the step.
 fn milestone_notice(play: &FreePlay) -> Option<String> {
     let milestone = play.run().last_step().and_then(Milestone::of)?;
     let is_reconfiguration = matches!(milestone, Milestone::Reconfigured(..));

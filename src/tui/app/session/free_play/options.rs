@@ -55,7 +55,7 @@ pub(crate) fn fresh_sandbox(play: &FreePlay, setup: Setup) -> Result<FreePlay, I
 }
 
 /// Returns a sentence for each setting that breaks Paxos, with the key that repairs it. Settings
-/// outlast a reset and a restart, by which time the user may have forgotten them.
+/// survive resetting or reopening a run, by which time the user may have forgotten them.
 pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     let context = play.run().world().context();
     if context.is_correct_paxos() || play.view().hides_bug(context) {
@@ -78,7 +78,7 @@ pub(crate) fn unsafe_settings_reminder(play: &FreePlay) -> Option<String> {
     Some(sentences.join(" "))
 }
 
-/// Returns the notice after a reset, which says where to find the `location`.
+/// Returns the notice after a reset. `location` says where the earlier run can be found.
 pub(crate) fn reset_notice(play: &FreePlay, location: &str) -> String {
     let notice = format!("Started over with the same settings. The earlier run is {location}.");
     chain([notice], unsafe_settings_reminder(play)).join(" ")

@@ -1,4 +1,5 @@
-//! Where a run of free play comes from, which tells a sandbox from an experiment.
+//! Where a run of free play comes from. The *sandbox* stands alone. Any other run is an
+//! *experiment*, which was opened on top of another session.
 
 use super::unsafe_setting::UnsafeSetting;
 use crate::engine::timeline::Replay;
@@ -8,22 +9,24 @@ use crate::lesson::LessonFrame;
 #[derive(Clone)]
 pub(super) enum Origin {
     Sandbox {
-        /// Whether a what-if has left out a command, so that the others are called A and C, say.
+        /// Whether the commands' names have a gap, as in A and C, because a replay in another
+        /// cluster has left out a command.
         skips_names: bool,
     },
-    /// An experiment that the user began by intervening on a lesson's page.
+    /// A copy of the run on a lesson's page, made when the user changed that run.
     Page {
         start: u32,
         frame: Box<LessonFrame>,
-        /// Whether it is still laid out like `frame`, and not like the sandbox.
+        /// Whether it still shows the page's part of the cluster, and not the sandbox's full
+        /// picture.
         keeps_page_layout: bool,
     },
     /// An experiment whose run the program has made, such as a counterexample.
     Generated {
         start: u32,
-        /// The flaw whose stored counterexample it is.
+        /// If the run is a stored counterexample, the bug or unsafe quorums that it demonstrates.
         unsafe_setting: Option<UnsafeSetting>,
-        /// The model checker's "Yes" that the run demonstrates.
+        /// If the model checker found the run, the text of its verdict.
         verdict: Option<String>,
     },
 }
@@ -44,7 +47,7 @@ impl Origin {
         }
     }
 
-    /// Returns the frame of the lesson on which the experiment began, if it began on one.
+    /// Returns what the lesson was showing when the experiment began, if it began in a lesson.
     pub(super) fn frame(&self) -> Option<&LessonFrame> {
         match self {
             Self::Page { frame, .. } => Some(frame),

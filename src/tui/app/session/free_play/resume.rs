@@ -1,4 +1,5 @@
-//! What an automatic save holds besides the run, so that free play resumes as it was left.
+//! What an automatic save holds besides the run, so that free play resumes as it was left. For an
+//! *experiment* on a copy of a lesson's run, that includes its page and which fields are shown.
 
 use super::FreePlay;
 use super::origin::Origin;
@@ -9,7 +10,7 @@ use crate::engine::timeline::RunTree;
 use crate::lesson::{LessonFrame, frames_for_page};
 use crate::tui::app::library::ContentLibrary;
 
-/// Returns the state of free play, without the time of the save.
+/// Returns what to save of `play` besides its run. The time of the save is filled in later.
 pub(crate) fn capture(play: &FreePlay) -> Autosave {
     let last_step = play.run().last_step().map(|step| summarize_step(play.view(), step));
     Autosave {
@@ -40,8 +41,8 @@ fn saved_experiment(play: &FreePlay, start: u32) -> SavedExperiment {
 
 /// Resumes `run` with what [`capture`] returned for it.
 ///
-/// If an experiment's page is no longer in `library`, it shows the same parts of the cluster in
-/// the layout of the sandbox.
+/// An experiment whose page is no longer in `library` shows the same processes and fields as
+/// before, but is laid out like the sandbox.
 pub(crate) fn restore(
     title: &str,
     run: RunTree,
@@ -66,8 +67,8 @@ pub(crate) fn restore(
     play
 }
 
-/// Finds the frame that `saved` identifies. If its page has been edited since, falls back to that
-/// page's last frame.
+/// Finds the page and the [`LessonFrame`] on which a saved experiment began. If an edit to the page
+/// has removed that frame, falls back to the page's last frame.
 fn find_page(saved: &SavedFrame, start: u32, library: &ContentLibrary) -> Option<Origin> {
     let lesson = library.find_lesson(&saved.lesson)?;
     let index = lesson.pages.iter().position(|page| page.title.as_str() == saved.page)?;

@@ -1,11 +1,11 @@
 //! Picks the step that Space and autoplay take.
 //!
-//! That is the recorded step, if the run has one ahead. Otherwise it is the clock's next event in
-//! timed mode, and the default schedule's choice outside it.
+//! If the run has recorded steps ahead, as it does after going back, the next of them is picked.
+//! Otherwise the clock picks the step in timed mode, and [`suggested_action`] does outside it.
 //!
-//! The exception is an undone *intervention*: a crash or another fault that the user injected,
-//! recorded as one undo group. Whoever undoes a crash doesn't want Space to crash the node again,
-//! so the run goes on as it would have without it.
+//! The exception is an undone *intervention*: a crash or another change by the user, whose steps
+//! are undone together as an *undo group*. Whoever undoes a crash doesn't want Space to repeat it,
+//! so the run goes on as it would have without the crash.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ pub(super) struct Scheduler {
     submission_mode: CommandSubmissionMode,
     next_action: Option<Action>,
     due: Option<Duration>,
-    /// The first node of the intervention that was undone last.
+    /// Where in the run's tree the most recently undone intervention begins.
     undone_intervention: Option<NodeId>,
 }
 

@@ -1,4 +1,5 @@
-//! The state of free play, and the few ways in which it can change.
+//! The state of *free play*, in which the user picks the steps. It is either the sandbox or an
+//! *experiment*: a copy of a lesson's run, or a generated run, opened on top of another session.
 
 use std::time::Duration;
 
@@ -21,13 +22,13 @@ use crate::tui::scene::{
 /// The time between two steps of autoplay at normal speed, outside timed mode.
 const STEP_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Bounds the work of one tick, so that keys are answered even if autoplay falls behind.
+/// Bounds the work of one tick, so that the app stays responsive if autoplay falls behind.
 const MAX_STEPS_PER_TICK: usize = 200;
 
 /// A sandbox or an experiment.
 ///
-/// After every change to the run, it reveals the boxes that the steps involve and restarts the wait
-/// of autoplay.
+/// After every change to the run, it reveals any hidden process that the steps involve, and
+/// restarts autoplay's wait for the next step.
 pub(crate) struct FreePlay {
     title: String,
     stepper: Stepper,
@@ -115,6 +116,7 @@ impl FreePlay {
         self.origin().experiment_start().is_some()
     }
 
+    /// Returns `true` if the commands' names have a gap, as in A and C.
     pub(super) const fn skips_names(&self) -> bool {
         matches!(self.origin(), Origin::Sandbox { skips_names: true })
     }
@@ -127,7 +129,8 @@ impl FreePlay {
         self.is_experiment() && self.run().step_number() <= self.first_step()
     }
 
-    /// Returns the model checker's "Yes", if it has found this run and the user is at its start.
+    /// Returns the model checker's verdict, if it found this run and the user is at the run's
+    /// start.
     pub(crate) fn verdict_at_start(&self) -> Option<&str> {
         self.origin().verdict().filter(|_| self.is_at_experiment_start())
     }
@@ -136,7 +139,7 @@ impl FreePlay {
         matches!(self.origin(), Origin::Generated { unsafe_setting: Some(own), .. } if *own == unsafe_setting)
     }
 
-    /// Returns `true` if this is an experiment with no next step, which a presenter's clicker leaves.
+    /// Returns `true` if this is an experiment with no next step. Page Down then closes it.
     pub(crate) const fn is_finished_experiment(&self) -> bool {
         self.is_experiment() && self.next_action().is_none()
     }
@@ -145,7 +148,7 @@ impl FreePlay {
         explain_stall(&self.scene_input()).unwrap_or_else(|| "Nothing is left to do.".to_owned())
     }
 
-    /// Takes the step that the "Next:" line announces.
+    /// Takes the step that the "Next:" status line announces.
     pub(super) fn take_next_step(&mut self) -> Result<(), InputError> {
         match self.next_action().cloned() {
             Some(action) => self.take_step(&action),
@@ -159,10 +162,11 @@ impl FreePlay {
         Ok(())
     }
 
-    /// Takes the immediate steps of `plan` and queues the others. A plan with captions pauses autoplay.
+    /// Takes the immediate steps of `plan`, and records the others for the user to step through. If
+    /// the plan has captions to read, pauses autoplay.
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
         let result = self.stepper.apply_plan(plan, self.virtual_time(), self.visibility.view());
-        // If an action fails, the steps before it have been taken.
+        // Do this even after an error, because the actions before the failed one have been taken.
         self.after_run_change(chain(&plan.immediate, &plan.queued));
         result?;
         if !plan.captions.is_empty() {
@@ -171,7 +175,7 @@ impl FreePlay {
         Ok(())
     }
 
-    /// Pauses autoplay, and lets `movement` go to another recorded state.
+    /// Pauses autoplay, and calls `movement` to go to another recorded state of the run.
     pub(crate) fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) {
         self.pause();
         self.stepper.navigate(movement);
@@ -199,12 +203,12 @@ impl FreePlay {
         self.after_run_change([]);
     }
 
-    /// Makes the messages and their digits visible in an experiment that has just been forked.
+    /// Makes a new experiment show its messages, each with the digit key that delivers it.
     pub(crate) fn reveal_digits(&mut self) {
         if !matches!(main_content(&self.scene_input()), MainContent::Cluster) {
             self.visibility.switch_to_sandbox_layout();
         }
-        // The page gave no digits to the messages that it hid, which the experiment shows.
+        // The experiment may show messages that the lesson's page hid. Those have no digits yet.
         let (run, view) = (self.stepper.run(), self.visibility.view());
         let lacks_digit =
             |envelope| !run.world().is_held(envelope) && run.digits().of(envelope).is_none();
@@ -245,8 +249,8 @@ impl FreePlay {
         self.autoplay.toggle();
     }
 
-    /// Lets `elapsed` pass at normal speed, and takes the steps of autoplay that are due. Pauses at a
-    /// caption and at a violation.
+    /// Takes the steps of autoplay that fall due within `elapsed`, which is already scaled by the
+    /// speed. Pauses at a step that has a caption or violates an invariant.
     pub(crate) fn tick(&mut self, elapsed: Duration) -> Result<(), InputError> {
         if !self.is_playing() {
             return Ok(());
@@ -273,8 +277,8 @@ impl FreePlay {
         Ok(())
     }
 
-    /// Follows every change to the run: reveals what the `taken` steps and the next one involve, and
-    /// starts to wait for that one.
+    /// Reveals the processes and fields that the `taken` steps and the next step involve, and
+    /// restarts autoplay's wait.
     fn after_run_change<'a>(&mut self, taken: impl IntoIterator<Item = &'a Action>) {
         let cluster = self.run().world().cluster();
         for action in taken {

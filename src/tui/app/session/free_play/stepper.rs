@@ -1,4 +1,4 @@
-//! A run that always knows its next step, which the "Next:" line announces and Space takes.
+//! A run that always knows its next step, which the "Next:" status line announces and Space takes.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use crate::engine::sim::{Action, Clock, CommandSubmissionMode, TimingSettings};
 use crate::engine::timeline::{NodeId, Plan, RunTree};
 use crate::tui::app::input::InputError;
 
-/// A run and its next step. Every method that changes the one picks the other anew.
+/// A run and its next step. Every method that moves or extends the run picks the next step again.
 pub(super) struct Stepper {
     run: RunTree,
     scheduler: Scheduler,
@@ -21,7 +21,7 @@ pub(super) struct Stepper {
 /// Steps that have been recorded ahead of the user, who takes them as if redoing them.
 #[derive(Clone, Copy)]
 struct QueuedSteps {
-    /// The number of the step before the first of them.
+    /// The number of the step that precedes the first queued step.
     after_step: u32,
     last_node: NodeId,
 }
@@ -47,7 +47,7 @@ impl Stepper {
         Some(self.scheduler.due_time().saturating_sub(self.run.clock()?.now()))
     }
 
-    /// Lets `movement` go to another recorded state.
+    /// Calls `movement` to go to another recorded state of the run.
     pub(super) fn navigate(&mut self, movement: impl FnOnce(&mut RunTree)) {
         movement(&mut self.run);
         self.scheduler.pick_next_step(&self.run);
@@ -58,7 +58,8 @@ impl Stepper {
         self.scheduler.pick_next_step(&self.run);
     }
 
-    /// Returns the first step of the intervention that was undone last, if it is on this branch.
+    /// Returns the step at which the user's most recently undone change, such as a crash, begins.
+    /// Returns `None` if that change is not on this branch.
     pub(super) fn undone_step(&self) -> Option<u32> {
         self.scheduler.undone_step(&self.run)
     }
@@ -73,7 +74,7 @@ impl Stepper {
     }
 
     /// Applies `action`. In timed mode, the scheduled action happens when it is due, and any other
-    /// happens `now`. If it starts a branch, that is named in the terms of `view`.
+    /// happens `now`. If the action starts a new branch, `view` is used to write the branch's name.
     pub(super) fn take_step(
         &mut self,
         action: &Action,
@@ -87,8 +88,8 @@ impl Stepper {
         Ok(())
     }
 
-    /// Takes the immediate steps of `plan`, as one undo group, and queues the others. Stops at the
-    /// first action that fails.
+    /// Takes the immediate steps of `plan`, grouped so that one undo reverts them all, and queues
+    /// the others. Stops at the first action that fails.
     pub(super) fn apply_plan(
         &mut self,
         plan: &Plan,
@@ -115,8 +116,8 @@ impl Stepper {
         self.run.clock().map_or(&self.timing, Clock::settings)
     }
 
-    /// Sets the timing of the steps to come. A recorded step keeps its own, so if the user is halfway
-    /// through a plan, this returns its remaining steps to be queued again.
+    /// Sets the timing of future steps. Queued steps were recorded with the old timing, so if the
+    /// user is partway through a plan, returns the rest of the plan for the caller to queue again.
     pub(super) fn set_timing(
         &mut self,
         timing: TimingSettings,
@@ -175,8 +176,8 @@ impl Stepper {
         Ok(())
     }
 
-    /// A plan sets the order of the deliveries, but in timed mode none happens before its message
-    /// has arrived.
+    /// Applies an `action` of a plan. In timed mode, a delivery waits until its message has
+    /// arrived.
     fn record_planned(
         &mut self,
         action: &Action,

@@ -11,7 +11,7 @@ pub(crate) enum UnsafeSetting {
 }
 
 impl UnsafeSetting {
-    /// Returns the flaw of `run` whose counterexample the `B` key opens: a bug if there is one,
+    /// Returns the setting of `run` whose counterexample the `B` key opens: a bug if there is one,
     /// and otherwise unsafe quorums.
     pub(crate) fn of(run: &RunTree) -> Option<Self> {
         let has_unsafe_quorums = !run.world().context().quorums_intersect();
@@ -22,7 +22,7 @@ impl UnsafeSetting {
     pub(super) fn title(self) -> String {
         match self {
             Self::Bug(bug) => format!("Counterexample: {bug}"),
-            // The header says "unsafe quorums" beside it.
+            // The header already says "unsafe quorums" next to the title.
             Self::UnsafeQuorums => "Counterexample".to_owned(),
         }
     }

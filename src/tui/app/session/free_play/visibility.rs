@@ -1,8 +1,9 @@
-//! Which boxes and fields free play shows.
+//! Which processes get a box on screen in free play, and which of their fields are shown.
 //!
 //! A lesson's page often shows only part of the cluster, such as one leader and the acceptors. An
-//! experiment on it keeps that *page layout*, and adds boxes and fields as its steps involve them.
-//! If a step needs a role for which the page has no row, it switches to the full *sandbox layout*.
+//! experiment (a copy of the page's run) keeps that *page layout*, and adds the boxes and fields
+//! that its steps involve, so that whatever the narration names is drawn. If a step needs a role
+//! that the page omits entirely, the experiment switches to the full *sandbox layout*.
 
 use itertools::{Itertools, chain};
 
@@ -11,7 +12,7 @@ use crate::engine::narration::ViewOptions;
 use crate::engine::protocol::{Cluster, MessageKind, ProcessId};
 use crate::engine::sim::{Action, Envelope, ProcessField};
 
-/// What is visible, and the page whose layout that may follow. It only ever reveals more.
+/// What is visible, and where the run comes from. Nothing that has been revealed is hidden again.
 pub(super) struct Visibility {
     view: ViewOptions,
     origin: Origin,
@@ -34,7 +35,7 @@ impl Visibility {
         self.origin.set_experiment_start(step);
     }
 
-    /// Shows what the user needs to follow `action`, even if that takes the sandbox layout.
+    /// Shows what the user needs to follow `action`, switching to the sandbox layout if necessary.
     pub(super) fn reveal_taken_step(&mut self, action: &Action, cluster: Cluster) {
         self.reveal_step(action, cluster, Self::reveal_process);
     }
@@ -56,7 +57,7 @@ impl Visibility {
             self.view.reveal_participants(action);
             return;
         }
-        // On a page with a plot, the plot shows what happens.
+        // This page shows a plot in place of the cluster, so there are no boxes to reveal.
         if self.origin.frame().is_some_and(|frame| frame.timed_part.is_some()) {
             return;
         }
@@ -68,8 +69,8 @@ impl Visibility {
         }
     }
 
-    /// Gives `process` a box like those of its peers. If none of them has one, switches to the
-    /// sandbox layout.
+    /// Gives `process` a box with the fields that others of its role show. If the whole role is
+    /// hidden, switches to the sandbox layout, except for a client.
     pub(super) fn reveal_process(&mut self, process: ProcessId) {
         self.view.reveal_like_peers(process);
         if !matches!(process, ProcessId::Client(_)) && !self.view.shows_process(process) {
@@ -85,8 +86,8 @@ impl Visibility {
     }
 }
 
-/// Returns the processes that need a box for `action` to be followed. A replica's row of the log
-/// grid is enough, unless the replica itself fails.
+/// Returns the processes that need a box for the user to follow `action`. A replica already has a
+/// row in the grid of logs, so it needs a box only if a fault hits it or it restarts.
 fn boxes_needed_for(action: &Action, cluster: Cluster) -> Vec<ProcessId> {
     let leaders = cluster.leaders().map(ProcessId::from);
     let acceptors = cluster.acceptors().map(ProcessId::from);

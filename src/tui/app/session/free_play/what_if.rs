@@ -1,5 +1,5 @@
-//! The cluster and the quorum sizes can't change in mid-run, so the run is replayed from the start
-//! with the new ones. That is called a *what-if*.
+//! A *what-if* replays a run from its start with another cluster or other quorum sizes, because
+//! those can't change in mid-run.
 
 use super::origin::Origin;
 use super::visibility::Visibility;
@@ -10,10 +10,12 @@ use crate::engine::sim::Setup;
 use crate::engine::timeline::Replay;
 use crate::tui::app::input::{InputError, OptionsMenuValues};
 
-/// Returns the run of `play` as it would be with the cluster, the quorums and the options of `values`.
+/// Returns the run of `play` as it would be with the cluster, the quorums and the options of
+/// `values`.
 pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
     if play.is_timed() {
-        // A replay adds steps for the new processes, which would falsify the recorded times.
+        // Start afresh: a replay adds steps for new processes, which would falsify the recorded
+        // times.
         let mut what_if =
             options::fresh_sandbox(play, Setup::new(values.cluster, values.protocol.clone()))?;
         options::apply(&mut what_if, values)?;
@@ -61,10 +63,11 @@ fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, In
     Ok(replay)
 }
 
-/// Returns free play at the end of `replay`, with the current view and the new processes in it.
+/// Returns free play on the run of `replay`. It shows what `play` shows, plus the new processes.
 fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
     let mut origin = play.origin().clone();
-    // The page's own steps have turned out differently, so let the user rewind through them.
+    // On a copy of a lesson's run, the user normally can't go back into the page's own steps. The
+    // replay may have changed those steps, so allow it here.
     if let Some(frame) = play.origin().frame()
         && frame.narrates_last_step
         && play.is_at_experiment_start()
@@ -79,7 +82,8 @@ fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
     let mut visibility = Visibility::new(play.view().clone(), origin);
     let old_cluster = play.run().setup().cluster;
     for process in replay.run.setup().cluster.processes() {
-        // The caption counts all acceptors, so all get a box, even if the page shows only one.
+        // The what-if's caption says "With 5 acceptors…", so show them all, even if a lesson hid
+        // some.
         if matches!(process, ProcessId::Acceptor(_)) || !old_cluster.contains(process) {
             visibility.reveal_process(process);
         }

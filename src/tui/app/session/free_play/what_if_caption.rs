@@ -38,7 +38,7 @@ pub(super) fn describe_difference(
     sentences.join(" ")
 }
 
-/// Describes the initial configuration of `replayed`, unless it is that of `original`.
+/// Describes the acceptors and quorums that `replayed` starts with, if they differ from `original`.
 fn describe_new_quorums(original: &RunTree, replayed: &RunTree) -> Option<String> {
     let [old, new] = [original, replayed].map(|run| {
         let context = run.world().context();
@@ -87,8 +87,8 @@ fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Opti
     if !has_response {
         return None;
     }
-    // An experiment adds a hidden second leader to a page that has only one. Leave out the
-    // messages to that leader, so that the count matches the page's.
+    // When a lesson's run with one leader is copied, the copy gets a hidden second leader. Leave
+    // out the messages to that leader, so that the count matches the lesson's.
     let is_hidden_idle_leader = |process| match process {
         ProcessId::Leader(id) => {
             !view.shows_process(process) && run.world().leader_state(id).is_idle()

@@ -1,5 +1,7 @@
-//! The learner's choice on a frame with numbered choices: a question, its answer, or the lesson's
-//! result, whose choices lead back to its questions and tasks.
+//! Which numbered choice the student has selected, and its grade.
+//!
+//! Three kinds of [`LessonFrame`] have choices: a question, the frame that reveals its answer, and
+//! the result at the end of a lesson, whose choices lead back to the questions and tasks.
 
 use crate::lesson::{FrameKind, LessonFrame, QuizChoice};
 
@@ -12,11 +14,11 @@ pub struct ChoiceRow {
     pub text: String,
     /// Whether it is highlighted.
     pub is_selected: bool,
-    /// Its mark, or `None` while the learner isn't meant to know.
+    /// Its grade, or `None` while the student isn't meant to know.
     pub verdict: Option<Grade>,
 }
 
-/// How the learner did. It is displayed as its name, in lower case.
+/// How the student did. It is displayed as its name, in lower case.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum Grade {
@@ -28,13 +30,13 @@ pub enum Grade {
     Mistake,
     /// A task whose goal is reached.
     Solved,
-    /// A task that has shown its goal to be out of reach, as it was meant to.
+    /// A finished task whose goal is deliberately unreachable.
     Done,
 }
 
-/// The learner's choice, by index.
+/// The student's choice, by index.
 ///
-/// A choice is judged only once it has been picked, or once the frame shows the answer.
+/// A choice is graded only once it has been picked, or once the frame reveals the answer.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Choice {
     Untouched,
@@ -45,7 +47,8 @@ pub(crate) enum Choice {
 }
 
 impl Choice {
-    /// Returns the choice that is selected on `frame`. An answer starts with the correct one.
+    /// Returns the selected choice. If `frame` reveals the answer, the default is the correct
+    /// choice.
     pub(super) fn selected(self, frame: &LessonFrame) -> Option<usize> {
         match self {
             Self::Highlighted(index) | Self::Picked(index) => Some(index),
@@ -64,8 +67,7 @@ impl Choice {
         texts.into_iter().enumerate().map(row).collect()
     }
 
-    /// Returns the question and the explanation of the selected choice, once that has been picked or
-    /// the answer is out.
+    /// Returns the question and the feedback on the selected choice, once that choice has a grade.
     pub(super) fn explanation(self, frame: &LessonFrame) -> Option<String> {
         let index = self.selected(frame)?;
         let opening = match self.grade(frame, index)? {
@@ -78,8 +80,8 @@ impl Choice {
         Some(format!("{question}\n**{opening}** {reason}"))
     }
 
-    /// Returns the verdict on the choice that the learner gave as their answer. Revealing the answer
-    /// earns none, and neither does browsing through the other choices.
+    /// Returns the grade of the student's answer, or `None` if they have only revealed the correct
+    /// answer or are browsing the choices.
     pub(super) fn grade_of_answer(self, frame: &LessonFrame) -> Option<Grade> {
         match self {
             Self::Untouched | Self::Highlighted(_) => None,

@@ -1,9 +1,10 @@
-//! Leads a learner through a lesson, the slides or an FAQ answer.
+//! A *guide* leads a student through a lesson, the slides or an FAQ entry, by supplying the text
+//! and the next step.
 //!
-//! A lesson is a list of [frames](crate::lesson::LessonFrame), one per key press. The [`Guide`] knows
-//! which frame is on screen. `StudentWork` holds what is saved: the answers and the steps in tasks.
-//! What lasts only while one frame is on screen has a type of its own: the `Choice` in a question,
-//! the `OpenTask`, and the `Playback` of a plot.
+//! A lesson is a list of [frames](crate::lesson::LessonFrame), one per key press. The [`Guide`]
+//! knows which frame is on screen. `StudentWork` holds what is saved: the answers and the steps in
+//! tasks. Three other types last only while one frame is on screen: the `Choice` in a question, the
+//! `OpenTask`, and the `Playback` of a plot.
 
 mod choice;
 mod playback;

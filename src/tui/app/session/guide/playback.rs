@@ -1,4 +1,5 @@
-//! Replays the timed part of a lesson's page, so that its plot grows while the class watches.
+//! Makes the plot on a lesson's page grow while the class watches. Each key press adds a
+//! [`TimedPart`], an interval of a timed run, whose recorded steps are played back here.
 
 use std::time::Duration;
 
@@ -8,7 +9,7 @@ use crate::lesson::TimedPart;
 /// A timed part plays in real time, or faster if it would otherwise take longer than this.
 const MAX_PLAYBACK_TIME: Duration = Duration::from_secs(5);
 
-/// A timed part that is playing. Its run is always at the last step that is due.
+/// A timed part that is playing. `run` is at the last step that happened by `now`.
 pub(super) struct Playback {
     run: RunTree,
     /// The virtual time on screen.
@@ -18,7 +19,8 @@ pub(super) struct Playback {
 }
 
 impl Playback {
-    /// Rewinds to the start of `part`. Returns `None` if the part adds nothing to the plot.
+    /// Rewinds to the start of `part`. Returns `None` for a plot's first part, which isn't
+    /// animated.
     pub(super) fn start(part: &TimedPart) -> Option<Self> {
         let first_step = part.first_step()?;
         let mut run = part.run().clone();

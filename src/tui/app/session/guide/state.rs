@@ -1,4 +1,8 @@
-//! The [`Guide`]: the learner's place in a lesson, and the moves that change it.
+//! The [`Guide`]: the student's place in a lesson, and the moves that change it.
+//!
+//! Each page of a lesson has one or more *frames*, one per key press. A page may pose a question,
+//! or a *task* in which the student picks the steps. A final frame, the *result*, lists how the
+//! student did on each of them.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,15 +22,15 @@ use crate::tui::scene::{SceneInput, ScreenKind};
 
 /// The lesson and frame that supply a session's text and decide its next step.
 ///
-/// The choice, the open task and the playback belong to the current frame. `go_to_frame` is the only
-/// way to change frames, and it resets all three.
+/// The choice, the open task and the playback belong to the current frame. `go_to_frame` is the
+/// only way to change frames, and it resets all three.
 pub struct Guide {
     work: StudentWork,
     ending: Ending,
     frame_index: usize,
-    /// Whether the learner has ever reached the last frame.
+    /// Whether the student has ever reached the last frame.
     is_finished: bool,
-    /// Whether the learner has come to this page from the result, to which it then leads back.
+    /// Whether the student jumped to this page from the result. If so, the result comes next.
     is_revisiting: bool,
     choice: Choice,
     task: Option<OpenTask>,
@@ -39,7 +43,7 @@ pub(crate) enum Ending {
     Stop,
     /// Space opens this lesson.
     NextLesson(Arc<Lesson>),
-    /// The session closes, as it does before the first frame.
+    /// The session closes. Going back from the first frame closes it too.
     Close,
 }
 
@@ -66,7 +70,7 @@ impl Guide {
         self.work.frames()
     }
 
-    /// Returns the current frame, which shows the learner's solution if it follows a solved task.
+    /// Returns the current frame, which shows the student's solution if it follows a solved task.
     pub fn frame(&self) -> &LessonFrame {
         self.work.frame(self.frame_index)
     }
@@ -84,7 +88,7 @@ impl Guide {
         &self.ending
     }
 
-    /// Returns the run to show. That of a task includes the learner's steps.
+    /// Returns the run to show. In a task, it includes the student's steps.
     pub(crate) fn run(&self) -> &RunTree {
         match &self.playback {
             Some(playback) => playback.run(),
@@ -105,7 +109,7 @@ impl Guide {
         }
     }
 
-    /// Returns the action that leads to the next frame, unless the learner is to find it.
+    /// Returns the action that leads to the next frame, unless the student is to find it.
     fn action_toward_next_frame(&self) -> Option<&Action> {
         let next = self.next_frame().filter(|next| self.task.is_none() && !next.is_result())?;
         self.frame().first_action_toward(next)
@@ -122,7 +126,7 @@ impl Guide {
         self.playback.is_some() || self.task.as_ref().is_some_and(OpenTask::is_searching)
     }
 
-    /// Lets `elapsed` pass, for the search of a task and for the playback of a plot.
+    /// Advances the search that checks whether the task is still solvable, and a plot's animation.
     pub(crate) fn tick(&mut self, elapsed: Duration) {
         if let Some(task) = &mut self.task {
             task.advance_search(&mut self.work);
@@ -134,7 +138,7 @@ impl Guide {
     }
 }
 
-/// Where the frames lead.
+/// Finding the next and previous frames.
 impl Guide {
     /// Returns the frame that follows this one, or `None` at the end.
     pub(crate) fn next_frame(&self) -> Option<&LessonFrame> {
@@ -146,13 +150,14 @@ impl Guide {
         self.next_page_start() < self.frames().len()
     }
 
-    /// Returns `true` if there is a frame or a step to go back to, or if going back closes the guide.
+    /// Returns `true` if there is a frame or a step to go back to, or if going back closes the
+    /// guide.
     pub(crate) fn can_go_back(&self) -> bool {
         !self.is_at_start() || self.is_closed_by(Move::Back)
     }
 
-    /// Returns the index of the first frame of `page` (from 1), if there is such a page. A page
-    /// nearby stands in for a hidden one.
+    /// Returns the index of the first frame of `page` (from 1), if there is such a page. If the
+    /// author has hidden that page, a shown page near it is used instead.
     pub(crate) fn first_frame_of_page(&self, page: usize) -> Option<usize> {
         let page = self.frame().lesson.shown_page_near(page)?;
         self.frames().iter().position(|frame| frame.page == page)
@@ -194,7 +199,7 @@ impl Guide {
         self.frame_index.checked_sub(1).ok_or(InputError::AtFirstPage)
     }
 
-    /// Returns `true` if `movement` leads past either end of an FAQ answer, which closes it.
+    /// Returns `true` if `movement` leads past either end of an FAQ entry, which closes it.
     fn is_closed_by(&self, movement: Move) -> bool {
         let is_past_end = movement.is_forward() && self.is_at_last_frame()
             || movement.is_backward() && self.is_at_start();
@@ -216,7 +221,8 @@ impl Guide {
 
 /// Moving from frame to frame.
 impl Guide {
-    /// Returns the command that `movement` stands for, if it does more than move within the lesson.
+    /// Returns the app command that `movement` stands for, if it does more than move within the
+    /// lesson.
     pub(crate) fn command_for_move(&self, movement: Move) -> Option<AppCommand> {
         let frame = self.frame();
         match (movement, self.next_lesson()) {
@@ -233,8 +239,8 @@ impl Guide {
         }
     }
 
-    /// Carries out `movement`. If it leads on to a frame with a plot and `animates`, plays that
-    /// frame's timed part.
+    /// Carries out `movement`. If `animates` is set and the move advances to a frame with a plot,
+    /// starts the plot's animation.
     pub(crate) fn handle_move(&mut self, movement: Move, animates: bool) -> Result<(), InputError> {
         self.playback = None;
         let next_frame = self.frame_index + 1;
@@ -310,7 +316,7 @@ impl Guide {
 
     fn go_to_previous_frame(&mut self) -> Result<(), InputError> {
         let previous = self.previous_frame_index()?;
-        // A solved task is undone move by move.
+        // Going back into a solved task undoes only the last move of the solution.
         if let Some(mut run) = self.work.solution(previous).cloned() {
             run.undo();
             self.work.set_attempt(previous, run);
@@ -320,7 +326,7 @@ impl Guide {
     }
 }
 
-/// Questions, and the result's list of them.
+/// Picking a choice in a question or in the result.
 impl Guide {
     pub(crate) const fn choice(&self) -> Choice {
         self.choice
@@ -335,12 +341,14 @@ impl Guide {
         quiz_choices(frame).iter().map(|choice| choice.text.clone()).collect()
     }
 
-    /// Returns `true` if the learner has selected one of the questions and tasks that the result lists.
+    /// Returns `true` if the student has selected one of the questions and tasks that the result
+    /// lists.
     pub(crate) fn is_result_row_selected(&self) -> bool {
         self.frame().is_result() && self.choice != Choice::Untouched
     }
 
-    /// Picks the choice with `digit`. Once the answer is out, only highlights it, to show its feedback.
+    /// Picks the choice with `digit`. If the answer is already revealed, only highlights the
+    /// choice, which shows its feedback.
     fn choose_digit(&mut self, digit: u8) -> Result<(), InputError> {
         let index = usize::from(digit) - 1;
         if index >= self.choice_texts().len() {
@@ -364,7 +372,7 @@ impl Guide {
         Ok(())
     }
 
-    /// Picks the highlighted choice, or goes on to the answer after a wrong one.
+    /// Picks the highlighted choice. If a wrong choice was just picked, reveals the answer instead.
     fn confirm_choice(&mut self) -> Result<(), InputError> {
         match self.choice {
             Choice::Untouched => return Err(InputError::NoAnswerSelected),
@@ -398,7 +406,7 @@ impl Guide {
 
 /// Tasks.
 impl Guide {
-    /// Returns `true` if the learner has taken steps in the open task.
+    /// Returns `true` if the student has taken steps in the open task.
     pub fn has_steps_in_task(&self) -> bool {
         self.work.has_steps_in_task(self.frame_index)
     }
@@ -412,8 +420,8 @@ impl Guide {
         self.task.as_ref()?.latest_hint()
     }
 
-    /// Returns `true` if `actions` are a single move in the open task: they are allowed, and involve
-    /// at most one message.
+    /// Returns `true` if `actions` are a single move in the open task: they are allowed, and
+    /// involve at most one message.
     pub(crate) fn is_task_move(&self, actions: &[Action]) -> bool {
         let message = actions.first().and_then(Action::envelope);
         let is_one_move = actions.iter().all(|action| action.envelope() == message);
@@ -426,7 +434,8 @@ impl Guide {
         self.change_task(|task, work| task.play(work, actions))
     }
 
-    /// Applies `change` to the open task, if there is one, and goes to the next frame if that solves it.
+    /// Applies `change` to the open task, if there is one, and goes to the next frame if that
+    /// solves it.
     fn change_task(
         &mut self,
         change: impl FnOnce(&mut OpenTask, &mut StudentWork) -> Result<(), InputError>,
@@ -457,12 +466,12 @@ impl Guide {
         self.go_to_frame(frames.start + progress.frame.min(frames.len() - 1));
     }
 
-    /// Takes over the answers that another window has `saved`, and stays on the same frame. Returns
-    /// `true` if they differ from this window's.
+    /// Adopts the work that another Paxoscope window has `saved`, and stays on the same frame.
+    /// Returns `true` if that work differs from this window's.
     pub(crate) fn sync_progress(&mut self, saved: &LessonProgress) -> bool {
         let own = self.progress();
-        // The other window has started the lesson over. If this one stayed on a frame that shows a
-        // solution, the fresh progress would record it as seen.
+        // The other window has started the lesson over, so do the same. Staying on a frame that
+        // reveals an answer would record in the fresh progress that the student has seen it.
         if own.has_work() && !saved.has_work() {
             self.start_over();
             return true;
@@ -480,7 +489,7 @@ impl Guide {
         has_changed
     }
 
-    /// Erases the learner's work, and goes to the first frame.
+    /// Erases the student's work, and goes to the first frame.
     pub(crate) fn start_over(&mut self) {
         self.work.clear();
         (self.is_finished, self.is_revisiting) = (false, false);

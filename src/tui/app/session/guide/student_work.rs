@@ -1,7 +1,9 @@
-//! A lesson's frames, and the runs that the learner has made from them.
+//! A student's work in one lesson, kept with the lesson's *frames* (what it shows between two key
+//! presses). In a task, the student's run is an *attempt* until it solves the task, and then a
+//! *solution*.
 //!
-//! Runs are replayed from action lines once, when the lesson opens, and are turned back into lines
-//! only to be saved.
+//! A run is saved as lines of actions, which are replayed when the lesson opens. If the lesson has
+//! been edited so that they no longer fit, the work is *outdated*: it is set aside, never dropped.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -11,22 +13,19 @@ use crate::lesson::{
     Help, LessonFrame, LessonProgress, OutdatedAttempt, QuizChoice, frames_after_task,
 };
 
-/// The learner's answers, attempts and solutions in one lesson. Frames are identified by index.
-///
-/// The first answer to a question is the one that counts. Work that no longer fits the lesson is set
-/// aside, and never dropped.
+/// The student's answers, attempts and solutions. Frames are identified by index.
 #[derive(Default)]
 pub(super) struct StudentWork {
     frames: Vec<LessonFrame>,
-    /// The learner's run in each task, keyed by the task's frame.
+    /// The student's run in each task, keyed by the task's frame.
     attempts: BTreeMap<usize, RunTree>,
-    /// The frames that show the learner's solution to each task, keyed by the task's frame.
+    /// The frames that show the student's solution to each task, keyed by the task's frame.
     solutions: BTreeMap<usize, Vec<LessonFrame>>,
-    /// See [`LessonProgress::answers`].
+    /// Whether the first answer to each question was right, by the title of its page.
     answers: BTreeMap<String, bool>,
-    /// See [`LessonProgress::wrong_answers`].
+    /// The text of each first answer that was wrong, by the title of its page.
     wrong_answers: BTreeMap<String, String>,
-    /// See [`LessonProgress::help`].
+    /// The greatest help that the student has had on each page, by title.
     help: BTreeMap<String, Help>,
     outdated: BTreeSet<OutdatedAttempt>,
     /// The titles of the pages whose work was set aside when the lesson was opened.
@@ -51,14 +50,14 @@ impl StudentWork {
         *self = Self::new(std::mem::take(&mut self.frames));
     }
 
-    /// Replaces all work with that in `saved`. Sets aside what no longer fits the lesson, and takes
-    /// back what was set aside if it fits again and no newer work has taken its place.
+    /// Replaces all work with that in `saved`, and sets aside any that is outdated. Work that was
+    /// set aside earlier comes back if it fits again and its task has no newer work.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         self.clear();
         self.answers.clone_from(&saved.answers);
         self.wrong_answers.clone_from(&saved.wrong_answers);
         self.help.clone_from(&saved.help);
-        // Solutions come first, because a task starts over when it is solved.
+        // Solutions come first, because `set_solution` overwrites the task's attempt.
         for (current, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
             for (page, actions) in current {
                 let work =
@@ -77,7 +76,7 @@ impl StudentWork {
     }
 
     /// Makes `work` the solution or the attempt of its task. Returns `false` if it doesn't fit the
-    /// task, or if the task has one already.
+    /// task, or would overwrite other work.
     fn try_restore(&mut self, work: &OutdatedAttempt) -> bool {
         let Some((index, run)) = self.replay(&work.page, &work.actions) else {
             return false;
@@ -92,7 +91,8 @@ impl StudentWork {
         true
     }
 
-    /// Returns the frame of the task on the page titled `page`, and its run after the action `lines`.
+    /// Applies the action `lines` to the task on the page titled `page`. Returns the task's frame
+    /// and the resulting run.
     fn replay(&self, page: &str, lines: &[String]) -> Option<(usize, RunTree)> {
         let is_task = |frame: &LessonFrame| {
             frame.task().is_some() && frame.page_spec().title.as_str() == page
@@ -135,14 +135,14 @@ impl StudentWork {
         }
     }
 
-    /// Returns the title of the task on frame `index` and the learner's steps in `run`, if any.
+    /// Returns the title of the task on frame `index` and the student's steps in `run`, if any.
     fn saved_steps(&self, index: usize, run: &RunTree) -> Option<(String, Vec<String>)> {
         let frame = &self.frames[index];
         let lines = run.action_lines_after_step(frame.run.step_number());
         (!lines.is_empty()).then(|| (frame.page_spec().title.to_string(), lines))
     }
 
-    /// Returns frame `index`. If it follows a solved task, it shows the learner's solution.
+    /// Returns frame `index`. If it follows a solved task, it shows the student's solution.
     pub(super) fn frame(&self, index: usize) -> &LessonFrame {
         let solved_before = self.solutions.range(..index).next_back();
         solved_before
@@ -150,17 +150,17 @@ impl StudentWork {
             .unwrap_or(&self.frames[index])
     }
 
-    /// Returns the run to show on frame `index`. That of a task includes the learner's steps.
+    /// Returns the run to show on frame `index`. In a task, it includes the student's steps.
     pub(super) fn run_for_frame(&self, index: usize) -> &RunTree {
         self.attempts.get(&index).unwrap_or_else(|| self.frame(index).shown_run())
     }
 
-    /// Returns `true` if the learner has taken steps in the task on frame `index`.
+    /// Returns `true` if the student has taken steps in the task on frame `index`.
     pub(super) fn has_steps_in_task(&self, index: usize) -> bool {
         self.run_for_frame(index).step_number() > self.frame(index).shown_run().step_number()
     }
 
-    /// Records an answer to the question on frame `index`, unless it has had one before.
+    /// Records an answer to the question on frame `index`. Only the first answer counts.
     pub(super) fn record_answer(&mut self, index: usize, choice: QuizChoice) {
         let title = self.frames[index].page_spec().title.to_string();
         if self.answers.contains_key(&title) {
@@ -172,13 +172,14 @@ impl StudentWork {
         }
     }
 
-    /// Returns `true` if the question on frame `index` has had an answer.
+    /// Returns `true` if the question on frame `index` has been answered.
     pub(super) fn is_answered(&self, index: usize) -> bool {
         let title = self.frames[index].page_spec().title.as_str();
         self.answers.contains_key(title)
     }
 
-    /// Records `help` with the page of frame `index`, unless it is already answered or solved.
+    /// Records that the student got `help` on frame `index`, unless they had already answered its
+    /// question or solved its task.
     pub(super) fn record_help(&mut self, index: usize, help: Help) {
         let title = self.frames[index].page_spec().title.to_string();
         if !self.answers.contains_key(&title) && !self.solutions.contains_key(&index) {
@@ -192,8 +193,8 @@ impl StudentWork {
         self.attempts.insert(index, run);
     }
 
-    /// Keeps `run` as the solution of the task on frame `index`. The task starts over, with the
-    /// solution's steps ahead to be redone.
+    /// Keeps `run` as the solution of the task on frame `index`. The attempt becomes that same run
+    /// rewound to the task's start, so that the student can redo its steps.
     pub(super) fn set_solution(&mut self, index: usize, mut run: RunTree) {
         let following = &self.frames[index + 1..self.page_frame_range(index).end];
         self.solutions.insert(index, frames_after_task(following, run.clone()));
@@ -201,7 +202,7 @@ impl StudentWork {
         self.set_attempt(index, run);
     }
 
-    /// Returns the learner's solution of the task on frame `index`.
+    /// Returns the student's solution of the task on frame `index`.
     pub(super) fn solution(&self, index: usize) -> Option<&RunTree> {
         Some(&self.solutions.get(&index)?[0].run)
     }

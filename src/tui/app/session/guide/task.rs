@@ -1,5 +1,6 @@
-//! The task that is on screen. The learner picks every step, while a search looks for a solution
-//! from there. If there is none, the learner is at a *dead end*, and is told of their mistake.
+//! A lesson's *task*, in which the student picks every step to reach a goal. After each move, a
+//! search looks for a solution. If there is none, the student is at a *dead end*, and is told of
+//! their mistake.
 
 use super::student_work::StudentWork;
 use crate::engine::checker::BreadthFirstSearch;
@@ -14,11 +15,11 @@ const MAX_SLICES_PER_UNDO: usize = 50;
 
 /// A task, the hints given for it, and whether it can still be solved.
 ///
-/// The learner's steps are kept in the [`StudentWork`], which is saved. Every change to them starts
-/// the search anew, so that its verdict is always about the state on screen.
+/// The student's steps are kept in the [`StudentWork`], which is saved. Every change to them
+/// restarts the search, so that `solvability` is always about the state on screen.
 pub(super) struct OpenTask {
     task: Task,
-    /// The frame that poses the task.
+    /// The index of the [lesson's frame](crate::lesson::LessonFrame) that poses the task.
     frame_index: usize,
     hints_given: usize,
     solvability: Solvability,
@@ -36,7 +37,7 @@ enum Solvability {
 }
 
 impl OpenTask {
-    /// Opens the task of frame `frame_index` where the learner left it, if that frame has a task.
+    /// Opens the task of frame `frame_index` where the student left it, if that frame has a task.
     pub(super) fn on_frame(work: &StudentWork, frame_index: usize) -> Option<Self> {
         let task = work.frame(frame_index).task()?;
         let search = task.new_solution_search(work.run_for_frame(frame_index));
@@ -56,7 +57,7 @@ impl OpenTask {
         matches!(self.solvability, Solvability::Solved)
     }
 
-    /// Returns why the task can no longer be solved, if the learner is at a dead end.
+    /// Returns why the task can no longer be solved, if the student is at a dead end.
     pub(super) fn mistake(&self) -> Option<&str> {
         match &self.solvability {
             Solvability::DeadEnd { reason } => Some(reason),
@@ -139,7 +140,8 @@ impl OpenTask {
         Ok(())
     }
 
-    /// Goes back to before the mistake. Without one, Space needs a selected message, and is refused.
+    /// Handles Space while no message is selected: goes back to before the mistake. If there is no
+    /// mistake, the error asks the student to select a message.
     pub(super) fn undo_mistake(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         if self.mistake().is_none() {
             return Err(InputError::NoMessageSelected);
@@ -170,7 +172,7 @@ impl OpenTask {
         while self.mistake().is_some() && work.has_steps_in_task(self.frame_index) {
             let mut run = self.attempt(work).clone();
             run.back();
-            // Forward must not repeat the mistake.
+            // Otherwise → would redo the mistake.
             run.clear_redo();
             self.replace_attempt(work, run);
             for _ in 0..MAX_SLICES_PER_UNDO {
@@ -183,7 +185,7 @@ impl OpenTask {
         work.run_for_frame(self.frame_index)
     }
 
-    /// Makes `run` the learner's attempt or, if it reaches the goal, their solution.
+    /// Makes `run` the student's attempt or, if it reaches the goal, their solution.
     fn replace_attempt(&mut self, work: &mut StudentWork, run: RunTree) {
         if self.task.is_solved(&run) {
             self.solvability = Solvability::Solved;

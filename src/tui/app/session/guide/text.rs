@@ -1,4 +1,5 @@
-//! The words around a lesson's picture: the text below it, and the position in the header.
+//! The text below a lesson's picture, and the position in the header. Both depend on the current
+//! *frame*, which is what the lesson shows between two key presses.
 
 use itertools::{Itertools, chain, iproduct};
 
@@ -15,14 +16,14 @@ pub struct TextPanel {
     pub markdown: String,
     /// The numbered choices.
     pub choices: Vec<ChoiceRow>,
-    /// How the learner has just done, if they have answered a question or finished a task.
+    /// How the student has just done, if they have answered a question or finished a task.
     pub verdict: Option<Grade>,
-    /// Whether the text poses a task, whose narration has one row more, for "Next:".
+    /// Whether the text poses a task. A task needs room for one more status line, "Next:".
     pub is_task: bool,
 }
 
 impl TextPanel {
-    /// Returns `true` if the text explains an answer. Only the choices with a verdict matter then.
+    /// Returns `true` if the text is the feedback on an answer, so that some choice has a grade.
     pub fn explains_answer(&self) -> bool {
         self.choices.iter().any(|choice| choice.verdict.is_some())
     }
@@ -49,8 +50,9 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
     }
 }
 
-/// Returns the page's texts and explanations that go with the current boxes, each with its vote grid.
-/// If the panel has room for them all, no answer or solution moves a box. A hint may still do so.
+/// Returns every text that this page can show below the current processes' boxes, each with the
+/// vote grid shown with it. The layout leaves room for all of them, so that answering a question or
+/// solving a task doesn't move the boxes. Hints are not included.
 pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
     let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
     let mut texts = Vec::new();
@@ -80,7 +82,7 @@ fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
     }
 }
 
-/// Returns the verdict on the task that the current frame concludes, unless the learner skipped it.
+/// Returns the grade of the task that the current frame concludes, unless the student skipped it.
 fn task_grade(guide: &Guide) -> Option<Grade> {
     let frame = guide.frame();
     let task = frame.page_spec().task().filter(|_| frame.concludes_task())?;
@@ -98,8 +100,8 @@ fn task_text(guide: &Guide) -> String {
     }
 }
 
-/// Returns the page number and the build, as in `23 of 39 (2/4)`, or the deliveries that a task
-/// has left.
+/// Returns the position in the lesson, such as `23 of 39 (2/4)` for the second frame of page 23. In
+/// a task that limits the deliveries, returns how many are left instead.
 pub(crate) fn position_label(guide: &Guide) -> String {
     let frame = guide.frame();
     let allowance = frame.task().and_then(|task| task.deliveries_left_and_limit(guide.run()));
@@ -118,7 +120,7 @@ pub(crate) fn position_label(guide: &Guide) -> String {
     }
 }
 
-/// Returns a mark for a question or a task that looks new, but that the learner is done with.
+/// Returns a label for a question or task that looks untouched, but that the student did earlier.
 fn earlier_work_label(guide: &Guide) -> Option<&'static str> {
     let (work, index) = (guide.work(), guide.frame_index());
     if work.solution(index).is_some() {
@@ -128,8 +130,7 @@ fn earlier_work_label(guide: &Guide) -> Option<&'static str> {
     (is_open && work.is_answered(index)).then_some("already answered")
 }
 
-/// Returns ` (2/4)` on the second of a page's four frames to read, which are its *builds*, as on a
-/// slide. Questions and tasks have no builds.
+/// Returns ` (2/4)` on the second of a page's four frames. Questions and tasks have no counter.
 fn frame_counter(guide: &Guide) -> Option<String> {
     let page = guide.work().page_frame_range(guide.frame_index());
     let number = guide.frame_index() - page.start + 1;
