@@ -11,10 +11,10 @@ use crate::engine::timeline::RunTree;
 use crate::tui::scene::picture::Motion;
 use crate::tui::scene::{MainContent, SceneInput, main_content, new_messages, shown_delivery};
 
-/// The time that an acceptor's reply takes to cross the lane to its leader.
+/// The time that an acceptor's reply takes to cross the gap between its box and its leader's.
 const REPLY_ARRIVAL_TIME: Duration = Duration::from_millis(240);
 
-/// The time that any other message takes to arrive. It already waits at its receiver.
+/// The time that any other message takes to arrive. It is already drawn next to its receiver.
 const ARRIVAL_TIME: Duration = Duration::from_millis(120);
 
 /// The time that new messages take from their sender to the places at which they wait.
@@ -28,7 +28,7 @@ const MIN_STEP_INTERVAL: Duration = Duration::from_millis(150);
 pub(super) struct Animator {
     /// The time since the app was created.
     now: Duration,
-    /// When the picture last moved on by a step.
+    /// When the run on screen last advanced by a step.
     last_step_time: Option<Duration>,
     animation: Option<StepAnimation>,
 }
@@ -47,8 +47,8 @@ impl Animator {
         self.animation = None;
     }
 
-    /// Starts an animation if `session` is one step past `before`, whatever took that step. Of a
-    /// lesson's frame that takes several steps, the last is animated.
+    /// Starts an animation if `session` is one step past `before`. If one key press in a lesson has
+    /// taken several steps, only the last is animated.
     pub(super) fn start_if_stepped(&mut self, before: StepAndFrame, session: &Session) {
         if !StepAndFrame::of(session).is_one_step_after(before) {
             return;
@@ -59,7 +59,8 @@ impl Animator {
         };
     }
 
-    /// While the message of the last step is on its way, returns what to show in place of `after`.
+    /// While the message of the last step is still traveling, returns the state before that step,
+    /// to be drawn in place of `after`.
     pub(super) fn before_arrival<'a>(&'a self, after: &SceneInput<'a>) -> Option<SceneInput<'a>> {
         let animation = self.animation.as_ref().filter(|animation| self.now < animation.arrival)?;
         let elapsed = self.now.saturating_sub(animation.start);
@@ -88,11 +89,11 @@ impl Animator {
     }
 }
 
-/// The place that the session on screen has reached.
+/// How far a session has come. Comparing two of these tells whether it has advanced.
 #[derive(Clone, Copy)]
 pub(super) struct StepAndFrame {
     step: u32,
-    /// `None` in free play.
+    /// The index of the [lesson's frame](crate::lesson::LessonFrame), or `None` outside a lesson.
     frame: Option<usize>,
 }
 

@@ -1,4 +1,7 @@
-//! Whether a command means something on this screen, and would give no answer away.
+//! Decides whether an app command can be used now: it must apply to this screen, have something to
+//! act on, and not give away the answer to a lesson's question or task.
+//!
+//! An *experiment* is the copy of a lesson's run that opens when the user changes that run.
 
 use super::input::targeted_commands::{plan_duel_toggle, plan_rival_commands};
 use super::input::{AppCommand, InputError, Menu, Move, OptionsMenuValues, Targets};
@@ -21,7 +24,7 @@ pub(super) fn check_available(
         }
         (_, Err(_)) if works_at_home(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
-        // A page may lack the second leader that its experiment has.
+        // These need two leaders. If a lesson's page has only one, its experiment adds another.
         (AppCommand::Duel | AppCommand::RivalCommands, Ok(session)) => {
             session.with_free_play(|play| check_has_target(command, &play.scene_input()))
         }
@@ -89,7 +92,7 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
     }
 }
 
-/// A run that was faulty from its start has no step to blame.
+/// Returns `true` if `run` began as correct Paxos and a later step deviated from it.
 fn has_faulty_step(run: &RunTree) -> bool {
     let has_correct_start = run.step_at(1).is_some_and(|step| !step.before.monitor.has_deviated());
     has_correct_start && run.state().monitor.has_deviated()
@@ -100,7 +103,7 @@ pub(super) fn unsafe_setting_to_demonstrate(
     workspace: &Workspace,
 ) -> Result<UnsafeSetting, InputError> {
     let session = workspace.session()?;
-    // A question or task stays open below an experiment.
+    // An experiment may be covering an unfinished question or task, so look at every session.
     let has_open_exercise =
         workspace.sessions().iter().filter_map(Session::frame).any(|frame| frame.is_exercise());
     let context = session.run().world().context();
@@ -110,14 +113,15 @@ pub(super) fn unsafe_setting_to_demonstrate(
     UnsafeSetting::of(session.run()).ok_or(InputError::NoBug)
 }
 
-/// Returns the flaw whose counterexample can be opened and is not on screen already.
+/// Returns the bug or unsafe quorums whose counterexample can be opened and is not yet on screen.
 pub(super) fn counterexample_on_offer(workspace: &Workspace) -> Option<UnsafeSetting> {
     let unsafe_setting = unsafe_setting_to_demonstrate(workspace).ok()?;
     let play = workspace.session().ok()?.free_play();
     (!play.is_some_and(|play| play.is_counterexample_of(unsafe_setting))).then_some(unsafe_setting)
 }
 
-/// Returns what the options menu starts with. On a page, those are the options of its experiment.
+/// Returns the initial values of the options menu. In a lesson, they come from the experiment that
+/// applying them would open.
 pub(super) fn current_options(
     workspace: &Workspace,
     shows_outcome: bool,

@@ -1,4 +1,6 @@
-//! What the app asks of its caller, and what it tells the user.
+//! The results of handling an input. An [`Effect`] is I/O that the app asks its caller (the
+//! terminal or the web page) to perform. A `FollowUp` is what an app command leaves for the app
+//! itself to do.
 
 use super::input::InputError;
 use super::library::SaveData;
@@ -6,21 +8,23 @@ use super::library::SaveData;
 /// A side effect for the caller to perform, because it needs the file system or the terminal.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Effect {
-    /// Replace the file of this work.
+    /// Write this run or lesson progress to its file.
     Save(Box<SaveData>),
     /// Read the saved run with this file stem, and pass it to [`App::open_saved_run`].
     ///
     /// [`App::open_saved_run`]: crate::tui::app::App::open_saved_run
     OpenSavedRun(String),
-    /// Delete the saved run with this file stem. Call [`App::confirm_run_deleted`] if that succeeds,
-    /// and otherwise give the reason to [`App::notify`].
+    /// Delete the saved run with this file stem. Call [`App::confirm_run_deleted`] if that
+    /// succeeds, and otherwise give the reason to [`App::notify`].
     ///
     /// [`App::confirm_run_deleted`]: crate::tui::app::App::confirm_run_deleted
     /// [`App::notify`]: crate::tui::app::App::notify
     DeleteSavedRun(String),
-    /// Write the run to a file. Call [`App::name_run_after`] if that succeeds, or
-    /// [`App::ask_to_replace`] if the file holds a run already, and report the result with
-    /// [`App::notify`]. Never replace any other file: call [`App::ask_for_another_name`].
+    /// Write the run to a file that the user has named, and report the result with [`App::notify`].
+    ///
+    /// - If the write succeeds, call [`App::name_run_after`].
+    /// - If the file already holds a run, call [`App::ask_to_replace`] unless `may_replace`.
+    /// - If it holds anything else, never replace it: call [`App::ask_for_another_name`].
     ///
     /// [`App::name_run_after`]: crate::tui::app::App::name_run_after
     /// [`App::ask_to_replace`]: crate::tui::app::App::ask_to_replace
@@ -34,18 +38,19 @@ pub enum Effect {
         /// Whether the user has agreed to replace an existing file.
         may_replace: bool,
     },
-    /// Retry failed saves, pass what other windows have saved to [`App::adopt_save`], and pass the
-    /// open lesson to [`App::reload_lesson`] if its file changed. Perform every [`Effect::Save`]
-    /// first, or the work that is adopted would replace work that it doesn't include.
+    /// Retry failed saves, pass what other Paxoscope windows have saved to [`App::adopt_save`], and
+    /// pass the open lesson to [`App::reload_lesson`] if its file changed. Perform every
+    /// [`Effect::Save`] first, or another window's progress would replace this one's unsaved work.
     ///
     /// [`App::adopt_save`]: crate::tui::app::App::adopt_save
     /// [`App::reload_lesson`]: crate::tui::app::App::reload_lesson
     PollFiles,
-    /// The user wants to quit. Respond with [`Effect::Quit`], or call [`App::warn_before_quitting`].
+    /// The user wants to quit. Go on as for [`Effect::Quit`] if all work is saved, and otherwise
+    /// call [`App::warn_before_quitting`].
     ///
     /// [`App::warn_before_quitting`]: crate::tui::app::App::warn_before_quitting
     RequestQuit,
-    /// Draw a frame even though there was no input.
+    /// Redraw the screen even though there was no input.
     Redraw,
     /// Redraw every cell, not only those that changed.
     RepaintAll,
@@ -55,14 +60,14 @@ pub enum Effect {
     Quit,
 }
 
-/// The result of running a command: its reply, or why it was refused.
+/// The result of running an app command in `App::update`. An error says why it was refused.
 pub(super) type UpdateResult = Result<FollowUp, InputError>;
 
-/// What a command leaves for the app to show or pass on.
+/// What the app has left to do after an app command has succeeded.
 pub(super) enum FollowUp {
     Nothing,
-    /// Show this text until the next key. It writes a key as `<kbd>g</kbd>`, and must not name a bug
-    /// that the page conceals (see `ViewOptions::hides_bug`).
+    /// Show this text until the next key press. Write a key in it as `<kbd>g</kbd>`, and don't name
+    /// a bug that the lesson hides (see `ViewOptions::hides_bug`).
     Notice(String),
     Effect(Effect),
 }

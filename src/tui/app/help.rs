@@ -1,21 +1,21 @@
-//! The pages of the help, and the definitions that it shares with the FAQ's search.
+//! The pages of the help, and the texts of its legend and glossary, which the FAQ also searches.
 
 use strum::VariantArray;
 
 /// A help page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display, VariantArray)]
 pub enum HelpPage {
-    /// The binding table.
+    /// The key bindings.
     Keys,
-    /// The marks and colors of the cluster view.
+    /// The symbols and colors in the picture of the cluster.
     Legend,
     /// The terms of the protocol.
     Glossary,
-    /// The action language.
+    /// The actions that can be typed on the command line, such as `crash A1`.
     Actions,
 }
 
-/// The marks of the cluster view, each with its meaning.
+/// The symbols in the picture of the cluster, each with its meaning.
 #[rustfmt::skip]
 pub const LEGEND: &[(&str, &str)] = &[
     ("⟨0.1, 1, A⟩", "A pvalue: ballot 0.1, slot 1, command A."),

@@ -1,4 +1,5 @@
-//! The home screen: where to go on, the sandbox, the slides, the lessons and the saved runs.
+//! The menu of the home screen: the lesson to continue, the sandbox, the slides, the lessons and
+//! the saved runs. Each item has a *preview*, which is a picture of a small sample run.
 
 use std::sync::Arc;
 
@@ -57,7 +58,7 @@ impl HomeItem {
         summary.to_owned()
     }
 
-    /// Returns the command that opens the item.
+    /// Returns the app command that opens the item.
     fn command(self, library: &ContentLibrary) -> AppCommand {
         match self {
             Self::Continue => AppCommand::OpenLesson(Arc::clone(library.suggested_lesson())),
@@ -98,7 +99,7 @@ impl HomeItem {
     }
 }
 
-/// The main menu. Its preview is always that of the selected item.
+/// The selected item of the home menu, and the run for its preview.
 pub struct Home {
     selected_item: HomeItem,
     preview: (RunTree, ViewOptions),
@@ -129,7 +130,7 @@ impl Home {
         self.selected_item
     }
 
-    /// Moves the selection. If `movement` also opens the item, returns the command that does so.
+    /// Moves the selection. If `movement` also opens the item, returns the app command for that.
     pub(super) fn handle_move(
         &mut self,
         movement: Move,
@@ -152,7 +153,8 @@ impl Home {
         Ok(command)
     }
 
-    /// Selects the item that leads back to a lesson or a run, so that Space undoes an accidental `q`.
+    /// Selects the item that reopens the lesson or run being closed, so that Space undoes an
+    /// accidental `q`.
     pub(super) fn offer_to_resume(&mut self, is_lesson: bool) {
         if self.selected_item != HomeItem::SavedRuns {
             *self = Self::new(if is_lesson { HomeItem::Continue } else { HomeItem::Sandbox });

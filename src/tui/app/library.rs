@@ -27,14 +27,15 @@ pub struct SavedRun {
     pub saved_at: Option<u64>,
     /// The number of actions in all its branches.
     pub action_count: usize,
-    /// The texts of its captions.
+    /// The captions that have been attached to its steps.
     pub captions: Vec<String>,
-    /// Whether it is an experiment, which the sandbox doesn't resume.
+    /// Whether it is a copy of a lesson's run, or a generated run. The sandbox resumes neither.
     pub is_experiment: bool,
 }
 
 impl SavedRun {
-    /// Creates an entry for the file `file_stem`, from `scenario` or just its head.
+    /// Creates an entry for the file `file_stem`. `scenario` may lack its actions, if it comes from
+    /// [`Scenario::parse_head`].
     fn new(file_stem: String, scenario: &Scenario) -> Self {
         let cluster = scenario.cluster;
         let title = match scenario.title.as_str() {
@@ -124,7 +125,8 @@ impl ContentLibrary {
         self.find_lesson(SLIDES_ID).expect("the slides are built in")
     }
 
-    /// Returns the built-in lesson that follows `lesson` in the course. A deck leads nowhere.
+    /// Returns the built-in lesson that follows `lesson` in the course. No lesson follows a
+    /// lecture.
     pub(super) fn lesson_after(&self, lesson: &Lesson) -> Option<&Arc<Lesson>> {
         let built_in = self.menu_lessons().skip(self.custom_lessons.len());
         let course = built_in.filter(|other| other.track != Some(LessonTrack::Lecture));
@@ -145,7 +147,7 @@ impl ContentLibrary {
         self.insert_custom_lesson(lesson)
     }
 
-    /// A lesson with the id of a built-in one gets another id, so that it has its own progress.
+    /// Adds `lesson`. If a built-in lesson has its id, changes the id to keep their progress apart.
     fn insert_custom_lesson(&mut self, mut lesson: Lesson) -> Arc<Lesson> {
         if built_in_lessons().iter().any(|built_in| built_in.id == lesson.id) {
             lesson.id += "-2";
@@ -155,7 +157,7 @@ impl ContentLibrary {
         lesson
     }
 
-    /// Returns the sentences that name the files with the id `id`, if there is more than one.
+    /// Returns a warning if several lesson files have the id `id`.
     pub fn id_clash(&self, id: &str) -> Option<String> {
         let with_id = self.custom_lessons.iter().filter(|lesson| lesson.id == id);
         let files: Vec<_> = with_id.map(|lesson| lesson.file.clone()).sorted().collect();
@@ -208,13 +210,13 @@ impl ContentLibrary {
         (lesson.track == Some(LessonTrack::Lecture) || !is_over).then_some(index + 1)
     }
 
-    /// Returns the lesson or deck that the user had open last.
+    /// Returns the lesson or lecture that the user had open last.
     pub(super) fn latest_lesson(&self) -> Option<&Arc<Lesson>> {
         self.lesson_progress.iter().find_map(|progress| self.find_lesson(&progress.lesson))
     }
 
-    /// Returns the lesson to go on with: the latest lesson or deck if it can be resumed, otherwise
-    /// the next lesson that isn't done, and finally the slides.
+    /// Returns the lesson to continue with: the latest one, if it can be resumed, and otherwise the
+    /// next one that isn't done. If all are done, returns the slides.
     pub fn suggested_lesson(&self) -> &Arc<Lesson> {
         let latest = self.latest_lesson();
         if let Some(lesson) = latest.filter(|lesson| self.resume_page_number(lesson).is_some()) {
@@ -252,21 +254,22 @@ impl ContentLibrary {
         self.saved_runs.iter().find(|run| run.file_stem == file_stem)
     }
 
-    /// Takes note that the saved run `file_stem` has been deleted.
+    /// Records that the saved run `file_stem` has been deleted.
     pub fn forget_run(&mut self, file_stem: &str) {
         self.saved_runs.retain(|run| run.file_stem != file_stem);
     }
 
-    /// Takes note that the steps of the saved run `file_stem` don't parse, although its head did, so
-    /// that the sandbox no longer tries to resume it.
+    /// Lists the saved run `file_stem` as unreadable, so that the sandbox stops trying to resume
+    /// it. Listing a run parses only the start of its file, so an error may show up only on opening
+    /// it.
     pub(super) fn mark_unreadable(&mut self, file_stem: &str) {
         if self.find_run(file_stem).is_some() {
             self.record_save(&SaveData::unreadable_run(file_stem));
         }
     }
 
-    /// Updates the library with `data`. A run is placed by the time in it, which copying its file
-    /// doesn't change. Progress counts as the newest.
+    /// Updates the library with `data`. Runs are sorted by the time recorded inside them, which
+    /// survives copying their files. Lesson progress goes to the front of its list.
     pub fn record_save(&mut self, data: &SaveData) {
         match data {
             SaveData::Run(file_stem, scenario) => {
@@ -306,11 +309,11 @@ pub enum SaveFileKey {
 }
 
 impl SaveData {
-    /// The number of steps up to which a run is saved after every key press. A longer run would
-    /// delay the next key, and is saved twice a second.
+    /// The number of steps up to which a run is saved after every key press. Saving a longer run
+    /// would delay the next key, so it is saved twice a second instead.
     pub const MAX_IMMEDIATE_STEPS: usize = 1000;
 
-    /// Returns what is listed for the file `file_stem` if it can't be read. It must never be written.
+    /// Returns a placeholder that lists the unreadable file `file_stem`. Never write it to disk.
     pub fn unreadable_run(file_stem: &str) -> Self {
         let scenario =
             Scenario { title: format!("Unreadable file: {file_stem}"), ..Scenario::default() };

@@ -2,22 +2,22 @@
 //!
 //! The caller reports key presses ([`App::handle_key`]) and elapsed time ([`App::tick`]), and
 //! performs the returned [`Effect`]s. Every key and click becomes an [`AppCommand`], and
-//! `App::update` in `state.rs` shows what each command does. A [`Move`], such as Space or a reset,
-//! depends on the screen, so `update` passes it on to the session.
+//! `App::update` in `state.rs` shows what each one does. A [`Move`], such as Space or a reset,
+//! depends on the screen, so `update` passes it on to the [`Session`], which is the open run.
 //!
 //! | Module | Holds |
 //! |---|---|
 //! | `state` | The [`App`], which passes each input on to the owner of the state that it changes |
-//! | `input` | The commands, the keys that are bound to them, and the table of faults |
-//! | `availability` | Whether a command has anything to act on |
-//! | `handlers` | The commands that take more than a line of `update` |
+//! | `input` | The app commands, and the keys that are bound to them |
+//! | `availability` | Whether an app command has anything to act on |
+//! | `handlers` | The app commands that take more than a line of `update` |
 //! | `workspace` | The stack of open sessions, and when they are saved |
-//! | `session` | One open run: free play, or a lesson with its [`Guide`] |
+//! | `session` | One open run, whose steps are picked by the user or by a lesson |
 //! | `overlay` | The menus and prompts, of which at most one is open |
 //! | `key_bar` | The keys that a session offers in the bottom row |
 //!
-//! A type that owns state has private fields, and all its methods in one file. What needs no access
-//! to those fields is a plain function. `ARCHITECTURE.md` has a recipe for adding a key.
+//! A type that owns state has private fields, and all its methods in one file. Code that needs no
+//! access to those fields is a plain function.
 
 mod animation;
 mod availability;
@@ -55,5 +55,5 @@ pub use session::{Heading, Session};
 pub use state::{App, LaunchSettings};
 pub use workspace::Workspace;
 
-/// Work budget for one time slice of a search. A slice takes about as long as a frame or two.
+/// The number of steps that a search tries in one tick, which takes as long as a redraw or two.
 const STEPS_PER_SLICE: usize = 4_000;

@@ -2,9 +2,7 @@
 
 use super::input::Key;
 
-/// The text of a notice. The default is no notice.
-///
-/// It takes the arrow keys only if it is too long for the screen, and then scrolls by lines.
+/// The text of a notice, which ↑ and ↓ scroll if it doesn't fit. The default is no notice.
 #[derive(Default)]
 pub(super) struct Notice {
     text: Option<String>,
@@ -12,7 +10,7 @@ pub(super) struct Notice {
     is_rejection: bool,
     /// The number of lines that have been scrolled out of view.
     hidden_lines: usize,
-    /// Whether the last frame had no room for the end of the text.
+    /// Whether the last redraw had no room for the end of the text.
     is_cut_off: bool,
 }
 
@@ -33,7 +31,8 @@ impl Notice {
         self.text.as_deref()
     }
 
-    /// Returns the text from the line that it is scrolled to, which is at most its last.
+    /// Returns the text without the lines that are scrolled out of view. The last line always
+    /// stays.
     pub(super) fn scrolled_text(&self) -> Option<String> {
         let lines: Vec<_> = self.text()?.lines().collect();
         let first = self.hidden_lines.min(lines.len().saturating_sub(1));
@@ -44,7 +43,8 @@ impl Notice {
         self.is_cut_off = is_cut_off;
     }
 
-    /// Scrolls a text that is too long for the screen, and returns `true`, if `key` is an arrow.
+    /// Scrolls by a line if `key` is ↑ or ↓ and the text doesn't fit. Returns whether it used
+    /// `key`.
     pub(super) fn scroll(&mut self, key: Key) -> bool {
         if self.text.is_none() || !self.is_cut_off && self.hidden_lines == 0 {
             return false;

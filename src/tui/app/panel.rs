@@ -19,7 +19,7 @@ pub enum PanelTab {
     State,
     /// Messages, message delays and, in timed mode, throughput.
     Costs,
-    /// The log grid and the vote grids.
+    /// The grid of the replicas' logs, and the grids of the acceptors' votes.
     Log,
 }
 
@@ -35,23 +35,21 @@ pub enum PanelSize {
     Maximized,
 }
 
-/// The room that a screen has for the panel. It holds no choice of the user's.
+/// How the panel fits on the screen, as the layout has found.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct PanelFit {
     /// Whether the screen has the panel even at [`PanelSize::Automatic`].
     pub is_shown_by_default: bool,
-    /// Whether the two grids are drawn above the panel, so that the Log tab would repeat them.
+    /// Whether the log and vote grids are drawn above the panel, so the Log tab would repeat them.
     pub is_below_grids: bool,
     /// Whether the panel is wide enough to show the sequence diagram by default.
     pub is_wide: bool,
 }
 
 /// The tab, size and scroll position of the panel.
-///
-/// It remembers the tab that the user chose, even while the screen has no use for that tab.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct PanelState {
-    /// The tab that the user has chosen. The one on screen also depends on `fit`.
+    /// The tab that the user has chosen. [`Self::tab`] may show another, depending on `fit`.
     chosen_tab: PanelTab,
     size: PanelSize,
     inspected: Option<ProcessId>,
@@ -76,7 +74,7 @@ impl PanelState {
         tabs
     }
 
-    /// Returns `true` if the panel takes room that the default screen gives to the cluster.
+    /// Returns `true` if going back to [`PanelSize::Automatic`] would give the cluster more room.
     pub const fn can_close(&self) -> bool {
         match self.size {
             PanelSize::Automatic => false,
@@ -96,7 +94,7 @@ impl PanelState {
     }
 
     /// Returns the offset in lines from the tab's default position. Negative values scroll up. Only
-    /// the widget knows the line count, so it may be out of range until the next frame is drawn.
+    /// the widget knows the line count, so it may be out of range until the next redraw.
     pub const fn scroll(&self) -> isize {
         self.scroll
     }
@@ -133,7 +131,8 @@ impl PanelState {
         }
     }
 
-    /// Goes one place on in a cycle of the tabs and, unless that has a panel too, the default screen.
+    /// Shows the next or previous tab. Going past either end closes the panel if it can be closed,
+    /// and otherwise wraps around.
     pub(super) fn cycle_tab(&mut self, direction: CycleDirection) {
         let tabs = self.tabs();
         let (first, last) = (tabs[0], tabs[tabs.len() - 1]);

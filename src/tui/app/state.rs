@@ -1,4 +1,7 @@
-//! The [`App`], which turns each input into a command, and runs that in `App::update`.
+//! The [`App`], which turns each input into an [`AppCommand`] and runs it in `App::update`.
+//!
+//! A *session* is an open run or lesson, an *overlay* is a menu or prompt on top of it, and a
+//! *notice* is feedback that stays on screen until the next key press.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -41,7 +44,7 @@ pub struct LaunchSettings {
     pub mouse_enabled: bool,
     /// Whether the app runs in a web page, which has no way to quit.
     pub is_in_browser: bool,
-    /// A prefix, unique to this window, for the file names of saved runs.
+    /// A prefix for the file names of saved runs, unique to this *window* (instance of Paxoscope).
     pub window_id: String,
     /// The base directory for user-supplied file names.
     pub working_dir: PathBuf,
@@ -49,8 +52,8 @@ pub struct LaunchSettings {
 
 /// The whole state of the user interface. The default shows the home screen.
 ///
-/// Every input passes through `handle_input`, which ends the notice and the animation of the previous
-/// one, and saves what has changed. Apart from its flags, the app leaves all state to its parts.
+/// Every input passes through `handle_input`, which clears the previous input's notice and
+/// animation, and saves what has changed.
 #[derive(Default)]
 pub struct App {
     settings: LaunchSettings,
@@ -106,8 +109,8 @@ impl App {
         })
     }
 
-    /// Returns the command that `key` is bound to. If an overlay is open, passes `key` to that
-    /// instead, and returns the command that it completes, if any.
+    /// Returns the app command that `key` is bound to. An open overlay gets the key instead, and
+    /// yields an app command only if the key completes it.
     fn read_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         let Some(overlay) = self.overlay() else {
             let has_run = self.session().is_some();
@@ -185,7 +188,7 @@ impl App {
         self.finish_update(result)
     }
 
-    /// Runs `handler` for one input, with everything that precedes and follows any input.
+    /// Clears what the previous input left on screen, runs `handler`, and then animates and saves.
     fn handle_input(&mut self, handler: impl FnOnce(&mut Self) -> UpdateResult) -> Vec<Effect> {
         self.notice = Notice::default();
         self.typo_guard = TypoGuard::Off;
@@ -196,7 +199,7 @@ impl App {
 
         let result = handler(self);
 
-        // Coming back to the start of a run that the model checker has found brings back its verdict.
+        // If the model checker found this run, show its verdict again on returning to the start.
         if let Some(verdict) = self.verdict_at_start()
             && Some(&verdict) != verdict_before.as_ref()
         {
@@ -212,7 +215,8 @@ impl App {
         self.finish_update(result)
     }
 
-    /// Shows the notice or the error of `result`. Returns the pending saves, and then its effect.
+    /// Shows the notice or the error in `result`. Returns the pending saves, followed by the effect
+    /// in `result`, if any.
     fn finish_update(&mut self, result: UpdateResult) -> Vec<Effect> {
         let mut effects = self.workspace.take_effects();
         match result {
@@ -238,7 +242,7 @@ impl App {
     }
 }
 
-/// Commands.
+/// Running app commands.
 impl App {
     /// Runs `command` if it is available, whether it came from a key, a click or an overlay. A
     /// command that has a notice or an effect returns it. For Space, the arrows, `z` and the other
@@ -327,8 +331,8 @@ impl App {
         Ok(FollowUp::Nothing)
     }
 
-    /// Passes `movement` to what is on screen: the home menu, a maximized panel or the session. There
-    /// it may stand for another command, as a digit stands for delivering its message.
+    /// Passes `movement` to what is on screen: the home menu, a maximized panel or the session. It
+    /// may turn into another app command there, as the key `2` turns into delivering message 2.
     fn handle_move(&mut self, movement: Move) -> UpdateResult {
         let Some(session) = self.session() else {
             let command = self.home.handle_move(movement, self.workspace.library())?;
@@ -402,7 +406,7 @@ impl App {
         Ok(())
     }
 
-    /// Lets `close` end one or all sessions, and closes the panel and the overlay that went with them.
+    /// Calls `close`, which ends one or all sessions, and also closes the panel and the overlay.
     fn close_sessions(&mut self, close: fn(&mut Workspace)) {
         if let Some(bottom) = self.workspace.sessions().first() {
             self.home.offer_to_resume(bottom.guide().is_some());
@@ -421,10 +425,10 @@ impl App {
         self.handle_input(|app| Ok(app.open_alone(session)))
     }
 
-    /// Opens `text`, the saved run `file_stem`, in answer to [`Effect::OpenSavedRun`].
+    /// Opens `text`, the saved run `file_stem`, in response to [`Effect::OpenSavedRun`].
     ///
-    /// Changes are saved to the same file only if `is_ours`: no other window can write it. They go
-    /// to a copy otherwise, and also if the run can be loaded only in part.
+    /// `is_ours` means that no other window can write the file. Changes are saved to a copy if it
+    /// is `false`, or if the run can be loaded only in part.
     #[must_use]
     pub fn open_saved_run(&mut self, file_stem: &str, text: &str, is_ours: bool) -> Vec<Effect> {
         self.handle_input(|app| {
@@ -435,8 +439,8 @@ impl App {
         })
     }
 
-    /// Opens `text`, the contents of the lesson or scenario file `name`, which is never changed. A lesson
-    /// opens exactly where it was left.
+    /// Opens `text`, the contents of the lesson or scenario file `name`, which is never changed. A
+    /// lesson opens exactly where it was left.
     #[must_use]
     pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
         if !is_lesson_source(text) {
@@ -504,7 +508,7 @@ impl App {
         }
     }
 
-    /// Lists the run under the name of `path`, to which [`Effect::WriteFile`] has written it.
+    /// Sets the run's title to the file name in `path`, after [`Effect::WriteFile`] has succeeded.
     #[must_use]
     pub fn name_run_after(&mut self, path: &str) -> Vec<Effect> {
         self.handle_input(|app| {
@@ -515,7 +519,7 @@ impl App {
         })
     }
 
-    /// Goes back to the list without the run that [`Effect::DeleteSavedRun`] has deleted.
+    /// Returns to the list of saved runs after [`Effect::DeleteSavedRun`] has succeeded.
     pub fn confirm_run_deleted(&mut self, file_stem: &str) {
         if let Some(run) = self.workspace.library().find_run(file_stem) {
             self.notice = Notice::new(format!("Deleted \"{}\".", run.label()));
@@ -525,20 +529,20 @@ impl App {
         _ = self.return_to_saved_runs();
     }
 
-    /// Takes note that the saved run `file_stem` is gone.
+    /// Records that the saved run `file_stem` is gone.
     pub fn forget_run(&mut self, file_stem: &str) {
         self.workspace.forget_run(file_stem);
     }
 
-    /// Takes note of `data`, which another window has saved. If it is the progress in the open
-    /// lesson, it replaces this window's version of the work, which it must include.
+    /// Records `data`, which another window has saved. Progress in the open lesson replaces this
+    /// window's progress, so the caller must already have merged the two.
     pub fn adopt_save(&mut self, data: &SaveData) {
         self.workspace.adopt_save(data);
     }
 
-    /// Answers [`Effect::RequestQuit`] with the `error` that keeps the work from being saved. If the
-    /// next input quits again, it quits without another warning, even if autoplay has changed
-    /// the run since.
+    /// Responds to [`Effect::RequestQuit`] with the `error` that prevents saving. If the user's
+    /// next input is to quit again, there is no second warning, even if autoplay has changed the
+    /// run.
     pub fn warn_before_quitting(&mut self, error: String) {
         let warning = self.save_status.warn_before_quitting(error);
         self.notify(warning);
@@ -577,17 +581,17 @@ impl App {
         self.settings.no_animation = !is_on;
     }
 
-    /// Sets whether advice names keys or buttons.
+    /// Sets the input device, which decides whether texts name keys or a phone's buttons.
     pub const fn set_input_device(&mut self, device: InputDevice) {
         self.input_device = device;
     }
 
-    /// Takes note of how the panel fit on the last frame, and of the `scroll` that its lines allowed.
+    /// Records how the panel fit in the last redraw, and its `scroll` as clamped to its contents.
     pub const fn set_panel_fit(&mut self, fit: PanelFit, scroll: isize) {
         self.panel.set_fit(fit, scroll);
     }
 
-    /// Takes note of whether the last frame had no room for the end of the notice, so that ↓ scrolls it.
+    /// Records whether the last redraw cut off the end of the notice, in which case ↓ scrolls it.
     pub const fn set_notice_cut_off(&mut self, is_cut_off: bool) {
         self.notice.set_cut_off(is_cut_off);
     }
@@ -638,7 +642,8 @@ impl App {
         self.session()?.guide().map(text_panel)
     }
 
-    /// Returns every text that the lesson's page shows below its current boxes, with its vote grid.
+    /// Returns every text that the lesson's page can show below its current picture, each with its
+    /// vote grid, so that the layout can leave room for all of them.
     pub fn page_texts(&self) -> Vec<(TextPanel, Option<VoteGrid>)> {
         let guide = self.session().and_then(Session::guide);
         guide.map(page_texts).unwrap_or_default()
@@ -669,12 +674,14 @@ impl App {
         self.is_screen_blanked
     }
 
-    /// Returns the scene of the current run, with any open prompt and the messages that are leaving.
+    /// Returns the scene of the current run, including a prompt's selection and the animation of
+    /// the messages that the last step sent.
     pub fn scene(&self) -> Option<Scene<'_>> {
         Some(Scene::of(&self.scene_input()?))
     }
 
-    /// Returns [`Self::scene`] or, while the message of the last step is on its way, the scene before it.
+    /// Returns [`Self::scene`], except that while the last step's message is still traveling to its
+    /// receiver, returns the scene before that step.
     pub fn scene_to_draw(&self) -> Option<Scene<'_>> {
         let after = self.scene_input()?;
         let input = self.animator.before_arrival(&after).unwrap_or(after);
@@ -719,7 +726,8 @@ impl App {
         replace_keys(text, |key| self.name_of_key(key))
     }
 
-    /// Returns what a sentence calls `key`. On a phone, that is the label of its button.
+    /// Returns the name of `key` for use in a sentence. On a phone, that is the label of its
+    /// button.
     fn name_of_key(&self, key: Key) -> String {
         let (InputDevice::Touch, Some(command)) = (self.input_device, AppCommand::from_key(key))
         else {
@@ -745,8 +753,8 @@ impl App {
         }
     }
 
-    /// Returns `true` if the screen is updating without input, so that [`Self::tick`] must be
-    /// called every frame.
+    /// Returns `true` if the screen is changing without input, so that [`Self::tick`] must be
+    /// called for every redraw.
     pub fn needs_frequent_ticks(&self) -> bool {
         let is_busy = match self.overlay() {
             Some(overlay) => matches!(overlay, Overlay::Search(_)),

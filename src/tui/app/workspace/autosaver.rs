@@ -1,7 +1,7 @@
 //! Decides when the session on screen is saved, and under which name.
 //!
-//! Only that session can change, and it is saved before it is covered or closed. So one revision
-//! tells whether there is any unsaved work.
+//! Only that session can change, and it is saved before it is closed or another opens on top. So
+//! its [`Revision`], which identifies a version of its contents, tells whether any work is unsaved.
 
 use std::time::Duration;
 
@@ -10,18 +10,18 @@ use crate::tui::app::library::{SaveData, SaveFileKey};
 use crate::tui::app::session::free_play::resume;
 use crate::tui::app::session::{Revision, Session};
 
-/// The interval between periodic saves. It leaves a slow disk the time to have every change within
-/// a second.
+/// The interval between periodic saves. A change should be on disk within a second, and this leaves
+/// half of that second to a slow disk.
 const SAVE_INTERVAL: Duration = Duration::from_millis(500);
 
-/// Knows the one revision that needs no saving. Any other revision of the session on screen does.
+/// Tracks whether the session on screen has changed since it was last saved.
 #[derive(Default)]
 pub(crate) struct Autosaver {
-    /// The prefix of this window's run files, and their number.
+    /// The prefix of the run files, unique to this Paxoscope window.
     window_id: String,
     run_file_count: usize,
-    /// The revision that needs no saving: the one that was saved last, or one that holds no work of
-    /// the user's.
+    /// The revision that was saved last or, for a run that was just opened, its initial revision.
+    /// `None` forces a save.
     saved_revision: Option<Revision>,
     since_periodic_save: Duration,
 }
@@ -31,7 +31,7 @@ impl Autosaver {
         Self { window_id, ..Self::default() }
     }
 
-    /// Returns a file that no session, in any window, has had.
+    /// Returns a file name that no session in any window has used.
     pub(crate) fn new_run_file(&mut self) -> SaveFileKey {
         self.run_file_count += 1;
         let (window, number) = (&self.window_id, self.run_file_count);

@@ -1,7 +1,7 @@
-//! The user's work: the library, and the stack of open sessions.
+//! The user's work: the library of lessons and saved runs, and the stack of open [`Session`]s.
 //!
-//! An intervention on a lesson's page, such as a crash, doesn't change the lesson:
-//! [`Workspace::change_run_or_fork`] copies its run into an experiment, which goes on top.
+//! Crashing a node on a lesson's page doesn't change the lesson. [`Workspace::change_run_or_fork`]
+//! *forks* an *experiment* instead: a session with a copy of the run, pushed on top of the lesson.
 
 mod autosaver;
 pub(super) mod save_status;
@@ -17,7 +17,7 @@ use super::session::{Session, load_scenario};
 use crate::engine::syntax::{FileError, Lesson, Scenario};
 use autosaver::Autosaver;
 
-/// The library and the open sessions. No session is covered or closed without being saved.
+/// The library and the open sessions. A session is saved before it closes or another covers it.
 #[derive(Default)]
 pub struct Workspace {
     library: ContentLibrary,
@@ -86,8 +86,8 @@ impl Workspace {
         above.chain([bottom]).find_map(Session::file)
     }
 
-    /// Opens `session` on top. A run isn't saved until it changes. A lesson is saved at once, so that
-    /// "Continue" on the home screen leads to it.
+    /// Opens `session` on top. A run isn't saved until it changes. A lesson is saved at once, so
+    /// that "Continue" on the home screen leads to it.
     pub(super) fn push(&mut self, mut session: Session) {
         self.save_if_changed();
         if session.guide().is_some() {
@@ -112,9 +112,10 @@ impl Workspace {
         self.push(session);
     }
 
-    /// Replaces the run on screen with its replay in another cluster, so that both can be opened again.
+    /// Replaces the run on screen with its `replay` in another cluster. Both can be reopened later.
     pub(super) fn replace_with_what_if(&mut self, replay: Session) {
-        // A generated run, such as a search result, is in no file or page, even if it is unchanged.
+        // An unchanged run is normally not saved, because it is in a file or a lesson already. A
+        // generated run, such as a search result, is in neither, so force a save.
         let original = self.sessions.last().and_then(Session::free_play);
         if original.is_some_and(FreePlay::is_generated) {
             self.autosaver.mark_unsaved();
@@ -131,9 +132,9 @@ impl Workspace {
         self.sessions.clear();
     }
 
-    /// Applies `change` to the run on screen. On a lesson's page, forks an experiment and applies it
-    /// there instead. The experiment opens only if `change` succeeds, and starts after the change, so
-    /// that one step back returns to the page.
+    /// Applies `change` to the run on screen. On a lesson's page, forks an experiment and applies
+    /// it there instead. The experiment opens only if `change` succeeds, and starts after the
+    /// change, so that one step back returns to the page.
     pub(super) fn change_run_or_fork<T>(
         &mut self,
         change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
@@ -157,8 +158,8 @@ impl Workspace {
         Ok(result)
     }
 
-    /// Loads `text`, the saved run `file_stem`, up to its first error. Changes are saved to the same
-    /// file only if it `is_ours` and has no error.
+    /// Loads `text`, the saved run `file_stem`, up to its first error. Changes are saved to the
+    /// same file only if it has no error and `is_ours`, meaning that no other window can write it.
     pub(super) fn load_run(
         &mut self,
         file_stem: &str,
@@ -188,13 +189,14 @@ impl Workspace {
         Session::lesson_with_progress(&lesson, &self.library, self.library.lesson_progress(&lesson))
     }
 
-    /// Returns the reason why the lesson on screen is older than its file, if it is.
+    /// Returns a notice if the file of the lesson on screen has changed but failed to reload.
     pub(super) fn stale_lesson_notice(&self) -> Option<String> {
         let (error, frame) = (self.reload_error.as_ref()?, self.sessions.last()?.frame()?);
         (error.file == frame.lesson.file).then(|| format!("Not reloaded: {error}"))
     }
 
-    /// Replaces the open lesson, if there is one, with a new version. Returns what to tell the user.
+    /// Replaces the open lesson, if there is one, with a new version. Returns what to tell the
+    /// user.
     pub(super) fn reload_lesson(&mut self, lesson: Result<Lesson, FileError>) -> Option<String> {
         let result = lesson.and_then(|lesson| self.swap_lesson(lesson));
         self.reload_error = result.as_ref().err().cloned();
@@ -210,7 +212,8 @@ impl Workspace {
         Session::lesson(&Arc::new(lesson.clone()))?;
         let open_progress = old.progress();
         let lesson = self.library.add_lesson_file(lesson);
-        // If the id has changed to that of another lesson, its progress must not be overwritten.
+        // If the edit gave the lesson an id that already has progress, don't overwrite that
+        // progress.
         let progress = match self.library.lesson_progress(&lesson) {
             Some(saved) if saved.lesson != open_progress.lesson => saved.clone(),
             Some(_) | None => open_progress,
@@ -221,8 +224,8 @@ impl Workspace {
         Ok(notice.or_else(|| Some(format!("Reloaded {}.", lesson.file))))
     }
 
-    /// Takes note of `data`, which another window has saved. If it is the progress in the open
-    /// lesson, it replaces this window's version of the work, which it must include.
+    /// Records `data`, which another window has saved. Progress in the open lesson replaces this
+    /// window's progress, so the caller must already have merged the two.
     pub(super) fn adopt_save(&mut self, data: &SaveData) {
         self.library.record_save(data);
         let is_on_screen = self.sessions.len() == 1;
@@ -253,7 +256,8 @@ impl Workspace {
         }
     }
 
-    /// Saves unless that would delay the next key press. The periodic save covers a long run.
+    /// Saves any changes, except that a long run waits for [`Self::tick`]: saving it now would
+    /// delay the next key press.
     pub(super) fn save_unless_run_is_long(&mut self) {
         let is_long = |session: &Session| {
             session.guide().is_none() && session.run().step_count() > SaveData::MAX_IMMEDIATE_STEPS
@@ -263,7 +267,7 @@ impl Workspace {
         }
     }
 
-    /// Lets `elapsed` pass. Twice a second, saves and asks for the files to be polled.
+    /// Lets `elapsed` pass. Twice a second, saves and asks the caller to look for changed files.
     pub(super) fn tick(&mut self, elapsed: Duration) {
         if self.autosaver.tick(elapsed) {
             self.save_if_changed();

@@ -4,8 +4,8 @@ use crate::tui::app::effect::Effect;
 
 /// The reason why saving fails, if it does.
 ///
-/// Quitting discards unsaved work only if the previous input was an attempt to quit as well, which
-/// drew a warning.
+/// While saving fails, an attempt to quit only shows a warning. A second attempt right after it
+/// quits, and discards the unsaved work.
 #[derive(Default)]
 pub(crate) struct SaveStatus {
     error: Option<String>,
@@ -35,11 +35,12 @@ impl SaveStatus {
         self.has_just_warned = false;
     }
 
-    /// Records a new `error`, or with `None` that saving works again. Returns what to tell the user.
+    /// Records a new `error`, or with `None` that saving works again. Returns what to tell the
+    /// user.
     pub(crate) fn change_to(&mut self, error: Option<String>) -> Option<String> {
         self.error = error;
         match &self.error {
-            // The warning says how to quit, so it stays on screen.
+            // Don't replace the warning on screen, which says how to quit anyway.
             Some(_) if self.has_just_warned => None,
             Some(error) => Some(format!("Can't save: {error}. Paxoscope will keep trying.")),
             None => {
