@@ -27,12 +27,12 @@ mod history;
 mod input;
 mod messages;
 pub mod picture;
-mod pointers;
 mod queries;
 mod screens;
 mod status_lines;
 mod story;
 mod votes;
+mod wires_and_tags;
 
 pub use disclosure::Spoiler;
 pub use history::{RunHistory, displayed_messages};
