@@ -1,4 +1,4 @@
-//! The processes of a picture: their boxes, and their sides of a partition.
+//! Decides what the box of each process shows, and on which side of a partition the box stands.
 
 use std::time::Duration;
 
@@ -15,15 +15,17 @@ use crate::engine::sim::{
     AcceptorStatus, Action, FailureDetector, Machine, ProcessField, Step, World,
 };
 
-/// No box on screen has room for more entries of a list, and on paper they would fill a page.
+/// The limit on the entries of a list such as `accepted`. No box on screen has room for more.
 const MAX_LIST_ENTRIES: usize = 32;
 
 /// Returns the box of each replica, leader and acceptor that the view shows.
 pub(super) fn node_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<NodeView> {
-    let processes = input.run.world().cluster().processes();
-    let shown =
-        processes.filter(|&process| !is_client(process) && input.view.shows_process(process));
-    shown.map(|process| node_view(input, story, process)).collect()
+    let cluster = input.run.world().cluster();
+    cluster
+        .processes()
+        .filter(|&process| !is_client(process) && input.view.shows_process(process))
+        .map(|process| node_view(input, story, process))
+        .collect()
 }
 
 pub(super) fn client_views<'a>(input: &SceneInput<'a>) -> Vec<ClientView<'a>> {
@@ -57,15 +59,16 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
     match process {
         ProcessId::Leader(id) => {
             let leader = world.leader_state(id);
-            // Like "chosen", "outdated" is something that no process can see, so one setting hides both.
+            // No process can see that a command is chosen or that a leader is outdated, so a view
+            // that hides the first fact also hides the second.
             let may_be_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
             if may_be_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
                 node.badge = Some(NodeBadge::Outdated);
             } else if is_up && leader.active {
                 node.title_ballot = Some(leader.ballot_num);
             }
-            node.tally =
-                Tally::new(view, run.state(), step.filter(|_| story.gives_verdicts), leader);
+            let marked_step = step.filter(|_| story.marks_rejections_and_quorums);
+            node.tally = Tally::new(view, run.state(), marked_step, leader);
             node.countdown = countdown(input, id);
         }
         ProcessId::Acceptor(id) => {
@@ -93,20 +96,20 @@ fn countdown(input: &SceneInput<'_>, leader: LeaderId) -> Option<(FailureDetecto
     Some((detector, detector.time_left(input.now?)))
 }
 
-/// Returns those of `fields` that the last step changed, the most telling first.
+/// Returns the `fields` that the last step changed, the most important first.
 fn changed_fields(fields: &[VisibleField]) -> Vec<ProcessField> {
     use ProcessField::{Accepted, Active, App, BallotNum, Decisions, GcSlot, Log, Proposals};
     // A leader's border already shows `active`, and a replica's state follows from its log.
     let mut changed = vec![Accepted, Log, Decisions, Proposals, BallotNum, Active, GcSlot, App];
     changed.retain(|wanted| {
-        let mut fields = fields.iter();
-        fields.any(|field| field.field == *wanted && field.last_changed_value().is_some())
+        fields.iter().any(|field| field.field == *wanted && field.last_changed_value().is_some())
     });
     changed
 }
 
-/// Returns `true` if the leader of `ballot` is on screen and has moved on to a higher ballot. An
-/// acceptor's title in that leader's color would then suggest a promise to the new ballot.
+/// Returns `true` if the leader of `ballot` is on screen and has moved on to a higher ballot. All
+/// ballots of a leader have one color, so an acceptor with a title in that color would seem to have
+/// adopted the higher ballot.
 fn is_abandoned(view: &ViewOptions, world: &World, ballot: Ballot) -> bool {
     let owner = world.leader(ballot.leader);
     view.shows_process(ballot.leader.into())
@@ -117,8 +120,8 @@ fn client_view<'a>(input: &SceneInput<'a>, id: ClientId) -> Option<ClientView<'a
     let client = &input.run.world().client(id)?.state;
     let (context, clock) = (input.run.world().context(), input.run.clock());
     let pending = client.pending.last().copied();
-    let last_answered = client.responses.keys().next_back().copied();
-    let latest = pending.or(last_answered);
+    let last_completed = client.responses.keys().next_back().copied();
+    let latest = pending.or(last_completed);
     Some(ClientView {
         name: name_view(input, id.into()),
         command: latest.and_then(|id| Some((id, &context.command(id)?.op))),
@@ -149,7 +152,7 @@ pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideV
         SideView {
             processes,
             is_largest: index == 0,
-            quorum: story.gives_verdicts.then_some(quorum),
+            quorum: story.marks_rejections_and_quorums.then_some(quorum),
         }
     };
     let by_size = partition_sides(view, world).into_iter().enumerate();
@@ -212,6 +215,7 @@ fn badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
     }
 }
 
+/// Returns the fields of `process` that survive a crash, and the fields that don't.
 fn stored_and_lost(world: &World, process: ProcessId) -> (Vec<ProcessField>, Vec<ProcessField>) {
     let collects_garbage = world.context().options.garbage_collection;
     let fields = ProcessGroup::of_process(process).map_or(&[][..], ProcessGroup::fields);

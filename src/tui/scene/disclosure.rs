@@ -1,7 +1,7 @@
 //! How much a screen may tell the user.
 //!
-//! The sandbox tells everything. Within a lesson, some of that would answer an open exercise or
-//! mention things that haven't been taught yet.
+//! The sandbox tells everything. Within a lesson, a statement such as "stuck" could answer an open
+//! exercise or mention things that haven't been taught yet.
 
 use super::input::{SceneInput, ScreenKind};
 use crate::engine::narration::{HideableConcept, ViewOptions};
@@ -16,20 +16,20 @@ pub(super) struct Disclosure {
     pub(super) shows_outcome: bool,
     /// Whether to say if the cluster is stuck, why, and which leaders have been replaced.
     pub(super) shows_progress: bool,
-    /// Whether to add remarks, such as that a replica is lagging.
+    /// Whether to add notes, such as that a replica is lagging.
     pub(super) shows_notes: bool,
 }
 
-/// What a learner has yet to find out.
+/// What a student has yet to find out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Spoiler {
     /// The solution of a task, which the outcome of a step or the model checker could give away.
     Solution,
-    /// The answer to a question, which even a rejection or a quorum could give away.
+    /// The answer to a question, which even marking a rejection or a quorum could give away.
     Answer,
 }
 
-/// Whether a screen mentions what its view hides.
+/// Whether a screen mentions what its [`ViewOptions`] hide.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum DetailLevel {
     /// Every step and every violated invariant is reported.
@@ -47,7 +47,8 @@ impl DetailLevel {
 impl Disclosure {
     pub(super) fn of(input: &SceneInput<'_>) -> Self {
         let detail = match input.screen {
-            // The user picks these steps, so each is narrated, whatever the page had left out.
+            // The user has left a lesson's script and picks the steps, so every step is narrated,
+            // even if the lesson's page hides its message.
             ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => DetailLevel::Full,
             _ => DetailLevel::of(input.view),
         };

@@ -1,7 +1,8 @@
-//! The whole run, for the side panels and the log grid.
+//! Gives the whole run to the widgets that scroll through it: the side panels and the grid of the
+//! replicas' logs.
 //!
-//! They show as many steps as fit, so the scene can't prepare their contents. Instead, they get the
-//! run together with the limits on what they may reveal.
+//! These widgets show as many steps or slots as fit. A scene doesn't know the screen's size, so it
+//! can't prepare their contents. Instead, they get the run with limits on what they may reveal.
 
 use std::time::Duration;
 
@@ -21,14 +22,14 @@ pub struct RunHistory<'a> {
     pub view: &'a ViewOptions,
     /// The virtual time in timed mode.
     pub now: Option<Duration>,
-    /// What the learner has yet to find out.
+    /// What the student has yet to find out.
     pub spoiler: Option<Spoiler>,
     pub(super) has_vote_grids: bool,
     pub(super) detail: DetailLevel,
 }
 
 impl<'a> RunHistory<'a> {
-    /// Returns the run of `input`, with the limits of its screen.
+    /// Returns the run of `input`, with the limits on what its screen may reveal.
     pub fn new(input: &SceneInput<'a>) -> Self {
         let Disclosure { spoiler, detail, .. } = Disclosure::of(input);
         Self {
@@ -49,7 +50,7 @@ impl<'a> RunHistory<'a> {
         self.run.world()
     }
 
-    /// Returns the ballot that `envelope` rejects, unless that is withheld.
+    /// Returns the ballot that `envelope` rejects, unless that could answer an open question.
     pub fn rejected_ballot(&self, envelope: &Envelope) -> Option<Ballot> {
         rejected_ballot(envelope).filter(|_| self.spoiler != Some(Spoiler::Answer))
     }
@@ -66,10 +67,10 @@ impl<'a> RunHistory<'a> {
             .collect()
     }
 
-    /// Returns the vote grid of `slot`, or `None` if it is withheld.
+    /// Returns the vote grid of `slot`, or `None` if the lesson hides the grids.
     pub fn votes(&self, slot: Slot) -> Option<VoteGrid> {
-        let table = || VoteGrid::new(&self.view.marking_commands(), self.run.state(), slot);
-        self.has_vote_grids.then(table)
+        let grid = || VoteGrid::new(&self.view.marking_commands(), self.run.state(), slot);
+        self.has_vote_grids.then(grid)
     }
 }
 

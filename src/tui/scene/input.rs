@@ -1,4 +1,5 @@
-//! What a scene is built from.
+//! What a [`Scene`](super::Scene) is built from: a run, the kind of screen, and the user's
+//! selection.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -12,7 +13,7 @@ use crate::lesson::LessonFrame;
 /// A state of a run, and what the user is doing with it.
 #[derive(Clone)]
 pub struct SceneInput<'a> {
-    /// The run, at that state.
+    /// The run, positioned at the state to show.
     pub run: &'a RunTree,
     /// The fields and concepts that are visible.
     pub view: &'a ViewOptions,
@@ -24,11 +25,11 @@ pub struct SceneInput<'a> {
     pub is_playing: bool,
     /// The action that Space applies.
     pub next_action: Option<&'a Action>,
-    /// Whether the user has turned on previews of what that action will lead to.
+    /// Whether the user has turned on previews of what `next_action` will lead to.
     pub shows_outcome: bool,
     /// What the user is picking, with the arrow keys or in a prompt.
     pub selection: Option<Selection<'a>>,
-    /// Whether the user chooses the messages, and so has to read all their labels.
+    /// Whether the user chooses which messages to deliver, and so has to be able to read them all.
     pub is_choosing_messages: bool,
     /// The animation, or `None` if the picture is still.
     pub motion: Option<Motion<'a>>,
@@ -37,13 +38,14 @@ pub struct SceneInput<'a> {
 /// The kinds of screen that show a run.
 #[derive(Clone, Copy)]
 pub enum ScreenKind<'a> {
-    /// The sandbox, or an experiment. It has a page if the experiment began on one.
+    /// The sandbox, or an experiment: free play on a copy of another run. The page is given if that
+    /// run was a lesson's.
     FreePlay(Option<SourcePage<'a>>),
     /// A lesson's task, until it is solved.
     Task {
         /// The frame that poses the task.
         frame: &'a LessonFrame,
-        /// Whether the learner has had a hint or has been told of a mistake.
+        /// Whether the student has had a hint or has been told of a mistake.
         has_had_help: bool,
     },
     /// Any other frame of a lesson, on screen or in a handout.
@@ -65,7 +67,7 @@ pub enum Selection<'a> {
 }
 
 impl<'a> SceneInput<'a> {
-    /// Returns the current state of `run` in a sandbox, at rest and with no next step.
+    /// Returns the current state of `run` in a sandbox, with no animation and no next step.
     pub fn new(run: &'a RunTree, view: &'a ViewOptions) -> Self {
         Self {
             run,
@@ -101,7 +103,7 @@ impl<'a> SceneInput<'a> {
         }
     }
 
-    /// Returns `true` during autoplay in timed mode, when steps come too fast to be followed singly.
+    /// Returns `true` during autoplay in timed mode, when steps come too fast to follow.
     pub(super) const fn is_clock_running(&self) -> bool {
         self.is_playing && self.now.is_some() && self.selection.is_none()
     }

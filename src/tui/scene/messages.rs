@@ -1,8 +1,9 @@
-//! The messages of a picture. They are made in three steps, each a function of the last:
+//! Decides how the drawn cluster shows each message. [`super::picture`] defines the words, such as
+//! *label*, *digit* and *crowd*. There are three stages:
 //!
-//! 1. `list` states the facts about each message.
+//! 1. `list_messages` collects the messages to draw.
 //! 2. `merge_bundles` lets messages that differ only in their slot share a label.
-//! 3. `prominence` gives each message its one [`Prominence`], from which its looks follow.
+//! 3. `prominence` decides how much each message stands out.
 
 use itertools::{Itertools, chain};
 use rustc_hash::{FxHashMap, FxHashSet};
@@ -17,7 +18,7 @@ use crate::engine::sim::{Envelope, Step};
 use crate::engine::timeline::{Bundle, RunTree, anchor_in_flight};
 
 pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
-    let mut messages = list(input, story);
+    let mut messages = list_messages(input, story);
     if story.merges_bundles {
         messages = merge_bundles(messages, input.run);
     }
@@ -29,14 +30,16 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
 }
 
 /// Returns the messages in flight, oldest first, then the lost ones, and last the delivered one.
-fn list<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
+fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
     let (run, world) = (input.run, input.run.world());
     // In a crowded network, one pass is much faster than a lookup for each message.
     let copies = world.network().messages_with_copy_counts();
     let duplicates: FxHashMap<_, _> = copies.filter(|(_, copies)| *copies > 1).collect();
-    // Under a running clock, no message is new, so hardly a label would be left.
-    let folds_crowd = story.is_interactive && !story.is_choosing && !input.is_clock_running();
-    let gone = |envelope, state| MessageView {
+    // A crowd keeps only the labels of new and next messages. During autoplay in timed mode, no
+    // message is marked as either, so a crowd would have hardly a label left.
+    let shows_crowd_as_dots =
+        story.is_interactive && !story.is_choosing_messages && !input.is_clock_running();
+    let base_view = |envelope, state| MessageView {
         envelope,
         state,
         prominence: Prominence::Waiting,
@@ -46,7 +49,7 @@ fn list<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
         is_new: false,
         is_next: false,
         is_subject: state == MessageState::JustDelivered,
-        rejects: rejected_ballot(envelope).filter(|_| story.gives_verdicts),
+        rejects: rejected_ballot(envelope).filter(|_| story.marks_rejections_and_quorums),
         digit: None,
         row: None,
         is_in_crowd: false,
@@ -64,18 +67,20 @@ fn list<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
             is_next: story.next == Some(envelope),
             is_subject: story.subject == Some(Subject::InFlight(envelope)),
             digit: digit.filter(|_| story.keeps_rows || input.is_picking_message()),
-            row: digit.filter(|_| story.keeps_rows).and_then(|it| run.rows().of(it)),
-            is_in_crowd: folds_crowd
+            row: digit.filter(|_| story.keeps_rows).and_then(|digit| run.rows().of(digit)),
+            is_in_crowd: shows_crowd_as_dots
                 && run.rows().is_crowded()
                 && state == MessageState::Deliverable
                 && matches!(anchor_in_flight(envelope), ProcessId::Acceptor(_)),
             time_to_arrival: arrival.zip(input.now).map(|(at, now)| at.saturating_sub(now)),
-            ..gone(envelope, state)
+            ..base_view(envelope, state)
         }
     });
-    let lost = story.lost.iter().map(|lost| gone(lost, MessageState::JustLost));
+    let lost = story.lost.iter().map(|lost| base_view(lost, MessageState::JustLost));
     let delivered = match story.subject {
-        Some(Subject::Delivered(envelope)) => Some(gone(envelope, MessageState::JustDelivered)),
+        Some(Subject::Delivered(envelope)) => {
+            Some(base_view(envelope, MessageState::JustDelivered))
+        }
         _ => None,
     };
     chain(in_flight, lost)
@@ -88,25 +93,26 @@ fn list<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
 fn merge_bundles<'a>(messages: Vec<MessageView<'a>>, run: &RunTree) -> Vec<MessageView<'a>> {
     let step = run.last_step();
     let mut merged: Vec<MessageView<'a>> = Vec::new();
-    let (mut owners, mut seen_slots) = (FxHashMap::default(), FxHashSet::default());
+    let (mut label_indices, mut seen_slots) = (FxHashMap::default(), FxHashSet::default());
     for mut message in messages {
         let slot = message.envelope.message.slot();
-        // A list of slots can show neither "×2" nor two commands for one slot.
+        // A shared label lists only slots, so it can show neither a duplicate ("×2") nor two
+        // commands for one slot.
         if let Some(bundle) = Bundle::of(message.envelope)
             && message.copies <= 1
             && !step
                 .is_some_and(|step| message.is_new && overrides_proposal(step, message.envelope))
             && seen_slots.insert((bundle, message.state, slot))
         {
-            let owner = *owners.entry((bundle, message.state)).or_insert(merged.len());
+            let index = *label_indices.entry((bundle, message.state)).or_insert(merged.len());
             let needs_label = run.digits().of(message.envelope).is_some() || message.is_next;
-            if let Some(owner) = merged.get_mut(owner).filter(|_| !needs_label) {
+            if let Some(oldest) = merged.get_mut(index).filter(|_| !needs_label) {
                 message.prominence = Prominence::Merged;
-                owner.other_slots.extend(slot);
-                owner.is_subject |= std::mem::take(&mut message.is_subject);
-                if message.is_new && !owner.is_new {
-                    owner.is_new = true;
-                    owner.newcomer = Some(message.envelope);
+                oldest.other_slots.extend(slot);
+                oldest.is_subject |= std::mem::take(&mut message.is_subject);
+                if message.is_new && !oldest.is_new {
+                    oldest.is_new = true;
+                    oldest.newcomer = Some(message.envelope);
                 }
             }
         }
@@ -115,8 +121,8 @@ fn merge_bundles<'a>(messages: Vec<MessageView<'a>>, run: &RunTree) -> Vec<Messa
     merged
 }
 
-/// Returns `true` if `envelope` is a p2a for another command than its leader wanted before `step`.
-/// That is the key moment of Paxos, so the message keeps its own label.
+/// Returns `true` if `envelope` is a p2a whose command has replaced its leader's own proposal in
+/// `step`. That is the key moment of Paxos, so the message keeps its own label.
 fn overrides_proposal(step: &Step, envelope: &Envelope) -> bool {
     let (ProcessId::Leader(id), Message::P2a { pvalue }) = (envelope.from, &envelope.message)
     else {
@@ -126,7 +132,7 @@ fn overrides_proposal(step: &Step, envelope: &Envelope) -> bool {
     proposals.get(&pvalue.slot).is_some_and(|wanted| *wanted != pvalue.command)
 }
 
-/// Returns the first level that applies to `message`.
+/// Returns the highest prominence that applies to `message`.
 fn prominence(
     message: &MessageView<'_>,
     input: &SceneInput<'_>,
@@ -150,12 +156,12 @@ fn prominence(
         MessageState::JustDelivered if !story.is_interactive || is_milestone() => {
             Prominence::Featured
         }
-        MessageState::JustDelivered if story.is_choosing => Prominence::Picked,
+        MessageState::JustDelivered if story.is_choosing_messages => Prominence::Picked,
         MessageState::JustDelivered | MessageState::JustLost => Prominence::Recent,
         MessageState::LinkCut | MessageState::ReceiverDown if story.is_interactive => {
             Prominence::Minor
         }
-        // Without a digit, a new message must not take the row of one that the user can pick.
+        // Without a digit, a new message must not take the row of a message that has a digit.
         _ if message.is_new && message.digit.is_none() && story.is_interactive => {
             Prominence::Waiting
         }
@@ -168,7 +174,7 @@ fn prominence(
     }
 }
 
-/// Returns the acceptors at which a crowd has more than one label.
+/// Returns the acceptors at which several labels of a crowd wait.
 fn crowded_acceptors(messages: &[MessageView<'_>]) -> Vec<ProcessId> {
     let crowd = messages.iter().filter(|message| message.has_label() && message.is_in_crowd);
     let anchors = crowd.map(|message| anchor_in_flight(message.envelope));

@@ -1,10 +1,11 @@
-//! Decides *what* a screen shows of a run. The `ui` module then decides what fits, and draws it.
+//! Decides *what* a screen shows of a run. The widgets then decide what fits, and draw it.
 //!
 //! ```text
-//! SceneInput ──▶ Scene::of ──▶ Scene ──▶ ui
+//! SceneInput ──▶ Scene::of ──▶ Scene ──▶ widgets
 //! ```
 //!
-//! A [`Scene`] is plain data, and doesn't depend on the size of the terminal. Its main fields are:
+//! A *scene* is all that a screen shows of a run. It is plain data, and doesn't depend on the size
+//! of the terminal. The main fields of a [`Scene`] are:
 //!
 //! ```text
 //!  Sandbox             step 15  ✓ safe  ✓ can decide    safety, progress
@@ -18,8 +19,8 @@
 //!  Next: L0 receives p2b(0.0, 1) from A0.               narration
 //! ```
 //!
-//! Start with `screens.rs`, which builds the scene of each kind of screen, and `story.rs`, which says
-//! what its picture points out. [`picture`] defines the terms for the parts of the cluster.
+//! Start with `screens.rs`, which builds the scene of each kind of screen, and `story.rs`, which
+//! says what its picture points out. [`picture`] defines the terms for the parts of the cluster.
 
 mod boxes;
 mod disclosure;
@@ -53,15 +54,15 @@ use crate::engine::sim::{Action, Progress};
 use crate::engine::syntax::SlotStripSpec;
 use crate::lesson::{LessonFrame, TimedPart};
 
-/// Everything that one frame shows of a run.
+/// Everything that one screen shows of a run.
 pub struct Scene<'a> {
-    /// The boxes, the messages and the wires.
+    /// The drawn cluster: the boxes of the processes, and the messages.
     pub picture: ClusterPicture<'a>,
     /// What takes the middle of the screen.
     pub main_content: MainContent<'a>,
     /// The pseudocode panel, if the page has one. It is empty while no handler is running.
     pub code: Option<Vec<ExecutedLine>>,
-    /// The strip of slots that a page draws above the illustration.
+    /// The replicas' logs, if a lesson's page draws them above the main content.
     pub slot_strip: Option<SlotStripSpec>,
     /// Where a lesson's text goes, or `None` if no rows are reserved for text.
     pub text: Option<TextPlacement>,
@@ -73,9 +74,9 @@ pub struct Scene<'a> {
     pub shows_log: bool,
     /// Whether any invariant is violated.
     pub safety: SafetyStatus,
-    /// Whether the cluster can still decide, or `None` if that is withheld.
+    /// Whether the cluster can still decide, or `None` if that is hidden.
     pub progress: Option<Progress>,
-    /// What is chosen in the task's slot, or else in the latest one, as in `slot 1: A is chosen`.
+    /// What is chosen in the task's slot, or else in the latest slot, as in `slot 1: A is chosen`.
     pub headline: Option<String>,
     /// The lines below the cluster, in order.
     pub narration: Vec<StatusLine>,
@@ -85,32 +86,32 @@ pub struct Scene<'a> {
     pub next_action: Option<&'a Action>,
     /// The whole run, for the side panels and the log grid.
     pub history: RunHistory<'a>,
-    /// What the picture points out, which a figure of this scene repeats.
+    /// What the picture points out. An exported figure of this scene reuses it.
     story: Story<'a>,
 }
 
 /// What takes the middle of the screen.
 #[derive(Clone, Copy)]
 pub enum MainContent<'a> {
-    /// The picture.
+    /// The drawn cluster.
     Cluster,
-    /// The plot of a part of a timetable, above the picture.
+    /// The plot of a lesson's timed run, above the drawn cluster.
     Plot(&'a TimedPart),
-    /// The panels that this frame lists.
+    /// The sequence diagram or the table of costs that this lesson frame asks for.
     Panels(&'a LessonFrame),
 }
 
 /// The place of a lesson's text.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TextPlacement {
-    /// Above the illustration, because the text is the point.
+    /// Above the main content, because the text is the point.
     Above,
-    /// Below the illustration.
+    /// Below the main content.
     Below,
     /// In the middle of a screen that has no cluster.
     Alone,
-    /// There is no text, but its rows stay reserved, so that no box moves when a page turns into
-    /// an experiment. The grids may use them.
+    /// There is no text, because the user has left a lesson's page to experiment. The text's rows
+    /// stay reserved, so that no box moves. The log and vote grids may use them.
     Blank,
 }
 

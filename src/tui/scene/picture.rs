@@ -1,4 +1,4 @@
-//! The cluster as it is to be drawn. This is all that the widgets in `widgets::cluster` get to see.
+//! The *picture*: the cluster as it is to be drawn. It is all that `widgets::cluster` gets to see.
 //!
 //! ```text
 //! ╭ Leader L0 ───────────────────╮                 a box (NodeView)
@@ -16,6 +16,8 @@
 //! - The *anchor* of a message is the process beside whose box it is drawn.
 //! - The *subject* is the message that the picture is about, usually the one just delivered.
 //! - A *held* message is in flight but can't be delivered: its link is cut or its receiver is down.
+//! - A *crowd* is more waiting messages than anyone would read. At the acceptors they become dots,
+//!   except for those of the last and the next step, until the user chooses a message.
 
 use std::time::Duration;
 
@@ -35,11 +37,12 @@ pub struct ClusterPicture<'a> {
     pub nodes: Vec<NodeView>,
     /// The clients that are drawn if there is room.
     pub clients: Vec<ClientView<'a>>,
-    /// The sides of a partition, from left to right. Without one, there is a single side.
+    /// The sides of a partition, from left to right. An unpartitioned cluster has one side.
     pub sides: Vec<SideView>,
     /// The links that are cut, in words.
     pub cut_links: Option<String>,
-    /// The messages in flight, oldest first, then those that were just lost, and last the delivered one.
+    /// The messages in flight, oldest first, then those that were just lost, and last the delivered
+    /// one.
     pub messages: Vec<MessageView<'a>>,
     /// Whether the labels begin with their digits.
     pub shows_digits: bool,
@@ -47,12 +50,12 @@ pub struct ClusterPicture<'a> {
     pub motion: Option<Motion<'a>>,
     /// Whether the user is picking a node or a message.
     pub has_selection: bool,
-    /// Whether a message may turn up in any lane, as in free play. On a page, only its own steps run.
+    /// Whether the run may take any step, as in free play, so that messages need room everywhere.
     pub is_open_ended: bool,
     /// Whether a box may leave out its minor fields.
     pub has_flexible_boxes: bool,
-    /// Every picture that the same page shows. The layout makes room for all of them, so that no box
-    /// moves from one to the next. The sandbox has none.
+    /// Every picture that the same page of a lesson shows. The layout makes room for all of them,
+    /// so that no box moves from step to step. Empty in the sandbox.
     pub page_pictures: Vec<Self>,
     /// Whether the user picks the steps, as in the sandbox or a task.
     pub(super) is_interactive: bool,
@@ -66,7 +69,7 @@ impl ClusterPicture<'_> {
         self.messages.iter().any(|message| !message.has_label())
     }
 
-    /// Returns `true` if a crowd has given up labels, which come back once the user selects a message.
+    /// Returns `true` if a crowd has turned some labels into dots.
     pub fn has_folded_crowd(&self) -> bool {
         let mut crowd = self.messages.iter().filter(|message| message.is_in_crowd);
         crowd.any(|message| message.prominence == Prominence::Minor)
@@ -112,7 +115,7 @@ pub struct NodeView {
     /// If it voted for the pvalue that has just become chosen: that pvalue as written in
     /// `accepted`, and its command.
     pub choosing_vote: Option<(String, CommandId)>,
-    /// What it is waiting for or has heard. These are alternatives, the longest first.
+    /// What it is waiting for or has heard, in alternative wordings, the longest first.
     pub status: Vec<String>,
     /// The replies that a leader is counting.
     pub tally: Option<Tally>,
@@ -131,7 +134,7 @@ pub enum NodeBadge {
     Slow,
     /// The leader believes that its ballot is adopted.
     Active,
-    /// The leader believes that too, although a quorum has adopted a higher ballot.
+    /// The leader believes that it is active, although a quorum has adopted a higher ballot.
     Outdated,
     /// The leader's scout is waiting for promises.
     Scouting,
@@ -161,7 +164,7 @@ pub struct SideView {
     pub processes: Vec<ProcessId>,
     /// Whether it is the one side with the most machines.
     pub is_largest: bool,
-    /// The votes that it can collect, unless that is withheld.
+    /// The votes that it can collect, unless that is hidden.
     pub quorum: Option<Quorum>,
 }
 
@@ -179,7 +182,7 @@ pub struct MessageView<'a> {
     pub copies: u32,
     /// The slots of the messages that have been merged into its label.
     pub other_slots: Vec<Slot>,
-    /// A message that the last step has added to its label, which is older.
+    /// A message that the last step sent, and that was merged into this older message's label.
     pub newcomer: Option<&'a Envelope>,
     /// Whether the last step sent it, or one of the merged messages.
     pub is_new: bool,
@@ -187,13 +190,14 @@ pub struct MessageView<'a> {
     pub is_next: bool,
     /// Whether the picture is about it.
     pub is_subject: bool,
-    /// The ballot that it rejects, unless that is withheld.
+    /// The ballot that it rejects, unless that is hidden.
     pub rejects: Option<Ballot>,
     /// The digit that picks it.
     pub digit: Option<u8>,
-    /// The row that it keeps from step to step. Row 0 is the first that a column fills.
+    /// The row that its label keeps from step to step, among the labels at its anchor. Rows are
+    /// numbered in the order in which they are filled.
     pub row: Option<u8>,
-    /// Whether it waits among so many others that most of them are [`Prominence::Minor`].
+    /// Whether it is part of a crowd at the acceptors.
     pub is_in_crowd: bool,
     /// The virtual time until it arrives, in timed mode.
     pub time_to_arrival: Option<Duration>,
@@ -275,7 +279,7 @@ impl MessageView<'_> {
     }
 }
 
-/// How much a message stands out. Where there is no room for all labels, the earlier level wins,
+/// How much a message stands out. Where there is no room for all labels, the earlier variant wins,
 /// and among equals the older message.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Prominence {
@@ -287,7 +291,7 @@ pub enum Prominence {
     Next,
     /// The last step delivered it, and the waiting messages make way for it.
     Featured,
-    /// The user has just delivered it. The waiting messages make way, unless one would become a dot.
+    /// The user has just delivered it. Waiting labels make way, unless that turns one into a dot.
     Picked,
     /// The last step sent, delivered or lost it.
     Recent,

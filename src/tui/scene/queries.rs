@@ -51,7 +51,8 @@ pub(super) fn reported_step<'a>(input: &SceneInput<'a>) -> Option<&'a Step> {
 }
 
 fn page_reports_last_step(input: &SceneInput<'_>, frame: &LessonFrame) -> bool {
-    // Before the page's first own step, a code panel previews that step instead.
+    // Until the page takes a step of its own, its code panel shows the handler that will run next,
+    // and not the last step.
     let previews_next_step = frame.panels.contains(&PagePanel::Code)
         && input.run.step_number() < frame.first_step
         && input.next_action.is_some();
@@ -81,10 +82,10 @@ pub fn new_messages<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
 pub fn messages_by_box<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
     let anchor = |envelope: &&Envelope| {
         let state = MessageState::in_flight(input.run.world(), envelope);
-        state.anchor_and_other_end(envelope)[0]
+        let [anchor, _] = state.anchor_and_other_end(envelope);
+        anchor
     };
-    let messages = displayed_messages(input.run, input.view);
-    messages.sorted_by_key(anchor).collect()
+    displayed_messages(input.run, input.view).sorted_by_key(anchor).collect()
 }
 
 /// Returns `true` if the last step violated an invariant that the screen may mention.

@@ -1,4 +1,4 @@
-//! Builds the [`Scene`] of each [`ScreenKind`], and those of the figures that can be exported.
+//! Builds the [`Scene`] of each [`ScreenKind`], and the scenes of exported figures.
 
 use itertools::{Itertools, chain};
 
@@ -24,7 +24,8 @@ impl<'a> Scene<'a> {
     /// Returns the scene that shows `input`.
     pub fn of(input: &SceneInput<'a>) -> Self {
         match input.screen {
-            // An experiment keeps its page's boxes and panels, and blank rows in place of the text.
+            // Free play that began on a lesson's page keeps that page's boxes and panels, with
+            // blank rows in place of the text.
             ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => {
                 let scene =
                     Self::interactive(input).on_page(input, page.frame, TextPlacement::Blank);
@@ -54,10 +55,12 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Returns `screen` as a figure: the same subject and labels, but no digits and no narration.
+    /// Returns `screen` as a figure to export. It points out the same message, but has neither the
+    /// narration nor the digit keys that deliver messages.
     pub fn figure(screen: &Self) -> Self {
         let input = &SceneInput::new(screen.history.run, screen.history.view);
-        // The figure of an unsolved task may be handed out as a question, so it hides as much.
+        // The figure of an unsolved task may be handed out as a question, so it hides what a
+        // question would hide.
         let is_question = screen.history.spoiler.is_some();
         let history = RunHistory {
             spoiler: is_question.then_some(Spoiler::Answer),
@@ -72,7 +75,7 @@ impl<'a> Scene<'a> {
     }
 
     /// Returns the state of `screen`, in `view`, as the figure of an exam question. Nothing is
-    /// highlighted or judged.
+    /// highlighted, and rejections and quorums are not marked.
     pub fn exam_figure(screen: &Self, view: &'a ViewOptions) -> Self {
         let input = &SceneInput::new(screen.history.run, view);
         let history = RunHistory { spoiler: Some(Spoiler::Answer), ..RunHistory::new(input) };
@@ -123,8 +126,8 @@ impl<'a> Scene<'a> {
         }
     }
 
-    /// Adds what belongs to the page of `frame`: its panels, its other pictures and the place of its
-    /// text. With nothing else on screen, the text is centered.
+    /// Adds what belongs to the page of `frame`: its panels, the pictures of all its steps, and the
+    /// place of its text. With nothing else on screen, the text is centered.
     fn on_page(
         mut self,
         input: &SceneInput<'a>,
@@ -140,7 +143,8 @@ impl<'a> Scene<'a> {
             }
         }
         for run in frame.page_runs.iter() {
-            // These are told as in the sandbox, so that they are the same on every frame of the page.
+            // The layout measures these pictures. They are built as for the sandbox, so that they
+            // are the same on every frame of the page.
             let input = &SceneInput::new(run, input.view);
             let story = Story { merges_bundles: false, ..Story::of(input) };
             self.picture.page_pictures.push(picture(input, &story));
@@ -154,7 +158,7 @@ impl<'a> Scene<'a> {
         self
     }
 
-    /// Returns `true` if a page draws its code or its strip of slots with the illustration.
+    /// Returns `true` if a page draws pseudocode or the replicas' logs around the main content.
     pub const fn has_page_panels(&self) -> bool {
         self.code.is_some() || self.slot_strip.is_some()
     }
@@ -174,7 +178,8 @@ impl<'a> Scene<'a> {
     }
 }
 
-/// Returns the illustration of a home menu item, with only the messages that the last step sent.
+/// Returns the picture for an item of the home menu, with only the messages that the last step
+/// sent.
 pub fn preview<'a>(input: &SceneInput<'a>) -> ClusterPicture<'a> {
     let story = Story { subject: None, ..Story::of(input).for_figure(false) };
     let mut picture = picture(input, &story);

@@ -41,13 +41,14 @@ const MISSED_P1A_NOTE: &str =
 /// A line of status text below the cluster.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StatusLine {
-    /// The kind of line, which determines its label and style.
+    /// What the line is about, which determines its label and style.
     pub kind: StatusLineTopic,
-    /// The text, without its label. A scene writes a key as `<kbd>g</kbd>`, for the app to name.
+    /// The text, without its label. The app replaces `<kbd>g</kbd>` with the name of that key or,
+    /// on a phone, of its button.
     pub text: String,
 }
 
-/// The kind of a [`StatusLine`].
+/// What a [`StatusLine`] is about.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StatusLineTopic {
     /// The last step.
@@ -60,7 +61,7 @@ pub enum StatusLineTopic {
     Next,
     /// A note about the state, such as the lack of a quorum.
     Note,
-    /// The caption of the current step.
+    /// The text that the run's author has attached to the current step.
     Caption,
     /// The explanation of an open menu or prompt, or of a stall. It is always shown in full.
     Explanation,
@@ -69,7 +70,7 @@ pub enum StatusLineTopic {
 }
 
 impl StatusLineTopic {
-    /// Returns `true` if the line tells of the last step.
+    /// Returns `true` if the line describes the last step.
     pub const fn is_last_step(self) -> bool {
         matches!(self, Self::Last | Self::Chosen(_) | Self::Violation)
     }
@@ -91,7 +92,8 @@ impl StatusLine {
     }
 }
 
-/// Returns the caption, the narration of `step` and, on a page that `has_plot`, the reason for a stall.
+/// Returns the caption, the narration of `step` and, on a page that `has_plot`, the reason for a
+/// stall.
 pub(super) fn page_lines(
     input: &SceneInput<'_>,
     history: &RunHistory<'_>,
@@ -102,7 +104,7 @@ pub(super) fn page_lines(
     let step = step.filter(|step| shows_rules || !matches!(step.action, Action::SetOption(_)));
     let mut lines = caption_and_last_step(history, step);
     if has_plot {
-        lines.extend(stall_reason(input).map(|hint| StatusLine::new(Note, hint)));
+        lines.extend(stall_reason(input).map(|reason| StatusLine::new(Note, reason)));
     }
     lines
 }
@@ -137,7 +139,7 @@ pub(super) fn interactive_lines(
 
 fn describe_next(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure) -> String {
     let (view, world) = (&input.view.marking_commands(), input.run.world());
-    // The user can select a held message with the arrow keys.
+    // With the arrow keys, the user can select a message that can't be delivered.
     if let Action::Deliver(envelope) = action
         && let Err(obstacle) = world.check_deliverable(envelope)
     {
@@ -150,7 +152,7 @@ fn describe_next(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure
     }
 }
 
-/// Returns why the run has come to a halt, if it has.
+/// Returns why the run has stalled, if it has.
 fn stall_reason(input: &SceneInput<'_>) -> Option<String> {
     match input.run.clock().zip(input.now) {
         Some((clock, now)) => timed_stall_reason(input.run.state(), clock, now),
@@ -159,8 +161,8 @@ fn stall_reason(input: &SceneInput<'_>) -> Option<String> {
     }
 }
 
-/// Returns why the run has come to a halt, and what would help. Returns `None` if it hasn't, or if
-/// the screen withholds that.
+/// Returns why the run has stalled, and what would help. Returns `None` if it hasn't, or if
+/// the screen hides that.
 pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
     let run = input.run;
     if is_at_end_of_full_run(input) {
@@ -169,8 +171,8 @@ pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
     if !Disclosure::of(input).shows_progress {
         return None;
     }
-    if let Some(hint) = stall_reason(input) {
-        let sentences: Vec<_> = chain([hint], repair_advice(run.state(), run.clock())).collect();
+    if let Some(reason) = stall_reason(input) {
+        let sentences: Vec<_> = chain([reason], repair_advice(run.state(), run.clock())).collect();
         return Some(sentences.join(" "));
     }
     if input.next_action.is_some() {
@@ -212,8 +214,8 @@ fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {
     }
     let steps = input.run.past_steps_newest_first().map(|(_, step)| step);
     let view = &input.view.marking_commands();
-    let remarks = [takeover_note(view, step), loss_note(steps), reproposal_note(view, step)];
-    remarks.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
+    let notes = [takeover_note(view, step), loss_note(steps), reproposal_note(view, step)];
+    notes.into_iter().flatten().reduce(|text, next| format!("{text} {next}"))
 }
 
 fn caption_and_last_step(history: &RunHistory<'_>, step: Option<&Step>) -> Vec<StatusLine> {

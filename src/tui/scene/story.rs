@@ -1,7 +1,9 @@
-//! The *story* of a screen: what its picture says about the last step and the next one.
+//! The *story* of a screen: what its picture, the drawn cluster, says about the last step and the
+//! next one.
 //!
 //! This is the only place where pictures differ by the kind of screen. Free play and tasks look
-//! ahead, to the message that moves next. A page looks back, to the message that its step delivered.
+//! ahead, to the message that moves next. A lesson's page looks back, to the message that its step
+//! delivered.
 
 use itertools::{Itertools, chain};
 
@@ -26,16 +28,16 @@ pub(super) struct Story<'a> {
     pub(super) next: Option<&'a Envelope>,
     /// The messages that have just been lost.
     pub(super) lost: Vec<&'a Envelope>,
-    /// Whether the new messages are one broadcast, which gets a branching wire.
+    /// Whether the messages just sent are one broadcast, which is drawn as a branching line.
     pub(super) is_broadcast: bool,
     /// Whether the user picks the steps, as in the sandbox or a task.
     pub(super) is_interactive: bool,
     /// Whether the run may go anywhere, as in free play, instead of following a page or a task.
     pub(super) is_open_ended: bool,
     /// Whether the user also picks each message, and so has to read all their labels.
-    pub(super) is_choosing: bool,
+    pub(super) is_choosing_messages: bool,
     /// Whether rejections and quorums are marked. They could answer a lesson's question.
-    pub(super) gives_verdicts: bool,
+    pub(super) marks_rejections_and_quorums: bool,
     /// Whether a leader that has been replaced, and doesn't know it yet, is marked.
     pub(super) marks_outdated_leaders: bool,
     /// Whether messages that differ only in their slot share a label.
@@ -68,8 +70,8 @@ impl<'a> Story<'a> {
         }
     }
 
-    fn interactive(input: &SceneInput<'a>, is_choosing: bool) -> Self {
-        // Under a running clock, steps come too fast for their marks to be anything but flicker.
+    fn interactive(input: &SceneInput<'a>, is_choosing_messages: bool) -> Self {
+        // During autoplay in timed mode, steps come so fast that highlighting them would flicker.
         let step = reported_step(input).filter(|_| !input.is_clock_running());
         let next = input.next_message().filter(|_| !input.is_clock_running());
         Self {
@@ -84,8 +86,8 @@ impl<'a> Story<'a> {
             is_broadcast: is_broadcast(input),
             is_interactive: true,
             is_open_ended: matches!(input.screen, ScreenKind::FreePlay(_)),
-            is_choosing: is_choosing || input.is_picking_message(),
-            gives_verdicts: true,
+            is_choosing_messages: is_choosing_messages || input.is_picking_message(),
+            marks_rejections_and_quorums: true,
             marks_outdated_leaders: Disclosure::of(input).shows_progress,
             merges_bundles: true,
             keeps_rows: true,
@@ -111,9 +113,9 @@ impl<'a> Story<'a> {
             // A lesson may drop a whole broadcast in one frame, which takes several steps.
             lost: lost_messages(input, usize::MAX),
             is_broadcast: is_broadcast(input),
-            gives_verdicts: !is_question,
+            marks_rejections_and_quorums: !is_question,
             marks_outdated_leaders: !is_question,
-            // No label changes its row when a task is solved.
+            // Messages keep their rows during a task, and must not jump when it is solved.
             keeps_rows: frame.concludes_task(),
             ..Self::default()
         }
@@ -126,19 +128,19 @@ impl<'a> Story<'a> {
             subject: self.subject,
             next: self.next.filter(|_| !self.is_interactive),
             is_broadcast: self.is_broadcast,
-            gives_verdicts: !is_question,
+            marks_rejections_and_quorums: !is_question,
             marks_outdated_leaders: !is_question,
             merges_bundles: self.merges_bundles,
             ..Self::default()
         }
     }
 
-    /// A rejection that has arrived always has the highlight. Otherwise, a page highlights what has
-    /// just been sent, and an interactive screen what moves next.
+    /// Returns what to highlight. A delivered rejection comes first, if rejections are marked.
+    /// Otherwise, a page highlights what was just sent, and an interactive screen what moves next.
     pub(super) fn highlight(&self) -> Highlight {
         match self.subject {
             Some(Subject::Delivered(reply))
-                if self.gives_verdicts && reply.message.is_rejection() =>
+                if self.marks_rejections_and_quorums && reply.message.is_rejection() =>
             {
                 Highlight::Subject
             }
@@ -150,7 +152,7 @@ impl<'a> Story<'a> {
     }
 }
 
-/// Returns the message in flight that the picture points out, which a prompt offers first.
+/// Returns the message in flight that the picture points out. A prompt for a message preselects it.
 pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     let story = Story::of(input);
     match (story.highlight(), story.subject) {
@@ -172,7 +174,8 @@ fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     Some(reply.map_or(Subject::Delivered(delivered), Subject::InFlight))
 }
 
-/// Returns the messages that the last step lost, and those of up to `max_drops` closing `drop` steps.
+/// Returns the messages that the last step lost. If the run ends with consecutive `drop` steps,
+/// includes the messages of the last `max_drops` of those steps.
 fn lost_messages<'a>(input: &SceneInput<'a>, max_drops: usize) -> Vec<&'a Envelope> {
     let Some(step) = reported_step(input) else {
         return Vec::new();

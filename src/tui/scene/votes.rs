@@ -1,4 +1,4 @@
-//! Picks the slot that the vote grid and the header are about.
+//! Picks the slot that the header and the vote grid (which acceptor accepted what) are about.
 
 use itertools::chain;
 
@@ -10,8 +10,8 @@ use crate::engine::sim::{Action, Envelope, ProcessField};
 
 /// Returns the vote grid, or `None` if nobody has voted yet or the screen hides the votes.
 ///
-/// Once the grid is on screen, it is about the task's slot or, in the sandbox, the current slot, even
-/// before the first vote there.
+/// Once any slot has a vote, the grid shows the task's slot or, in the sandbox, the current slot,
+/// even if that slot has no vote yet.
 pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     let slot = match input.screen {
         ScreenKind::Page(frame) if frame.task_slot.is_none() => return latest_votes(input),
@@ -23,8 +23,8 @@ pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     slot.map_or(Some(with_votes), |slot| RunHistory::new(input).votes(slot))
 }
 
-/// Returns the grid of the slot that the run has come to. If that has no votes, there is no grid,
-/// because those of another slot would not match a page's text.
+/// Returns the grid of the most relevant slot, or `None` if that slot has no votes. The votes of
+/// another slot would not match the lesson's text.
 pub(super) fn latest_votes(input: &SceneInput<'_>) -> Option<VoteGrid> {
     votes_in(input, slots_by_relevance(input).next()?)
 }
@@ -32,7 +32,7 @@ pub(super) fn latest_votes(input: &SceneInput<'_>) -> Option<VoteGrid> {
 /// Returns the grid of `slot`, if it has a vote and the view shows voting.
 fn votes_in(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
     let mut acceptors = input.run.world().cluster().acceptors();
-    // A page that hides p2a is about phase 1, so it has a grid only if it asks for the promises in it.
+    // A page that hides p2a is about phase 1, so it gets a grid only if the grid shows promises.
     let is_about_votes = !input.view.hidden_messages.contains(&MessageKind::P2a)
         || input.view.shows_concept(HideableConcept::Promises);
     let shows_voting = is_about_votes
