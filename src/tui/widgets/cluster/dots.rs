@@ -1,13 +1,14 @@
-//! The messages of one column for whose labels there is no room. Each is a dot in the color of its
-//! ballot:
+//! Draws the messages at one box that have no room for a label (their text). Each is a *dot* in the
+//! color of its ballot:
 //!
 //! ```text
-//! 2● 5●       waiting, with their digits
+//! 2● 5●       waiting, each after the digit key that delivers it
 //! +●●         waiting, without digits
 //! ▿●● held    can't be delivered
+//! held ●●▹║   held by the wall, ║, of a partition
 //! ```
 //!
-//! A message that is gone gets no dot. It would seem to be in flight, or to mark its neighbor as lost.
+//! A delivered or lost message gets no dot, because a dot would seem to be in flight.
 
 use itertools::{Itertools, repeat_n};
 use ratatui::buffer::Buffer;
@@ -15,7 +16,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Span;
 use ratatui::widgets::Widget;
 
-use super::labels::{Direction, Label};
+use super::labels::{Direction, MessageLabel};
 use crate::engine::sim::Envelope;
 use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::MessageState;
@@ -23,13 +24,13 @@ use crate::tui::widgets::ClickAreas;
 use crate::tui::widgets::text::{clipped_column_areas, message_style};
 use crate::tui::widgets::theme::{DIM, PLAIN};
 
-/// More dots than this can't be told apart at a glance, so they are counted.
+/// More dots than this can't be told apart at a glance, so their number is written instead.
 const MAX_DOTS: usize = 6;
 
 /// The messages to draw as dots.
 #[derive(Default)]
 pub(super) struct Dots<'a> {
-    labels: Vec<Label<'a>>,
+    labels: Vec<MessageLabel<'a>>,
 }
 
 /// [`Dots`] that have been written in one of the formats.
@@ -50,7 +51,7 @@ pub(super) enum DotFormat {
 }
 
 impl<'a> Dots<'a> {
-    pub(super) fn new(mut labels: Vec<Label<'a>>) -> Self {
+    pub(super) fn new(mut labels: Vec<MessageLabel<'a>>) -> Self {
         labels.retain(|label| label.message.is_in_flight());
         Self { labels }
     }
@@ -68,8 +69,8 @@ impl<'a> Dots<'a> {
         self.labels.iter().any(|label| is_at_wall(label, direction))
     }
 
-    /// Writes the dots in the first format, from `longest` on, that fits in `width` columns. If none
-    /// does, writes their total.
+    /// Writes the dots in the first format, from `longest` on, that fits in `width` columns. If
+    /// none does, writes their total.
     pub(super) fn format_to_fit(&self, longest: DotFormat, width: u16) -> DotRow<'a> {
         use DotFormat::{Digits, Total, Words};
         [Words, Digits]
@@ -83,7 +84,7 @@ impl<'a> Dots<'a> {
     fn format(&self, format: DotFormat) -> DotRow<'a> {
         // A merged label stands for several messages, each of which gets a dot.
         let one_per_message =
-            |label: &Label<'a>| repeat_n(*label, 1 + label.message.other_slots.len());
+            |label: &MessageLabel<'a>| repeat_n(*label, 1 + label.message.other_slots.len());
         let dots = self.labels.iter().flat_map(one_per_message);
         let mut row = DotRow { pieces: Vec::new() };
         if format == DotFormat::Total
@@ -131,8 +132,9 @@ impl<'a> DotRow<'a> {
     }
 
     /// Writes `2● 5●●● +●●`: the dots of each digit, and then those that have none.
-    fn push_waiting(&mut self, labels: &[Label<'a>], format: DotFormat) {
-        let digit_of = |label: &Label<'_>| label.digit().filter(|_| format <= DotFormat::Digits);
+    fn push_waiting(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
+        let digit_of =
+            |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::Digits);
         let mut labels = labels.to_vec();
         labels.sort_by_key(|label| digit_of(label).unwrap_or(u8::MAX));
         let groups = labels.chunk_by(|first, second| digit_of(first) == digit_of(second));
@@ -142,7 +144,7 @@ impl<'a> DotRow<'a> {
             }
             if let Some(digit) = digit_of(&group[0]) {
                 self.pieces.push((Span::raw(digit.to_string()), None));
-                // The message that the digit delivers keeps its dot, even if the rest are counted.
+                // The message that the digit delivers keeps its dot, even if the rest become `+7`.
                 self.push_dots(&group[..1], format);
                 self.push_dots(&group[1..], format);
                 continue;
@@ -154,9 +156,10 @@ impl<'a> DotRow<'a> {
         }
     }
 
-    /// Writes `▿●● held`. At a wall on the right, writes `held ●●▹`, so that the arrowhead touches it.
-    fn push_held(&mut self, labels: &[Label<'a>], format: DotFormat) {
-        let Label { direction, message, .. } = labels[0];
+    /// Writes `▿●● held`. At a wall on the right, writes `held ●●▹`, so that the arrowhead touches
+    /// it.
+    fn push_held(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
+        let MessageLabel { direction, message, .. } = labels[0];
         let is_between_walls = labels.iter().any(|label| is_at_wall(label, direction.opposite()));
         let arrowhead =
             if is_between_walls { String::new() } else { direction.held_arrowhead(message.state) };
@@ -171,14 +174,14 @@ impl<'a> DotRow<'a> {
         self.push_text(after);
     }
 
-    fn push_dots(&mut self, labels: &[Label<'a>], format: DotFormat) {
+    fn push_dots(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
         if shows_as_number(labels.len(), format) {
             // A bare number would look like the digit of a message.
             let count = Span::styled(format!("+{}", labels.len()), PLAIN);
             self.pieces.push((count, None));
             return;
         }
-        for Label { message, .. } in labels {
+        for MessageLabel { message, .. } in labels {
             let dot = Span::styled("●", message_style(message.envelope, message.rejects));
             self.pieces.push((dot, Some(message.envelope)));
         }
@@ -189,7 +192,7 @@ impl<'a> DotRow<'a> {
     }
 }
 
-fn is_at_wall(label: &Label<'_>, direction: Direction) -> bool {
+fn is_at_wall(label: &MessageLabel<'_>, direction: Direction) -> bool {
     label.message.state == MessageState::LinkCut && label.direction == direction
 }
 
@@ -201,9 +204,10 @@ const fn shows_as_number(count: usize, format: DotFormat) -> bool {
     }
 }
 
-/// Returns `held for L0` if all `labels` wait for the crashed L0 at some other box, and else `held`.
-fn held_word(labels: &[Label<'_>]) -> String {
-    let crashed_elsewhere = |label: &Label<'_>| {
+/// Returns `held for L0` if all `labels` wait for the crashed L0 at some other box, and else
+/// `held`.
+fn held_word(labels: &[MessageLabel<'_>]) -> String {
+    let crashed_elsewhere = |label: &MessageLabel<'_>| {
         let receiver = label.message.envelope.to;
         (label.message.state == MessageState::ReceiverDown && receiver != label.anchor)
             .then_some(receiver)

@@ -1,4 +1,11 @@
-//! Formats the fields of a process in the slides' notation, to fit the available space.
+//! Formats the fields of a process in the lecture's notation, to fit the available space.
+//!
+//! ```text
+//! active: true → false            a value that the last step replaced
+//! accepted: [⟨0.0, 1, A⟩,         a list with room for two rows
+//!  ⟨0.0, 2, B⟩]
+//! accepted: […⟨0.0,2,B⟩]          the same list in one row
+//! ```
 
 use std::ops::Range;
 
@@ -14,7 +21,7 @@ use crate::tui::widgets::text::{
 };
 use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, choosing_vote_style};
 
-/// A field of a process, and the one of its values that stands out.
+/// A field of a process, with at most one emphasized value.
 #[derive(Clone, Copy)]
 pub(super) struct StyledField<'a> {
     field: &'a VisibleField,
@@ -38,7 +45,7 @@ impl<'a> StyledField<'a> {
     /// Formats `name: value` in at most `max_rows` lines of `width` columns.
     ///
     /// A list that doesn't fit shows its last entries, or else starts at the one that has just
-    /// changed. In a narrow box, the name gives way to the value.
+    /// changed. In a narrow box, the name is shortened or left out.
     pub(super) fn lines(self, width: u16, max_rows: u16) -> Vec<Line<'static>> {
         let name = self.field.field.name();
         if self.field.is_lost {
@@ -105,10 +112,13 @@ impl<'a> StyledField<'a> {
     }
 }
 
-/// Returns the one of the `drawn` fields of `node` whose change is shown in reverse video.
+/// Returns the field whose change is shown in reverse video, among the `drawn` fields of `node`.
 pub(super) fn emphasized_field(node: &NodeView, drawn: &[&VisibleField]) -> Option<ProcessField> {
-    let mut changes = node.changes.iter().flatten().copied();
-    changes.find(|changed| drawn.iter().any(|it| it.field == *changed))
+    node.changes
+        .iter()
+        .flatten()
+        .copied()
+        .find(|changed| drawn.iter().any(|visible| visible.field == *changed))
 }
 
 /// The use of spaces in a list.
@@ -168,14 +178,15 @@ impl ListFormatter<'_> {
             } else if index > shown.start {
                 line.push_span(spacing.gap());
             }
-            line.extend(self.styled.highlight(index, &spacing.apply(&values[index].0)));
+            let (entry, _) = &values[index];
+            line.extend(self.styled.highlight(index, &spacing.apply(entry)));
             line.push_span(self.punctuation_after(index, &shown));
         }
         lines.push(line);
         Some(lines)
     }
 
-    /// Formats a list of which not even one entry fits between its brackets. That entry then stands
+    /// Formats a list of which not even one entry fits between its brackets. One entry then stands
     /// alone, with the end of its command's name left out if need be: `⟨2.1,1,banan…⟩`.
     fn last_resort(self) -> Line<'static> {
         let VisibleField { values, omitted, .. } = self.styled.field;
@@ -184,7 +195,8 @@ impl ListFormatter<'_> {
         };
         let index = self.styled.focus.map_or(last, |(index, _)| index);
         let opening = if omitted + last > 0 { "…" } else { "" };
-        let mut text = format!("{opening}{}", Spacing::None.apply(&values[index].0));
+        let (entry, _) = &values[index];
+        let mut text = format!("{opening}{}", Spacing::None.apply(entry));
         if display_width(&text) > self.width {
             let closing = if text.ends_with('⟩') { "⟩" } else { "" };
             text = truncate(&text, self.width.saturating_sub(display_width(closing))) + closing;
@@ -227,7 +239,8 @@ impl ListFormatter<'_> {
         let mut column = display_width(&self.opening(&shown));
         let mut breaks = Vec::new();
         for index in shown.clone() {
-            let entry = spacing.apply(&self.styled.field.values[index].0);
+            let (entry, _) = &self.styled.field.values[index];
+            let entry = spacing.apply(entry);
             let punctuation = self.punctuation_after(index, &shown);
             let width = display_width(&entry).saturating_add(display_width(punctuation));
             let start = if index == shown.start { column } else { column + gap };

@@ -1,4 +1,14 @@
-//! The cluster on paper, where the boxes and lanes grow to fit their contents.
+//! The cluster as an exported figure. There is no screen to fit, so the figure grows until its
+//! lists and messages are written out:
+//!
+//! ```text
+//!   ▾ L1 p2a(⟨22.1, 1, y⟩)        a row for each message's label
+//!   ▾ L1 p1a(22.1)
+//! ╭ Acceptor A0 ────── 20.0 ╮
+//! │ accepted: [⟨19.1,1,y⟩,  │     enough rows for each list
+//! │  ⟨20.0,1,x⟩]            │
+//! ╰─────────────────────────╯
+//! ```
 
 use std::collections::BTreeMap;
 
@@ -6,14 +16,14 @@ use ratatui::buffer::Buffer;
 
 use super::draw_boxes;
 use super::layout::{ClusterLayout, MAX_BOX_WIDTH};
-use super::measure::needs_on_paper;
+use super::measure::needs_in_figure;
 use super::node::MIN_PADDED_WIDTH;
 use super::stack::LabelCell;
 use crate::tui::scene::picture::ClusterPicture;
 
 /// The width of a small cluster, in columns.
 const MIN_WIDTH: u16 = 80;
-/// The blank columns after a label, which keep it apart from the next one and from its wire.
+/// The blank columns after a message's label, which keep it apart from its neighbor.
 const LABEL_GAP: u16 = 4;
 
 /// Draws the cluster as tall as its contents, and as wide as they need, up to `max_width` columns.
@@ -30,7 +40,7 @@ pub(in crate::tui::widgets) fn render_to_fit(
     let widths: Vec<u16> = (MIN_WIDTH..max_width).collect();
     let narrowest = widths.partition_point(|width| !is_wide_enough(width));
     let width = widths.get(narrowest).copied().unwrap_or(max_width);
-    let (layout, area) = ClusterLayout::at_needed_height(picture, width, needs_on_paper)?;
+    let (layout, area) = ClusterLayout::at_needed_height(picture, width, needs_in_figure)?;
     let mut buf = Buffer::empty(area);
     draw_boxes(&layout, &mut buf, &mut Vec::new());
     Some(buf)
@@ -38,7 +48,7 @@ pub(in crate::tui::widgets) fn render_to_fit(
 
 fn has_room_for_labels(layout: &ClusterLayout<'_>) -> bool {
     let has_all_clients = layout.clients.len() == layout.picture.clients.len();
-    let are_boxes_padded = layout.nodes.iter().all(|node| node.frame.width >= MIN_PADDED_WIDTH);
+    let are_boxes_padded = layout.nodes.iter().all(|node| node.box_area.width >= MIN_PADDED_WIDTH);
     let do_labels_fit = LabelCell::all(layout).all(|cell| {
         cell.area.width >= cell.label.full_width().saturating_add(LABEL_GAP)
             || cell.column.area.width >= MAX_BOX_WIDTH

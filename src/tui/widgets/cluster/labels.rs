@@ -6,8 +6,12 @@
 //!
 //! Its parts are the digit (`2`), the arrowhead (`▴`), the cross of a rejection (`✗`), the
 //! *contents* (`p2b(0.1, 1)`), the *ends* (`to L0`), the number of copies (`×2`), the *note*
-//! (`rejects 0.0`, `held` or `lost`) and the *tag* (`next`). [`Label::wordings`] lists the order
-//! in which a narrow label gives them up.
+//! (`rejects 0.0`, `held` or `lost`) and the *tag* (`next`). [`MessageLabel::wordings`] lists the
+//! order in which a narrow label gives them up.
+//!
+//! The digit is the key that delivers the message. A held message can't be delivered, because its
+//! link is cut or its receiver is down. A tag stays on its label's row, or is left out. Where the
+//! user picks the steps, messages that differ only in their slot share a label.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -38,7 +42,7 @@ pub(super) enum Direction {
 }
 
 impl Direction {
-    /// Returns the arrowhead of a wire, or of a message that stands out.
+    /// Returns the arrowhead of a wire (a line between two boxes), or of a message that stands out.
     pub(super) const fn large_arrowhead(self) -> char {
         self.pick(['▲', '▼', '◀', '▶'])
     }
@@ -47,8 +51,8 @@ impl Direction {
         self.pick(['▴', '▾', '◂', '▸'])
     }
 
-    /// Returns the arrowhead of a held message. One that points sideways is next to the wall of a
-    /// partition. Any other on a cut link brings its own piece of wall, as in `║▿`.
+    /// Returns the hollow arrowhead of a held message. A sideways arrowhead points at the `║` of a
+    /// partition. A vertical arrowhead on a cut link has no `║` nearby, so it gets its own: `║▿`.
     pub(super) fn held_arrowhead(self, state: MessageState) -> String {
         let hollow = self.pick(['▵', '▿', '◃', '▹']);
         match (state, self) {
@@ -78,13 +82,13 @@ impl Direction {
 
 /// A message, and how its label relates to the boxes.
 #[derive(Clone, Copy)]
-pub(super) struct Label<'a> {
+pub(super) struct MessageLabel<'a> {
     pub(super) message: &'a MessageView<'a>,
     /// The end of the message that the label is next to.
     pub(super) anchor: ProcessId,
     pub(super) direction: Direction,
     pub(super) picture: &'a ClusterPicture<'a>,
-    /// The message's wire, if it has one. That shows the direction, so the label needs no arrowhead.
+    /// The message's wire, if any. A wire shows the direction, so the label needs no arrowhead.
     pub(super) wire: Option<WireKind>,
 }
 
@@ -133,7 +137,7 @@ enum Contents {
     KindOnly,
 }
 
-impl Label<'_> {
+impl MessageLabel<'_> {
     pub(super) fn is_highlighted(self) -> bool {
         self.message.prominence == Prominence::Highlighted
     }
@@ -185,8 +189,9 @@ impl Label<'_> {
 
     /// Returns the tag if the label would mislead without it, and otherwise an empty string.
     ///
-    /// A delivered message is drawn at its receiver, which is also where most messages wait. So it
-    /// needs "delivered", unless it has a trail or is an acceptor's reply, which waits elsewhere.
+    /// A delivered message is drawn at its receiver, where most messages also wait, so it needs
+    /// "delivered". The tag is optional if a wire shows the delivery, and for an acceptor's reply,
+    /// which waits at its sender.
     fn required_tag(self) -> String {
         let is_from_acceptor = matches!(self.message.envelope.from, ProcessId::Acceptor(_));
         if self.message.is_just_delivered() && !is_from_acceptor && self.wire.is_none() {
@@ -196,7 +201,7 @@ impl Label<'_> {
         }
     }
 
-    /// Words the label to fit `room`, and places it at the left end.
+    /// Picks the wording that fits `room`, and places the label at the left end.
     pub(super) fn place(self, room: Rect) -> PlacedLabel {
         // An optional tag must not push out any of the contents.
         let has_room_for_tag = self.compact_width() + display_width(&self.tag()) <= room.width;
@@ -304,7 +309,7 @@ impl Label<'_> {
             return &[Both, Sender];
         }
         if self.message.is_held() && !is_at_receiver {
-            // The receiver is the reason why it is held.
+            // Always name the receiver, because that is the process that the message can't reach.
             return &[Both, Receiver];
         }
         // An acceptor's column holds only its own messages, so the acceptor needn't be named.
@@ -365,7 +370,8 @@ impl Label<'_> {
         }
     }
 
-    /// Returns the digit, or a blank in its place, so that a label doesn't shift when it gets one.
+    /// Returns the digit, or a blank in its place, so that a label doesn't shift when it gets a
+    /// digit.
     fn digit_text(self) -> String {
         let has_column = self.picture.shows_digits || self.message.digit.is_some();
         match self.digit() {
@@ -382,7 +388,7 @@ impl Label<'_> {
             MessageState::JustLost => "⊘".to_owned(),
             MessageState::JustDelivered => large.to_string(),
             MessageState::Deliverable if self.wire.is_some() => String::new(),
-            // In a narrow label, the cross takes its place.
+            // In a narrow label, the cross replaces the arrowhead.
             MessageState::Deliverable if is_rejection && wording.ends == Ends::Neither => {
                 String::new()
             }

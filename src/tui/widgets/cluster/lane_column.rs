@@ -1,7 +1,9 @@
-//! Finds the column of a lane in which a message is drawn.
+//! Finds the column in which a message is drawn. The lane between two rows of boxes has a column
+//! for each box.
 //!
-//! That is normally the column of its anchor, in the lane that leads to its other end. A message
-//! that a partition holds back is drawn in the column next to the wall instead:
+//! A message normally waits in the column of its anchor, which is one of its two ends (see
+//! [`MessageState::anchor_and_other_end`]). A message that a partition holds back waits next to the
+//! partition's wall, `║`, instead:
 //!
 //! ```text
 //!  1▾ L0 p1a(0.0)                 held ●▹ ║
@@ -22,7 +24,7 @@ use crate::tui::scene::picture::{MessageState, MessageView, WireKind};
 /// The column of a lane in which a message waits.
 #[derive(Clone, Copy)]
 pub(super) struct LaneColumn {
-    /// The end of the message that the column belongs to.
+    /// The sender or the receiver, whichever owns the column.
     pub(super) process: ProcessId,
     /// As high as the lane, and as wide as a box. Two columns have the same area or don't overlap.
     pub(super) area: Rect,
@@ -66,37 +68,38 @@ impl LaneColumn {
         })
     }
 
-    /// Returns the column of `anchor` in the lane that leads to `other_end`. If `anchor` has no box,
-    /// or no column in that lane, returns the column of `other_end`.
+    /// Returns the column of `anchor` in the lane that leads to `other_end`. If `anchor` has no
+    /// box, or no column in that lane, returns the column of `other_end`.
     pub(super) fn at_anchor(
         layout: &ClusterLayout<'_>,
         anchor: ProcessId,
         other_end: ProcessId,
     ) -> Option<Self> {
-        let near = layout.node_area(anchor).or(layout.node_area(other_end))?;
+        let near = layout.box_and_lane(anchor).or(layout.box_and_lane(other_end))?;
         // A box in the same row has no lane between it and `near`.
-        let far = layout.node_area(other_end).filter(|far| far.frame.y != near.frame.y);
+        let far = layout.box_and_lane(other_end).filter(|far| far.box_area.y != near.box_area.y);
 
         // Each box knows the lane above it, so ask the lower of the two.
         let lower = match far {
-            Some(far) if far.frame.y > near.frame.y => far,
+            Some(far) if far.box_area.y > near.box_area.y => far,
             _ => near,
         };
         let lane = layout.between_walls(layout.side_of(near.process), lower.lane);
 
-        // A lane's columns line up with the boxes on only one of its sides.
+        // A lane's columns line up with either the boxes above it or the boxes below it.
         let columns = layout.columns(lane);
-        let has_column = |node: &NodeBoxAndLane| columns.iter().any(|area| area.x == node.frame.x);
+        let has_column =
+            |node: &NodeBoxAndLane| columns.iter().any(|area| area.x == node.box_area.x);
         let owner = match far {
             Some(far) if !has_column(near) && has_column(far) => far,
             _ => near,
         };
-        let closest = columns.iter().min_by_key(|area| area.x.abs_diff(owner.frame.x))?;
+        let closest = columns.iter().min_by_key(|area| area.x.abs_diff(owner.box_area.x))?;
         Some(Self {
             process: owner.process,
             area: *closest,
             lane,
-            placement: if owner.frame.y < lane.y {
+            placement: if owner.box_area.y < lane.y {
                 Placement::BelowBox
             } else {
                 Placement::AboveBox
@@ -114,7 +117,7 @@ impl LaneColumn {
         if envelope.to == self.process { toward_box } else { toward_box.opposite() }
     }
 
-    /// Returns the `x` at which a wire with `kind` meets the box.
+    /// Returns the `x` at which a wire (a line between two boxes) of `kind` meets the box.
     pub(super) fn wire_x(self, kind: WireKind) -> u16 {
         if kind == WireKind::CenteredFan {
             self.area.x + self.area.width / 2

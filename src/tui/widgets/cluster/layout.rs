@@ -1,14 +1,29 @@
-//! Positions of the boxes and of the message lanes between them.
+//! Places the boxes of the processes, and the lanes: the gaps above them, in which messages wait.
 //!
-//! Every box and lane starts at its *least* height, and spare rows bring it toward a *comfortable* one
-//! that suits a typical run. They go from the bottom up, first half of what each lacks and then the
-//! rest. Most further rows go to the lanes.
+//! ```text
+//!      no quorum: 1 of 3   ║  quorum: 2 of 3 acceptors     the caption row
+//! ╭ Leader L0 ───────────╮ ║ ╭ Leader L1 ───────────╮
+//! ╰──────────────────────╯ ║ ╰──────────────────────╯
+//!   1▴ p2b(0.0, 2) to L0   ║                               lane rows ┐
+//! ╭ Acceptor A0 ─────────╮ ║ ╭ Acceptor A1 ─────────╮                │ a RoleRow
+//! │ ballot_num: 0.0      │ ║ │ ballot_num: 0.0      │      text rows │
+//! ╰──────────────────────╯ ║ ╰──────────────────────╯                ┘
+//!                          └ the wall between two sides of a partition
+//! ```
 //!
-//! A lesson's page also has *needed* heights, which show the whole contents of all its pictures. If
-//! the rule above falls short of them, they get their rows first, in the same way.
+//! **No message moves a box.** The layout depends on the area, on which processes and fields are
+//! shown, and on the partition. The one exception is a task in which the student sends a message
+//! through a lane that had no rows.
 //!
-//! These heights don't depend on the current state, so no step moves a box. The one exception is a
-//! task whose learner sends a message through a lane that had no rows.
+//! Every box and lane starts at its minimum height, and grows toward a *comfortable* height that
+//! suits a typical run. Spare rows are handed out from the acceptors upward, in two rounds. In the
+//! first round, each box and lane gets only half of what it lacks. Once all are comfortable, the
+//! lanes get most of the remaining rows.
+//!
+//! A lesson's page is measured as a whole: its *needed* heights fit the contents at all its steps.
+//! If the rule above leaves a box or lane too short, the needed heights are served first.
+//!
+//! The replicas and leaders may leave room beside them for the *grids* of logs and of votes.
 
 use std::collections::BTreeMap;
 use std::convert::identity;
@@ -30,13 +45,13 @@ pub(in crate::tui::widgets) const COMFORTABLE_BOX_WIDTH: u16 = 26;
 /// The sides of a partition make room for the grids only if their boxes stay this wide.
 const MIN_PARTITIONED_BOX_WIDTH: u16 = 22;
 pub(in crate::tui::widgets) const MAX_BOX_WIDTH: u16 = 44;
-/// In an area of this height, every message that has a free row is written out.
+/// From this height on, even minor messages are written out if a row is free, not drawn as dots.
 const MIN_SPACIOUS_HEIGHT: u16 = 36;
-/// A box with a list gets one in this many of the rows that are left once all are comfortable.
-const SURPLUS_PER_TEXT_ROW: u16 = 8;
+/// Once all heights are comfortable, a box with a list grows by the spare rows divided by this.
+const LIST_GROWTH_DIVISOR: u16 = 8;
 /// A lane grows to at most this multiple of its comfortable height.
 const MAX_LANE_STRETCH: u16 = 3;
-/// Without clients, no wire leads into the top lane, so it needs few rows.
+/// Without clients, no line to a sender crosses the top lane, so that lane needs few rows.
 const MAX_TOP_LANE_ROWS: u16 = 3;
 const WALL_WIDTH: u16 = 3;
 const GRID_MARGIN: Margin = Margin::new(1, 0);
@@ -46,7 +61,7 @@ const BORDER_ROWS: u16 = 2;
 #[derive(Clone, Copy, Debug)]
 pub(super) struct NodeBoxAndLane {
     pub(super) process: ProcessId,
-    pub(super) frame: Rect,
+    pub(super) box_area: Rect,
     pub(super) lane: Rect,
 }
 
@@ -94,7 +109,7 @@ impl NodeRows {
 }
 
 /// Returns the needed rows of each role, given a layout that has the final widths.
-pub(super) type Measure = fn(&ClusterLayout<'_>) -> BTreeMap<ProcessGroup, NodeRows>;
+pub(super) type MeasureNeeds = fn(&ClusterLayout<'_>) -> BTreeMap<ProcessGroup, NodeRows>;
 
 /// A row of boxes.
 #[derive(Clone)]
@@ -116,7 +131,7 @@ impl<'a> ClusterLayout<'a> {
         picture: &'a ClusterPicture<'a>,
         area: Rect,
         grid_width: Option<u16>,
-        measure: Measure,
+        measure: MeasureNeeds,
     ) -> Option<Self> {
         let lay_out =
             |rows, grid_width| Self::from_role_rows(picture, rows, area, grid_width, measure);
@@ -124,12 +139,12 @@ impl<'a> ClusterLayout<'a> {
             .or_else(|| lay_out(rows_with_replicas_beside_leaders(picture)?, None))
     }
 
-    /// Computes a layout of `width` columns in which every box and lane has its needed height. Returns
-    /// it with the area that it covers, or `None` if the boxes don't fit side by side.
+    /// Computes a layout of `width` columns in which every box and lane has its needed height.
+    /// Returns it with the area that it covers, or `None` if the boxes don't fit side by side.
     pub(super) fn at_needed_height(
         picture: &'a ClusterPicture<'a>,
         width: u16,
-        measure: Measure,
+        measure: MeasureNeeds,
     ) -> Option<(Self, Rect)> {
         let clients = u16::from(!picture.clients.is_empty()) * (1 + BORDER_ROWS);
         let place = |role_rows: &[RoleRow]| {
@@ -138,27 +153,29 @@ impl<'a> ClusterLayout<'a> {
             Some((Self::place(picture, role_rows, clients, sides, area, None), area))
         };
         let mut role_rows = visible_role_rows(picture);
-        let needs = measure(&place(&role_rows)?.0);
+        let (draft, _) = place(&role_rows)?;
+        let needs = measure(&draft);
         for row in &mut role_rows {
             row.needed = row.largest_need(&needs);
         }
-        SpareRows(u16::MAX).grow(&mut role_rows, Target::Needed, identity);
+        SpareRows(u16::MAX).grow(&mut role_rows, HeightGoal::Needed, identity);
         place(&role_rows)
     }
 
-    pub(super) fn node_area(&self, process: ProcessId) -> Option<&NodeBoxAndLane> {
+    pub(super) fn box_and_lane(&self, process: ProcessId) -> Option<&NodeBoxAndLane> {
         self.nodes.iter().find(|node| node.process == process)
     }
 
     /// Returns the index of the side that `process` is on.
     pub(super) fn side_of(&self, process: ProcessId) -> usize {
-        let mut sides = self.sides.iter();
-        let side = sides.position(|side| side.view.processes.contains(&process));
-        side.unwrap_or_default()
+        self.sides
+            .iter()
+            .position(|side| side.view.processes.contains(&process))
+            .unwrap_or_default()
     }
 
-    /// Returns the columns of `rows` between the walls around `side`, the grids, or the edges of the
-    /// cluster.
+    /// Returns `rows`, as wide as they can be on `side`: up to a wall, a grid or the cluster's
+    /// edge.
     pub(super) fn between_walls(&self, side: usize, rows: Rect) -> Rect {
         let columns = self.sides[side].area.outer(Margin::new(WALL_WIDTH / 2, 0));
         let across = Rect::new(self.caption.x, rows.y, self.caption.width, rows.height);
@@ -172,27 +189,28 @@ impl<'a> ClusterLayout<'a> {
         lane
     }
 
-    /// Divides `lane` among the boxes below it. Those above it take their place if they are more,
-    /// except that acceptors always have their own columns.
+    /// Divides `lane` into one column per box below it. If more boxes are above the lane than
+    /// below, the upper boxes get the columns instead. Acceptors always get their own columns.
     pub(super) fn columns(&self, lane: Rect) -> Vec<Rect> {
         let touching = |y: u16| -> Vec<_> {
             let row = Rect::new(lane.x, y, lane.width, 1);
-            self.nodes.iter().filter(|it| it.frame.intersects(row)).collect()
+            self.nodes.iter().filter(|node| node.box_area.intersects(row)).collect()
         };
         let (above, below) = (touching(lane.y.saturating_sub(1)), touching(lane.bottom()));
-        let has_acceptors = below.iter().any(|it| matches!(it.process, ProcessId::Acceptor(_)));
+        let has_acceptors = below.iter().any(|node| matches!(node.process, ProcessId::Acceptor(_)));
         let owners = if has_acceptors || below.len() >= above.len() { below } else { above };
-        let column =
-            |it: &NodeBoxAndLane| Rect::new(it.frame.x, lane.y, it.frame.width, lane.height);
+        let column = |node: &NodeBoxAndLane| {
+            Rect::new(node.box_area.x, lane.y, node.box_area.width, lane.height)
+        };
         owners.into_iter().map(column).collect()
     }
 
     /// Returns the boxes of `first` and `second`, if only a lane lies between their rows.
     pub(super) fn facing_boxes(&self, first: ProcessId, second: ProcessId) -> Option<[Rect; 2]> {
-        let (first, second) = (self.node_area(first)?, self.node_area(second)?);
+        let (first, second) = (self.box_and_lane(first)?, self.box_and_lane(second)?);
         let is_adjacent =
-            first.frame.bottom() == second.lane.y || second.frame.bottom() == first.lane.y;
-        is_adjacent.then_some([first.frame, second.frame])
+            first.box_area.bottom() == second.lane.y || second.box_area.bottom() == first.lane.y;
+        is_adjacent.then_some([first.box_area, second.box_area])
     }
 
     fn from_role_rows(
@@ -200,7 +218,7 @@ impl<'a> ClusterLayout<'a> {
         mut role_rows: Vec<RoleRow>,
         area: Rect,
         grid_width: Option<u16>,
-        measure: Measure,
+        measure: MeasureNeeds,
     ) -> Option<Self> {
         let cluster = picture.cluster;
         let grid_width = grid_width
@@ -212,17 +230,18 @@ impl<'a> ClusterLayout<'a> {
             let clients = SpareRows(spare).distribute(role_rows, !picture.clients.is_empty());
             Self::place(picture, role_rows, clients, sides.clone(), area, grid_width)
         };
-        // Most pages fit in the usual heights. They keep those, so that no box moves between slides.
-        let mut usual_rows = role_rows.clone();
-        let usual = lay_out(&mut usual_rows, spare);
-        let needs = measure(&usual);
-        if usual_rows.iter().all(|row| row.has(row.largest_need(&needs))) {
-            return Some(usual);
+        // Try without the needed heights first. Most pages fit anyway, and so have their boxes in
+        // the same places as the page before.
+        let mut default_rows = role_rows.clone();
+        let default_layout = lay_out(&mut default_rows, spare);
+        let needs = measure(&default_layout);
+        if default_rows.iter().all(|row| row.meets(row.largest_need(&needs))) {
+            return Some(default_layout);
         }
         for row in &mut role_rows {
             row.needed = row.largest_need(&needs);
         }
-        // A top lane that no message of the page enters is only a margin, so its row is a spare one.
+        // A top lane that no message of the page enters is only a margin, so it gives up its row.
         let top = role_rows.first_mut().filter(|top| top.needed.lane == 0);
         let margin = top.map_or(0, |top| std::mem::take(&mut top.lane_rows));
         Some(lay_out(&mut role_rows, spare + margin))
@@ -255,13 +274,14 @@ impl<'a> ClusterLayout<'a> {
                 Acceptors => *band,
             };
             for (process, cell) in place_boxes(&role_row.processes, &sides, band) {
-                let [lane, frame] =
+                let [lane, box_area] =
                     Layout::vertical([Length(role_row.lane_rows), Fill(1)]).areas(cell);
-                nodes.push(NodeBoxAndLane { process, frame, lane });
+                nodes.push(NodeBoxAndLane { process, box_area, lane });
             }
         }
         nodes.retain(|node| picture.node(node.process).is_some());
-        // Unless the log grid is above the vote grid, replicas are, and their messages need the lane.
+        // If replicas are above the vote grid, their messages need the leaders' lane, so the grid
+        // starts below that lane. Under the log grid, it may use the lane's rows too.
         let vote_grid = vote_grid.map(|grid| {
             let is_below_log = log_grid.is_some_and(|log| log.x == grid.x);
             let leaders = role_rows.iter().find(|row| row.role == Leaders);
@@ -269,7 +289,7 @@ impl<'a> ClusterLayout<'a> {
             Layout::vertical([Length(lane_rows), Fill(1)]).areas::<2>(grid)[1]
         });
         let largest = sides.iter().find(|side| side.view.is_largest);
-        let clients: Vec<_> = picture.clients.iter().map(|it| it.name.process).collect();
+        let clients: Vec<_> = picture.clients.iter().map(|client| client.name.process).collect();
         Self {
             picture,
             nodes,
@@ -291,9 +311,12 @@ impl RoleRow {
         let has_role = |process| ProcessGroup::of_process(process) == Some(role);
         // Each server has a column, which stays empty where its process is hidden.
         let has_place = |process| picture.cluster.is_colocated || picture.node(process).is_some();
-        let all = picture.cluster.processes();
-        let processes = all.filter(|&it| has_role(it) && has_place(it)).collect();
-        let nodes = picture.nodes.iter().filter(|it| has_role(it.name.process));
+        let processes = picture
+            .cluster
+            .processes()
+            .filter(|&process| has_role(process) && has_place(process))
+            .collect();
+        let nodes = picture.nodes.iter().filter(|node| has_role(node.name.process));
         let NodeView { name, fields, .. } = nodes.max_by_key(|node| node.fields.len())?;
         let is_flexible = picture.has_flexible_boxes;
         let is_optional = |field| is_flexible && optional_fields(name.process).contains(&field);
@@ -318,14 +341,14 @@ impl RoleRow {
         })
     }
 
-    /// Returns the need of this row, which has two roles if the replicas sit beside the leaders.
+    /// Returns the largest need among this row's roles. Replicas and leaders may share a row.
     fn largest_need(&self, needs: &BTreeMap<ProcessGroup, NodeRows>) -> NodeRows {
         let roles = self.processes.iter().filter_map(|&process| ProcessGroup::of_process(process));
         let needs = roles.filter_map(|role| needs.get(&role).copied());
         needs.fold(NodeRows::default(), NodeRows::max)
     }
 
-    const fn has(&self, need: NodeRows) -> bool {
+    const fn meets(&self, need: NodeRows) -> bool {
         self.lane_rows >= need.lane && self.text_rows >= need.text
     }
 
@@ -349,8 +372,7 @@ fn caption_rows(picture: &ClusterPicture<'_>) -> u16 {
 
 /// Returns one role row for each role that has a visible process.
 fn visible_role_rows(picture: &ClusterPicture<'_>) -> Vec<RoleRow> {
-    let roles = ProcessGroup::ALL.into_iter();
-    roles.filter_map(|role| RoleRow::new(picture, role)).collect()
+    ProcessGroup::ALL.into_iter().filter_map(|role| RoleRow::new(picture, role)).collect()
 }
 
 /// Returns the role rows for a short area, in which replicas sit next to the leaders.
@@ -367,7 +389,7 @@ fn rows_with_replicas_beside_leaders(picture: &ClusterPicture<'_>) -> Option<Vec
 
 /// The height toward which boxes and lanes grow.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Target {
+enum HeightGoal {
     Needed,
     Comfortable,
 }
@@ -386,15 +408,15 @@ impl SpareRows {
     /// Grows the boxes and lanes of `role_rows`, and returns the rows of the clients.
     fn distribute(&mut self, role_rows: &mut [RoleRow], has_clients: bool) -> u16 {
         let half = |lacking: u16| lacking.div_ceil(2);
-        self.grow(role_rows, Target::Needed, half);
-        self.grow(role_rows, Target::Needed, identity);
+        self.grow(role_rows, HeightGoal::Needed, half);
+        self.grow(role_rows, HeightGoal::Needed, identity);
         let (upper, lower) = role_rows.split_at_mut(role_rows.len().saturating_sub(2));
-        self.grow(lower, Target::Comfortable, half);
+        self.grow(lower, HeightGoal::Comfortable, half);
         let mut clients = self.take(has_clients.into());
-        self.grow(upper, Target::Comfortable, |lacking| lacking / 2);
-        self.grow(role_rows, Target::Comfortable, identity);
+        self.grow(upper, HeightGoal::Comfortable, |lacking| lacking / 2);
+        self.grow(role_rows, HeightGoal::Comfortable, identity);
 
-        let share = self.0 / SURPLUS_PER_TEXT_ROW;
+        let share = self.0 / LIST_GROWTH_DIVISOR;
         if has_clients && share > 0 {
             clients += self.take(BORDER_ROWS);
         }
@@ -414,25 +436,25 @@ impl SpareRows {
     }
 
     /// Gives each box and lane, from the bottom up, its `share` of the rows that it lacks to reach
-    /// its `target`.
-    fn grow(&mut self, role_rows: &mut [RoleRow], target: Target, share: fn(u16) -> u16) {
+    /// its `goal`.
+    fn grow(&mut self, role_rows: &mut [RoleRow], goal: HeightGoal, share: fn(u16) -> u16) {
         let mut parts = Vec::new();
         for row in role_rows.iter_mut().rev() {
-            let NodeRows { lane, text } = match target {
-                Target::Needed => row.needed,
-                Target::Comfortable => row.comfortable,
+            let NodeRows { lane, text } = match goal {
+                HeightGoal::Needed => row.needed,
+                HeightGoal::Comfortable => row.comfortable,
             };
             parts.extend([(&mut row.text_rows, text), (&mut row.lane_rows, lane)]);
         }
-        // The lowest boxes' further rows are often blank, so they wait for their lane, where most
-        // messages are, and for the boxes above it.
-        if target == Target::Comfortable
+        // Extra rows in the bottom boxes often stay blank. So serve those boxes third: after their
+        // lane, where most messages are, and after the boxes above that lane.
+        if goal == HeightGoal::Comfortable
             && let Some(first_three) = parts.get_mut(..3)
         {
             first_three.rotate_left(1);
         }
-        for (rows, target) in parts {
-            *rows += self.take(share(target.saturating_sub(*rows)));
+        for (rows, goal_rows) in parts {
+            *rows += self.take(share(goal_rows.saturating_sub(*rows)));
         }
     }
 }
@@ -468,8 +490,8 @@ fn place_partition_sides<'a>(
     Some(sides.map(|(view, area)| PartitionSide { view, area }).collect())
 }
 
-/// Returns `width` columns at one end of `band`, if the boxes of `processes` on that side of the
-/// partition can spare them. The largest side is asked first. On another, a client keeps its room.
+/// Returns `width` columns for a grid at one end of `band`, if the boxes of `processes` can spare
+/// them. The largest side of a partition is preferred, and a smaller side must have no client.
 fn place_grid(
     processes: &[ProcessId],
     sides: &[PartitionSide<'_>],
@@ -477,8 +499,7 @@ fn place_grid(
     width: u16,
 ) -> Option<Rect> {
     let has_client = |side: &PartitionSide<'_>| {
-        let mut processes = side.view.processes.iter();
-        processes.any(|process| matches!(process, ProcessId::Client(_)))
+        side.view.processes.iter().any(|process| matches!(process, ProcessId::Client(_)))
     };
     let has_room = |side: &PartitionSide<'_>| {
         let boxes = processes_on_partition_side(processes, &side.view.processes).len() as u16;
@@ -507,8 +528,7 @@ fn beside_grid(band: Rect, grid: Option<Rect>) -> Rect {
 }
 
 fn processes_on_partition_side(processes: &[ProcessId], side: &[ProcessId]) -> Vec<ProcessId> {
-    let processes = processes.iter().copied();
-    processes.filter(|process| side.contains(process)).collect()
+    processes.iter().copied().filter(|process| side.contains(process)).collect()
 }
 
 /// Places as many of `processes` as fit in `band`, each on its side of the partition.

@@ -1,4 +1,6 @@
-//! Measures the rows that the boxes and lanes need to show their whole contents.
+//! Measures the rows that the boxes, and the lanes of messages above them, need for their contents.
+//!
+//! Each function takes a *draft*: a layout whose widths are final, but whose heights are not.
 
 use std::collections::BTreeMap;
 
@@ -9,19 +11,18 @@ use super::stack::LabelCell;
 use crate::engine::narration::ProcessGroup;
 use crate::tui::scene::picture::ClusterPicture;
 
-/// The rows of a lane that a wire needs besides those of the labels. On screen, wires get what is
-/// left over.
+/// The extra rows that a lane of an exported figure gets for wires, the lines between the boxes.
 const WIRE_ROWS: u16 = 2;
-/// On screen, a column with more labels than this has dots, rather than take rows from the boxes.
+/// On screen, a lane asks for no more rows than this. Messages without a row are drawn as dots.
 const MAX_NEEDED_LANE_ROWS: u16 = 3;
 
 type Needs = BTreeMap<ProcessGroup, NodeRows>;
 
-/// Returns the rows that each role needs for every picture of the page.
+/// Returns the rows that each role needs to fit every step of the lesson's page.
 pub(super) fn needs_on_screen(draft: &ClusterLayout<'_>) -> Needs {
     let mut needs = needs_of(draft, &draft.picture.page_pictures);
     for place in &draft.nodes {
-        // In a task, the learner may send a message through a lane that the solution doesn't use.
+        // In a task, the student may send a message through a lane that the solution doesn't use.
         let is_in_lane = |cell: LabelCell<'_>| cell.column.lane.y == place.lane.y;
         let is_lane_used = draft.picture.is_open_ended || LabelCell::all(draft).any(is_in_lane);
         if let Some(role) = ProcessGroup::of_process(place.process) {
@@ -32,8 +33,8 @@ pub(super) fn needs_on_screen(draft: &ClusterLayout<'_>) -> Needs {
     needs
 }
 
-/// Returns the rows that each role needs for the one picture that is drawn.
-pub(super) fn needs_on_paper(draft: &ClusterLayout<'_>) -> Needs {
+/// Returns the rows that each role needs in an exported figure, which shows a single step.
+pub(super) fn needs_in_figure(draft: &ClusterLayout<'_>) -> Needs {
     let mut needs = needs_of(draft, std::slice::from_ref(draft.picture));
     for need in needs.values_mut().filter(|need| need.lane > 0) {
         need.lane = need.lane.saturating_add(WIRE_ROWS);
@@ -61,7 +62,7 @@ fn needs_of<'a>(draft: &ClusterLayout<'a>, pictures: &'a [ClusterPicture<'a>]) -
             let need = needs.entry(role).or_default();
             *need = need.max(NodeRows {
                 lane: labels.unwrap_or(0).saturating_add(has_delivered.into()),
-                text: node.rows_for_all_text(place.frame.width),
+                text: node.rows_for_all_text(place.box_area.width),
             });
         }
     }

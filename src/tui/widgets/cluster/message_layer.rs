@@ -1,6 +1,8 @@
-//! Places and draws the messages of all lanes.
+//! Places and draws the messages in the lanes, the gaps between the rows of boxes. A message is a
+//! label (its text) or a dot, and may have a wire (a line from its sender to its receiver).
 //!
-//! They are placed in three passes, each of which takes the room that the earlier ones have left:
+//! Messages are placed in three passes, each of which takes the room that the earlier ones have
+//! left:
 //!
 //! ```text
 //! ╰────────────────────────╯
@@ -12,13 +14,16 @@
 //!
 //! There is one exception: if a prominent delivered message finds no room, the first pass is
 //! repeated around it.
+//!
+//! A step is taken at once, and animated afterward. While its message travels, the screen shows the
+//! state before the step.
 
 use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Position, Rect};
 
 use super::dots::{DotFormat, DotRow, Dots};
-use super::labels::{Label, PlacedLabel};
+use super::labels::{MessageLabel, PlacedLabel};
 use super::layout::ClusterLayout;
 use super::route::{Route, position_along};
 use super::stack::{LabelCell, Stack};
@@ -29,7 +34,7 @@ use crate::tui::widgets::ClickAreas;
 use crate::tui::widgets::text::message_style;
 use crate::tui::widgets::theme::DIM;
 
-/// The labels, dots and wires of one frame, with their places.
+/// The labels, dots and wires of one screen, with their places.
 pub(super) struct MessageLayer<'a> {
     layout: &'a ClusterLayout<'a>,
     cells: Vec<LabelCell<'a>>,
@@ -50,15 +55,15 @@ impl<'a> MessageLayer<'a> {
         if let Some(cell) =
             delivered.filter(|cell| layer.room_to_the_right(cell).width < cell.area.width)
         {
-            let (other, other_displaced) = stack(cell.area);
+            let (rearranged, displaced_by_delivery) = stack(cell.area);
             let makes_way = match cell.label.message.prominence {
                 Prominence::Highlighted => true,
                 Prominence::Featured => cell.column.lane.height > 1,
-                Prominence::Picked => other.cells.len() >= layer.cells.len(),
+                Prominence::Picked => rearranged.cells.len() >= layer.cells.len(),
                 _ => false,
             };
             if makes_way {
-                (layer, displaced) = (other, other_displaced);
+                (layer, displaced) = (rearranged, displaced_by_delivery);
             }
         }
         if let Some(cell) = delivered {
@@ -68,8 +73,8 @@ impl<'a> MessageLayer<'a> {
         layer
     }
 
-    /// Fills every column, except for the rows that touch `reserved`. Also returns the messages of
-    /// the columns in which that leaves no row.
+    /// Places the waiting messages in all rows that don't touch `reserved`. Also returns the
+    /// *displaced* messages, whose column has no other row.
     fn of_waiting(
         layout: &'a ClusterLayout<'a>,
         mut cells: Vec<LabelCell<'a>>,
@@ -87,7 +92,8 @@ impl<'a> MessageLayer<'a> {
         (layer, displaced)
     }
 
-    /// Adds the `delivered` message if it fits. The messages that it has `displaced` follow it as dots.
+    /// Adds the `delivered` message if it fits. The messages that it has `displaced` follow it as
+    /// dots.
     fn add_delivered(&mut self, mut delivered: LabelCell<'a>, displaced: &Dots<'a>) {
         let room = self.room_to_the_right(&delivered);
         if !displaced.is_empty() {
@@ -100,8 +106,8 @@ impl<'a> MessageLayer<'a> {
         }
     }
 
-    /// Returns the row of `cell`, from its left edge up to a blank before the next label, dots or wire.
-    /// It is empty if that edge is taken, or touches another label.
+    /// Returns the row of `cell`, from its left edge up to a blank before the next label, dots or
+    /// wire. It is empty if that edge is taken, or touches another label.
     fn room_to_the_right(&self, cell: &LabelCell<'_>) -> Rect {
         let Rect { x, y, .. } = cell.area;
         if self.touches_another_message(cell, Position::new(x, y)) {
@@ -118,7 +124,7 @@ impl<'a> MessageLayer<'a> {
     }
 
     /// Returns `true` if an arrowhead at `position` would seem to belong to the label or the dot of
-    /// another message than that of `cell`.
+    /// a message other than the one in `cell`.
     fn touches_another_message(&self, cell: &LabelCell<'_>, position: Position) -> bool {
         let texts_in_row = self
             .other_cells(cell)
@@ -166,7 +172,7 @@ impl MessageLayer<'_> {
         for WireView { kind, mut messages } in picture.wires() {
             messages.retain(|message| picture.node(message.envelope.to).is_some());
             let branches = messages.into_iter().map(|message| {
-                let index = self.cells.iter().position(|it| it.label.message == message)?;
+                let index = self.cells.iter().position(|cell| cell.label.message == message)?;
                 Some((index, self.try_branch(&self.cells[index], kind)?))
             });
             for (index, wire) in branches.collect::<Option<Vec<_>>>().unwrap_or_default() {
@@ -181,7 +187,7 @@ impl MessageLayer<'_> {
         let message = cell.label.message;
         let route = Route::new(self.layout, cell.label, kind)?;
         let arrowhead = *route.cells.last()?;
-        // A label that covers the corner of its own trail would cut the line off from its arrowhead.
+        // A label that covers the corner of its own wire would cut the line off from its arrowhead.
         let hides_corner = kind == WireKind::Trail
             && route.corner().is_some_and(|corner| widen(cell.area).contains(corner));
         if !route.can_be_wire || hides_corner || self.touches_another_message(cell, arrowhead) {
@@ -219,7 +225,7 @@ impl MessageLayer<'_> {
         let sender = cell.label.message.envelope.from;
         for other in self.other_cells(cell) {
             let Envelope { from, to, .. } = *other.label.message.envelope;
-            // Right beside a branch of L0's fan, a message of L1 would seem to come from L0.
+            // Right beside a branch of L0's broadcast, a message of L1 would seem to come from L0.
             let needs_gap = kind == WireKind::Fan && from != sender && to != sender;
             obstacles.push(if needs_gap { widen(other.area) } else { other.area });
         }
@@ -247,7 +253,7 @@ impl<'a> MessageLayer<'a> {
             }
             self.place_label(cell).draw(buf, clicks);
         }
-        // These come last, so that they pass over the others.
+        // Moving labels come last, so that they pass over the others.
         for label in moving_labels {
             label.draw(buf, clicks);
         }
@@ -282,7 +288,8 @@ impl<'a> MessageLayer<'a> {
 
     /// Returns the message that is being animated to or from the label of `owner`, if any.
     ///
-    /// Of a merged label such as `p2a slots 1–3`, only the one message that leaves or joins it moves.
+    /// Of a merged label such as `p2a slots 1–3`, only the one message that leaves or joins it
+    /// moves.
     fn moving_message(&self, owner: &MessageView<'a>) -> Option<MessageView<'a>> {
         let single = |envelope| MessageView { envelope, other_slots: Vec::new(), ..*owner };
         match (self.layout.picture.motion?, owner.newcomer) {
@@ -292,7 +299,8 @@ impl<'a> MessageLayer<'a> {
         }
     }
 
-    /// Places the label of `message` on its way from its sender to `cell`, or from there to its receiver.
+    /// Places the label of `message` on its way from its sender to `cell`, or from there to its
+    /// receiver.
     fn place_moving_label(
         &self,
         cell: &LabelCell<'a>,
@@ -301,12 +309,12 @@ impl<'a> MessageLayer<'a> {
         let mut label = if message == cell.label.message {
             self.place_label(cell)
         } else {
-            Label { message, ..cell.label }.place(cell.area)
+            MessageLabel { message, ..cell.label }.place(cell.area)
         };
         let at_rest = label.area;
 
         let kind = cell.label.wire.unwrap_or(WireKind::Focus);
-        let route = Route::new(self.layout, Label { message, ..cell.label }, kind)?.cells;
+        let route = Route::new(self.layout, MessageLabel { message, ..cell.label }, kind)?.cells;
         let waypoint = Position::new(cell.column.wire_x(kind), at_rest.y);
         let waypoint_index = route.iter().position(|position| *position == waypoint)?;
         let position = match self.layout.picture.motion? {

@@ -11,13 +11,13 @@
 //! └─────── a column ───────┘
 //! ```
 //!
-//! A *lane* is the gap above a row of boxes, where the messages wait. It has one *column* per box,
-//! and each row of a column holds one label. A *wall* is the `║` between two sides of a partition.
-//! For *label*, *dot*, *wire* and *anchor*, see [`crate::tui::scene::picture`].
+//! A *lane* is the gap above a row of boxes, where the messages wait. It is like a table, with one
+//! *column* per box and one label (the text of a message) per cell. A *wall* is the `║` between two
+//! sides of a partition. For *dot*, *wire* and *crowd*, see [`crate::tui::scene::picture`].
 //!
 //! Drawing takes three steps:
 //!
-//! 1. `layout` places the boxes and the lanes. It gives a whole page one layout, so no step moves a box.
+//! 1. `layout` places the boxes and the lanes, in such a way that no message moves a box.
 //! 2. `node` draws each box.
 //! 3. `message_layer` places and draws the messages.
 //!
@@ -61,7 +61,7 @@ use crate::tui::app::ClickTarget;
 use crate::tui::scene::picture::{ClientView, ClusterPicture};
 
 /// Draws the cluster, as boxes if they fit and as tables otherwise. The boxes leave `grid_width`
-/// columns for the grids if they can spare them.
+/// columns for the log and vote grids if they can spare them.
 pub(super) fn draw(
     picture: &ClusterPicture<'_>,
     grid_width: Option<u16>,
@@ -80,9 +80,9 @@ pub(super) fn draw(
 
 fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAreas) {
     for node in &layout.picture.nodes {
-        if let Some(place) = layout.node_area(node.name.process) {
-            node.render(place.frame, buf);
-            clicks.push((place.frame, ClickTarget::Node(place.process)));
+        if let Some(place) = layout.box_and_lane(node.name.process) {
+            node.render(place.box_area, buf);
+            clicks.push((place.box_area, ClickTarget::Node(place.process)));
         }
     }
     for client in &layout.picture.clients {
@@ -101,8 +101,8 @@ pub(super) fn draws_crowd_as_dots(picture: &ClusterPicture<'_>, area: Rect) -> b
     picture.has_folded_crowd() && !layout::is_spacious(area)
 }
 
-/// Returns the height at which the boxes show all that their page needs, or `None` if they don't fit
-/// side by side in `width` columns.
+/// Returns the height that fits every list and label of the lesson's page, or `None` if the boxes
+/// don't fit side by side in `width` columns.
 pub(super) fn needed_height(picture: &ClusterPicture<'_>, width: u16) -> Option<u16> {
     let (_, area) = ClusterLayout::at_needed_height(picture, width, measure::needs_on_screen)?;
     Some(area.height)
@@ -143,7 +143,7 @@ fn draw_client(notation: Notation, client: &ClientView<'_>, area: Rect, buf: &mu
 }
 
 fn draw_partition_walls(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
-    let bottom = layout.nodes.iter().map(|node| node.frame.bottom()).max();
+    let bottom = layout.nodes.iter().map(|node| node.box_area.bottom()).max();
     for side in layout.sides.iter().skip(1) {
         for y in layout.caption.y..bottom.unwrap_or(0) {
             buf.set_string(side.area.x - 2, y, "║", FAULT);
@@ -171,17 +171,17 @@ fn draw_caption_row(layout: &ClusterLayout<'_>, buf: &mut Buffer) {
     }
     for node in &layout.nodes {
         if let Machine::Server(server) = Machine::hosting(node.process, layout.picture.cluster) {
-            let area = above(node.frame).inner(Margin::new(1, 0));
+            let area = above(node.box_area).inner(Margin::new(1, 0));
             heading_line(&format!("Server {server}"), area.width).render(area, buf);
         }
     }
 }
 
 fn quorum_label(quorum: Quorum, width: u16) -> Line<'static> {
-    let (verdict, style) =
+    let (status, style) =
         if quorum.is_reached() { ("quorum", HEALTHY) } else { ("no quorum", FAULT) };
     let (available, members) = (quorum.replies().count(), quorum.members().count());
-    let count = format!("{verdict}: {available} of {members}");
-    let texts = [format!("{count} acceptors"), count, verdict.to_owned()];
+    let count = format!("{status}: {available} of {members}");
+    let texts = [format!("{count} acceptors"), count, status.to_owned()];
     Line::styled(first_fitting_text(texts, width), style.patch(BOLD))
 }

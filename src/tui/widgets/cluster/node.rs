@@ -1,4 +1,14 @@
-//! The box of one process: its name, its fields as on the slides, and what it is waiting for.
+//! Draws the box of one process.
+//!
+//! ```text
+//! ╭ Leader L0 ──────────── PHASE 1 ╮    the name, and the badge
+//! │ active: false                  │    the fields
+//! │ ballot_num: 0.0                │
+//! ╰──────── promises ● ○ ○ 1 to go ╯    the footer
+//! ```
+//!
+//! The *footer* holds a leader's tally of replies, a *status line* such as `waiting for slot 2`
+//! that has no room inside, or what a crashed node has on disk.
 
 use std::time::Duration;
 
@@ -67,7 +77,8 @@ impl Widget for &NodeView {
     }
 }
 
-/// Fills `row`. Its border gets the color of the fill, and so shows only where there is no color.
+/// Gives the title `row` the background of `fill`. The border line takes the same color, so it is
+/// visible only on a monochrome screen.
 fn fill_title(fill: Style, row: Rect, buf: &mut Buffer) {
     let background = fill.bg.unwrap_or_default();
     let borders = [border::ROUNDED, border::THICK].map(|set| set.horizontal_top);
@@ -82,7 +93,7 @@ fn fill_title(fill: Style, row: Rect, buf: &mut Buffer) {
     }
 }
 
-/// Marks `area` as that of a crashed node. What has a fill of its own, or is selected, keeps it.
+/// Gives `area` the gray background of a crashed node, except for selected or filled cells.
 pub(super) fn fill_with_gray(area: Rect, buf: &mut Buffer) {
     for position in area.positions() {
         let cell = &mut buf[position];
@@ -156,11 +167,10 @@ impl NodeView {
         // The two titles may share the space between them.
         let fits =
             |[left, right]: &[Line<'_>; 2]| left.width() + right.width() <= usize::from(width) + 1;
-        let fitting = titles.find(fits);
-        fitting.unwrap_or_else(|| self.titles(" ", symbol))
+        titles.find(fits).unwrap_or_else(|| self.titles(" ", symbol))
     }
 
-    /// Returns the badge in words, and the symbol that stands for it where those have no room.
+    /// Returns the badge in words, and as a symbol for narrow boxes.
     pub(super) fn badge_spans(&self) -> Option<(Span<'static>, Span<'static>)> {
         let own = process_name_style(self.name.process).patch(BOLD);
         let fault = FAULT.patch(BOLD);
@@ -184,7 +194,7 @@ impl NodeView {
         if let Some(badge) = badge {
             right.push_span(Span::styled(format!(" {badge} "), badge.style));
         }
-        // In a narrow box, the ballot would cost a replaced acceptor its badge.
+        // In a narrow box, the ballot would leave no room for the badge "replaced".
         let is_retired = self.badge == Some(NodeBadge::Retired);
         if let Some(ballot) = self.adopted_ballot.filter(|_| !is_retired) {
             let fill = theme::leader_fill(ballot.leader);
@@ -193,8 +203,8 @@ impl NodeView {
         [left, right].map(|title| title.style(Style::reset()))
     }
 
-    /// Shows the fields, then as many status lines as fit. The tally goes on the border, or else the
-    /// first status line if it has no room inside.
+    /// Returns the lines and the footer of a process that is up. The lines are the fields and as
+    /// many status lines as fit. The footer is the tally, or else the next status line.
     fn running_contents(
         &self,
         fields: &[&VisibleField],
@@ -242,7 +252,7 @@ impl NodeView {
         fields
     }
 
-    /// Gives each field one line, and `spare_rows` more to the lists that need them.  The last list
+    /// Gives each field one line, and `spare_rows` more to the lists that need them. The last list
     /// is served first.
     fn format_fields(
         &self,
@@ -283,8 +293,8 @@ fn storage_line(
     Some(first_fitting_text(wordings, width).into())
 }
 
-/// Returns `promises ● ○ ○ 1 to go`, in the longest form that fits in `width` columns. The subject
-/// is the last to go. A change of the count is emphasized, unless that of a `drawn` field is.
+/// Returns `promises ● ○ ○ 1 to go`, in the longest form that fits in `width` columns. Every form
+/// has the subject (`promises`). A new count is emphasized, unless a `drawn` field already is.
 pub(super) fn tally_line(
     node: &NodeView,
     tally: &Tally,
@@ -293,7 +303,7 @@ pub(super) fn tally_line(
 ) -> Line<'static> {
     let has_changed_field = emphasized_field(node, drawn).is_some();
     let has_counted =
-        tally.has_changed && tally.replies.iter().all(|(_, it)| *it != Reply::Rejected);
+        tally.has_changed && tally.replies.iter().all(|(_, reply)| *reply != Reply::Rejected);
     let is_emphasized = has_counted && node.changes.is_some() && !has_changed_field;
     let style = if is_emphasized { SELECTED } else { PLAIN };
     let progress: Option<Line<'static>> =
@@ -306,8 +316,7 @@ pub(super) fn tally_line(
         });
         Some(Itertools::intersperse(dots, Span::raw(gap)).collect::<Line<'_>>())
     };
-    let subjects = tally.subjects.iter();
-    let subjects = subjects.map(|subject| highlight_notation(subject, PLAIN));
+    let subjects = tally.subjects.iter().map(|subject| highlight_notation(subject, PLAIN));
     let details = [
         [dots(" "), progress.clone()],
         [dots(""), progress.clone()],
@@ -323,9 +332,12 @@ pub(super) fn tally_line(
         }
         line
     };
-    let mut lines = details.into_iter().cartesian_product(subjects).map(line);
-    let fitting = lines.find(|line| line.width() <= width.into());
-    fitting.unwrap_or_default()
+    details
+        .into_iter()
+        .cartesian_product(subjects)
+        .map(line)
+        .find(|line| line.width() <= width.into())
+        .unwrap_or_default()
 }
 
 fn election_countdown_lines(detector: &FailureDetector, time_left: Duration) -> [String; 2] {
@@ -339,7 +351,7 @@ fn election_countdown_lines(detector: &FailureDetector, time_left: Duration) -> 
     ]
 }
 
-/// Returns the fields that a short box leaves out, the first to go first.
+/// Returns the fields that a short box leaves out, the least important first.
 pub(super) const fn optional_fields(process: ProcessId) -> &'static [ProcessField] {
     match process {
         ProcessId::Replica(_) => {
@@ -355,8 +367,7 @@ fn drop_leading_words_to_fit(text: &str, width: u16) -> String {
     first_fitting_text([text].into_iter().chain(suffixes).map(str::to_owned), width)
 }
 
-/// Returns `name`: bracketed if it is a target of the pending action, and
-/// highlighted if it is the suggested target.
+/// Returns `name`: in brackets if an open prompt offers it, and highlighted if it is selected.
 pub(super) fn process_name_span(name: NameView) -> Span<'static> {
     let process = name.process;
     let style = if name.is_selected {

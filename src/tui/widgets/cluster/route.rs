@@ -1,7 +1,8 @@
-//! The path of a message across a lane. Wires are drawn along it, and labels are animated along it.
+//! The *route* of a message: its path across a lane, the gap between two rows of boxes. The
+//! message's wire (the line below) is drawn along the route, and its label is animated along it.
 //!
-//! It runs vertically through the column in which the message waits, and then sideways to the box
-//! at its other end:
+//! A route runs vertically through the column in which the message waits, and then sideways to the
+//! box at its other end:
 //!
 //! ```text
 //! ╰─────────────────────╯
@@ -13,7 +14,7 @@
 
 use ratatui::layout::Position;
 
-use super::labels::{Direction, Label};
+use super::labels::{Direction, MessageLabel};
 use super::lane_column::LaneColumn;
 use super::layout::ClusterLayout;
 use crate::tui::scene::picture::{MessageState, WireKind};
@@ -36,7 +37,7 @@ impl Route {
     /// Returns the route of the message of `label`, or `None` if neither of its ends has a box.
     pub(super) fn new(
         layout: &ClusterLayout<'_>,
-        label: Label<'_>,
+        label: MessageLabel<'_>,
         kind: WireKind,
     ) -> Option<Self> {
         let envelope = label.message.envelope;
@@ -93,11 +94,11 @@ impl Route {
 
 /// Returns the cell that an animation along `cells` has reached at `progress`, from 0.0 to 1.0.
 pub(super) fn position_along(cells: &[Position], progress: f32) -> Option<Position> {
-    let mut frames = Vec::new();
+    let mut stops = Vec::new();
     for row in cells.chunk_by(|first, second| first.y == second.y) {
-        frames.extend(std::iter::repeat_n(row[0], COLUMNS_PER_ROW - 1));
-        frames.extend(row);
+        stops.extend(std::iter::repeat_n(row[0], COLUMNS_PER_ROW - 1));
+        stops.extend(row);
     }
-    let index = (frames.len() as f32 * progress) as usize;
-    frames.get(index).or(frames.last()).copied()
+    let index = (stops.len() as f32 * progress) as usize;
+    stops.get(index).or(stops.last()).copied()
 }

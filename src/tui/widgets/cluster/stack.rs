@@ -1,7 +1,15 @@
-//! The messages that wait in one column of a lane.
+//! Gives rows to a *stack*: the messages that wait in one column of a lane, next to one box.
 //!
-//! The most prominent messages get a row each, their own if they have one. The
-//! others are dots.
+//! ```text
+//!   4▾ L1 p1a(0.1)              a label
+//!   1▾ L0 p2a(⟨0.0, 1, A⟩)      a label
+//!   7● +●●                      dots, for the messages that got no row
+//! ╭ Acceptor A0 ───────────╮
+//! ```
+//!
+//! A label's digit (the key that delivers it) and its *own row* follow from the run, not from the
+//! screen, so a label stays put while it waits. Labels that have no row of their own get the rows
+//! that are left. Where the rows run out, [`Prominence`] decides which labels are written.
 
 use itertools::Itertools;
 use ratatui::layout::Constraint::Fill;
@@ -9,7 +17,7 @@ use ratatui::layout::{Layout, Margin, Rect};
 use rustc_hash::FxHashMap;
 
 use super::dots::{DotFormat, DotRow, Dots};
-use super::labels::{Direction, Label};
+use super::labels::{Direction, MessageLabel};
 use super::lane_column::LaneColumn;
 use super::layout::ClusterLayout;
 use crate::tui::scene::picture::{MessageView, Prominence};
@@ -22,10 +30,10 @@ const DOT_GAP: u16 = 1;
 /// A label in its cell of a lane.
 #[derive(Clone, Copy)]
 pub(super) struct LabelCell<'a> {
-    pub(super) label: Label<'a>,
+    pub(super) label: MessageLabel<'a>,
     pub(super) column: LaneColumn,
     pub(super) area: Rect,
-    /// The place of its message among those of the picture, which are oldest first.
+    /// The rank of its message by age, from 0 for the oldest.
     order: usize,
 }
 
@@ -39,16 +47,16 @@ pub(super) struct Stack<'a> {
 }
 
 impl<'a> LabelCell<'a> {
-    /// Returns the label of each message that has one, with all of its column. A message is left out if
-    /// neither of its ends has a box.
+    /// Returns a cell for each label. Until it gets a row, a cell covers its whole column. A
+    /// message is left out if neither its sender nor its receiver has a box.
     pub(super) fn all(layout: &ClusterLayout<'a>) -> impl Iterator<Item = Self> {
-        // Hundreds of messages may wait on one link.
+        // Hundreds of messages may wait on one link, so its column is cached.
         let mut columns = FxHashMap::default();
-        let messages = layout.picture.messages.iter().filter(|it| it.has_label());
+        let messages = layout.picture.messages.iter().filter(|message| message.has_label());
         messages.enumerate().filter_map(move |(order, message)| {
             let link = columns.entry((message.envelope.from, message.envelope.to, message.state));
             let column = (*link.or_insert_with(|| LaneColumn::of(layout, message)))?;
-            let label = Label {
+            let label = MessageLabel {
                 message,
                 anchor: column.process,
                 direction: column.direction_of(message.envelope),
@@ -87,7 +95,7 @@ impl<'a> Stack<'a> {
         let rows = column.rows_in_filling_order();
         let own_row = |cell: &LabelCell<'_>| {
             let message = cell.label.message;
-            // Among the dots of a crowd, a label has to be free to move out of their way.
+            // Where most messages are dots, a label gives up its own row to make way for them.
             let row = message.row.filter(|_| is_spacious || !message.is_in_crowd)?;
             rows.get(usize::from(row))
         };
@@ -105,21 +113,23 @@ impl<'a> Stack<'a> {
         });
         let is_written =
             |cell: &LabelCell<'_>| is_spacious || cell.label.message.prominence < Prominence::Minor;
-        let mut count = waiting.partition_point(is_written).min(free.len());
+        let mut label_count = waiting.partition_point(is_written).min(free.len());
         let is_narrow = column.label_area().width < MIN_SHARED_WIDTH;
-        if is_narrow && count == free.len() && (2..waiting.len()).contains(&count) {
-            count -= 1;
+        let dots_need_a_row =
+            is_narrow && label_count == free.len() && (2..waiting.len()).contains(&label_count);
+        if dots_need_a_row {
+            label_count -= 1;
         }
-        let dots = Dots::new(waiting.drain(count..).map(|cell| cell.label).collect());
+        let dots = Dots::new(waiting.drain(label_count..).map(|cell| cell.label).collect());
 
-        // Those that have their own row choose first, and then the oldest.
+        // Labels whose own row is free are placed first, and then the others by age.
         waiting.sort_by_key(|cell| {
             let has_row = own_row(cell).is_some_and(|row| free.contains(row));
             (!has_row, cell.order)
         });
         for cell in &mut waiting {
             let index = free.iter().position(|row| Some(row) == own_row(cell));
-            // The dots are next to the box, and must not seem to be what is lost.
+            // The dots go next to the box. Keep a "lost" label away, or they would seem lost too.
             let avoids_dots = cell.label.message.is_just_lost() && !dots.is_empty();
             cell.area = free.remove(index.unwrap_or(if avoids_dots { free.len() - 1 } else { 0 }));
         }
@@ -153,9 +163,10 @@ impl<'a> Stack<'a> {
         self.dots = Some(self.cells[index].share_row_with(&dots, longest));
     }
 
-    /// Dots have no words in or next to the row of a lost message: "lost held" reads as one phrase.
+    /// Returns the longest format for dots in `row`. Near a lost message, they omit the word
+    /// "held", because "lost held" would read as one phrase.
     fn longest_format_in(&self, row: Rect) -> DotFormat {
-        let mut nearby = self.cells.iter().filter(|it| it.area.y.abs_diff(row.y) <= 1);
+        let mut nearby = self.cells.iter().filter(|cell| cell.area.y.abs_diff(row.y) <= 1);
         if nearby.any(|cell| cell.label.message.is_just_lost()) {
             DotFormat::Digits
         } else {

@@ -8,7 +8,8 @@
 //! ```
 //!
 //! Each process has one *cell*: its name, two of its fields, and its messages. If that takes too
-//! many rows, the tables first lose their borders, and then put several cells on each line.
+//! many rows, the tables first lose their borders, and then put several cells on each line. A cell
+//! has room for the label (the text) of one message. Further messages are dots: `●`.
 
 use itertools::{Itertools, chain};
 use ratatui::buffer::Buffer;
@@ -19,7 +20,7 @@ use ratatui::widgets::Widget;
 
 use super::dots::{DotFormat, Dots};
 use super::fields::StyledField;
-use super::labels::{Direction, Label};
+use super::labels::{Direction, MessageLabel};
 use super::node::{fill_with_gray, process_name_span, tally_line};
 use crate::engine::narration::{ProcessGroup, VisibleField};
 use crate::engine::protocol::ProcessId;
@@ -34,7 +35,7 @@ use crate::tui::widgets::theme::{BOLD, FAULT, leader_fill, rounded_block};
 
 /// Minimum cell width that fits a name, a ballot and a short message.
 const MIN_CELL_WIDTH: u16 = 26;
-/// Minimum cell width for full badges and column titles.
+/// Minimum cell width for badges in words, such as `ACTIVE`, and for column titles.
 const MIN_WIDE_CELL_WIDTH: u16 = 70;
 /// Fits a message with its ballot, slot and command, and a few dots.
 const MESSAGE_WIDTH: u16 = 18;
@@ -46,13 +47,13 @@ const HEADER_ROWS: u16 = 1;
 
 /// What one cell of a table holds.
 #[derive(Clone, Copy)]
-enum Entry<'a> {
+enum TableEntry<'a> {
     Node(&'a NodeView),
     /// The divider between two sides of a partition.
     Wall,
 }
 
-impl<'a> Entry<'a> {
+impl<'a> TableEntry<'a> {
     const fn node(self) -> Option<&'a NodeView> {
         match self {
             Self::Node(node) => Some(node),
@@ -83,7 +84,7 @@ impl TableBorder {
 enum CellFormat {
     /// Column titles, and badges in words.
     Wide,
-    /// A single heading, and badges as symbols. A field may take the room of a missing message.
+    /// A single heading, and badges as symbols. Without messages, a field takes their room.
     Narrow,
 }
 
@@ -97,7 +98,7 @@ struct TableArrangement {
 struct RoleTable<'a> {
     picture: &'a ClusterPicture<'a>,
     role: ProcessGroup,
-    entries: Vec<Entry<'a>>,
+    entries: Vec<TableEntry<'a>>,
 }
 
 /// Returns the height of the tables with one node per line.
@@ -130,11 +131,11 @@ fn role_tables<'a>(picture: &'a ClusterPicture<'a>) -> Vec<RoleTable<'a>> {
         let nodes_on_side = |side: &SideView| -> Vec<_> {
             let processes = side.processes.iter().filter(has_role);
             let nodes = processes.filter_map(|process| picture.node(*process));
-            nodes.map(Entry::Node).collect()
+            nodes.map(TableEntry::Node).collect()
         };
         let groups: Vec<_> = picture.sides.iter().map(nodes_on_side).collect();
         if groups.iter().any(|group| !group.is_empty()) {
-            let entries = groups.join(&Entry::Wall);
+            let entries = groups.join(&TableEntry::Wall);
             tables.push(RoleTable { picture, role, entries });
         }
     }
@@ -208,10 +209,10 @@ impl RoleTable<'_> {
         for (index, entry) in (0..).zip(self.entries.iter().take(capacity)) {
             let cell = nth_row(cells[usize::from(index / rows)], HEADER_ROWS + index % rows);
             match entry {
-                Entry::Node(node) => {
+                TableEntry::Node(node) => {
                     self.draw_node(node, format, cell, buf, clicks);
                 }
-                Entry::Wall => {
+                TableEntry::Wall => {
                     Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf);
                 }
             }
@@ -221,18 +222,18 @@ impl RoleTable<'_> {
     /// Returns the heading of a narrow table that has room for `capacity` entries.
     fn narrow_heading_text(&self, capacity: usize) -> String {
         let (title, fields) = self.title_and_fields();
-        let title =
-            match self.entries.iter().skip(capacity).copied().filter_map(Entry::node).count() {
-                0 => title.to_owned(),
-                omitted => format!("{title} (+{omitted} not shown)"),
-            };
+        let overflow = self.entries.iter().skip(capacity).copied();
+        let title = match overflow.filter_map(TableEntry::node).count() {
+            0 => title.to_owned(),
+            omitted => format!("{title} (+{omitted} not shown)"),
+        };
         let columns = fields.iter().filter_map(|&field| self.column_title(field)).join(", ");
         if columns.is_empty() { title } else { format!("{title}: {columns}") }
     }
 
     /// Returns the name of `field`, or `None` if the picture hides it for every node of the table.
     fn column_title(&self, field: ProcessField) -> Option<&'static str> {
-        let nodes = self.entries.iter().copied().filter_map(Entry::node);
+        let nodes = self.entries.iter().copied().filter_map(TableEntry::node);
         let is_shown = nodes.flat_map(|node| &node.fields).any(|shown| shown.field == field);
         is_shown.then(|| field.name())
     }
@@ -269,7 +270,7 @@ impl RoleTable<'_> {
     /// Returns the widths of the longest name with its badge, and of the longest ballot.
     fn name_and_ballot_widths(&self) -> (u16, u16) {
         const BADGE_WIDTH: u16 = 1;
-        let nodes = self.entries.iter().copied().filter_map(Entry::node);
+        let nodes = self.entries.iter().copied().filter_map(TableEntry::node);
         let name_width = nodes
             .clone()
             .map(|node| process_name_span(node.name).width() as u16 + BADGE_WIDTH)
@@ -330,7 +331,8 @@ impl RoleTable<'_> {
         let mut fields: Vec<&VisibleField> =
             node.fields.iter().filter(|field| [first, second].contains(&field.field)).collect();
 
-        // While a leader counts replies, its tally replaces `proposals`, unless that has just changed.
+        // While a leader counts replies, its tally replaces `proposals`, unless the proposals have
+        // just changed.
         let has_second_changed = fields
             .iter()
             .any(|field| field.field == second && field.last_changed_value().is_some());
@@ -365,14 +367,14 @@ fn name_line(picture: &ClusterPicture<'_>, node: &NodeView, format: CellFormat) 
 
 /// The messages in the cell of one process: at most one label, and the others as dots.
 struct CellMessages<'a> {
-    label: Option<Label<'a>>,
+    label: Option<MessageLabel<'a>>,
     dots: Dots<'a>,
 }
 
 impl<'a> CellMessages<'a> {
     /// Gives the label to the most important message of `process`. Returns `None` if it has none.
     fn new(picture: &'a ClusterPicture<'a>, process: ProcessId, spare_width: u16) -> Option<Self> {
-        let label_of = |message: &'a MessageView<'a>| Label {
+        let label_of = |message: &'a MessageView<'a>| MessageLabel {
             message,
             anchor: process,
             direction: if message.envelope.to == process {
@@ -384,7 +386,7 @@ impl<'a> CellMessages<'a> {
             wire: None,
         };
         // A delivered message is not worth squeezing a field for, unless it is highlighted.
-        let is_worth_its_room = |label: &Label<'_>| {
+        let is_worth_its_room = |label: &MessageLabel<'_>| {
             !label.message.is_just_delivered() || label.is_highlighted() || label.fits(spare_width)
         };
         let mut labels: Vec<_> = picture
@@ -396,8 +398,8 @@ impl<'a> CellMessages<'a> {
             .collect();
 
         let most_important = labels.iter().position_min_by_key(|label| label.message.prominence)?;
-        let is_collapsed = labels[most_important].message.prominence == Prominence::Minor;
-        let label = if is_collapsed { None } else { Some(labels.remove(most_important)) };
+        let is_dot = labels[most_important].message.prominence == Prominence::Minor;
+        let label = if is_dot { None } else { Some(labels.remove(most_important)) };
         let dots = Dots::new(labels);
         Some(Self { label, dots })
     }
@@ -408,7 +410,8 @@ impl<'a> CellMessages<'a> {
 
     /// Returns the width below which the label is cut off.
     fn shortest_width(&self) -> u16 {
-        let savings = |label: Label<'_>| label.min_width().saturating_sub(label.shortest_width());
+        let savings =
+            |label: MessageLabel<'_>| label.min_width().saturating_sub(label.shortest_width());
         self.min_width() - self.label.map_or(0, savings)
     }
 
@@ -432,13 +435,14 @@ impl<'a> CellMessages<'a> {
     }
 }
 
-/// Returns the process in whose cell `message` is listed: its anchor, unless that is hidden.
+/// Returns the process in whose cell `message` is listed: the end at which it waits or, if that
+/// process is hidden, the other end.
 fn cell_of(picture: &ClusterPicture<'_>, message: &MessageView<'_>) -> ProcessId {
     let [anchor, other_end] = message.state.anchor_and_other_end(message.envelope);
     if picture.node(anchor).is_some() { anchor } else { other_end }
 }
 
-/// Splits `width` columns off the right of `area`, with a blank between the parts unless it is 0.
+/// Splits `width` columns off the right of `area`. If `width > 0`, a blank separates the parts.
 fn split_off_right(area: Rect, width: u16) -> [Rect; 2] {
     Layout::horizontal([Constraint::Fill(1), Constraint::Length(width)])
         .spacing(u16::from(width > 0))

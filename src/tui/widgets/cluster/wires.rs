@@ -1,4 +1,11 @@
-//! Wires across a lane. Each ends in an arrowhead that touches its receiver's box and points at it.
+//! Draws *wires*: the lines from the sender of a message to its receivers. Each ends in an
+//! arrowhead that touches the receiver's box.
+//!
+//! ```text
+//! ▲━━━━━━━┓      ┏╍╍╍╍╍╍╍▲      ╭───────┼───────╮
+//!         ┃      ╏              ▼       ▼       ▼
+//! in flight      delivered      a fan, for a broadcast
+//! ```
 
 use std::collections::BTreeMap;
 
@@ -32,13 +39,13 @@ impl Wire {
     pub(super) fn draw_all(wires: &[Self], buf: &mut Buffer) {
         let mut junctions: BTreeMap<Position, Borders> = BTreeMap::new();
         for Self { route, kind, style } in wires {
-            let mut entry =
+            let mut entry_side =
                 if route.direction == Direction::Down { Borders::TOP } else { Borders::BOTTOM };
             for (&cell, &next) in route.cells.iter().zip(&route.cells[1..]) {
                 let sides = junctions.entry(cell).or_default();
-                *sides |= entry | side_toward(cell, next);
+                *sides |= entry_side | side_toward(cell, next);
                 buf[cell].set_symbol(symbol(*kind, *sides)).set_style(*style);
-                entry = side_toward(next, cell);
+                entry_side = side_toward(next, cell);
             }
             buf[route.cells[route.cells.len() - 1]]
                 .set_char(route.direction.large_arrowhead())
