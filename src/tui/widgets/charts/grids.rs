@@ -1,4 +1,14 @@
-//! The log grid (slots by replica) and the vote grid (ballots by acceptor).
+//! Draws the *log grid* (slots by replica, on the left) and the *vote grid* (ballots by acceptor).
+//!
+//! ```text
+//! Log     1   2   3          Slot 1: accepted by ────
+//! chosen  A   ·   ·                A0  A1  A2
+//! R0      A  B?   ·          0.0 A  ✓   ✓   ·  chosen
+//! R1      A  B?   ·
+//! B? = proposed
+//! ```
+//!
+//! A row starts with its *label*, such as `R0` or `0.0 A`. The *tag* "chosen" may end a vote row.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
@@ -27,7 +37,7 @@ const MIN_VOTE_CELL_WIDTH: u16 = 3;
 const MAX_VOTE_CELL_WIDTH: u16 = 4;
 /// Fits the vote grid's heading.
 const MIN_VOTE_GRID_WIDTH: u16 = 22;
-const VERDICT_WIDTH: u16 = " chosen".len() as u16;
+const TAG_WIDTH: u16 = " chosen".len() as u16;
 /// Precedes the first slot of a new configuration.
 const RECONFIGURATION_MARK: char = '▸';
 /// The heading and the row of acceptor names.
@@ -46,9 +56,8 @@ pub(crate) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
             Span::raw(slot.to_string())
         }
     });
-    let chosen = grid.chosen.iter().map(|it| chosen_cell_span(history, it));
-    let replicas = history.world().cluster().replicas().zip(&grid.rows);
-    let replicas = replicas.map(|(replica, row)| {
+    let chosen = grid.chosen.iter().map(|commands| chosen_cell_span(history, commands));
+    let replicas = history.world().cluster().replicas().zip(&grid.rows).map(|(replica, row)| {
         let label = Span::styled(replica.to_string(), BOLD);
         let cells = row.iter().map(|cell| log_cell_span(history, *cell));
         log_row(label, cells, cell_width)
@@ -65,7 +74,8 @@ pub(crate) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
     text
 }
 
-/// Draws the replicas' logs at the left of `area`, with their slots in the divider at its top.
+/// Draws the replicas' logs at the left of `area`, with the slot numbers set into the horizontal
+/// rule in its first row.
 pub(crate) fn draw_log_below_divider(history: &RunHistory<'_>, area: Rect, buf: &mut Buffer) {
     let size = Size::new(SHORT_LOG_WIDTH, min_log_grid_height(history));
     let mut grid = log_grid(history, size);
@@ -121,13 +131,12 @@ pub(super) fn log_cell_span(history: &RunHistory<'_>, cell: LogCell) -> Span<'st
     }
 }
 
-/// Explains the first cell of `grid` that isn't obvious.
+/// Returns a legend such as `B? = proposed` for the first cell of `grid` that needs one.
 fn first_unperformed_cell_legend(
     history: &RunHistory<'_>,
     grid: &LogGrid,
 ) -> Option<Line<'static>> {
-    let mut cells = grid.rows.iter().flatten();
-    cells.find_map(|cell| {
+    grid.rows.iter().flatten().find_map(|cell| {
         let meaning = cell.meaning()?;
         let text = log_cell_span(history, *cell);
         Some(Line::styled(format!("{text} = {meaning}"), DIM))
@@ -175,7 +184,7 @@ impl VoteGrid {
     /// Returns the minimum size that fits every ballot.
     pub(crate) fn min_size(&self) -> Size {
         let acceptors = self.acceptors.len() as u16;
-        let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + VERDICT_WIDTH;
+        let width = self.label_width() + acceptors * MAX_VOTE_CELL_WIDTH + TAG_WIDTH;
         let footer_rows = u16::from(self.footer().is_some());
         let height = VOTE_HEADER_ROWS + self.rows.len() as u16 + footer_rows;
         Size::new(width.max(MIN_VOTE_GRID_WIDTH), height)
@@ -194,14 +203,15 @@ impl VoteGrid {
     pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
         let columns = self.acceptors.len() as u16;
         let capacity = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
-        // After a long name, the verdict goes below the rows. Without room there, the name is cut.
+        // If a long command name leaves no room for the tag, the tag goes below the rows. If no row
+        // is free there, the name is cut instead.
         let narrowest_cells = columns * MIN_VOTE_CELL_WIDTH;
         let beside_cells = (size.width + 1).saturating_sub(narrowest_cells);
-        let beside_verdict = beside_cells.saturating_sub(VERDICT_WIDTH);
-        let is_verdict_below = self.label_width() > beside_verdict && self.rows.len() < capacity;
-        let spare = if is_verdict_below { beside_cells } else { beside_verdict };
+        let beside_cells_and_tag = beside_cells.saturating_sub(TAG_WIDTH);
+        let is_tag_below = self.label_width() > beside_cells_and_tag && self.rows.len() < capacity;
+        let spare = if is_tag_below { beside_cells } else { beside_cells_and_tag };
         let label_width = self.label_width().min(spare.max(MIN_VOTE_LABEL_WIDTH));
-        let room = size.width.saturating_sub(label_width + VERDICT_WIDTH - 1);
+        let room = size.width.saturating_sub(label_width + TAG_WIDTH - 1);
         let cell_width = (room / columns).clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
         let mut names = Line::from(" ".repeat(label_width.into()));
         for acceptor in &self.acceptors {
@@ -224,12 +234,12 @@ impl VoteGrid {
         let mut lines = vec![heading_line(&title, size.width), names];
         for row in rows {
             let mut line = vote_row(row, label_width, cell_width);
-            if row.is_chosen && !is_verdict_below {
+            if row.is_chosen && !is_tag_below {
                 line.push_span(Span::styled("chosen", BOLD));
             }
             lines.push(line);
         }
-        lines.extend(self.chosen_footer().filter(|_| is_verdict_below));
+        lines.extend(self.chosen_footer().filter(|_| is_tag_below));
         lines.extend(footer.map(|text| Line::styled(text, DIM)));
         lines
     }
@@ -243,8 +253,7 @@ impl VoteGrid {
     }
 
     fn label_width(&self) -> u16 {
-        let rows = self.rows.iter();
-        let widest = rows.map(|row| display_width(&row.label)).max();
+        let widest = self.rows.iter().map(|row| display_width(&row.label)).max();
         (widest.unwrap_or(0) + 1).clamp(MIN_VOTE_LABEL_WIDTH, MAX_VOTE_LABEL_WIDTH)
     }
 }

@@ -1,4 +1,4 @@
-//! The views of a run that are not the cluster: grids of votes and slots, and the plot of timed mode.
+//! Charts of a run: the grids of votes and of logs, and the plot of timed mode.
 
 pub(super) mod grids;
 pub(super) mod slot_strip;

@@ -1,4 +1,15 @@
-//! The log as a lesson's page draws it: a strip of slots for each replica.
+//! The log as a lesson's page draws it: a *strip* of slots for each replica.
+//!
+//! ```text
+//! slot      1       2       3       4
+//! chosen    A       B       ·       ·
+//! R0    [░░░░░░░   (B)      ·   ]   ·            the replica's row
+//!        out,in                                  its counters, slot_out and slot_in
+//!        └──────A0 A1 A2───────┘                 the acceptors of those slots
+//! ░░ = gap,  (B) = behind a gap,  [ ] = window
+//! ```
+//!
+//! The *window* is the slots for which the replica may propose.
 
 use std::ops::Range;
 
@@ -9,7 +20,7 @@ use unicode_width::UnicodeWidthStr;
 
 use super::grids::{LOG_LABEL_WIDTH, chosen_cell_span, log_cell_span, log_row};
 use crate::engine::narration::{HideableConcept, LogCell, LogGrid};
-use crate::engine::protocol::{Configuration, Replica, Slot};
+use crate::engine::protocol::{AcceptorId, Configuration, Replica, Slot};
 use crate::engine::syntax::SlotStripSpec;
 use crate::engine::wording::{comma_separated, truncate};
 use crate::tui::scene::RunHistory;
@@ -31,10 +42,11 @@ pub(crate) struct SlotStrip<'a> {
 }
 
 impl<'a> SlotStrip<'a> {
-    /// The cells narrow as the log grows, and then the oldest slots scroll away.
+    /// Lays out the strip. The cells narrow as the log grows, and then the oldest slots scroll
+    /// away.
     pub(crate) fn new(history: &'a RunHistory<'a>, spec: SlotStripSpec, width: u16) -> Self {
         let first = history.world().context().options.first_slot;
-        let last = last_slot_in_play(history, spec).max(first);
+        let last = last_slot_to_show(history, spec).max(first);
         // The last column is for the bracket that ends a window.
         let room = width.saturating_sub(LOG_LABEL_WIDTH + 1).max(MAX_CELL_WIDTH);
         let needed = u16::try_from(last.0 - first.0 + 1).unwrap_or(u16::MAX);
@@ -52,9 +64,9 @@ impl<'a> SlotStrip<'a> {
         }
     }
 
-    /// Returns the rows, and then a legend of the marks that they use.
+    /// Returns the rows, and then a legend of the symbols that they use.
     pub(crate) fn lines(&self) -> Vec<Line<'static>> {
-        let numbers = self.grid.slots.iter().map(|it| Span::raw(it.to_string()));
+        let numbers = self.grid.slots.iter().map(|slot| Span::raw(slot.to_string()));
         let mut lines = vec![self.row("slot", numbers), self.chosen_row()];
         let mut legend = Vec::new();
         for (node, cells) in self.history.world().replicas().iter().zip(&self.grid.rows) {
@@ -74,11 +86,12 @@ impl<'a> SlotStrip<'a> {
             }
         }
         legend.extend(self.spec.window.then(|| ("[ ]".to_owned(), "window")));
-        let legend = legend.into_iter().unique_by(|&(_, meaning)| meaning);
-        let mut legend =
-            legend.map(|(mark, meaning)| format!("{mark} = {meaning}").replace(' ', "\u{a0}"));
-        let legend = Line::styled(legend.join(",  "), DIM);
-        lines.extend(wrap_line(&legend, self.width));
+        let legend = legend
+            .into_iter()
+            .unique_by(|&(_, meaning)| meaning)
+            .map(|(symbol, meaning)| format!("{symbol} = {meaning}").replace(' ', "\u{a0}"))
+            .join(",  ");
+        lines.extend(wrap_line(&Line::styled(legend, DIM), self.width));
         lines
     }
 
@@ -90,16 +103,17 @@ impl<'a> SlotStrip<'a> {
         log_row(Span::styled(label, DIM), cells, self.cell_width)
     }
 
-    /// A question leaves this row blank, so that nothing moves with the answer.
+    /// Returns the chosen commands. While a question hides them, the row is blank, so that nothing
+    /// moves when the answer is shown.
     fn chosen_row(&self) -> Line<'static> {
         if !self.history.view.shows_concept(HideableConcept::Chosen) {
             return Line::default();
         }
         let cells = self.grid.chosen.iter();
-        self.row("chosen", cells.map(|it| chosen_cell_span(self.history, it)))
+        self.row("chosen", cells.map(|commands| chosen_cell_span(self.history, commands)))
     }
 
-    /// Returns the `cells` of `replica`, and adds the marks that need explaining to `legend`.
+    /// Returns the `cells` of `replica`, and adds the symbols that need explaining to `legend`.
     fn replica_row(
         &self,
         replica: &Replica,
@@ -127,7 +141,7 @@ impl<'a> SlotStrip<'a> {
                     format!(" {text} ")
                 };
                 span = Span::styled(format!("{text:░^width$}"), FAULT.patch(BOLD));
-            } else if window.as_ref().is_some_and(|it| it.contains(&slot)) {
+            } else if window.as_ref().is_some_and(|window| window.contains(&slot)) {
                 span = Span::styled(format!("{text:^width$}"), NEUTRAL_FILL);
             } else {
                 span.content = format!("{text:^width$}").into();
@@ -145,8 +159,10 @@ impl<'a> SlotStrip<'a> {
         cell: LogCell,
     ) -> (Span<'static>, Option<&'static str>) {
         match cell {
-            LogCell::Performed(it) if replica.earlier_slot_deciding(slot, it).is_some() => {
-                (Span::styled(format!("-{it}-"), DIM), Some("skipped"))
+            LogCell::Performed(command)
+                if replica.earlier_slot_deciding(slot, command).is_some() =>
+            {
+                (Span::styled(format!("-{command}-"), DIM), Some("skipped"))
             }
             LogCell::Empty if is_gap(replica, slot) => (Span::raw(""), None),
             _ => (log_cell_span(self.history, cell), cell.meaning()),
@@ -162,7 +178,7 @@ impl<'a> SlotStrip<'a> {
                 (false, true) => &["slot_in", "in"],
                 (false, false) => &[""],
             };
-            let names = names.iter().map(|&it| it.to_owned());
+            let names = names.iter().map(|&name| name.to_owned());
             Span::raw(first_fitting_text(names, self.cell_width - 1))
         };
         let last = replica.slot_out.max(replica.slot_in);
@@ -170,7 +186,8 @@ impl<'a> SlotStrip<'a> {
         let mut line = self.row("", slots.map(name));
         if !replica.requests.is_empty() {
             let view = self.history.view.marking_commands();
-            let names = comma_separated(replica.requests.iter().map(|&it| view.command_name(it)));
+            let names =
+                comma_separated(replica.requests.iter().map(|&command| view.command_name(command)));
             let wordings = [format!("requests: [{names}]"), format!("{names} queued")];
             let room = self.width.saturating_sub(line.width() as u16);
             line.extend(highlight_notation(&first_fitting_text(wordings, room), PLAIN));
@@ -190,7 +207,7 @@ impl<'a> SlotStrip<'a> {
             let width = self.cell_width * count as u16 - 1;
             let members = context.acceptors_of(configuration);
             let names = members.iter().join(" ");
-            let numbers = members.iter().map(|it| it.0).join(",");
+            let numbers = members.iter().map(|AcceptorId(number)| number).join(",");
             let inner = usize::from(width - 2);
             let wordings = [format!("└{names:─^inner$}┘"), names, format!("A{numbers}")];
             let text = first_fitting_text(wordings, width);
@@ -218,14 +235,18 @@ fn window_of(history: &RunHistory<'_>, replica: &Replica) -> Range<Slot> {
 }
 
 /// Returns the highest slot for which the strip has something to show.
-fn last_slot_in_play(history: &RunHistory<'_>, spec: SlotStripSpec) -> Slot {
+fn last_slot_to_show(history: &RunHistory<'_>, spec: SlotStripSpec) -> Slot {
     let last_of = |replica: &Replica| {
         let window_end = Slot(window_of(history, replica).end.0 - 1);
         let has_window = spec.window || spec.acceptors;
         chain([replica.slot_in, replica.slot_out], has_window.then_some(window_end))
     };
-    let replicas = history.world().replicas().iter();
-    let of_replicas = replicas.flat_map(|node| last_of(&node.state));
-    let slots = of_replicas.chain(history.run.history().last_slot());
-    slots.max().unwrap_or_default()
+    history
+        .world()
+        .replicas()
+        .iter()
+        .flat_map(|node| last_of(&node.state))
+        .chain(history.run.history().last_slot())
+        .max()
+        .unwrap_or_default()
 }

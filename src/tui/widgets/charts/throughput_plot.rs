@@ -1,4 +1,13 @@
 //! The plot of throughput or latency over virtual time.
+//!
+//! ```text
+//! Commands per second
+//!    2 ┤   █                    the scale, and the bars
+//!      │████     ████
+//!    0 ┼────✗──────────────     the time axis, with a mark for each event
+//!   0 s ▴    ▴                  the elections
+//!           3 s: L1 crashes     the labels of the events
+//! ```
 
 use std::ops::Range;
 use std::time::Duration;
@@ -18,9 +27,9 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;
-/// Labels take no row that the title, the axis and two rows of bars need.
+/// The rows that labels must leave free: the title, the axis and two rows of bars.
 const MIN_ROWS_BESIDE_LABELS: u16 = 4;
-/// In a lower plot, elections are marked on the time axis.
+/// In a shorter plot, elections are marked on the time axis.
 const MIN_HEIGHT_FOR_ELECTION_ROW: u16 = 8;
 const MIN_WIDTH_FOR_LEGEND: u16 = 50;
 /// The steps in which a bar grows within one row.
@@ -37,7 +46,7 @@ pub(crate) struct ThroughputPlot<'a> {
 }
 
 /// The text below the axis for one event.
-struct Label {
+struct EventLabel {
     text: String,
     /// Its place, within the rows of labels.
     area: Rect,
@@ -70,7 +79,7 @@ impl Widget for ThroughputPlot<'_> {
         Line::styled(seconds, DIM).right_aligned().render(start, buf);
         let elections = if election_rows > 0 { elections } else { axis };
         self.draw_marks(axis, elections, buf);
-        for Label { text, area } in labels {
+        for EventLabel { text, area } in labels {
             let area = area + Offset::new(label_rows.x.into(), label_rows.y.into());
             Line::from(text).render(area.intersection(label_rows), buf);
         }
@@ -135,10 +144,10 @@ impl ThroughputPlot<'_> {
 
     /// Names the events, in `rows` of `width` columns. A label goes below its mark, in the first
     /// row that has room. The newest is placed first, so it is the last to be left out.
-    fn place_labels(&self, width: u16, rows: u16) -> Vec<Label> {
+    fn place_labels(&self, width: u16, rows: u16) -> Vec<EventLabel> {
         let marks = self.clock.metrics().marks_since(self.span.start);
         let events = marks.filter_map(|(time, mark)| Some((time, describe_mark(mark)?)));
-        let mut labels: Vec<Label> = Vec::new();
+        let mut labels: Vec<EventLabel> = Vec::new();
         for (time, event) in events.rev() {
             let seconds = (time.as_secs_f64() * 10.0).round() / 10.0;
             let text = truncate(&format!("{seconds} s: {event}"), width);
@@ -148,7 +157,7 @@ impl ThroughputPlot<'_> {
             let mut places = (0..rows).map(|y| Rect::new(x, y, length + 2, 1));
             let is_free = |area: &Rect| labels.iter().all(|label| !label.area.intersects(*area));
             if let Some(area) = places.find(is_free) {
-                labels.push(Label { text, area });
+                labels.push(EventLabel { text, area });
             }
         }
         labels
@@ -164,7 +173,8 @@ impl ThroughputPlot<'_> {
     }
 }
 
-/// Returns the top of the scale for bars up to `peak`. It moves in large steps, so it seldom does.
+/// Returns the top of the scale for bars up to `peak`. The possible tops are far apart, so that the
+/// scale seldom changes.
 fn round_up_scale(peak: f64) -> f64 {
     let peak = peak.max(2.0);
     let unit = 10_f64.powf(peak.log10().floor());
@@ -172,7 +182,7 @@ fn round_up_scale(peak: f64) -> f64 {
     tops.find(|&top| peak <= top).unwrap_or(10.0 * unit)
 }
 
-/// Returns `None` for an election, of which there are too many to name.
+/// Returns the label of an event, or `None` for an election. Elections are too frequent to label.
 fn describe_mark(mark: TimeAxisMark) -> Option<String> {
     Some(match mark {
         TimeAxisMark::Election(_) => return None,

@@ -1,5 +1,16 @@
-//! The sequence diagram as a figure. It is as large as it needs to be, and accounts for every
-//! message.
+//! The sequence diagram as an exported figure. It is as large as it needs to be, and accounts for
+//! every message.
+//!
+//! ```text
+//! # L0        A0        A1
+//!   │         │         │
+//! 2 ●         │         │  L0 starts an election with 0.0
+//! 3 ●━━━━━━━━▶│         │  p1a(0.0)
+//! 4 ●━━━━━━━━━━━━━━━━━━▶│  p1a(0.0), sent in step 2
+//!
+//! Still in flight:
+//! p1b(0.0, []) from A0 to L0, sent in step 3
+//! ```
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::RangeInclusive;
@@ -13,7 +24,7 @@ use super::in_panel::{
     StepMargin, message_line, pitch_beside_captions, shown_processes, step_number_span,
     steps_caption, takes_part,
 };
-use super::lifelines::{Entry, Lifelines, arrow_style, ending_message};
+use super::lifelines::{DiagramEntry, Lifelines, arrow_style, consumed_message};
 use crate::engine::narration::join_with_and;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step};
@@ -24,7 +35,7 @@ use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 
 /// The limit on the rows of a figure, which keeps its buffer small.
 const MAX_ROWS: usize = 5_000;
-/// The limit on the width of a caption. Only long command labels and values reach it.
+/// The limit on the width of the text beside a step. Only long command names and values reach it.
 const MAX_CAPTION_WIDTH: u16 = 200;
 /// The rows above the first step: the names, and a row in which earlier messages begin.
 const HEADER_ROWS: u32 = 2;
@@ -59,7 +70,7 @@ pub struct SequenceFigure<'a> {
     numbers: RangeInclusive<u32>,
     margin: StepMargin<'a>,
     lifelines: Lifelines<'a>,
-    transits: Transits<'a>,
+    sending_steps: SendingSteps<'a>,
 }
 
 impl<'a> SequenceFigure<'a> {
@@ -70,8 +81,8 @@ impl<'a> SequenceFigure<'a> {
     /// Fails if the figure would have more than 5,000 rows.
     pub fn new(history: &'a RunHistory<'a>, first: u32) -> Result<Self, DiagramTooLong> {
         let numbers = first..=history.run.step_number();
-        let transits = Transits::new(history, first);
-        if numbers.clone().count() + transits.unfinished.len() > MAX_ROWS {
+        let sending_steps = SendingSteps::new(history, first);
+        if numbers.clone().count() + sending_steps.in_flight.len() > MAX_ROWS {
             return Err(DiagramTooLong);
         }
         let mut processes = shown_processes(history);
@@ -88,7 +99,7 @@ impl<'a> SequenceFigure<'a> {
                 processes,
             },
             numbers,
-            transits,
+            sending_steps,
         })
     }
 
@@ -99,9 +110,8 @@ impl<'a> SequenceFigure<'a> {
 
     /// Draws the figure without its messages, and returns those as arrows to paint on top.
     pub fn render_with_arrows(&self, display: DisplayOptions) -> (Buffer, Vec<Arrow>) {
-        let steps = self.steps();
         let mut arrows: Vec<Arrow> =
-            steps.filter_map(|(number, step)| self.arrow(number, step)).collect();
+            self.steps().filter_map(|(number, step)| self.arrow(number, step)).collect();
         if display.is_monochrome {
             for arrow in &mut arrows {
                 arrow.color = Color::Reset;
@@ -111,19 +121,18 @@ impl<'a> SequenceFigure<'a> {
     }
 
     fn steps(&self) -> impl Iterator<Item = (u32, &'a Step)> {
-        let numbers = self.numbers.clone();
-        numbers.filter_map(|number| Some((number, self.history.run.step_at(number)?)))
+        self.numbers.clone().filter_map(|number| Some((number, self.history.run.step_at(number)?)))
     }
 
     fn arrow(&self, number: u32, step: &Step) -> Option<Arrow> {
-        let envelope = ending_message(step).filter(|envelope| envelope.from != envelope.to)?;
+        let envelope = consumed_message(step).filter(|envelope| envelope.from != envelope.to)?;
         let position = |process, number: u32| {
             let x = self.margin.width() + self.lifelines.column(process)?;
             let y = (number + HEADER_ROWS).saturating_sub(*self.numbers.start());
             Some(Position::new(x as u16, y.max(HEADER_ROWS - 1) as u16))
         };
         Some(Arrow {
-            tail: position(envelope.from, *self.transits.sent_at.get(&number)?)?,
+            tail: position(envelope.from, *self.sending_steps.sent_at.get(&number)?)?,
             head: position(envelope.to, number)?,
             color: arrow_style(self.history, envelope).fg.unwrap_or_default(),
             is_lost: matches!(step.action.class(), ActionClass::Loss(_)),
@@ -133,8 +142,8 @@ impl<'a> SequenceFigure<'a> {
     fn render(&self, display: DisplayOptions, medium: Medium) -> Buffer {
         let header = self.margin.header() + &self.lifelines.header();
         let mut lines = vec![Line::styled(header.trim_end().to_owned(), BOLD)];
-        let mut entries = vec![Entry::Blank];
-        entries.extend(self.steps().map(|(_, step)| Entry::Step(step)));
+        let mut entries = vec![DiagramEntry::Blank];
+        entries.extend(self.steps().map(|(_, step)| DiagramEntry::Step(step)));
         let mut rows = match medium {
             Medium::Graphics => self.lifelines.rows_without_arrows(&entries),
             Medium::Text => self.lifelines.rows(&entries),
@@ -162,16 +171,17 @@ impl<'a> SequenceFigure<'a> {
     ) -> Line<'static> {
         let mut line = Line::from(step_number_span(self.history.run, number).style(DIM));
         line.push_span(Span::styled(self.margin.time(number), DIM));
-        // An arrow shows its origin if that is in the figure. In text, a sender's messages share a
-        // lane, so the origin is clear only if it is in the row above.
-        let first_clear_origin = match medium {
+        // Add "sent in step 2" unless the arrow makes that evident. A slanted arrow starts at the
+        // sending step, if the figure includes that step. An arrow of characters is horizontal, so
+        // the sending step is evident only if it is the row above.
+        let first_evident_step = match medium {
             Medium::Graphics => *self.numbers.start(),
             Medium::Text => number - 1,
         };
         line.extend(row);
         line.extend(steps_caption(self.history, &[step], MAX_CAPTION_WIDTH));
-        let sent_at = self.transits.sent_at.get(&number).copied();
-        line.extend(sent_at.filter(|sent_at| *sent_at < first_clear_origin).map(origin_span));
+        let sent_at = self.sending_steps.sent_at.get(&number).copied();
+        line.extend(sent_at.filter(|sent_at| *sent_at < first_evident_step).map(sent_in_step_span));
         line
     }
 
@@ -179,7 +189,7 @@ impl<'a> SequenceFigure<'a> {
     /// broadcast.
     fn in_flight_lines(&self) -> Vec<Line<'static>> {
         let mut broadcasts: BTreeMap<_, Vec<&Envelope>> = BTreeMap::new();
-        for &(sent_at, envelope) in &self.transits.unfinished {
+        for &(sent_at, envelope) in &self.sending_steps.in_flight {
             let key = (sent_at, envelope.from, &envelope.message);
             broadcasts.entry(key).or_default().push(envelope);
         }
@@ -189,17 +199,17 @@ impl<'a> SequenceFigure<'a> {
         }
         for ((sent_at, from, _), envelopes) in broadcasts {
             let mut line = message_line(self.history, envelopes[0], MAX_CAPTION_WIDTH);
-            let receivers = join_with_and(envelopes.iter().map(|it| it.to));
+            let receivers = join_with_and(envelopes.iter().map(|envelope| envelope.to));
             let ends = truncate(&format!(" from {from} to {receivers}"), MAX_CAPTION_WIDTH);
             line.extend(highlight_notation(&ends, PLAIN));
-            line.push_span(origin_span(sent_at));
+            line.push_span(sent_in_step_span(sent_at));
             lines.push(line);
         }
         lines
     }
 }
 
-fn origin_span(sent_at: u32) -> Span<'static> {
+fn sent_in_step_span(sent_at: u32) -> Span<'static> {
     match sent_at {
         0 => Span::styled(", sent at the start", DIM),
         number => Span::styled(format!(", sent in step {number}"), DIM),
@@ -207,14 +217,14 @@ fn origin_span(sent_at: u32) -> Span<'static> {
 }
 
 /// The step that sent each message. Step 0 stands for the initial state.
-struct Transits<'a> {
+struct SendingSteps<'a> {
     /// For each step that delivers or drops a message, the step that sent it.
     sent_at: BTreeMap<u32, u32>,
-    /// The messages of the figure that are still in flight, each after the step that sent it.
-    unfinished: Vec<(u32, &'a Envelope)>,
+    /// The figure's messages that are still in flight, as `(sending step, message)`.
+    in_flight: Vec<(u32, &'a Envelope)>,
 }
 
-impl<'a> Transits<'a> {
+impl<'a> SendingSteps<'a> {
     /// Follows the run up to its current step. Identical copies are taken to arrive in order.
     fn new(history: &RunHistory<'a>, first: u32) -> Self {
         let run = history.run;
@@ -236,7 +246,7 @@ impl<'a> Transits<'a> {
                     let queue = copies.entry(envelope).or_default();
                     queue.push_front(queue.front().copied().unwrap_or_default());
                 }
-                // The messages inside a machine are lost with it.
+                // A crash loses the messages between the processes of that machine.
                 ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
                     copies.retain(|envelope, _| {
                         !(machine.hosts(envelope.from) && machine.hosts(envelope.to))
@@ -254,11 +264,11 @@ impl<'a> Transits<'a> {
                 copies.entry(envelope).or_default().push_back(number);
             }
         }
-        let unfinished = copies
+        let in_flight = copies
             .into_iter()
             .filter(|(envelope, _)| history.view.shows_message(envelope))
             .flat_map(|(envelope, queue)| queue.into_iter().map(move |sent| (sent, envelope)))
             .filter(|(sent, _)| (*sent).max(1) >= first);
-        Self { sent_at, unfinished: unfinished.collect() }
+        Self { sent_at, in_flight: in_flight.collect() }
     }
 }

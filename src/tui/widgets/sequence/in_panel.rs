@@ -1,10 +1,19 @@
-//! The sequence diagram of the panel, with a row for each step, and the captions of the steps.
+//! The sequence diagram in the panel's Sequence tab. The other diagrams reuse its parts.
+//!
+//! ```text
+//! # L0        A0
+//! 1 ●         │  L0 starts an election with 0.0
+//! 2 ●━━━━━━━━▶│  p1a(0.0)
+//! 3 │◀━━━━━━━━●  p1b(0.0, [])
+//! ```
+//!
+//! Each step has a row: a *margin* with its number, the lifelines, and a *caption*.
 
 use std::ops::RangeInclusive;
 
 use ratatui::text::{Line, Span};
 
-use super::lifelines::{Entry, Lifelines, MIN_PITCH, delivers_late_reply, ending_message};
+use super::lifelines::{DiagramEntry, Lifelines, MIN_PITCH, consumed_message, delivers_late_reply};
 use crate::engine::narration::{HideableConcept, summarize_step};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
@@ -22,7 +31,8 @@ const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
 
 /// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
 ///
-/// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and then of replicas.
+/// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and
+/// then of replicas.
 pub(crate) fn sequence_diagram_lines(
     history: &RunHistory<'_>,
     numbers: RangeInclusive<u32>,
@@ -45,14 +55,14 @@ pub(crate) fn sequence_diagram_lines(
 
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
     let steps = numbers.clone().map_while(|number| history.run.step_at(number));
-    let entries: Vec<_> = steps.map(Entry::Step).collect();
+    let entries: Vec<_> = steps.map(DiagramEntry::Step).collect();
     for ((number, entry), row) in numbers.zip(&entries).zip(lifelines.rows(&entries)) {
         let mut line = Line::from(step_number_span(history.run, number));
         line.push_span(Span::styled(margin.time(number), DIM));
         line.extend(row);
         line.extend(steps_caption(history, entry.steps(), caption_width));
         if number > history.run.step_number() {
-            // Dimmed colors would be unreadable.
+            // A future step is dimmed. It loses its colors, which would be unreadable when dim.
             line = Line::styled(line.to_string(), DIM);
         }
         lines.push(line);
@@ -67,7 +77,8 @@ pub(super) fn pitch_beside_captions(count: usize, width: usize) -> usize {
     pitch.clamp(MIN_PITCH, MAX_PITCH)
 }
 
-/// Returns the processes that are displayed, and all leaders, since every p1a and p2a needs one.
+/// Returns the processes that are displayed, and all leaders, since each p1a and p2a needs a
+/// sender.
 pub(super) fn shown_processes(history: &RunHistory<'_>) -> Vec<ProcessId> {
     let is_shown = |process: &ProcessId| {
         history.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
@@ -77,8 +88,9 @@ pub(super) fn shown_processes(history: &RunHistory<'_>) -> Vec<ProcessId> {
 
 /// Returns `true` if `process` acts, or its message is handled, in one of the steps in `numbers`.
 pub(super) fn takes_part(run: &RunTree, numbers: RangeInclusive<u32>, process: ProcessId) -> bool {
-    let mut steps = numbers.filter_map(|number| run.step_at(number));
-    steps.any(|step| step.action.involved_processes().any(|id| id == process))
+    numbers
+        .filter_map(|number| run.step_at(number))
+        .any(|step| step.action.involved_processes().any(|id| id == process))
 }
 
 /// Returns `number`, right-aligned, and highlighted if it is the current step.
@@ -125,9 +137,8 @@ impl<'a> StepMargin<'a> {
     }
 }
 
-/// Returns the message or the summary of a step, or of the steps of a fan, in `width` columns. If
-/// there is room, it adds that the message is lost or not needed, that a command is now chosen, or
-/// which of the messages that the step sent is lost.
+/// Returns the caption of one step, or of the deliveries of one broadcast, in `width` columns: the
+/// message, or else a summary. If there is room, a note such as "lost" or "chosen" follows.
 pub(super) fn steps_caption(
     history: &RunHistory<'_>,
     steps: &[&Step],
@@ -136,7 +147,7 @@ pub(super) fn steps_caption(
     let (view, Some(step)) = (history.view, steps.first()) else {
         return Line::default();
     };
-    let mut line = match ending_message(step) {
+    let mut line = match consumed_message(step) {
         Some(envelope) => message_line(history, envelope, width),
         None => highlight_notation(
             &truncate(&summarize_step(&view.marking_commands(), step), width),
@@ -144,9 +155,12 @@ pub(super) fn steps_caption(
         ),
     };
     let chooses = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
-    let lost = steps.iter().flat_map(|step| step.lost_messages());
-    let lost = lost.filter(|envelope| view.shows_message(envelope)).last();
-    let remark = if matches!(step.action.class(), ActionClass::Loss(_)) {
+    let lost = steps
+        .iter()
+        .flat_map(|step| step.lost_messages())
+        .filter(|envelope| view.shows_message(envelope))
+        .last();
+    let note = if matches!(step.action.class(), ActionClass::Loss(_)) {
         Span::styled(" lost", BOLD)
     } else if delivers_late_reply(step) {
         Span::styled(" not needed", DIM)
@@ -157,13 +171,13 @@ pub(super) fn steps_caption(
     } else {
         return line;
     };
-    if line.width() + remark.width() <= width.into() {
-        line.push_span(remark);
+    if line.width() + note.width() <= width.into() {
+        line.push_span(note);
     }
     line
 }
 
-/// Returns the message of `envelope`, without its ends, in at most `width` columns.
+/// Returns the message of `envelope`, without its sender and receiver, in at most `width` columns.
 pub(crate) fn message_line(
     history: &RunHistory<'_>,
     envelope: &Envelope,

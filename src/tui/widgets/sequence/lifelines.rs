@@ -1,8 +1,8 @@
 //! The lifelines and arrows of every sequence diagram: on a page, in the panel and in a figure.
 //!
 //! A terminal can't draw a slanted line, so an arrow is level with the step that delivers it. If
-//! something has happened to its sender in the meantime, a dashed lane leads to it from the step
-//! that sent it:
+//! something has happened to its sender in the meantime, a dashed *delay line* leads to the arrow
+//! from the step that sent it:
 //!
 //! ```text
 //! L0        A0        A1
@@ -10,8 +10,10 @@
 //! │      ┗━▶│╮     ┗━▶│
 //! │         ✗╎        │     A0 crashes
 //! │◀━━━━━━━━━╯        │     its reply still arrives
-//! │              ◁────●     that of A1 is in flight
+//! │              ◁────●     A1's reply is in flight, as a stub
 //! ```
+//!
+//! A *mark* is a symbol on a lifeline, such as the `✗`, for what a step does to that process.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,14 +29,14 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 
 /// The least distance between two lifelines, in columns.
 pub(super) const MIN_PITCH: usize = 3;
-/// The least distance at which the branches of a fan clear the lanes.
+/// The least distance at which the branches of a fan clear the delay lines.
 pub(super) const MIN_FAN_PITCH: usize = 6;
 /// The distance from a branch of a fan to its receiver.
 const BRANCH_LENGTH: usize = 3;
 
 /// A row of a diagram, or the two rows of a fan.
 #[derive(Clone)]
-pub(super) enum Entry<'a> {
+pub(super) enum DiagramEntry<'a> {
     /// Nothing but the lifelines.
     Blank,
     /// One step.
@@ -45,7 +47,7 @@ pub(super) enum Entry<'a> {
     InFlight(Vec<&'a Envelope>),
 }
 
-impl<'a> Entry<'a> {
+impl<'a> DiagramEntry<'a> {
     pub(super) const fn height(&self) -> usize {
         match self {
             Self::Blank | Self::Step(_) | Self::InFlight(_) => 1,
@@ -61,20 +63,19 @@ impl<'a> Entry<'a> {
         }
     }
 
-    /// Returns the messages that end in this entry, or that it shows in flight.
+    /// Returns the messages that this entry delivers, drops or shows in flight.
     pub(super) fn messages(&self) -> Vec<&'a Envelope> {
         match self {
             Self::InFlight(envelopes) => envelopes.clone(),
             Self::Blank | Self::Step(_) | Self::Fan(_) => {
-                let steps = self.steps().iter();
-                steps.filter_map(|step| ending_message(step)).collect()
+                self.steps().iter().filter_map(|step| consumed_message(step)).collect()
             }
         }
     }
 }
 
 /// Returns the message that `step` delivers or drops.
-pub(super) fn ending_message(step: &Step) -> Option<&Envelope> {
+pub(super) fn consumed_message(step: &Step) -> Option<&Envelope> {
     let is_copied = matches!(step.action.class(), ActionClass::Duplication(_));
     step.action.envelope().filter(|_| !is_copied)
 }
@@ -111,7 +112,7 @@ pub(super) struct Lifelines<'a> {
 }
 
 impl Lifelines<'_> {
-    /// Returns the width of a row, including the last lane and a gap.
+    /// Returns the width of a row, including the last delay line and a gap.
     pub(super) fn width(&self) -> usize {
         self.pitch * self.processes.len().saturating_sub(1) + MIN_PITCH
     }
@@ -141,8 +142,8 @@ impl Lifelines<'_> {
     }
 
     /// Returns the world as it is before each of `entries`.
-    fn worlds_before<'w>(&'w self, entries: &[Entry<'w>]) -> Vec<&'w World> {
-        let first_step = entries.iter().flat_map(Entry::steps).next();
+    fn worlds_before<'w>(&'w self, entries: &[DiagramEntry<'w>]) -> Vec<&'w World> {
+        let first_step = entries.iter().flat_map(DiagramEntry::steps).next();
         let mut world = first_step.map_or(self.history.world(), |step| &step.before.world);
         let mut worlds = Vec::new();
         for entry in entries {
@@ -161,22 +162,22 @@ impl Lifelines<'_> {
     }
 
     /// Returns the rows of `entries`, with a mark on each process that a step happens to.
-    pub(super) fn rows_without_arrows(&self, entries: &[Entry<'_>]) -> Vec<Line<'static>> {
+    pub(super) fn rows_without_arrows(&self, entries: &[DiagramEntry<'_>]) -> Vec<Line<'static>> {
         let mut canvas = Canvas::with_marks(self, entries);
         canvas.mark_losses(entries);
         canvas.into_lines()
     }
 
     /// Like [`Self::rows_without_arrows`], but also draws the messages.
-    pub(super) fn rows(&self, entries: &[Entry<'_>]) -> Vec<Line<'static>> {
+    pub(super) fn rows(&self, entries: &[DiagramEntry<'_>]) -> Vec<Line<'static>> {
         let mut canvas = Canvas::with_marks(self, entries);
-        canvas.draw_lanes(entries);
+        canvas.draw_delay_lines(entries);
         for (row, entry) in with_first_rows(entries) {
             match entry {
-                Entry::Blank => {}
-                Entry::Step(step) => canvas.draw_arrow(row, step),
-                Entry::Fan(steps) => canvas.draw_fan(row, steps),
-                Entry::InFlight(envelopes) => canvas.draw_stubs(row, envelopes),
+                DiagramEntry::Blank => {}
+                DiagramEntry::Step(step) => canvas.draw_arrow(row, step),
+                DiagramEntry::Fan(steps) => canvas.draw_fan(row, steps),
+                DiagramEntry::InFlight(envelopes) => canvas.draw_stubs(row, envelopes),
             }
         }
         canvas.mark_losses(entries);
@@ -184,10 +185,10 @@ impl Lifelines<'_> {
     }
 }
 
-/// Returns each of `entries` after the index of its first row.
+/// Returns `(index of its first row, entry)` for each of `entries`.
 pub(super) fn with_first_rows<'e, 'a>(
-    entries: &'e [Entry<'a>],
-) -> impl Iterator<Item = (usize, &'e Entry<'a>)> {
+    entries: &'e [DiagramEntry<'a>],
+) -> impl Iterator<Item = (usize, &'e DiagramEntry<'a>)> {
     entries.iter().scan(0, |next_row, entry| {
         let row = *next_row;
         *next_row += entry.height();
@@ -206,13 +207,13 @@ const LOSS: Symbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
 struct Canvas<'a> {
     lifelines: &'a Lifelines<'a>,
     cells: Vec<Vec<Symbol>>,
-    /// The sides that a lane touches in each cell.
-    lanes: Vec<Vec<Borders>>,
+    /// The sides that a delay line touches in each cell.
+    delay_lines: Vec<Vec<Borders>>,
 }
 
 impl<'a> Canvas<'a> {
     /// Draws the lifelines of the processes that are up, and the marks of the steps.
-    fn with_marks(lifelines: &'a Lifelines<'a>, entries: &[Entry<'_>]) -> Self {
+    fn with_marks(lifelines: &'a Lifelines<'a>, entries: &[DiagramEntry<'_>]) -> Self {
         let mut cells = Vec::new();
         for (entry, world) in entries.iter().zip(lifelines.worlds_before(entries)) {
             let mut row = vec![(" ", PLAIN); lifelines.width()];
@@ -227,11 +228,15 @@ impl<'a> Canvas<'a> {
             }
             cells.push(row);
         }
-        Self { lifelines, lanes: vec![vec![Borders::NONE; lifelines.width()]; cells.len()], cells }
+        Self {
+            lifelines,
+            delay_lines: vec![vec![Borders::NONE; lifelines.width()]; cells.len()],
+            cells,
+        }
     }
 
     /// Marks the receiver of each message that is lost in the step that sends it.
-    fn mark_losses(&mut self, entries: &[Entry<'_>]) {
+    fn mark_losses(&mut self, entries: &[DiagramEntry<'_>]) {
         for (row, entry) in with_first_rows(entries) {
             let lost = entry.steps().iter().flat_map(|step| step.lost_messages());
             let shown = lost.filter(|envelope| self.lifelines.history.view.shows_message(envelope));
@@ -241,10 +246,11 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a lane for each message that would otherwise seem to leave after a later step of its
-    /// sender, or while its sender is down.
-    fn draw_lanes(&mut self, entries: &[Entry<'_>]) {
-        // Both lack what happened before the first row, and `None` is less than any row.
+    /// Draws a delay line for each message that would otherwise seem to leave after a later step of
+    /// its sender, or while its sender is down.
+    fn draw_delay_lines(&mut self, entries: &[DiagramEntry<'_>]) {
+        // Both maps hold rows. An event before the first row is missing, so its lookup gives
+        // `None`, which rightly compares as earlier than any row.
         let mut sent_in = BTreeMap::new();
         let mut last_acted_in = BTreeMap::new();
         let worlds = self.lifelines.worlds_before(entries);
@@ -255,27 +261,29 @@ impl<'a> Canvas<'a> {
                 };
                 let sent = sent_in.get(envelope);
                 if last_acted_in.get(&envelope.from) > sent || !world.is_up(envelope.from) {
-                    self.draw_lane(from + 1, sent.copied(), row);
+                    self.draw_delay_line(from + 1, sent.copied(), row);
                 }
             }
             let last_row = row + entry.height() - 1;
             for step in entry.steps() {
                 let network = step.after.world.network();
-                if let Some(gone) = ending_message(step).filter(|ended| !network.contains(ended)) {
+                if let Some(gone) = consumed_message(step).filter(|ended| !network.contains(ended))
+                {
                     sent_in.remove(gone);
                 }
                 for envelope in step.messages_put_in_flight() {
                     sent_in.entry(envelope).or_insert(last_row);
                 }
-                last_acted_in.extend(step.action.actors().into_iter().map(|it| (it, last_row)));
+                last_acted_in
+                    .extend(step.action.actors().into_iter().map(|actor| (actor, last_row)));
             }
         }
     }
 
-    /// Draws a lane down to row `end`. One without a `start` comes from above the diagram.
-    fn draw_lane(&mut self, column: usize, start: Option<usize>, end: usize) {
+    /// Draws a delay line down to row `end`. Without a `start`, it comes from above the diagram.
+    fn draw_delay_line(&mut self, column: usize, start: Option<usize>, end: usize) {
         for row in start.unwrap_or(0)..=end {
-            let sides = &mut self.lanes[row][column];
+            let sides = &mut self.delay_lines[row][column];
             sides.insert(if Some(row) == start { Borders::LEFT } else { Borders::TOP });
             if row < end {
                 sides.insert(Borders::BOTTOM);
@@ -289,7 +297,7 @@ impl<'a> Canvas<'a> {
     }
 
     fn draw_arrow(&mut self, row: usize, step: &Step) {
-        let Some(envelope) = ending_message(step) else {
+        let Some(envelope) = consumed_message(step) else {
             return;
         };
         let Some((from, to)) = self.lifelines.ends(envelope) else {
@@ -302,10 +310,10 @@ impl<'a> Canvas<'a> {
     }
 
     /// Draws a trunk with a branch for each receiver. One line through all of them would look like
-    /// a relay.
+    /// a message that each receiver passes on.
     fn draw_fan(&mut self, row: usize, steps: &[&Step]) {
         let arrow_of = |step| {
-            let envelope = ending_message(step)?;
+            let envelope = consumed_message(step)?;
             Some((self.lifelines.ends(envelope)?, envelope, step))
         };
         let mut arrows: Vec<_> = steps.iter().copied().filter_map(arrow_of).collect();
@@ -338,30 +346,32 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a line up to column `end`, from the lifeline in column `from` or else from its lane.
+    /// Draws a line up to column `end`, from the lifeline in column `from` or else from its delay
+    /// line.
     fn draw_shaft(&mut self, row: usize, (from, end): (usize, usize), shaft: Symbol) {
-        let (lane, (_, style)) = (from + 1, shaft);
-        let sides = self.lanes[row][lane];
+        let (delay_line, (_, style)) = (from + 1, shaft);
+        let sides = self.delay_lines[row][delay_line];
         if !sides.contains(Borders::TOP) {
             self.fill_between(row, (from, end), shaft);
             self.cells[row][from] = ("●", style);
             return;
         }
         let direction = if from < end { Borders::RIGHT } else { Borders::LEFT };
-        self.fill_between(row, (lane, end), shaft);
-        self.cells[row][lane] = (junction_symbol(sides | direction), style);
+        self.fill_between(row, (delay_line, end), shaft);
+        self.cells[row][delay_line] = (junction_symbol(sides | direction), style);
     }
 
-    /// Draws an arrowhead beside the lifeline in column `to`, or on it if a lane is in the way.
+    /// Draws an arrowhead beside the lifeline in column `to`, or on it if a delay line is in the
+    /// way.
     fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
         let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
         // The arrow makes the mark of a receipt redundant, but not that of a loss or a rejection.
         if is_plain_receipt(self.lifelines.history, step) {
             self.cells[row][to] = LIFELINE;
-            let lane = self.lanes[row][column];
-            if !lane.is_empty() {
+            let delay_line = self.delay_lines[row][column];
+            if !delay_line.is_empty() {
                 self.cells[row][column] =
-                    (junction_symbol(lane | Borders::LEFT | Borders::RIGHT), style);
+                    (junction_symbol(delay_line | Borders::LEFT | Borders::RIGHT), style);
                 column = to;
             }
         }
@@ -383,9 +393,8 @@ impl<'a> Canvas<'a> {
 
 /// Returns `true` if `step` delivers a message, and the receiver is not shown to reject it.
 fn is_plain_receipt(history: &RunHistory<'_>, step: &Step) -> bool {
-    let mut replies = step.sent_messages();
     matches!(step.action.class(), ActionClass::Delivery(_))
-        && !replies.any(|reply| history.rejected_ballot(reply).is_some())
+        && !step.sent_messages().any(|reply| history.rejected_ballot(reply).is_some())
 }
 
 /// Puts a mark on the lifelines of the processes that `step` happens to.
@@ -409,7 +418,7 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
         | ActionClass::NetworkRepair
         | ActionClass::Bookkeeping => return,
     };
-    let processes = match ending_message(step) {
+    let processes = match consumed_message(step) {
         Some(envelope) => vec![envelope.to],
         None => step.action.actors(),
     };

@@ -1,4 +1,4 @@
-//! The sequence diagram of a page: the page's steps, and below them the messages still in flight.
+//! The sequence diagram of a lesson's page: its steps, and below them the messages still in flight.
 //!
 //! ```text
 //! Leader L0    Acceptor A0  Acceptor A1
@@ -8,6 +8,9 @@
 //!     │ p1b(0.0, [])│            │   │
 //!     │◀━━━━━━━━━━━━●            │   ╯
 //! ```
+//!
+//! A broadcast is one branching arrow, a *fan*. If the labels don't fit above the arrows, they go
+//! to the right of the lifelines as *captions*.
 
 use itertools::Itertools;
 use ratatui::buffer::Buffer;
@@ -18,7 +21,7 @@ use ratatui::widgets::Widget;
 
 use super::in_panel::{message_line, pitch_beside_captions, steps_caption};
 use super::lifelines::{
-    Entry, Lifelines, MIN_FAN_PITCH, delivers_late_reply, is_late_reply, with_first_rows,
+    DiagramEntry, Lifelines, MIN_FAN_PITCH, delivers_late_reply, is_late_reply, with_first_rows,
 };
 use crate::engine::protocol::{Ballot, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step};
@@ -26,8 +29,8 @@ use crate::tui::scene::{RunHistory, displayed_messages};
 use crate::tui::widgets::text::{draw_lines, highlight_notation, role_name};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
 
-/// The least height for labels above the arrows, which fits the path of one command. The height
-/// decides, and not the number of steps, so that nothing moves while a diagram builds up.
+/// The least height of an area in which labels go above the arrows. It fits the steps that decide
+/// one command. A limit on the steps instead would change the layout while a diagram builds up.
 const MIN_HEIGHT_FOR_LABELS: u16 = 16;
 /// The least height for a blank row above each label.
 const MIN_HEIGHT_FOR_GAPS: u16 = 22;
@@ -37,14 +40,17 @@ const MIN_FULL_WIDTH: u16 = 72;
 const FULL_MARGINS: (u16, u16) = (5, 13);
 const NARROW_MARGINS: (u16, u16) = (2, 4);
 const BRACKET_WIDTH: u16 = 9;
-/// Bounds the work per frame in a long experiment. No screen has room for more steps.
+/// Bounds the work per redraw in a long run. No screen has room for more steps.
 const MAX_STEPS: u32 = 500;
 
 /// Draws the steps from number `first` on. Every displayed process has a lifeline from the start.
 pub(crate) fn draw(history: &RunHistory<'_>, first: u32, area: Rect, buf: &mut Buffer) {
-    let processes = history.world().cluster().processes();
-    let processes: Vec<_> =
-        processes.filter(|process| history.view.shows_process(*process)).collect();
+    let processes: Vec<_> = history
+        .world()
+        .cluster()
+        .processes()
+        .filter(|process| history.view.shows_process(*process))
+        .collect();
     match LabeledDiagram::new(history, first, processes.clone(), area) {
         Some(diagram) => diagram.draw(buf),
         None => draw_with_captions(history, first, processes, area, buf),
@@ -53,7 +59,11 @@ pub(crate) fn draw(history: &RunHistory<'_>, first: u32, area: Rect, buf: &mut B
 
 /// Returns the page's steps, followed by at most `max_in_flight` entries of messages in flight.
 /// Consecutive deliveries of a broadcast become one fan.
-fn page_entries<'a>(lifelines: &Lifelines<'a>, first: u32, max_in_flight: usize) -> Vec<Entry<'a>> {
+fn page_entries<'a>(
+    lifelines: &Lifelines<'a>,
+    first: u32,
+    max_in_flight: usize,
+) -> Vec<DiagramEntry<'a>> {
     let history = lifelines.history;
     let last = history.run.step_number();
     let first = first.max(last.saturating_sub(MAX_STEPS));
@@ -62,15 +72,17 @@ fn page_entries<'a>(lifelines: &Lifelines<'a>, first: u32, max_in_flight: usize)
         let message = step.action.envelope();
         message.is_none_or(|message| history.view.shows_message(message))
     };
-    let past = steps.filter(is_shown).map(Entry::Step);
-    let mut entries: Vec<Entry<'_>> = Vec::new();
+    let past = steps.filter(is_shown).map(DiagramEntry::Step);
+    let mut entries: Vec<DiagramEntry<'_>> = Vec::new();
     for entry in past.chain(in_flight_entries(history, max_in_flight)) {
-        let late = entries.iter().rev();
-        let late = late.take_while(|earlier| did_not_wait_for(history, &entry, earlier));
-        let index = entries.len() - late.count();
+        // A p1b that arrives after the quorum would seem to cause a p2a that is drawn below it. So
+        // an entry goes above the replies that its sender did not wait for.
+        let late_replies =
+            entries.iter().rev().take_while(|earlier| did_not_wait_for(history, &entry, earlier));
+        let index = entries.len() - late_replies.count();
         match (entries[..index].last_mut(), &entry) {
-            (Some(last), Entry::Step(step)) if continues_fan(lifelines, last, step) => {
-                *last = Entry::Fan([last.steps(), entry.steps()].concat());
+            (Some(last), DiagramEntry::Step(step)) if continues_fan(lifelines, last, step) => {
+                *last = DiagramEntry::Fan([last.steps(), entry.steps()].concat());
             }
             _ => entries.insert(index, entry),
         }
@@ -78,24 +90,29 @@ fn page_entries<'a>(lifelines: &Lifelines<'a>, first: u32, max_in_flight: usize)
     entries
 }
 
-/// Returns `true` if `reply` comes too late to matter to the sender of `entry`. Drawn above
-/// `entry`, it would look like its cause.
-fn did_not_wait_for(history: &RunHistory<'_>, entry: &Entry<'_>, reply: &Entry<'_>) -> bool {
+/// Returns `true` if `reply` goes to the sender of `entry`, and comes too late to matter.
+fn did_not_wait_for(
+    history: &RunHistory<'_>,
+    entry: &DiagramEntry<'_>,
+    reply: &DiagramEntry<'_>,
+) -> bool {
     let sender = entry.messages().first().map(|envelope| envelope.from);
-    is_late(history, reply) && reply.messages().iter().all(|it| Some(it.to) == sender)
+    is_late(history, reply) && reply.messages().iter().all(|envelope| Some(envelope.to) == sender)
 }
 
 /// Returns `true` if `entry` has nothing but replies that their leader no longer waits for.
-fn is_late(history: &RunHistory<'_>, entry: &Entry<'_>) -> bool {
+fn is_late(history: &RunHistory<'_>, entry: &DiagramEntry<'_>) -> bool {
     match entry {
-        Entry::Step(step) => delivers_late_reply(step),
-        Entry::InFlight(replies) => replies.iter().all(|it| is_late_reply(history.world(), it)),
-        Entry::Blank | Entry::Fan(_) => false,
+        DiagramEntry::Step(step) => delivers_late_reply(step),
+        DiagramEntry::InFlight(replies) => {
+            replies.iter().all(|reply| is_late_reply(history.world(), reply))
+        }
+        DiagramEntry::Blank | DiagramEntry::Fan(_) => false,
     }
 }
 
 /// Returns `true` if `step` delivers the message of `entry` to another receiver.
-fn continues_fan(lifelines: &Lifelines<'_>, entry: &Entry<'_>, step: &Step) -> bool {
+fn continues_fan(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Step) -> bool {
     let is_sibling = |earlier: &&Step| match (earlier.action.class(), step.action.class()) {
         (ActionClass::Delivery(first), ActionClass::Delivery(second)) => {
             (first.from, &first.message) == (second.from, &second.message)
@@ -110,7 +127,7 @@ fn continues_fan(lifelines: &Lifelines<'_>, entry: &Entry<'_>, step: &Step) -> b
 
 /// Returns the messages in flight, with those that read the same in one entry. If that makes more
 /// than `max_entries`, the last entry takes all the rest.
-fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<Entry<'a>> {
+fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<DiagramEntry<'a>> {
     let envelopes: Vec<_> = displayed_messages(history.run, history.view).collect();
     let groups = envelopes.chunk_by(|first, second| first.message == second.message);
     let mut groups: Vec<_> = groups.map(Vec::from).collect();
@@ -118,26 +135,28 @@ fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<En
         let rest = groups.split_off(max_entries.saturating_sub(1));
         groups.push(rest.concat());
     }
-    groups.into_iter().map(Entry::InFlight).collect()
+    groups.into_iter().map(DiagramEntry::InFlight).collect()
 }
 
 /// Returns what `entry` shows, in at most `width` columns.
-fn caption(history: &RunHistory<'_>, entry: &Entry<'_>, width: u16) -> Line<'static> {
+fn caption(history: &RunHistory<'_>, entry: &DiagramEntry<'_>, width: u16) -> Line<'static> {
     match entry {
-        Entry::Blank => Line::default(),
-        Entry::Step(_) | Entry::Fan(_) => steps_caption(history, entry.steps(), width),
-        Entry::InFlight(envelopes) => in_flight_caption(history, envelopes, width),
+        DiagramEntry::Blank => Line::default(),
+        DiagramEntry::Step(_) | DiagramEntry::Fan(_) => {
+            steps_caption(history, entry.steps(), width)
+        }
+        DiagramEntry::InFlight(envelopes) => in_flight_caption(history, envelopes, width),
     }
 }
 
 fn in_flight_caption(history: &RunHistory<'_>, group: &[&Envelope], width: u16) -> Line<'static> {
-    const REMARK: &str = " in flight";
+    const NOTE: &str = " in flight";
     if group.iter().any(|other| other.message != group[0].message) {
-        return Line::styled(format!("+{} more{REMARK}", group.len()), DIM);
+        return Line::styled(format!("+{} more{NOTE}", group.len()), DIM);
     }
-    let mut line = message_line(history, group[0], width.saturating_sub(REMARK.len() as u16));
-    line.push_span(Span::styled(REMARK, DIM));
-    // A short arrow doesn't show its receiver.
+    let mut line = message_line(history, group[0], width.saturating_sub(NOTE.len() as u16));
+    line.push_span(Span::styled(NOTE, DIM));
+    // The arrow of a message in flight stops short of its receiver, so the text names the receiver.
     if group.iter().all(|other| other.to == group[0].to) {
         let receiver = Span::styled(format!(" to {}", group[0].to), DIM);
         if line.width() + receiver.width() <= width.into() {
@@ -171,7 +190,11 @@ fn draw_with_captions(
 }
 
 /// Returns entries that fill `height` rows. The messages in flight get at most half of them.
-fn newest_entries<'a>(lifelines: &Lifelines<'a>, first: u32, height: usize) -> Vec<Entry<'a>> {
+fn newest_entries<'a>(
+    lifelines: &Lifelines<'a>,
+    first: u32,
+    height: usize,
+) -> Vec<DiagramEntry<'a>> {
     let mut entries = page_entries(lifelines, first, height / 2);
     let excess = total_height(&entries).saturating_sub(height);
     let scrolled_off = with_first_rows(&entries).filter(|(row, _)| *row < excess);
@@ -180,13 +203,13 @@ fn newest_entries<'a>(lifelines: &Lifelines<'a>, first: u32, height: usize) -> V
     entries
 }
 
-fn total_height(entries: &[Entry<'_>]) -> usize {
-    entries.iter().map(Entry::height).sum()
+fn total_height(entries: &[DiagramEntry<'_>]) -> usize {
+    entries.iter().map(DiagramEntry::height).sum()
 }
 
-fn pad_to_height(entries: &mut Vec<Entry<'_>>, height: usize) {
+fn pad_to_height(entries: &mut Vec<DiagramEntry<'_>>, height: usize) {
     let missing = height.saturating_sub(total_height(entries));
-    entries.extend(std::iter::repeat_n(Entry::Blank, missing));
+    entries.extend(std::iter::repeat_n(DiagramEntry::Blank, missing));
 }
 
 /// A diagram that uses the whole width, with each label on its arrows.
@@ -196,8 +219,8 @@ struct LabeledDiagram<'a> {
     /// The part of `area` that starts at the first lifeline, below the names.
     body: Rect,
     /// The entries, with blank ones for the labels and the gaps.
-    entries: Vec<Entry<'a>>,
-    /// Each label, after its column and its row in `body`.
+    entries: Vec<DiagramEntry<'a>>,
+    /// The labels, as `(column, row, text)` within `body`.
     labels: Vec<(u16, u16, Line<'static>)>,
     brackets: Vec<Bracket>,
 }
@@ -247,17 +270,18 @@ impl<'a> LabeledDiagram<'a> {
     }
 
     /// Appends `entry`, with its label and its part of a bracket.
-    fn push(&mut self, entry: Entry<'a>) {
+    fn push(&mut self, entry: DiagramEntry<'a>) {
         let arrows = self.arrow_ends(&entry);
-        let is_late_arrival = matches!(entry, Entry::Step(step) if delivers_late_reply(step));
+        let is_late_arrival =
+            matches!(entry, DiagramEntry::Step(step) if delivers_late_reply(step));
         let mut top = self.next_row();
         match arrows.iter().map(|(tail, head)| *tail.min(head)).min() {
             None => {
                 let label = self.label(&entry);
-                let column = self.column_beside_marks(&entry, label.width());
+                let column = self.column_beside_processes(&entry, label.width());
                 self.push_label(label, column);
             }
-            // It matters too little for a row of its own, so its label interrupts its arrow.
+            // A late reply matters little, so its label goes on its arrow instead of a row above.
             Some(_) if is_late_arrival => {
                 let (label, (tail, head)) = (self.label(&entry), arrows[0]);
                 let column = tail.saturating_sub(label.width() + 2).max(head + 3);
@@ -266,11 +290,11 @@ impl<'a> LabeledDiagram<'a> {
             Some(_) if self.shares_last_label(&entry) => {}
             Some(left_end) => {
                 if self.area.height >= MIN_HEIGHT_FOR_GAPS {
-                    self.entries.push(Entry::Blank);
+                    self.entries.push(DiagramEntry::Blank);
                     top += 1;
                 }
                 self.push_label(self.label(&entry), left_end + 1);
-                self.entries.push(Entry::Blank);
+                self.entries.push(DiagramEntry::Blank);
             }
         }
         let phase = self.phase_of(&entry);
@@ -281,19 +305,20 @@ impl<'a> LabeledDiagram<'a> {
     }
 
     /// Returns the columns of the tail and the head of each arrow of `entry`.
-    fn arrow_ends(&self, entry: &Entry<'_>) -> Vec<(usize, usize)> {
+    fn arrow_ends(&self, entry: &DiagramEntry<'_>) -> Vec<(usize, usize)> {
         let ends = |envelope| match entry {
-            Entry::InFlight(_) => self.lifelines.stub_ends(envelope),
-            Entry::Blank | Entry::Step(_) | Entry::Fan(_) => self.lifelines.ends(envelope),
+            DiagramEntry::InFlight(_) => self.lifelines.stub_ends(envelope),
+            DiagramEntry::Blank | DiagramEntry::Step(_) | DiagramEntry::Fan(_) => {
+                self.lifelines.ends(envelope)
+            }
         };
         entry.messages().into_iter().filter_map(ends).collect()
     }
 
-    /// Returns where a label of `width` columns starts so that it leaves the marks of `entry`
-    /// visible: after the last one if there is room, and otherwise before the first.
-    fn column_beside_marks(&self, entry: &Entry<'_>, width: usize) -> usize {
-        let steps = entry.steps().iter();
-        let processes = steps.flat_map(|step| step.action.involved_processes());
+    /// Returns the column for a label of `width` columns that must not cover a symbol of `entry`,
+    /// such as the `✗` of a crash: right of the processes involved if it fits, and else left.
+    fn column_beside_processes(&self, entry: &DiagramEntry<'_>, width: usize) -> usize {
+        let processes = entry.steps().iter().flat_map(|step| step.action.involved_processes());
         let columns = processes.filter_map(|process| self.lifelines.column(process));
         let (first, last) = columns.minmax().into_option().unwrap_or_default();
         if last + 1 + width <= self.label_room().into() {
@@ -302,9 +327,11 @@ impl<'a> LabeledDiagram<'a> {
         first.saturating_sub(width)
     }
 
-    /// Returns `true` if `entry` is one more of the replies right above it.
-    fn shares_last_label(&self, entry: &Entry<'_>) -> bool {
-        let (Some(Entry::Step(last)), Entry::Step(step)) = (self.entries.last(), entry) else {
+    /// Returns `true` if `entry` and the entry above it deliver equal messages to one receiver.
+    fn shares_last_label(&self, entry: &DiagramEntry<'_>) -> bool {
+        let (Some(DiagramEntry::Step(last)), DiagramEntry::Step(step)) =
+            (self.entries.last(), entry)
+        else {
             return false;
         };
         match (last.action.class(), step.action.class()) {
@@ -316,9 +343,9 @@ impl<'a> LabeledDiagram<'a> {
         }
     }
 
-    /// Returns the caption of `entry` between two spaces. What has happened is bold, unless it is a
-    /// late reply.
-    fn label(&self, entry: &Entry<'_>) -> Line<'static> {
+    /// Returns the caption of `entry` between two spaces. It is bold, except for a message in
+    /// flight or a late reply.
+    fn label(&self, entry: &DiagramEntry<'_>) -> Line<'static> {
         let history = self.lifelines.history;
         let mut label = caption(history, entry, self.label_room().saturating_sub(3));
         if !entry.steps().is_empty() && !is_late(history, entry) {
@@ -344,7 +371,7 @@ impl<'a> LabeledDiagram<'a> {
     }
 
     /// Returns the phase and the ballot that `entry` belongs to. A late reply belongs to none.
-    fn phase_of(&self, entry: &Entry<'_>) -> Option<(Phase, Ballot)> {
+    fn phase_of(&self, entry: &DiagramEntry<'_>) -> Option<(Phase, Ballot)> {
         let envelope = *entry.messages().first()?;
         if is_late(self.lifelines.history, entry) {
             return None;
@@ -408,7 +435,11 @@ impl<'a> LabeledDiagram<'a> {
         }
     }
 
-    fn draw_bracket(&self, &Bracket { phase, top, bottom }: &Bracket, buf: &mut Buffer) {
+    fn draw_bracket(
+        &self,
+        &Bracket { phase: (phase, _), top, bottom }: &Bracket,
+        buf: &mut Buffer,
+    ) {
         let x = self.area.right() - BRACKET_WIDTH;
         for row in top..=bottom {
             let symbol = match row {
@@ -418,7 +449,7 @@ impl<'a> LabeledDiagram<'a> {
             };
             buf.set_string(x, self.body.y + row, symbol, PLAIN);
         }
-        let name = match phase.0 {
+        let name = match phase {
             Phase::One => "phase 1",
             Phase::Two => "phase 2",
         };
