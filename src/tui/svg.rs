@@ -120,7 +120,7 @@ fn screen_elements(screen: &Buffer, theme: SvgTheme) -> String {
 }
 
 /// Splits each row into spans of cells with the same style, and returns them with their positions.
-fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], CellRunBounds)> {
+fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], SpanBounds)> {
     let rows = screen.content.chunks(usize::from(screen.area.width).max(1));
     let mut spans = Vec::new();
     for (y, row) in (0..).zip(rows) {
@@ -128,7 +128,7 @@ fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], CellRunBounds)> {
         let mut left = MARGIN;
         for cells in chunk_cells_by_style(row) {
             let width = cells.len() as u32 * CELL_WIDTH;
-            spans.push((cells, CellRunBounds { left, top, width }));
+            spans.push((cells, SpanBounds { left, top, width }));
             left += width;
         }
     }
@@ -137,7 +137,7 @@ fn styled_spans(screen: &Buffer) -> Vec<(&[Cell], CellRunBounds)> {
 
 /// The position of adjacent cells in one row, in pixels.
 #[derive(Clone, Copy)]
-struct CellRunBounds {
+struct SpanBounds {
     left: u32,
     top: u32,
     width: u32,
@@ -162,8 +162,8 @@ struct BorderSegment {
 }
 
 /// Returns the segments from the center of `area` to each of `sides`.
-fn border_segments(sides: Borders, area: CellRunBounds) -> impl Iterator<Item = BorderSegment> {
-    let CellRunBounds { left, top, width } = area;
+fn border_segments(sides: Borders, area: SpanBounds) -> impl Iterator<Item = BorderSegment> {
+    let SpanBounds { left, top, width } = area;
     let (x, y) = (left + width / 2, top + CELL_HEIGHT / 2);
     let all = [
         (Borders::TOP, Axis::Vertical, x, top, y),
@@ -178,8 +178,8 @@ fn border_segments(sides: Borders, area: CellRunBounds) -> impl Iterator<Item = 
 /// Returns SVG path data for `segments`, joining those that continue each other.
 fn path_data(mut segments: Vec<BorderSegment>) -> String {
     segments.sort_unstable();
-    let continues = |a: &BorderSegment, b: &BorderSegment| {
-        (a.axis, a.position, a.end) == (b.axis, b.position, b.start)
+    let continues = |first: &BorderSegment, next: &BorderSegment| {
+        (first.axis, first.position, first.end) == (next.axis, next.position, next.start)
     };
     let mut path = String::new();
     for line in segments.chunk_by(continues) {
@@ -192,8 +192,8 @@ fn path_data(mut segments: Vec<BorderSegment>) -> String {
     path
 }
 
-/// Returns a line that stops just short of the mark in its last cell. The line of a lost message is
-/// dashed and has no head.
+/// Returns a line that stops just short of the symbol in its last cell. The line of a lost message
+/// is dashed and has no head.
 fn arrow_element(arrow: Arrow, theme: SvgTheme) -> String {
     const GAP: f32 = 4.0;
     let center = |Position { x, y }| {
@@ -225,7 +225,7 @@ fn cell_colors(cell: &Cell, theme: SvgTheme) -> (String, String) {
     (foreground, background)
 }
 
-fn rect_element(CellRunBounds { left, top, width }: CellRunBounds, color: &str) -> String {
+fn rect_element(SpanBounds { left, top, width }: SpanBounds, color: &str) -> String {
     format!(
         "<rect x=\"{left}\" y=\"{top}\" width=\"{width}\" height=\"{CELL_HEIGHT}\" \
          fill=\"{color}\"/>\n"
@@ -233,7 +233,7 @@ fn rect_element(CellRunBounds { left, top, width }: CellRunBounds, color: &str) 
 }
 
 /// Returns the text of `cells`, stretched to their width in any font, or nothing if they are blank.
-fn text_element(cells: &[Cell], area: CellRunBounds, color: &str) -> String {
+fn text_element(cells: &[Cell], area: SpanBounds, color: &str) -> String {
     let text: String = cells.iter().map(Cell::symbol).collect();
     let trimmed = text.trim();
     if trimmed.is_empty() {

@@ -11,8 +11,8 @@ use super::{cluster, main_content};
 use crate::tui::app::App;
 use crate::tui::scene::{MainContent, Scene};
 
-/// The size of a plot or of a page's panels, which fill any area.
-const PICTURE_SIZE: (u16, u16) = (80, 18);
+/// The size of a figure with a plot or a lesson's panels, which have no natural size.
+const DEFAULT_FIGURE_SIZE: (u16, u16) = (80, 18);
 
 /// Renders the whole screen at the given size, in columns and rows.
 pub fn render_screen(app: &App, display: DisplayOptions, size: (u16, u16)) -> Buffer {
@@ -32,7 +32,7 @@ pub fn render_cluster(scene: &Scene<'_>, display: DisplayOptions, size: (u16, u1
 /// whose boxes don't fit in that width is drawn as tables.
 pub fn render_cluster_to_fit(scene: &Scene<'_>, display: DisplayOptions, max_width: u16) -> Buffer {
     if scene.has_page_panels() || !matches!(scene.main_content, MainContent::Cluster) {
-        let (width, height) = PICTURE_SIZE;
+        let (width, height) = DEFAULT_FIGURE_SIZE;
         return render_cluster(scene, display, (width.min(max_width), height));
     }
     if let Some(buf) = cluster::render_to_fit(&scene.picture, max_width) {
@@ -86,7 +86,7 @@ fn can_merge_cells(left: &Cell, right: &Cell) -> bool {
 /// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether
 /// its lines are heavy. Returns `None` for any other symbol.
 pub fn box_drawing_sides_and_weight(symbol: &str) -> Option<(Borders, bool)> {
-    // Half a line per cell makes a dashed line.
+    // A dashed symbol such as `╌` is listed for only one side. Its blank half is the dash's gap.
     const SYMBOLS_BY_SIDE: [(Borders, &str); 4] = [
         (Borders::TOP, "│╰└╯┘├┤┴┼╎┆┊┃┗┛┣┫┻╋┷╏┇┋"),
         (Borders::BOTTOM, "│╭┌╮┐├┤┬┼┃┏┓┣┫┳╋┯"),

@@ -1,4 +1,12 @@
-//! The header line: the title, the step, and the verdicts on safety and progress.
+//! Draws the top line of the screen, in free play and in a lesson:
+//!
+//! ```text
+//! Sandbox            step 32   slot 1: A is chosen  ✓ safe  ✓ can decide
+//! title              position  headline             verdicts on safety and progress
+//!
+//! Paxos: the two phases                       PMMC slides  2 of 39 (4/4)
+//! title                                       lesson       position
+//! ```
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect};
@@ -16,7 +24,7 @@ use crate::tui::app::App;
 use crate::tui::scene::{RunHistory, Scene, TextPlacement};
 
 const MIN_WIDTH_FOR_HEADLINE: u16 = 110;
-/// The room for any verdict on progress without its cause.
+/// Fits the short wording of any verdict on progress, such as "stuck" without the reason.
 const MIN_PROGRESS_WIDTH: u16 = 14;
 /// A title that has to be cut to less than this is left out.
 const MIN_TITLE_WIDTH: u16 = 7;
@@ -48,7 +56,7 @@ fn draw_violation_header(scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     Line::from(position).right_aligned().render(inner, buf);
 }
 
-/// The verdicts claim their room first, then the title and the headline.
+/// Draws the header of free play. The verdicts get room first, then the title and the headline.
 fn draw_run_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     let inner = area.inner(Margin::new(1, 0));
     let room_beside = |line: &Line<'_>| inner.width.saturating_sub(line.width() as u16 + 2);
@@ -72,7 +80,7 @@ fn draw_run_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     right.right_aligned().render(inner, buf);
 }
 
-/// Returns the verdicts, in at most `width` columns. A good one is quiet, and a bad one is filled.
+/// Returns the verdicts, in at most `width` columns. Only a bad verdict has a colored background.
 pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>> {
     let good =
         |text: &str| vec![Span::styled(" ✓", HEALTHY.patch(BOLD)), Span::raw(format!(" {text} "))];
@@ -81,9 +89,9 @@ pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>>
         vec![Span::styled(first_fitting_text(padded, width), style)]
     };
     let (safety, progress) = (scene.safety, &scene.progress);
-    let share = width.saturating_sub(MIN_PROGRESS_WIDTH);
+    let safety_width = width.saturating_sub(MIN_PROGRESS_WIDTH);
     let mut spans = if safety != SafetyStatus::Holds {
-        bad('✗', VIOLATION, safety.wordings(scene.history.view), share)
+        bad('✗', VIOLATION, safety.wordings(scene.history.view), safety_width)
     } else if scene.history.world().context().is_correct_paxos() {
         good("safe")
     } else {
@@ -155,7 +163,7 @@ fn warning_spans(app: &App, history: &RunHistory<'_>) -> Vec<Span<'static>> {
         spans.extend([Span::raw("  "), Span::styled(text, FAULT.patch(BOLD))]);
     } else if context.options.phase1_quorum.or(context.options.phase2_quorum).is_some() {
         let [first, second] =
-            [Phase::One, Phase::Two].map(|it| history.world().current_quorum(it).size());
+            [Phase::One, Phase::Two].map(|phase| history.world().current_quorum(phase).size());
         spans.push(Span::raw(format!("  quorums {first}, {second}")));
     }
     if app.save_error().is_some() {

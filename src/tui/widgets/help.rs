@@ -1,4 +1,11 @@
-//! The help pages. Each fits on the smallest screen, 80x22.
+//! Draws the help pages. Each fits on the smallest screen, 80x22.
+//!
+//! ```text
+//! Help   Keys  Legend  Glossary  Actions
+//!
+//! Step ──────────────────── Faults ──────────────────  Play ────────────────────
+//! Space next step           c     crash a node         g     autoplay, pause
+//! ```
 
 use itertools::Itertools;
 use ratatui::buffer::Buffer;

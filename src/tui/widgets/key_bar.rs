@@ -1,4 +1,10 @@
-//! The key bar, and the input field that replaces it while the user types.
+//! Draws the *key bar*, the bottom row of the screen. Each `[key] label` in it is a *hint*. While
+//! the user types, an input field takes the left of the row.
+//!
+//! ```text
+//! [Space] step  [←] back  [f] faults         [?] help  [q] home
+//! : crash A                           [Enter] run  [Esc] cancel
+//! ```
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Position, Rect};
@@ -24,7 +30,7 @@ pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
     if let Some(overlay) = app.overlay()
         && let Some(input) = overlay.text_input()
     {
-        // The arrows go without saying, and the line needs the room.
+        // Leave out the hint for ↑ and ↓, to make room for the input field.
         hints.retain(|hint| hint.command != AppCommand::Move(Move::Up));
         let input_area;
         [input_area, area] = split_off_hint_area(area, &hints);
@@ -33,7 +39,7 @@ pub(super) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
     draw_hint_row(hints, area, buf, clicks);
 }
 
-/// Draws as many `hints` as fit in one row. The ways out are always shown, right-aligned.
+/// Draws as many `hints` as fit in one row. Help, quit and cancel are always shown, right-aligned.
 pub(super) fn draw_hint_row(
     hints: Vec<KeyHint>,
     area: Rect,
@@ -41,7 +47,7 @@ pub(super) fn draw_hint_row(
     clicks: &mut ClickAreas,
 ) {
     let is_narrow = area.width < MIN_WIDTH_FOR_USUAL_GAP;
-    let (right, mut left): (Vec<_>, Vec<_>) = hints.into_iter().partition(is_way_out);
+    let (right, mut left): (Vec<_>, Vec<_>) = hints.into_iter().partition(is_always_shown);
     let [left_area, right_area] = split_off_hint_area(area, &right);
     let min_gap = if is_narrow { 1 } else { GAP };
     while left.len() > 1 && total_hints_width(&left, min_gap) > left_area.width {
@@ -55,7 +61,7 @@ pub(super) fn draw_hint_row(
     draw_hints(&right, GAP, right_area, buf, clicks);
 }
 
-const fn is_way_out(hint: &KeyHint) -> bool {
+const fn is_always_shown(hint: &KeyHint) -> bool {
     matches!(hint.command, AppCommand::Open(Menu::Help) | AppCommand::Quit | AppCommand::Cancel)
 }
 
@@ -106,8 +112,7 @@ pub(super) fn hint_width(hint: &KeyHint) -> u16 {
 }
 
 fn total_hints_width(hints: &[KeyHint], gap: u16) -> u16 {
-    let widths = hints.iter().map(|hint| hint_width(hint) + gap);
-    widths.sum::<u16>().saturating_sub(gap)
+    hints.iter().map(|hint| hint_width(hint) + gap).sum::<u16>().saturating_sub(gap)
 }
 
 fn draw_input(overlay: &Overlay, input: &TextInput, area: Rect, buf: &mut Buffer) {

@@ -1,4 +1,14 @@
-//! The middle of the screen: the cluster with its grids, a plot, or the panels of a page.
+//! Draws the middle of the screen: the cluster with its log and vote grids, a plot, or a sequence
+//! diagram. A lesson's page may add a panel above and below this *main content*:
+//!
+//! ```text
+//! slot      1       2       3                  the strip of slots
+//! R0        A       ·       ·
+//! ╭ Acceptor A0 ────── 0.0 ╮                   the main content
+//! ╰────────────────────────╯
+//! ▌ on p1a(b):                                 the code: the handlers that ran
+//! ▌   if b > ballot_num: ballot_num := b
+//! ```
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Constraint::{Fill, Length, Max};
@@ -18,7 +28,7 @@ use crate::tui::scene::{MainContent, Scene};
 
 /// The code keeps this many rows if it can, so that the boxes above it stay put.
 const STEADY_CODE_ROWS: u16 = 9;
-/// The rows that the messages get before the code takes more than its first handler needs.
+/// The rows that are kept for the messages between the boxes. Only the first handler may take them.
 const SPARE_LANE_ROWS: u16 = 2;
 const MAX_PANEL_WIDTH: u16 = 90;
 
@@ -26,20 +36,21 @@ const MAX_PANEL_WIDTH: u16 = 90;
 pub(super) struct PagePanels {
     strip: Vec<Line<'static>>,
     code: Vec<Line<'static>>,
-    /// The areas of the strip, the illustration and the code.
+    /// The areas of the strip, the main content and the code.
     areas: [Rect; 3],
-    /// Whether the strip, the boxes and the first handler are all whole.
+    /// Whether the strip, the boxes and the first handler all fit without being cut off.
     pub(super) all_fit: bool,
 }
 
 impl PagePanels {
-    /// The strip gets its rows first, then the boxes and the first handler, and then further handlers.
+    /// The strip gets its rows first, then the boxes and the first handler, and then further
+    /// handlers.
     pub(super) fn new(scene: &Scene<'_>, area: Rect) -> Self {
         let width = area.width.saturating_sub(2).min(MAX_PANEL_WIDTH);
         let strip = |spec| SlotStrip::new(&scene.history, spec, width).lines();
         let strip = scene.slot_strip.map(strip).unwrap_or_default();
         let strip_rows = strip.len() as u16;
-        let room = rows_beside_boxes(scene, area).and_then(|it| it.checked_sub(strip_rows));
+        let room = rows_left_by_boxes(scene, area).and_then(|rows| rows.checked_sub(strip_rows));
 
         let spare_rows = room.unwrap_or(0).saturating_sub(SPARE_LANE_ROWS);
         let steady_rows = scene.code.as_ref().map_or(0, |_| STEADY_CODE_ROWS.min(spare_rows));
@@ -66,7 +77,7 @@ impl PagePanels {
 
     /// Returns the rows that the panels need together with a cluster that fits in `size`.
     pub(super) fn height_with_boxes(scene: &Scene<'_>, size: Size) -> u16 {
-        let box_rows = size.height - rows_beside_boxes(scene, size.into()).unwrap_or(0);
+        let box_rows = size.height - rows_left_by_boxes(scene, size.into()).unwrap_or(0);
         box_rows + SPARE_LANE_ROWS + Self::lines(scene, size.width).len() as u16
     }
 
@@ -81,13 +92,13 @@ impl PagePanels {
     }
 }
 
-/// The rows of an area that the illustration can leave to the text below it.
+/// The rows of an area that the main content can leave to the text below it.
 #[derive(Clone, Copy)]
 pub(super) struct SpareHeight {
-    /// Those that it can spare and still show every list and label of its page.
-    pub(super) if_whole: u16,
-    /// Those that it can spare before its boxes collapse into tables.
-    pub(super) if_squeezed: u16,
+    /// The rows that it can spare and still show every list and message of its page.
+    pub(super) keeping_contents: u16,
+    /// The rows that it can spare before its boxes collapse into tables.
+    pub(super) keeping_boxes: u16,
 }
 
 impl SpareHeight {
@@ -100,14 +111,15 @@ impl SpareHeight {
             MainContent::Plot(_) | MainContent::Panels(_) => None,
         };
         Self {
-            if_whole: needed.map_or(0, |rows| area.height.saturating_sub(rows + panel_rows)),
-            if_squeezed: rows_beside_boxes(scene, area).unwrap_or(0),
+            keeping_contents: needed
+                .map_or(0, |rows| area.height.saturating_sub(rows + panel_rows)),
+            keeping_boxes: rows_left_by_boxes(scene, area).unwrap_or(0),
         }
     }
 }
 
-/// Returns the rows of `area` that the boxes can do without, or `None` if it is too low for them.
-fn rows_beside_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
+/// Returns the rows of `area` that the boxes can do without, or `None` if the boxes don't fit.
+fn rows_left_by_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
     let picture = &scene.picture;
     if picture.nodes.is_empty() || !matches!(scene.main_content, MainContent::Cluster) {
         return Some(area.height);
@@ -119,7 +131,7 @@ fn rows_beside_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
     area.height.checked_sub(needed)
 }
 
-/// Draws the illustration, with a page's strip of slots above it and its code below it.
+/// Draws the main content, with a page's strip of slots above it and its code below it.
 pub(super) fn draw(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     if !scene.has_page_panels() {
         return draw_without_panels(scene, area, buf, clicks);
@@ -145,10 +157,10 @@ pub(super) fn draw_without_panels(
 }
 
 /// The width of the grids for up to three acceptors.
-const MIN_WIDTH: u16 = 25;
+const MIN_GRID_WIDTH: u16 = 25;
 const WIDTH_PER_EXTRA_ACCEPTOR: u16 = 3;
 
-/// Draws the cluster, and the grids that have room. If only one has, the votes matter most.
+/// Draws the cluster, and the grids that have room. If only one grid fits, it is the vote grid.
 pub(super) fn draw_with_grids(
     scene: &Scene<'_>,
     area: Rect,
@@ -156,7 +168,7 @@ pub(super) fn draw_with_grids(
     clicks: &mut ClickAreas,
 ) {
     let acceptors = scene.picture.cluster.acceptors().count() as u16;
-    let width = MIN_WIDTH + WIDTH_PER_EXTRA_ACCEPTOR * acceptors.saturating_sub(3);
+    let width = MIN_GRID_WIDTH + WIDTH_PER_EXTRA_ACCEPTOR * acceptors.saturating_sub(3);
     let grids = cluster::draw(&scene.picture, Some(width), area, buf, clicks);
     let (upper, lower) = (grids.beside_replicas, grids.beside_leaders);
     if let Some(lower) = lower {
@@ -185,12 +197,13 @@ fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buff
     }
 }
 
-/// Room for two fields and the countdown.
+/// The height of the leaders' boxes below a plot. It fits two fields and the election countdown.
 const LEADER_ROWS: u16 = 5;
-/// In a lower area, the plot takes the room of the leaders.
+/// In a shorter area, the plot takes the room of the leaders.
 const MIN_HEIGHT_FOR_LEADERS: u16 = 13;
 const MAX_PLOT_ROWS: u16 = 18;
 
+/// Draws a lesson's timed run: the plot, a line of measurements, and the leaders' boxes.
 fn draw_timed_part(
     scene: &Scene<'_>,
     part: &TimedPart,
@@ -205,7 +218,7 @@ fn draw_timed_part(
     let [plot, summary, leaders, _] =
         Layout::vertical([Max(MAX_PLOT_ROWS), Length(1), Length(leader_rows), Fill(1)]).areas(area);
     let [plot, summary] = [plot, summary].map(|area| area.inner(Margin::new(1, 0)));
-    // An experiment on the page may run past the end of the plot, which then scrolls.
+    // The user may continue the run past the end of the lesson's script. The plot then scrolls.
     let end = part.timetable_end.max(clock.now());
     ThroughputPlot {
         clock,
@@ -214,8 +227,8 @@ fn draw_timed_part(
         span: end.saturating_sub(part.timetable_end)..end,
     }
     .render(plot, buf);
-    let figures = part.caption(clock);
-    let wordings = (1..=figures.len()).rev().map(|count| figures[..count].join("   "));
+    let caption_parts = part.caption(clock);
+    let wordings = (1..=caption_parts.len()).rev().map(|count| caption_parts[..count].join("   "));
     Line::styled(first_fitting_text(wordings, summary.width), BOLD).render(summary, buf);
     if cluster::fits_as_boxes(&scene.picture, leaders) {
         cluster::draw(&scene.picture, None, leaders, buf, clicks);

@@ -1,4 +1,11 @@
-//! Menus: the pickers, the options and the fault menu.
+//! Draws the menus: the options, the fault menu, and the pickers (lists that typing filters).
+//!
+//! ```text
+//! Options ──────────────── 1 of 36      the title
+//! Cluster                               the heading of a group
+//!  Acceptors                 ◂ 3 ▸      the selected row: its label and its value
+//!  Phase 1 quorum       majority
+//! ```
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Flex, Layout, Margin, Rect};
@@ -79,8 +86,10 @@ fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut Click
 
 /// Returns the width at which no row of `picker` is cut off, whatever its filter says.
 pub(super) fn picker_width(picker: &Picker) -> u16 {
-    let rows = picker.entries().iter();
-    let widths = rows.map(|entry| display_width(&format!(" {} {}", entry.label, entry.status)));
+    let widths = picker
+        .entries()
+        .iter()
+        .map(|entry| display_width(&format!(" {} {}", entry.label, entry.status)));
     widths.max().unwrap_or(0)
 }
 
@@ -101,7 +110,7 @@ pub(super) fn draw_without_details(
     }
 }
 
-/// Returns the list in `overlay` as text for line mode, or `None` if it isn't a menu.
+/// Returns the list in `overlay` as text for screen readers, or `None` if it isn't a menu.
 pub(super) fn menu_as_plain_text(overlay: &Overlay) -> Option<String> {
     let list = match overlay {
         Overlay::FaultMenu(menu) => fault_menu_list(menu, InputDevice::Keyboard),
@@ -141,8 +150,7 @@ fn picker_row_label(picker: &Picker, entry: &PickerEntry) -> String {
 }
 
 fn options_list(menu: &OptionsMenu, device: InputDevice) -> GroupedList {
-    let rows = menu.rows().into_iter().enumerate();
-    let rows = rows.map(|(index, (group, row))| {
+    let rows = menu.rows().into_iter().enumerate().map(|(index, (group, row))| {
         // A phone has the arrows on its toolbar.
         let value = if index == menu.selected() && device == InputDevice::Keyboard {
             format!("◂ {} ▸", row.value)
@@ -250,7 +258,7 @@ fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer) {
     Line::from(row.value.as_str()).right_aligned().render(area, buf);
 }
 
-const GRID_COLUMNS: usize = 6;
+const FAULT_MENU_COLUMNS: usize = 6;
 
 fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
     let rows = menu.rows().iter().map(|(binding, obstacle)| ListRow {
@@ -274,21 +282,25 @@ pub(super) fn draw_compact_fault_menu(
     clicks: &mut ClickAreas,
 ) {
     let area = area.inner(Margin::new(1, 0));
-    let ways_out = vec![KeyHint::new(Menu::Help), KeyHint::new(AppCommand::Cancel)];
-    let [heading, _] = split_off_hint_area(nth_row(area, 0), &ways_out);
+    let help_and_cancel = vec![KeyHint::new(Menu::Help), KeyHint::new(AppCommand::Cancel)];
+    let [heading, _] = split_off_hint_area(nth_row(area, 0), &help_and_cancel);
     heading_line("Faults: type the key, then the target", heading.width).render(heading, buf);
-    draw_hint_row(ways_out, nth_row(area, 0), buf, clicks);
-    let hints = menu.rows().iter().map(|(binding, obstacle)| {
-        KeyHint::new(binding.command.clone()).available_if(obstacle.is_none())
-    });
-    let hints: Vec<_> = hints.collect();
-    let widths = (0..GRID_COLUMNS).map(|column| {
-        let cells = hints.iter().skip(column).step_by(GRID_COLUMNS);
+    draw_hint_row(help_and_cancel, nth_row(area, 0), buf, clicks);
+    let hints: Vec<_> = menu
+        .rows()
+        .iter()
+        .map(|(binding, obstacle)| {
+            KeyHint::new(binding.command.clone()).available_if(obstacle.is_none())
+        })
+        .collect();
+    let widths = (0..FAULT_MENU_COLUMNS).map(|column| {
+        let cells = hints.iter().skip(column).step_by(FAULT_MENU_COLUMNS);
         Constraint::Length(cells.map(hint_width).max().unwrap_or(0))
     });
     let columns = Layout::horizontal(widths).flex(Flex::SpaceBetween).split(area);
     for (index, hint) in hints.into_iter().enumerate() {
-        let cell = nth_row(columns[index % GRID_COLUMNS], 1 + (index / GRID_COLUMNS) as u16);
+        let cell =
+            nth_row(columns[index % FAULT_MENU_COLUMNS], 1 + (index / FAULT_MENU_COLUMNS) as u16);
         let cell = draw_hint(&hint, cell, buf, clicks);
         if index == menu.selected() {
             buf.set_style(cell, SELECTED);

@@ -1,7 +1,8 @@
 //! The widgets, which render the [`App`] into a ratatui buffer and report the clickable areas.
 //!
 //! A part of the screen that can be clicked is a `draw` function whose last three parameters are
-//! its area, the buffer and the [`ClickAreas`].
+//! its area, the buffer and the [`ClickAreas`]. Drawing tells the app only what clicking and
+//! scrolling need. Start with `screens/run.rs`, which has a sketch of the whole screen.
 
 mod charts;
 mod cluster;
@@ -40,10 +41,10 @@ pub const STANDARD_SCREEN_SIZE: (u16, u16) = (80, 24);
 
 const MAX_MENU_WIDTH: u16 = 120;
 
-/// The clickable areas of a frame. Where they overlap, the first one takes precedence.
+/// The clickable areas of a screen. Where they overlap, the first one takes precedence.
 pub type ClickAreas = Vec<(Rect, ClickTarget)>;
 
-/// What drawing has found out that input handling needs.
+/// What is known only after a redraw: where the user can click, and what did not fit.
 pub struct RenderState {
     /// The clickable areas.
     pub clicks: ClickAreas,
@@ -52,7 +53,7 @@ pub struct RenderState {
     panel_scroll: isize,
     /// Whether a lesson's text was drawn, and none of it was cut off.
     shows_whole_text: bool,
-    /// Whether a page's code or strip of slots was cut off, or left no room for the boxes.
+    /// Whether a lesson's code or log panel was cut off, or left no room for the cluster.
     is_panel_cut_off: bool,
     /// See [`App::set_notice_cut_off`].
     is_notice_cut_off: bool,
@@ -70,7 +71,8 @@ impl RenderState {
         }
     }
 
-    /// Tells `app` what the user now sees, and returns the clickable areas.
+    /// Tells `app` how the panel and the notice fit, which it needs for scrolling, and returns the
+    /// clickable areas.
     pub fn report_to(self, app: &mut App) -> ClickAreas {
         app.set_panel_fit(self.panel_fit, self.panel_scroll);
         app.set_notice_cut_off(self.is_notice_cut_off);
@@ -80,7 +82,8 @@ impl RenderState {
 
 /// Returns `true` if `area` is below [`MIN_SCREEN_SIZE`], so that [`draw`] only asks for more room.
 pub const fn is_too_small(area: Rect) -> bool {
-    area.width < MIN_SCREEN_SIZE.0 || area.height < MIN_SCREEN_SIZE.1
+    let (columns, rows) = MIN_SCREEN_SIZE;
+    area.width < columns || area.height < rows
 }
 
 /// Draws the whole screen.

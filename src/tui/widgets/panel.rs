@@ -1,4 +1,16 @@
-//! The tabbed panel, and the grids above it in the side column.
+//! Draws the tabbed *panel*. On a wide screen, it is in a *side column*, below two grids. Lessons
+//! reuse its code and its table of costs on their pages.
+//!
+//! ```text
+//! Log     1   2   3                     the log grid
+//! R0      A  B?   ·
+//! Slot 2: accepted by ─────────────     the vote grid
+//!       A0  A1  A2
+//! 0.0 B  ✓   ·   ·
+//! Events Sequence Code State Costs      the tab bar
+//! 31 L1 keeps B for slot 2              the selected tab
+//! 32 A0 accepts ⟨0.0, 2, B⟩
+//! ```
 
 use std::ops::{Range, RangeInclusive};
 use std::time::Duration;
@@ -66,7 +78,7 @@ pub(super) fn draw(
     scroll
 }
 
-/// Returns the lines of the selected tab from the scroll position on, and clamps that to them.
+/// Returns the lines of the selected tab from `scroll` on. Clamps `scroll` to the tab's length.
 pub(super) fn tab_lines(
     history: &RunHistory<'_>,
     panel: PanelState,
@@ -116,7 +128,7 @@ pub(super) fn draw_page_panels(
 ) {
     let area = area.inner(Margin::new(1, 0));
     let costs = Text::from(cost_table_lines(history, area.height));
-    let panels = frame.panels.iter().filter(|it| it.replaces_cluster());
+    let panels = frame.panels.iter().filter(|panel| panel.replaces_cluster());
     let heights = panels.clone().map(|&panel| {
         if panel == PagePanel::Costs {
             Constraint::Length(costs.height() as u16)
@@ -205,7 +217,7 @@ fn draw_with_overflow_count(lines: &[Line<'_>], area: Rect, buf: &mut Buffer) {
 fn log_tab_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
     let size = Size::new(width, u16::MAX);
     let mut lines = log_grid(history, size).lines;
-    let last = history.run.history().last_slot().map_or(0, |slot| slot.0);
+    let last = history.run.history().last_slot().map_or(0, |Slot(number)| number);
     for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
         if let Some(votes) = &history.votes(Slot(slot))
             && !votes.rows.is_empty()
@@ -245,7 +257,7 @@ fn step_summary_lines(
     lines.collect()
 }
 
-/// Separates a line of code from its values.
+/// Separates a line of code from the values that it ran with: `if b > ballot_num │ yes: 0.0 > 0`.
 const VALUE_SEPARATOR: &str = " │ ";
 const MAX_VALUES: usize = 8;
 /// The rest of a line that wraps is indented by this many columns more than its start.
@@ -262,7 +274,7 @@ fn executed_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static
     code.iter().flat_map(|line| annotated_code_rows(line, column, width, DIM)).collect()
 }
 
-/// Returns the rows of each handler on a page, with a bar beside the lines that ran.
+/// Returns the rows of each handler in `code`, with a bar beside the lines that ran.
 pub(super) fn handler_rows(code: &[ExecutedLine], width: u16) -> Vec<Vec<Line<'static>>> {
     let column = value_column(code);
     let rows_of = |line: &ExecutedLine| {
@@ -277,30 +289,31 @@ pub(super) fn handler_rows(code: &[ExecutedLine], width: u16) -> Vec<Vec<Line<'s
         rows
     };
     let handlers = code.chunk_by(|_, next| !next.is_header);
-    let rows = handlers.map(|handler| handler.iter().flat_map(rows_of).collect());
-    rows.collect()
+    handlers.map(|handler| handler.iter().flat_map(rows_of).collect()).collect()
 }
 
 /// Returns the lines that just ran, followed by the pseudocode of every role.
 fn executed_then_full_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
     let mut lines = executed_code_lines(history, width);
     for line in pseudocode_with_lesson_links(&history.world().context().options) {
-        match line.page {
-            Some(_) => lines.push(Line::from(line.text)),
-            None => lines.extend([Line::default(), heading_line(line.text, width)]),
+        let is_heading = line.page.is_none();
+        if is_heading {
+            lines.extend([Line::default(), heading_line(line.text, width)]);
+        } else {
+            lines.push(Line::from(line.text));
         }
     }
     lines
 }
 
-/// Returns the column at which the longest line of `code` that has values ends.
+/// Returns the column at which values are aligned: the end of the longest line that has values.
 fn value_column(code: &[ExecutedLine]) -> u16 {
     let with_values = code.iter().filter(|line| !line.annotations.is_empty());
     with_values.map(|line| display_width(line.text)).max().unwrap_or(0)
 }
 
-/// Returns the line with its values at `column`. Values that are too long for that start right after
-/// the line, or below it.
+/// Returns the line with its values at `column`. Values that are too long for that start right
+/// after the line, or below it.
 fn annotated_code_rows(
     line: &ExecutedLine,
     column: u16,
@@ -328,8 +341,9 @@ fn annotated_code_rows(
         return rows;
     }
     let values_width = display_width(VALUE_SEPARATOR).saturating_add(display_width(&values));
-    let mut columns = [column, display_width(line.text)].into_iter();
-    let beside = columns.find(|column| column.saturating_add(values_width) <= width);
+    let beside = [column, display_width(line.text)]
+        .into_iter()
+        .find(|column| column.saturating_add(values_width) <= width);
     let column = beside.unwrap_or(display_width(&indent) - display_width(VALUE_SEPARATOR));
     rows.extend(beside.is_none().then(Line::default));
     let values = truncate(&values, width.saturating_sub(column + display_width(VALUE_SEPARATOR)));
@@ -407,15 +421,15 @@ fn state_tab_lines(
     lines
 }
 
-/// The virtual time that the plot and the figures cover.
+/// The virtual time that the plot and the measurements cover.
 const PLOT_SPAN: Duration = Duration::from_secs(20);
-/// Minimum width for showing the statistics beside the plot.
+/// Minimum width for showing the measurements beside the plot.
 const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
 /// The minimum number of commands and of elections to list, even in a short panel.
 const MIN_LISTED_COSTS: usize = 8;
-const FIGURES_WIDTH: u16 = 34;
+const MEASUREMENTS_WIDTH: u16 = 34;
 const MAX_PLOT_ROWS: u16 = 12;
-/// The limits on the plot's height when the statistics are below it.
+/// The limits on the plot's height when the measurements are below it.
 const MIN_STACKED_PLOT_ROWS: u16 = 6;
 const MAX_STACKED_PLOT_ROWS: u16 = 10;
 
@@ -450,7 +464,7 @@ pub(super) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Lin
     lines
 }
 
-/// The throughput plot and the statistics of a timed run.
+/// The throughput plot and the measurements of a timed run.
 pub(super) struct LiveMetrics<'a> {
     clock: &'a Clock,
     now: Duration,
@@ -458,18 +472,19 @@ pub(super) struct LiveMetrics<'a> {
 
 impl Widget for LiveMetrics<'_> {
     fn render(self, area: Rect, buf: &mut Buffer) {
-        let figures = self.statistics();
+        let measurements = self.measurement_rows();
         let layout = if area.width >= MIN_WIDTH_FOR_TWO_COLUMNS {
-            Layout::horizontal([Constraint::Fill(1), Constraint::Length(FIGURES_WIDTH)]).spacing(2)
+            Layout::horizontal([Constraint::Fill(1), Constraint::Length(MEASUREMENTS_WIDTH)])
+                .spacing(2)
         } else {
-            let spare_rows = area.height.saturating_sub(figures.len() as u16);
+            let spare_rows = area.height.saturating_sub(measurements.len() as u16);
             let plot_rows = spare_rows.clamp(MIN_STACKED_PLOT_ROWS, MAX_STACKED_PLOT_ROWS);
             Layout::vertical([Constraint::Length(plot_rows), Constraint::Fill(1)])
         };
         let [plot, table] = layout.areas(area);
         let [plot] = Layout::vertical([Constraint::Max(MAX_PLOT_ROWS)]).areas(plot);
         self.plot().render(plot, buf);
-        for ((name, value), row) in figures.into_iter().zip(table.rows()) {
+        for ((name, value), row) in measurements.into_iter().zip(table.rows()) {
             name.render(row, buf);
             value.into_right_aligned_line().render(row, buf);
         }
@@ -482,7 +497,7 @@ impl<'a> LiveMetrics<'a> {
         Some(Self { clock: history.run.clock()?, now: history.now? })
     }
 
-    /// Draws the plot and one line of statistics in the space next to the leaders.
+    /// Draws the plot and one line of measurements in the space next to the leaders.
     pub(super) fn draw_compact(&self, area: Rect, buf: &mut Buffer) {
         let [plot, summary] =
             Layout::vertical([Constraint::Fill(1), Constraint::Length(1)]).areas(area);
@@ -490,10 +505,10 @@ impl<'a> LiveMetrics<'a> {
         self.summary_line(summary.width).render(summary, buf);
     }
 
-    /// Returns the statistics without the plot, for line mode.
+    /// Returns the measurements without the plot, for screen readers.
     fn lines(&self) -> Vec<Line<'static>> {
         let policy = ("Back-off", self.clock.settings().back_off.to_string().into());
-        let rows = self.statistics().into_iter().chain([policy]);
+        let rows = self.measurement_rows().into_iter().chain([policy]);
         rows.map(|(name, value)| Line::from(format!("{name}: {value}"))).collect()
     }
 
@@ -530,16 +545,16 @@ impl<'a> LiveMetrics<'a> {
         Line::from(first_fitting_text([with_load, latency], width))
     }
 
-    /// Returns the figures for the time that the plot covers, most important first.
-    fn statistics(&self) -> Vec<(&'static str, Span<'static>)> {
-        let row = |figure: Measurement| {
-            let mut value = Span::raw(figure.to_string());
-            if figure.name == Measurement::LONGEST_GAP && self.clock.is_stalled(self.now) {
+    /// Returns the measurements for the time that the plot covers, most important first.
+    fn measurement_rows(&self) -> Vec<(&'static str, Span<'static>)> {
+        let row = |measurement: Measurement| {
+            let mut value = Span::raw(measurement.to_string());
+            if measurement.name == Measurement::LONGEST_GAP && self.clock.is_stalled(self.now) {
                 value.style = FAULT.patch(BOLD);
             }
-            (figure.name, value)
+            (measurement.name, value)
         };
-        let without_count = self.measurements().figures().into_iter().skip(1);
-        without_count.map(row).collect()
+        // The first measurement is the total number of commands, which the panel leaves out.
+        self.measurements().figures().into_iter().skip(1).map(row).collect()
     }
 }

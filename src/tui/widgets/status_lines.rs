@@ -1,4 +1,12 @@
-//! The narration below the cluster: what happened last, and what happens next.
+//! Draws the narration below the cluster, and decides which lines get the few rows that it has.
+//!
+//! ```text
+//! Last: A0 accepts ⟨0.0, 2, B⟩.
+//! Next: L0 receives p2b(0.0, 2) from A0.               [Tab] panels     the corner hint
+//! ```
+//!
+//! A *notice* is the feedback to a key press. Notices, captions, explanations and violations are
+//! *urgent*: they may take more rows than the narration usually has.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect, Size};
@@ -21,7 +29,7 @@ const SCROLL_HINT: &str = "Press ↓ to read on.";
 
 /// A status line, broken into rows.
 struct WrappedStatusLine {
-    kind: StatusLineTopic,
+    topic: StatusLineTopic,
     /// The label of the first row, or an empty string.
     label: &'static str,
     rows: Vec<String>,
@@ -56,8 +64,7 @@ impl Narration {
             line.can_scroll && line.rows.len() > usize::from(*height)
         };
         let is_notice_cut_off = lines.iter().zip(&heights).any(is_cut_off);
-        let lines = lines.into_iter().zip(heights);
-        let rows = lines.flat_map(|(line, height)| line.into_rows(height));
+        let rows = lines.into_iter().zip(heights).flat_map(|(line, height)| line.into_rows(height));
         Self { rows: rows.collect(), usual_height, is_notice_cut_off }
     }
 
@@ -95,14 +102,14 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
 /// gone after the next key, so it may take two thirds of the `available` rows.
 fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, available: u16) -> Vec<u16> {
     let mut order: Vec<usize> = (0..lines.len()).collect();
-    order.sort_by_key(|index| priority_rank(lines[*index].kind));
+    order.sort_by_key(|index| priority_rank(lines[*index].topic));
     let mut heights = vec![0; lines.len()];
     for max_ordinary_height in [1, u16::MAX] {
         for index in order.iter().copied() {
             let needed = lines[index].rows.len() as u16;
-            let (wanted, limit) = if lines[index].kind == StatusLineTopic::Notice {
+            let (wanted, limit) = if lines[index].topic == StatusLineTopic::Notice {
                 (needed, available - available / 3)
-            } else if is_urgent(lines[index].kind) {
+            } else if is_urgent(lines[index].topic) {
                 (needed, reserved + MAX_EXTRA_ROWS)
             } else {
                 (needed.min(max_ordinary_height), reserved)
@@ -115,12 +122,12 @@ fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, available: u
 }
 
 /// Returns `true` for the lines that matter more than the last step.
-const fn is_urgent(kind: StatusLineTopic) -> bool {
-    priority_rank(kind) < priority_rank(StatusLineTopic::Last)
+const fn is_urgent(topic: StatusLineTopic) -> bool {
+    priority_rank(topic) < priority_rank(StatusLineTopic::Last)
 }
 
-const fn priority_rank(kind: StatusLineTopic) -> u8 {
-    match kind {
+const fn priority_rank(topic: StatusLineTopic) -> u8 {
+    match topic {
         StatusLineTopic::Notice | StatusLineTopic::Caption => 0,
         StatusLineTopic::Explanation | StatusLineTopic::Violation => 1,
         StatusLineTopic::Last | StatusLineTopic::Chosen(_) => 2,
@@ -136,7 +143,7 @@ impl WrappedStatusLine {
         let text_width = width.saturating_sub(label_width(label));
         let rows = wrap_with_hanging_indent(&line.text, text_width, "");
         Self {
-            kind: line.kind,
+            topic: line.kind,
             label,
             rows,
             text_width,
@@ -161,7 +168,7 @@ impl WrappedStatusLine {
         let width = usize::from(label_width(self.label));
         let rows = self.rows.iter().zip(labels).map(|(text, label)| {
             let mut row = Line::from(Span::styled(format!("{label:<width$}"), DIM));
-            row.extend(style_status_text(self.kind, text));
+            row.extend(style_status_text(self.topic, text));
             row
         });
         rows.collect()
@@ -172,8 +179,8 @@ const fn label_width(label: &str) -> u16 {
     if label.is_empty() { 0 } else { LABEL_WIDTH }
 }
 
-pub(super) fn style_status_text(kind: StatusLineTopic, text: &str) -> Line<'static> {
-    match kind {
+pub(super) fn style_status_text(topic: StatusLineTopic, text: &str) -> Line<'static> {
+    match topic {
         StatusLineTopic::Violation => Span::styled(text.to_owned(), VIOLATION).into(),
         StatusLineTopic::Chosen(command) => {
             Span::styled(text.to_owned(), theme::command_colors(command).as_fill()).into()

@@ -1,4 +1,7 @@
-//! Text on screen: fitting it, Markdown, headings, and the colors of the notation.
+//! Helpers for text on screen: fitting, wrapping, Markdown, headings, and coloring Paxos notation.
+//!
+//! Text arrives with a *mark*, an invisible character, on either side of each command's name. The
+//! marks tell the command `A` from the word "A", and select its color.
 
 use std::fmt::Display;
 use std::iter::repeat;
@@ -81,8 +84,8 @@ pub(super) fn tab_bar_widget<T: PartialEq + Display>(
         .divider(" ".repeat(gap.into()))
 }
 
-/// Breaks the Markdown subset of lessons into rows of `width` columns, with `gap` blank rows between
-/// its paragraphs.
+/// Breaks the Markdown subset of lessons into rows of `width` columns, with `gap` blank rows
+/// between its paragraphs.
 pub(super) fn markdown_rows(markdown: &str, width: u16, gap: u16) -> Vec<Line<'static>> {
     let paragraphs = parse_markdown(markdown).into_iter().map(|paragraph| {
         let marker = if paragraph.is_list_item { BULLET } else { "" };
@@ -110,7 +113,8 @@ fn emphasized_line(spans: &[StyledSpan]) -> Line<'static> {
     styled.collect()
 }
 
-/// Breaks `line` into rows of at most `width` columns. Ratatui would break it only at spaces.
+/// Breaks `line` into rows of at most `width` columns. Ratatui breaks only at spaces, which Chinese
+/// and Japanese text lacks.
 pub(super) fn wrap_line(line: &Line<'_>, width: u16) -> Vec<Line<'static>> {
     let mut styled_chars =
         line.iter().flat_map(|span| span.content.chars().map(|char| (char, span.style)));
@@ -118,7 +122,9 @@ pub(super) fn wrap_line(line: &Line<'_>, width: u16) -> Vec<Line<'static>> {
     let mut rows = Vec::new();
     for row in textwrap::wrap(&line.to_string(), options) {
         // The search skips the spaces that were dropped at the end of the previous row.
-        let style_of = |char: &char| Some(styled_chars.find(|it| it.0 == *char)?.1);
+        let style_of = |char: &char| {
+            styled_chars.find(|(original, _)| original == char).map(|(_, style)| style)
+        };
         let runs = row.chars().chunk_by(style_of);
         let spans = runs
             .into_iter()
@@ -132,16 +138,16 @@ pub(super) fn wrap_line(line: &Line<'_>, width: u16) -> Vec<Line<'static>> {
 pub fn wrap_with_hanging_indent(text: &str, width: u16, indent: &str) -> Vec<String> {
     const MIN_WIDTH: u16 = 8;
     let options = wrap_options(width.max(MIN_WIDTH)).subsequent_indent(indent);
-    let rows = textwrap::wrap(text, options).into_iter();
-    rows.map(String::from).collect()
+    textwrap::wrap(text, options).into_iter().map(String::from).collect()
 }
 
 fn wrap_options<'a>(width: u16) -> textwrap::Options<'a> {
     textwrap::Options::new(width.into()).word_separator(WordSeparator::Custom(unbreakable_parts))
 }
 
-/// Splits `text` after its spaces and, next to a wide character, wherever Unicode allows a line break.
-/// Elsewhere, Unicode's rules would tear apart notation such as `slides/31`, or a name and its mark.
+/// Splits `text` after its spaces and, next to a wide character, wherever Unicode allows a line
+/// break. Elsewhere, Unicode's rules would tear apart notation such as `slides/31`, or a name and
+/// its mark.
 fn unbreakable_parts(text: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     let after_spaces = text.match_indices(' ').map(|(index, _)| index + 1);
     let word_starts = after_spaces.filter(|&index| !text[index..].starts_with(' '));
@@ -234,18 +240,16 @@ pub(super) fn junction_symbol(sides: Borders) -> &'static str {
 
 // Syntax highlighting for the notation of Paxos, in narration and in an author's text alike.
 //
-// A command is colored if the notation has marked it, and a word if all of it is a ballot (`0.1`) or a
-// leader (`L1`).
-// A word consists of letters, digits, `_`, `#`, no-break spaces, and dots that precede a digit.
-// So a quantity such as `1.5 s`, joined to its unit by a no-break space, is never a ballot.
-// Neither is a key or a value that the notation has quoted: `“1.1”` is one word.
+// Marked commands are colored, and so is a whole word that is a ballot (`0.1`) or a leader (`L1`).
+// A word consists of letters, digits, `_`, `#`, no-break spaces, and dots that precede a digit. So
+// `1.5 s` with a no-break space is not a ballot. Nor is the quoted value `“1.1”`.
 
 /// Colors the marked commands, the ballots and leaders that `text` mentions. The rest gets `style`.
 pub(super) fn highlight_notation(text: &str, style: Style) -> Line<'static> {
     highlight(text, style, CommandColors::as_text)
 }
 
-/// Like [`highlight_notation`], but fills the commands, to show that they are chosen or decided.
+/// Like [`highlight_notation`], but gives commands the colored background that means "chosen".
 pub(super) fn highlight_chosen(text: &str, style: Style) -> Line<'static> {
     highlight(text, style, CommandColors::as_fill)
 }
@@ -272,7 +276,8 @@ pub(super) fn merged_line<'a>(pieces: impl IntoIterator<Item = (&'a str, Style)>
 }
 
 fn token_style(token: &str, style: Style, command_style: CommandStyle) -> Style {
-    // Reversed, a color would turn into a background. On a fill, it would be unreadable.
+    // Add no color in reverse video, where it would become the background, nor on a colored
+    // background, where it would be unreadable.
     if style.add_modifier.contains(Modifier::REVERSED) || style.bg.is_some() {
         return style;
     }
@@ -282,8 +287,8 @@ fn token_style(token: &str, style: Style, command_style: CommandStyle) -> Style 
     leader_for_word(token).map_or(style, |leader| style.patch(theme::leader_style(leader)))
 }
 
-/// Returns the style of a line that stands for `envelope`: red if it `rejects` a ballot, or else the
-/// color of its own.
+/// Returns the style of the arrow or dot of `envelope`: red if the message `rejects` a ballot, and
+/// otherwise the color of the ballot that it carries.
 pub(super) fn message_style(envelope: &Envelope, rejects: Option<Ballot>) -> Style {
     match (rejects, envelope.message.ballot()) {
         (Some(_), _) => theme::FAULT,

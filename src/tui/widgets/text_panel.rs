@@ -1,4 +1,14 @@
-//! The text of a lesson or a task, with its choices and the vote grid beside it.
+//! Draws the text of a lesson. It usually goes in a panel below the cluster:
+//!
+//! ```text
+//! ─────────────────────────────── Slot 1: accepted by ───    the separator, or a grade
+//!  What does A1 do?                     A0  A1  A2           the text, and the vote grid
+//!  [1] Adopt the ballot           0.0 A  ✓   ·   ·           the choices of a question
+//!  [2] Wait
+//! ```
+//!
+//! A *statement* is a text that is the point of its page, and goes above the cluster. On a page
+//! without a cluster, the text is centered.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
@@ -14,17 +24,18 @@ use crate::engine::narration::VoteGrid;
 use crate::engine::syntax::strip_markdown;
 use crate::tui::app::{ChoiceRow, ClickTarget, Grade, Key, TextPanel};
 
-/// The separator plus four lines. Most pages fit, so the boxes don't move from page to page.
+/// The separator plus four lines. Most pages fit, so the cluster doesn't move from page to page.
 const MIN_HEIGHT: u16 = 5;
 /// Maximum panel height at which the vote grid is still shown beside the text.
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
 /// The explanation of an answer may have this many rows more, because it repeats the question.
 const EXPLANATION_ROWS: u16 = 3;
-/// The panel gets a third of the rows by which the screen is taller than this.
+/// Above this screen height, the panel grows by one row for every three rows of the screen.
 const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
-/// Maximum text width, for readability.
-const MAX_PAGE_WIDTH: u16 = 76;
+/// The maximum width of the centered text on a page without a cluster.
+const MAX_CENTERED_TEXT_WIDTH: u16 = 76;
+/// The maximum width of any other text, for readability.
 const MAX_TEXT_WIDTH: u16 = 110;
 /// Number of rows above the text of a title page.
 const TITLE_ROWS: u16 = 4;
@@ -34,17 +45,17 @@ const CHOICE_INDENT: u16 = "[1] ".len() as u16;
 
 pub(super) struct TextPanelFit {
     pub(super) height: u16,
-    /// The height that the text needs, without the choices that may give way.
+    /// The height that the text needs, after [`without_irrelevant_choices`].
     pub(super) needed: u16,
 }
 
 impl TextPanelFit {
     /// Computes the height of the panel on a screen of `size`.
     pub(super) fn new(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
-        Self::of_whole(votes, &essentials(text), size)
+        Self::with_all_choices(votes, &without_irrelevant_choices(text), size)
     }
 
-    fn of_whole(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
+    fn with_all_choices(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
         let allowance = extra_rows + EXPLANATION_ROWS * u16::from(text.explains_answer());
         let with_grid = votes.map(VoteGrid::min_size).map(|grid| {
@@ -57,39 +68,41 @@ impl TextPanelFit {
         Self { height, needed }
     }
 
-    /// Makes the panel of `text` tall enough for the `others` of its page too, as far as the
-    /// illustration has `spare` rows. After a wrong answer, all choices stay in view if that costs the
-    /// illustration nothing.
+    /// Grows the panel of `text` to fit all `page_texts`, so that the cluster doesn't move when one
+    /// text replaces another. The panel takes only rows that the cluster can `spare`. After a wrong
+    /// answer, it fits all choices if the cluster still shows all its contents.
     pub(super) fn with_room_for(
         self,
-        others: &[(TextPanel, Option<VoteGrid>)],
+        page_texts: &[(TextPanel, Option<VoteGrid>)],
         text: &TextPanel,
         size: Size,
         spare: SpareHeight,
     ) -> Self {
         let mut height = self.height;
-        for (other, votes) in others {
-            let essential = Self::new(votes.as_ref(), other, size).height;
-            // A task has a row of narration more than the frame that follows it.
-            let essential = essential + u16::from(other.is_task) - u16::from(text.is_task);
-            height = height.max(essential.min(spare.if_squeezed));
-            let whole = Self::of_whole(votes.as_ref(), other, size).height;
-            if other.verdict == Some(Grade::Wrong) && whole <= spare.if_whole {
-                height = height.max(whole);
+        for (other, votes) in page_texts {
+            let trimmed_height = Self::new(votes.as_ref(), other, size).height;
+            // An open task has an extra "Next:" row above the panel. It is the sum of that row and
+            // the panel's height that must stay the same.
+            let trimmed_height =
+                trimmed_height + u16::from(other.is_task) - u16::from(text.is_task);
+            height = height.max(trimmed_height.min(spare.keeping_boxes));
+            let full_height = Self::with_all_choices(votes.as_ref(), other, size).height;
+            if other.verdict == Some(Grade::Wrong) && full_height <= spare.keeping_contents {
+                height = height.max(full_height);
             }
         }
         Self { height, ..self }
     }
 }
 
-/// Returns `text` without the choices that its explanation isn't about.
-fn essentials(text: &TextPanel) -> TextPanel {
-    let mut essentials = text.clone();
-    essentials.choices.retain(|choice| choice.verdict.is_some() || !text.explains_answer());
-    essentials
+/// Returns `text`. If it explains an answer, only the choices marked right or wrong are kept.
+fn without_irrelevant_choices(text: &TextPanel) -> TextPanel {
+    let mut trimmed = text.clone();
+    trimmed.choices.retain(|choice| choice.verdict.is_some() || !text.explains_answer());
+    trimmed
 }
 
-/// Draws the panel. If rows are short, the choices that an explanation isn't about give way first.
+/// Draws the panel. If rows are short, irrelevant choices are left out first.
 /// The vote grid is drawn whole or not at all.
 ///
 /// Like the other functions that draw text, it returns `true` if all of the text fits.
@@ -103,12 +116,12 @@ pub(super) fn draw(
     if area.is_empty() {
         return false;
     }
-    let essentials = &essentials(text);
+    let trimmed = &without_irrelevant_choices(text);
     if let Some(grid) = votes {
         let size = grid.min_size();
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
         let [text_area, grid_area] = Layout::horizontal(widths).spacing(1).areas(area);
-        if required_panel_height(essentials, text_area.width).max(size.height) <= area.height {
+        if required_panel_height(trimmed, text_area.width).max(size.height) <= area.height {
             grid.render(grid_area, buf);
             area = text_area;
         }
@@ -116,24 +129,24 @@ pub(super) fn draw(
     let block = Block::new().borders(Borders::TOP).border_style(DIM).padding(Padding::left(1));
     let body = Rect { width: body_width(area.width), ..block.inner(area) };
     block.render(area, buf);
-    draw_verdict(text.verdict, nth_row(area, 0), buf);
+    draw_grade(text.verdict, nth_row(area, 0), buf);
     let has_room = required_panel_height(text, area.width) <= area.height;
-    draw_text_and_choices(if has_room { text } else { essentials }, body, buf, clicks)
+    draw_text_and_choices(if has_room { text } else { trimmed }, body, buf, clicks)
 }
 
-/// Fills `row` with the color of `verdict`, and writes that in capitals, for the back row of a class.
-pub(super) fn draw_verdict(verdict: Option<Grade>, row: Rect, buf: &mut Buffer) {
-    let Some(verdict) = verdict else {
+/// Draws `grade` as a colored banner in capitals, so that a whole classroom can read it.
+pub(super) fn draw_grade(grade: Option<Grade>, row: Rect, buf: &mut Buffer) {
+    let Some(grade) = grade else {
         return;
     };
-    let (mark, fill) = mark_and_fill(verdict);
+    let (symbol, fill) = symbol_and_fill(grade);
     Clear.render(row, buf);
-    let word = verdict.to_string().to_uppercase();
-    Line::styled(format!(" {mark} {word}"), fill).render(row, buf);
+    let word = grade.to_string().to_uppercase();
+    Line::styled(format!(" {symbol} {word}"), fill).render(row, buf);
 }
 
-const fn mark_and_fill(verdict: Grade) -> (char, Style) {
-    match verdict {
+const fn symbol_and_fill(grade: Grade) -> (char, Style) {
+    match grade {
         Grade::Right | Grade::Solved | Grade::Done => ('✓', SUCCESS_FILL),
         Grade::Wrong | Grade::Mistake => ('✗', VIOLATION),
     }
@@ -161,7 +174,7 @@ pub(super) fn draw_text_only_page(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) -> bool {
-    let width = area.width.min(MAX_PAGE_WIDTH);
+    let width = area.width.min(MAX_CENTERED_TEXT_WIDTH);
     let centered = |extra_rows| {
         let height = text_and_choices_height(text, width) + extra_rows;
         area.centered(Constraint::Length(width), Constraint::Length(height))
@@ -170,7 +183,7 @@ pub(super) fn draw_text_only_page(
         // The extra row separates the question from its choices.
         let body = centered(1);
         let above = Rect { y: body.y.saturating_sub(2), height: 1, ..body };
-        draw_verdict(text.verdict, above.intersection(area), buf);
+        draw_grade(text.verdict, above.intersection(area), buf);
         return draw_text_and_choices(text, body, buf, clicks);
     }
     let area = centered(TITLE_ROWS);
@@ -192,8 +205,8 @@ pub(super) fn draw_text_and_choices(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) -> bool {
-    let choices = text.choices.iter();
-    let heights = choices.map(|choice| Constraint::Length(choice_height(choice, area.width)));
+    let heights =
+        text.choices.iter().map(|choice| Constraint::Length(choice_height(choice, area.width)));
     let areas = Layout::vertical([Constraint::Fill(1)].into_iter().chain(heights)).split(area);
     draw_prose(&text.markdown, areas[0], 0, buf);
     for (choice, area) in text.choices.iter().zip(&areas[1..]) {
@@ -231,8 +244,8 @@ fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
 
 fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
     let text = strip_markdown(&choice.text);
-    match choice.verdict.map(mark_and_fill) {
-        Some((mark, fill)) => Span::styled(format!("{text}\u{a0}{mark}"), fill).into(),
+    match choice.verdict.map(symbol_and_fill) {
+        Some((symbol, fill)) => Span::styled(format!("{text}\u{a0}{symbol}"), fill).into(),
         None if choice.is_selected => Span::styled(text, SELECTED).into(),
         None => Line::from(text),
     }

@@ -2,7 +2,7 @@
 //!
 //! The colors are fixed entries of the 256-color palette, because most of the 16 themeable colors
 //! are unreadable on either a light or a dark background. Every color here is readable on both,
-//! and no state is conveyed by color alone.
+//! and no state is conveyed by color alone. A *fill* is a style with a colored background.
 
 use ratatui::buffer::{Buffer, Cell};
 use ratatui::style::{Color, Modifier, Style};
@@ -18,7 +18,7 @@ pub(super) const DIM: Style = Style::new().add_modifier(Modifier::DIM);
 /// The item that the user is picking, or else the value that the last step changed.
 pub(super) const SELECTED: Style = Style::new().add_modifier(Modifier::REVERSED);
 
-/// It leans toward crimson, because an orange that is readable on white is close to plain red.
+/// A crimson red. Plain red would be too close to the dark orange of leader `L1`.
 const RED: Color = Color::Indexed(197);
 const GREEN: Color = Color::Indexed(28);
 const BLACK: Color = Color::Indexed(16);
@@ -32,16 +32,18 @@ pub(super) const FAULT: Style = Style::new().fg(RED);
 pub(super) const HEALTHY: Style = Style::new().fg(GREEN);
 pub(super) const SUCCESS_FILL: Style = bold_on_background(WHITE, GREEN);
 pub(super) const VIOLATION: Style = bold_on_background(WHITE, ALARM);
-/// The verdicts on progress other than "can decide".
+/// The header's verdict that the cluster is stuck.
 pub(super) const STUCK_FILL: Style = bold_on_background(WHITE, STUCK);
+/// The header's verdict that leaders are dueling, or that progress is at risk.
 pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING);
 
-/// A rejection that moves next, or that has just been delivered.
+/// A highlighted message that rejects a ballot.
 pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
 /// A fill that belongs to no ballot. Gray would look like reverse video.
 pub(super) const NEUTRAL_FILL: Style = bold_on_background(WHITE, Color::Indexed(60));
 
-/// The box of a node that is down, and its badge. No colored text is readable on this gray.
+/// The box of a node that is down, and its "CRASHED" badge. No colored text is readable on this
+/// gray.
 pub(super) const CRASHED_FILL: Style = PLAIN.fg(WHITE).bg(Color::Indexed(240));
 pub(super) const CRASHED_BADGE: Style = bold_on_background(WHITE, Color::Indexed(161));
 
@@ -50,7 +52,8 @@ struct LeaderColors {
     text: u8,
     fill: u8,
     text_on_fill: Color,
-    /// Lighter than the fill, so that a message outshines the titles.
+    /// The background of a highlighted message. It is lighter than `fill`, so that the message
+    /// stands out from the titles of the boxes, which use `fill`.
     message: u8,
 }
 
@@ -66,7 +69,7 @@ const LEADER_COLORS: [LeaderColors; 5] = [
 
 /// The colors of one command, as indices of the palette.
 pub(super) struct CommandColors {
-    /// A darker shade of the fill, which would be unreadable as text on white.
+    /// Darker than `fill`, because `fill` is too light for text on a white terminal.
     text: u8,
     fill: u8,
 }
@@ -102,8 +105,8 @@ pub(super) fn rounded_block() -> Block<'static> {
     Block::bordered().border_type(BorderType::Rounded).border_style(DIM)
 }
 
-fn leader_colors(leader: LeaderId) -> &'static LeaderColors {
-    &LEADER_COLORS[usize::from(leader.0) % LEADER_COLORS.len()]
+fn leader_colors(LeaderId(number): LeaderId) -> &'static LeaderColors {
+    &LEADER_COLORS[usize::from(number) % LEADER_COLORS.len()]
 }
 
 /// Returns the style of a leader's name and of its ballots.
@@ -117,7 +120,7 @@ pub(super) fn leader_fill(leader: LeaderId) -> Style {
     bold_on_background(colors.text_on_fill, Color::Indexed(colors.fill))
 }
 
-/// Returns the style of a filled label whose message carries one of `leader`'s ballots.
+/// Returns the style of a highlighted message that carries one of `leader`'s ballots.
 pub(super) fn message_fill(leader: LeaderId) -> Style {
     bold_on_background(BLACK, Color::Indexed(leader_colors(leader).message))
 }
@@ -126,14 +129,15 @@ pub(super) fn command_colors(command: CommandId) -> &'static CommandColors {
     &COMMAND_COLORS[command.index() % COMMAND_COLORS.len()]
 }
 
-/// Returns the colors of the command whose name follows `mark`, or `None` if that is not a mark.
+/// Returns the colors that `mark` selects, if it is one of the invisible characters that
+/// [`Notation`] puts before a command's name.
 pub(super) fn colors_for_mark(mark: char) -> Option<&'static CommandColors> {
-    let index = Notation::COMMAND_MARKS.iter().position(|it| *it == mark)?;
+    let index = Notation::COMMAND_MARKS.iter().position(|known| *known == mark)?;
     Some(&COMMAND_COLORS[index])
 }
 
-/// Returns the style of the votes that have just chosen `command`. It looks like its fill,
-/// but is in reverse video, so that it also stands out without color.
+/// Returns the style of the votes that have just chosen `command`. It looks like the command's
+/// fill, but is in reverse video, so that it also stands out without color.
 pub(super) fn choosing_vote_style(command: CommandId) -> Style {
     BOLD.fg(Color::Indexed(command_colors(command).fill)).bg(BLACK).reversed()
 }
@@ -192,7 +196,8 @@ const ASCII_FALLBACKS: &[(&str, char)] = &[
 impl DisplayOptions {
     pub(super) fn apply_to_buffer(self, buf: &mut Buffer) {
         for cell in &mut buf.content {
-            // Marks are dropped. File names and titles may also contain bidirectional overrides.
+            // Remove the invisible characters around command names. Any other unprintable
+            // character, such as a bidirectional override in a file name, becomes `?`.
             if cell.symbol().contains(is_unprintable) {
                 let symbol = cell.symbol().replace(Notation::is_mark, "");
                 let is_printable = !symbol.contains(is_unprintable);
@@ -220,9 +225,10 @@ fn ascii_fallback(symbol: char) -> char {
     if symbol.is_ascii() {
         return symbol;
     }
-    let mut groups = ASCII_FALLBACKS.iter();
-    let group = groups.find(|(symbols, _)| symbols.contains(symbol));
-    group.map_or('?', |(_, fallback)| *fallback)
+    ASCII_FALLBACKS
+        .iter()
+        .find(|(symbols, _)| symbols.contains(symbol))
+        .map_or('?', |(_, fallback)| *fallback)
 }
 
 fn remove_colors(cell: &mut Cell) {
@@ -235,7 +241,8 @@ fn remove_colors(cell: &mut Cell) {
     cell.set_fg(Color::Reset).set_bg(Color::Reset);
 }
 
-/// Changes no color, since one that is better on a dark background is worse on a light one.
+/// Removes dimming, and makes colored text bold. The colors stay, because a color with more
+/// contrast on a dark terminal has less on a light one.
 fn raise_contrast(cell: &mut Cell) {
     cell.modifier.remove(Modifier::DIM);
     if cell.bg == Color::Reset && cell.fg != Color::Reset {

@@ -1,4 +1,13 @@
 //! The home screen: the menu, and a preview of the selected item.
+//!
+//! ```text
+//!   Paxoscope 0.1.0
+//!   Paxos Made Moderately Complex, one message at a time.     the tagline
+//!
+//! ▸ [1] Start here  Why computers need to agree (10 min)      an item, and its summary
+//!
+//!           ┏ Leader L1 ━━━━━━━━━━━━━ ACTIVE ┓                the preview
+//! ```
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect};
@@ -28,7 +37,7 @@ pub(crate) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
         Constraint::Length(1 + spacing),
         Constraint::Fill(1),
     ];
-    let [title, menu, remark, preview] =
+    let [title, menu, notice, preview] =
         Layout::vertical(heights).areas(area.inner(Margin::new(1, 0)));
     let name = Line::from_iter([
         Span::styled("  Paxoscope ", BOLD),
@@ -45,18 +54,18 @@ pub(crate) fn draw(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAr
         Line::from(item_summary(app, *item)).render(summary, buf);
         clicks.push((row, item_click_target(*item)));
     }
-    crate::tui::widgets::status_lines::draw_notice(app.notice(), nth_row(remark, 0), buf);
+    crate::tui::widgets::status_lines::draw_notice(app.notice(), nth_row(notice, 0), buf);
     cluster::draw(&app.home().preview(), None, preview, buf, &mut Vec::new());
 }
 
-/// Draws one entry per line, for a narrow screen or a screen reader.
+/// Draws one item per line, for a narrow screen or a screen reader.
 pub(super) fn draw_menu_as_list(app: &App, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
     draw_lines(menu_lines(app), area, buf);
     let targets = HomeItem::VARIANTS.iter().copied().map(item_click_target);
     clicks.extend(area.rows().skip(1).zip(targets));
 }
 
-/// Returns the tagline, and then each entry with its summary.
+/// Returns the tagline, and then each item with its summary.
 pub(super) fn menu_lines(app: &App) -> Vec<Line<'static>> {
     let mut lines = vec![Line::from(TAGLINE)];
     for item in HomeItem::VARIANTS {

@@ -1,4 +1,4 @@
-//! Whole screens, which arrange the other widgets for a terminal, a phone or line mode.
+//! Whole screens, which arrange the other widgets for a terminal, a phone or a screen reader.
 
 pub(super) mod home;
 pub mod phone;

@@ -1,6 +1,14 @@
-//! The screen as separate sections, for phones.
+//! The screen as separate *sections*, for phones.
 //!
-//! The cluster is still drawn as a diagram. Everything else is text that the host lays out and
+//! ```text
+//! ╭ Acceptor A0 ──╮╭ Acceptor A1 ──╮     render_cluster_if_visible
+//! ╰───────────────╯╰───────────────╯
+//! Sandbox                                render_text_sections: the title,
+//! Next: A0 receives p1a(0.0) from L0.    the narration, and a body such as a menu
+//! 1 L0 → A0: p1a(0.0) next               render_targets: what a tap can pick
+//! ```
+//!
+//! The cluster is still drawn as a diagram. Everything else is text that the browser lays out and
 //! scrolls.
 
 use std::collections::BTreeMap;
@@ -31,11 +39,11 @@ use crate::tui::widgets::{
 
 /// Maximum height of a section.
 const MAX_ROWS: u16 = 200;
-/// The width of a section whose lines the host wraps.
+/// The width of a section whose lines the browser wraps.
 const UNWRAPPED_WIDTH: u16 = 600;
 const PANEL_ROWS: u16 = 24;
 
-/// A section of text in the narrow layout.
+/// A section of a phone's screen.
 pub struct NarrowSection {
     /// Its rows.
     pub rows: Buffer,
@@ -45,8 +53,8 @@ pub struct NarrowSection {
     pub has_columns: bool,
     /// If it is the panel, its clamped scroll position. Pass it to [`App::set_panel_fit`].
     pub panel_scroll: Option<isize>,
-    /// Whether it tells of the learner's last move in a task, which the instruction above it may
-    /// push out of sight. After a mistake it is `false`, because the reason matters more.
+    /// Whether it narrates the student's last step in a task, and so should be scrolled into view.
+    /// After a mistake it is `false`, because the explanation of the mistake matters more.
     pub narrates_move: bool,
 }
 
@@ -117,10 +125,13 @@ pub fn render_targets(app: &App) -> Option<NarrowSection> {
             Some(node_list_section(prompt.nodes()))
         }
         Some(Overlay::Prompt(_)) => {
-            // A held message has no digit, but a fault can still pick it.
+            // A message that can't be delivered has no number, but a fault can still target it.
             let scene = app.scene()?;
-            let messages = scene.picture.messages.iter();
-            let others = messages.filter(|it| it.is_in_flight() && it.digit.is_none());
+            let others = scene
+                .picture
+                .messages
+                .iter()
+                .filter(|message| message.is_in_flight() && message.digit.is_none());
             let mut rows = numbered_messages(&scene);
             rows.extend(others.take(MAX_ROWS.into()).map(Some));
             Some(message_list_section(&scene, &rows))
@@ -140,7 +151,7 @@ fn node_list_section(nodes: &[Machine]) -> NarrowSection {
         for (node, row) in nodes.iter().sorted().zip(area.rows()) {
             highlight_notation(&node.to_string(), BOLD).render(row, buf);
             let process = node.processes().next();
-            clicks.extend(process.map(|it| (row, ClickTarget::Node(it))));
+            clicks.extend(process.map(|process| (row, ClickTarget::Node(process))));
         }
     })
 }
@@ -148,9 +159,12 @@ fn node_list_section(nodes: &[Machine]) -> NarrowSection {
 /// Returns the numbered messages, one per row. A delivered message leaves a gap, so that a second
 /// tap doesn't hit another one.
 fn numbered_messages<'a>(scene: &'a Scene<'a>) -> Vec<Option<&'a MessageView<'a>>> {
-    let messages = scene.picture.messages.iter();
-    let by_digit: BTreeMap<_, _> =
-        messages.filter_map(|message| Some((message.digit?, message))).collect();
+    let by_digit: BTreeMap<_, _> = scene
+        .picture
+        .messages
+        .iter()
+        .filter_map(|message| Some((message.digit?, message)))
+        .collect();
     let last_digit = by_digit.keys().last().copied().unwrap_or(0);
     (1..=last_digit).map(|digit| by_digit.get(&digit).copied()).collect()
 }
@@ -164,13 +178,13 @@ fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) ->
                 continue;
             };
             let envelope = message.envelope;
-            let digit = message.digit.map(|it| format!("{it} ")).unwrap_or_default();
+            let digit = message.digit.map(|digit| format!("{digit} ")).unwrap_or_default();
             let is_next = message.is_next;
             let style = if is_next { BOLD } else { PLAIN };
             let mut line =
                 highlight_notation(&format!("{digit}{} → {}: ", envelope.from, envelope.to), style);
             line.extend(message_line(&scene.history, envelope, row.width));
-            // Only a p1b can be too long for one line of its button.
+            // Keep the browser from wrapping inside a message. Only a p1b may need several lines.
             if envelope.message.kind() != MessageKind::P1b {
                 for span in &mut line.spans {
                     span.content = span.content.replace(", ", ",\u{a0}").into();
@@ -194,11 +208,13 @@ fn is_body_first(app: &App) -> bool {
     (is_task || has_panel) && app.overlay().is_none() && app.notice().is_none()
 }
 
-/// Returns the title, the position or the verdicts, and a warning if the work is not being saved.
+/// Returns the title, a status, and a warning if the work is not being saved. The status is the
+/// position in a lesson, or else the verdicts on safety and progress.
 fn title_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
     let heading = app.heading();
     let frame = app.session().and_then(Session::frame);
-    // A task needs the room for its instruction, and a result begins with the lesson's title.
+    // Omit the lesson's name in a task, whose instruction needs the room, and above the student's
+    // result, which already begins with that name.
     let lesson = match frame {
         Some(frame) if frame.task().is_some() || frame.is_result() => String::new(),
         Some(_) | None => heading.lesson,
@@ -206,10 +222,10 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
     let parts = [lesson, heading.position];
     let status = match scene.filter(|_| frame.is_none()) {
         Some(scene) => Line::from(verdict_spans(scene, UNWRAPPED_WIDTH)),
-        None => Line::from(parts.iter().filter(|it| !it.is_empty()).join(" · ")),
+        None => Line::from(parts.iter().filter(|part| !part.is_empty()).join(" · ")),
     };
     let mut lines = vec![Line::styled(heading.title, BOLD), status];
-    let warning = app.save_error().map(|it| format!("Not saved: {it}."));
+    let warning = app.save_error().map(|error| format!("Not saved: {error}."));
     lines.extend(warning.map(|text| Line::styled(text, FAULT)));
     NarrowSection::from_paragraphs(lines)
 }
@@ -225,7 +241,7 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
             }
             _ => line.text,
         };
-        lines.extend(text.lines().map(|it| style_status_text(line.kind, it)));
+        lines.extend(text.lines().map(|row| style_status_text(line.kind, row)));
     }
     let guide = app.session().and_then(Session::guide);
     NarrowSection {
@@ -239,9 +255,10 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
 fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<NarrowSection> {
     Some(match (app.overlay(), scene) {
         (Some(overlay), _) => {
+            let (standard_width, _) = STANDARD_SCREEN_SIZE;
             let width = match overlay {
                 Overlay::Help(_) => help::MIN_WIDTH_FOR_COLUMNS - 1,
-                _ => width.max(STANDARD_SCREEN_SIZE.0),
+                _ => width.max(standard_width),
             };
             NarrowSection::render_wrappable(Size::new(width, MAX_ROWS), |area, buf, clicks| {
                 menu::draw_without_details(overlay, area, buf, clicks);
@@ -259,12 +276,12 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Narr
         (None, Some(_)) => {
             let text = app.text_panel()?;
             let rows = text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH);
-            let verdict_rows = u16::from(text.verdict.is_some());
-            let size = Size::new(UNWRAPPED_WIDTH, verdict_rows + rows);
+            let grade_rows = u16::from(text.verdict.is_some());
+            let size = Size::new(UNWRAPPED_WIDTH, grade_rows + rows);
             NarrowSection::render_wrappable(size, |area, buf, clicks| {
-                let verdict = Rect::new(0, 0, width, verdict_rows);
-                text_panel::draw_verdict(text.verdict, verdict, buf);
-                let body = Rect::new(0, verdict_rows, area.width, rows);
+                let grade_area = Rect::new(0, 0, width, grade_rows);
+                text_panel::draw_grade(text.verdict, grade_area, buf);
+                let body = Rect::new(0, grade_rows, area.width, rows);
                 text_panel::draw_text_and_choices(&text, body, buf, clicks);
             })
         }
@@ -289,7 +306,7 @@ impl NarrowSection {
         Self::render_wrappable(size, |area, buf, _| draw_lines(lines, area, buf))
     }
 
-    /// Draws a section whose rows the host may wrap.
+    /// Draws a section whose rows the browser may wrap.
     fn render_wrappable(size: Size, draw: impl FnOnce(Rect, &mut Buffer, &mut ClickAreas)) -> Self {
         let mut rows = blank_buffer(size);
         let mut targets = Vec::new();

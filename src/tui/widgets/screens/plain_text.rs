@@ -1,4 +1,5 @@
-//! The open menu, the panel or the lesson's text as plain lines, for line mode.
+//! The open menu, the panel or the lesson's text as plain lines. These are for *line mode*
+//! (`--plain`), which prints text for screen readers instead of drawing.
 
 use ratatui::layout::Size;
 use ratatui::text::Line;
@@ -12,7 +13,7 @@ use crate::tui::widgets::main_content::PagePanels;
 use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
 use crate::tui::widgets::{help, menu};
 
-/// The room that a panel gets. A list of steps ends near the current one.
+/// The size for which a panel is laid out. Its height limits how many steps are listed.
 const PANEL_SIZE: Size = Size::new(100, 24);
 
 /// Returns what the screen shows besides the cluster, the narration and the keys.
@@ -22,10 +23,9 @@ pub fn body_lines(app: &App) -> Vec<String> {
     };
     match (app.overlay(), app.scene()) {
         (Some(Overlay::Help(open)), _) => to_strings(help::lines(open.page())),
-        // Enter submits what the line holds already.
+        // Show any text that the command line already holds, because Enter would submit it.
         (Some(overlay @ Overlay::CommandLine(line)), _) => {
-            let text = overlay.text_input().map(TextInput::text);
-            let text = text.filter(|text| !text.is_empty());
+            let text = overlay.text_input().map(TextInput::text).filter(|text| !text.is_empty());
             Vec::from_iter(text.map(|text| format!("{}{text}", line.prompt())))
         }
         (Some(overlay), _) => {
@@ -69,7 +69,7 @@ fn unnarrated_steps(scene: &Scene<'_>, first: u32) -> Vec<String> {
     let RunHistory { run, view, .. } = scene.history;
     (first..=run.step_number())
         .filter_map(|number| run.step_at(number))
-        .filter(|step| step.action.envelope().is_some_and(|it| view.shows_message(it)))
+        .filter(|step| step.action.envelope().is_some_and(|envelope| view.shows_message(envelope)))
         .map(|step| describe_action(view, &step.before.world, &step.action))
         .collect()
 }
@@ -80,12 +80,12 @@ fn lesson_text_lines(app: &App) -> Vec<String> {
     };
     let choice_line = |choice: &ChoiceRow| {
         let marker = if choice.is_selected { '>' } else { ' ' };
-        let verdict = choice.verdict.map(|verdict| format!(" ({verdict})")).unwrap_or_default();
-        format!("{marker} [{}] {}{verdict}", choice.number, strip_markdown(&choice.text))
+        let grade = choice.verdict.map(|grade| format!(" ({grade})")).unwrap_or_default();
+        format!("{marker} [{}] {}{grade}", choice.number, strip_markdown(&choice.text))
     };
-    // The explanation of an answer or of a mistake already begins with its verdict.
-    let verdict = text.verdict.filter(|verdict| matches!(verdict, Grade::Solved | Grade::Done));
-    let mut lines = Vec::from_iter(verdict.map(|verdict| format!("Task {verdict}.")));
+    // The explanation of an answer or of a mistake already begins with its grade.
+    let grade = text.verdict.filter(|grade| matches!(grade, Grade::Solved | Grade::Done));
+    let mut lines = Vec::from_iter(grade.map(|grade| format!("Task {grade}.")));
     lines.push(strip_markdown(&text.markdown));
     lines.extend(text.choices.iter().map(choice_line));
     lines

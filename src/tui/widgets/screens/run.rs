@@ -1,4 +1,18 @@
-//! A screen that shows a run, and its layout: the sandbox, a slide, a lesson or a task.
+//! Lays out a screen that shows a run: the sandbox, a slide, a lesson or a task.
+//!
+//! ```text
+//! Sandbox                      step 32  ✓ safe  ✓ can decide    the header
+//! ╭ Acceptor A0 ────── 0.0 ╮        │ Log     1   2   3
+//! ╰────────────────────────╯        │ R0      A  B?   ·
+//! Last: A0 accepts ⟨0.0, 2, B⟩.     │ Events Sequence Code
+//! ───────────────────────────────── │ 31 L1 keeps B for slot 2
+//! (in a lesson, its text)           │ 32 A0 accepts ⟨0.0, 2, B⟩
+//! [Space] step  [←] back                  [?] help  [q] home    the key bar
+//! └──────── the main area ────────┘ └─── the side column ───┘
+//! ```
+//!
+//! The *main area* holds the main content (usually the cluster), the narration and a lesson's text.
+//! The *side column* holds the log and vote grids, and the tabbed *panel*.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Constraint::{Fill, Length, Max};
@@ -27,6 +41,7 @@ use crate::tui::widgets::{
 
 /// Minimum screen height for a third line of narration.
 const MIN_HEIGHT_FOR_LONG_NARRATION: u16 = 30;
+/// Minimum panel width for showing the Sequence tab by default.
 const MIN_WIDTH_FOR_DEFAULT_SEQUENCE: u16 = 56;
 const COMPACT_FAULT_MENU_ROWS: u16 = 4;
 
@@ -80,7 +95,7 @@ enum PanelPlace {
     Hidden,
     /// In a column of this width, beside the cluster.
     Side(u16),
-    /// Below the cluster, even if that has to collapse into tables.
+    /// Below the cluster, even if the cluster has to collapse into tables.
     Bottom,
     /// In place of the cluster.
     Maximized,
@@ -127,9 +142,9 @@ fn shows_panel_by_default(scene: &Scene<'_>, screen: Rect) -> bool {
     scene.fills_screen && (has_side_column || screen.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL)
 }
 
-/// Returns the open menu if it replaces the panel, wherever that is.
+/// Returns the open menu if it is of a kind that takes the panel's place.
 fn menu_in_panel(app: &App) -> Option<&Overlay> {
-    app.overlay().filter(|it| matches!(it, Overlay::Picker(_) | Overlay::Options(_)))
+    app.overlay().filter(|overlay| matches!(overlay, Overlay::Picker(_) | Overlay::Options(_)))
 }
 
 struct RunScreen<'a> {
@@ -140,8 +155,8 @@ struct RunScreen<'a> {
 }
 
 impl RunScreen<'_> {
-    /// Draws the cluster, the narration and the text. Neither covers another: a long notice takes
-    /// the rows that the text doesn't need, and then rows of the cluster.
+    /// Draws the main content, the narration and the lesson's text. Narration that is longer than
+    /// `narration_rows` first takes the rows that the text doesn't need, and then the cluster's.
     fn draw_main_area(
         &self,
         narration_rows: u16,
@@ -155,52 +170,76 @@ impl RunScreen<'_> {
         let split = |text_rows| {
             Layout::vertical([Fill(1), Length(narration.height()), Length(text_rows)]).areas(area)
         };
-        let [mut picture, mut status, _] = split(0);
+        let [mut content_area, mut narration_area, _] = split(0);
         let text = &self.app.text_panel().unwrap_or_default();
         match self.text_placement() {
             Some(TextPlacement::Above) => {
-                state.shows_whole_text = self.draw_statement(text, picture, buf, state);
+                state.shows_whole_text = self.draw_statement(text, content_area, buf, state);
             }
             Some(TextPlacement::Alone) => {
                 let title = self.app.heading().title;
-                state.shows_whole_text =
-                    text_panel::draw_text_only_page(&title, text, picture, buf, &mut state.clicks);
+                state.shows_whole_text = text_panel::draw_text_only_page(
+                    &title,
+                    text,
+                    content_area,
+                    buf,
+                    &mut state.clicks,
+                );
             }
             Some(placement @ (TextPlacement::Below | TextPlacement::Blank)) => {
-                // The text has the grid of the end of the animation beside it, so that it wraps only once.
-                let is_early = matches!(self.scene.picture.motion, Some(Motion::Arriving { .. }));
-                let after = is_early.then(|| self.app.scene()).flatten();
-                let votes = after.as_ref().unwrap_or(self.scene).votes.as_ref();
+                // While a delivery is animated, the scene is the one before the step. Use the vote
+                // grid from after the step, or the text beside it would wrap anew on arrival.
+                let is_arriving =
+                    matches!(self.scene.picture.motion, Some(Motion::Arriving { .. }));
+                let scene_after_step = is_arriving.then(|| self.app.scene()).flatten();
+                let votes = scene_after_step.as_ref().unwrap_or(self.scene).votes.as_ref();
+
                 let size = Size::new(area.width, screen_height);
-                let shared = Rect { height: area.height.saturating_sub(narration_rows), ..area };
-                let spare = SpareHeight::of(self.scene, shared);
-                let fit = TextPanelFit::new(votes, text, size);
-                let fit = fit.with_room_for(&self.app.page_texts(), text, size, spare);
-                let yielded_rows = if self.panel == PanelPlace::Bottom {
-                    fit.height
-                } else {
-                    narration.height() - narration_rows
-                        + u16::from(placement == TextPlacement::Blank)
-                };
-                let rows = fit.needed.clamp(fit.height.saturating_sub(yielded_rows), fit.height);
+                let content_and_text =
+                    Rect { height: area.height.saturating_sub(narration_rows), ..area };
+                let spare = SpareHeight::of(self.scene, content_and_text);
+                let text_fit = TextPanelFit::new(votes, text, size);
+                let page_fit = text_fit.with_room_for(&self.app.page_texts(), text, size, spare);
+                let extra_narration_rows = narration.height() - narration_rows;
+                let text_rows = self.text_rows(&page_fit, placement, extra_narration_rows);
+
                 let shows_log =
                     self.scene.shows_log && self.scene.text == Some(TextPlacement::Blank);
                 let log_rows = u16::from(shows_log) * min_log_grid_height(&self.scene.history);
                 let text_area;
-                [picture, status, text_area] = split(rows.max(log_rows));
-                self.draw_cluster_and_bottom_panel(picture, buf, state);
+                [content_area, narration_area, text_area] = split(text_rows.max(log_rows));
+                self.draw_cluster_and_bottom_panel(content_area, buf, state);
                 state.shows_whole_text =
                     text_panel::draw(votes, text, text_area, buf, &mut state.clicks);
                 if shows_log {
                     draw_log_below_divider(&self.scene.history, text_area, buf);
                 }
             }
-            None => self.draw_cluster_and_bottom_panel(picture, buf, state),
+            None => self.draw_cluster_and_bottom_panel(content_area, buf, state),
         }
-        narration.draw(&self.corner_hint(picture), status, buf);
+        narration.draw(&self.corner_hint(content_area), narration_area, buf);
     }
 
-    /// A panel at the bottom moves a lesson's text below it. A menu or the maximized panel hides it.
+    /// Returns the height of the text below the cluster. The text gives up rows that it doesn't
+    /// need, either to a panel at the bottom or to the narration.
+    fn text_rows(
+        &self,
+        fit: &TextPanelFit,
+        placement: TextPlacement,
+        extra_narration_rows: u16,
+    ) -> u16 {
+        // Leaving a lesson's script blanks the text, and adds a "Next:" line to the narration.
+        let next_line_rows = u16::from(placement == TextPlacement::Blank);
+        let min_rows = if self.panel == PanelPlace::Bottom {
+            0
+        } else {
+            fit.height.saturating_sub(extra_narration_rows + next_line_rows)
+        };
+        fit.needed.clamp(min_rows, fit.height)
+    }
+
+    /// Returns where the lesson's text goes, or `None` if there is none or it is covered by a menu
+    /// or the maximized panel. With a panel at the bottom, the text always goes below that panel.
     fn text_placement(&self) -> Option<TextPlacement> {
         let placement = self.scene.text?;
         match self.panel {
@@ -210,16 +249,17 @@ impl RunScreen<'_> {
         }
     }
 
-    /// Returns the key that unfolds the dots of the cluster in `picture`, or else the one that opens
-    /// the hidden panel. A lesson has that in its key bar.
-    fn corner_hint(&self, picture: Rect) -> String {
+    /// Returns the key hint at the end of the narration. If messages are drawn as dots for being
+    /// too many, it is the key that writes them out. Otherwise it is the key that opens the hidden
+    /// panel, except in a lesson, whose key bar offers that key.
+    fn corner_hint(&self, content_area: Rect) -> String {
         let cluster_rows = match self.panel {
-            PanelPlace::Hidden | PanelPlace::Side(_) => Some(picture.height),
-            PanelPlace::Bottom => Some(picture.height.saturating_sub(PREFERRED_PANEL_ROWS)),
+            PanelPlace::Hidden | PanelPlace::Side(_) => Some(content_area.height),
+            PanelPlace::Bottom => Some(content_area.height.saturating_sub(PREFERRED_PANEL_ROWS)),
             PanelPlace::Maximized => None,
         };
         let has_dots = cluster_rows.is_some_and(|height| {
-            cluster::draws_crowd_as_dots(&self.scene.picture, Rect { height, ..picture })
+            cluster::draws_crowd_as_dots(&self.scene.picture, Rect { height, ..content_area })
         });
         let hint = match (self.app.overlay(), self.scene.text, self.panel) {
             (None, ..) if has_dots => KeyHint::labeled(Move::Down, "unfold ●"),
@@ -229,7 +269,8 @@ impl RunScreen<'_> {
         single_hint_line(&hint).to_string()
     }
 
-    /// Draws the `hints` of the panel, and the key that closes it. An overlay takes those keys.
+    /// Draws the `hints` of the panel, and the key that closes it. Draws nothing while a menu or a
+    /// prompt is open, because the keys then go there.
     fn draw_panel_keys(
         &self,
         mut hints: Vec<KeyHint>,
@@ -257,18 +298,19 @@ impl RunScreen<'_> {
     ) -> bool {
         let scene = self.scene;
         let text_rows = text_panel::statement_height(text, area.width);
-        let [top, mut picture] = Layout::vertical([Length(text_rows), Fill(1)]).areas(area);
+        let [top, mut content_area] = Layout::vertical([Length(text_rows), Fill(1)]).areas(area);
         let is_whole = text_panel::draw_statement(text, top, buf);
         if let Some(grid) = scene.votes.as_ref().filter(|_| !scene.has_page_panels()) {
             let size = grid.min_size();
-            let [above, below] = Layout::vertical([Length(size.height), Fill(1)]).areas(picture);
+            let [above, below] =
+                Layout::vertical([Length(size.height), Fill(1)]).areas(content_area);
             if fits_as_boxes(&scene.picture, below) {
                 grid.render(above.centered_horizontally(Length(size.width)), buf);
-                picture = below;
+                content_area = below;
             }
         }
-        if scene.has_page_panels() || fits_as_boxes(&scene.picture, picture) {
-            self.draw_main_content(picture, buf, state);
+        if scene.has_page_panels() || fits_as_boxes(&scene.picture, content_area) {
+            self.draw_main_content(content_area, buf, state);
         }
         is_whole
     }
@@ -349,11 +391,12 @@ impl RunScreen<'_> {
 pub enum Overflow {
     /// The title or the text is cut off.
     Text,
-    /// The code or the strip of slots is cut off, or squeezes out the boxes.
+    /// The page's code or log panel is cut off, or leaves no room for the cluster's boxes.
     Panel,
 }
 
-/// Returns what a screen of `size` can't show of the open lesson frame, or `None` if all of it fits.
+/// Returns what a screen of `size` can't show of the open lesson frame, or `None` if all of it
+/// fits.
 pub fn lesson_frame_overflow(app: &App, (width, height): (u16, u16)) -> Option<Overflow> {
     let mut buf = blank_buffer((width, height));
     let drawn = crate::tui::widgets::draw(app, DisplayOptions::default(), buf.area, &mut buf);
@@ -369,7 +412,7 @@ const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
 const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
 /// The border and the padding of the side column.
 const SEPARATOR_WIDTH: u16 = 2;
-/// The columns that a shared or held label needs beyond those of a comfortable box.
+/// How much wider than [`COMFORTABLE_BOX_WIDTH`] a box must be for a long message label above it.
 const LONG_LABEL_COLUMNS: u16 = 6;
 /// The largest size of a screen without a panel, such as a slide.
 const SLIDE_SIZE: Size = Size::new(100, 30);
@@ -385,7 +428,7 @@ fn boxes_in_widest_row(scene: &Scene<'_>) -> u16 {
     (cluster.acceptors().count() as u16).max(cluster.leaders.max(cluster.replicas).into())
 }
 
-/// Even a small cluster needs the width of three boxes for its narration.
+/// Returns how many box widths the side column must leave free. The narration needs at least three.
 fn boxes_beside_column(scene: &Scene<'_>) -> u16 {
     boxes_in_widest_row(scene).max(3)
 }
@@ -395,14 +438,15 @@ fn boxes_beside_column(scene: &Scene<'_>) -> u16 {
 fn side_column_width(scene: &Scene<'_>, screen_width: u16) -> Option<u16> {
     let boxes = boxes_beside_column(scene);
     let spare = screen_width.checked_sub(boxes * COMFORTABLE_BOX_WIDTH + MIN_SIDE_COLUMN_WIDTH)?;
-    // The labels get their columns first. The rest are shared, until the boxes have stopped growing.
+    // The boxes first grow to fit long labels. The side column gets half of the remaining width,
+    // and all that the boxes can't use once they have their maximum width.
     let half = MIN_SIDE_COLUMN_WIDTH + spare.saturating_sub(boxes * LONG_LABEL_COLUMNS) / 2;
     let width = half.max(screen_width.saturating_sub(boxes * MAX_BOX_WIDTH));
     (screen_width >= MIN_WIDTH_FOR_SIDE_COLUMN).then_some(width)
 }
 
-/// Draws the illustration at the top of `area`, and returns the rest for the panel, which takes the
-/// place of a page's own.
+/// Draws the main content at the top of `area`, and returns the rest for the tabbed panel. A
+/// lesson's code and log panels are left out.
 fn draw_above_panel(
     scene: &Scene<'_>,
     area: Rect,
