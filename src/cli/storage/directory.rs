@@ -1,0 +1,82 @@
+//! Where the data directory is, how its files are named, and how to tell that a file has changed.
+
+use std::path::{Path, PathBuf};
+use std::time::SystemTime;
+use std::{env, fs};
+
+use etcetera::BaseStrategy;
+use etcetera::base_strategy::choose_native_strategy;
+use itertools::Itertools;
+
+pub(super) const RUNS_DIR: &str = "runs";
+pub(super) const PROGRESS_DIR: &str = "progress";
+const LESSONS_DIR: &str = "lessons";
+
+/// A file's modification time and length, which tell its versions apart.
+pub(super) type FileVersion = (SystemTime, u64);
+
+/// Returns Paxoscope's data directory, or `None` if the user has no home directory.
+///
+/// `XDG_DATA_HOME` overrides the platform's convention, on every platform.
+pub(crate) fn data_dir() -> Option<PathBuf> {
+    let base = match env::var_os("XDG_DATA_HOME").map(PathBuf::from) {
+        Some(dir) if dir.is_absolute() => dir,
+        _ => choose_native_strategy().ok()?.data_dir(),
+    };
+    Some(base.join("paxoscope"))
+}
+
+/// Returns the paths of the user's own lessons, sorted by name.
+pub(crate) fn user_lesson_files() -> Vec<PathBuf> {
+    data_dir().map_or_else(Vec::new, |dir| ron_files_in(&dir.join(LESSONS_DIR)))
+}
+
+/// Returns the paths of the RON files in `dir`, sorted by name.
+pub(crate) fn ron_files_in(dir: &Path) -> Vec<PathBuf> {
+    let Ok(entries) = fs::read_dir(dir) else {
+        return Vec::new();
+    };
+    entries
+        .flatten()
+        .map(|entry| entry.path())
+        .filter(|path| path.extension().is_some_and(|extension| extension == "ron"))
+        // Reading a named pipe could block forever.
+        .filter(|path| path.is_file())
+        .sorted()
+        .collect()
+}
+
+pub(super) fn file_version(path: &Path) -> Option<FileVersion> {
+    let metadata = fs::metadata(path).ok()?;
+    Some((metadata.modified().ok()?, metadata.len()))
+}
+
+pub(super) fn with_version(file: String) -> Option<(String, FileVersion)> {
+    let version = file_version(Path::new(&file))?;
+    Some((file, version))
+}
+
+/// Returns `true` if `path` doesn't exist, and `false` if it does or if that can't be determined.
+pub(super) fn is_missing(path: &Path) -> bool {
+    path.try_exists().is_ok_and(|exists| !exists)
+}
+
+pub(super) fn file_stem(path: &Path) -> String {
+    let stem = path.file_stem().unwrap_or_default();
+    stem.to_string_lossy().into_owned()
+}
+
+pub(super) fn progress_file_name(lesson_id: &str) -> String {
+    format!("lesson-{lesson_id}.ron")
+}
+
+/// Returns `NAME.old`, or `NAME.old2` and so on if that is taken.
+pub(super) fn unused_backup_path(path: &Path) -> PathBuf {
+    let mut backup = path.with_extension("old");
+    let mut number = 1;
+    while backup.exists() {
+        number += 1;
+        backup = path.with_extension(format!("old{number}"));
+    }
+    backup
+}

@@ -1,0 +1,229 @@
+//! The thread that reads and writes the data directory.
+
+mod progress;
+mod runs;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::sync::mpsc::Receiver;
+use std::time::Instant;
+use std::{fs, io, mem};
+
+pub(crate) use progress::read_all_progress;
+
+use super::directory::{
+    FileVersion, PROGRESS_DIR, RUNS_DIR, file_version, is_missing, progress_file_name,
+    ron_files_in, unused_backup_path, with_version,
+};
+use super::run_lock::RunLock;
+use crate::cli::file_io;
+use crate::cli::file_io::{DISK_TIMEOUT, IfExists, disk_stalled};
+use crate::tui::app::{App, SaveData, SaveFileKey};
+
+/// Something for the thread that owns the files to do.
+pub(super) type Job = Box<dyn FnOnce(&mut Files) + Send>;
+
+pub(super) fn is_overdue(asked_at: Instant) -> bool {
+    asked_at.elapsed() >= DISK_TIMEOUT
+}
+
+/// What the thread needs to know about the app in order to make a [`Report`].
+pub(super) struct ReportRequest {
+    pub(super) asked_at: Instant,
+    open_files: BTreeSet<SaveFileKey>,
+    lesson_file: Option<String>,
+    /// Runs can be large and many, and only the home screen lists them all.
+    includes_runs: bool,
+}
+
+impl ReportRequest {
+    pub(super) fn new(app: &App) -> Self {
+        Self {
+            asked_at: Instant::now(),
+            open_files: app.workspace().open_save_files().cloned().collect(),
+            lesson_file: app.workspace().open_lesson_file().cloned(),
+            includes_runs: app.session().is_none(),
+        }
+    }
+}
+
+/// The state of the files, after an attempt to write everything that was saved before.
+pub(super) struct Report {
+    /// Why saving failed, or that it took too long.
+    pub(super) error: Option<String>,
+    /// Says which file has been set aside.
+    pub(super) notice: Option<String>,
+    /// What other windows have saved, oldest first. The runs lack their steps.
+    pub(super) changes: Vec<SaveData>,
+    /// The file stems of the runs that are gone.
+    pub(super) deleted_runs: Vec<String>,
+    /// The file of the open custom lesson, and its version.
+    pub(super) lesson_version: Option<(String, FileVersion)>,
+}
+
+/// The files in the data directory, as this window knows them.
+#[derive(Default)]
+pub(super) struct Files {
+    data_dir: Option<PathBuf>,
+    /// The newest data for each file that has not been written yet.
+    pending: BTreeMap<SaveFileKey, SaveData>,
+    /// What the app had in each lesson and each open run before the pending changes.
+    known: BTreeMap<SaveFileKey, SaveData>,
+    /// The files that the app has open. If one disappears, it is written again.
+    open: BTreeSet<SaveFileKey>,
+    /// The lock of each run that this window has open, or has yet to write.
+    locks: BTreeMap<SaveFileKey, RunLock>,
+    /// The version of each file that this window has read or written last.
+    versions: BTreeMap<PathBuf, Option<FileVersion>>,
+    /// The [notice](Report::notice) for the next report.
+    notice: Option<String>,
+}
+
+impl Files {
+    pub(super) fn new(data_dir: Option<PathBuf>) -> Self {
+        Self { data_dir, ..Self::default() }
+    }
+
+    /// Deletes the temporary files and lock files that killed processes have left, ignoring errors.
+    pub(super) fn remove_leftovers(&self) {
+        if let Some(dir) = &self.data_dir {
+            file_io::remove_old_temp_files(&dir.join(RUNS_DIR));
+            file_io::remove_old_temp_files(&dir.join(PROGRESS_DIR));
+            RunLock::remove_unused_in(&dir.join(RUNS_DIR));
+        }
+    }
+
+    /// Does the jobs in order, and writes whenever there are none left. A version that a newer one
+    /// has overtaken by then is skipped.
+    pub(super) fn do_jobs(mut self, queue: &Receiver<Job>) {
+        while let Ok(job) = queue.recv() {
+            job(&mut self);
+            for job in queue.try_iter() {
+                job(&mut self);
+            }
+            // The next report tries again, and tells the user.
+            let _ = self.write_pending();
+        }
+    }
+
+    pub(super) fn accept(&mut self, data: SaveData) {
+        self.open.insert(data.file_key());
+        self.pending.insert(data.file_key(), data);
+    }
+
+    /// Records that the app now has `data`, so that its next save is a change to that.
+    pub(super) fn set_baseline(&mut self, data: SaveData) {
+        self.known.insert(data.file_key(), data);
+    }
+
+    pub(super) fn report(&mut self, request: ReportRequest) -> Report {
+        let write_error = self.write_pending().err();
+        let error = write_error.or_else(|| is_overdue(request.asked_at).then(disk_stalled));
+        self.keep_open(request.open_files);
+        let mut changes = self.read_changed_progress();
+        let mut deleted_runs = Vec::new();
+        if request.includes_runs {
+            changes.extend(self.read_changed_runs());
+            deleted_runs = self.take_deleted_runs();
+        }
+        changes.retain(|data| {
+            let key = data.file_key();
+            !self.pending.contains_key(&key) && self.known.get(&key) != Some(data)
+        });
+        Report {
+            error: error.map(|error| error.to_string()),
+            notice: self.notice.take(),
+            changes,
+            deleted_runs,
+            lesson_version: request.lesson_file.and_then(with_version),
+        }
+    }
+
+    /// Releases the runs that are neither `open` nor pending.
+    fn keep_open(&mut self, open: BTreeSet<SaveFileKey>) {
+        let is_needed = |key: &SaveFileKey| match key {
+            SaveFileKey::Run(_) => open.contains(key) || self.pending.contains_key(key),
+            SaveFileKey::LessonProgress(_) => true,
+        };
+        self.locks.retain(|key, _| is_needed(key));
+        self.known.retain(|key, _| is_needed(key));
+        self.open = open;
+    }
+
+    /// Returns the files in `subdir` whose current version is new to this window, oldest first.
+    fn changed_files(&mut self, subdir: &str) -> Vec<PathBuf> {
+        let Some(dir) = &self.data_dir else {
+            return Vec::new();
+        };
+        let mut files = ron_files_in(&dir.join(subdir));
+        files.retain(|path| {
+            let version = file_version(path);
+            self.versions.insert(path.clone(), version) != Some(version)
+        });
+        files.sort_by_key(|path| self.versions[path]);
+        files
+    }
+
+    /// Writes everything that is pending, and the open files that have disappeared. What can't be
+    /// written remains pending, and the last error is returned.
+    pub(super) fn write_pending(&mut self) -> io::Result<()> {
+        for (key, data) in &self.known {
+            if self.open.contains(key) && self.path(key).is_ok_and(|path| is_missing(&path)) {
+                let pending = self.pending.entry(key.clone());
+                pending.or_insert_with(|| data.clone());
+            }
+        }
+        let mut outcome = Ok(());
+        for (key, data) in mem::take(&mut self.pending) {
+            match self.write(&data) {
+                Ok(()) => _ = self.known.insert(key, data),
+                Err(error) => {
+                    self.pending.insert(key, data);
+                    outcome = Err(error);
+                }
+            }
+        }
+        outcome
+    }
+
+    fn write(&mut self, data: &SaveData) -> io::Result<()> {
+        let key = data.file_key();
+        let path = self.path(&key)?;
+        // The directory may have been removed since the last write.
+        fs::create_dir_all(file_io::parent_dir(&path))?;
+        match data {
+            SaveData::Run(_, run) => {
+                // A new run's name is unique, so this fails only on a file system without locks,
+                // where every window opens a copy.
+                let _ = self.lock_run(&key);
+                self.set_aside_if_edited(&key, &path)?;
+                self.replace_file(&path, &run.to_ron())
+            }
+            SaveData::LessonProgress(progress) => self.update_progress(&key, &path, progress),
+        }
+    }
+
+    /// Renames `path` to a backup, and tells the user the `reason`.
+    fn set_aside(&mut self, path: &Path, reason: &str) -> io::Result<()> {
+        let backup = unused_backup_path(path);
+        fs::rename(path, &backup)?;
+        let backup = file_io::display_path(&backup);
+        self.notice = Some(format!("{reason}. That version is kept in {backup}."));
+        Ok(())
+    }
+
+    fn replace_file(&mut self, path: &Path, text: &str) -> io::Result<()> {
+        file_io::write(path, text, IfExists::Replace)?;
+        self.versions.insert(path.to_owned(), file_version(path));
+        Ok(())
+    }
+
+    fn path(&self, key: &SaveFileKey) -> io::Result<PathBuf> {
+        let dir = self.data_dir.as_ref();
+        let dir = dir.ok_or_else(|| io::Error::other("there is no home directory"))?;
+        Ok(match key {
+            SaveFileKey::Run(stem) => dir.join(RUNS_DIR).join(format!("{stem}.ron")),
+            SaveFileKey::LessonProgress(id) => dir.join(PROGRESS_DIR).join(progress_file_name(id)),
+        })
+    }
+}

@@ -1,0 +1,103 @@
+//! Lists, opens, locks and deletes saved runs.
+
+use std::fs::TryLockError;
+use std::path::Path;
+use std::{fs, io};
+
+use super::Files;
+use crate::cli::file_io;
+use crate::cli::storage::directory::{RUNS_DIR, file_stem, file_version, is_missing};
+use crate::cli::storage::run_lock::RunLock;
+use crate::engine::syntax::Scenario;
+use crate::tui::app::{SaveData, SaveFileKey};
+
+impl Files {
+    pub(in crate::cli::storage) fn read_changed_runs(&mut self) -> Vec<SaveData> {
+        let files = self.changed_files(RUNS_DIR);
+        files.iter().map(|path| read_run_head(path)).collect()
+    }
+
+    /// Returns the file stems of the runs that have disappeared since the last call. Should a file
+    /// come back, it counts as changed.
+    pub(super) fn take_deleted_runs(&mut self) -> Vec<String> {
+        let is_run = |path: &Path| path.parent().is_some_and(|dir| dir.ends_with(RUNS_DIR));
+        let paths = self.versions.keys();
+        let deleted: Vec<_> =
+            paths.filter(|path| is_run(path) && is_missing(path)).cloned().collect();
+        self.versions.retain(|path, _| !deleted.contains(path));
+        let stems = deleted.iter().map(|path| file_stem(path));
+        stems.filter(|stem| !self.pending.contains_key(&SaveFileKey::Run(stem.clone()))).collect()
+    }
+
+    /// Returns the text of `run`, even if it has not been written yet, and whether it is locked
+    /// for this window.
+    pub(in crate::cli::storage) fn open_run(
+        &mut self,
+        run: &SaveFileKey,
+    ) -> io::Result<(String, Result<(), TryLockError>)> {
+        // The lock comes first, so that the text includes the last steps of its previous holder.
+        let run_lock = self.lock_run(run);
+        let text = match self.pending.get(run) {
+            Some(unwritten) => unwritten.to_ron(),
+            None => {
+                let path = self.path(run)?;
+                self.versions.insert(path.clone(), file_version(&path));
+                file_io::read_text(&path).map_err(io::Error::other)?
+            }
+        };
+        if run_lock.is_ok()
+            && let Ok(data) = run.parse(&text)
+        {
+            self.open.insert(run.clone());
+            self.known.insert(run.clone(), data);
+        }
+        Ok((text, run_lock))
+    }
+
+    pub(in crate::cli::storage) fn delete_run(&mut self, run: &SaveFileKey) -> io::Result<()> {
+        if let Err(TryLockError::WouldBlock) = self.lock_run(run) {
+            return Err(io::Error::other("another window has it open"));
+        }
+        if let Some(path) = self.path(run).ok().filter(|path| path.exists()) {
+            fs::remove_file(path)?;
+        }
+        self.pending.remove(run);
+        self.known.remove(run);
+        self.locks.remove(run);
+        Ok(())
+    }
+
+    /// Renames the file of `run` if another program has changed it since this window read or wrote it.
+    pub(super) fn set_aside_if_edited(&mut self, run: &SaveFileKey, path: &Path) -> io::Result<()> {
+        if is_missing(path) || self.versions.get(path) == Some(&file_version(path)) {
+            return Ok(());
+        }
+        // A backup or a network file system may change no more than the time.
+        let known = self.known.get(run).map(|data| data.to_ron().into_bytes());
+        if known == Some(fs::read(path)?) {
+            return Ok(());
+        }
+        self.set_aside(path, "Another program has changed the file of this run")
+    }
+
+    /// Takes the lock of `run` without waiting, unless this window holds it.
+    pub(super) fn lock_run(&mut self, run: &SaveFileKey) -> Result<(), TryLockError> {
+        let lock = match self.locks.remove(run).filter(RunLock::is_in_place) {
+            Some(held) => held,
+            None => RunLock::acquire(&self.path(run).map_err(TryLockError::Error)?)?,
+        };
+        self.locks.insert(run.clone(), lock);
+        Ok(())
+    }
+}
+
+/// Parses as much of a saved run as it takes to list it. An unreadable one is listed too, so that
+/// opening it can show the error.
+fn read_run_head(path: &Path) -> SaveData {
+    let stem = file_stem(path);
+    let parsed = file_io::read_text(path).and_then(|text| Scenario::parse_head(&stem, &text));
+    match parsed {
+        Ok(head) => SaveData::Run(stem, head),
+        Err(_) => SaveData::unreadable_run(&stem),
+    }
+}
