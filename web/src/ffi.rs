@@ -8,12 +8,12 @@
 use std::time::Duration;
 
 use crate::event::Event;
-use crate::session::Session;
+use crate::tab::Tab;
 
-/// A session, with the memory through which the page talks to it.
+/// A tab, with the memory through which the page talks to it.
 #[derive(Default)]
 struct Channel {
-    session: Session,
+    tab: Tab,
     buffer: Vec<u8>,
 }
 
@@ -36,8 +36,8 @@ extern "C" fn handle_event(channel: &mut Channel, elapsed_ms: u32, unix_seconds:
     let event = serde_json::from_slice(&channel.buffer)
         .unwrap_or_else(|error| Event::Notice(format!("Can't read that input: {error}.")));
     let elapsed = Duration::from_millis(elapsed_ms.into());
-    channel.session.set_unix_time(unix_seconds as u64);
-    let response = channel.session.handle(elapsed, event);
+    channel.tab.set_unix_time(unix_seconds as u64);
+    let response = channel.tab.handle(elapsed, event);
     channel.buffer = serde_json::to_vec(&response).expect("all keys in a response are strings");
     channel.buffer.push(0);
     channel.buffer.as_ptr()

@@ -73,13 +73,13 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
 /// Tabs never merge. Each saves its runs under keys that begin with its own id, and adopts the
 /// lesson progress that another tab saves.
 #[derive(Default)]
-pub(crate) struct Storage {
+pub(crate) struct LocalStorage {
     entries: Entries,
     /// The keys that this tab has written, and whose entries therefore parse.
     written: BTreeSet<String>,
 }
 
-impl Storage {
+impl LocalStorage {
     pub(crate) fn new(entries: Entries) -> Self {
         Self { entries, written: BTreeSet::new() }
     }

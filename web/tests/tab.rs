@@ -1,4 +1,4 @@
-//! Drives a [`Session`] the way `page.js` does, without a browser.
+//! Drives a [`Tab`] the way `page.js` does, without a browser.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use paxoscope::lesson::{LessonProgress, built_in_lessons};
 use paxoscope::tui::app::{BINDINGS, KeyScope};
-use paxoscope_web::{Event, HistoryEntry, HistoryUpdate, Layout, Response, Session, Startup};
+use paxoscope_web::{Event, HistoryEntry, HistoryUpdate, Layout, Response, Startup, Tab};
 
 const LESSON: &str = include_str!("lesson.ron");
 const PHONE: Layout = Layout::Compact { size: (52, 18), text_width: 42 };
@@ -19,9 +19,9 @@ struct Browser {
     storage: Rc<RefCell<BTreeMap<String, String>>>,
 }
 
-struct Tab {
+struct TestTab {
     browser: Browser,
-    session: Session,
+    inner: Tab,
     response: Response,
     /// The tab's history, up to the current entry.
     history: Vec<HistoryEntry>,
@@ -37,11 +37,11 @@ impl Browser {
         browser
     }
 
-    fn open(&self, fragment: &str) -> Tab {
+    fn open(&self, fragment: &str) -> TestTab {
         self.load(HistoryEntry { fragment: fragment.to_owned(), open_work: None })
     }
 
-    fn load(&self, entry: HistoryEntry) -> Tab {
+    fn load(&self, entry: HistoryEntry) -> TestTab {
         static NEXT_ID: AtomicU32 = AtomicU32::new(1000);
         let startup = Startup {
             tab_id: NEXT_ID.fetch_add(1, Ordering::Relaxed).to_string(),
@@ -49,9 +49,9 @@ impl Browser {
             stored: self.storage.borrow().clone(),
             entry: entry.clone(),
         };
-        let mut tab = Tab {
+        let mut tab = TestTab {
             browser: self.clone(),
-            session: Session::default(),
+            inner: Tab::default(),
             response: Response::default(),
             history: vec![entry],
         };
@@ -64,13 +64,13 @@ impl Browser {
     }
 }
 
-impl Tab {
+impl TestTab {
     fn send(&mut self, event: Event) {
         self.send_after(Duration::ZERO, event);
     }
 
     fn send_after(&mut self, elapsed: Duration, event: Event) {
-        self.response = self.session.handle(elapsed, event);
+        self.response = self.inner.handle(elapsed, event);
         self.browser.storage.borrow_mut().append(&mut self.response.writes);
         match self.response.history.take() {
             Some(HistoryUpdate::Push(entry)) => self.history.push(entry),
@@ -93,8 +93,8 @@ impl Tab {
 
     /// Taps the first button whose label contains `label`.
     fn tap(&mut self, label: &str) {
-        let frame = &self.response.frame;
-        let parts = [&frame.toolbar, &frame.text, &frame.messages, &frame.menu];
+        let screen = &self.response.screen;
+        let parts = [&screen.toolbar, &screen.text, &screen.messages, &screen.menu];
         let html = parts.map(|part| part.concat()).concat();
         let button = (html.split_inclusive("</button>"))
             .filter_map(|piece| Some(&piece[piece.rfind("<button")?..]))
@@ -135,15 +135,15 @@ impl Tab {
     }
 
     fn text(&self) -> String {
-        strip_tags(&self.response.frame.text.join("\n"))
+        strip_tags(&self.response.screen.text.join("\n"))
     }
 
     fn grid(&self) -> String {
-        strip_tags(&self.response.frame.grid.join("\n"))
+        strip_tags(&self.response.screen.grid.join("\n"))
     }
 
     fn step_number(&self) -> u32 {
-        self.session.app().scene().unwrap().history.run.step_number()
+        self.inner.app().scene().unwrap().history.run.step_number()
     }
 }
 
@@ -189,7 +189,7 @@ fn history_has_an_entry_for_each_place_but_not_for_each_step() {
     tab.press("> > ? esc");
     assert_eq!(tab.addresses(), ["", "#sandbox", "", "#slides"]);
     tab.go_back();
-    assert!(tab.session.app().session().is_none());
+    assert!(tab.inner.app().session().is_none());
     tab.go_back();
     assert_eq!(tab.step_number(), 2);
     assert_eq!(tab.addresses(), ["", "#sandbox"]);
@@ -222,7 +222,7 @@ fn result_can_be_copied_after_a_reload_and_from_a_bookmark() {
     let mut tab = browser.open("#fixture");
     tab.tap("Only L1.");
     tab.press("> page-down > page-down");
-    assert_eq!(tab.response.frame.result, None);
+    assert_eq!(tab.response.screen.result, None);
     tab.press("end");
     let report = "Test lesson: done\n\
                   1 question: 1 wrong at the first try\n\
@@ -231,7 +231,7 @@ fn result_can_be_copied_after_a_reload_and_from_a_bookmark() {
                   fixture/2, solved with steps shown: First task\n\
                   fixture/3, solved with steps shown: Second task\n";
     for tab in [tab.reload(), browser.open("#fixture"), tab] {
-        assert_eq!(tab.response.frame.result.as_deref(), Some(report));
+        assert_eq!(tab.response.screen.result.as_deref(), Some(report));
     }
 }
 
@@ -241,7 +241,7 @@ fn timed_link_opens_timed_mode_paused() {
     tab.wait(1);
     tab.press("g");
     tab.wait(2);
-    let now = tab.session.app().scene().unwrap().history.now;
+    let now = tab.inner.app().scene().unwrap().history.now;
     assert_eq!(now, Some(Duration::from_secs(2)));
 }
 
@@ -288,7 +288,7 @@ fn new_tab_continues_the_lesson_that_was_open_last() {
     browser.open("#roles/3");
     browser.open("#costs/2");
     let tab = browser.open("");
-    assert_eq!(tab.session.app().workspace().library().suggested_lesson().id, "costs");
+    assert_eq!(tab.inner.app().workspace().library().suggested_lesson().id, "costs");
 }
 
 #[test]
@@ -336,7 +336,7 @@ fn bad_links_open_the_home_screen_with_an_explanation() {
         ("#1,abc", "This link is damaged."),
     ] {
         let tab = Browser::with_lesson().open(link);
-        assert!(tab.session.app().session().is_none(), "{link}");
+        assert!(tab.inner.app().session().is_none(), "{link}");
         assert!(tab.text().contains(explanation), "{link}: {}", tab.text());
     }
 }
@@ -347,7 +347,7 @@ fn shared_run_opens_at_the_same_step() {
     tab.press("space space d enter space");
     tab.wait(1);
     let other = Browser::default().open(&tab.share());
-    assert_eq!(other.response.frame.grid, tab.response.frame.grid);
+    assert_eq!(other.response.screen.grid, tab.response.screen.grid);
 }
 
 #[test]
@@ -385,9 +385,9 @@ fn phone_types_a_command() {
     let mut phone = Browser::default().open("#sandbox").on_phone();
     phone.press(":");
     phone.send(Event::Input("crash A1".to_owned()));
-    assert_eq!(phone.response.frame.input.as_deref(), Some("crash A1"));
+    assert_eq!(phone.response.screen.input.as_deref(), Some("crash A1"));
     phone.tap("run");
-    assert_eq!(phone.response.frame.input, None);
+    assert_eq!(phone.response.screen.input, None);
     assert_eq!(phone.step_number(), 1);
 }
 
@@ -395,15 +395,15 @@ fn phone_types_a_command() {
 fn saved_run_is_dated_and_can_be_deleted() {
     let browser = Browser::default();
     let mut tab = browser.open("#sandbox").on_phone();
-    tab.session.set_unix_time(1_000);
+    tab.inner.set_unix_time(1_000);
     tab.press("c A 0 q");
-    tab.session.set_unix_time(1_300);
+    tab.inner.set_unix_time(1_300);
     tab.press("5");
     assert!(tab.text().contains("5 min ago"), "{}", tab.text());
 
     tab.tap("delete");
     tab.tap("Yes");
-    assert_eq!(browser.open("").session.app().workspace().library().saved_runs(), []);
+    assert_eq!(browser.open("").inner.app().workspace().library().saved_runs(), []);
     assert!(browser.storage.borrow().values().all(String::is_empty));
 }
 
@@ -418,10 +418,10 @@ fn link_and_address_of_a_custom_lesson_work_in_another_browser() {
     let mut student = browser.open(&link);
     student.tap("Only L1.");
     student.press("end");
-    let result = student.response.frame.result.clone().unwrap();
+    let result = student.response.screen.result.clone().unwrap();
     assert!(result.contains("fixture/1, wrong"), "{result}");
     for mut tab in [student.reload(), browser.open(&link)] {
-        assert_eq!(tab.response.frame.result.take().as_ref(), Some(&result));
+        assert_eq!(tab.response.screen.result.take().as_ref(), Some(&result));
     }
 }
 
@@ -493,7 +493,7 @@ fn main_button_of_a_phone_makes_progress_but_never_chooses_for_the_user() {
     ] {
         let mut phone = Browser::with_lesson().open(link).on_phone();
         phone.press(keys);
-        let main_button = phone.response.frame.toolbar.last().unwrap();
+        let main_button = phone.response.screen.toolbar.last().unwrap();
         assert_eq!(strip_tags(main_button), label, "{link} {keys}");
     }
 }
@@ -541,7 +541,7 @@ fn phone_changes_an_option_in_both_directions() {
     for label in ["options", "▸", "▸", "◂", "apply"] {
         phone.tap(label);
     }
-    let run = phone.session.app().session().unwrap().run();
+    let run = phone.inner.app().session().unwrap().run();
     assert_eq!(run.world().cluster().acceptors, 4);
 }
 
@@ -550,7 +550,7 @@ fn phone_revisits_a_page_that_has_no_digit_in_the_result() {
     let mut phone = Browser::default().open("#review").on_phone();
     phone.press("end");
     phone.tap("Two crashes");
-    assert_eq!(phone.response.frame.title.as_deref(), Some("Two crashes"));
+    assert_eq!(phone.response.screen.title.as_deref(), Some("Two crashes"));
 }
 
 #[test]
@@ -610,5 +610,5 @@ fn result_on_a_phone_names_its_lesson_once() {
 fn home_screen_does_not_offer_to_quit() {
     let tab = Browser::default().open("");
     assert!(!tab.grid().contains("quit"), "{}", tab.grid());
-    assert!(!tab.on_phone().response.frame.menu.concat().contains("quit"));
+    assert!(!tab.on_phone().response.screen.menu.concat().contains("quit"));
 }

@@ -14,7 +14,7 @@ use crate::toolbar;
 /// The contents of the page. Lists of HTML let the page replace only the items that changed.
 #[derive(Serialize, Default, Debug)]
 #[serde(rename_all = "camelCase")]
-pub struct Frame {
+pub struct Screen {
     /// The title of the open screen, or `None` on the home screen.
     pub title: Option<String>,
     /// The columns and rows of the character grid. Both are 0 if there is nothing to draw.
@@ -54,13 +54,13 @@ pub struct ClickArea {
     pub target: usize,
 }
 
-/// Returns the frame, and the click targets to which it refers by index. `has_just_stepped` says
+/// Returns the screen, and the click targets to which it refers by index. `has_just_stepped` says
 /// whether the latest input led to another step of the run.
 pub(crate) fn render(
     app: &mut App,
     layout: Layout,
     has_just_stepped: bool,
-) -> (Frame, Vec<ClickTarget>) {
+) -> (Screen, Vec<ClickTarget>) {
     let ((grid, areas), text_width) = match layout {
         Layout::Full { sandbox_size, slide_size } => {
             let is_sandbox =
@@ -98,8 +98,8 @@ pub(crate) fn render(
     });
     let (toolbar, menu) = toolbar::buttons(app);
     let input = app.overlay().and_then(Overlay::text_input);
-    let frame = Frame {
-        title: app.session().map(|screen| screen.heading().title),
+    let screen = Screen {
+        title: app.session().map(|session| session.heading().title),
         size: (grid.area.width, grid.area.height),
         grid: html::rows(&grid).map(html::spans).collect(),
         areas: areas.collect(),
@@ -111,7 +111,7 @@ pub(crate) fn render(
         input: input.map(|input| input.text().to_owned()),
         result: app.session().and_then(Session::guide).and_then(Guide::result_report),
     };
-    (frame, targets)
+    (screen, targets)
 }
 
 fn draw_full_screen(app: &mut App, (columns, rows): (u16, u16)) -> (Buffer, ClickAreas) {

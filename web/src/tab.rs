@@ -8,25 +8,25 @@ use paxoscope::engine::syntax::{Lesson, is_lesson_source};
 use paxoscope::lesson::built_in_lessons;
 use paxoscope::tui::app::{
     App, AppCommand, ClickTarget, ContentLibrary, Effect, InputDevice, KeyHint, LaunchSettings,
-    SaveData, SaveFileKey, Session as AppSession,
+    SaveData, SaveFileKey, Session,
 };
 use serde::Serialize;
 
 use crate::event::{Event, Layout, Startup};
-use crate::frame::{self, Frame};
 use crate::history::{HistoryEntry, HistoryUpdate};
 use crate::link::{Link, MAX_LESSON_LINK_BYTES, MAX_RUN_LINK_BYTES};
-use crate::storage::{self, Storage};
+use crate::local_storage::{self, LocalStorage};
+use crate::screen::{self, Screen};
 
 /// The result of handling an event. An error is only ever shown to the user, as a notice.
-type Outcome = Result<Vec<Effect>, Box<dyn Error>>;
+type EventResult = Result<Vec<Effect>, Box<dyn Error>>;
 
 /// Everything that the page is to do after an event.
 #[derive(Serialize, Default, Debug)]
 #[serde(rename_all = "camelCase")]
 pub struct Response {
     /// The new contents of the page.
-    pub frame: Frame,
+    pub screen: Screen,
     /// Whether the page must send [`Event::Tick`] for the next frame.
     pub is_animating: bool,
     /// The change to the browser's history, if there is one.
@@ -58,14 +58,14 @@ pub struct Download {
 }
 
 /// The app as it runs in one browser tab.
-pub struct Session {
+pub struct Tab {
     app: App,
     layout: Layout,
     /// The click targets of the latest frame, which the page knows by index.
     targets: Vec<ClickTarget>,
     /// Whether the latest input led to another step of the run, rather than to a hint or a menu.
     has_just_stepped: bool,
-    storage: Storage,
+    storage: LocalStorage,
     /// The saved run that was opened last.
     opened_run: Option<SaveFileKey>,
     /// The current entry of the browser's history.
@@ -74,14 +74,14 @@ pub struct Session {
     response: Response,
 }
 
-impl Default for Session {
+impl Default for Tab {
     fn default() -> Self {
         Self {
             app: App::new(ContentLibrary::default(), LaunchSettings::default()),
             layout: Layout::default(),
             targets: Vec::new(),
             has_just_stepped: false,
-            storage: Storage::default(),
+            storage: LocalStorage::default(),
             opened_run: None,
             entry: HistoryEntry::default(),
             response: Response::default(),
@@ -89,7 +89,7 @@ impl Default for Session {
     }
 }
 
-impl Session {
+impl Tab {
     /// Handles `event`, which happened `elapsed` after the previous one.
     pub fn handle(&mut self, elapsed: Duration, event: Event) -> Response {
         let effects = self.app.tick(elapsed);
@@ -114,10 +114,10 @@ impl Session {
         if is_input {
             self.has_just_stepped = self.step_number() != previous_step;
         }
-        let (frame, targets) = frame::render(&mut self.app, self.layout, self.has_just_stepped);
+        let (screen, targets) = screen::render(&mut self.app, self.layout, self.has_just_stepped);
         self.targets = targets;
         Response {
-            frame,
+            screen,
             is_animating: self.app.needs_frequent_ticks(),
             history,
             ..std::mem::take(&mut self.response)
@@ -189,13 +189,15 @@ impl Session {
         match file {
             // A copy is not stored until it changes.
             SaveFileKey::Run(name) if self.storage.run(name).is_none() => {
-                self.opened_run.as_ref().map(storage::entry_key)
+                self.opened_run.as_ref().map(local_storage::entry_key)
             }
-            SaveFileKey::Run(_) | SaveFileKey::LessonProgress(_) => Some(storage::entry_key(file)),
+            SaveFileKey::Run(_) | SaveFileKey::LessonProgress(_) => {
+                Some(local_storage::entry_key(file))
+            }
         }
     }
 
-    fn dispatch(&mut self, event: Event) -> Outcome {
+    fn dispatch(&mut self, event: Event) -> EventResult {
         match event {
             Event::Start(startup) => return self.start(startup),
             Event::Key(name) => return Ok(self.app.handle_key(name.parse()?)),
@@ -213,7 +215,7 @@ impl Session {
             Event::Home => self.go_home(),
             Event::Share => self.share()?,
             Event::Stored { key, text } if text.is_empty() => {
-                if let Some(SaveFileKey::Run(name)) = storage::parse_entry_key(&key) {
+                if let Some(SaveFileKey::Run(name)) = local_storage::parse_entry_key(&key) {
                     self.storage.delete_run(&name);
                     self.app.forget_run(&name);
                 }
@@ -279,7 +281,7 @@ impl Session {
         self.response.writes.extend(self.storage.save(data));
     }
 
-    fn start(&mut self, startup: Startup) -> Outcome {
+    fn start(&mut self, startup: Startup) -> EventResult {
         let settings = LaunchSettings {
             window_id: startup.tab_id,
             no_animation: startup.prefers_reduced_motion,
@@ -287,18 +289,18 @@ impl Session {
             is_in_browser: true,
             ..LaunchSettings::default()
         };
-        let mut app = App::new(storage::load_library(&startup.stored), settings);
+        let mut app = App::new(local_storage::load_library(&startup.stored), settings);
         app.set_input_device(self.app.input_device());
         app.set_unix_time(self.app.workspace().unix_time());
         self.app = app;
-        self.storage = Storage::new(startup.stored);
+        self.storage = LocalStorage::new(startup.stored);
         self.navigate(startup.entry)
     }
 
     /// Opens the work of `entry` if it still exists, or else its link, or else the home screen.
-    fn navigate(&mut self, entry: HistoryEntry) -> Outcome {
+    fn navigate(&mut self, entry: HistoryEntry) -> EventResult {
         self.go_home();
-        let work = entry.open_work.as_deref().and_then(storage::parse_entry_key);
+        let work = entry.open_work.as_deref().and_then(local_storage::parse_entry_key);
         self.entry = entry;
         let resumed = match work {
             Some(SaveFileKey::Run(name)) => self.open_saved_run(&name),
@@ -325,11 +327,11 @@ impl Session {
         self.opened_run = None;
     }
 
-    fn open_link(&mut self, link: Link) -> Outcome {
+    fn open_link(&mut self, link: Link) -> EventResult {
         Ok(match link {
-            Link::Sandbox => self.app.open(AppSession::default_sandbox()),
+            Link::Sandbox => self.app.open(Session::default_sandbox()),
             Link::TimedSandbox => {
-                let mut effects = self.app.open(AppSession::default_sandbox());
+                let mut effects = self.app.open(Session::default_sandbox());
                 effects.extend(self.app.handle_key(KeyHint::new(AppCommand::Timed).key));
                 effects
             }
@@ -339,13 +341,13 @@ impl Session {
     }
 
     /// Opens a lesson at `page`, or else exactly where it was left, even if that is its result.
-    fn open_lesson(&mut self, id: &str, page: Option<usize>) -> Outcome {
+    fn open_lesson(&mut self, id: &str, page: Option<usize>) -> EventResult {
         let Some(lesson) = self.app.workspace().library().find_lesson(id).cloned() else {
             return Err(format!("There is no lesson `{id}`. Check the link.").into());
         };
         let library = self.app.workspace().library();
         let progress = library.lesson_progress(&lesson);
-        let mut session = AppSession::lesson_with_progress(&lesson, library, progress)?;
+        let mut session = Session::lesson_with_progress(&lesson, library, progress)?;
         if let Some(page) = page
             && !session.go_to_page(page)
         {
@@ -366,7 +368,7 @@ impl Session {
         if is_lesson_source(text)
             && let Ok(lesson) = Lesson::parse(name, text)
         {
-            let key = storage::lesson_key(&lesson);
+            let key = local_storage::lesson_key(&lesson);
             self.response.writes.insert(key, text.to_owned());
         }
         effects
@@ -400,7 +402,7 @@ impl Session {
 }
 
 /// Returns a link to the page that `session` shows, or to its run if the user has taken steps.
-fn link_to(session: &AppSession) -> Link {
+fn link_to(session: &Session) -> Link {
     match session.guide() {
         Some(guide) if !guide.has_steps_in_task() => {
             Link::Lesson { id: guide.frame().lesson.id.clone(), page: Some(guide.frame().page) }
