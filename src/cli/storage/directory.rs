@@ -1,4 +1,10 @@
-//! Where the data directory is, how its files are named, and how to tell that a file has changed.
+//! The paths in the user's data directory, and how to tell that a file has changed.
+//!
+//! ```text
+//! paxoscope/runs/STEM.ron            a saved run
+//! paxoscope/progress/lesson-ID.ron   the student's page, answers and solutions in one lesson
+//! paxoscope/lessons/NAME.ron         a lesson that the user has added
+//! ```
 
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -51,7 +57,7 @@ pub(super) fn file_version(path: &Path) -> Option<FileVersion> {
     Some((metadata.modified().ok()?, metadata.len()))
 }
 
-pub(super) fn with_version(file: String) -> Option<(String, FileVersion)> {
+pub(super) fn with_file_version(file: String) -> Option<(String, FileVersion)> {
     let version = file_version(Path::new(&file))?;
     Some((file, version))
 }

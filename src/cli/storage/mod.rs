@@ -1,13 +1,14 @@
-//! The user's data directory: saved runs, lesson progress and their own lessons.
+//! Saves the user's runs and lesson progress in the data directory.
 //!
-//! Several Paxoscope windows may share the directory. A run is written only by the window that
-//! holds its lock, and any other window works on a copy. Any window may write a lesson's progress:
-//! it locks the directory, and applies its own changes to what the file holds at that moment. Every
-//! save replaces its file atomically.
+//! Several *windows*, which are running Paxoscope processes, may share the directory. Only the
+//! window that holds a run's lock writes that run, and any other window works on a copy. Every
+//! window may write a lesson's progress, by merging its changes into the file. Every save replaces
+//! its file atomically.
 //!
-//! A disk can stall in any call, so after startup one thread owns the [`Files`], and [`Storage`]
-//! sends it jobs. Each poll asks that thread for a [`Report`]. If none comes in time, the work counts
-//! as not saved. The app's own thread reads only a lesson whose file a report has just found changed.
+//! Any disk access can hang, so after startup a [`Worker`] thread does the I/O, and [`Storage`]
+//! sends it jobs. A *poll* asks the worker for a [`DiskReport`], which says whether saving works
+//! and what other windows have changed. If the report is late, the user sees "not saved". The one
+//! file that the app's own thread reads here is the open lesson, when its author has edited it.
 
 mod directory;
 mod run_lock;
@@ -21,17 +22,17 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::{Duration, Instant};
 use std::{io, thread};
 
-use directory::{FileVersion, with_version};
+use directory::{FileVersion, with_file_version};
 pub(crate) use directory::{data_dir, ron_files_in, user_lesson_files};
 use itertools::{Itertools, chain};
 pub(crate) use worker::read_all_progress;
-use worker::{Files, Job, Report, ReportRequest, is_overdue};
+use worker::{DiskReport, Job, ReportRequest, Worker, is_overdue};
 
 use super::file_io;
-use super::file_io::{DISK_TIMEOUT, disk_stalled};
+use super::file_io::{DISK_TIMEOUT, disk_timeout_error};
 use crate::tui::app::{App, Effect, SaveData, SaveFileKey};
 
-/// The last chance of a slow disk, once the screen is gone.
+/// How long the program waits for its last writes when it exits.
 const CLOSE_TIMEOUT: Duration = Duration::from_secs(3);
 
 const COPY_NOTICE: &str = "Another window has opened this run, so you are working on a copy.";
@@ -42,45 +43,46 @@ pub(crate) fn random_number() -> u64 {
     RandomState::new().build_hasher().finish()
 }
 
-/// Saves the user's work to the data directory, retries writes that fail, and watches for changes.
+/// The app's handle to the [`Worker`].
 pub(crate) struct Storage {
     jobs: Sender<Job>,
-    awaited: Option<AwaitedReport>,
-    /// The version of each custom lesson's file that was read last. It is never compared with the
-    /// current time, because a file system has a clock of its own.
+    awaited_report: Option<AwaitedReport>,
+    /// The version that was last read of each custom lesson's file, by path. An edit is detected by
+    /// a new version and not by a recent time, because the file system's clock may be off.
     lesson_versions: BTreeMap<String, FileVersion>,
 }
 
 /// A report that has been asked for, and has not been passed to the app yet.
 struct AwaitedReport {
-    reply: Receiver<Report>,
+    reply: Receiver<DiskReport>,
     asked_at: Instant,
-    /// The files that the app has saved since. What the report says about them is out of date.
+    /// The files that the app has saved since `asked_at`, about which the report is out of date.
     saved_since: BTreeSet<SaveFileKey>,
 }
 
 impl Storage {
-    /// Starts to save in `data_dir`, and passes `app` the runs that are there. The progress in the
-    /// app's library is the basis of its changes. Without a directory, every write fails.
+    /// Starts the worker, and tells `app` which runs are saved in `data_dir`. The app must have
+    /// loaded the lesson progress already. If `data_dir` is `None`, every write fails.
     pub(crate) fn open(data_dir: Option<PathBuf>, app: &mut App) -> Self {
-        let mut files = Files::new(data_dir);
-        files.remove_leftovers();
-        for run in files.read_changed_runs() {
+        let mut worker = Worker::new(data_dir);
+        worker.remove_leftovers();
+        for run in worker.read_changed_runs() {
             app.adopt_save(&run);
         }
         for progress in app.workspace().library().all_progress() {
-            let basis = SaveData::LessonProgress(progress.clone());
-            files.set_baseline(basis);
+            let baseline = SaveData::LessonProgress(progress.clone());
+            worker.set_baseline(baseline);
         }
         let (jobs, queue) = mpsc::channel();
-        // Without the thread, no job is answered, and the user is told that nothing is saved.
-        let _ = thread::Builder::new().spawn(move || files.do_jobs(&queue));
-        let lessons = app.workspace().library().custom_lessons().iter();
+        // If the thread can't start, no report ever comes, so the user sees "not saved".
+        let _ = thread::Builder::new().spawn(move || worker.do_jobs(&queue));
+        let lessons = app.workspace().library().custom_lessons();
         Self {
             jobs,
-            awaited: None,
+            awaited_report: None,
             lesson_versions: lessons
-                .filter_map(|lesson| with_version(lesson.file.clone()))
+                .iter()
+                .filter_map(|lesson| with_file_version(lesson.file.clone()))
                 .collect(),
         }
     }
@@ -88,49 +90,49 @@ impl Storage {
     /// Queues `job`, and returns the receiver of its result.
     fn submit<T: Send + 'static>(
         &self,
-        job: impl FnOnce(&mut Files) -> T + Send + 'static,
+        job: impl FnOnce(&mut Worker) -> T + Send + 'static,
     ) -> Receiver<T> {
         let (sender, reply) = mpsc::channel();
-        let job = move |files: &mut Files| _ = sender.send(job(files));
+        let job = move |worker: &mut Worker| _ = sender.send(job(worker));
         let _ = self.jobs.send(Box::new(job));
         reply
     }
 
     /// Saves `data` without waiting. A failure is shown and retried by [`Self::poll`].
     pub(crate) fn save(&mut self, data: SaveData) {
-        if let Some(awaited) = &mut self.awaited {
+        if let Some(awaited) = &mut self.awaited_report {
             awaited.saved_since.insert(data.file_key());
         }
-        self.submit(|files| files.accept(data));
+        self.submit(|worker| worker.queue_save(data));
     }
 
-    /// Passes `app` the report that the last poll asked for, and asks for the next one, for which
-    /// it waits up to `patience`. Returns `true` if the screen may have changed.
-    pub(crate) fn poll(&mut self, app: &mut App, patience: Duration) -> bool {
+    /// Passes `app` the report that the previous poll asked for. Once no report is outstanding,
+    /// asks for a new one and waits up to `timeout`. Returns `true` if the screen may have changed.
+    pub(crate) fn poll(&mut self, app: &mut App, timeout: Duration) -> bool {
         let has_changed = self.receive_report(app, Duration::ZERO);
-        if self.awaited.is_some() {
+        if self.awaited_report.is_some() {
             return has_changed;
         }
         let request = ReportRequest::new(app);
-        self.awaited = Some(AwaitedReport {
+        self.awaited_report = Some(AwaitedReport {
             asked_at: request.asked_at,
-            reply: self.submit(|files| files.report(request)),
+            reply: self.submit(|worker| worker.report(request)),
             saved_since: BTreeSet::new(),
         });
-        self.receive_report(app, patience) || has_changed
+        self.receive_report(app, timeout) || has_changed
     }
 
-    /// Passes the awaited report to `app` if it comes within `patience`, or else warns if it is
+    /// Passes the awaited report to `app` if it comes within `timeout`, or else warns if it is
     /// overdue. Returns `true` if the screen may have changed.
-    fn receive_report(&mut self, app: &mut App, patience: Duration) -> bool {
-        let Some(awaited) = self.awaited.take() else {
+    fn receive_report(&mut self, app: &mut App, timeout: Duration) -> bool {
+        let Some(awaited) = self.awaited_report.take() else {
             return false;
         };
-        let Ok(report) = awaited.reply.recv_timeout(patience) else {
-            // A disk that fails slowly keeps the error that it gave last.
-            let has_stalled = app.save_error().is_none() && is_overdue(awaited.asked_at);
-            self.awaited = Some(awaited);
-            return has_stalled && app.show_save_error(Some(disk_stalled().to_string()));
+        let Ok(report) = awaited.reply.recv_timeout(timeout) else {
+            // An error on screen, such as a full disk, is not replaced by "not responding".
+            let has_timed_out = app.save_error().is_none() && is_overdue(awaited.asked_at);
+            self.awaited_report = Some(awaited);
+            return has_timed_out && app.show_save_error(Some(disk_timeout_error().to_string()));
         };
         let mut has_changed = self.adopt_changes(app, &report, &awaited.saved_since);
         has_changed |= self.reload_lesson_if_changed(app, &report);
@@ -142,26 +144,26 @@ impl Storage {
         has_changed
     }
 
-    /// Passes `app` what other windows have saved or deleted, except for the `outdated` files.
-    /// Returns `true` if there was anything to pass.
+    /// Passes `app` what other windows have saved or deleted, except for the files that the app has
+    /// `saved_since` it asked for `report`. Returns `true` if the report lists any change.
     fn adopt_changes(
         &self,
         app: &mut App,
-        report: &Report,
-        outdated: &BTreeSet<SaveFileKey>,
+        report: &DiskReport,
+        saved_since: &BTreeSet<SaveFileKey>,
     ) -> bool {
         for data in &report.changes {
-            if outdated.contains(&data.file_key()) {
+            if saved_since.contains(&data.file_key()) {
                 continue;
             }
             app.adopt_save(data);
             if let SaveData::LessonProgress(_) = data {
-                let basis = data.clone();
-                self.submit(|files| files.set_baseline(basis));
+                let baseline = data.clone();
+                self.submit(|worker| worker.set_baseline(baseline));
             }
         }
         for stem in &report.deleted_runs {
-            if !outdated.contains(&SaveFileKey::Run(stem.clone())) {
+            if !saved_since.contains(&SaveFileKey::Run(stem.clone())) {
                 app.forget_run(stem);
             }
         }
@@ -169,7 +171,7 @@ impl Storage {
     }
 
     /// Reloads the open lesson and returns `true` if `report` shows that its file has changed.
-    fn reload_lesson_if_changed(&mut self, app: &mut App, report: &Report) -> bool {
+    fn reload_lesson_if_changed(&mut self, app: &mut App, report: &DiskReport) -> bool {
         let Some((file, version)) = &report.lesson_version else {
             return false;
         };
@@ -183,10 +185,10 @@ impl Storage {
         true
     }
 
-    /// Opens the saved run `stem` in `app`, or a copy of it if another window holds its lock.
+    /// Opens the run saved as `{stem}.ron` in `app`, or a copy if another window holds its lock.
     pub(crate) fn open_run(&self, app: &mut App, stem: &str) -> Vec<Effect> {
         let key = SaveFileKey::Run(stem.to_owned());
-        let reply = self.submit(move |files| files.open_run(&key));
+        let reply = self.submit(move |worker| worker.open_run(&key));
         let (text, run_lock) = match file_io::wait_for_disk(&reply, DISK_TIMEOUT) {
             Ok(opened) => opened,
             Err(error) => {
@@ -211,7 +213,7 @@ impl Storage {
     /// Fails if another window has the run open, or if its file can't be removed in time.
     pub(crate) fn delete_run(&self, stem: &str) -> io::Result<()> {
         let key = SaveFileKey::Run(stem.to_owned());
-        let reply = self.submit(move |files| files.delete_run(&key));
+        let reply = self.submit(move |worker| worker.delete_run(&key));
         file_io::wait_for_disk(&reply, DISK_TIMEOUT)
     }
 
@@ -219,9 +221,9 @@ impl Storage {
     ///
     /// # Errors
     ///
-    /// Fails if a write fails or takes too long. Its data remains pending.
+    /// Fails if a write fails or takes too long. The worker keeps the data, and tries again later.
     pub(crate) fn flush(&self) -> io::Result<()> {
-        file_io::wait_for_disk(&self.submit(Files::write_pending), DISK_TIMEOUT)
+        file_io::wait_for_disk(&self.submit(Worker::write_pending), DISK_TIMEOUT)
     }
 
     /// Writes everything and releases the locks.
@@ -230,10 +232,11 @@ impl Storage {
     ///
     /// Fails if a write fails, or takes longer than [`CLOSE_TIMEOUT`].
     pub(crate) fn close(self) -> io::Result<()> {
-        let reply = self.submit(|files| {
-            let written = files.write_pending();
-            // The process may end before the thread does, and would then leave the lock files.
-            *files = Files::default();
+        let reply = self.submit(|worker| {
+            let written = worker.write_pending();
+            // Drop the locks now, which deletes their files. The process may exit before the thread
+            // gets to drop the worker.
+            *worker = Worker::default();
             written
         });
         file_io::wait_for_disk(&reply, CLOSE_TIMEOUT)

@@ -1,4 +1,4 @@
-//! The lock that lets one window at a time write a saved run.
+//! The lock that lets only one window (one running Paxoscope) at a time write a saved run.
 
 use std::fs;
 use std::fs::{File, TryLockError};
@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 const EXTENSION: &str = "lock";
 
-/// A locked file next to a run, which is deleted on drop. The run's own file can't serve as the
-/// lock, because every save replaces it.
+/// A lock on the file `NAME.lock` next to the run `NAME.ron`. Dropping it deletes the lock file.
+/// The run's own file can't serve as the lock, because every save replaces that file.
 pub(super) struct RunLock {
     file: File,
     path: PathBuf,
@@ -24,6 +24,7 @@ impl RunLock {
         let path = run_file.with_extension(EXTENSION);
         let file = File::create(&path).map_err(TryLockError::Error)?;
         file.try_lock()?;
+        // A lock file is empty until its holder deletes it: see `drop`.
         let is_deleted = file.metadata().is_ok_and(|metadata| metadata.len() > 0);
         if is_deleted {
             return Err(TryLockError::WouldBlock);
@@ -31,7 +32,7 @@ impl RunLock {
         Ok(Self { file, path })
     }
 
-    /// Returns `false` if someone has removed the file, which then keeps no other window out.
+    /// Returns `false` if someone has removed the lock file, so that the lock no longer works.
     pub(super) fn is_in_place(&self) -> bool {
         self.path.exists()
     }
@@ -40,7 +41,7 @@ impl RunLock {
     pub(super) fn remove_unused_in(dir: &Path) {
         for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
             let path = entry.path();
-            if path.extension().is_some_and(|it| it == EXTENSION) && path.is_file() {
+            if path.extension().is_some_and(|extension| extension == EXTENSION) && path.is_file() {
                 drop(Self::acquire(&path));
             }
         }
@@ -49,8 +50,8 @@ impl RunLock {
 
 impl Drop for RunLock {
     fn drop(&mut self) {
-        // Another window may have opened the file already. Its length tells that window that the
-        // file is deleted, so that it doesn't rely on a lock that a third window can't see.
+        // A second window that has already opened the file could lock it after we delete it, while
+        // a third window locks a new file. A nonzero length warns the second window.
         if fs::remove_file(&self.path).is_ok() {
             let _ = self.file.set_len(1);
         }

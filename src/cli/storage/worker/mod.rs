@@ -1,4 +1,7 @@
-//! The thread that reads and writes the data directory.
+//! The thread that reads and writes the data directory, so that a slow disk can't freeze the app.
+//!
+//! Other windows (Paxoscope processes) may write there too. To tell their changes from ours, the
+//! worker keeps a file's *baseline*: the contents that our app last loaded or wrote.
 
 mod progress;
 mod runs;
@@ -13,26 +16,27 @@ pub(crate) use progress::read_all_progress;
 
 use super::directory::{
     FileVersion, PROGRESS_DIR, RUNS_DIR, file_version, is_missing, progress_file_name,
-    ron_files_in, unused_backup_path, with_version,
+    ron_files_in, unused_backup_path, with_file_version,
 };
 use super::run_lock::RunLock;
 use crate::cli::file_io;
-use crate::cli::file_io::{DISK_TIMEOUT, IfExists, disk_stalled};
+use crate::cli::file_io::{DISK_TIMEOUT, IfExists, disk_timeout_error};
 use crate::tui::app::{App, SaveData, SaveFileKey};
 
-/// Something for the thread that owns the files to do.
-pub(super) type Job = Box<dyn FnOnce(&mut Files) + Send>;
+/// A closure that the app sends to run on the worker's thread.
+pub(super) type Job = Box<dyn FnOnce(&mut Worker) + Send>;
 
 pub(super) fn is_overdue(asked_at: Instant) -> bool {
     asked_at.elapsed() >= DISK_TIMEOUT
 }
 
-/// What the thread needs to know about the app in order to make a [`Report`].
+/// What the worker needs to know about the app in order to make a [`DiskReport`].
 pub(super) struct ReportRequest {
     pub(super) asked_at: Instant,
     open_files: BTreeSet<SaveFileKey>,
+    /// The path of the open lesson, unless it is built in.
     lesson_file: Option<String>,
-    /// Runs can be large and many, and only the home screen lists them all.
+    /// Whether to look for changed runs. That can be slow, and only the home screen lists them all.
     includes_runs: bool,
 }
 
@@ -47,13 +51,13 @@ impl ReportRequest {
     }
 }
 
-/// The state of the files, after an attempt to write everything that was saved before.
-pub(super) struct Report {
-    /// Why saving failed, or that it took too long.
+/// The worker's reply to the app's periodic request: whether saving works, and what has changed.
+pub(super) struct DiskReport {
+    /// Why saving failed or is late, or `None` if everything was written in time.
     pub(super) error: Option<String>,
-    /// Says which file has been set aside.
+    /// A sentence that tells the user that a file was moved to a backup.
     pub(super) notice: Option<String>,
-    /// What other windows have saved, oldest first. The runs lack their steps.
+    /// What other windows have saved, oldest first. Runs are only listed, so may lack their steps.
     pub(super) changes: Vec<SaveData>,
     /// The file stems of the runs that are gone.
     pub(super) deleted_runs: Vec<String>,
@@ -61,25 +65,25 @@ pub(super) struct Report {
     pub(super) lesson_version: Option<(String, FileVersion)>,
 }
 
-/// The files in the data directory, as this window knows them.
+/// What this window knows about the data directory, and what it has yet to write there.
 #[derive(Default)]
-pub(super) struct Files {
+pub(super) struct Worker {
     data_dir: Option<PathBuf>,
     /// The newest data for each file that has not been written yet.
     pending: BTreeMap<SaveFileKey, SaveData>,
-    /// What the app had in each lesson and each open run before the pending changes.
-    known: BTreeMap<SaveFileKey, SaveData>,
+    /// The baseline of each lesson's progress and of each open run.
+    baselines: BTreeMap<SaveFileKey, SaveData>,
     /// The files that the app has open. If one disappears, it is written again.
-    open: BTreeSet<SaveFileKey>,
+    open_files: BTreeSet<SaveFileKey>,
     /// The lock of each run that this window has open, or has yet to write.
     locks: BTreeMap<SaveFileKey, RunLock>,
     /// The version of each file that this window has read or written last.
     versions: BTreeMap<PathBuf, Option<FileVersion>>,
-    /// The [notice](Report::notice) for the next report.
+    /// The [notice](DiskReport::notice) for the next report.
     notice: Option<String>,
 }
 
-impl Files {
+impl Worker {
     pub(super) fn new(data_dir: Option<PathBuf>) -> Self {
         Self { data_dir, ..Self::default() }
     }
@@ -93,33 +97,34 @@ impl Files {
         }
     }
 
-    /// Does the jobs in order, and writes whenever there are none left. A version that a newer one
-    /// has overtaken by then is skipped.
+    /// Does the jobs in order, and writes whenever the queue is empty. If a file has been saved
+    /// several times by then, only its newest data is written.
     pub(super) fn do_jobs(mut self, queue: &Receiver<Job>) {
         while let Ok(job) = queue.recv() {
             job(&mut self);
             for job in queue.try_iter() {
                 job(&mut self);
             }
-            // The next report tries again, and tells the user.
+            // After a failure, `report` tries again and tells the user.
             let _ = self.write_pending();
         }
     }
 
-    pub(super) fn accept(&mut self, data: SaveData) {
-        self.open.insert(data.file_key());
+    pub(super) fn queue_save(&mut self, data: SaveData) {
+        self.open_files.insert(data.file_key());
         self.pending.insert(data.file_key(), data);
     }
 
-    /// Records that the app now has `data`, so that its next save is a change to that.
+    /// Records that the app has loaded `data`.
     pub(super) fn set_baseline(&mut self, data: SaveData) {
-        self.known.insert(data.file_key(), data);
+        self.baselines.insert(data.file_key(), data);
     }
 
-    pub(super) fn report(&mut self, request: ReportRequest) -> Report {
+    /// Tries to write everything that is pending, and then looks for changes by other windows.
+    pub(super) fn report(&mut self, request: ReportRequest) -> DiskReport {
         let write_error = self.write_pending().err();
-        let error = write_error.or_else(|| is_overdue(request.asked_at).then(disk_stalled));
-        self.keep_open(request.open_files);
+        let error = write_error.or_else(|| is_overdue(request.asked_at).then(disk_timeout_error));
+        self.set_open_files(request.open_files);
         let mut changes = self.read_changed_progress();
         let mut deleted_runs = Vec::new();
         if request.includes_runs {
@@ -128,26 +133,26 @@ impl Files {
         }
         changes.retain(|data| {
             let key = data.file_key();
-            !self.pending.contains_key(&key) && self.known.get(&key) != Some(data)
+            !self.pending.contains_key(&key) && self.baselines.get(&key) != Some(data)
         });
-        Report {
+        DiskReport {
             error: error.map(|error| error.to_string()),
             notice: self.notice.take(),
             changes,
             deleted_runs,
-            lesson_version: request.lesson_file.and_then(with_version),
+            lesson_version: request.lesson_file.and_then(with_file_version),
         }
     }
 
-    /// Releases the runs that are neither `open` nor pending.
-    fn keep_open(&mut self, open: BTreeSet<SaveFileKey>) {
+    /// Also unlocks and forgets the runs that are neither `open` nor pending.
+    fn set_open_files(&mut self, open: BTreeSet<SaveFileKey>) {
         let is_needed = |key: &SaveFileKey| match key {
             SaveFileKey::Run(_) => open.contains(key) || self.pending.contains_key(key),
             SaveFileKey::LessonProgress(_) => true,
         };
         self.locks.retain(|key, _| is_needed(key));
-        self.known.retain(|key, _| is_needed(key));
-        self.open = open;
+        self.baselines.retain(|key, _| is_needed(key));
+        self.open_files = open;
     }
 
     /// Returns the files in `subdir` whose current version is new to this window, oldest first.
@@ -167,8 +172,8 @@ impl Files {
     /// Writes everything that is pending, and the open files that have disappeared. What can't be
     /// written remains pending, and the last error is returned.
     pub(super) fn write_pending(&mut self) -> io::Result<()> {
-        for (key, data) in &self.known {
-            if self.open.contains(key) && self.path(key).is_ok_and(|path| is_missing(&path)) {
+        for (key, data) in &self.baselines {
+            if self.open_files.contains(key) && self.path(key).is_ok_and(|path| is_missing(&path)) {
                 let pending = self.pending.entry(key.clone());
                 pending.or_insert_with(|| data.clone());
             }
@@ -176,7 +181,7 @@ impl Files {
         let mut outcome = Ok(());
         for (key, data) in mem::take(&mut self.pending) {
             match self.write(&data) {
-                Ok(()) => _ = self.known.insert(key, data),
+                Ok(()) => _ = self.baselines.insert(key, data),
                 Err(error) => {
                     self.pending.insert(key, data);
                     outcome = Err(error);
@@ -193,18 +198,17 @@ impl Files {
         fs::create_dir_all(file_io::parent_dir(&path))?;
         match data {
             SaveData::Run(_, run) => {
-                // A new run's name is unique, so this fails only on a file system without locks,
-                // where every window opens a copy.
+                // No other window knows a new run's name, so this fails only on a file system
+                // without locks. There, saved runs always open as copies, so no lock is needed.
                 let _ = self.lock_run(&key);
-                self.set_aside_if_edited(&key, &path)?;
+                self.back_up_if_edited(&key, &path)?;
                 self.replace_file(&path, &run.to_ron())
             }
             SaveData::LessonProgress(progress) => self.update_progress(&key, &path, progress),
         }
     }
 
-    /// Renames `path` to a backup, and tells the user the `reason`.
-    fn set_aside(&mut self, path: &Path, reason: &str) -> io::Result<()> {
+    fn move_to_backup(&mut self, path: &Path, reason: &str) -> io::Result<()> {
         let backup = unused_backup_path(path);
         fs::rename(path, &backup)?;
         let backup = file_io::display_path(&backup);

@@ -1,11 +1,15 @@
-//! Reads and writes the progress in lessons.
+//! How the storage thread reads and writes a student's progress in each lesson.
+//!
+//! Two windows (running Paxoscope processes) may have the same lesson open. So a save is a
+//! three-way merge of this window's progress, the file, and the *baseline*, which is the progress
+//! that this window last loaded or saved.
 
 use std::fs::{File, TryLockError};
 use std::path::Path;
 use std::time::{Duration, Instant};
 use std::{fs, io, thread};
 
-use super::Files;
+use super::Worker;
 use crate::cli::file_io;
 use crate::cli::storage::directory::{
     PROGRESS_DIR, data_dir, file_stem, is_missing, progress_file_name,
@@ -21,25 +25,24 @@ const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Returns the contents or the error of each progress file, oldest first.
 pub(crate) fn read_all_progress() -> Vec<Result<SaveData, FileError>> {
-    let files = Files::new(data_dir()).changed_files(PROGRESS_DIR);
+    let files = Worker::new(data_dir()).changed_files(PROGRESS_DIR);
     files.iter().map(|path| read_progress(path)).collect()
 }
 
-impl Files {
+impl Worker {
     /// Returns the progress that is new to this window, oldest first.
     pub(super) fn read_changed_progress(&mut self) -> Vec<SaveData> {
         let mut changes = Vec::new();
         for path in self.changed_files(PROGRESS_DIR) {
             match read_progress(&path) {
                 Ok(progress) => changes.push(progress),
-                // It may become readable without a new version, for example by `chmod`.
+                // Try again next time: `chmod` can fix the file without changing its version.
                 Err(_) => _ = self.versions.remove(&path),
             }
         }
         changes
     }
 
-    /// Writes `own` to `path`, together with any work in that file that the app hasn't seen.
     pub(super) fn update_progress(
         &mut self,
         key: &SaveFileKey,
@@ -51,24 +54,25 @@ impl Files {
         if let Err(TryLockError::WouldBlock) = lock {
             return Err(io::Error::other("another window is still saving its progress"));
         }
-        let Some(on_disk) = self.read_or_set_aside(path)? else {
+        let Some(on_disk) = self.read_progress_or_back_up(path)? else {
             return self.replace_file(path, &own.to_ron());
         };
-        let merged = match self.known.get(key) {
-            Some(SaveData::LessonProgress(basis)) => own.merged_with(on_disk, basis),
+        let merged = match self.baselines.get(key) {
+            Some(SaveData::LessonProgress(baseline)) => own.merged_with(on_disk, baseline),
             Some(SaveData::Run(..)) | None => own.merged_with(on_disk, &LessonProgress::default()),
         };
         self.replace_file(path, &merged.to_ron())?;
         if merged != *own {
-            // The next report then passes the other work to the app.
+            // The app lacks the other window's work. Forgetting the version makes
+            // `read_changed_progress` return the merged file.
             self.versions.remove(path);
         }
         Ok(())
     }
 
-    /// Returns the progress in `path`, or `None` if there is no such file. A file that doesn't
-    /// parse is renamed, so that there is none.
-    fn read_or_set_aside(&mut self, path: &Path) -> io::Result<Option<LessonProgress>> {
+    /// Returns the progress in `path`, or `None` if the file is missing or doesn't parse. A file
+    /// that doesn't parse is moved to a backup.
+    fn read_progress_or_back_up(&mut self, path: &Path) -> io::Result<Option<LessonProgress>> {
         if is_missing(path) {
             return Ok(None);
         }
@@ -78,12 +82,13 @@ impl Files {
             Err(error) => error.message,
         };
         let reason = format!("Your earlier progress in this lesson can't be loaded ({error})");
-        self.set_aside(path, &reason)?;
+        self.move_to_backup(path, &reason)?;
         Ok(None)
     }
 }
 
-/// Reads a lesson's progress, and rejects a copy under another name, such as a sync tool leaves.
+/// Reads a lesson's progress. Fails if the file is not named after its lesson, like the
+/// `lesson-roles (conflict).ron` that a sync tool might leave.
 fn read_progress(path: &Path) -> Result<SaveData, FileError> {
     let file = file_io::display_path(path);
     let progress = LessonProgress::parse(&file, &file_io::read_text(path)?)?;
@@ -96,8 +101,8 @@ fn read_progress(path: &Path) -> Result<SaveData, FileError> {
     Ok(SaveData::LessonProgress(progress))
 }
 
-/// Locks the file `path` until the returned handle is dropped. Waits up to [`LOCK_TIMEOUT`] for any
-/// other holder, which may have been suspended.
+/// Locks the file `path` until the returned handle is dropped. Gives up after [`LOCK_TIMEOUT`],
+/// because a suspended window could hold the lock forever.
 fn wait_for_lock(path: &Path) -> Result<File, TryLockError> {
     let mut options = File::options();
     // Windows may refuse to truncate a file that is locked.

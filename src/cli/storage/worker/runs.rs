@@ -1,41 +1,45 @@
-//! Lists, opens, locks and deletes saved runs.
+//! How the storage thread lists, opens, locks and deletes saved runs.
+//!
+//! Only the window (Paxoscope process) that holds a run's lock may write the run. A run is
+//! *pending* while it has unwritten changes. Its *baseline* is what we last read or wrote.
 
 use std::fs::TryLockError;
 use std::path::Path;
 use std::{fs, io};
 
-use super::Files;
+use super::Worker;
 use crate::cli::file_io;
 use crate::cli::storage::directory::{RUNS_DIR, file_stem, file_version, is_missing};
 use crate::cli::storage::run_lock::RunLock;
 use crate::engine::syntax::Scenario;
 use crate::tui::app::{SaveData, SaveFileKey};
 
-impl Files {
+impl Worker {
     pub(in crate::cli::storage) fn read_changed_runs(&mut self) -> Vec<SaveData> {
         let files = self.changed_files(RUNS_DIR);
         files.iter().map(|path| read_run_head(path)).collect()
     }
 
-    /// Returns the file stems of the runs that have disappeared since the last call. Should a file
-    /// come back, it counts as changed.
+    /// Returns the file stems of the runs that have disappeared since the last call. Their versions
+    /// are forgotten, so a file that is restored is listed again.
     pub(super) fn take_deleted_runs(&mut self) -> Vec<String> {
         let is_run = |path: &Path| path.parent().is_some_and(|dir| dir.ends_with(RUNS_DIR));
-        let paths = self.versions.keys();
         let deleted: Vec<_> =
-            paths.filter(|path| is_run(path) && is_missing(path)).cloned().collect();
+            self.versions.keys().filter(|path| is_run(path) && is_missing(path)).cloned().collect();
         self.versions.retain(|path, _| !deleted.contains(path));
-        let stems = deleted.iter().map(|path| file_stem(path));
-        stems.filter(|stem| !self.pending.contains_key(&SaveFileKey::Run(stem.clone()))).collect()
+        deleted
+            .iter()
+            .map(|path| file_stem(path))
+            .filter(|stem| !self.pending.contains_key(&SaveFileKey::Run(stem.clone())))
+            .collect()
     }
 
-    /// Returns the text of `run`, even if it has not been written yet, and whether it is locked
-    /// for this window.
+    /// Returns the newest text of `run`, written or pending, and the result of trying to lock it.
     pub(in crate::cli::storage) fn open_run(
         &mut self,
         run: &SaveFileKey,
     ) -> io::Result<(String, Result<(), TryLockError>)> {
-        // The lock comes first, so that the text includes the last steps of its previous holder.
+        // Lock first, or another window could save more steps after we have read the file.
         let run_lock = self.lock_run(run);
         let text = match self.pending.get(run) {
             Some(unwritten) => unwritten.to_ron(),
@@ -48,8 +52,8 @@ impl Files {
         if run_lock.is_ok()
             && let Ok(data) = run.parse(&text)
         {
-            self.open.insert(run.clone());
-            self.known.insert(run.clone(), data);
+            self.open_files.insert(run.clone());
+            self.baselines.insert(run.clone(), data);
         }
         Ok((text, run_lock))
     }
@@ -62,25 +66,25 @@ impl Files {
             fs::remove_file(path)?;
         }
         self.pending.remove(run);
-        self.known.remove(run);
+        self.baselines.remove(run);
         self.locks.remove(run);
         Ok(())
     }
 
-    /// Renames the file of `run` if another program has changed it since this window read or wrote it.
-    pub(super) fn set_aside_if_edited(&mut self, run: &SaveFileKey, path: &Path) -> io::Result<()> {
+    /// Moves the file of `run` to a backup if another program, such as an editor, has changed it.
+    pub(super) fn back_up_if_edited(&mut self, run: &SaveFileKey, path: &Path) -> io::Result<()> {
         if is_missing(path) || self.versions.get(path) == Some(&file_version(path)) {
             return Ok(());
         }
-        // A backup or a network file system may change no more than the time.
-        let known = self.known.get(run).map(|data| data.to_ron().into_bytes());
-        if known == Some(fs::read(path)?) {
+        // A backup tool or a network file system may have changed only the modification time.
+        let baseline = self.baselines.get(run).map(|data| data.to_ron().into_bytes());
+        if baseline == Some(fs::read(path)?) {
             return Ok(());
         }
-        self.set_aside(path, "Another program has changed the file of this run")
+        self.move_to_backup(path, "Another program has changed the file of this run")
     }
 
-    /// Takes the lock of `run` without waiting, unless this window holds it.
+    /// Takes the lock of `run` without waiting, unless this window already holds it.
     pub(super) fn lock_run(&mut self, run: &SaveFileKey) -> Result<(), TryLockError> {
         let lock = match self.locks.remove(run).filter(RunLock::is_in_place) {
             Some(held) => held,
@@ -91,7 +95,7 @@ impl Files {
     }
 }
 
-/// Parses as much of a saved run as it takes to list it. An unreadable one is listed too, so that
+/// Parses as much of a saved run as it takes to list it. An unreadable run is listed too, so that
 /// opening it can show the error.
 fn read_run_head(path: &Path) -> SaveData {
     let stem = file_stem(path);
