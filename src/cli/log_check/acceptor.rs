@@ -1,4 +1,7 @@
-//! The rules for an acceptor's promises and votes, and the commands that those choose.
+//! Checks the acceptors' events in a student's event log, and tracks which commands are chosen.
+//!
+//! A *vote* accepts a p2a. A *promise* is a p1b: it adopts a ballot, and *reports* the acceptor's
+//! earlier votes. For a decided slot, a promise may report the chosen command instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,19 +17,19 @@ pub(super) struct Vote {
     pub(super) line: LogLine,
 }
 
-pub(super) struct PromiseCoverage {
-    /// The lowest slot that the promise covers.
+pub(super) struct PromiseRecord {
+    /// The lowest slot that the promise reports on. Lower slots may have been garbage-collected.
     pub(super) from_slot: LogSlot,
     pub(super) line: LogLine,
 }
 
 /// Everything that one acceptor has logged.
 pub(super) struct AcceptorRecord {
-    /// The name, formatted for messages.
+    /// The name, escaped and shortened for error messages.
     pub(super) name: String,
-    /// The highest ballot promised or voted in, with the line that reached it.
+    /// The highest ballot promised or voted in, and the first line that has this ballot.
     ballot: Option<(LogBallot, LogLine)>,
-    promises: BTreeMap<LogBallot, PromiseCoverage>,
+    promises: BTreeMap<LogBallot, PromiseRecord>,
     /// The votes in each slot, in ascending order of ballot.
     votes: BTreeMap<LogSlot, Vec<Vote>>,
 }
@@ -41,7 +44,7 @@ impl AcceptorRecord {
         }
     }
 
-    pub(super) fn promise_for_ballot(&self, ballot: LogBallot) -> Option<&PromiseCoverage> {
+    pub(super) fn promise_for_ballot(&self, ballot: LogBallot) -> Option<&PromiseRecord> {
         self.promises.get(&ballot)
     }
 
@@ -57,8 +60,8 @@ impl AcceptorRecord {
 
     /// Returns the acceptor's highest vote in `slot` at the time that it promised `ballot`.
     ///
-    /// Reports need not be stored: each was checked against the votes, and the acceptor can't have
-    /// voted below `ballot` since.
+    /// This is the vote that the promise reported: the promise was checked against `votes`, and the
+    /// acceptor can't have voted below `ballot` since.
     pub(super) fn highest_vote_below_ballot(
         &self,
         ballot: LogBallot,
@@ -68,21 +71,21 @@ impl AcceptorRecord {
         votes[..votes.partition_point(|vote| vote.ballot < ballot)].last()
     }
 
-    /// Checks and records a promise.
     pub(super) fn check_and_record_promise(
         &mut self,
-        report: &LogPromise,
+        promise: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        let (ballot, from_slot) = (report.ballot, report.from_slot.unwrap_or(0));
+        let (ballot, from_slot) = (promise.ballot, promise.from_slot.unwrap_or(0));
         self.check_and_raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)?;
-        self.check_reports_only_own_votes(report, chosen, line)?;
-        self.check_reports_only_chosen(report, chosen, line)?;
-        self.check_reports_highest_votes(report, chosen, line)?;
-        // The leader may have received any of the repeated promises, so keep the widest.
+        self.check_reports_only_own_votes(promise, chosen, line)?;
+        self.check_reports_only_chosen(promise, chosen, line)?;
+        self.check_reports_highest_votes(promise, chosen, line)?;
+        // If a ballot is promised twice, the leader may have received either promise. Keep the one
+        // that covers more slots.
         if self.promise_for_ballot(ballot).is_none_or(|earlier| from_slot < earlier.from_slot) {
-            self.promises.insert(ballot, PromiseCoverage { from_slot, line: line.clone() });
+            self.promises.insert(ballot, PromiseRecord { from_slot, line: line.clone() });
         }
         Ok(())
     }
@@ -99,13 +102,11 @@ impl AcceptorRecord {
             return Ok(false);
         }
         let vote = Vote { ballot, command: Arc::clone(&event.command), line: line.clone() };
-        // Most slots get one vote, and the default capacity is four.
-        let votes = self.votes.entry(slot);
-        votes.or_insert_with(|| Vec::with_capacity(1)).push(vote);
+        // Most slots get only one vote, but an empty `Vec` would grow to a capacity of four.
+        self.votes.entry(slot).or_insert_with(|| Vec::with_capacity(1)).push(vote);
         Ok(true)
     }
 
-    /// Makes `ballot` the current ballot. A lower one breaks `rule`.
     fn check_and_raise_ballot(
         &mut self,
         ballot: LogBallot,
@@ -135,7 +136,7 @@ impl AcceptorRecord {
 
     fn check_reports_only_own_votes(
         &self,
-        report: &LogPromise,
+        promise: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
@@ -143,10 +144,10 @@ impl AcceptorRecord {
             let vote = self.vote_in_ballot_and_slot(*ballot, *slot);
             vote.is_some_and(|vote| vote.command == *command)
         };
-        let Some(index) = report.accepted.iter().position(|pvalue| !is_own_vote(pvalue)) else {
+        let Some(index) = promise.accepted.iter().position(|pvalue| !is_own_vote(pvalue)) else {
             return Ok(());
         };
-        let LogPValue(ballot, slot, command) = &report.accepted[index];
+        let LogPValue(ballot, slot, command) = &promise.accepted[index];
         let (name, quoted) = (&self.name, quote_command(command));
         let message = format!(
             "{name} reports a vote that it never cast: {quoted} for slot {slot} in ballot {ballot}"
@@ -158,23 +159,23 @@ impl AcceptorRecord {
             error = error.with_evidence(vote.line.field_span("ballot"), label);
         }
         if chosen.get(*slot) == Some(command) {
-            error = error.with_note(NoteKind::Help, self.learned_entry_help(*slot, command));
+            error = error.with_note(NoteKind::Help, self.report_as_chosen_help(*slot, command));
         }
         Err(error)
     }
 
     fn check_reports_only_chosen(
         &self,
-        report: &LogPromise,
+        promise: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        let mut entries = report.chosen.iter();
-        let Some(index) = entries.position(|(slot, command)| chosen.get(*slot) != Some(command))
+        let Some(index) =
+            promise.chosen.iter().position(|(slot, command)| chosen.get(*slot) != Some(command))
         else {
             return Ok(());
         };
-        let (slot, command) = &report.chosen[index];
+        let (slot, command) = &promise.chosen[index];
         let (name, command) = (&self.name, quote_command(command));
         let message = format!("{name} reports {command} as chosen for slot {slot}, but it is not");
         let error = LogError::violation(LogRule::ReportsOnlyChosen, message)
@@ -182,21 +183,22 @@ impl AcceptorRecord {
         Err(chosen.add_evidence_to_error(*slot, error))
     }
 
-    /// Every slot that passes has an entry in the report, so the time is linear in the line.
+    /// Checks that `promise` reports the acceptor's highest vote in every slot that it covers.
+    ///
+    /// The scan stops at the first omitted slot, so its time is linear in the size of the promise.
     fn check_reports_highest_votes(
         &self,
-        report: &LogPromise,
+        promise: &LogPromise,
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        let accepted = report.accepted.iter();
         let reported: BTreeSet<_> =
-            accepted.map(|LogPValue(ballot, slot, _)| (*slot, *ballot)).collect();
-        let learned: BTreeSet<_> = report.chosen.iter().map(|(slot, _)| slot).collect();
+            promise.accepted.iter().map(|LogPValue(ballot, slot, _)| (*slot, *ballot)).collect();
+        let reported_as_chosen: BTreeSet<_> = promise.chosen.iter().map(|(slot, _)| slot).collect();
         let omitted = self
             .votes
-            .range(report.from_slot.unwrap_or(0)..)
-            .filter(|(slot, _)| !learned.contains(slot))
+            .range(promise.from_slot.unwrap_or(0)..)
+            .filter(|(slot, _)| !reported_as_chosen.contains(slot))
             .filter_map(|(slot, votes)| Some((*slot, votes.last()?)))
             .find(|(slot, highest)| !reported.contains(&(*slot, highest.ballot)));
         let Some((slot, vote)) = omitted else {
@@ -209,13 +211,14 @@ impl AcceptorRecord {
             .with_span(line.field_span("accepted"))
             .with_evidence(vote.line.field_span("ballot"), label);
         if let Some(command) = chosen.get(slot) {
-            error = error.with_note(NoteKind::Help, self.learned_entry_help(slot, command));
+            error = error.with_note(NoteKind::Help, self.report_as_chosen_help(slot, command));
         }
         Err(error)
     }
 
-    /// Returns advice for a design with one log per server, in which a decision replaces a vote.
-    fn learned_entry_help(&self, slot: LogSlot, command: &str) -> String {
+    /// Returns advice for a student whose servers keep one entry per slot, and overwrite their vote
+    /// when they learn the decision.
+    fn report_as_chosen_help(&self, slot: LogSlot, command: &str) -> String {
         let (name, command) = (&self.name, quote_command(command));
         format!(
             "if {name} has learned the decision for slot {slot} and reports that instead of a \
@@ -227,12 +230,13 @@ impl AcceptorRecord {
 /// The chosen command of each slot. The rules for acceptors and leaders ensure there is only one.
 #[derive(Default)]
 pub(super) struct ChosenCommands {
-    /// Each command comes with the vote that completed its quorum.
+    /// Each slot's command, and the line of the vote that completed its quorum.
     by_slot: BTreeMap<LogSlot, (Arc<str>, LogLine)>,
     /// The lowest slot in which each command other than the no-op is chosen.
     lowest_slot: BTreeMap<Arc<str>, LogSlot>,
-    /// Maximal ranges of slots that hold no-ops or duplicates, as start and exclusive end. A
-    /// replica that skips a long range after every restart then costs one lookup each time.
+    /// The slots that a replica may skip: those with a no-op, or with a command that a lower slot
+    /// has too. Maps the start of each maximal range to its exclusive end, so that skipping a long
+    /// range takes one lookup.
     skippable: BTreeMap<LogSlot, LogSlot>,
 }
 
@@ -251,8 +255,7 @@ impl ChosenCommands {
 
     /// Returns the first slot from `slot` on that a replica may not skip.
     pub(super) fn next_unskippable_slot(&self, slot: LogSlot) -> LogSlot {
-        let range = self.skippable.range(..=slot).next_back();
-        range.map_or(slot, |(_, end)| slot.max(*end))
+        self.skippable.range(..=slot).next_back().map_or(slot, |(_, end)| slot.max(*end))
     }
 
     pub(super) fn insert_if_absent(&mut self, slot: LogSlot, command: &Arc<str>, vote: &LogLine) {
@@ -285,6 +288,7 @@ impl ChosenCommands {
         error.with_evidence(vote.field_span("command"), label)
     }
 
+    /// Adds `slot` to `skippable`, and joins it with the ranges on either side.
     fn mark_skippable(&mut self, slot: LogSlot) {
         let end = self.skippable.remove(&(slot + 1)).unwrap_or(slot + 1);
         let start = match self.skippable.range(..slot).next_back() {

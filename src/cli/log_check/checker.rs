@@ -1,4 +1,7 @@
-//! The state of a check, and the rules that relate proposals to each other and to votes.
+//! Checks a student's event log one event at a time, against what the earlier events established.
+//!
+//! The rules that compare a proposal (a p2a) with other proposals and with votes are here. The
+//! other rules are in `acceptor`, `leader` and `replica`.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -22,7 +25,6 @@ struct Proposal {
     line: LogLine,
 }
 
-/// The facts that the events so far have established.
 pub(super) struct Checker {
     pub(super) cluster: ClusterConfig,
     acceptors: BTreeMap<String, AcceptorRecord>,
@@ -36,11 +38,10 @@ pub(super) struct Checker {
 
 impl Checker {
     pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
-        let nodes = cluster.acceptors.iter();
+        let nodes = &cluster.acceptors;
         let cluster = ClusterConfig::new(cluster, line)?;
-        let acceptors = nodes.map(|node| (node.clone(), AcceptorRecord::new(node)));
         Ok(Self {
-            acceptors: acceptors.collect(),
+            acceptors: nodes.iter().map(|node| (node.clone(), AcceptorRecord::new(node))).collect(),
             leaders: BTreeMap::new(),
             proposals: BTreeMap::new(),
             chosen: ChosenCommands::default(),
@@ -50,12 +51,14 @@ impl Checker {
         })
     }
 
-    /// Returns the summary of the events so far.
     pub(super) fn summary(&self) -> LogSummary {
-        let mut proposed = self.proposals.keys().map(|(slot, _)| *slot);
         LogSummary {
             chosen_slots: self.chosen.len(),
-            first_open_slot: proposed.find(|slot| self.chosen.get(*slot).is_none()),
+            first_open_slot: self
+                .proposals
+                .keys()
+                .map(|(slot, _)| *slot)
+                .find(|slot| self.chosen.get(*slot).is_none()),
             ..self.counts
         }
     }
@@ -102,14 +105,14 @@ impl Checker {
             return check_one_command_per_ballot(event, earlier, line);
         }
         let is_chosen = self.chosen.get(slot) == Some(&event.command);
-        self.quorum_checker(self.cluster.phase1_quorum).check_proposal(event, is_chosen, line)?;
+        self.quorum_check(self.cluster.phase1_quorum).check_proposal(event, is_chosen, line)?;
         let proposal =
             Proposal { command: Arc::clone(&event.command), votes: 0, line: line.clone() };
         self.proposals.insert((slot, ballot), proposal);
         Ok(())
     }
 
-    /// The log can't tell which of two leaders owns a ballot, so the error names both.
+    /// If two leaders propose in `ballot`, either may be the wrong one, so the error names both.
     fn check_and_record_ballot_owner(
         &mut self,
         node: &str,
@@ -150,11 +153,11 @@ impl Checker {
             return Ok(());
         }
         let error =
-            self.quorum_checker(self.cluster.phase2_quorum).too_few_votes_error(decision, line);
+            self.quorum_check(self.cluster.phase2_quorum).too_few_votes_error(decision, line);
         Err(self.chosen.add_evidence_to_error(decision.slot, error))
     }
 
-    fn quorum_checker(&self, quorum: usize) -> QuorumCheck<'_> {
+    fn quorum_check(&self, quorum: usize) -> QuorumCheck<'_> {
         QuorumCheck { acceptors: &self.acceptors, quorum }
     }
 }
@@ -169,7 +172,7 @@ fn check_one_command_per_ballot(
     }
     let PValueEvent { ballot, slot, .. } = event;
     let node = sanitize_node_name(&event.node);
-    let [first, second] = [&earlier.command, &event.command].map(|it| quote_command(it));
+    let [first, second] = [&earlier.command, &event.command].map(|command| quote_command(command));
     let message =
         format!("{node} proposes both {first} and {second} for slot {slot} in ballot {ballot}");
     Err(LogError::violation(LogRule::OneCommandPerBallot, message)
@@ -177,7 +180,8 @@ fn check_one_command_per_ballot(
         .with_evidence(earlier.line.field_span("command"), "its first proposal"))
 }
 
-/// Returns the error for a vote that differs from the `proposal` for its ballot and slot, if any.
+/// Returns the error for a vote whose command was not proposed. `proposal` is what was proposed in
+/// that ballot and slot instead, if anything.
 fn unproposed_vote_error(
     vote: &PValueEvent,
     proposal: Option<&Proposal>,

@@ -1,4 +1,4 @@
-//! The validated `cluster` event.
+//! Validates the `cluster` event, which begins an event log and declares its acceptors and quorums.
 
 use itertools::Itertools;
 
@@ -13,7 +13,7 @@ pub(super) struct ClusterConfig {
 }
 
 impl ClusterConfig {
-    /// Fills in the defaults, and rejects a configuration in which the rules don't imply agreement.
+    /// Validates `cluster`, and fills in the defaults.
     pub(super) fn new(cluster: &LogCluster, line: LogLine) -> Result<Self, LogError> {
         if let Some(acceptor) = cluster.acceptors.iter().duplicates().next() {
             let message = format!("acceptor {} is listed twice", sanitize_node_name(acceptor));
@@ -52,7 +52,6 @@ impl ClusterConfig {
             .with_example_event(kind)
     }
 
-    /// Returns the error for another `cluster` event.
     pub(super) fn duplicate_cluster_error(&self, line: &LogLine) -> LogError {
         LogError::unusable("the log has a second `cluster` event")
             .with_span(line.field_span("event"))
@@ -83,7 +82,7 @@ fn validated_quorum_sizes(
         "quorums of {phase1} and {phase2} need not intersect: `phase1_quorum` + `phase2_quorum` \
          must exceed {size}"
     );
-    // Two majorities intersect, so the log has set at least one of the sizes.
+    // Point at a size that the log has set. There is one, since the default majorities intersect.
     let field = match cluster.phase1_quorum {
         Some(_) => "phase1_quorum",
         None => "phase2_quorum",

@@ -1,4 +1,14 @@
-//! Compiler-style diagnostics that quote lines of the log.
+//! The rules that an event log must obey, and the compiler-style diagnostics for a log that fails.
+//!
+//! ```text
+//! error: A0 promises ballot [0, 0], below its current ballot [1, 0]     message
+//! 2 | {"event":"promise","node":"A0","ballot":[1,0],"accepted":[]}      evidence
+//!   |                                         ----- A0 reached [1, 0]   its label
+//! 3 | {"event":"promise","node":"A0","ballot":[0,0],"accepted":[]}      offending line
+//!   |                                         ^^^^^                     highlight
+//!   = rule: an acceptor's ballot never decreases (PMMC invariant A1)    note
+//!   = see: paxoscope lesson stable-storage                              reference
+//! ```
 //!
 //! The log is untrusted: all text taken from it is shortened, and its control characters escaped.
 
@@ -77,7 +87,8 @@ impl LogDiagnostic {
         Renderer::plain().term_width(usize::from(u16::MAX)).render(&[group])
     }
 
-    /// Places the excerpts at their line numbers in one source text, whose gaps the renderer folds.
+    /// Joins the excerpts into the single source text that the renderer expects. Blank lines put
+    /// each excerpt at its line number, and the renderer collapses them.
     fn snippet<'a>(&'a self, offending: &'a Excerpt) -> Snippet<'a, Annotation<'a>> {
         let first_line = self.evidence.first().unwrap_or(offending).line_number;
         let evidence = self.evidence.iter().map(|excerpt| (excerpt, AnnotationKind::Context));
@@ -86,7 +97,7 @@ impl LogDiagnostic {
         let mut annotations = Vec::new();
         for (excerpt, kind) in evidence.chain([(offending, AnnotationKind::Primary)]) {
             match excerpt.line_number.saturating_sub(next_line) {
-                // The renderer prints a gap of one line instead of folding it.
+                // The renderer would print a single blank line as if it were in the log.
                 1 => source.push_str("...\n"),
                 gap => source.push_str(&"\n".repeat(gap)),
             }
@@ -131,12 +142,10 @@ impl Excerpt {
     }
 }
 
-/// Formats a node name for a message.
 pub(super) fn sanitize_node_name(node: &str) -> String {
     escape_and_shorten(node, MAX_VALUE_CHARS)
 }
 
-/// Formats a command for a message.
 pub(super) fn quote_command(command: &str) -> String {
     format!("\"{}\"", escape_and_shorten(command, MAX_VALUE_CHARS))
 }
@@ -340,7 +349,7 @@ impl LogError {
     /// Quotes an earlier line.
     pub(super) fn with_evidence(self, span: Span<'_>, label: impl AsRef<str>) -> Self {
         self.map_diagnostic(|LogDiagnostic { evidence, .. }| {
-            let is_quoted = evidence.iter().any(|it| it.line_number == span.line.number);
+            let is_quoted = evidence.iter().any(|excerpt| excerpt.line_number == span.line.number);
             if !is_quoted && evidence.len() < MAX_EVIDENCE_LINES {
                 evidence.push(Excerpt::new(span, Some(label.as_ref())));
                 evidence.sort_by_key(|excerpt| excerpt.line_number);
@@ -353,7 +362,6 @@ impl LogError {
         self.map_diagnostic(|diagnostic| diagnostic.notes.push((kind, text)))
     }
 
-    /// Shows a valid event of the given kind.
     pub(super) fn with_example_event(self, kind: EventKind) -> Self {
         self.with_note(NoteKind::Example, kind.example())
     }

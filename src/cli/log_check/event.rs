@@ -1,4 +1,5 @@
-//! The events of the log format.
+//! The events that a student's Paxos logs for `check-log`, one JSON object per line, and the spans
+//! of those lines that diagnostics highlight.
 
 use std::fmt;
 use std::ops::Range;
@@ -17,7 +18,8 @@ pub struct LogBallot(pub i64, pub i64);
 
 impl fmt::Display for LogBallot {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "[{}, {}]", self.0, self.1)
+        let Self(first, second) = self;
+        write!(f, "[{first}, {second}]")
     }
 }
 
@@ -71,8 +73,8 @@ pub enum LogEvent {
 }
 
 /// The fields of a `promise` event. In a slot that the acceptor knows to be decided, it may report
-/// the `chosen` command instead of its vote. With `from_slot`, the promise neither reports nor
-/// counts for lower slots.
+/// the `chosen` command instead of its vote. An acceptor that has discarded old slots sets
+/// `from_slot`: below that slot, the promise reports no votes and doesn't count toward a quorum.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 #[allow(missing_docs)]
@@ -126,7 +128,7 @@ impl fmt::Display for LogEvent {
     }
 }
 
-/// The command that may be skipped, and applied in any number of slots.
+/// The no-op. Unlike other commands, a replica may skip it, or apply it in several slots.
 pub(super) const NOOP: &str = "noop";
 
 impl EventKind {
@@ -150,10 +152,6 @@ impl EventKind {
     }
 }
 
-// A line of the log, and the positions of the JSON values in it.
-//
-// Positions are computed only for diagnostics, by parsing the line again.
-
 /// A line that is kept so that a later diagnostic can quote it. Cloning is cheap.
 #[derive(Clone, Debug)]
 pub(super) struct LogLine {
@@ -162,7 +160,8 @@ pub(super) struct LogLine {
     pub(super) text: Rc<str>,
 }
 
-/// A part of a line, usually one JSON value.
+/// A byte range of a line, usually one JSON value. Only diagnostics need spans, so they are found
+/// by parsing the line again.
 #[derive(Clone, Copy)]
 pub(super) struct Span<'a> {
     pub(super) line: &'a LogLine,
@@ -182,14 +181,15 @@ impl LogLine {
     /// Returns the name and the value of each field.
     pub(super) fn field_names_and_value_spans(&self) -> Vec<(String, Span<'_>)> {
         let children = self.full_span().json_children();
-        let pairs = children.chunks_exact(2);
-        pairs.filter_map(|pair| Some((pair[0].parse_json()?, pair[1]))).collect()
+        children.chunks_exact(2).filter_map(|pair| Some((pair[0].parse_json()?, pair[1]))).collect()
     }
 
     /// Returns the value of field `name`, or the whole line if there is none.
     pub(super) fn field_span(&self, name: &str) -> Span<'_> {
-        let field = self.field_names_and_value_spans().into_iter().find(|(key, _)| key == name);
-        field.map_or(self.full_span(), |(_, value)| value)
+        self.field_names_and_value_spans()
+            .into_iter()
+            .find(|(key, _)| key == name)
+            .map_or(self.full_span(), |(_, value)| value)
     }
 
     /// Returns element `index` of the list in field `name`, or the whole list if there is none.
@@ -198,15 +198,16 @@ impl LogLine {
         list.json_children().get(index).copied().unwrap_or(list)
     }
 
-    /// Returns the pvalue that this promise reports for `ballot` and `slot`, or the whole
+    /// Returns the pvalue that this `promise` line reports for `ballot` and `slot`, or the whole
     /// `accepted` list if there is none.
     pub(super) fn reported_pvalue_span(&self, ballot: LogBallot, slot: LogSlot) -> Span<'_> {
         let accepted = self.field_span("accepted");
         let is_match = |span: &Span<'_>| {
-            span.parse_json().is_some_and(|LogPValue(b, s, _)| (b, s) == (ballot, slot))
+            span.parse_json().is_some_and(|LogPValue(vote_ballot, vote_slot, _)| {
+                (vote_ballot, vote_slot) == (ballot, slot)
+            })
         };
-        let pvalue = accepted.json_children().into_iter().find(is_match);
-        pvalue.unwrap_or(accepted)
+        accepted.json_children().into_iter().find(is_match).unwrap_or(accepted)
     }
 }
 

@@ -1,4 +1,4 @@
-//! Writes a simulated run in the log format.
+//! Writes a simulated run as an event log, in the format that `check-log` reads.
 
 use std::sync::Arc;
 
@@ -34,8 +34,7 @@ pub fn export_log(run: &RunTree) -> Result<String, UnsupportedReconfiguration> {
     let steps = run.steps_to_node(run.current_node_id());
     let cluster = LogEvent::Cluster(to_log_cluster(run.world()));
     let events = steps.into_iter().flat_map(step_events);
-    let lines = std::iter::once(cluster).chain(events);
-    Ok(lines.map(|event| format!("{event}\n")).collect())
+    Ok(std::iter::once(cluster).chain(events).map(|event| format!("{event}\n")).collect())
 }
 
 /// Describes the cluster, leaving out the fields that have their default values.
@@ -70,8 +69,11 @@ fn replica_restart_events(step: &Step) -> Vec<LogEvent> {
     let ActionClass::Restart(machine) = step.action.class() else {
         return Vec::new();
     };
-    let replicas = step.after.world.replicas().iter().map(|node| &node.state);
-    replicas
+    step.after
+        .world
+        .replicas()
+        .iter()
+        .map(|node| &node.state)
         .filter(|replica| machine.hosts(replica.id.into()))
         .map(|replica| LogEvent::Resume {
             node: replica.id.to_string(),
@@ -80,11 +82,12 @@ fn replica_restart_events(step: &Step) -> Vec<LogEvent> {
         .collect()
 }
 
-/// Returns the event that `process` logs when it takes `branch`, if any.
+/// Returns the event that `process` logs when its message handler takes `branch`, if any.
 fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Option<LogEvent> {
     let node = process.to_string();
     Some(match branch {
-        // The p2b alone won't do: a faulty acceptor may accept but reply with another ballot.
+        // A vote can't be read off the p2b: with an injected bug, an acceptor may accept a pvalue
+        // but reply with another ballot.
         HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) => {
             LogEvent::Vote(pvalue_event(node, pvalue))
         }
@@ -99,6 +102,7 @@ fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Optio
 fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
     let node = envelope.from.to_string();
     Some(match &envelope.message {
+        // A p1b is a promise only if it carries the ballot of the p1a that it replies to.
         Message::P1b { ballot_num, accepted, gc_slot, to } if *ballot_num == Some(*to) => {
             LogEvent::Promise(LogPromise {
                 node,

@@ -1,8 +1,9 @@
-//! The rules that tie a leader's proposals and decisions to a quorum of acceptors.
+//! Checks that each proposal (p2a) in a student's event log is backed by a quorum of promises
+//! (p1b), and explains a decision that lacks a quorum of votes (p2b).
 
 use std::collections::BTreeMap;
 
-use super::acceptor::{AcceptorRecord, PromiseCoverage, Vote};
+use super::acceptor::{AcceptorRecord, PromiseRecord, Vote};
 use super::diagnostic::{
     CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
 };
@@ -15,13 +16,13 @@ pub(super) struct QuorumCheck<'a> {
 }
 
 /// An acceptor's promise, and the highest vote that it reported for one slot.
-struct PromiseWithSlotVote<'a> {
+struct SlotReport<'a> {
     name: &'a str,
-    promise: &'a PromiseCoverage,
+    promise: &'a PromiseRecord,
     vote: Option<&'a Vote>,
 }
 
-impl<'a> PromiseWithSlotVote<'a> {
+impl<'a> SlotReport<'a> {
     /// Returns `None` if `acceptor` has not promised `ballot`.
     fn new(acceptor: &'a AcceptorRecord, ballot: LogBallot, slot: LogSlot) -> Option<Self> {
         Some(Self {
@@ -47,7 +48,8 @@ impl<'a> PromiseWithSlotVote<'a> {
 impl QuorumCheck<'_> {
     /// Checks that phase 1 allows `proposal`.
     ///
-    /// A command that `is_chosen` for the slot is safe to propose whatever the promises report.
+    /// `is_chosen` says that the command is already chosen for the slot, which makes it safe to
+    /// propose whatever the promises report.
     pub(super) fn check_proposal(
         &self,
         proposal: &PValueEvent,
@@ -55,13 +57,14 @@ impl QuorumCheck<'_> {
         line: &LogLine,
     ) -> CheckResult {
         let PValueEvent { ballot, slot, .. } = *proposal;
-        let (covering, truncated): (Vec<_>, Vec<_>) = self
+        // A promise doesn't cover the slots below its `from_slot`, whose votes it leaves out.
+        let (covering, not_covering): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
-            .filter_map(|acceptor| PromiseWithSlotVote::new(acceptor, ballot, slot))
+            .filter_map(|acceptor| SlotReport::new(acceptor, ballot, slot))
             .partition(|report| is_chosen || report.promise.from_slot <= slot);
         if covering.len() < self.quorum {
-            return Err(self.too_few_promises_error(proposal, &covering, &truncated, line));
+            return Err(self.too_few_promises_error(proposal, &covering, &not_covering, line));
         }
         if is_chosen {
             return Ok(());
@@ -69,21 +72,23 @@ impl QuorumCheck<'_> {
         self.check_highest_reported_command(proposal, &covering, line)
     }
 
-    /// The log doesn't say which promises reached the leader, so any quorum of them will do.
+    /// Checks that in some quorum of `reports`, the highest vote is for the proposed command, or
+    /// there is no vote. Any quorum will do, because the log doesn't say which promises reached the
+    /// leader.
     fn check_highest_reported_command(
         &self,
         proposal: &PValueEvent,
-        reports: &[PromiseWithSlotVote<'_>],
+        reports: &[SlotReport<'_>],
         line: &LogLine,
     ) -> CheckResult {
         let (slot, command) = (proposal.slot, &proposal.command);
         let votes = || reports.iter().filter_map(|report| report.vote);
-        let supporting =
+        let highest_supporting_ballot =
             votes().filter(|vote| vote.command == *command).map(|vote| vote.ballot).max();
-        let conflicting = || votes().filter(|vote| Some(vote.ballot) > supporting);
-        let has_quorum = reports.len() - conflicting().count() >= self.quorum;
+        let conflicting = || votes().filter(|vote| Some(vote.ballot) > highest_supporting_ballot);
+        let has_quorum_without_conflict = reports.len() - conflicting().count() >= self.quorum;
         let highest = match conflicting().max_by_key(|vote| vote.ballot) {
-            Some(highest) if !has_quorum => quote_command(&highest.command),
+            Some(highest) if !has_quorum_without_conflict => quote_command(&highest.command),
             _ => return Ok(()),
         };
         let (leader, command) = (sanitize_node_name(&proposal.node), quote_command(command));
@@ -102,8 +107,8 @@ impl QuorumCheck<'_> {
     fn too_few_promises_error(
         &self,
         proposal: &PValueEvent,
-        covering: &[PromiseWithSlotVote<'_>],
-        truncated: &[PromiseWithSlotVote<'_>],
+        covering: &[SlotReport<'_>],
+        not_covering: &[SlotReport<'_>],
         line: &LogLine,
     ) -> LogError {
         let PValueEvent { ballot, slot, .. } = *proposal;
@@ -114,16 +119,17 @@ impl QuorumCheck<'_> {
         );
         let mut error = LogError::violation(LogRule::QuorumOfPromises, message)
             .with_span(line.field_span("ballot"));
-        for PromiseWithSlotVote { name, promise, .. } in covering {
+        for SlotReport { name, promise, .. } in covering {
             error =
                 error.with_evidence(promise.line.field_span("node"), format!("{name} promised"));
         }
-        for PromiseWithSlotVote { promise, .. } in truncated {
+        for SlotReport { promise, .. } in not_covering {
             let label = format!("does not count for slot {slot}");
             error = error.with_evidence(promise.line.field_span("from_slot"), label);
         }
-        let is_missing = |acceptor: &AcceptorRecord| acceptor.promise_for_ballot(ballot).is_none();
-        if count + 1 == quorum && self.acceptors.get(leader).is_some_and(is_missing) {
+        let has_not_promised =
+            |acceptor: &AcceptorRecord| acceptor.promise_for_ballot(ballot).is_none();
+        if count + 1 == quorum && self.acceptors.get(leader).is_some_and(has_not_promised) {
             return add_unlogged_self_reply_hint(error, &name, EventKind::Promise);
         }
         error
@@ -134,14 +140,13 @@ impl QuorumCheck<'_> {
         let (leader, slot, command) = (&decision.node, decision.slot, &decision.command);
         let mut by_ballot: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for (node, acceptor) in self.acceptors {
-            let votes = acceptor.votes_in(slot).iter();
-            for vote in votes.filter(|vote| vote.command == *command) {
+            for vote in acceptor.votes_in(slot).iter().filter(|vote| vote.command == *command) {
                 by_ballot.entry(vote.ballot).or_default().push((node, vote));
             }
         }
-        let best =
+        let best_ballot_votes =
             by_ballot.values().max_by_key(|votes| votes.len()).map_or(&[][..], Vec::as_slice);
-        let (count, quorum) = (best.len(), self.quorum);
+        let (count, quorum) = (best_ballot_votes.len(), self.quorum);
         let (decider, command) = (sanitize_node_name(leader), quote_command(command));
         let message = format!(
             "{decider} decides {command} for slot {slot} with {count} of the {quorum} \
@@ -153,7 +158,7 @@ impl QuorumCheck<'_> {
             let label = format!("{} voted in ballot {}", sanitize_node_name(node), vote.ballot);
             error = error.with_evidence(vote.line.field_span("ballot"), label);
         }
-        let has_voted = best.iter().any(|(node, _)| *node == leader);
+        let has_voted = best_ballot_votes.iter().any(|(node, _)| *node == leader);
         if count + 1 == quorum && self.acceptors.contains_key(leader) && !has_voted {
             return add_unlogged_self_reply_hint(error, &decider, EventKind::Vote);
         }
@@ -161,7 +166,8 @@ impl QuorumCheck<'_> {
     }
 }
 
-/// Adds a hint for servers that count themselves toward a quorum without sending a message.
+/// Adds a hint for a `server` that is both leader and acceptor, and may have counted its own
+/// promise or vote without logging it.
 fn add_unlogged_self_reply_hint(error: LogError, server: &str, kind: EventKind) -> LogError {
     error.with_note(
         NoteKind::Help,

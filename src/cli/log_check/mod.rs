@@ -50,16 +50,16 @@ use parse::LogReader;
 ///
 /// # Errors
 ///
-/// Returns the first violation, the first line that is not in the log format, or the I/O error
-/// that interrupted reading. Nothing after that point is read. A log without any of these still
-/// fails if a line that looks like an event had to be skipped.
+/// Returns the first violation, the first line that is not in the log format, or the I/O error that
+/// interrupted reading. Nothing after that point is read. An otherwise valid log also fails if a
+/// line looks like an event but doesn't start with `{`, as after a timestamp.
 pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     let mut reader = LogReader::new(input);
     let outcome = check_events(&mut reader);
     let Some(skipped) = reader.first_skipped_event() else {
         return outcome;
     };
-    // A skipped event can hide a violation or fake one.
+    // A skipped event can hide a violation, or make a later, correct event look like one.
     let problem = format!(
         "line {} looks like an event, but was skipped because it doesn't start with `{{`",
         skipped.number

@@ -1,4 +1,4 @@
-//! Reads events line by line, and explains lines that are not valid events.
+//! Reads a student's event log line by line, and explains lines that are not valid events.
 
 use std::io::{BufRead, Read};
 
@@ -33,7 +33,8 @@ impl<R: BufRead> LogReader<R> {
             let line =
                 LogLine { number: self.line_number, text: String::from_utf8_lossy(bytes).into() };
             if line.text.starts_with('{') {
-                // Parsing the bytes rejects invalid UTF-8, which could make two commands equal.
+                // Parse the bytes, to reject invalid UTF-8. In `line.text` it has become U+FFFD,
+                // which could make two different commands equal.
                 return match serde_json::from_slice(bytes) {
                     Ok(event) => Ok(Some((event, line))),
                     Err(error) => Err(unparsable_line_error(&line, &error)),
@@ -46,12 +47,11 @@ impl<R: BufRead> LogReader<R> {
         Ok(None)
     }
 
-    /// Returns the first line so far that was skipped although it looks like an event.
     pub(super) fn first_skipped_event(&self) -> Option<&LogLine> {
         self.first_skipped_event.as_ref()
     }
 
-    /// Fills the buffer with the next line. Returns `false` at the end of the input.
+    /// Returns `false` at the end of the input.
     fn read_line_into_buffer(&mut self) -> Result<bool, LogError> {
         self.buffer.clear();
         self.line_number += 1;
@@ -69,18 +69,15 @@ impl<R: BufRead> LogReader<R> {
 /// Returns `true` if `text` has a field named `event`, in JSON or in whatever notation a logging
 /// library has turned it into: `INFO {'event': 'vote'`, `msg="{\"event\":` or `event=vote`.
 fn looks_like_event(text: &str) -> bool {
-    // Without its NUL bytes, a line in UTF-16 reads like any other.
+    // Without its NUL bytes, ASCII text in UTF-16 is recognized too.
     let bare = text.replace(['"', '\'', '\\', ' ', '\t', '\0'], "");
-    let is_kind = |value: &str| {
-        let mut kinds = EventKind::VARIANTS.iter();
-        kinds.any(|kind| value.starts_with(&kind.to_string()))
-    };
-    let after_name = bare.split("event").skip(1);
-    let mut values = after_name.filter_map(|rest| rest.strip_prefix([':', '=']));
-    values.any(is_kind) || (text.contains('{') && text.contains("\"event\""))
+    let is_kind =
+        |value: &str| EventKind::VARIANTS.iter().any(|kind| value.starts_with(&kind.to_string()));
+    let names_event_kind =
+        bare.split("event").skip(1).filter_map(|rest| rest.strip_prefix([':', '='])).any(is_kind);
+    names_event_kind || (text.contains('{') && text.contains("\"event\""))
 }
 
-/// Explains why `line` is not an event.
 fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError {
     let kind = line.field_span("event").parse_json().unwrap_or(EventKind::Vote);
     // Serde stops at the first problem, so a data error can hide a syntax error further on.
@@ -93,8 +90,8 @@ fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError 
 }
 
 fn invalid_json_error(line: &LogLine, error: &serde_json::Error) -> LogError {
-    let characters = line.text.char_indices();
-    let offending = characters.take_while(|(start, _)| *start < error.column()).last();
+    let offending =
+        line.text.char_indices().take_while(|(start, _)| *start < error.column()).last();
     let span = offending.map_or(line.full_span(), |(start, character)| {
         line.byte_range_span(start..start + character.len_utf8())
     });
@@ -119,7 +116,7 @@ fn invalid_event_error(line: &LogLine, error: &serde_json::Error) -> LogError {
     LogError::unusable(message).with_span(line.full_span())
 }
 
-/// Describes the type of field `name`, if `value` does not have it.
+/// Returns the type that field `name` must have, in words, if `value` has another type.
 fn expected_type_if_mismatched(name: &str, value: Span<'_>) -> Option<&'static str> {
     let (is_valid, expected) = match name {
         "event" | "node" | "command" => (value.parse_json::<String>().is_some(), "a string"),

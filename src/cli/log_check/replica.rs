@@ -1,4 +1,5 @@
-//! The rules for applying commands.
+//! Checks the replicas' events in a student's event log: a replica applies only chosen commands, in
+//! slot order, and each command once.
 
 use std::collections::BTreeMap;
 
@@ -8,10 +9,10 @@ use super::diagnostic::{
 };
 use super::event::{LogLine, LogSlot, SlotEvent};
 
-/// The position of every replica in the sequence of slots.
+/// The slot that each replica is to apply next.
 pub(super) struct ReplicaNextSlots {
     first_slot: LogSlot,
-    /// Every slot below this one is known to be chosen, so no `resume` checks it again.
+    /// Every slot below this one is chosen. It is cached, so that each `resume` need not scan them.
     chosen_below: LogSlot,
     /// The next slot of each replica, with the `apply` or `resume` line that moved it there.
     next_slot: BTreeMap<String, (LogSlot, LogLine)>,
@@ -26,8 +27,8 @@ impl ReplicaNextSlots {
         self.next_slot.insert(node.to_owned(), (slot, line.clone()));
     }
 
-    /// Checks and records that a replica continues with a state that includes every slot below
-    /// `slot`.
+    /// Checks and records a `resume` event: after a restart or a snapshot, the replica's state
+    /// includes every slot below `slot`. All of those slots must be chosen.
     pub(super) fn check_and_record_resume(
         &mut self,
         node: &str,
@@ -49,7 +50,6 @@ impl ReplicaNextSlots {
         Ok(())
     }
 
-    /// Checks and records that a replica applies a command.
     pub(super) fn check_and_record_apply(
         &mut self,
         apply: &SlotEvent,
@@ -72,6 +72,7 @@ impl ReplicaNextSlots {
         let (node, slot) = (&apply.node, apply.slot);
         let position = self.next_slot.get(node);
         let next = position.map_or(self.first_slot, |(next, _)| *next);
+        // A replica may skip the slots of no-ops and of duplicate commands.
         let unskippable = chosen.next_unskippable_slot(next);
         if (next..=unskippable).contains(&slot) {
             return Ok(());
