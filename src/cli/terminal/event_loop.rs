@@ -1,4 +1,4 @@
-//! The loop that draws a frame, waits for input and performs the resulting effects.
+//! The loop that draws the screen, passes input to the app, and performs the app's [`Effect`]s.
 
 use std::collections::VecDeque;
 use std::ops::ControlFlow;
@@ -18,8 +18,8 @@ use crate::tui::app::{App, Effect, Key};
 use crate::tui::widgets;
 use crate::tui::widgets::{ClickAreas, DisplayOptions};
 
-/// Time between frames during an animation.
-const FRAME_INTERVAL: Duration = Duration::from_millis(16);
+/// Time between redraws during an animation.
+const REDRAW_INTERVAL: Duration = Duration::from_millis(16);
 /// Longest wait for input, so that signals and timers are noticed promptly.
 const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Timeout for reading an event that is already queued. With zero, crossterm finds none.
@@ -29,12 +29,13 @@ pub(super) struct EventLoop<'a, F> {
     app: &'a mut App,
     display: DisplayOptions,
     signals: &'a Signals,
+    /// Performs an effect that needs the file system, and returns the effects that follow from it.
     run_effect: F,
-    /// `None` until the first frame, and again after a suspend.
+    /// `None` until the first redraw, and again after a suspend.
     terminal: Option<CrosstermTerminal>,
     input: InputReader,
     click_areas: ClickAreas,
-    /// Whether the last frame only said that the window is too small.
+    /// Whether the last redraw only said that the window is too small.
     is_too_small: bool,
     last_tick: Instant,
     needs_redraw: bool,
@@ -96,17 +97,18 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
             force_repaint(terminal)?;
         }
         terminal.draw(|frame| {
-            let drawn = widgets::draw(self.app, self.display, frame.area(), frame.buffer_mut());
-            self.click_areas = drawn.report_to(self.app);
+            let render_state =
+                widgets::draw(self.app, self.display, frame.area(), frame.buffer_mut());
+            self.click_areas = render_state.report_to(self.app);
             self.is_too_small = widgets::is_too_small(frame.area());
         })?;
         Ok(())
     }
 
-    /// Waits for input or for the next frame, advances the app's clock, and handles the input.
+    /// Waits for input or for the next redraw, advances the app's clock, and handles the input.
     fn tick_and_handle_input(&mut self) -> io::Result<Vec<Effect>> {
         let is_animating = self.app.needs_frequent_ticks();
-        let timeout = if is_animating { FRAME_INTERVAL } else { IDLE_POLL_INTERVAL };
+        let timeout = if is_animating { REDRAW_INTERVAL } else { IDLE_POLL_INTERVAL };
         let mut next = self.input.poll(timeout)?;
         self.needs_redraw = is_animating || next.is_some();
 
@@ -114,20 +116,21 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
         let mut effects = self.app.tick(now - self.last_tick);
         self.last_tick = now;
 
-        // Queued events share a frame, so that fast input isn't redrawn key by key.
+        // Queued events share one redraw, so that fast input isn't drawn key by key.
         let started = Instant::now();
         while let Some(input) = next {
             effects.extend(if self.is_too_small {
-                handle_unseen_input(self.app, &input)
+                handle_input_while_too_small(self.app, &input)
             } else {
                 handle_input(self.app, &input, &self.click_areas)
             });
-            if !effects.is_empty() || started.elapsed() >= FRAME_INTERVAL {
+            if !effects.is_empty() || started.elapsed() >= REDRAW_INTERVAL {
                 break;
             }
             next = self.input.poll(PENDING_EVENT_TIMEOUT)?;
         }
-        // The tick's poll must come after the saves of the input, which the app has already made.
+        // Move `PollFiles` last. It loads what other windows have saved, which could replace the
+        // changes that this input has made unless their `Save` goes first.
         effects.sort_by_key(|effect| *effect == Effect::PollFiles);
         Ok(effects)
     }
@@ -136,7 +139,7 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     fn run_effects(&mut self, effects: Vec<Effect>) -> io::Result<ControlFlow<()>> {
         let mut queue = VecDeque::from(effects);
         while let Some(effect) = queue.pop_front() {
-            // A poll that changes anything is followed by `Effect::Redraw`.
+            // `PollFiles` usually finds nothing, and asks for its own `Redraw` when it does.
             self.needs_redraw |= effect != Effect::PollFiles;
             match effect {
                 Effect::Quit => return Ok(ControlFlow::Break(())),
@@ -163,8 +166,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     }
 }
 
-/// Handles `input` while the window is too small. It must not change work that the user can't see.
-fn handle_unseen_input(app: &mut App, input: &Input) -> Vec<Effect> {
+/// Ignores most input, so that no key changes work that the user can't see.
+fn handle_input_while_too_small(app: &mut App, input: &Input) -> Vec<Effect> {
     match input {
         Input::Key(Key::Char('q')) => app.handle_key(Key::Ctrl('c')),
         Input::Key(key @ Key::Ctrl('c' | 'z' | 'l')) => app.handle_key(*key),

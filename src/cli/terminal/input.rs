@@ -1,4 +1,7 @@
 //! Reads the terminal's events, and reassembles the keys and pastes that arrive in pieces.
+//!
+//! A *burst* is a series of characters that arrive faster than anyone types. It is either a paste
+//! in a terminal without bracketed paste, or key presses that have queued up.
 
 use std::collections::VecDeque;
 use std::io;
@@ -10,10 +13,10 @@ use itertools::Itertools;
 
 use crate::tui::app::Key;
 
-/// Characters that follow each other within this time have arrived together.
+/// Characters that follow each other within this time belong to one burst.
 const BURST_GAP: Duration = Duration::from_millis(3);
-/// How long the rest of an escape sequence or a paste may take over a slow link.
-const LINK_DELAY: Duration = Duration::from_millis(100);
+/// How long the rest of an escape sequence or a paste may take over a slow connection.
+const SLOW_CONNECTION_DELAY: Duration = Duration::from_millis(100);
 /// A longer burst is taken in parts, so that endless input can't freeze the screen.
 const MAX_BURST_BYTES: usize = 4_096;
 
@@ -25,12 +28,12 @@ pub(super) enum Input {
     Resize,
 }
 
-/// The terminal's input.
+/// Turns crossterm's events into whole keys and pastes.
 #[derive(Default)]
 pub struct InputReader {
     /// The keys of the last burst that have yet to be returned.
     keys: VecDeque<Key>,
-    /// The event that has ended a burst or followed an Esc.
+    /// The event that was read past the end of a burst or an escape sequence.
     lookahead: Option<Input>,
 }
 
@@ -59,14 +62,16 @@ impl InputReader {
         }
     }
 
-    /// Returns the key that has begun with an Esc, or `None` if we have no use for it. Crossterm
-    /// takes an Esc for a key of its own unless more input has arrived already.
+    /// Reads what follows an Esc, and returns the key, or `None` for an unknown escape sequence. If
+    /// the `Esc [ A` of the up arrow arrives slowly, crossterm reports it as three keys.
     fn finish_escape_sequence(&mut self) -> io::Result<Option<Key>> {
-        if self.next_char_if(LINK_DELAY, |char| "[O".contains(char))?.is_none() {
+        if self.next_char_if(SLOW_CONNECTION_DELAY, |char| "[O".contains(char))?.is_none() {
             return Ok(Some(Key::Esc));
         }
         let mut parameters = String::new();
-        while let Some(char) = self.next_char_if(LINK_DELAY, |char| char.is_ascii_graphic())? {
+        while let Some(char) =
+            self.next_char_if(SLOW_CONNECTION_DELAY, |char| char.is_ascii_graphic())?
+        {
             if ('@'..='~').contains(&char) {
                 return Ok(key_of_escape_sequence(&parameters, char));
             }
@@ -75,13 +80,13 @@ impl InputReader {
         Ok(None)
     }
 
-    /// Reads the characters that have arrived together with `first`. If they include a word, they
-    /// are a paste that the terminal has not marked, and only a final line break is a key.
+    /// Reads the burst that begins with `first`. If it includes a word, it is a paste, followed by
+    /// Enter if it ends with a line break. Otherwise each character is a key.
     fn finish_burst(&mut self, first: char) -> io::Result<Option<Input>> {
         let (mut text, mut is_paste) = (String::from(first), false);
         while text.len() < MAX_BURST_BYTES {
-            let patience = if is_paste { LINK_DELAY } else { BURST_GAP };
-            let Some(char) = self.next_char_if(patience, |_| true)? else {
+            let timeout = if is_paste { SLOW_CONNECTION_DELAY } else { BURST_GAP };
+            let Some(char) = self.next_char_if(timeout, |_| true)? else {
                 break;
             };
             text.push(char);
@@ -99,11 +104,10 @@ impl InputReader {
         Ok(self.keys.pop_front().map(Input::Key))
     }
 
-    /// Consumes the next event if it is a character of text that `accepts`.
     fn next_char_if(
         &mut self,
         timeout: Duration,
-        accepts: fn(char) -> bool,
+        is_wanted: fn(char) -> bool,
     ) -> io::Result<Option<char>> {
         self.lookahead = self.next_event(timeout)?;
         let char = match self.lookahead {
@@ -112,7 +116,7 @@ impl InputReader {
             Some(Input::Key(Key::Tab)) => '\t',
             _ => return Ok(None),
         };
-        Ok(self.lookahead.take_if(|_| accepts(char)).map(|_| char))
+        Ok(self.lookahead.take_if(|_| is_wanted(char)).map(|_| char))
     }
 
     fn next_event(&mut self, timeout: Duration) -> io::Result<Option<Input>> {
@@ -129,13 +133,14 @@ impl InputReader {
     }
 }
 
-/// Returns `true` if `text` ends with three letters that are not all the same. Every action has such
-/// a word, unlike a key that is held down, or a key with its target, such as `cA2`.
+/// Returns `true` if `text` ends with three letters that are not all the same. That tells a pasted
+/// action (`crash A2`) from a key that is held down (`ddd`) and from a shortcut (`cA2`).
 fn ends_with_word(text: &str) -> bool {
-    let mut letters = text.chars().rev().take(3).filter(|it| it.is_alphabetic());
+    let mut letters = text.chars().rev().take(3).filter(|char| char.is_alphabetic());
     letters.clone().count() == 3 && !letters.all_equal()
 }
 
+/// Decodes an xterm key sequence. In `Esc [ 1;5C`, `parameters` is `1;5` and `last` is `C`.
 fn key_of_escape_sequence(parameters: &str, last: char) -> Option<Key> {
     const ALT_OR_CTRL: [&str; 2] = ["3", "5"];
     let (number, modifier) = parameters.split_once(';').unwrap_or((parameters, ""));

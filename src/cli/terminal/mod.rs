@@ -1,4 +1,4 @@
-//! The full-screen event loop, built on ratatui and crossterm.
+//! Sets up the terminal and runs the app in it full screen, with ratatui and crossterm.
 //!
 //! The terminal is restored however the program ends: by quitting, an error, a signal or a panic.
 //!
@@ -40,7 +40,7 @@ const PANIC_MESSAGE: &str = concat!(
      you last pressed, to your instructor or to the project you got Paxoscope from."
 );
 
-/// A terminal can claim any size, and the cells of the largest would not fit in memory.
+/// The largest area that is drawn. A terminal can claim 65535x65535 cells, too many for memory.
 const MAX_SCREEN: Rect = Rect::new(0, 0, 1_000, 500);
 
 /// Ratatui's terminal, never dropped: its destructor panics if the terminal has been closed.
@@ -72,7 +72,7 @@ pub fn run(
     run_effect: impl FnMut(&mut App, Effect) -> Vec<Effect>,
 ) -> io::Result<ExitCode> {
     ensure_terminal()?;
-    // Under `NO_COLOR`, crossterm would drop bold and reverse too. The UI removes only the colors.
+    // Under `NO_COLOR`, crossterm would drop bold and reverse too. Our widgets drop only colors.
     force_color_output(true);
     install_panic_hook();
     let signals = Signals::listen()?;
@@ -106,9 +106,9 @@ fn init_terminal(mouse_enabled: bool) -> io::Result<CrosstermTerminal> {
     if mouse_enabled {
         execute!(io::stdout(), event::EnableMouseCapture)?;
     }
-    // Crossterm misses any resize before its first poll.
+    // Crossterm starts to watch for resizes at its first poll, so poll before reading the size.
     event::poll(Duration::ZERO)?;
-    // A full-screen viewport would take whatever size the terminal reports.
+    // A full-screen viewport would ignore `MAX_SCREEN`.
     let viewport = Viewport::Fixed(screen_area()?);
     let backend = CrosstermBackend::new(io::stdout());
     let mut terminal = Terminal::with_options(backend, TerminalOptions { viewport })?;
@@ -122,7 +122,7 @@ fn force_repaint(terminal: &mut DefaultTerminal) -> io::Result<()> {
     terminal.resize(screen_area()?)
 }
 
-/// Returns the whole screen. A terminal that doesn't know its size, such as a serial line, reports 0.
+/// A terminal that doesn't know its size, such as a serial line, reports 0.
 fn screen_area() -> io::Result<Rect> {
     let (columns, rows) = match crossterm::terminal::size()? {
         (0, _) | (_, 0) => STANDARD_SCREEN_SIZE,

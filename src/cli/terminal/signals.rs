@@ -31,7 +31,8 @@ impl Signals {
 
     /// Returns the exit code for the termination signal received, if any.
     ///
-    /// A closed terminal counts as `SIGHUP`, which only processes in its session receive.
+    /// A closed terminal counts as `SIGHUP` even if no signal came, because a process outside the
+    /// terminal's session is not sent one.
     pub(super) fn exit_code(&self) -> Option<ExitCode> {
         let is_closed = || cfg!(unix) && crossterm::terminal::window_size().is_err();
         let signal = match self.termination.load(Ordering::SeqCst) {
