@@ -53,7 +53,7 @@ impl ClusterArgs {
     }
 }
 
-// A doc comment would replace the program's summary in `--help`.
+// This struct has no doc comment, because clap would show it as the program's summary in `--help`.
 #[derive(clap::Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Display options")]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
@@ -76,7 +76,7 @@ pub(crate) struct DisplayFlags {
 }
 
 impl DisplayFlags {
-    /// Returns `true` if line mode was requested, or the terminal can't show a full screen.
+    /// Returns `true` if the app should print lines of text instead of drawing a full screen.
     pub(crate) fn is_plain(&self) -> bool {
         self.plain || term_is("dumb")
     }
@@ -106,8 +106,8 @@ impl DisplayFlags {
     }
 }
 
-/// The values of `TERM` for terminals with at most 16 colors, where a leader's orange would become
-/// the red of faults. Plain `xterm` and `screen` are not listed, since they have 256 in practice.
+/// The values of `TERM` for terminals with at most 16 colors. These get no color, because an orange
+/// leader would turn red, which signals a fault. Plain `xterm` and `screen` have 256 in practice.
 const TERMS_WITH_FEW_COLORS: [&str; 8] = [
     "linux",
     "linux-16color",

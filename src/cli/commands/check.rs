@@ -1,4 +1,4 @@
-//! `paxoscope check`: validates lesson and scenario files.
+//! `paxoscope check`: validates lessons and scenarios (the files that hold runs).
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -19,8 +19,7 @@ use crate::tui::widgets::{Overflow, STANDARD_SCREEN_SIZE};
 /// The commented lesson that `new-lesson` starts from.
 pub(super) const TEMPLATE: &str = include_str!("../../../assets/lesson-template.ron");
 
-/// A one-line summary of a valid file, or the errors of an invalid one.
-type FileReport = Result<String, Vec<FileError>>;
+type SummaryOrErrors = Result<String, Vec<FileError>>;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -56,17 +55,17 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 
 /// Returns `true` if no two lessons in `files` have the same id, and otherwise prints the clashes.
 ///
-/// A clash with a file next to them, or with one of the user's own lessons, is only a warning,
-/// because that file may well be a backup or the installed version of the same lesson.
+/// A clash with another file in the same directory, or in the user's lesson directory, is only a
+/// warning: that file may be a backup or the installed version of the same lesson.
 fn check_ids_are_unique(files: &[PathBuf]) -> bool {
     let mut library = ContentLibrary::default();
     let mut seen = BTreeSet::new();
-    // Standard input and pipes can't be read a second time.
-    let mut read_once = |path: &Path| {
+    let mut read_unseen_lesson = |path: &Path| {
+        // Skip standard input and pipes, which the caller has already consumed.
         let is_new = path.is_file() && seen.insert(file_io::canonical_path(path));
         is_new.then(|| file_io::read_lesson(path).ok()).flatten()
     };
-    let lessons = files.iter().filter_map(|path| read_once(path));
+    let lessons = files.iter().filter_map(|path| read_unseen_lesson(path));
     let ids: BTreeSet<_> =
         lessons.map(|lesson| library.add_lesson_file(lesson).id.clone()).collect();
     let errors: Vec<_> = library.id_clashes().collect();
@@ -80,7 +79,7 @@ fn check_ids_are_unique(files: &[PathBuf]) -> bool {
     let dirs: BTreeSet<_> = files.iter().map(|path| file_io::parent_dir(path)).collect();
     let neighbors = dirs.into_iter().flat_map(storage::ron_files_in);
     let others = neighbors.chain(storage::user_lesson_files());
-    for lesson in others.filter_map(|path| read_once(&path)) {
+    for lesson in others.filter_map(|path| read_unseen_lesson(&path)) {
         library.add_lesson_file(lesson);
     }
     for clash in ids.iter().filter_map(|id| library.id_clash(id)) {
@@ -110,7 +109,7 @@ fn check_file_and_print(name: &str, text: &str) -> Result<bool, CliError> {
     }
 }
 
-fn check_and_summarize_lesson(name: &str, text: &str) -> FileReport {
+fn check_and_summarize_lesson(name: &str, text: &str) -> SummaryOrErrors {
     let (lesson, summary) = parse_and_validate(name, text)?;
     check_fits_screen(lesson).map_err(|error| vec![error])?;
     let counts = [
@@ -122,57 +121,60 @@ fn check_and_summarize_lesson(name: &str, text: &str) -> FileReport {
     Ok(counts.join(", "))
 }
 
-/// Draws every text of the lesson on the standard screen, so that one that is cut off is found
-/// before class. A larger screen has at least as much room for it.
+/// Fails if any text of `lesson`, including hints and explanations, is cut off at 80x24.
 pub(super) fn check_fits_screen(lesson: Lesson) -> Result<(), FileError> {
     let lesson = Arc::new(lesson);
     let session = Session::lesson(&lesson)?;
-    let frames = session.guide().into_iter().flat_map(|guide| guide.frames());
-    let frames: Vec<_> =
-        frames.map(|frame| (frame.page, keys_that_show_more_text(frame))).collect();
+    // The guide holds the lesson's frames. A frame is what is shown between two key presses.
+    let pages_and_keys: Vec<_> = session
+        .guide()
+        .into_iter()
+        .flat_map(|guide| guide.frames())
+        .map(|frame| (frame.page, keys_that_reveal_text(frame)))
+        .collect();
     let mut app = App::showing(session);
-    for (index, (page, keys)) in frames.into_iter().enumerate() {
-        let check = |app: &App, what: &str| {
+    for (index, (page, keys)) in pages_and_keys.into_iter().enumerate() {
+        let check = |app: &App, text_name: &str| {
             let (columns, rows) = STANDARD_SCREEN_SIZE;
             let message = match widgets::lesson_frame_overflow(app, STANDARD_SCREEN_SIZE) {
                 None => return Ok(()),
                 Some(Overflow::Text) => {
-                    format!("{what} doesn't fit in {columns}x{rows}: shorten it or split the page")
+                    format!(
+                        "{text_name} doesn't fit in {columns}x{rows}: shorten it or split the page"
+                    )
                 }
                 Some(Overflow::Panel) => format!(
-                    "the panels don't fit in {columns}x{rows} with the boxes and {what}: list fewer \
-                     processes or fields in `shows`, or shorten the text"
+                    "the panels don't fit in {columns}x{rows} with the boxes and {text_name}: \
+                     list fewer processes or fields in `shows`, or shorten the text"
                 ),
             };
             Err(lesson.to_file_error(Lesson::page_field_path(page - 1).error(message)))
         };
         app.seek(index);
         check(&app, "the text")?;
-        for (key, what) in keys {
+        for (key, text_name) in keys {
             // The effects would only save the progress.
             _ = app.handle_key(Key::Char(key));
-            check(&app, &what)?;
+            check(&app, &text_name)?;
         }
     }
     Ok(())
 }
 
-/// Returns the keys that show a frame's hints and its explanations of wrong answers, each with a
-/// name for that text.
-fn keys_that_show_more_text(frame: &LessonFrame) -> Vec<(char, String)> {
+/// Returns the keys that reveal the hints of `frame`, or its explanations of wrong answers. Each
+/// key comes with what an error message calls the revealed text.
+fn keys_that_reveal_text(frame: &LessonFrame) -> Vec<(char, String)> {
     match &frame.kind {
-        FrameKind::Question(choices) => {
-            let wrong = ('1'..).zip(choices).filter(|(_, choice)| !choice.is_correct);
-            wrong
-                .map(|(digit, choice)| {
-                    (digit, format!("the question with the `why` of \"{}\"", choice.text))
-                })
-                .collect()
-        }
-        FrameKind::Task(task) => {
-            let numbers = 1..=task.hints.len();
-            numbers.map(|number| ('H', format!("the text with hint {number}"))).collect()
-        }
+        FrameKind::Question(choices) => ('1'..)
+            .zip(choices)
+            .filter(|(_, choice)| !choice.is_correct)
+            .map(|(digit, choice)| {
+                (digit, format!("the question with the `why` of \"{}\"", choice.text))
+            })
+            .collect(),
+        FrameKind::Task(task) => (1..=task.hints.len())
+            .map(|number| ('H', format!("the text with hint {number}")))
+            .collect(),
         FrameKind::Read | FrameKind::Answer(_) | FrameKind::TaskSolved | FrameKind::Result => {
             Vec::new()
         }
@@ -195,7 +197,8 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     ))
 }
 
-/// Such a run is still played, because it shows why quorums must intersect.
+/// Warns if the quorums of the two phases need not intersect. This is not an error, because a run
+/// with unsafe quorums is a way to teach why they must.
 pub(super) fn warn_of_unsafe_quorums(context: &ProtocolContext) {
     if !context.quorums_intersect() {
         let [first, second] = [Phase::One, Phase::Two]

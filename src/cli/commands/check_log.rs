@@ -14,17 +14,17 @@ pub(crate) struct Args {
     files: Vec<PathBuf>,
 }
 
-/// The result for one log.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum LogVerdict {
     Passed,
     Violation,
+    /// The log can't be read, or is not in the log format.
     Unusable,
 }
 
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let verdicts = args.files.iter().map(|path| check_and_print(path));
-    let verdicts = verdicts.collect::<Result<Vec<_>, _>>()?;
+    let verdicts =
+        args.files.iter().map(|path| check_and_print(path)).collect::<Result<Vec<_>, _>>()?;
     let [passed, violations, unusable] =
         [LogVerdict::Passed, LogVerdict::Violation, LogVerdict::Unusable]
             .map(|kind| verdicts.iter().filter(|verdict| **verdict == kind).count());
@@ -54,7 +54,7 @@ fn check_and_print(path: &Path) -> Result<LogVerdict, CliError> {
             Ok(LogVerdict::Violation)
         }
         Err(LogError::Unusable(diagnostic)) => {
-            // Standard input and pipes can't be read a second time.
+            // Was a lesson or a run passed by mistake? Only a regular file can be reread to check.
             let text = path.is_file().then(|| file_io::read_text(path).ok()).flatten();
             match file_io::check_kind(path, &text.unwrap_or_default(), &[FileKind::Log]) {
                 Ok(()) => print_to_stderr(&diagnostic.render(&name)),

@@ -1,4 +1,8 @@
 //! `paxoscope export`: renders steps of a run or lesson as an SVG image, text or an event log.
+//!
+//! A *figure* is an exported drawing. It is made from the [`Scene`], which is all that the screen
+//! shows of a run. A *position* is a step number in a run. In a lesson it is the index of a frame,
+//! which is what the lesson shows between two key presses.
 
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
@@ -76,7 +80,6 @@ enum ExportView {
     Screen,
 }
 
-/// The reason the requested figure can't be exported.
 #[derive(Debug, thiserror::Error)]
 enum ExportError {
     #[error(
@@ -97,7 +100,7 @@ enum ExportError {
     #[error("there are no votes to show at this step: no leader has sent a p2a yet")]
     NoVotes,
     #[error("this page has no such picture; export its text with --view screen")]
-    NoPicture,
+    EmptyFigure,
     #[error("{0}; choose a part of the run, as in --step 100 --end-step 160")]
     Diagram(#[from] DiagramTooLong),
 }
@@ -109,21 +112,23 @@ impl From<ExportError> for CliError {
 }
 
 fn parse_size(text: &str) -> Result<(u16, u16), ExportError> {
+    let (min_width, min_height) = MIN_SCREEN_SIZE;
+    let (max_width, max_height) = MAX_SCREEN_SIZE;
     if let Some((width, height)) = text.split_once('x')
         && let (Ok(width), Ok(height)) = (width.parse(), height.parse())
-        && (MIN_SCREEN_SIZE.0..=MAX_SCREEN_SIZE.0).contains(&width)
-        && (MIN_SCREEN_SIZE.1..=MAX_SCREEN_SIZE.1).contains(&height)
+        && (min_width..=max_width).contains(&width)
+        && (min_height..=max_height).contains(&height)
     {
         return Ok((width, height));
     }
     Err(ExportError::InvalidSize)
 }
 
-pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
+pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
     let (session, load_error) = load::load_run_or_lesson(&args.name)?;
-    let figure = export(session, args, options.display_options())?;
+    let figure = export(session, args, flags.display_options())?;
     file_io::write_new_file(&args.output, &figure)?;
-    // The valid part of a run is still exported, but a script must learn that it is incomplete.
+    // A run is exported up to its first invalid action. Fail anyway, so that a script notices.
     match load_error {
         Some(error) => Err(error.into()),
         None => Ok(ExitCode::SUCCESS),
@@ -134,10 +139,10 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
     let positions = requested_positions(&session, args)?;
     let title = session.heading().title;
     let mut app = App::showing(session);
-    let mut first_step = 1;
+    let mut diagram_start = 1;
     if args.end_step.is_some() {
         app.seek(*positions.start());
-        first_step = screen_scene(&app)?.history.run.step_number().max(1);
+        diagram_start = screen_scene(&app)?.history.run.step_number().max(1);
     }
     app.seek(*positions.end());
     let theme = if args.light { svg::LIGHT } else { svg::DARK };
@@ -146,37 +151,37 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
         ExportFormat::Svg if args.view == ExportView::Sequence => {
             let scene = Scene::figure(&screen_scene(&app)?);
             let (cells, arrows) =
-                SequenceFigure::new(&scene.history, first_step)?.render_with_arrows(display);
+                SequenceFigure::new(&scene.history, diagram_start)?.render_with_arrows(display);
             Ok(svg::render(&[cells], &arrows, &title, theme))
         }
         ExportFormat::Svg => {
-            let mut frames = Vec::new();
+            let mut stills = Vec::new();
             for position in positions {
                 app.seek(position);
-                frames.push(render_view(&app, args, display, first_step)?);
+                stills.push(render_view(&app, args, display, diagram_start)?);
             }
-            Ok(svg::render(&frames, &[], &title, theme))
+            Ok(svg::render(&stills, &[], &title, theme))
         }
         ExportFormat::Text | ExportFormat::Log if is_animation => {
             Err(ExportError::AnimationNeedsSvg)
         }
         ExportFormat::Text => {
-            Ok(widgets::buffer_to_string(&render_view(&app, args, display, first_step)?) + "\n")
+            Ok(widgets::buffer_to_string(&render_view(&app, args, display, diagram_start)?) + "\n")
         }
         ExportFormat::Log => Ok(export_log(screen_scene(&app)?.history.run)?),
     }
 }
 
-/// Returns the frames of a lesson or the steps of a run that `--step` and `--end-step` select.
+/// Returns the positions that `--step` and `--end-step` select.
 fn requested_positions(
     session: &Session,
     args: &Args,
 ) -> Result<RangeInclusive<usize>, ExportError> {
-    let (origin, default, last) = match session.guide() {
-        // Key presses are counted from the page that the lesson was opened at.
-        Some(lesson) => {
-            let origin = lesson.frame_index();
-            (origin, 0, lesson.frames().len() - 1 - origin)
+    let (opened_at, default, last) = match session.guide() {
+        // Only a lesson has a guide. For `slides/31`, `--step` counts from the start of page 31.
+        Some(guide) => {
+            let opened_at = guide.frame_index();
+            (opened_at, 0, guide.frames().len() - 1 - opened_at)
         }
         None => {
             let run = session.run();
@@ -191,32 +196,33 @@ fn requested_positions(
     if end > last {
         return Err(ExportError::NoSuchStep { step: end, last });
     }
-    Ok(origin + start..=origin + end)
+    Ok(opened_at + start..=opened_at + end)
 }
 
-/// Renders the current position of `app`. A sequence diagram begins at `first_step`.
+/// Renders the current position of `app`. A sequence diagram begins at step `diagram_start`.
 fn render_view(
     app: &App,
     args: &Args,
     display: DisplayOptions,
-    first_step: u32,
+    diagram_start: u32,
 ) -> Result<Buffer, ExportError> {
-    // In an animation, boxes that fit each frame would jump around.
+    // An animation keeps one size. Otherwise the processes would jump around from step to step.
     let may_grow = args.size.is_none() && args.end_step.is_none();
+    let (max_columns, _) = MAX_SCREEN_SIZE;
     let size = args.size.unwrap_or(widgets::STANDARD_SCREEN_SIZE);
     let screen = screen_scene(app)?;
     let scene = Scene::figure(&screen);
-    let render_boxes = |scene: &Scene<'_>| {
+    let render_cluster = |scene: &Scene<'_>| {
         if may_grow {
-            widgets::render_cluster_to_fit(scene, display, MAX_SCREEN_SIZE.0)
+            widgets::render_cluster_to_fit(scene, display, max_columns)
         } else {
             widgets::render_cluster(scene, display, size)
         }
     };
-    let picture = match args.view {
-        ExportView::Cluster => render_boxes(&scene),
+    let figure = match args.view {
+        ExportView::Cluster => render_cluster(&scene),
         ExportView::Acceptors => {
-            render_boxes(&Scene::exam_figure(&screen, &scene.history.view.acceptors_only()))
+            render_cluster(&Scene::exam_figure(&screen, &scene.history.view.acceptors_only()))
         }
         ExportView::Votes => {
             let mut view = scene.history.view.clone();
@@ -225,15 +231,15 @@ fn render_view(
                 .ok_or(ExportError::NoVotes)?
         }
         ExportView::Sequence => {
-            SequenceFigure::new(&scene.history, first_step)?.render_as_text(display)
+            SequenceFigure::new(&scene.history, diagram_start)?.render_as_text(display)
         }
         ExportView::Screen => widgets::render_screen(app, display, size),
     };
-    // An animation may pass through a page that has only text.
-    if args.end_step.is_none() && widgets::buffer_to_string(&picture).is_empty() {
-        return Err(ExportError::NoPicture);
+    // An empty figure is an error, except in an animation, which may pass a page with only text.
+    if args.end_step.is_none() && widgets::buffer_to_string(&figure).is_empty() {
+        return Err(ExportError::EmptyFigure);
     }
-    Ok(picture)
+    Ok(figure)
 }
 
 fn screen_scene(app: &App) -> Result<Scene<'_>, ExportError> {

@@ -44,8 +44,8 @@ fn option_rows() -> impl Iterator<Item = (String, String)> {
         rows.push((option.name.to_owned(), help));
         let default = option.value_in(&ProtocolOptions::default());
         for value in option.values() {
-            let star = if Some(value) == default { " *" } else { "" };
-            rows.push((format!("    {value}{star}"), value.help()));
+            let default_marker = if Some(value) == default { " *" } else { "" };
+            rows.push((format!("    {value}{default_marker}"), value.help()));
         }
     }
     rows.into_iter()

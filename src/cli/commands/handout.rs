@@ -1,4 +1,6 @@
 //! `paxoscope handout`: printable lessons and reference sheets.
+//!
+//! A lesson's page has one or more *frames*: what it shows between two key presses.
 
 use std::process::ExitCode;
 
@@ -55,6 +57,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 
 fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
     let (mut session, _) = load::load_run_or_lesson(name)?;
+    // Only a lesson's session has a guide, which holds the frames.
     let Some(frames) = session.guide().map(|guide| guide.frames().to_vec()) else {
         let file = file_io::quote_path_for_shell(name.as_ref());
         let message =
@@ -66,7 +69,7 @@ fn lesson_handout(name: &str, audience: Audience) -> Result<String, CliError> {
 
 fn pseudocode_handout() -> String {
     let introduction = include_str!("../../../assets/handout/pseudocode.md");
-    // A real network loses responses, so a replica must answer a repeated request.
+    // A real network loses responses, so a replica must reply to a repeated request.
     let options = ProtocolOptions {
         duplicate_request: OnDuplicateRequest::Answer,
         ..ProtocolOptions::default()
@@ -75,7 +78,6 @@ fn pseudocode_handout() -> String {
     introduction.to_owned() + &pseudocode_with_lesson_titles(&options, "## ", "    ")
 }
 
-/// The intended reader of a handout.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Audience {
     /// Includes answers, speaker notes, and the number of key presses needed to reach each page.
@@ -110,7 +112,6 @@ fn render_lesson_html(session: &mut Session, frames: &[LessonFrame], audience: A
     )
 }
 
-/// Returns the number of key presses that lead from `frame` to the next frame.
 fn presses_to_next_frame(frame: &LessonFrame) -> usize {
     match &frame.kind {
         FrameKind::Task(task) => task.solution.len(),
@@ -148,8 +149,8 @@ fn headings_and_notes_html(
     html
 }
 
-/// Returns the frames of `page`, omitting text and diagrams that repeat the previous frame. `start`
-/// is the index of its first frame.
+/// Returns the HTML for the frames of one `page`, omitting text and diagrams that repeat the
+/// previous frame. `start` is the index of the page's first frame in the whole lesson.
 fn page_body_html(
     session: &mut Session,
     page: &[LessonFrame],
@@ -159,7 +160,7 @@ fn page_body_html(
     let mut html = String::new();
     let (mut last_text, mut last_diagram) = ("", String::new());
     for (index, frame) in page.iter().enumerate() {
-        if audience == Audience::Student && !is_frame_in_handout(page, index) {
+        if audience == Audience::Student && !is_in_student_handout(page, index) {
             continue;
         }
         if frame.text != last_text {
@@ -187,9 +188,9 @@ fn choice_list_html(frame: &LessonFrame) -> String {
     for choice in choices {
         let text = markdown_to_inline_html(&choice.text);
         items += &if matches!(frame.kind, FrameKind::Answer(_)) {
-            let mark = if choice.is_correct { " ✓" } else { "" };
+            let check_mark = if choice.is_correct { " ✓" } else { "" };
             let feedback = markdown_to_inline_html(&choice.feedback);
-            format!("<li><b>{text}</b>{mark} {feedback}</li>\n")
+            format!("<li><b>{text}</b>{check_mark} {feedback}</li>\n")
         } else {
             format!("<li>{text}</li>\n")
         };
@@ -197,25 +198,23 @@ fn choice_list_html(frame: &LessonFrame) -> String {
     format!("<ol>\n{items}</ol>\n")
 }
 
-/// Returns `true` if frame `index` of `page` gets a diagram. An FAQ entry prints only the end of
-/// its run.
+/// Every frame gets a diagram, except that an FAQ entry prints only the end of its run.
 fn needs_diagram(page: &[LessonFrame], index: usize) -> bool {
     let frame = &page[index];
     !frame.page_spec().is_faq_entry() || (index == page.len() - 1 && frame.run.step_number() > 0)
 }
 
-/// Returns `true` if frame `index` of `page` belongs in the student handout.
-///
-/// Each page contributes its question, or else its first text, or else its final state.
-fn is_frame_in_handout(page: &[LessonFrame], index: usize) -> bool {
+/// Students get one frame per page: the question if there is one, otherwise the first frame with
+/// text, and otherwise the last frame.
+fn is_in_student_handout(page: &[LessonFrame], index: usize) -> bool {
     let is_question = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Question(_));
     let question = page.iter().position(is_question);
     let first_with_text = page.iter().position(|frame| !frame.text.is_empty());
     index == question.or(first_with_text).unwrap_or(page.len() - 1)
 }
 
-/// Returns the cluster, followed by the vote table, as text. A page that lists the pseudocode
-/// shows that instead.
+/// Draws the cluster and the grid of the acceptors' votes as text. For a page that lists the
+/// pseudocode, returns the pseudocode instead.
 fn diagram_text(session: &Session, frame: &LessonFrame) -> String {
     if frame.page_spec().lists_pseudocode {
         return pseudocode_with_lesson_titles(&frame.run.world().context().options, "", "  ");
@@ -238,6 +237,7 @@ fn pseudocode_with_lesson_titles(
 ) -> String {
     let mut text = String::new();
     for line in pseudocode_with_lesson_links(options) {
+        // Every line of code links to a lesson's page, so a line without a link is a heading.
         text += &match line.page {
             Some((lesson, _)) => format!("{indent}{:<50} {}\n", line.text, lesson.title),
             None => format!("\n{heading_prefix}{}\n\n", line.text),
@@ -256,7 +256,6 @@ fn lesson_heading_html(first: &LessonFrame) -> String {
     format!("<h1>{title}{minutes}</h1>\n{}\n", markdown_to_block_html(&lesson.about))
 }
 
-/// Converts Markdown to paragraphs and lists.
 fn markdown_to_block_html(text: &str) -> String {
     let lines = parse_markdown(text);
     let mut html = String::new();
@@ -272,7 +271,6 @@ fn markdown_to_block_html(text: &str) -> String {
     html
 }
 
-/// Converts Markdown to HTML without block elements.
 fn markdown_to_inline_html(text: &str) -> String {
     parse_markdown(text).iter().map(spans_html).collect::<Vec<_>>().join(" ")
 }

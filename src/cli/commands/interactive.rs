@@ -1,4 +1,7 @@
-//! `sandbox`, `slides` and `lesson`: runs the app, and performs the file I/O that it requests.
+//! The interactive subcommands: `sandbox`, `slides` and `lesson`.
+//!
+//! The [`App`] does no I/O: it returns [`Effect`]s, and this module performs those that need files.
+//! A *poll* asks [`Storage`] whether saving works, and what other windows have saved.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -21,13 +24,13 @@ use crate::tui::app::{App, ContentLibrary, Effect, Session};
 pub(crate) fn run_app(
     library: ContentLibrary,
     session: Option<Session>,
-    options: &DisplayFlags,
+    flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
-    let mut app = App::new(library, options.launch_settings(new_window_id()));
+    let mut app = App::new(library, flags.launch_settings(new_window_id()));
     let mut runner = EffectRunner {
         storage: Storage::open(storage::data_dir(), &mut app),
-        // In line mode, the response to a line says whether it could be saved.
-        poll_patience: if options.is_plain() { DISK_TIMEOUT } else { Duration::ZERO },
+        // `--plain` can't redraw later, so it waits to learn whether a save has failed.
+        poll_timeout: if flags.is_plain() { DISK_TIMEOUT } else { Duration::ZERO },
         notes: NotesPublisher::start(),
     };
     if let Some(session) = session {
@@ -36,8 +39,8 @@ pub(crate) fn run_app(
     }
     runner.run(&mut app, Effect::PollFiles);
     let run_effect = |app: &mut App, effect| runner.run(app, effect);
-    let display = options.display_options();
-    let outcome = if options.is_plain() {
+    let display = flags.display_options();
+    let outcome = if flags.is_plain() {
         plain::run(&mut app, display, run_effect).map(|()| ExitCode::SUCCESS)
     } else {
         terminal::run(&mut app, display, run_effect).map_err(CliError::Terminal)
@@ -55,16 +58,15 @@ fn new_window_id() -> String {
     format!("{}-{}", storage::random_number(), process::id())
 }
 
-/// Performs the effects that need the file system.
 struct EffectRunner {
     storage: Storage,
-    /// How long a poll waits for the disk.
-    poll_patience: Duration,
+    poll_timeout: Duration,
     notes: NotesPublisher,
 }
 
 impl EffectRunner {
-    /// Performs `saves` at once, so that no poll that is queued already can overtake them.
+    /// Performs `saves` now. In the event loop's queue they could end up behind a poll, which might
+    /// replace the unsaved work with another window's version.
     fn run_saves(&mut self, app: &mut App, saves: Vec<Effect>) {
         for save in saves {
             self.run(app, save);
@@ -95,13 +97,14 @@ impl EffectRunner {
             Effect::RequestQuit => match self.storage.flush() {
                 Ok(()) => return vec![Effect::Quit],
                 Err(error) => {
-                    // A report from before the failure would later say that saving works again.
+                    // An earlier poll's "saving works" may still be waiting. Take it now, or it
+                    // would later clear the warning.
                     self.storage.poll(app, Duration::ZERO);
                     app.warn_before_quitting(error.to_string());
                 }
             },
             Effect::PollFiles => {
-                if self.storage.poll(app, self.poll_patience) {
+                if self.storage.poll(app, self.poll_timeout) {
                     return vec![Effect::Redraw];
                 }
             }
@@ -111,12 +114,12 @@ impl EffectRunner {
     }
 }
 
-/// Returns the notice for an attempt to `act` that has failed, or is still waiting for the disk.
-fn describe_failure(act: &str, error: &io::Error) -> String {
+/// Returns the notice for an `attempt`, such as "delete this run", that has failed or timed out.
+fn describe_failure(attempt: &str, error: &io::Error) -> String {
     if error.kind() == io::ErrorKind::TimedOut {
-        return format!("Still trying to {act}: {error}.");
+        return format!("Still trying to {attempt}: {error}.");
     }
-    format!("Can't {act}: {error}.")
+    format!("Can't {attempt}: {error}.")
 }
 
 /// Writes a run to the file `name`, and shows the outcome as a notice.
@@ -125,8 +128,9 @@ fn save_run_as(app: &mut App, name: &str, text: String, may_replace: bool) -> Ve
         (Ok(rest), Some(home)) => home.join(rest),
         _ => app.settings().working_dir.join(name),
     };
-    let shown = file_io::display_path(&path);
-    // With a thread of its own, this can rescue a run while the data directory's disk is stalled.
+    let shown_path = file_io::display_path(&path);
+    // The storage thread may be stuck on the data directory's disk. A separate thread lets the user
+    // still save to another disk.
     let (sender, reply) = mpsc::channel();
     let write = move || sender.send(write_run_file(&path, &text, may_replace));
     let thread = thread::Builder::new().spawn(write);
@@ -134,17 +138,17 @@ fn save_run_as(app: &mut App, name: &str, text: String, may_replace: bool) -> Ve
     let notice = match thread.and_then(|_| file_io::wait_for_disk(&reply, DISK_TIMEOUT)) {
         Ok(RunFileOutcome::Written) => {
             effects = app.name_run_after(name);
-            format!("Saved this run to {shown}.")
+            format!("Saved this run to {shown_path}.")
         }
-        Ok(RunFileOutcome::HoldsRun) => {
+        Ok(RunFileOutcome::NeedsConfirmation) => {
             app.ask_to_replace(name);
-            format!("{shown} already exists.")
+            format!("{shown_path} already exists.")
         }
         Ok(RunFileOutcome::NotReplaceable(reason)) => {
             app.ask_for_another_name(name);
             format!("Choose another name: {name} {reason}.")
         }
-        Err(error) => describe_failure(&format!("save to {shown}"), &error),
+        Err(error) => describe_failure(&format!("save to {shown_path}"), &error),
     };
     app.notify(notice);
     effects
@@ -153,8 +157,8 @@ fn save_run_as(app: &mut App, name: &str, text: String, may_replace: bool) -> Ve
 /// What became of an attempt to write a run to a file that the user has named.
 enum RunFileOutcome {
     Written,
-    /// The file holds a run, and the user has not agreed to replace it.
-    HoldsRun,
+    /// Nothing was written: the file holds a run, and the user has yet to agree to replace it.
+    NeedsConfirmation,
     /// The file must not be replaced, for this reason.
     NotReplaceable(&'static str),
 }
@@ -166,17 +170,16 @@ fn write_run_file(path: &Path, text: &str, may_replace: bool) -> io::Result<RunF
     let if_exists = if may_replace {
         IfExists::Replace
     } else if path.is_file() {
-        return Ok(RunFileOutcome::HoldsRun);
+        return Ok(RunFileOutcome::NeedsConfirmation);
     } else {
         IfExists::Keep
     };
-    let described = |error| io::Error::other(file_io::describe_io_error(path, &error));
-    file_io::write(path, text, if_exists).map_err(described)?;
+    let describe = |error| io::Error::other(file_io::describe_io_error(path, &error));
+    file_io::write(path, text, if_exists).map_err(describe)?;
     Ok(RunFileOutcome::Written)
 }
 
-/// Returns why a run must not be written over the file `path`, if there is such a file and it holds
-/// anything but a run.
+/// Returns why `path` must not be overwritten, or `None` if it is not a file or holds a run.
 fn reason_not_to_replace(path: &Path) -> Option<&'static str> {
     if !path.is_file() {
         return None;
@@ -189,7 +192,7 @@ fn reason_not_to_replace(path: &Path) -> Option<&'static str> {
 }
 
 #[derive(clap::Args, Debug)]
-pub(crate) struct Args {
+pub(crate) struct SandboxArgs {
     /// Scenario or saved run to open; the file itself is never modified
     #[arg(conflicts_with = "ClusterArgs")]
     file: Option<PathBuf>,
@@ -197,12 +200,12 @@ pub(crate) struct Args {
     cluster: ClusterArgs,
 }
 
-pub(crate) fn run(args: &Args, options: &DisplayFlags) -> Result<ExitCode, CliError> {
+pub(crate) fn run_sandbox(args: &SandboxArgs, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
     let session = match &args.file {
         Some(path) => load_sandbox_from_file(path)?,
         None => Session::sandbox(args.cluster.cluster())?,
     };
-    run_app(load::load_library(), Some(session), options)
+    run_app(load::load_library(), Some(session), flags)
 }
 
 /// Loads a run up to its first invalid action, which is reported on standard error.
@@ -232,47 +235,43 @@ pub(crate) struct SlidesArgs {
     notes: bool,
 }
 
-pub(crate) fn run_lesson_command(
-    args: &LessonArgs,
-    options: &DisplayFlags,
-) -> Result<ExitCode, CliError> {
+pub(crate) fn run_lesson(args: &LessonArgs, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
     let Some(name) = &args.name else {
         return list_lessons();
     };
     let (id, page) = split_page_suffix(name);
-    open_lesson(id, page, options)
+    open_lesson(id, page, flags)
 }
 
-pub(crate) fn open_slides(args: &SlidesArgs, options: &DisplayFlags) -> Result<ExitCode, CliError> {
+pub(crate) fn run_slides(args: &SlidesArgs, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
     if args.notes {
         return speaker_notes::run();
     }
     if let Ok(slide) = args.start.parse() {
-        return open_lesson("slides", Some(slide), options);
+        return open_lesson("slides", Some(slide), flags);
     }
     let (deck, slide) = split_page_suffix(&args.start);
-    open_lesson(deck, slide.or(Some(1)), options)
+    open_lesson(deck, slide.or(Some(1)), flags)
 }
 
 /// Opens a lesson at `page`, or at its saved position if `page` is `None`.
 fn open_lesson(
     name: &str,
     page: Option<usize>,
-    options: &DisplayFlags,
+    flags: &DisplayFlags,
 ) -> Result<ExitCode, CliError> {
     let mut library = load::load_library();
     let lesson = load::find_or_load_lesson(&mut library, name)?;
     let mut session = Session::resume_lesson(&lesson, &library)?;
     load::go_to_page(&mut session, &lesson, page)?;
-    run_app(library, Some(session), options)
+    run_app(library, Some(session), flags)
 }
 
-/// Lists the lessons, and then the result of each one whose end the user has reached.
+/// Lists the lessons, and then the student's result in each finished lesson that has exercises.
 fn list_lessons() -> Result<ExitCode, CliError> {
     let library = load::load_library();
     let (mut list, mut results) = (String::new(), String::new());
-    let id_lengths = library.menu_lessons().map(|lesson| lesson.id.len());
-    let id_width = id_lengths.max().unwrap_or_default();
+    let id_width = library.menu_lessons().map(|lesson| lesson.id.len()).max().unwrap_or_default();
     let mut heading = None;
     for lesson in library.menu_lessons() {
         let (group, status) = (library.lesson_group(lesson), library.lesson_status(lesson));

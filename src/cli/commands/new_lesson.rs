@@ -15,7 +15,7 @@ use crate::tui::app::DEFAULT_RUN_TITLE;
 
 /// The id in the template, and the name of a lesson that is written to standard output.
 const DEFAULT_NAME: &str = "my-lesson";
-/// The number of characters of a file's name that go into its id, which has to be typed.
+/// Users enter a lesson's id by hand, so it takes only this many characters of the file's name.
 const MAX_NAME_IN_ID: usize = 20;
 
 #[derive(clap::Args, Debug)]
@@ -35,9 +35,9 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     };
     let id = new_lesson_id(&name);
     let text = match &args.from {
-        None => with_id(TEMPLATE, DEFAULT_NAME, &id),
+        None => replace_id(TEMPLATE, DEFAULT_NAME, &id),
         Some(from) => match built_in_sources().iter().find(|source| from == Path::new(source.id)) {
-            Some(source) => with_id(source.text, source.id, &id),
+            Some(source) => replace_id(source.text, source.id, &id),
             None => lesson_from_run(from, &id, &name)?,
         },
     };
@@ -53,18 +53,19 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 /// Returns an id that no other lesson has: the words of `name`, and a random number.
 fn new_lesson_id(name: &str) -> String {
     let name: String = name.to_lowercase().chars().take(MAX_NAME_IN_ID).collect();
-    let words = name.split(|char: char| !char.is_ascii_alphanumeric());
-    let words = words.filter(|word| !word.is_empty()).join("-");
+    let words = name
+        .split(|char: char| !char.is_ascii_alphanumeric())
+        .filter(|word| !word.is_empty())
+        .join("-");
     let prefix = if words.is_empty() { "lesson" } else { &words };
     format!("{prefix}-{:06x}", storage::random_number() & 0xff_ffff)
 }
 
-fn with_id(source: &str, old: &str, new: &str) -> String {
+fn replace_id(source: &str, old: &str, new: &str) -> String {
     source.replacen(&format!("id: {old:?}"), &format!("id: {new:?}"), 1)
 }
 
-/// Returns a lesson made from the saved run at `path`, titled `default_title` unless the run has a
-/// title. Warns if a caption is too long for its page.
+/// Returns a lesson made from the saved run at `path`. Warns if a page's text is too long.
 fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String, CliError> {
     let name = file_io::display_path(path);
     let refuse =

@@ -1,4 +1,7 @@
-//! `paxoscope simulate`: a timed run without a screen.
+//! `paxoscope simulate`: runs a cluster in virtual time, and prints its throughput and latency.
+//!
+//! A scenario file may have a *timetable*. Each of its lines gives a time, and the actions to take
+//! or the settings to change at that time. Between the lines, the cluster runs by itself.
 
 use std::fmt;
 use std::ops::Range;
@@ -112,44 +115,46 @@ impl Args {
     }
 
     /// Returns the scenario that the flags describe, and the file that it came from, if any.
-    fn scenario(&self) -> Result<(Scenario, Source), CliError> {
-        let (mut scenario, mut source) = (Scenario::default(), Source::default());
+    fn scenario(&self) -> Result<(Scenario, ScenarioFile), CliError> {
+        let (mut scenario, mut file) = (Scenario::default(), ScenarioFile::default());
         if let Some(path) = &self.file {
-            source.name = file_io::display_path(path);
-            source.text = file_io::read_text_as(path, &[FileKind::Run])?;
-            scenario = Scenario::parse(&source.name, &source.text)?;
+            file.name = file_io::display_path(path);
+            file.text = file_io::read_text_as(path, &[FileKind::Run])?;
+            scenario = Scenario::parse(&file.name, &file.text)?;
         } else {
             scenario.cluster = self.cluster.cluster();
-            // Otherwise a client whose responses are all lost never gets one.
+            // Replicas must reply to a repeated request, or a client whose responses were all lost
+            // would wait forever.
             scenario.options.duplicate_request = OnDuplicateRequest::Answer;
         }
         if let Some(window) = self.window {
             scenario.options.window = window;
         }
-        Ok((scenario, source))
+        Ok((scenario, file))
     }
 
-    /// Returns the lines of `timetable` that come before the end of the run, and one for the end.
+    /// Cuts `timetable` off at the end of the run, and adds an empty line at that time so that the
+    /// clock runs until then.
     fn lines_to_play(&self, mut timetable: Vec<TimedLine>) -> Vec<TimedLine> {
-        let last = timetable.iter().map(|line| line.time).max();
-        let end = self.seconds.or(last.filter(|time| !time.is_zero()));
-        let time = end.unwrap_or(DEFAULT_LENGTH);
-        let played = timetable.iter().take_while(|line| line.time <= time).count();
+        let last_time = timetable.iter().map(|line| line.time).max().filter(|time| !time.is_zero());
+        let end = self.seconds.or(last_time).unwrap_or(DEFAULT_LENGTH);
+        let played = timetable.iter().take_while(|line| line.time <= end).count();
         timetable.truncate(played);
-        timetable.push(TimedLine { time, settings: Vec::new(), actions: String::new() });
+        timetable.push(TimedLine { time: end, settings: Vec::new(), actions: String::new() });
         timetable
     }
 }
 
 /// The file that is being simulated. Both fields are empty if there is none.
 #[derive(Default)]
-struct Source {
+struct ScenarioFile {
     name: String,
     text: String,
 }
 
-impl Source {
-    fn locate(&self, error: &FieldError) -> CliError {
+impl ScenarioFile {
+    /// Converts `error`, and adds its line and column if there is a file.
+    fn to_cli_error(&self, error: &FieldError) -> CliError {
         if self.name.is_empty() {
             return CliError::Usage(error.to_string());
         }
@@ -157,30 +162,33 @@ impl Source {
     }
 }
 
-/// Runs the simulation and prints its metrics. The exit code is 1 if an invariant was violated.
+/// Runs the simulation and prints its summary. The exit code is 1 if an invariant was violated.
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
-    let position = Position::default();
-    let (report, run) = file_io::with_progress(&position, || simulate(args, &position))?;
+    let progress = SimulationProgress::default();
+    let (summary, run) = file_io::with_progress(&progress, || simulate(args, &progress))?;
     if args.json {
-        let json = serde_json::to_string_pretty(&report).expect("all keys are strings");
+        let json = serde_json::to_string_pretty(&summary).expect("all keys are strings");
         file_io::print(&format!("{json}\n"))?;
     } else {
-        file_io::print(&report.format_table())?;
+        file_io::print(&summary.format_table())?;
     }
     if let Some(path) = &args.save {
         file_io::write_new_file(path, &scenario_from_run(&run, "Simulation").to_ron())?;
     }
-    if !report.invariants_hold {
+    if !summary.invariants_hold {
         return Ok(ExitCode::FAILURE);
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// Returns the metrics, and the run. That has the steps of the timetable only if it is to be saved.
-fn simulate(args: &Args, position: &Position) -> Result<(Report, RunTree), CliError> {
-    let (mut scenario, source) = args.scenario()?;
+/// Returns the summary and the run. The run records the simulated steps only with `--save`.
+fn simulate(
+    args: &Args,
+    progress: &SimulationProgress,
+) -> Result<(SimulationSummary, RunTree), CliError> {
+    let (mut scenario, file) = args.scenario()?;
     let lines = args.lines_to_play(std::mem::take(&mut scenario.timetable));
-    let mut run = run_from_scenario(&scenario).map_err(|error| source.locate(&error))?;
+    let mut run = run_from_scenario(&scenario).map_err(|error| file.to_cli_error(&error))?;
     run.jump_to_end();
     warn_of_unsafe_quorums(run.world().context());
     let clock = match run.clock() {
@@ -195,20 +203,21 @@ fn simulate(args: &Args, position: &Position) -> Result<(Report, RunTree), CliEr
     }
     let mut simulation = Simulation::resume(run.state().clone(), clock);
     if args.save.is_some() {
-        play(&mut run, &lines, position).map_err(|error| source.locate(&error))?;
+        play(&mut run, &lines, progress).map_err(|error| file.to_cli_error(&error))?;
     }
-    play(&mut simulation, &lines, position).map_err(|error| source.locate(&error))?;
-    Ok((Report::new(&simulation, &lines), run))
+    play(&mut simulation, &lines, progress).map_err(|error| file.to_cli_error(&error))?;
+    Ok((SimulationSummary::new(&simulation, &lines), run))
 }
 
-/// How far the simulation has come. In a huge cluster, only the number of steps moves visibly.
+/// How far the simulation has come. It includes the steps, because the virtual time of a huge
+/// cluster barely advances.
 #[derive(Default)]
-struct Position {
+struct SimulationProgress {
     milliseconds: AtomicU64,
     steps: AtomicU64,
 }
 
-impl fmt::Display for Position {
+impl fmt::Display for SimulationProgress {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let time = Duration::from_millis(self.milliseconds.load(Ordering::Relaxed));
         match self.steps.load(Ordering::Relaxed) {
@@ -218,77 +227,78 @@ impl fmt::Display for Position {
     }
 }
 
-/// Plays `lines`, and keeps `position` up to date.
 fn play(
     run: &mut impl TimedRun,
     lines: &[TimedLine],
-    position: &Position,
+    progress: &SimulationProgress,
 ) -> Result<(), FieldError> {
     let mut steps = 0;
     for (index, line) in lines.iter().enumerate() {
         let path = FieldPath::ROOT.join_field("timetable").join_index(index);
-        let locate = |error| match error {
+        let to_field_error = |error| match error {
             TimetableError::TooLong { time, .. } => {
                 path.error(format!("{error}; try --seconds {}", time.as_secs()))
             }
             _ => path.error(error),
         };
         while line.time <= MAX_TIMETABLE_TIME
-            && let Some(time) = run.step_before(line.time).map_err(locate)?
+            && let Some(time) = run.step_before(line.time).map_err(to_field_error)?
         {
             steps += 1;
             let milliseconds = time.as_millis() as u64;
-            position.milliseconds.store(milliseconds, Ordering::Relaxed);
-            position.steps.store(steps, Ordering::Relaxed);
+            progress.milliseconds.store(milliseconds, Ordering::Relaxed);
+            progress.steps.store(steps, Ordering::Relaxed);
         }
-        run.play_line(line).map_err(locate)?;
+        run.play_line(line).map_err(to_field_error)?;
     }
     Ok(())
 }
 
+/// What `simulate` prints. The field names are the keys of `--json`.
 #[derive(Serialize)]
-struct Report {
+struct SimulationSummary {
     #[serde(flatten)]
-    whole_run: Figures,
+    whole_run: IntervalMeasurements,
     /// The intervals between the lines of the timetable, if there are several.
-    parts: Vec<Figures>,
+    parts: Vec<IntervalMeasurements>,
     steps: u64,
     invariants_hold: bool,
 }
 
+/// The measurements over one interval of virtual time, which make one column of the table.
 #[derive(Serialize)]
-struct Figures {
+struct IntervalMeasurements {
     from_seconds: f64,
     to_seconds: f64,
     #[serde(flatten, serialize_with = "serialize_by_name")]
-    values: Vec<Measurement>,
+    measurements: Vec<Measurement>,
 }
 
-impl Figures {
+impl IntervalMeasurements {
     fn new(clock: &Clock, interval: Range<Duration>) -> Self {
         Self {
             from_seconds: interval.start.as_secs_f64(),
             to_seconds: interval.end.as_secs_f64(),
-            values: clock.measure(interval).figures(),
+            measurements: clock.measure(interval).figures(),
         }
     }
 
-    /// Returns the name and the value of each row of the table.
-    fn cells(&self) -> impl Iterator<Item = (&'static str, String)> {
+    fn rows(&self) -> impl Iterator<Item = (&'static str, String)> {
         let time = format!("{}-{} s", self.from_seconds, self.to_seconds);
-        let figures = self.values.iter().map(|figure| (figure.name, figure.to_string()));
-        [("Virtual time", time)].into_iter().chain(figures)
+        let measurements =
+            self.measurements.iter().map(|measurement| (measurement.name, measurement.to_string()));
+        [("Virtual time", time)].into_iter().chain(measurements)
     }
 }
 
-/// Writes each figure under a key that ends with its unit, as in `median_latency_ms`.
+/// Writes each measurement under a key that ends with its unit, as in `median_latency_ms`.
 fn serialize_by_name<S: Serializer>(
-    figures: &[Measurement],
+    measurements: &[Measurement],
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    serializer.collect_map(figures.iter().map(|figure| {
-        let name = figure.name.to_lowercase() + &figure.unit.replace('%', " percent");
-        let value = figure.value.map(|value| match figure.decimals {
+    serializer.collect_map(measurements.iter().map(|measurement| {
+        let name = measurement.name.to_lowercase() + &measurement.unit.replace('%', " percent");
+        let value = measurement.value.map(|value| match measurement.decimals {
             0 => json!(value.round() as u64),
             _ => json!((value * 100.0).round() / 100.0),
         });
@@ -296,7 +306,7 @@ fn serialize_by_name<S: Serializer>(
     }))
 }
 
-impl Report {
+impl SimulationSummary {
     fn new(simulation: &Simulation, lines: &[TimedLine]) -> Self {
         let clock = simulation.clock();
         let mut times = vec![Duration::ZERO];
@@ -305,8 +315,8 @@ impl Report {
         let parts = times.windows(2).filter(|_| times.len() > 2);
         let monitor = &simulation.state().monitor;
         Self {
-            whole_run: Figures::new(clock, Duration::ZERO..clock.now()),
-            parts: parts.map(|part| Figures::new(clock, part[0]..part[1])).collect(),
+            whole_run: IntervalMeasurements::new(clock, Duration::ZERO..clock.now()),
+            parts: parts.map(|part| IntervalMeasurements::new(clock, part[0]..part[1])).collect(),
             steps: clock.step_count(),
             invariants_hold: monitor.ever_violated_invariants().is_empty(),
         }
@@ -315,9 +325,9 @@ impl Report {
     /// Returns a table with a column for the whole run, and one for each part.
     fn format_table(&self) -> String {
         let format_row = |(name, value)| format!("{name:<21}{value:>11}");
-        let mut rows: Vec<_> = self.whole_run.cells().map(format_row).collect();
+        let mut rows: Vec<_> = self.whole_run.rows().map(format_row).collect();
         for part in &self.parts {
-            for (row, (_, value)) in rows.iter_mut().zip(part.cells()) {
+            for (row, (_, value)) in rows.iter_mut().zip(part.rows()) {
                 *row += &format!("{value:>11}");
             }
         }

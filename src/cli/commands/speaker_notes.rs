@@ -47,10 +47,10 @@ fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
     }
 }
 
-/// The main window's side of the notes.
+/// Writes the notes file from the main window.
 pub(super) struct NotesPublisher {
-    published: Option<String>,
-    /// Leads to a thread that writes the file, so that turning a page doesn't wait for the disk.
+    last_published: Option<String>,
+    /// Another thread writes the file, so that turning a page never waits for the disk.
     writer: Sender<String>,
 }
 
@@ -64,19 +64,19 @@ impl NotesPublisher {
                 let _ = write_notes(&text);
             }
         });
-        Self { published: None, writer }
+        Self { last_published: None, writer }
     }
 
     /// Writes the notes of the lesson that is open in `app`, if they have changed.
     pub(super) fn publish(&mut self, app: &App) {
         let notes = app.workspace().sessions().first().and_then(Session::frame).map(notes_text);
-        if notes == self.published {
+        if notes == self.last_published {
             return;
         }
         if let Some(text) = &notes {
             let _ = self.writer.send(text.clone());
         }
-        self.published = notes;
+        self.last_published = notes;
     }
 }
 
