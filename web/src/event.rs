@@ -1,4 +1,4 @@
-//! The events that the page reports.
+//! The events that the web page's script, `page.js`, sends to the app as JSON.
 
 use std::collections::BTreeMap;
 
@@ -13,19 +13,19 @@ use crate::history::HistoryEntry;
 pub enum Event {
     /// The page has loaded.
     Start(Startup),
-    /// It is time for the next frame.
+    /// It is time for the next redraw of an animation.
     Tick,
     /// The window has changed size.
     Resize(Layout),
     /// The user pressed the key with this name, such as `c` or `page-down`.
     Key(String),
-    /// The user clicked the target with this number in the latest frame.
+    /// The user clicked the button or area with this number on the latest screen.
     Click(usize),
     /// The text field now holds this text.
     Input(String),
     /// The user pasted this text outside the text field.
     Paste(String),
-    /// The user followed a link within the page, or pressed Back or Forward, and is now here.
+    /// The user reached this entry by a link within the page, or by Back or Forward.
     Navigate(HistoryEntry),
     /// The user picked a lesson or scenario file, or dropped one on the page.
     OpenFile {
@@ -47,9 +47,9 @@ pub enum Event {
         /// Its new contents, or an empty string if it was removed.
         text: String,
     },
-    /// The reason why the latest writes failed, or `None` if they succeed again.
+    /// Writing to local storage has failed for this reason, or with `None`, works again.
     SaveError(Option<String>),
-    /// The page has a sentence to show.
+    /// The script wants to tell the user something, such as "Copied a link to this step."
     Notice(String),
 }
 
@@ -73,9 +73,9 @@ pub struct Startup {
 pub enum Layout {
     /// The whole screen, as in a terminal.
     Full {
-        /// The columns and rows for the sandbox, which puts the room to use for panels.
+        /// The columns and rows for the sandbox, where smaller text leaves room for side panels.
         sandbox_size: (u16, u16),
-        /// The columns and rows for all other screens, whose text is large enough for a projector.
+        /// The columns and rows for all other screens: few enough that the text suits a projector.
         slide_size: (u16, u16),
     },
     /// The cluster alone, with text and buttons that the browser lays out. Phones use this.

@@ -10,7 +10,7 @@ use std::time::Duration;
 use crate::event::Event;
 use crate::tab::Tab;
 
-/// A tab, with the memory through which the page talks to it.
+/// The app's state, and the buffer through which `page.js` passes events in and gets responses out.
 #[derive(Default)]
 struct Channel {
     tab: Tab,

@@ -1,6 +1,6 @@
 //! The browser's history, which has an entry for each visit to the home screen, a lesson or a run.
 //!
-//! Steps and pages don't add entries, so Back never takes long to leave.
+//! Taking a step or turning a page adds no entry, so one press of Back leaves the lesson or run.
 
 use serde::{Deserialize, Serialize};
 
@@ -10,7 +10,8 @@ use serde::{Deserialize, Serialize};
 pub struct HistoryEntry {
     /// The URL's fragment including the `#`, or an empty string. A bookmark keeps only this.
     pub fragment: String,
-    /// The storage key of the open work, which a reload, Back and Forward prefer to the fragment.
+    /// The key in local storage of the open run or lesson progress. A reload, Back and Forward open
+    /// that work if it still exists, and otherwise the fragment.
     pub open_work: Option<String>,
 }
 

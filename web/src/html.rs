@@ -25,36 +25,35 @@ const SIDE_CLASSES: [(Borders, &str); 4] = [
     (Borders::TOP, "up"),
     (Borders::BOTTOM, "down"),
 ];
-/// The character that fills the row of a heading.
-const RULE: &str = "─";
+/// A row that begins with this character is a heading, as in `── Title ──`.
+const HORIZONTAL_RULE: &str = "─";
 const EM_SPACE: char = '\u{2003}';
 
 /// Adds `target` to `targets`, and returns the number by which the page refers to it.
-pub(crate) fn register(target: ClickTarget, targets: &mut Vec<ClickTarget>) -> usize {
+pub(crate) fn register_click_target(target: ClickTarget, targets: &mut Vec<ClickTarget>) -> usize {
     targets.push(target);
     targets.len() - 1
 }
 
-/// Returns the rows of `buffer`.
 pub(crate) fn rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
     buffer.content.chunks(usize::from(buffer.area.width).max(1))
 }
 
-/// Returns one span for each run of `cells` that has the same style.
+/// Returns one span for each chunk of `cells` that has the same style.
 pub(crate) fn spans(cells: &[Cell]) -> String {
     chunk_cells_by_style(cells).map(span).collect()
 }
 
-fn span(run: &[Cell]) -> String {
-    let cell = &run[0];
-    let mut style = format!("--cells:{}", run.len());
+fn span(chunk: &[Cell]) -> String {
+    let cell = &chunk[0];
+    let mut style = format!("--cells:{}", chunk.len());
     for (property, color) in [("fg", cell.fg), ("bg", cell.bg)] {
         if let Some([red, green, blue]) = color_to_rgb(color) {
             style += &format!(";--{property}:#{red:02x}{green:02x}{blue:02x}");
         }
     }
     let classes = classes(cell).join(" ");
-    let cells = cells_to_string(run);
+    let cells = cells_to_string(chunk);
     let text = html_escape::encode_text(&cells);
     format!(r#"<span class="{classes}" style="{style}">{text}</span>"#)
 }
@@ -73,7 +72,8 @@ fn classes(cell: &Cell) -> Vec<&'static str> {
     classes
 }
 
-/// Returns the paragraphs, table rows and buttons of `section`, and registers its click targets.
+/// Converts `section`, one block of a phone's text, to paragraphs, table rows and buttons. Adds
+/// what each button does to `targets`.
 ///
 /// Blank rows are dropped at both ends, and collapsed into one elsewhere.
 pub(crate) fn section(section: &NarrowSection, targets: &mut Vec<ClickTarget>) -> Vec<String> {
@@ -82,7 +82,9 @@ pub(crate) fn section(section: &NarrowSection, targets: &mut Vec<ClickTarget>) -
     let mut needs_gap = false;
     let mut y = 0;
     while y < rows.len() {
-        let clickable: Vec<_> = (section.targets.iter())
+        let clickable: Vec<_> = section
+            .targets
+            .iter()
             .filter(|(area, _)| usize::from(area.y) == y && !area.is_empty())
             .collect();
         let (block, height) = match clickable[..] {
@@ -94,7 +96,7 @@ pub(crate) fn section(section: &NarrowSection, targets: &mut Vec<ClickTarget>) -
             [] => (line(rows[y], section.has_columns), 1),
             [(area, target)] => {
                 let covered = &rows[y..rows.len().min(area.bottom().into())];
-                let number = register(target.clone(), targets);
+                let number = register_click_target(target.clone(), targets);
                 (button(covered, section.has_columns, number), covered.len())
             }
             _ => (button_group(rows[y], &clickable, targets), 1),
@@ -113,18 +115,18 @@ fn line(row: &[Cell], has_columns: bool) -> String {
     if has_columns {
         return format!(r#"<div class="columns">{}</div>"#, spans(row));
     }
-    let is_rule = |cell: &Cell| cell.symbol() == RULE;
+    let is_rule = |cell: &Cell| cell.symbol() == HORIZONTAL_RULE;
     let tag = if row.first().is_some_and(is_rule) { "h2" } else { "p" };
     let is_text = |cell: &Cell| !is_blank(cell) && !is_rule(cell);
     let start = row.iter().position(is_text).unwrap_or(0);
     let end = row.iter().rposition(is_text).map_or(0, |last| last + 1);
-    let indent = row[..start].iter().take_while(|it| is_blank(it)).count();
+    let indent = row[..start].iter().take_while(|cell| is_blank(cell)).count();
     let text = spans(&with_browser_spaces(&row[start..end]));
     format!(r#"<{tag} style="--indent:{indent}">{text}</{tag}>"#)
 }
 
-/// Replaces the spaces between angle brackets with no-break spaces, and keeps the gap between two
-/// columns, which the browser would collapse into one space.
+/// Adapts spaces to how a browser wraps text. Those in a pvalue such as `⟨0.1, 1, A⟩` become
+/// no-break spaces. A gap of several spaces gets an em space, so that it isn't collapsed into one.
 fn with_browser_spaces(cells: &[Cell]) -> Vec<Cell> {
     let mut cells = cells.to_vec();
     let mut is_in_pvalue = false;
@@ -136,8 +138,8 @@ fn with_browser_spaces(cells: &[Cell]) -> Vec<Cell> {
             _ => {}
         }
     }
-    for run in cells.chunk_by_mut(|cell, next| is_blank(cell) && is_blank(next)) {
-        if let [first, _, ..] = run {
+    for chunk in cells.chunk_by_mut(|cell, next| is_blank(cell) && is_blank(next)) {
+        if let [first, _, ..] = chunk {
             first.set_char(EM_SPACE);
         }
     }
@@ -160,7 +162,7 @@ fn button_group(
 ) -> String {
     let buttons = clickable.iter().filter_map(|(area, target)| {
         let label = row.get(usize::from(area.left())..usize::from(area.right()))?;
-        Some(button(&[label], false, register(target.clone(), targets)))
+        Some(button(&[label], false, register_click_target(target.clone(), targets)))
     });
     let buttons: String = buttons.collect();
     format!(r#"<div class="button-group">{buttons}</div>"#)

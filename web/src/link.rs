@@ -11,8 +11,8 @@ use paxoscope::lesson::split_page_suffix;
 
 /// Email and chat programs tend to cut off longer links.
 pub(crate) const MAX_RUN_LINK_BYTES: usize = 2_000;
-/// A link to a lesson is posted on a course's site, and web software is expected to handle this much
-/// (RFC 9110, section 4.1).
+/// The longest link that embeds a lesson. It is posted on a course's site, and web software is
+/// expected to handle this length (RFC 9110, section 4.1).
 pub(crate) const MAX_LESSON_LINK_BYTES: usize = 8_000;
 /// What may stick to the end of a link that is copied from a sentence.
 const TRAILING_PUNCTUATION: [char; 8] = ['.', ',', ';', ':', '!', '?', ')', '/'];
@@ -27,7 +27,7 @@ const COMPRESSION_LEVEL: u8 = 10;
 pub(crate) enum Link {
     /// `#sandbox`: a new cluster.
     Sandbox,
-    /// `#timed`: a new cluster in timed mode.
+    /// `#timed`: a new cluster that runs on a virtual clock.
     TimedSandbox,
     /// `#slides` or `#slides/13`: a lesson where it was left, or at the given page.
     Lesson { id: String, page: Option<usize> },

@@ -1,4 +1,8 @@
-//! The user's work as entries in the browser's local storage, which all tabs share.
+//! Keeps the user's *work*, which is their runs and their progress in lessons, in the browser's
+//! local storage. All tabs share that storage.
+//!
+//! Only `page.js` can change it, so the methods here return *writes*: entries for the script to
+//! store. A write with an empty text removes its entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,7 +18,6 @@ const LATEST_PROGRESS_KEY: &str = "latest-progress";
 /// Entries of local storage, by key.
 pub(crate) type Entries = BTreeMap<String, String>;
 
-/// Returns the key of the entry that holds `work`.
 pub(crate) fn entry_key(work: &SaveFileKey) -> String {
     match work {
         SaveFileKey::Run(name) => format!("{RUN_PREFIX}{name}"),
@@ -36,7 +39,7 @@ fn parse_entry(key: &str, text: &str) -> Option<SaveData> {
     parse_entry_key(key)?.parse(text).ok()
 }
 
-/// Like [`parse_entry`], but a run may lack its steps.
+/// Like [`parse_entry`], but may skip a run's steps, which a list of runs doesn't need.
 fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
     let SaveFileKey::Run(name) = parse_entry_key(key)? else {
         return parse_entry(key, text);
@@ -53,8 +56,8 @@ pub(crate) fn lesson_key(lesson: &Lesson) -> String {
 /// Returns the library of everything in `stored` that parses.
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let mut library = ContentLibrary::default();
-    let latest = stored.get(LATEST_PROGRESS_KEY);
-    let latest = latest.and_then(|key| stored.get_key_value(key));
+    let latest = stored.get(LATEST_PROGRESS_KEY).and_then(|key| stored.get_key_value(key));
+    // The library treats the progress that it gets last as the newest, so `latest` is repeated.
     for (key, text) in stored.iter().chain(latest) {
         if let Some(data) = parse_for_listing(key, text) {
             library.record_save(&data);
@@ -70,8 +73,8 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
 
 /// What this tab knows of local storage.
 ///
-/// Tabs never merge. Each saves its runs under keys that begin with its own id, and adopts the
-/// lesson progress that another tab saves.
+/// Tabs never merge their work. Each saves its runs under keys that begin with its own id, and
+/// adopts the lesson progress that another tab saves.
 #[derive(Default)]
 pub(crate) struct LocalStorage {
     entries: Entries,
@@ -85,13 +88,13 @@ impl LocalStorage {
     }
 
     /// Returns the text of the run `name`, and whether this tab wrote it.
-    pub(crate) fn run(&self, name: &str) -> Option<(&str, bool)> {
+    pub(crate) fn saved_run(&self, name: &str) -> Option<(&str, bool)> {
         let key = entry_key(&SaveFileKey::Run(name.to_owned()));
         Some((self.entries.get(&key)?, self.written.contains(&key)))
     }
 
     /// Takes note of an entry that another tab has written, and returns the work in it.
-    pub(crate) fn update(&mut self, key: String, text: String) -> Option<SaveData> {
+    pub(crate) fn record_external_write(&mut self, key: String, text: String) -> Option<SaveData> {
         let data = parse_entry(&key, &text);
         self.written.remove(&key);
         self.entries.insert(key, text);
@@ -105,15 +108,20 @@ impl LocalStorage {
         Entries::from([(key, String::new())])
     }
 
-    /// Returns the write that keeps a copy of the entry of `file`, if that entry doesn't parse.
-    pub(crate) fn set_aside(&self, file: &SaveFileKey, tab_id: &str) -> Option<(String, String)> {
+    /// Returns a write that backs up the entry of `file` if it doesn't parse, as when a newer
+    /// version of Paxoscope wrote it.
+    pub(crate) fn backup_if_unreadable(
+        &self,
+        file: &SaveFileKey,
+        tab_id: &str,
+    ) -> Option<(String, String)> {
         let key = entry_key(file);
         let old = self.entries.get(&key)?;
         let is_unreadable = !self.written.contains(&key) && file.parse(old).is_err();
         is_unreadable.then(|| (format!("unreadable/{tab_id}/{key}"), old.clone()))
     }
 
-    /// Returns the writes that save `data`. Call [`Self::set_aside`] first.
+    /// Returns the writes that save `data`. Call [`Self::backup_if_unreadable`] first.
     pub(crate) fn save(&mut self, data: &SaveData) -> Entries {
         let (file, text) = (data.file_key(), data.to_ron());
         let key = entry_key(&file);

@@ -1,4 +1,14 @@
-//! Draws the app as pieces of HTML.
+//! Draws the app as pieces of HTML, which `page.js` puts into the web page.
+//!
+//! The *grid* is a rectangle of character cells. In the full layout, it is the whole screen of the
+//! terminal program. The compact layout, for phones, stacks these fields of [`Screen`]:
+//!
+//! ```text
+//! grid       the cluster
+//! text       the lesson's text or the narration, which the browser wraps
+//! messages   [1 L0 → A0: p1a(0.0)] [2 L0 → A1: p1a(0.0)]
+//! toolbar    [←] [Faults] [Autoplay] [Step] [•••]     "•••" opens `menu`
+//! ```
 
 use paxoscope::tui::app::{App, ClickTarget, Guide, Overlay, Session};
 use paxoscope::tui::widgets::screens::phone;
@@ -15,7 +25,7 @@ use crate::toolbar;
 #[derive(Serialize, Default, Debug)]
 #[serde(rename_all = "camelCase")]
 pub struct Screen {
-    /// The title of the open screen, or `None` on the home screen.
+    /// The title of the open run or lesson page, or `None` on the home screen.
     pub title: Option<String>,
     /// The columns and rows of the character grid. Both are 0 if there is nothing to draw.
     pub size: (u16, u16),
@@ -27,7 +37,7 @@ pub struct Screen {
     pub text: Vec<String>,
     /// The index of the item of `text` to scroll to, or `None` if the text is read from its top.
     pub scroll_target: Option<usize>,
-    /// A button for each numbered message, or for each node that a prompt offers.
+    /// A button for each message that the user can pick, or each node that a prompt offers.
     pub messages: Vec<String>,
     /// The buttons that a touch screen always shows.
     pub toolbar: Vec<String>,
@@ -54,8 +64,8 @@ pub struct ClickArea {
     pub target: usize,
 }
 
-/// Returns the screen, and the click targets to which it refers by index. `has_just_stepped` says
-/// whether the latest input led to another step of the run.
+/// Returns the screen, and the meaning of each click, indexed by [`ClickArea::target`]. If the user
+/// `has_just_stepped` in a lesson's task, the text scrolls to the narration of that step.
 pub(crate) fn render(
     app: &mut App,
     layout: Layout,
@@ -63,6 +73,7 @@ pub(crate) fn render(
 ) -> (Screen, Vec<ClickTarget>) {
     let ((grid, areas), text_width) = match layout {
         Layout::Full { sandbox_size, slide_size } => {
+            // The first session is what the user opened, and only a lesson has a guide.
             let is_sandbox =
                 app.workspace().sessions().first().is_some_and(|session| session.guide().is_none());
             let size = if is_sandbox { sandbox_size } else { slide_size };
@@ -81,7 +92,7 @@ pub(crate) fn render(
         if section.narrates_move && has_just_stepped {
             scroll_target = text.len().checked_sub(1);
         }
-        // In the full layout, only screen readers get the sections.
+        // In the full layout this text is invisible, so the grid decides how far a panel scrolls.
         if let (Layout::Compact { .. }, Some(scroll)) = (layout, section.panel_scroll) {
             app.set_panel_fit(paxoscope::tui::app::PanelFit::default(), scroll);
         }
@@ -94,7 +105,7 @@ pub(crate) fn render(
         y: area.y,
         width: area.width,
         height: area.height,
-        target: html::register(target, &mut targets),
+        target: html::register_click_target(target, &mut targets),
     });
     let (toolbar, menu) = toolbar::buttons(app);
     let input = app.overlay().and_then(Overlay::text_input);
@@ -116,6 +127,6 @@ pub(crate) fn render(
 
 fn draw_full_screen(app: &mut App, (columns, rows): (u16, u16)) -> (Buffer, ClickAreas) {
     let mut buffer = Buffer::empty(Rect::new(0, 0, columns, rows));
-    let drawn = widgets::draw(app, DisplayOptions::default(), buffer.area, &mut buffer);
-    (buffer, drawn.report_to(app))
+    let render_state = widgets::draw(app, DisplayOptions::default(), buffer.area, &mut buffer);
+    (buffer, render_state.report_to(app))
 }

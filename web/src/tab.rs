@@ -1,4 +1,4 @@
-//! One browser tab: turns events into calls to the app, and the app's effects into a response.
+//! The app in one browser tab: turns each [`Event`] from `page.js` into a [`Response`].
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -27,7 +27,7 @@ type EventResult = Result<Vec<Effect>, Box<dyn Error>>;
 pub struct Response {
     /// The new contents of the page.
     pub screen: Screen,
-    /// Whether the page must send [`Event::Tick`] for the next frame.
+    /// Whether the page must send [`Event::Tick`] to continue an animation.
     pub is_animating: bool,
     /// The change to the browser's history, if there is one.
     pub history: Option<HistoryUpdate>,
@@ -61,15 +61,14 @@ pub struct Download {
 pub struct Tab {
     app: App,
     layout: Layout,
-    /// The click targets of the latest frame, which the page knows by index.
-    targets: Vec<ClickTarget>,
+    /// What each clickable part of the latest screen does. [`Event::Click`] has an index into this.
+    click_targets: Vec<ClickTarget>,
     /// Whether the latest input led to another step of the run, rather than to a hint or a menu.
     has_just_stepped: bool,
     storage: LocalStorage,
     /// The saved run that was opened last.
     opened_run: Option<SaveFileKey>,
-    /// The current entry of the browser's history.
-    entry: HistoryEntry,
+    history_entry: HistoryEntry,
     /// The response to the event that is being handled.
     response: Response,
 }
@@ -79,11 +78,11 @@ impl Default for Tab {
         Self {
             app: App::new(ContentLibrary::default(), LaunchSettings::default()),
             layout: Layout::default(),
-            targets: Vec::new(),
+            click_targets: Vec::new(),
             has_just_stepped: false,
             storage: LocalStorage::default(),
             opened_run: None,
-            entry: HistoryEntry::default(),
+            history_entry: HistoryEntry::default(),
             response: Response::default(),
         }
     }
@@ -96,7 +95,7 @@ impl Tab {
         self.perform(effects);
         let is_input = matches!(event, Event::Key(_) | Event::Click(_) | Event::Home);
         let opens_file = matches!(event, Event::OpenFile { .. });
-        let previous_place = self.place();
+        let previous_place = self.current_place();
         let previous_step = self.step_number();
         match self.dispatch(event) {
             Ok(effects) => self.perform(effects),
@@ -106,16 +105,17 @@ impl Tab {
             self.opened_run = None;
         }
         let has_opened_file = opens_file && !self.app.was_input_rejected();
-        let history = if has_opened_file || is_input && self.place() != previous_place {
-            Some(self.push_entry())
+        let history = if has_opened_file || is_input && self.current_place() != previous_place {
+            Some(self.push_history_entry())
         } else {
-            self.update_entry(is_input)
+            self.update_history_entry(is_input)
         };
         if is_input {
             self.has_just_stepped = self.step_number() != previous_step;
         }
-        let (screen, targets) = screen::render(&mut self.app, self.layout, self.has_just_stepped);
-        self.targets = targets;
+        let (screen, click_targets) =
+            screen::render(&mut self.app, self.layout, self.has_just_stepped);
+        self.click_targets = click_targets;
         Response {
             screen,
             is_animating: self.app.needs_frequent_ticks(),
@@ -138,20 +138,21 @@ impl Tab {
         Some(self.app.session()?.run().step_number())
     }
 
-    /// Returns the open lesson, without a page, or the sandbox, or `None` on the home screen.
-    fn place(&self) -> Option<Link> {
+    /// Returns a link to the open lesson (with no page number) or to the sandbox, or `None` on the
+    /// home screen. Moving to another place adds an entry to the browser's history.
+    fn current_place(&self) -> Option<Link> {
         Some(match self.app.workspace().current_save_file_key()? {
             SaveFileKey::LessonProgress(id) => Link::Lesson { id: id.clone(), page: None },
             SaveFileKey::Run(_) => Link::Sandbox,
         })
     }
 
-    /// Returns the fragment for the address bar, which must work in any browser. A custom lesson is
-    /// therefore embedded. The fragment is empty on the home screen, and if a lesson is too long.
-    fn address(&self) -> String {
+    /// Returns the URL fragment for the address bar. A custom lesson is embedded, so that the URL
+    /// works in any browser. The fragment is empty if the lesson is too long, or nothing is open.
+    fn address_fragment(&self) -> String {
         let custom = self.app.workspace().library().custom_lessons();
-        let link = match self.place() {
-            Some(Link::Lesson { id, page }) => match custom.iter().find(|it| it.id == id) {
+        let link = match self.current_place() {
+            Some(Link::Lesson { id, page }) => match custom.iter().find(|lesson| lesson.id == id) {
                 Some(lesson) => Some(Link::File(lesson.source().to_owned())),
                 None => Some(Link::Lesson { id, page }),
             },
@@ -161,34 +162,37 @@ impl Tab {
         fragment.unwrap_or_default()
     }
 
-    fn push_entry(&mut self) -> HistoryUpdate {
-        self.entry = HistoryEntry { fragment: self.address(), open_work: self.open_work() };
-        HistoryUpdate::Push(self.entry.clone())
+    fn push_history_entry(&mut self) -> HistoryUpdate {
+        self.history_entry =
+            HistoryEntry { fragment: self.address_fragment(), open_work: self.current_work_key() };
+        HistoryUpdate::Push(self.history_entry.clone())
     }
 
     /// Brings the current entry up to date, and returns the change, if there is one.
-    fn update_entry(&mut self, is_input: bool) -> Option<HistoryUpdate> {
-        let open_work = self.open_work();
-        // A link to a page or a step stays in the address until the user's own work takes over.
+    fn update_history_entry(&mut self, is_input: bool) -> Option<HistoryUpdate> {
+        let open_work = self.current_work_key();
+        // A link such as `#slides/13` stays in the address until the user does something. It then
+        // becomes `#slides`, so that a bookmark resumes where they left off.
         let fragment = if is_input && open_work.is_some() {
-            self.address()
+            self.address_fragment()
         } else {
-            self.entry.fragment.clone()
+            self.history_entry.fragment.clone()
         };
         let entry = HistoryEntry { fragment, open_work };
-        if entry == self.entry {
+        if entry == self.history_entry {
             return None;
         }
-        self.entry = entry.clone();
+        self.history_entry = entry.clone();
         Some(HistoryUpdate::Replace(entry))
     }
 
     /// Returns the storage key of the work that a reload opens.
-    fn open_work(&self) -> Option<String> {
+    fn current_work_key(&self) -> Option<String> {
         let file = self.app.workspace().current_save_file_key()?;
         match file {
-            // A copy is not stored until it changes.
-            SaveFileKey::Run(name) if self.storage.run(name).is_none() => {
+            // Another tab's run opens as a copy, which is not stored until it changes. Until then,
+            // a reload opens the original.
+            SaveFileKey::Run(name) if self.storage.saved_run(name).is_none() => {
                 self.opened_run.as_ref().map(local_storage::entry_key)
             }
             SaveFileKey::Run(_) | SaveFileKey::LessonProgress(_) => {
@@ -202,7 +206,7 @@ impl Tab {
             Event::Start(startup) => return self.start(startup),
             Event::Key(name) => return Ok(self.app.handle_key(name.parse()?)),
             Event::Click(index) => {
-                let target = self.targets.get(index);
+                let target = self.click_targets.get(index);
                 return Ok(target.map_or_else(Vec::new, |target| self.app.handle_click(target)));
             }
             Event::Navigate(entry) => return self.navigate(entry),
@@ -221,7 +225,7 @@ impl Tab {
                 }
             }
             Event::Stored { key, text } => {
-                if let Some(data) = self.storage.update(key, text) {
+                if let Some(data) = self.storage.record_external_write(key, text) {
                     self.app.adopt_save(&data);
                 }
             }
@@ -272,7 +276,7 @@ impl Tab {
 
     fn save(&mut self, data: &SaveData) {
         let tab_id = &self.app.settings().window_id;
-        if let Some((key, text)) = self.storage.set_aside(&data.file_key(), tab_id) {
+        if let Some((key, text)) = self.storage.backup_if_unreadable(&data.file_key(), tab_id) {
             self.response.writes.insert(key, text);
             let notice = "Your earlier progress in this lesson can't be loaded by this version of \
                 Paxoscope. It is kept in the browser's local storage.";
@@ -297,11 +301,12 @@ impl Tab {
         self.navigate(startup.entry)
     }
 
-    /// Opens the work of `entry` if it still exists, or else its link, or else the home screen.
+    /// Opens the saved run or lesson that `entry` names. If there is none, follows the entry's URL
+    /// fragment. An empty fragment leads to the home screen.
     fn navigate(&mut self, entry: HistoryEntry) -> EventResult {
         self.go_home();
         let work = entry.open_work.as_deref().and_then(local_storage::parse_entry_key);
-        self.entry = entry;
+        self.history_entry = entry;
         let resumed = match work {
             Some(SaveFileKey::Run(name)) => self.open_saved_run(&name),
             Some(SaveFileKey::LessonProgress(id)) => self.open_lesson(&id, None).ok(),
@@ -309,14 +314,14 @@ impl Tab {
         };
         match resumed {
             Some(effects) => Ok(effects),
-            None if self.entry.fragment.is_empty() => Ok(Vec::new()),
-            None => self.open_link(self.entry.fragment.parse()?),
+            None if self.history_entry.fragment.is_empty() => Ok(Vec::new()),
+            None => self.open_link(self.history_entry.fragment.parse()?),
         }
     }
 
-    /// Opens the run `name`, or a copy of it if another tab saved it. Returns `None` if there is none.
+    /// Opens the run `name`, or a copy if another tab saved it. Returns `None` for an unknown name.
     fn open_saved_run(&mut self, name: &str) -> Option<Vec<Effect>> {
-        let (text, is_ours) = self.storage.run(name)?;
+        let (text, is_ours) = self.storage.saved_run(name)?;
         self.opened_run = Some(SaveFileKey::Run(name.to_owned()));
         Some(self.app.open_saved_run(name, text, is_ours))
     }
@@ -340,7 +345,7 @@ impl Tab {
         })
     }
 
-    /// Opens a lesson at `page`, or else exactly where it was left, even if that is its result.
+    /// Opens a lesson at `page`, or else where it was left, even on its final page of results.
     fn open_lesson(&mut self, id: &str, page: Option<usize>) -> EventResult {
         let Some(lesson) = self.app.workspace().library().find_lesson(id).cloned() else {
             return Err(format!("There is no lesson `{id}`. Check the link.").into());
@@ -374,11 +379,12 @@ impl Tab {
         effects
     }
 
-    /// Responds with a link to what is on screen, or with a file if that is a run that is too long.
+    /// Responds with a link to what is on screen. A run too long for a link is downloaded instead.
     fn share(&mut self) -> Result<(), Box<dyn Error>> {
-        let session = self.app.session();
-        let session =
-            session.ok_or("Open a lesson or the sandbox first. The link will lead there.")?;
+        let session = self
+            .app
+            .session()
+            .ok_or("Open a lesson or the sandbox first. The link will lead there.")?;
         let lesson = session.frame().map(|frame| &frame.lesson);
         if let Some(lesson) = lesson.filter(|lesson| !built_in_lessons().contains(lesson)) {
             let link = Link::File(lesson.source().to_owned());
@@ -401,7 +407,8 @@ impl Tab {
     }
 }
 
-/// Returns a link to the page that `session` shows, or to its run if the user has taken steps.
+/// Returns a link to the lesson page that `session` shows. Outside a lesson (where there is no
+/// guide), or once the student has taken steps in a task, the link embeds the run instead.
 fn link_to(session: &Session) -> Link {
     match session.guide() {
         Some(guide) if !guide.has_steps_in_task() => {

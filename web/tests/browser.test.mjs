@@ -1,4 +1,7 @@
 // Tests the built page in Chromium. Run it through web/test-browser.sh.
+//
+// #grid holds character cells: the whole screen, or on a phone only the cluster. #text holds what a
+// phone shows below it. A lesson's *result* is the summary of answers that a student hands in.
 import assert from "node:assert/strict"
 import { readFileSync, readdirSync } from "node:fs"
 import { join } from "node:path"
@@ -49,7 +52,7 @@ async function open(url, device = DESKTOP) {
 const waitForText = (page, text, part = "#grid") => page.locator(part, { hasText: text }).waitFor()
 const gridText = page => page.locator("#grid").innerText()
 const tap = (page, label) => page.locator("button:visible", { hasText: label }).first().tap()
-const waitUntilStill = page => page.locator("body:not(.animating)").waitFor()
+const waitForAnimationEnd = page => page.locator("body:not(.animating)").waitFor()
 
 async function press(page, ...keys) {
   for (const key of keys) await page.keyboard.press(key)
@@ -121,12 +124,13 @@ test("the page says what it is and where to start, even from a file", async () =
   await page.waitForURL(/#introduction$/)
 })
 
-test("a student clicks from the bare link to a copied result", async () => {
+test("a student clicks from the home screen to a copied result", async () => {
   const page = await open("")
   await click(page, "Start here")
   await playToResult(page, async () => {
     const screen = await gridText(page)
-    // Hints end by playing a task's solution, and a question has neither of the first two.
+    // In a task, asking for hints ([H]) eventually plays the solution. A question offers neither
+    // [H] nor [Space], so it gets its first answer.
     await click(page, ["[H]", "[Space]", "[1]"].find(key => screen.includes(key)))
   })
   await page.reload()
@@ -135,7 +139,7 @@ test("a student clicks from the bare link to a copied result", async () => {
   await assertResultWasCopied(page)
 })
 
-test("a student taps from the bare link to a copied result", async () => {
+test("a student taps from the home screen to a copied result", async () => {
   const page = await open("", PHONE)
   await tap(page, "Start here")
   await playToResult(page, async () => {
@@ -242,7 +246,7 @@ test("an acceptor's title bar is filled across its whole box", async () => {
 test("a reload resumes the run, and its link opens it elsewhere", async () => {
   const page = await open("#sandbox")
   await press(page, "Space", "Space", "Space")
-  await waitUntilStill(page)
+  await waitForAnimationEnd(page)
   const before = await gridText(page)
   await page.reload()
   await waitForText(page, "step 3")
@@ -278,7 +282,7 @@ test("the mouse presses keys, delivers messages and picks nodes", async () => {
   const page = await open("#sandbox")
   await click(page, "[Space]")
   await waitForText(page, "step 1")
-  await waitUntilStill(page)
+  await waitForAnimationEnd(page)
   await click(page, "p1a(0.0)")
   await waitForText(page, "step 2")
   await click(page, "[c]")
@@ -332,7 +336,7 @@ for (const [name, device] of Object.entries({ phone: PHONE, "phone-landscape": P
   })
 }
 
-// Returns the fragment and the last words of the instruction of every built-in task.
+// Returns, for every built-in task, its URL `fragment` and the `ending` of its instruction.
 function builtInTasks() {
   const folder = fileURLToPath(new URL("../../lessons", import.meta.url))
   return readdirSync(folder).filter(name => name.endsWith(".ron")).flatMap(name => {
@@ -355,14 +359,14 @@ async function assertReadable(paragraph) {
   assert(isReadable, `"${await paragraph.innerText()}" is cut off`)
 }
 
-test("phone: a task shows what is new, be it a step, a hint or a mistake", async () => {
+test("phone: a task scrolls to the latest step, hint or mistake", async () => {
   const page = await open("#introduction/7", PHONE)
-  for (const [label, news] of [
+  for (const [label, expectedText] of [
     ["L1 → A1", "A1 adopts"], ["hint", "Hint:"], ["A1 → L1", "has a quorum"], ["L1 → A2: p1a", "Mistake:"],
   ]) {
     await tap(page, label)
-    await waitUntilStill(page)
-    await assertReadable(page.locator("#text p", { hasText: news }))
+    await waitForAnimationEnd(page)
+    await assertReadable(page.locator("#text p", { hasText: expectedText }))
   }
 })
 
@@ -404,7 +408,7 @@ async function tapInSight(locator) {
   await locator.page().touchscreen.tap(...position)
 }
 
-// Takes an action such as `crash A1` or `deliver L0>A1 p1a(0.0)`.
+// Taps the buttons for an action such as `crash A1` or `deliver L0>A1 p1a(0.0)`.
 async function tapAction(page, action) {
   const [, verb, target] = action.match(/(\w+) (.*)/)
   if (verb !== "deliver") await tapInSight(page.locator("#toolbar button", { hasText: verb }))

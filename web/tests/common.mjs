@@ -1,4 +1,4 @@
-// What the tests in all browsers share.
+// Helpers for both the Chromium and the Firefox tests.
 import assert from "node:assert/strict"
 import { execFileSync } from "node:child_process"
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
@@ -16,7 +16,8 @@ export async function servePage() {
   return { url: `http://127.0.0.1:${server.address().port}/`, close: () => server.close() }
 }
 
-// Runs in the browser. Returns the center of the first `text` in the grid, in pixels, or null.
+// Runs in the browser. Returns the center, in pixels, of the first occurrence of `text` on the
+// terminal-like screen (#grid), or null.
 export function locateInGrid(text) {
   const row = [...document.querySelectorAll("#grid > div")].find(row => row.textContent.includes(text))
   if (!row) return null
@@ -25,8 +26,8 @@ export function locateInGrid(text) {
   return [x + column * width / row.textContent.length, y + height / 2].map(Math.round)
 }
 
-// Asserts that `copied` is the result that `paxoscope lesson` prints, if it is given the work in
-// `storage`, a copy of the page's local storage.
+// Asserts that the lesson result `copied` from the page is what `paxoscope lesson` prints for the
+// same progress. `storage` is a copy of the page's local storage.
 export function assertResultMatchesTerminal(copied, storage) {
   const dataHome = mkdtempSync(join(tmpdir(), "paxoscope-"))
   const folders = { progress: "progress", lesson: "lessons" }

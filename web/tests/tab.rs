@@ -1,4 +1,8 @@
 //! Drives a [`Tab`] the way `page.js` does, without a browser.
+//!
+//! The tests press these keys most: `space` takes a step, `>` skips ahead (in a lesson, to the next
+//! page), `c A 1` crashes A1, `!` opens the menu of bugs, `g` starts autoplay, and `q` goes home.
+//! `#fixture` is the link to `lesson.ron`.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -96,11 +100,15 @@ impl TestTab {
         let screen = &self.response.screen;
         let parts = [&screen.toolbar, &screen.text, &screen.messages, &screen.menu];
         let html = parts.map(|part| part.concat()).concat();
-        let button = (html.split_inclusive("</button>"))
+        let button = html
+            .split_inclusive("</button>")
             .filter_map(|piece| Some(&piece[piece.rfind("<button")?..]))
             .find(|button| strip_tags(button).contains(label))
             .unwrap_or_else(|| panic!("no button `{label}` in {}", strip_tags(&html)));
-        let attribute = |name: &str| Some(button.split_once(name)?.1.split('"').nth(1)?.to_owned());
+        let attribute = |name: &str| {
+            let (_, after_name) = button.split_once(name)?;
+            Some(after_name.split('"').nth(1)?.to_owned())
+        };
         self.send(match attribute("data-key") {
             Some(key) => Event::Key(key),
             None => Event::Click(attribute("data-target").unwrap().parse().unwrap()),
@@ -134,10 +142,12 @@ impl TestTab {
         self.response.link.take().unwrap().fragment
     }
 
+    /// Returns the text that a phone shows below the cluster, and that a screen reader gets.
     fn text(&self) -> String {
         strip_tags(&self.response.screen.text.join("\n"))
     }
 
+    /// Returns the character grid: the whole screen, or on a phone only the cluster.
     fn grid(&self) -> String {
         strip_tags(&self.response.screen.grid.join("\n"))
     }
@@ -152,7 +162,7 @@ fn strip_tags(html: &str) -> String {
 }
 
 #[test]
-fn bare_link_offers_to_start_and_later_to_continue() {
+fn home_screen_offers_to_start_and_later_to_continue() {
     let browser = Browser::default();
     let mut tab = browser.open("");
     assert!(tab.text().contains("Start here"));
@@ -181,7 +191,7 @@ fn bookmark_of_a_lesson_opens_it_where_it_was_left() {
 }
 
 #[test]
-fn history_has_an_entry_for_each_place_but_not_for_each_step() {
+fn history_has_an_entry_for_each_visit_but_not_for_each_step() {
     let mut tab = Browser::default().open("");
     tab.tap("Sandbox");
     tab.press("space space q");
@@ -301,14 +311,14 @@ fn unchanged_run_survives_two_reloads_without_being_copied() {
 }
 
 #[test]
-fn caption_travels_in_a_shared_link() {
+fn shared_link_includes_the_caption_typed_for_a_step() {
     let mut tab = Browser::default().open("#slides/16");
     tab.press("c enter C w o w enter");
     assert!(Browser::default().open(&tab.share()).text().contains("wow"));
 }
 
 #[test]
-fn unreadable_entry_is_set_aside() {
+fn unreadable_progress_is_backed_up_before_it_is_replaced() {
     let browser = Browser::default();
     let newer_format = "from a newer version".to_owned();
     let entry = ("progress/slides".to_owned(), newer_format.clone());
@@ -381,7 +391,7 @@ fn phone_delivers_a_message_and_steps_back() {
 }
 
 #[test]
-fn phone_types_a_command() {
+fn phone_types_an_action_on_the_command_line() {
     let mut phone = Browser::default().open("#sandbox").on_phone();
     phone.press(":");
     phone.send(Event::Input("crash A1".to_owned()));
@@ -476,7 +486,7 @@ fn broken_file_leaves_the_open_lesson_and_its_stored_version_alone() {
 }
 
 #[test]
-fn main_button_of_a_phone_makes_progress_but_never_chooses_for_the_user() {
+fn primary_button_makes_progress_but_never_chooses_for_the_user() {
     for (link, keys, label) in [
         ("#fixture/2", "esc", "tap a message"),
         ("#lost-message/4", "esc", "resend"),
@@ -493,8 +503,8 @@ fn main_button_of_a_phone_makes_progress_but_never_chooses_for_the_user() {
     ] {
         let mut phone = Browser::with_lesson().open(link).on_phone();
         phone.press(keys);
-        let main_button = phone.response.screen.toolbar.last().unwrap();
-        assert_eq!(strip_tags(main_button), label, "{link} {keys}");
+        let primary_button = phone.response.screen.toolbar.last().unwrap();
+        assert_eq!(strip_tags(primary_button), label, "{link} {keys}");
     }
 }
 
@@ -522,7 +532,7 @@ fn advice_on_a_phone_names_a_button_instead_of_a_key() {
 
 #[test]
 fn no_menu_or_prompt_on_a_phone_asks_for_a_key() {
-    let requests = ["Type its", "Type them", "Enter", "Space", "Esc", "[c]", "[i]", "kbd"];
+    let keyboard_phrases = ["Type its", "Type them", "Enter", "Space", "Esc", "[c]", "[i]", "kbd"];
     for binding in BINDINGS.iter() {
         let mut phone = Browser::default().open("#sandbox").on_phone();
         phone.press("space");
@@ -531,7 +541,7 @@ fn no_menu_or_prompt_on_a_phone_asks_for_a_key() {
         }
         phone.press(&binding.key.to_string());
         let text = phone.text();
-        assert!(!requests.iter().any(|it| text.contains(it)), "{text}");
+        assert!(!keyboard_phrases.iter().any(|phrase| text.contains(phrase)), "{text}");
     }
 }
 
@@ -546,7 +556,7 @@ fn phone_changes_an_option_in_both_directions() {
 }
 
 #[test]
-fn phone_revisits_a_page_that_has_no_digit_in_the_result() {
+fn phone_revisits_a_page_that_the_result_lists_without_a_number_key() {
     let mut phone = Browser::default().open("#review").on_phone();
     phone.press("end");
     phone.tap("Two crashes");
@@ -554,7 +564,7 @@ fn phone_revisits_a_page_that_has_no_digit_in_the_result() {
 }
 
 #[test]
-fn phone_drops_a_held_message() {
+fn phone_drops_a_message_to_a_crashed_node() {
     let mut phone = Browser::default().open("#sandbox").on_phone();
     phone.press("space c A 1 d");
     phone.tap("L0 → A1");
@@ -581,7 +591,7 @@ fn promise_on_a_phone_names_the_command_that_it_reports() {
 }
 
 #[test]
-fn table_names_only_the_columns_that_it_draws() {
+fn table_of_processes_names_only_the_columns_that_it_draws() {
     let grid = Browser::default().open("#safety/11").on_phone().grid();
     for heading in ["Replicas: proposals ─", "Leaders: proposals ─", "Acceptors: accepted ─"]
     {
@@ -590,7 +600,7 @@ fn table_names_only_the_columns_that_it_draws() {
 }
 
 #[test]
-fn table_does_not_cut_off_a_label_while_its_row_has_room() {
+fn table_of_processes_does_not_cut_off_a_message_while_its_row_has_room() {
     let mut phone = Browser::default().open("#reconfiguration/5").on_phone();
     for _ in 0..8 {
         phone.press("page-down");
