@@ -1,7 +1,7 @@
-//! The speed of the simulator, the model checker and the run tree.
+//! The speed of the simulator, the model checker and the `RunTree`, which records a run's steps.
 //!
-//! The `long_run` benchmarks take the length of the run as their argument. Except for saving, their
-//! times should grow at most with its logarithm.
+//! The `long_run` benchmarks take the length of the run as their argument. Except for loading and
+//! saving, their times should grow at most with the logarithm of that length.
 
 #![allow(clippy::unwrap_used)]
 
@@ -20,7 +20,7 @@ fn put() -> Action {
     Action::Submit(ClientId(0), op)
 }
 
-/// Deliveries per second in a short run, with more and more bookkeeping.
+/// Actions per second in a short run: alone, with invariant checks, and with each step recorded.
 mod short_run {
     use super::{Action, Bencher, ItemsCount, LeaderId, Setup, State, black_box, put};
 
@@ -127,8 +127,8 @@ mod long_run {
         run
     }
 
-    /// Asks the tree for everything that one frame of the sandbox shows.
-    fn query_frame(run: &RunTree) {
+    /// Asks the tree for everything that one screen of the sandbox shows.
+    fn query_for_redraw(run: &RunTree) {
         black_box((run.state(), run.last_step(), run.branch_length()));
         black_box(run.quorum_completing_votes().next());
         black_box((run.costs(), run.state().monitor.violations()));
@@ -139,7 +139,7 @@ mod long_run {
         }
     }
 
-    /// Picks the next action and applies it. One item is one step.
+    /// Picks the next action and applies it. Divan's "items" are steps.
     #[divan::bench(args = LENGTHS, sample_count = 20)]
     fn step(bencher: Bencher<'_, '_>, length: u32) {
         let run = run_of_length(length - 1);
@@ -160,9 +160,9 @@ mod long_run {
     }
 
     #[divan::bench(args = LENGTHS)]
-    fn frame(bencher: Bencher<'_, '_>, length: u32) {
+    fn redraw_queries(bencher: Bencher<'_, '_>, length: u32) {
         let run = run_of_length(length);
-        bencher.bench_local(|| query_frame(&run));
+        bencher.bench_local(|| query_for_redraw(&run));
     }
 
     #[divan::bench(args = LENGTHS)]
@@ -180,11 +180,11 @@ mod long_run {
         });
     }
 
-    /// Replays a saved run, and prepares its first frame.
+    /// Replays a saved run, and prepares its first screen.
     #[divan::bench(args = LENGTHS, sample_count = 3)]
     fn load(bencher: Bencher<'_, '_>, length: u32) {
         let scenario = scenario_from_run(&run_of_length(length), "");
-        bencher.bench_local(|| run_from_scenario(&scenario).inspect(query_frame));
+        bencher.bench_local(|| run_from_scenario(&scenario).inspect(query_for_redraw));
     }
 
     /// The part of saving that can't move to a background thread. It copies a pointer per step.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Fails if a dev-dependency changes the features of a crate that the executable uses. `cargo test`
-# would then build the library again after `cargo run`, and test another program than we release.
+# would then build the library again after `cargo run`, and test a build that we don't release.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

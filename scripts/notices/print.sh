@@ -5,7 +5,8 @@
 #   MANIFEST  The program's Cargo.toml, relative to the root of the repository.
 #   TARGET    The target triple for which the program is built.
 #
-# If cargo-about is not on the PATH, it is first installed in target/tools, which takes a few minutes.
+# If cargo-about is not on the PATH, it is first installed in target/tools, which takes a few
+# minutes.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -19,7 +20,7 @@ if ! cargo_about=$(command -v cargo-about); then
     cargo_about=$tools/bin/cargo-about
 fi
 
-# cargo-about refuses to print to standard output if PowerShell is among its ancestors.
+# cargo-about refuses to print to standard output if any parent process is PowerShell.
 notices=$(mktemp)
 trap 'rm "$notices"' EXIT
 
