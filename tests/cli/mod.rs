@@ -4,7 +4,6 @@ mod check_and_export;
 mod figures;
 mod file_io;
 mod file_kinds;
-mod guides;
 mod help;
 mod log_check;
 #[cfg(unix)]
@@ -15,3 +14,4 @@ mod saving;
 mod simulate;
 #[cfg(unix)]
 mod terminal;
+mod user_guide;

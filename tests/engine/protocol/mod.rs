@@ -3,8 +3,8 @@
 mod bug_pseudocode;
 mod bugs;
 mod colocation;
-mod engine;
 mod garbage_collection;
+mod handlers;
 mod reads;
 mod reconfiguration;
 mod run;

@@ -10,7 +10,7 @@ use paxoscope::engine::sim::{
 use paxoscope::engine::timeline::{RunTree, next_timed_action, suggested_action};
 
 use super::default_schedule::{follow, responses};
-use super::progress::varied_setup;
+use super::minority_crashes::varied_setup;
 
 fn sandbox_after(script: &str) -> RunTree {
     let mut setup = Setup::default();

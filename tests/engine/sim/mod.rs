@@ -2,14 +2,14 @@
 
 mod costs;
 mod default_schedule;
-mod diagnosis;
 mod incremental_check;
 mod invariants;
 mod loss;
+mod minority_crashes;
 mod preemption;
-mod progress;
+mod progress_verdict;
 mod properties;
 mod random_simulation;
+mod stall_diagnosis;
 mod timed;
-mod timetables;
-mod verdict;
+mod timed_performance;

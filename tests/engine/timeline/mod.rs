@@ -1,7 +1,7 @@
 //! Tests of the run tree.
 
 mod bug_free_replay;
-mod current_messages;
+mod message_order;
 mod navigation;
 mod saving;
 mod undo_groups;

@@ -11,7 +11,7 @@ use paxoscope::engine::sim::{
 };
 use paxoscope::engine::timeline::{RunTree, TimedRun, next_timed_action, suggested_action};
 
-use super::diagnosis::{random_fault, random_setup};
+use super::stall_diagnosis::{random_fault, random_setup};
 
 /// Returns a run with faults, which may be timed, and which ends at any moment.
 fn random_run(seed: u64) -> RunTree {

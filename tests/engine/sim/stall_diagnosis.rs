@@ -14,7 +14,7 @@ use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::{RunTree, TimedRun, suggested_action};
 
 use super::default_schedule::{follow, responses};
-use super::progress::{random_reconfiguration, varied_setup};
+use super::minority_crashes::{random_reconfiguration, varied_setup};
 
 /// Plays `script`, follows the schedule to its end, and returns the reason why it ended.
 fn reason(fields: &str, script: &str) -> String {

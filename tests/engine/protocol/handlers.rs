@@ -1,4 +1,4 @@
-//! Runs the cases in `engine_table.txt`, which cover every branch of every handler.
+//! Runs the cases in `handler_cases.txt`, which cover every branch of every handler.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -16,7 +16,7 @@ use strum::VariantNames;
 
 use crate::common::playback::Playback;
 
-const TABLE: &str = include_str!("engine_table.txt");
+const TABLE: &str = include_str!("handler_cases.txt");
 
 /// One case of the table.
 struct Case {
