@@ -1,4 +1,8 @@
-//! The search by ballot never says "no" to a state that can be reached, and its runs are real.
+//! Tests that [`BallotSearch`] never rules out a reachable goal, and that the runs it finds replay.
+//!
+//! The search tries only *sorted* runs, which play one ballot at a time, in increasing order. The
+//! steps of one ballot are a *round*. A *question* such as `A0 0.0 A, A1 none` asks whether each
+//! acceptor can have that ballot and command as its highest vote in the first slot.
 
 // The iteration order of the visited sets is never observed.
 #![allow(clippy::disallowed_types)]
@@ -18,9 +22,11 @@ use paxoscope::engine::syntax::{Scenario, format_action, parse_actions, parse_re
 
 use crate::{all_rounds, rounds, sample, scaled};
 
-/// A search that hits this limit makes no claim, so its time is wasted.
+/// A search that hits this limit is inconclusive and tests nothing, so a debug build gives up
+/// early.
 const MAX_STEPS: usize = if cfg!(debug_assertions) { 3_000 } else { 100_000 };
 
+/// Returns the state after `actions`, in a scenario with the RON `fields`.
 pub(super) fn state_after(fields: &str, actions: &str) -> State {
     let scenario = Scenario::parse("test", &format!("(format: 2, {fields})")).unwrap();
     let mut state = State::new(&scenario.setup().unwrap()).unwrap();
@@ -32,30 +38,30 @@ pub(super) fn state_after(fields: &str, actions: &str) -> State {
     state
 }
 
-pub(super) fn reach(start: &State, question: &str) -> Goal {
+pub(super) fn parse_goal(start: &State, question: &str) -> Goal {
     let votes = parse_reach(question, start).unwrap();
     Goal::HighestPValues(ReachQuestion::new(&votes, &start.world).wanted)
 }
 
-/// Searches, and checks that a run reaches the goal, but not without any one of its steps.
-fn search(start: &State, goal: &Goal, max_steps: usize) -> SearchOutcome {
+/// Searches for `goal`. If a run is found, asserts that it reaches the goal and needs every step.
+fn search_and_replay(start: &State, goal: &Goal, max_steps: usize) -> SearchOutcome {
     let mut search = BallotSearch::new(start, goal, max_steps).unwrap();
     let outcome = search.run_to_completion();
     if let SearchOutcome::Found { actions } = &outcome {
         let works_without = |skipped| {
             let mut state = start.clone();
-            let mut others = actions.iter().enumerate().filter(|it| it.0 != skipped);
+            let mut others = actions.iter().enumerate().filter(|&(index, _)| index != skipped);
             others.all(|(_, action)| state.apply(action).is_ok()) && goal.is_reached_in(&state)
         };
         assert!(works_without(actions.len()), "{actions:?}");
-        assert_eq!((0..actions.len()).find(|&it| works_without(it)), None);
+        assert_eq!((0..actions.len()).find(|&index| works_without(index)), None);
     }
     outcome
 }
 
 #[track_caller]
 fn assert_reachable(start: &State, question: &str, is_reachable: bool) {
-    match search(start, &reach(start, question), usize::MAX) {
+    match search_and_replay(start, &parse_goal(start, question), usize::MAX) {
         SearchOutcome::Found { .. } => assert!(is_reachable, "{question}"),
         SearchOutcome::Exhausted => assert!(!is_reachable, "{question}"),
         SearchOutcome::LimitReached => panic!("{question} is inconclusive"),
@@ -63,7 +69,7 @@ fn assert_reachable(start: &State, question: &str, is_reachable: bool) {
 }
 
 #[test]
-fn exam_questions_get_the_textbook_answers() {
+fn exam_questions_get_the_textbook_verdicts() {
     let three = state_after("cluster: (leaders: 3)", "");
     assert_reachable(&three, "A0 0.0 A, A1 0.1 B, A2 0.2 C", false);
     assert_reachable(&three, "A0 0.0 A, A1 0.1 B, A2 0.2 B", true);
@@ -83,7 +89,8 @@ fn leader_may_restart_and_propose_another_command() {
 
 #[test]
 fn ballot_that_the_question_does_not_name_may_be_needed() {
-    // L0 can't reach A2, so it hears of A, unless L1 first gets A1 to vote for B.
+    // L0 can't reach A2, so its quorum includes A0, which reports a vote for A. L0 can propose B
+    // only if L1 first gets A1 to vote for B in a higher ballot.
     let start = state_after(
         "",
         "propose L0 1 put k a; elect L0; phase1 L0 A0 A1; phase2 L0 A0; partition L0 | A2",
@@ -105,7 +112,7 @@ fn old_ballot_can_still_choose_after_every_process_has_left_it() {
          deliver L0>A0 p1a(1.0); deliver L0>A1 p1a(1.0); crash L0",
     );
     let goal = Goal::Predicate(parse_ron("goal", "Chosen(1, A)").unwrap());
-    let outcome = search(&start, &goal, MAX_STEPS);
+    let outcome = search_and_replay(&start, &goal, MAX_STEPS);
     assert!(matches!(outcome, SearchOutcome::Found { actions } if actions.len() == 2));
 }
 
@@ -113,24 +120,24 @@ fn old_ballot_can_still_choose_after_every_process_has_left_it() {
 fn ballot_too_high_to_pick_makes_the_search_inconclusive() {
     let start = state_after("", "elect L1 1000000.1; deliver all");
     let goal = Goal::Predicate(parse_ron("goal", "Active(L0)").unwrap());
-    assert_eq!(search(&start, &goal, MAX_STEPS), SearchOutcome::LimitReached);
+    assert_eq!(search_and_replay(&start, &goal, MAX_STEPS), SearchOutcome::LimitReached);
 }
 
 #[test]
 fn goal_may_name_a_command_that_does_not_exist_yet() {
     let start = state_after("", "");
     let chosen = Goal::Predicate(parse_ron("goal", "Chosen(1, B)").unwrap());
-    for goal in [chosen, reach(&start, "A0 0.0 Z")] {
-        let outcome = search(&start, &goal, MAX_STEPS);
+    for goal in [chosen, parse_goal(&start, "A0 0.0 Z")] {
+        let outcome = search_and_replay(&start, &goal, MAX_STEPS);
         assert!(matches!(outcome, SearchOutcome::Found { .. }), "{goal:?}");
     }
 }
 
 #[test]
-fn agreement_is_ruled_out_only_where_sorting_is_proved() {
+fn disagreement_is_not_ruled_out_after_a_bug_a_wipe_or_garbage_collection() {
     let outcome = |fields, actions| {
         let start = state_after(&format!("cluster: (acceptors: 1), {fields}"), actions);
-        search(&start, &Goal::AgreementViolated, MAX_STEPS)
+        search_and_replay(&start, &Goal::AgreementViolated, MAX_STEPS)
     };
     let decide = "put k a; elect L0; deliver all";
     assert_eq!(outcome("", decide), SearchOutcome::Exhausted);
@@ -146,12 +153,12 @@ fn agreement_is_ruled_out_only_where_sorting_is_proved() {
 }
 
 #[test]
-fn bug_that_affected_only_the_initial_state_prevents_a_no() {
+fn goal_is_not_ruled_out_if_a_bug_affected_only_the_initial_state() {
     let start = state_after(
         "options: (start: run, bugs: [no_tiebreak])",
         "option bugs -no_tiebreak; drop L0>A2; drop L1>A2; restart L0; phase1 L1 A0 A1",
     );
-    let outcome = search(&start, &reach(&start, "A2 0.0 A"), MAX_STEPS / 10);
+    let outcome = search_and_replay(&start, &parse_goal(&start, "A2 0.0 A"), MAX_STEPS / 10);
     assert_ne!(outcome, SearchOutcome::Exhausted);
 }
 
@@ -159,7 +166,7 @@ fn bug_that_affected_only_the_initial_state_prevents_a_no() {
 fn agreement_is_checked_in_old_slots_and_in_an_unused_one() {
     let decide = "put k a; put k b; elect L0; deliver all";
     let is_found = |start: &State| {
-        let outcome = search(start, &Goal::AgreementViolated, 100_000);
+        let outcome = search_and_replay(start, &Goal::AgreementViolated, 100_000);
         matches!(outcome, SearchOutcome::Found { .. })
     };
     // The quorums don't intersect, but every acceptor has voted in slots 1 and 2.
@@ -174,7 +181,7 @@ struct Case {
     description: String,
 }
 
-/// Plays a short run with random options and faults. Every fourth one has a bug.
+/// Plays a short run with random options and faults. Every fourth seed adds a bug.
 fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
     let bugs = rng.pick(Bug::ALL).filter(|_| seed % 4 == 3);
     let bug = bugs.filter(|&&bug| bug != Bug::HalfQuorum || acceptors == 2);
@@ -200,7 +207,7 @@ fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
     };
     let fields = format!("cluster: ({cluster}), options: ({options})");
     let mut start = state_after(&fields, "");
-    let mut lines = wander(&mut start, rng.next_below(40), rng);
+    let mut lines = take_random_steps(&mut start, rng.next_below(40), rng);
     if rng.next_below(2) == 0 {
         lines.extend(begin_outage(&mut start, rng));
     }
@@ -212,7 +219,7 @@ fn random_case(seed: u64, acceptors: usize, rng: &mut Rng) -> Case {
 }
 
 /// Crashes a machine or cuts some links, and goes on for a while, so that some messages are lost
-/// and others are held. Returns the actions.
+/// and others wait in the network. Returns the actions.
 pub(super) fn begin_outage(state: &mut State, rng: &mut Rng) -> Vec<String> {
     let machines: Vec<_> = Machine::all(state.world.cluster()).collect();
     let fault = match rng.next_below(6) {
@@ -226,14 +233,13 @@ pub(super) fn begin_outage(state: &mut State, rng: &mut Rng) -> Vec<String> {
         state.apply(&action).unwrap();
     }
     let mut lines = vec![fault];
-    lines.extend(wander(state, rng.next_below(15), rng));
+    lines.extend(take_random_steps(state, rng.next_below(15), rng));
     lines
 }
 
 /// Restarts every machine that is down, and heals the network. Returns the actions.
 pub(super) fn end_outages(state: &mut State) -> Vec<String> {
-    let restarts = state.world.crashed_machines().map(Action::Restart);
-    let mut repairs: Vec<_> = restarts.collect();
+    let mut repairs: Vec<_> = state.world.crashed_machines().map(Action::Restart).collect();
     repairs.extend(state.world.partition().map(|_| Action::Heal));
     let mut lines = Vec::new();
     for repair in repairs {
@@ -243,19 +249,24 @@ pub(super) fn end_outages(state: &mut State) -> Vec<String> {
     lines
 }
 
-/// Returns the actions of `kind` that a "no" has to withstand.
-fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
+/// Returns actions of `kind` that the search must account for when it rules a goal out. The search
+/// assumes that crashed machines stay down, so their restarts are left out.
+fn candidate_actions(world: &World, kind: ActionKind) -> Vec<Action> {
     let mut actions = world.enabled_actions_of_kind(kind);
-    actions.retain(|it| !matches!(it, Action::Restart(it) if !world.is_machine_up(*it)));
+    actions.retain(
+        |action| !matches!(action, Action::Restart(machine) if !world.is_machine_up(*machine)),
+    );
     for leader in world.cluster().leaders() {
         if kind == ActionKind::Elect {
-            let promised = world.acceptors().iter().filter_map(|it| it.state.ballot_num);
+            let promised =
+                world.acceptors().iter().filter_map(|acceptor| acceptor.state.ballot_num);
             let seqnum = promised.max().map_or(0, |highest| highest.seqnum + 1);
             actions.push(Action::StartElectionWith(Ballot { seqnum, leader }));
         }
         if kind == ActionKind::Resend {
-            let acceptors = world.cluster().acceptors();
-            actions.extend(acceptors.map(|acceptor| Action::ResendP1a(leader, acceptor)));
+            actions.extend(
+                world.cluster().acceptors().map(|acceptor| Action::ResendP1a(leader, acceptor)),
+            );
         }
         if kind == ActionKind::Propose {
             let known = world.context().command_ids().take(2).map(CommandId::name);
@@ -267,8 +278,7 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
         }
     }
     if kind == ActionKind::Submit {
-        let clients = world.cluster().clients();
-        actions.extend(clients.map(|client| Action::Submit(client, Op::Noop)));
+        actions.extend(world.cluster().clients().map(|client| Action::Submit(client, Op::Noop)));
     }
     actions
 }
@@ -277,22 +287,22 @@ fn covered_actions(world: &World, kind: ActionKind) -> Vec<Action> {
 ///
 /// A uniform choice seldom gets a vote through, so most steps deliver a message of the highest
 /// ballot, and a `p2a` is often followed by an election, which leaves its vote in the minority.
-pub(super) fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
+pub(super) fn take_random_steps(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<String> {
     use ActionKind::{Deliver, Drop, Duplicate, Elect, Propose, Resend, Restart, Submit};
     const ANY: &[ActionKind] =
         &[Deliver, Deliver, Drop, Drop, Duplicate, Propose, Submit, Resend, Restart];
     let mut lines = Vec::new();
-    let other_one_in = 3 + rng.next_below(6);
+    let any_action_one_in = 3 + rng.next_below(6);
     let mut follows_p2a = false;
     for _ in 0..steps {
         let ballot_of = |action: &Action| action.envelope()?.message.request_ballot();
-        let mut actions = covered_actions(&state.world, Deliver);
-        let leaders = state.world.leaders().iter().filter(|it| it.state.has_scouted);
+        let mut actions = candidate_actions(&state.world, Deliver);
+        let leaders = state.world.leaders().iter().filter(|leader| leader.state.has_scouted);
         let highest = leaders.map(|leader| leader.state.ballot_num).max();
         actions.retain(|action| highest.is_some() && ballot_of(action) == highest);
         let kinds = if follows_p2a && rng.next_below(2) == 0 {
             &[Elect]
-        } else if rng.next_below(other_one_in) == 0 {
+        } else if rng.next_below(any_action_one_in) == 0 {
             ANY
         } else if actions.is_empty() {
             &[Elect, Propose, Propose]
@@ -300,7 +310,7 @@ pub(super) fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<Stri
             &[][..]
         };
         if let Some(&kind) = rng.pick(kinds) {
-            actions = covered_actions(&state.world, kind);
+            actions = candidate_actions(&state.world, kind);
         }
         let Some(action) = rng.pick(&actions) else {
             continue;
@@ -315,12 +325,14 @@ pub(super) fn wander(state: &mut State, steps: usize, rng: &mut Rng) -> Vec<Stri
     lines
 }
 
-/// Returns the goals that `end` satisfies. The first describes all its acceptors.
+/// Returns goals that `end` satisfies. The first goal lists the highest vote of every acceptor.
 fn goals_reached_in(end: &State, start: &State) -> Vec<Goal> {
     let world = &end.world;
-    let acceptors = world.cluster().acceptors();
-    let by_acceptor = acceptors.map(|id| (id, HighestPValues::of_acceptor(world, id)));
-    let by_acceptor = by_acceptor.collect();
+    let by_acceptor = world
+        .cluster()
+        .acceptors()
+        .map(|id| (id, HighestPValues::of_acceptor(world, id)))
+        .collect();
     let mut goals = vec![Goal::HighestPValues(HighestPValues { by_acceptor })];
     let mut predicates = Vec::new();
     for leader in world.cluster().leaders() {
@@ -337,7 +349,8 @@ fn goals_reached_in(end: &State, start: &State) -> Vec<Goal> {
     goals
 }
 
-/// Returns a goal like `goal`, with one acceptor left out or given the pvalue of another.
+/// Returns `goal` with one acceptor left out, or given another acceptor's ballot and a random
+/// command.
 fn variation(goal: &Goal, rng: &mut Rng) -> Goal {
     let Goal::HighestPValues(mut wanted) = goal.clone() else {
         return goal.clone();
@@ -354,22 +367,23 @@ fn variation(goal: &Goal, rng: &mut Rng) -> Goal {
 
 /// The number of searches with each outcome.
 #[derive(Default, Debug)]
-struct Tally {
+struct OutcomeCounts {
     found: u64,
     exhausted: u64,
     inconclusive: u64,
 }
 
-impl Tally {
-    /// Searches for `goal`, and fails on a wrong "no".
+impl OutcomeCounts {
+    /// Searches for `goal` and counts the outcome. Panics if a reachable goal is ruled out.
     fn check(&mut self, case: &Case, goal: &Goal, is_reachable: bool) {
         if goal.is_reached_in(&case.start) {
             return;
         }
-        // Without a proof, the search only has to keep from saying no.
+        // A search that can't be exhaustive, as with a bug, must merely not rule the goal out. A
+        // short search is enough to check that.
         let can_rule_out = BallotSearch::can_rule_out(&case.start);
         let max_steps = if can_rule_out { MAX_STEPS } else { MAX_STEPS / 10 };
-        match search(&case.start, goal, max_steps) {
+        match search_and_replay(&case.start, goal, max_steps) {
             SearchOutcome::Found { .. } => self.found += 1,
             SearchOutcome::LimitReached => self.inconclusive += 1,
             SearchOutcome::Exhausted => {
@@ -382,75 +396,76 @@ impl Tally {
 
 #[test]
 fn states_that_random_runs_reach_are_never_ruled_out() {
-    let mut tally = Tally::default();
+    let mut counts = OutcomeCounts::default();
     for seed in 0..rounds(24) {
         let rng = &mut Rng::new(seed);
         let mut case = random_case(seed, 3 + usize::from(seed % 8 == 0), rng);
         let mut end = case.start.clone();
         let mut asked = Vec::new();
         for _ in 0..4 {
-            let lines = wander(&mut end, 20, rng);
+            let lines = take_random_steps(&mut end, 20, rng);
             case.description += &format!("\nthen {}", lines.join("; "));
             for goal in goals_reached_in(&end, &case.start) {
                 if !asked.contains(&goal) {
-                    tally.check(&case, &goal, true);
+                    counts.check(&case, &goal, true);
                     asked.push(goal);
                 }
             }
         }
     }
-    println!("{tally:?}");
-    assert!(tally.found > 2 * tally.inconclusive, "{tally:?}");
+    println!("{counts:?}");
+    assert!(counts.found > 2 * counts.inconclusive, "{counts:?}");
 }
 
-/// A plain "no" also covers the runs in which an outage ends, at any time.
+/// An outage is a crash or a partition. `Verdict::No` must hold even if the outage ends, whereas
+/// `Verdict::NotWhile` only has to hold while it lasts.
 #[test]
 fn states_that_are_reached_after_an_outage_ends_are_not_ruled_out_for_good() {
     let (mut blamed, mut reached_during_outage) = (0, 0);
     for seed in 0..all_rounds(24) {
         let rng = &mut Rng::new(seed);
         let mut start = state_after("cluster: (replicas: 1)", "");
-        let mut lines = wander(&mut start, rng.next_below(20), rng);
+        let mut lines = take_random_steps(&mut start, rng.next_below(20), rng);
         lines.extend(begin_outage(&mut start, rng));
         let mut end = start.clone();
-        wander(&mut end, 8, rng);
-        // Nor may an outage be blamed for a state that is reached while it lasts.
+        take_random_steps(&mut end, 8, rng);
+        // A goal that is reached during the outage must not get `NotWhile`.
         let outages_in = |state: &State| {
             let world = &state.world;
-            let down = world.cluster().processes().filter(|it| !world.is_up(*it));
+            let down = world.cluster().processes().filter(|process| !world.is_up(*process));
             (down.collect::<Vec<_>>(), world.partition().cloned())
         };
         if outages_in(&end) == outages_in(&start) {
             for goal in goals_reached_in(&end, &start) {
-                let answer = ReachabilityCheck::new(&start, &goal).run_to_completion();
-                let is_blamed = matches!(answer, Verdict::NotWhile(_));
+                let verdict = ReachabilityCheck::new(&start, &goal).run_to_completion();
+                let is_blamed = matches!(verdict, Verdict::NotWhile(_));
                 assert!(!is_blamed, "seed {seed}: {goal:?} after {lines:?}");
                 reached_during_outage += 1;
             }
         }
         end_outages(&mut end);
-        wander(&mut end, 25, rng);
+        take_random_steps(&mut end, 25, rng);
         for goal in goals_reached_in(&end, &start) {
-            let answer = ReachabilityCheck::new(&start, &goal).run_to_completion();
-            let is_ruled_out = matches!(answer, Verdict::No(_));
+            let verdict = ReachabilityCheck::new(&start, &goal).run_to_completion();
+            let is_ruled_out = matches!(verdict, Verdict::No(_));
             assert!(!is_ruled_out, "seed {seed}: {goal:?} after {lines:?}");
-            blamed += u32::from(matches!(answer, Verdict::NotWhile(_)));
+            blamed += u32::from(matches!(verdict, Verdict::NotWhile(_)));
         }
     }
     assert!(blamed > 2, "{blamed}");
     assert!(reached_during_outage > 2, "{reached_during_outage}");
 }
 
-/// Returns the states that a search without any reduction visits first. Beyond deliveries, it takes
-/// each of `kinds` at most once per run.
+/// Returns about `max_states` states from a plain breadth-first search. Each of its runs has any
+/// number of deliveries, and at most one action of each of the `kinds`.
 fn unreduced_search(start: &State, kinds: &[ActionKind], max_states: usize) -> Vec<State> {
     let mut queue = VecDeque::from([(start.clone(), kinds.to_vec())]);
     let mut visited = HashSet::new();
     let mut states = Vec::new();
     while let Some((state, kinds)) = queue.pop_front().filter(|_| visited.len() < max_states) {
         for &kind in kinds.iter().chain(&[ActionKind::Deliver]) {
-            let left: Vec<_> = kinds.iter().copied().filter(|&it| it != kind).collect();
-            for action in covered_actions(&state.world, kind) {
+            let left: Vec<_> = kinds.iter().copied().filter(|&other| other != kind).collect();
+            for action in candidate_actions(&state.world, kind) {
                 if let Ok(step) = state.step(action)
                     && visited.insert((step.after.world.clone(), left.clone()))
                 {
@@ -476,7 +491,7 @@ fn search_agrees_with_the_unreduced_search_on_dozens_of_cases() {
 
 fn compare_with_the_unreduced_search(cases: u64) {
     use ActionKind::{Elect, Propose, Resend, Restart};
-    let mut tally = Tally::default();
+    let mut counts = OutcomeCounts::default();
     for seed in 0..cases {
         let rng = &mut Rng::new(seed);
         let case = random_case(seed, 2 + rng.next_below(2), rng);
@@ -484,38 +499,39 @@ fn compare_with_the_unreduced_search(cases: u64) {
         kinds.retain(|_| rng.next_below(2) == 0);
         let states = unreduced_search(&case.start, &kinds, MAX_STEPS / 10);
         let mut goals = Vec::new();
-        for goal in states.iter().flat_map(|it| goals_reached_in(it, &case.start)) {
+        for goal in states.iter().flat_map(|state| goals_reached_in(state, &case.start)) {
             if !goals.contains(&goal) {
                 goals.extend([variation(&goal, rng), goal]);
             }
         }
         for goal in goals {
             let is_reachable = states.iter().any(|state| goal.is_reached_in(state));
-            tally.check(&case, &goal, is_reachable);
+            counts.check(&case, &goal, is_reachable);
         }
     }
-    println!("{tally:?}");
-    assert!(tally.found > 1 && tally.exhausted > 1, "{tally:?}");
+    println!("{counts:?}");
+    assert!(counts.found > 1 && counts.exhausted > 1, "{counts:?}");
 }
 
-/// Returns the fingerprints that `run` can move to, with `None` for a goal state.
+/// Returns the fingerprints of the runs that extend `run` by one move, with `None` for a goal
+/// state.
 ///
-/// Between rounds, it follows the whole next round, because which leader runs that round depends on
-/// the number of the last one.
-fn future(run: &SortedRun) -> BTreeSet<Option<u64>> {
-    let name = |run: &SortedRun| (!run.reaches_goal()).then(|| run.fingerprint());
+/// If `run` is between rounds, returns those at the end of the next round instead. Which leader
+/// runs that round depends on the previous ballot's number, which a fingerprint leaves out.
+fn successor_fingerprints(run: &SortedRun) -> BTreeSet<Option<u64>> {
+    let fingerprint = |run: &SortedRun| (!run.reaches_goal()).then(|| run.fingerprint());
     let mut pending = run.extensions().unwrap();
     if pending.iter().all(|next| next.round() == run.round()) {
-        return pending.iter().map(name).collect();
+        return pending.iter().map(fingerprint).collect();
     }
     let (mut visited, mut ends) = (BTreeSet::new(), BTreeSet::new());
     while let Some(run) = pending.pop() {
-        if !visited.insert(name(&run)) {
+        if !visited.insert(fingerprint(&run)) {
             continue;
         }
         let extensions = run.extensions().unwrap();
         if run.reaches_goal() || extensions.iter().any(|next| next.round() != run.round()) {
-            ends.insert(name(&run));
+            ends.insert(fingerprint(&run));
         } else {
             pending.extend(extensions);
         }
@@ -523,19 +539,24 @@ fn future(run: &SortedRun) -> BTreeSet<Option<u64>> {
     ends
 }
 
-/// Checks that of two runs with one fingerprint, the one in the lower round can do all that the
-/// other can. Returns the number of pairs that were compared.
-fn audit(start: &State, goal: &Goal, max_pairs: usize, description: &str) -> usize {
+/// Checks that the search may treat runs with equal fingerprints as duplicates: the run in the
+/// lower round must have every successor that the other has. Returns the number of pairs compared.
+fn check_equal_fingerprints(
+    start: &State,
+    goal: &Goal,
+    max_pairs: usize,
+    description: &str,
+) -> usize {
     let root = BallotSearch::new(start, goal, 0).unwrap().next_root();
     let mut known: BTreeMap<u64, (Option<Ballot>, BTreeSet<Option<u64>>)> = BTreeMap::new();
-    // Depth first, so that even a short audit gets to states with many votes.
+    // Depth first, so that even a short check gets to states with many votes.
     let mut stack = Vec::from_iter(root);
     let mut pairs = 0;
     while let Some(run) = stack.pop().filter(|_| pairs < max_pairs) {
         if run.reaches_goal() {
             continue;
         }
-        let (fingerprint, own) = (run.fingerprint(), future(&run));
+        let (fingerprint, own) = (run.fingerprint(), successor_fingerprints(&run));
         let Some((round, other)) = known.get(&fingerprint) else {
             known.insert(fingerprint, (run.round(), own));
             stack.extend(run.extensions().unwrap().into_iter().rev());
@@ -543,7 +564,7 @@ fn audit(start: &State, goal: &Goal, max_pairs: usize, description: &str) -> usi
         };
         // A move to the same fingerprint leads nowhere new.
         let covers = |all: &BTreeSet<_>, part: &BTreeSet<_>| {
-            part.difference(all).all(|&it| it == Some(fingerprint))
+            part.difference(all).all(|&successor| successor == Some(fingerprint))
         };
         assert!(run.round() < *round || covers(other, &own), "{description}");
         assert!(run.round() > *round || covers(&own, other), "{description}");
@@ -553,24 +574,27 @@ fn audit(start: &State, goal: &Goal, max_pairs: usize, description: &str) -> usi
 }
 
 #[test]
-fn runs_with_the_same_fingerprint_have_the_same_future() {
+fn runs_with_the_same_fingerprint_have_the_same_successors() {
     for (fields, actions) in
         sample([("", ""), ("", "partition L0 | A0, L1 | A1"), ("options: (phase1_quorum: 1)", "")])
     {
         let start = state_after(fields, actions);
         let description = format!("{fields}{actions}");
-        assert!(audit(&start, &Goal::AgreementViolated, MAX_STEPS / 5, &description) > 10);
+        assert!(
+            check_equal_fingerprints(&start, &Goal::AgreementViolated, MAX_STEPS / 5, &description)
+                > 10
+        );
     }
 }
 
 #[test]
-fn random_runs_with_the_same_fingerprint_have_the_same_future() {
+fn random_runs_with_the_same_fingerprint_have_the_same_successors() {
     let mut pairs = 0;
     for seed in 0..rounds(12) {
         let rng = &mut Rng::new(seed);
         let case = random_case(seed, 3, rng);
         let mut end = case.start.clone();
-        wander(&mut end, 60, rng);
+        take_random_steps(&mut end, 60, rng);
         let mut goals = goals_reached_in(&end, &case.start);
         goals.extend([variation(&goals[0], rng), Goal::AgreementViolated]);
         goals.retain(|goal| !goal.is_reached_in(&case.start));
@@ -579,7 +603,7 @@ fn random_runs_with_the_same_fingerprint_have_the_same_future() {
         };
         if BallotSearch::can_rule_out(&case.start) {
             let description = format!("{goal:?}\n{}", case.description);
-            pairs += audit(&case.start, goal, MAX_STEPS / 40, &description);
+            pairs += check_equal_fingerprints(&case.start, goal, MAX_STEPS / 40, &description);
         }
     }
     println!("{pairs} pairs");

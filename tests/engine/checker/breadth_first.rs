@@ -1,4 +1,6 @@
-//! Breadth-first search: state counts, shortest schedules and limits.
+//! Tests of [`BreadthFirstSearch`]: state counts, shortest schedules (lists of actions) and limits.
+//!
+//! A budget such as `elect=2,drop` limits the actions other than deliveries; see [`parse_budget`].
 
 use paxoscope::engine::checker::{BreadthFirstSearch, Goal, Query, SearchOutcome};
 use paxoscope::engine::sim::State;
@@ -15,7 +17,8 @@ fn predicate_goal(predicate: &str) -> Goal {
     Goal::Predicate(parse_ron("find", predicate).unwrap())
 }
 
-/// Returns a contradiction. It mentions messages, so the search skips no state.
+/// Returns a goal that no state satisfies. It mentions messages in flight, which keeps the search
+/// from pruning any state.
 fn unreachable_goal() -> Goal {
     predicate_goal("All([InFlight(p1a), Not(InFlight(p1a))])")
 }
@@ -51,8 +54,8 @@ fn shortest_schedule_length(text: &str, budget: &str, goal: &Goal) -> Option<usi
 
 /// Scenarios and budgets that are small enough for a debug build.
 ///
-/// No decision can be lost in them. The checker's history would tell such states apart, and
-/// Stateright's model would not.
+/// In none of them can a decision vanish from the cluster. The checker remembers past decisions and
+/// the Stateright model doesn't, so their state counts would differ.
 const SMALL: &[(&str, &str)] = &[
     (
         r#"(format: 2, cluster: (acceptors: 1, leaders: 1, replicas: 1),
@@ -206,7 +209,7 @@ fn old_votes_count_when_a_ballot_is_reused() {
 }
 
 #[test]
-fn blocked_kinds_are_never_delivered() {
+fn blocked_message_kinds_are_never_delivered() {
     let text = "(format: 2, cluster: (acceptors: 1, leaders: 1), options: (start: run))";
     let start = final_state(text);
     let length_without = |kind: &str| {
@@ -217,7 +220,7 @@ fn blocked_kinds_are_never_delivered() {
     assert_eq!(["p1a", "p1b", "p2a"].map(length_without), [None, None, Some(2)]);
 }
 
-/// The paper's listing can end without a decision even though every message is delivered.
+/// The paper's pseudocode can end without a decision even though every message is delivered.
 #[test]
 fn exiting_on_a_lower_p2b_can_leave_a_slot_undecided() {
     let counts =

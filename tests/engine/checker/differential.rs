@@ -1,5 +1,5 @@
-//! Differential test of the checker against a naive search that prunes nothing and compares whole
-//! states. Both must find shortest schedules of the same length.
+//! Compares [`BreadthFirstSearch`] with a naive search that prunes nothing and compares whole
+//! states. The shortest schedules (lists of actions) that they find must have the same length.
 
 // The iteration order of the visited set is never observed.
 #![allow(clippy::disallowed_types)]
@@ -130,8 +130,7 @@ fn check_seeds(first: u64, count: u64) {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let outcomes: Vec<NaiveOutcome> = std::thread::scope(|scope| {
         let handles: Vec<_> = (0..threads).map(|_| scope.spawn(worker)).collect();
-        let results = handles.into_iter().map(|handle| handle.join().unwrap());
-        results.flatten().collect()
+        handles.into_iter().flat_map(|handle| handle.join().unwrap()).collect()
     });
 
     let (mut trivial, mut found, mut exhausted) = (0, 0, 0);

@@ -10,15 +10,17 @@ use paxoscope::engine::timeline::run_from_scenario;
 
 use super::stateright_model::{allowed_actions, parse_allowance};
 
-/// A search from the end of a scenario, and a bug that it is large enough to expose.
+/// A search from the end of a scenario.
 struct Case {
     scenario: &'static str,
+    /// The actions allowed besides deliveries; see [`parse_allowance`].
     allowance: &'static str,
+    /// A bug that the search must expose once enabled, to show that the search is large enough.
     bug: Bug,
 }
 
 const SMALL: [Case; 2] = [
-    // A is about to be decided and collected, while L1 wants its slot for B.
+    // A is about to be decided and garbage collected, while L1 wants its slot for B.
     Case {
         scenario: r#"cluster: (acceptors: 1, replicas: 1, clients: 0),
             options: (garbage_collection: true),
@@ -46,7 +48,7 @@ const LARGE: [Case; 4] = [
         allowance: "",
         bug: Bug::HideGcSlot,
     },
-    // Two replicas must both report, and any process may restart.
+    // Garbage collection needs progress reports from both replicas, and any process may restart.
     Case {
         scenario: r#"cluster: (acceptors: 1, clients: 0), options: (garbage_collection: true),
             actions: ["propose L0 1 put k A", "propose L1 1 put k B",
@@ -94,7 +96,7 @@ fn explore(start: State, allowance: &str) -> Result<usize, Vec<Violation>> {
     Ok(visited.len())
 }
 
-fn check(case: &Case) {
+fn assert_only_the_bug_violates_invariants(case: &Case) {
     let scenario = Scenario::parse("test", &format!("(format: 2, {})", case.scenario));
     let mut run = run_from_scenario(&scenario.unwrap()).unwrap();
     run.jump_to_end();
@@ -109,16 +111,16 @@ fn check(case: &Case) {
 }
 
 #[test]
-fn collecting_and_resizing_keep_all_invariants_in_small_searches() {
+fn garbage_collection_and_reconfiguration_keep_all_invariants_in_small_searches() {
     for case in &SMALL {
-        check(case);
+        assert_only_the_bug_violates_invariants(case);
     }
 }
 
 #[test]
 #[ignore = "takes minutes without --release"]
-fn collecting_and_resizing_keep_all_invariants_in_large_searches() {
+fn garbage_collection_and_reconfiguration_keep_all_invariants_in_large_searches() {
     for case in &LARGE {
-        check(case);
+        assert_only_the_bug_violates_invariants(case);
     }
 }

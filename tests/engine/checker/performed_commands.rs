@@ -1,4 +1,5 @@
-//! Soundness of the one "no" that needs no search: a performed command is not chosen again.
+//! The model checker rules out, without a search, that a performed command is chosen for another
+//! slot. Random runs with faults must never contradict that verdict.
 
 use paxoscope::engine::checker::Goal;
 use paxoscope::engine::protocol::{CommandId, Slot};
@@ -9,7 +10,7 @@ use paxoscope::engine::syntax::Scenario;
 use super::stateright_model::{Allowance, parse_allowance};
 use crate::{rounds, scaled};
 
-/// Faults that the answer is supposed to withstand in any number.
+/// The verdict must hold however often these actions occur.
 const UNLIMITED_FAULTS: &str = "duplicate=*,crash=*,restart=*,resend=*";
 
 /// Returns the goals that are ruled out without a search, because their command has been performed.
@@ -48,7 +49,7 @@ fn performed_command_is_never_chosen_for_another_slot() {
         workload: ["C0 put k A", "C0 put k B"])"#;
     let setup = Scenario::parse("performed", text).unwrap().setup().unwrap();
     let faults = parse_allowance(&format!("{UNLIMITED_FAULTS},submit,elect=*"));
-    let mut claims = 0;
+    let mut ruled_out_count = 0;
     for seed in 0..rounds(30) {
         let rng = &mut Rng::new(seed);
         let mut state = State::new(&setup).unwrap();
@@ -67,7 +68,7 @@ fn performed_command_is_never_chosen_for_another_slot() {
             new_goals.retain(|goal| !goals.contains(goal));
             goals.extend(new_goals);
         }
-        claims += goals.len();
+        ruled_out_count += goals.len();
     }
-    assert!(claims > scaled(30), "only {claims} goals were ruled out");
+    assert!(ruled_out_count > scaled(30), "only {ruled_out_count} goals were ruled out");
 }

@@ -1,4 +1,5 @@
-//! Generates small random search problems: a cluster, options, bugs, a prefix, a budget and a goal.
+//! Generates small random search problems. Each has a scenario that leads to the start state, a
+//! goal, and a budget, which limits the actions other than deliveries.
 
 use std::fmt;
 
@@ -83,7 +84,7 @@ fn random_scenario(rng: &mut Rng) -> Scenario {
 }
 
 /// Appends up to 20 random actions to `scenario`.
-fn add_random_prefix(rng: &mut Rng, scenario: &mut Scenario) {
+fn append_random_actions(rng: &mut Rng, scenario: &mut Scenario) {
     let mut start = Playback::new(scenario).unwrap();
     assert!(start.by_ref().all(|step| step.is_ok()));
     let mut world = start.state().world.clone();
@@ -152,7 +153,7 @@ fn random_budget(rng: &mut Rng) -> String {
     list.join(",")
 }
 
-/// Returns arguments for a parameter of a predicate that a random run might match.
+/// Returns values for a predicate's `parameter` that are likely to occur in a random run.
 fn example_arguments(parameter: &str) -> Vec<String> {
     let examples: &[&str] = match parameter {
         "acceptor" => &["_", "\"A0\""],
@@ -205,7 +206,7 @@ pub(super) fn random_case(seed: u64) -> Case {
     let mut rng = Rng::new(seed);
     let rng = &mut rng;
     let mut scenario = random_scenario(rng);
-    add_random_prefix(rng, &mut scenario);
+    append_random_actions(rng, &mut scenario);
     let budget = random_budget(rng);
     let mut run = Playback::new(&scenario).unwrap();
     let goal_depth = rng.next_below(4);

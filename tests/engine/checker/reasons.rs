@@ -1,4 +1,8 @@
-//! The answers that need no search: a reason is never false, and a planned run is real.
+//! Tests the verdicts that the model checker gives without a search.
+//!
+//! A *question* such as `A0 0.0 A, A1 none` asks whether each acceptor can have that ballot and
+//! command as its highest vote in slot 1. A "no" may come with a [`Reason`], which must be true. A
+//! "yes" may come with a *planned* run, which is constructed directly and must reach the goal.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
@@ -16,7 +20,7 @@ use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{Action, ActionKind, HighestPValues, State};
 use paxoscope::engine::syntax::parse_actions;
 
-use super::ballot_search::{begin_outage, end_outages, reach, state_after, wander};
+use super::ballot_search::{begin_outage, end_outages, parse_goal, state_after, take_random_steps};
 use super::env_or;
 use crate::{all_rounds, rounds};
 
@@ -61,8 +65,9 @@ fn random_case(seed: u64, acceptors: RangeInclusive<usize>) -> Case {
     let mut start = state_after(&fields, "");
     let is_initial = seed.is_multiple_of(2);
     let steps = if is_initial { 0 } else { rng.next_below(50) };
-    let mut lines = wander(&mut start, steps, rng);
-    // The search can't rule a state out for good while an outage lasts, but a reason does.
+    let mut lines = take_random_steps(&mut start, steps, rng);
+    // A reason holds even after a crash or a partition ends, but the search assumes that the outage
+    // lasts. End it, so that the two can be compared.
     if seed % 4 == 3 {
         lines.extend(begin_outage(&mut start, rng));
         lines.extend(end_outages(&mut start));
@@ -77,12 +82,13 @@ fn random_case(seed: u64, acceptors: RangeInclusive<usize>) -> Case {
     }
 }
 
-/// Names a few ballots near the highest one in use. It seldom gives a ballot two commands or takes
-/// a vote back, because those reasons would crowd out the others.
+/// Returns a question about a few ballots near the highest one in use. It seldom gives one ballot
+/// two commands or takes back a vote, because most questions would then fail for those trivial
+/// reasons.
 fn random_question(start: &State, rng: &mut Rng) -> HighestPValues {
     let world = &start.world;
-    let leaders = world.leaders().iter();
-    let highest_round = leaders.map(|it| it.state.ballot_num.seqnum).max().unwrap();
+    let highest_round =
+        world.leaders().iter().map(|leader| leader.state.ballot_num.seqnum).max().unwrap();
     let mut commands = BTreeMap::new();
     for _ in 0..2 + rng.next_below(4) {
         let ballot = Ballot {
@@ -114,13 +120,15 @@ impl Case {
         Goal::HighestPValues(self.wanted.clone())
     }
 
-    /// Returns the number of ballots that `run` uses beyond those of the question, and its restarts.
+    /// Returns how many ballots beyond those of the question get votes in `run`, and how many
+    /// restarts `run` has.
     fn cost(&self, run: &[Action]) -> (usize, usize) {
-        let end = end_of(&self.start, run);
+        let end = final_state(&self.start, run);
         let voted = end.history().votes_in_slot(SLOT);
-        // The ids of the commands depend on the order in which the run creates them.
+        // Compare only ballots: a command's id depends on when the run creates it.
         let named = self.wanted.by_acceptor.values().flatten();
-        let unnamed = voted.filter(|(pvalue, _)| named.clone().all(|it| it.0 != pvalue.ballot));
+        let unnamed =
+            voted.filter(|(pvalue, _)| named.clone().all(|&(ballot, _)| ballot != pvalue.ballot));
         (unnamed.count(), restart_count(run))
     }
 
@@ -137,9 +145,9 @@ impl Case {
                 is_proposed && proposed != asked.command && self.is_asked(asked)
             }
             Reason::AlreadyVoted { acceptor, ballot } => {
-                let mut accepted = self.accepted_by(acceptor);
                 let wanted = self.wanted.by_acceptor[&acceptor];
-                accepted.any(|it| it.ballot == ballot) && wanted.map(|it| it.0) < Some(ballot)
+                self.accepted_by(acceptor).any(|vote| vote.ballot == ballot)
+                    && wanted.map(|(wanted_ballot, _)| wanted_ballot) < Some(ballot)
             }
             Reason::AlreadyAdopted { acceptor, adopted, asked } => {
                 let is_adopted = self.ballot_num(acceptor) == Some(adopted);
@@ -148,7 +156,7 @@ impl Case {
             Reason::Abandoned(asked) => {
                 let leader = &world.leader(asked.ballot.leader).unwrap().state;
                 self.proposed_in(asked.ballot).is_none()
-                    && (leader.ballot_num >= asked.ballot && self.is_closed(asked.ballot))
+                    && (leader.ballot_num >= asked.ballot && self.can_never_be_active(asked.ballot))
                     && self.is_asked(asked)
             }
             Reason::NoMoreP2a { acceptor, asked } => {
@@ -157,27 +165,27 @@ impl Case {
             Reason::Chosen { chosen, voters, asked } => {
                 let phase2 = world.context().quorum(Phase::Two, Configuration::Initial);
                 voters.count() >= phase2.size()
-                    && voters.iter().all(|it| self.votes_of(it).contains(&chosen))
-                    && self.every_quorum_includes(voters)
+                    && voters.iter().all(|voter| self.votes_of(voter).contains(&chosen))
+                    && self.every_quorum_intersects(voters)
                     && (chosen.ballot < asked.ballot && chosen.command != asked.command)
                     && self.is_asked(asked)
             }
             Reason::EveryQuorumReports { ref stretch, asked } => {
-                self.is_stretch(stretch, &BTreeSet::new())
-                    && self.every_quorum_includes(stretch.voters)
+                self.is_valid_range(stretch, &BTreeSet::new())
+                    && self.every_quorum_intersects(stretch.voters)
                     && self.is_asked(asked)
                     && *stretch.ballots.end() < asked.ballot
                     && !stretch.commands.contains(&asked.command)
             }
             Reason::TooManyCommands(ref commands) => {
-                commands.iter().all(|&it| self.is_asked_above(None, it))
+                commands.iter().all(|&command| self.is_asked_above(None, command))
                     && self.leaves_no_quorum(commands.len() - 1)
             }
             Reason::TooFewAcceptors { ref stretch, ref unused, ref commands } => {
                 self.too_few_are_left(stretch, unused, commands)
             }
             Reason::NoQuorumLeft { refusers, asked } => {
-                self.refuse(refusers, asked) && self.every_quorum_includes(refusers)
+                self.all_refuse(refusers, asked) && self.every_quorum_intersects(refusers)
             }
             Reason::OwnProposal { proposal, asked } => self.must_propose_own(proposal, asked),
         }
@@ -189,16 +197,16 @@ impl Case {
         unused: &BTreeSet<Ballot>,
         commands: &BTreeSet<CommandId>,
     ) -> bool {
-        let votes_last = |voter| {
+        let has_last_vote_in_range = |voter| {
             let wanted = self.wanted.by_acceptor[&voter];
             wanted.is_some_and(|(ballot, _)| stretch.ballots.contains(&ballot))
         };
         let end = Some(*stretch.ballots.end());
-        self.is_stretch(stretch, unused)
+        self.is_valid_range(stretch, unused)
             && unused.len() < commands.len()
-            && stretch.voters.iter().all(votes_last)
+            && stretch.voters.iter().all(has_last_vote_in_range)
             && commands.is_disjoint(&stretch.commands)
-            && commands.iter().all(|&it| self.is_asked_above(end, it))
+            && commands.iter().all(|&command| self.is_asked_above(end, command))
             && self.leaves_no_quorum(stretch.voters.count() + commands.len() - 1)
     }
 
@@ -208,33 +216,32 @@ impl Case {
         (leader.has_scouted && leader.ballot_num == asked.ballot)
             && leader.proposals.get(&SLOT) == Some(&proposal)
             && (proposal != asked.command && self.is_asked(asked))
-            && lower.all(|ballot| !self.can_have(ballot, asked.command))
+            && lower.all(|ballot| !self.can_have_command(ballot, asked.command))
     }
 
-    fn is_stretch(&self, stretch: &BallotRange, unused: &BTreeSet<Ballot>) -> bool {
-        let has_voted = |voter| {
-            let votes = self.votes_of(voter);
-            votes.iter().any(|it| stretch.ballots.contains(&it.ballot))
-        };
+    fn is_valid_range(&self, stretch: &BallotRange, unused: &BTreeSet<Ballot>) -> bool {
+        let has_voted =
+            |voter| self.votes_of(voter).iter().any(|vote| stretch.ballots.contains(&vote.ballot));
         let end = *stretch.ballots.end();
         let ballots = self.ballots_below(end).chain([end]);
         let mut ballots = ballots.filter(|ballot| stretch.ballots.contains(ballot));
         let is_known = |ballot| match self.command_of(ballot) {
             Some(command) => stretch.commands.contains(&command),
-            None => self.is_closed(ballot) != unused.contains(&ballot),
+            None => self.can_never_be_active(ballot) != unused.contains(&ballot),
         };
         stretch.voters.count() > 0 && stretch.voters.iter().all(has_voted) && ballots.all(is_known)
     }
 
-    fn can_have(&self, ballot: Ballot, command: CommandId) -> bool {
+    fn can_have_command(&self, ballot: Ballot, command: CommandId) -> bool {
         match self.command_of(ballot) {
             Some(known) => known == command,
-            None => !self.is_closed(ballot),
+            None => !self.can_never_be_active(ballot),
         }
     }
 
-    /// Whether the leader of `ballot` is not active in it, and does not become so with all help.
-    fn is_closed(&self, ballot: Ballot) -> bool {
+    /// Returns `true` if the leader of `ballot` is not active in it even after starting that
+    /// election, resending, and having all the ballot's messages delivered except rejections.
+    fn can_never_be_active(&self, ballot: Ballot) -> bool {
         let mut world = self.start.world.clone();
         _ = world.apply(&Action::StartElectionWith(ballot));
         _ = world.apply(&Action::Resend(ballot.leader.into()));
@@ -243,13 +250,16 @@ impl Case {
             if leader.active && leader.ballot_num == ballot {
                 return false;
             }
-            let mut helpful = world.deliverable_messages().filter(|it| {
-                it.message.request_ballot() == Some(ballot) && !it.message.is_rejection()
-            });
-            let Some(next) = helpful.next().cloned() else {
+            let next = world
+                .deliverable_messages()
+                .find(|envelope| {
+                    envelope.message.request_ballot() == Some(ballot)
+                        && !envelope.message.is_rejection()
+                })
+                .cloned();
+            let Some(next) = next else {
                 return true;
             };
-            drop(helpful);
             world.apply(&Action::Deliver(next)).unwrap();
         }
     }
@@ -258,20 +268,24 @@ impl Case {
         let mut world = self.start.world.clone();
         let resend = Action::Resend(pvalue.ballot.leader.into());
         world.apply(&resend).unwrap();
-        let mut messages = world.network().all_copies();
-        !messages.any(|it| it.to == acceptor.into() && it.message == Message::P2a { pvalue })
-            && self.proposed_in(pvalue.ballot).is_some()
+        let is_in_flight = world.network().all_copies().any(|envelope| {
+            envelope.to == acceptor.into() && envelope.message == Message::P2a { pvalue }
+        });
+        !is_in_flight && self.proposed_in(pvalue.ballot).is_some()
     }
 
-    fn refuse(&self, refusers: AcceptorSet, asked: PValue) -> bool {
+    fn all_refuse(&self, refusers: AcceptorSet, asked: PValue) -> bool {
         let promised = self.start.history().acceptors_that_promised(asked.ballot);
-        let is_gone = |it| self.ballot_num(it) > Some(asked.ballot) && !promised.contains(it);
-        refusers.count() > 0 && refusers.iter().all(is_gone) && self.is_asked(asked)
+        let has_skipped_ballot = |acceptor| {
+            self.ballot_num(acceptor) > Some(asked.ballot) && !promised.contains(acceptor)
+        };
+        refusers.count() > 0 && refusers.iter().all(has_skipped_ballot) && self.is_asked(asked)
     }
 
-    fn every_quorum_includes(&self, some: AcceptorSet) -> bool {
-        let quorums = phase1_quorums(&self.start);
-        quorums.iter().all(|quorum| quorum.iter().any(|&it| some.contains(it)))
+    fn every_quorum_intersects(&self, acceptors: AcceptorSet) -> bool {
+        phase1_quorums(&self.start)
+            .iter()
+            .all(|quorum| quorum.iter().any(|&member| acceptors.contains(member)))
     }
 
     fn leaves_no_quorum(&self, missed: usize) -> bool {
@@ -280,21 +294,30 @@ impl Case {
 
     fn ballots_below(&self, end: Ballot) -> impl Iterator<Item = Ballot> {
         let leaders = self.start.world.cluster().leaders().collect_vec();
-        let pairs = (0..=end.seqnum).cartesian_product(leaders);
-        let ballots = pairs.map(|(seqnum, leader)| Ballot { seqnum, leader });
-        ballots.filter(move |&ballot| ballot < end)
+        (0..=end.seqnum)
+            .cartesian_product(leaders)
+            .map(|(seqnum, leader)| Ballot { seqnum, leader })
+            .filter(move |&ballot| ballot < end)
     }
 
     /// Returns the command of `ballot` in the run so far, or else in the question.
     fn command_of(&self, ballot: Ballot) -> Option<CommandId> {
-        let mut asked = self.wanted.by_acceptor.values().flatten();
-        let asked = asked.find(|it| it.0 == ballot).map(|it| it.1);
+        let asked = self
+            .wanted
+            .by_acceptor
+            .values()
+            .flatten()
+            .find(|&&(asked_ballot, _)| asked_ballot == ballot)
+            .map(|&(_, command)| command);
         self.proposed_in(ballot).or(asked)
     }
 
     fn proposed_in(&self, ballot: Ballot) -> Option<CommandId> {
-        let mut pvalues = self.start.history().proposals_in_slot(SLOT);
-        pvalues.find(|it| it.ballot == ballot).map(|it| it.command)
+        self.start
+            .history()
+            .proposals_in_slot(SLOT)
+            .find(|pvalue| pvalue.ballot == ballot)
+            .map(|pvalue| pvalue.command)
     }
 
     fn asked_of(&self, acceptor: AcceptorId) -> Option<PValue> {
@@ -303,13 +326,17 @@ impl Case {
     }
 
     fn is_asked(&self, pvalue: PValue) -> bool {
-        let mut acceptors = self.start.world.cluster().acceptors();
-        acceptors.any(|acceptor| self.asked_of(acceptor) == Some(pvalue))
+        self.start
+            .world
+            .cluster()
+            .acceptors()
+            .any(|acceptor| self.asked_of(acceptor) == Some(pvalue))
     }
 
     fn is_asked_above(&self, ballot: Option<Ballot>, command: CommandId) -> bool {
-        let mut asked = self.wanted.by_acceptor.values().flatten();
-        asked.any(|it| Some(it.0) > ballot && it.1 == command)
+        self.wanted.by_acceptor.values().flatten().any(|&(asked_ballot, asked_command)| {
+            Some(asked_ballot) > ballot && asked_command == command
+        })
     }
 
     fn has_yet_to_vote(&self, acceptor: AcceptorId, pvalue: PValue) -> bool {
@@ -317,14 +344,15 @@ impl Case {
     }
 
     fn accepted_by(&self, acceptor: AcceptorId) -> impl Iterator<Item = PValue> {
-        let votes = self.start.history().votes_in_slot(SLOT);
-        votes.filter_map(move |(&pvalue, voters)| voters.contains(acceptor).then_some(pvalue))
+        self.start
+            .history()
+            .votes_in_slot(SLOT)
+            .filter_map(move |(&pvalue, voters)| voters.contains(acceptor).then_some(pvalue))
     }
 
     /// Returns the votes that `acceptor` has cast, and the one that it is asked for.
     fn votes_of(&self, acceptor: AcceptorId) -> Vec<PValue> {
-        let accepted = self.accepted_by(acceptor);
-        accepted.chain(self.asked_of(acceptor)).collect()
+        self.accepted_by(acceptor).chain(self.asked_of(acceptor)).collect()
     }
 
     fn ballot_num(&self, acceptor: AcceptorId) -> Option<Ballot> {
@@ -339,12 +367,12 @@ fn phase1_quorums(state: &State) -> Vec<Vec<AcceptorId>> {
 }
 
 /// Returns the name of the variant of `reason`.
-fn kind_of(reason: &Reason) -> String {
+fn variant_name(reason: &Reason) -> String {
     let text = format!("{reason:?}");
     text.chars().take_while(char::is_ascii_alphanumeric).collect()
 }
 
-/// Returns the run that an inquiry finds before it starts to search.
+/// Returns the run that [`ReachabilityCheck`] plans before it starts to search.
 fn planned_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
     let Some(Verdict::Yes(actions)) = ReachabilityCheck::new(start, goal).advance(0) else {
         return None;
@@ -352,7 +380,7 @@ fn planned_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
     Some(actions)
 }
 
-fn end_of(start: &State, actions: &[Action]) -> State {
+fn final_state(start: &State, actions: &[Action]) -> State {
     let mut state = start.clone();
     for action in actions {
         state.apply(action).unwrap();
@@ -361,8 +389,7 @@ fn end_of(start: &State, actions: &[Action]) -> State {
 }
 
 fn restart_count(actions: &[Action]) -> usize {
-    let kinds = actions.iter().map(Action::kind);
-    kinds.filter(|&kind| kind == ActionKind::Restart).count()
+    actions.iter().map(Action::kind).filter(|&kind| kind == ActionKind::Restart).count()
 }
 
 #[test]
@@ -373,7 +400,7 @@ fn every_statement_of_a_reason_is_true_of_the_state() {
         if let Some(reason) = Reason::find(&case.start, &case.goal()) {
             let description = &case.description;
             assert!(case.statements_hold(&reason), "{reason:?}\n{description}");
-            *kinds.entry(kind_of(&reason)).or_insert(0) += 1;
+            *kinds.entry(variant_name(&reason)).or_insert(0) += 1;
         }
     }
     println!("{kinds:?}");
@@ -390,11 +417,14 @@ fn states_that_random_runs_reach_have_no_reason_against_them() {
             match round % 10 {
                 2 => begin_outage(&mut end, rng),
                 6 => end_outages(&mut end),
-                _ => wander(&mut end, 4, rng),
+                _ => take_random_steps(&mut end, 4, rng),
             };
-            let acceptors = end.world.cluster().acceptors();
-            let highest = acceptors.map(|it| (it, HighestPValues::of_acceptor(&end.world, it)));
-            let by_acceptor = highest.collect();
+            let by_acceptor = end
+                .world
+                .cluster()
+                .acceptors()
+                .map(|id| (id, HighestPValues::of_acceptor(&end.world, id)))
+                .collect();
             let goal = Goal::HighestPValues(HighestPValues { by_acceptor });
             states.push(end.clone());
             for start in &states {
@@ -404,9 +434,10 @@ fn states_that_random_runs_reach_have_no_reason_against_them() {
     }
 }
 
-/// How the search answered the questions from one kind of state.
+/// The number of searches with each outcome. `planned` is the part of `yes` that also has a planned
+/// run, and `explained` is the part of `no` that also has a reason.
 #[derive(Default, Debug)]
-struct Tally {
+struct OutcomeCounts {
     yes: u64,
     planned: u64,
     no: u64,
@@ -416,36 +447,36 @@ struct Tally {
 
 /// Fails if a reason or a plan contradicts the search, or too few of its "no"s have a reason.
 fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max_steps: usize) {
-    let (mut initial, mut later) = (Tally::default(), Tally::default());
+    let (mut initial, mut later) = (OutcomeCounts::default(), OutcomeCounts::default());
     for seed in seeds {
         let case = random_case(seed, acceptors.clone());
         let (start, goal, description) = (&case.start, &case.goal(), &case.description);
         let (reason, plan) = (Reason::find(start, goal), planned_run(start, goal));
-        let tally = if case.is_initial { &mut initial } else { &mut later };
+        let outcomes = if case.is_initial { &mut initial } else { &mut later };
         let mut search = BallotSearch::new(start, goal, max_steps).unwrap();
         match search.run_to_completion() {
             SearchOutcome::Found { actions } => {
                 assert_eq!(reason, None, "{description}");
                 checked_summaries(&case, &actions);
-                tally.yes += 1;
-                tally.planned += u64::from(plan.is_some());
+                outcomes.yes += 1;
+                outcomes.planned += u64::from(plan.is_some());
                 if let Some(plan) = plan.filter(|_| case.is_initial) {
                     assert!(case.cost(&plan) <= case.cost(&actions), "{description}");
                 }
             }
             SearchOutcome::Exhausted => {
                 assert_eq!(plan, None, "{description}");
-                tally.no += 1;
-                tally.explained += u64::from(reason.is_some());
+                outcomes.no += 1;
+                outcomes.explained += u64::from(reason.is_some());
             }
-            SearchOutcome::LimitReached => tally.inconclusive += 1,
+            SearchOutcome::LimitReached => outcomes.inconclusive += 1,
         }
     }
     println!("initial state: {initial:?}\nrandom runs: {later:?}");
     assert!(100 * initial.planned >= 95 * initial.yes);
-    for tally in [initial, later] {
-        assert!(tally.yes > 0 && tally.no > tally.inconclusive, "{tally:?}");
-        assert!(100 * tally.explained >= 95 * tally.no, "{tally:?}");
+    for outcomes in [initial, later] {
+        assert!(outcomes.yes > 0 && outcomes.no > outcomes.inconclusive, "{outcomes:?}");
+        assert!(100 * outcomes.explained >= 95 * outcomes.no, "{outcomes:?}");
     }
 }
 
@@ -469,12 +500,12 @@ fn large_clusters_and_high_rounds_need_no_search() {
         "A0 1.0 A, A1 2.1 B, A2 3.2 C, A3 4.0 D, A4 5.1 E, A5 6.2 A, A6 7.0 B, A7 8.1 C, A8 9.2 D",
         "A0 999998.0 A, A1 999998.0 A, A2 999998.0 A, A3 999998.0 A, A4 1000000.2 B",
     ] {
-        let goal = reach(&start, question);
-        let end = end_of(&start, &planned_run(&start, &goal).expect(question));
+        let goal = parse_goal(&start, question);
+        let end = final_state(&start, &planned_run(&start, &goal).expect(question));
         assert!(goal.is_reached_in(&end) && end.monitor.violations().is_empty());
     }
     let chosen = "A0 3.0 A, A1 3.0 A, A2 3.0 A, A3 3.0 A, A4 3.0 A, A5 1000000.1 B";
-    let reason = Reason::find(&start, &reach(&start, chosen));
+    let reason = Reason::find(&start, &parse_goal(&start, chosen));
     assert!(matches!(reason, Some(Reason::Chosen { .. })));
 }
 
@@ -488,10 +519,10 @@ fn outage_that_keeps_a_p2a_from_its_acceptor_is_blamed_without_a_search() {
         ("partition L1 | A6", Outage::Partition),
     ] {
         let start = state_after("cluster: (acceptors: 7)", faults);
-        let goal = reach(&start, "A0 1.0 A, A1 2.0 B, A2 3.0 C, A6 4.1 A");
-        let mut inquiry = ReachabilityCheck::new(&start, &goal);
-        let answer = (0..3).find_map(|_| inquiry.advance(0));
-        assert_eq!(answer, Some(Verdict::NotWhile(vec![outage])), "{faults}");
+        let goal = parse_goal(&start, "A0 1.0 A, A1 2.0 B, A2 3.0 C, A6 4.1 A");
+        let mut check = ReachabilityCheck::new(&start, &goal);
+        let verdict = (0..3).find_map(|_| check.advance(0));
+        assert_eq!(verdict, Some(Verdict::NotWhile(vec![outage])), "{faults}");
     }
 }
 
@@ -499,25 +530,25 @@ fn outage_that_keeps_a_p2a_from_its_acceptor_is_blamed_without_a_search() {
 fn outage_does_not_rule_out_a_vote_that_is_cast_or_on_its_way() {
     let voted = "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0";
     let start = state_after("", &format!("{voted}; crash L0; crash A0"));
-    let answer =
-        ReachabilityCheck::new(&start, &reach(&start, "A0 0.0 A, A1 0.0 A")).run_to_completion();
-    assert!(matches!(answer, Verdict::Yes(_)), "{answer:?}");
+    let verdict = ReachabilityCheck::new(&start, &parse_goal(&start, "A0 0.0 A, A1 0.0 A"))
+        .run_to_completion();
+    assert!(matches!(verdict, Verdict::Yes(_)), "{verdict:?}");
 }
 
 #[test]
 fn each_unused_ballot_makes_room_for_one_command() {
     let start = state_after("cluster: (acceptors: 5)", "");
-    let two_unused = reach(&start, "A0 0.0 A, A1 1.1 A, A2 2.0 B, A3 2.1 C");
+    let two_unused = parse_goal(&start, "A0 0.0 A, A1 1.1 A, A2 2.0 B, A3 2.1 C");
     assert!(planned_run(&start, &two_unused).is_some());
-    let one_unused = reach(&start, "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C");
+    let one_unused = parse_goal(&start, "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C");
     let reason = Reason::find(&start, &one_unused);
     assert!(matches!(reason, Some(Reason::TooFewAcceptors { unused, .. }) if unused.len() == 1));
 }
 
 #[test]
-fn lack_of_a_reason_is_not_taken_for_a_yes() {
+fn question_with_neither_reason_nor_plan_gets_no_verdict_without_a_search() {
     let start = state_after("cluster: (acceptors: 5)", "");
-    let goal = reach(&start, "A0 0.0 A, A1 0.1 B, A2 1.1 C, A3 1.1 C, A4 2.0 A");
+    let goal = parse_goal(&start, "A0 0.0 A, A1 0.1 B, A2 1.1 C, A3 1.1 C, A4 2.0 A");
     assert_eq!(ReachabilityCheck::new(&start, &goal).advance(0), None);
 }
 
@@ -526,9 +557,10 @@ fn no_reason_is_given_once_a_disk_has_been_wiped() {
     let chosen = "propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1";
     for (fault, has_reason) in [("restart A1", true), ("wipe A1", false)] {
         let start = state_after("", &format!("{chosen}; {fault}"));
-        let answer = ReachabilityCheck::new(&start, &reach(&start, "A2 0.1 B")).run_to_completion();
-        assert_eq!(matches!(answer, Verdict::No(Some(_))), has_reason);
-        assert_eq!(matches!(answer, Verdict::Yes(_)), !has_reason);
+        let verdict =
+            ReachabilityCheck::new(&start, &parse_goal(&start, "A2 0.1 B")).run_to_completion();
+        assert_eq!(matches!(verdict, Verdict::No(Some(_))), has_reason);
+        assert_eq!(matches!(verdict, Verdict::Yes(_)), !has_reason);
     }
 }
 
@@ -536,17 +568,17 @@ fn no_reason_is_given_once_a_disk_has_been_wiped() {
 fn plan_restarts_a_leader_rather_than_use_a_ballot_that_was_not_named() {
     let start = state_after("", "");
     for (question, restarts) in [("A0 0.0 A, A1 1.0 B", 1), ("A0 0.0 A, A1 0.1 B", 0)] {
-        let run = planned_run(&start, &reach(&start, question)).unwrap();
+        let run = planned_run(&start, &parse_goal(&start, question)).unwrap();
         assert_eq!(summarize_ballots(&start.world, &run).len(), 2);
         assert_eq!(restart_count(&run), restarts);
     }
 }
 
 #[test]
-fn search_restarts_a_leader_only_if_no_other_can_bring_in_the_command() {
+fn search_restarts_a_leader_only_if_no_other_leader_can_propose_the_command() {
     for (leaders, restarts) in [(1, 1), (2, 0)] {
         let start = state_after(&format!("cluster: (leaders: {leaders})"), "");
-        let goal = reach(&start, "A0 0.0 A, A1 1.0 B");
+        let goal = parse_goal(&start, "A0 0.0 A, A1 1.0 B");
         let mut search = BallotSearch::new(&start, &goal, usize::MAX).unwrap();
         let SearchOutcome::Found { actions } = search.run_to_completion() else {
             panic!("the search found no run");
@@ -567,9 +599,12 @@ fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSumma
         state.apply(action).unwrap();
         let (old, new) = (leader_in(&before), leader_in(&state));
         let (old_proposal, new_proposal) = (old.proposals.get(&SLOT), new.proposals.get(&SLOT));
-        let proposal_count = |it: &State| {
-            let proposals = it.history().proposals_in_slot(SLOT);
-            proposals.filter(|it| it.ballot.leader == ballot.leader).count()
+        let proposal_count = |state: &State| {
+            state
+                .history()
+                .proposals_in_slot(SLOT)
+                .filter(|pvalue| pvalue.ballot.leader == ballot.leader)
+                .count()
         };
         if !has_proposed(&state) && proposal_count(&state) > proposal_count(&before) {
             origin.forgotten = None;
@@ -587,16 +622,18 @@ fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSumma
             continue;
         };
         let highest = |pvalues: &SharedSet<PValue>| {
-            let in_slot = pvalues.iter().filter(|it| it.slot == SLOT);
-            in_slot.map(|it| it.ballot).max()
+            pvalues.iter().filter(|pvalue| pvalue.slot == SLOT).map(|pvalue| pvalue.ballot).max()
         };
         if let (Message::P1b { to, accepted, .. }, ProcessId::Acceptor(from)) =
             (&envelope.message, envelope.from)
             && let Some(scout) = old.scouts.get(&ballot).filter(|_| *to == ballot)
         {
-            let acceptors = start.world.cluster().acceptors();
-            origin.heard =
-                acceptors.filter(|&it| it == from || !scout.waitfor.contains(it)).collect();
+            origin.heard = start
+                .world
+                .cluster()
+                .acceptors()
+                .filter(|&id| id == from || !scout.waitfor.contains(id))
+                .collect();
             origin.reported = highest(&scout.pvalues).max(highest(accepted));
         } else if let Message::Adopted { ballot: adopted, pvalues, .. } = &envelope.message
             && *adopted == ballot
@@ -609,10 +646,12 @@ fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSumma
 
 /// Returns the summaries of `run`, and fails unless they can be rebuilt from its states.
 fn checked_summaries(case: &Case, run: &[Action]) -> Vec<BallotSummary> {
-    let end = end_of(&case.start, run);
+    let end = final_state(&case.start, run);
     let voted = end.history().votes_in_slot(SLOT);
-    let rebuilt = voted.map(|(&pvalue, _)| rebuilt_summary(&case.start, run, pvalue));
-    let rebuilt = rebuilt.filter(|it| it.voters.count() > 0).collect_vec();
+    let rebuilt = voted
+        .map(|(&pvalue, _)| rebuilt_summary(&case.start, run, pvalue))
+        .filter(|summary| summary.voters.count() > 0)
+        .collect_vec();
     let summaries = summarize_ballots(&case.start.world, run);
     assert_eq!(summaries, rebuilt, "{}", case.description);
     summaries
@@ -624,11 +663,11 @@ fn summary_of_each_ballot_can_be_rebuilt_from_the_run() {
     for seed in 0..rounds(200) {
         let case = random_case(seed, 3..=5);
         if let Some(run) = planned_run(&case.start, &case.goal()) {
-            origins.extend(checked_summaries(&case, &run).iter().map(|it| it.origin));
+            origins.extend(checked_summaries(&case, &run).iter().map(|summary| summary.origin));
         }
     }
-    assert!(origins.iter().flatten().any(|it| it.forgotten.is_some()));
-    assert!(origins.iter().flatten().any(|it| it.reported.is_some()));
+    assert!(origins.iter().flatten().any(|origin| origin.forgotten.is_some()));
+    assert!(origins.iter().flatten().any(|origin| origin.reported.is_some()));
 }
 
 /// Returns what L0 must propose if it restarts and is elected by `quorum`.
@@ -665,14 +704,17 @@ fn claimed_proposal<'a>(sentence: &'a str, quorum: &[AcceptorId]) -> Option<&'a 
 }
 
 impl Case {
-    /// Checks the `sentence` about what is chosen against the `end` of the run, and returns its kind.
+    /// Checks the `sentence` about what is chosen against the state `end`. Returns which case
+    /// applied.
     fn check_what_is_chosen(&self, sentence: &str, end: &State) -> &'static str {
         let size = end.world.context().quorum(Phase::Two, Configuration::Initial).size();
-        let votes = end.history().votes_in_slot(SLOT);
-        let chosen = votes
+        let chosen = end
+            .history()
+            .votes_in_slot(SLOT)
             .filter(|(_, voters)| voters.count() >= size)
-            .map(|(vote, _)| vote.command.to_string());
-        let chosen = chosen.unique().collect_vec();
+            .map(|(vote, _)| vote.command.to_string())
+            .unique()
+            .collect_vec();
         let counts = self.wanted.by_acceptor.values().flatten().counts();
         let is_shared = counts.values().any(|&count| count >= size);
         let without_vote = self.wanted.by_acceptor.values().filter(|vote| vote.is_none()).count();
@@ -690,7 +732,8 @@ impl Case {
         kind
     }
 
-    /// Checks the `sentence` about a higher ballot by electing one with each quorum of the named acceptors.
+    /// Checks the `sentence` about what the next leader must propose, by electing a leader with
+    /// each quorum that the sentence covers. Returns which case applied.
     fn check_next_proposal(&self, sentence: Option<&String>, end: &State) -> &'static str {
         let named = self.wanted.by_acceptor.keys().copied().collect_vec();
         let mut quorums = phase1_quorums(end);
@@ -730,9 +773,9 @@ fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
         let Some(run) = planned_run(start, goal).filter(|run| !run.is_empty()) else {
             continue;
         };
-        let end = end_of(start, &run);
-        let wording = VerdictWriter { goal, clause: "", start, typed: None };
-        let sentences = wording.write(&Verdict::Yes(run)).conclusions;
+        let end = final_state(start, &run);
+        let writer = VerdictWriter { goal, clause: "", start, typed: None };
+        let sentences = writer.write(&Verdict::Yes(run)).conclusions;
         kinds.push([
             case.check_what_is_chosen(&sentences[0], &end),
             case.check_next_proposal(sentences.get(1), &end),

@@ -8,7 +8,8 @@ use paxoscope::engine::checker::Budget;
 use paxoscope::engine::sim::{Action, ActionKind, World};
 use stateright::{Checker, Model, Property};
 
-/// The oracle's version of a [`Budget`]: how often each kind may occur, or `None` for no limit.
+/// The oracle's version of a [`Budget`]: how often each kind of action may occur, or `None` for no
+/// limit. Deliveries are always allowed.
 pub(crate) type Allowance = Vec<(ActionKind, Option<u8>)>;
 
 /// Parses a list such as `drop,elect=2,crash=*`.
@@ -23,8 +24,7 @@ pub(crate) fn parse_allowance(text: &str) -> Allowance {
         };
         (name.parse::<ActionKind>().unwrap(), limit)
     };
-    let entries = text.split(',').filter(|entry| !entry.is_empty());
-    entries.map(parse_entry).collect()
+    text.split(',').filter(|entry| !entry.is_empty()).map(parse_entry).collect()
 }
 
 /// Parses a [`Budget`] in the syntax of [`parse_allowance`].
@@ -41,8 +41,11 @@ pub(crate) fn allowed_actions(world: &World, allowance: &Allowance) -> Vec<(Acti
         let deliveries = world.deliverable_messages().cloned().map(Action::Deliver);
         return deliveries.map(|action| (action, Vec::new())).collect();
     }
-    let actions = world.enabled_actions().into_iter();
-    actions.filter_map(|action| spend(allowance, &action).map(|left| (action, left))).collect()
+    world
+        .enabled_actions()
+        .into_iter()
+        .filter_map(|action| spend(allowance, &action).map(|left| (action, left)))
+        .collect()
 }
 
 /// Returns the allowance left after `action`, or `None` if it is not permitted.
@@ -72,8 +75,9 @@ pub(super) fn count_quiescent_states(start: &World) -> (usize, usize) {
         let deliveries = allowed_actions(&world, &Vec::new());
         if deliveries.is_empty() {
             quiescent += 1;
-            let mut replicas = world.replicas().iter();
-            undecided += usize::from(replicas.all(|replica| replica.state.decisions.is_empty()));
+            undecided += usize::from(
+                world.replicas().iter().all(|replica| replica.state.decisions.is_empty()),
+            );
         }
         for (action, _) in deliveries {
             let mut next = world.clone();
