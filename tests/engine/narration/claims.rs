@@ -16,33 +16,34 @@ use paxoscope::engine::syntax::format_action;
 use paxoscope::engine::wording::comma_separated;
 use unicode_width::UnicodeWidthStr;
 
-use super::notation;
+use super::default_view;
 
 /// Checks every text for `step`.
 pub(super) fn check(step: &Step) {
-    let facts = facts(step);
-    let narration = narrate_step(&notation(), step);
-    let checker = Checker { step, text: narration.split(" In correct Paxos: ").next().unwrap() };
-    checker.check_names(&facts);
-    checker.check_tally();
+    let involved_names = involved_names(step);
+    let narration = narrate_step(&default_view(), step);
+    let checker =
+        TextChecker { step, text: narration.split(" In correct Paxos: ").next().unwrap() };
+    checker.check_names(&involved_names);
+    checker.check_reply_count();
     checker.check_chosen();
     checker.check_claims();
     checker.check_leadership();
     if let Some(correct_step) = step.replay_without_bugs() {
         check(&correct_step);
     }
-    check_short_texts(step, &facts);
+    check_short_texts(step, &involved_names);
 }
 
-fn check_short_texts(step: &Step, facts: &BTreeSet<String>) {
-    let view = &notation();
+fn check_short_texts(step: &Step, involved_names: &BTreeSet<String>) {
+    let view = &default_view();
     let summary = summarize_step(view, step);
     assert!(summary.width() <= SUMMARY_WIDTH, "{summary}");
     let is_option = matches!(step.action, Action::SetOption(_));
     assert!(is_option || !summary.ends_with('…'), "{summary}");
     let next = describe_action(view, &step.before.world, &step.action);
     for text in [&summary, &next] {
-        Checker { step, text }.check_names(facts);
+        TextChecker { step, text }.check_names(involved_names);
     }
     let world = &step.after.world;
     for leader in world.leaders().iter().filter(|leader| leader.state.active) {
@@ -60,24 +61,24 @@ type Claim = fn(&Step, &str) -> bool;
 
 /// Phrases, each with the check for a sentence that contains it.
 const CLAIMS: [(&str, Claim); 8] = [
-    (" ignores", |step, _| has_no_effect(step) || admits_collecting(step)),
+    (" ignores", |step, _| has_no_effect(step) || mentions_garbage_collection(step)),
     ("will reject lower ballots", has_adopted_named_ballot),
     ("acceptors is up", too_few_acceptors_are_up),
     ("acceptors are up", too_few_acceptors_are_up),
     ("has a majority", |step, sentence| {
         sentence.contains("already has") || is_adopted_by_quorum(step, sentence)
     }),
-    ("changes nothing", |step, _| has_no_effect(step) || admits_collecting(step)),
+    ("changes nothing", |step, _| has_no_effect(step) || mentions_garbage_collection(step)),
     ("must propose", |step, _| proposes_what_was_reported(step)),
     ("must perform slot", is_blocked_on_named_slot),
 ];
 
-struct Checker<'a> {
+struct TextChecker<'a> {
     step: &'a Step,
     text: &'a str,
 }
 
-impl Checker<'_> {
+impl TextChecker<'_> {
     #[track_caller]
     fn require(&self, holds: bool, problem: &str) {
         let action = || format_action(&self.step.action, &self.step.before.world);
@@ -85,17 +86,20 @@ impl Checker<'_> {
     }
 
     /// Every process, ballot, slot and command that is named must take part in the step.
-    fn check_names(&self, facts: &BTreeSet<String>) {
+    fn check_names(&self, involved_names: &BTreeSet<String>) {
         let is_delivery = matches!(self.step.action, Action::Deliver(_));
-        for name in names(self.text) {
-            // The screen colors names word by word.
+        for name in names_in(self.text) {
+            // The screen colors names word by word, so it would miss the name in `L0's`.
             self.require(!self.text.contains(&format!("{name}'s")), "possessive");
             let is_bystander = !is_delivery && name.parse::<Machine>().is_ok();
-            self.require(facts.contains(&name) || is_bystander, &format!("unrelated {name}"));
+            self.require(
+                involved_names.contains(&name) || is_bystander,
+                &format!("unrelated {name}"),
+            );
         }
     }
 
-    fn check_tally(&self) {
+    fn check_reply_count(&self) {
         let waitfor = self.step.handler_branches().find_map(|branch| match branch {
             HandlerBranch::Scout(ScoutBranch::P1bCounted { waitfor, .. })
             | HandlerBranch::Commander(CommanderBranch::P2bCounted { waitfor, .. }) => {
@@ -133,9 +137,9 @@ impl Checker<'_> {
             }
             let is_strong =
                 tokens(&sentence.to_lowercase()).any(|word| STRONG_WORDS.contains(&word));
-            // A rule or a bug describes the protocol, not the step.
-            let is_quotation = matches!(self.step.action, Action::SetOption(_));
-            self.require(is_covered || !is_strong || is_quotation, "unchecked claim");
+            // The text for a changed option describes the protocol in general, not this step.
+            let quotes_an_option = matches!(self.step.action, Action::SetOption(_));
+            self.require(is_covered || !is_strong || quotes_an_option, "unchecked claim");
         }
     }
 
@@ -163,12 +167,14 @@ fn tokens(text: &str) -> impl Iterator<Item = &str> {
 }
 
 fn parse_count(token: &str) -> Option<usize> {
-    let mut spelled = ["zero", "one", "two", "three", "four", "five"].iter();
-    spelled.position(|word| *word == token).or(token.parse().ok())
+    ["zero", "one", "two", "three", "four", "five"]
+        .iter()
+        .position(|word| *word == token)
+        .or(token.parse().ok())
 }
 
 /// Returns the processes, ballots, slots and commands in `text`.
-fn names(text: &str) -> BTreeSet<String> {
+fn names_in(text: &str) -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     let mut previous = "";
     for token in tokens(text) {
@@ -204,7 +210,7 @@ fn actor(action: &Action) -> Option<Machine> {
 }
 
 /// Returns every name that occurs in the action, in the actor's state, or in what it sends.
-fn facts(step: &Step) -> BTreeSet<String> {
+fn involved_names(step: &Step) -> BTreeSet<String> {
     let mut texts = vec![format_action(&step.action, &step.before.world)];
     let old_count = step.before.world.context().commands.len();
     let commands = step.after.world.context().command_ids();
@@ -232,14 +238,14 @@ fn facts(step: &Step) -> BTreeSet<String> {
         }
     }
 
-    let mut facts = BTreeSet::new();
+    let mut involved_names = BTreeSet::new();
     for token in texts.iter().flat_map(|text| tokens(text)) {
-        facts.insert(token.to_owned());
+        involved_names.insert(token.to_owned());
         if let Ok(ballot) = token.parse::<Ballot>() {
-            facts.insert(ballot.leader.to_string());
+            involved_names.insert(ballot.leader.to_string());
         }
     }
-    facts
+    involved_names
 }
 
 /// Returns `true` if no process changed and nothing was sent to another process.
@@ -252,8 +258,9 @@ fn has_no_effect(step: &Step) -> bool {
         && before.clients() == after.clients()
 }
 
-/// Returns `true` if a leader takes only the `gc_slot` from a p1b, and the narration says so.
-fn admits_collecting(step: &Step) -> bool {
+/// Returns `true` if the step raises the receiving leader's `gc_slot`, and the narration says so. A
+/// leader takes that field even from a p1b that it otherwise ignores.
+fn mentions_garbage_collection(step: &Step) -> bool {
     let has_collected = receiving_leader_before_and_after(step)
         .is_some_and(|[before, after]| after.gc_slot > before.gc_slot);
     has_collected && narrate_step(&ViewOptions::default(), step).contains("skips slots below")

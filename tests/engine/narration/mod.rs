@@ -1,4 +1,5 @@
-//! Tests of the narration: exact sentences for scripted runs, and true claims in random ones.
+//! Tests of the narration, the sentences that describe each step. Scripted runs check the exact
+//! wording, and random runs check that every sentence is true.
 
 mod claims;
 mod random_runs;
@@ -10,21 +11,23 @@ use paxoscope::engine::sim::{Action, Envelope, State, Step};
 use paxoscope::engine::syntax::{Scenario, parse_action, parse_actions};
 
 /// Scenario fields in which L0 wants A and L1 wants B in slot 1.
-const RIVALS: &str =
+const RIVAL_PROPOSALS: &str =
     r#"cluster: (clients: 2), actions: ["propose L0 1 put k a", "propose L1 1 put k b"]"#;
 /// Makes L0 active with the promises of A0 and A1.
 const L0_IS_ELECTED: &str = "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0; deliver A1>L0";
 /// Leaves L1 one `p1b`, from A1, short of being active.
 const L1_IS_NEARLY_ELECTED: &str = "elect L1; deliver L1>A0; deliver L1>A1; deliver A0>L1 p1b";
 
-/// The sandbox's view.
-fn notation() -> ViewOptions {
+fn default_view() -> ViewOptions {
     ViewOptions::default()
 }
 
-/// A view that is restricted to `items`.
-fn showing(items: &[&str]) -> ViewOptions {
-    ViewOptions { visible: items.iter().map(|item| item.parse().unwrap()).collect(), ..notation() }
+/// Returns a view that shows only `items`, such as `L0.proposals`.
+fn view_showing_only(items: &[&str]) -> ViewOptions {
+    ViewOptions {
+        visible: items.iter().map(|item| item.parse().unwrap()).collect(),
+        ..default_view()
+    }
 }
 
 /// A scripted run. Every step that it takes is checked by [`claims::check`].

@@ -1,4 +1,4 @@
-//! Random runs under every protocol variant and every bug.
+//! Checks that the narration is true and short in random runs of every protocol variant and bug.
 
 use paxoscope::engine::narration::{NARRATION_WIDTH, narrate_step};
 use paxoscope::engine::protocol::{Bug, StableField};
@@ -7,7 +7,7 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::common::random_run::Schedule;
 
-use super::{Run, notation};
+use super::{Run, default_view};
 
 const STEPS_PER_RUN: usize = 120;
 
@@ -16,7 +16,7 @@ fn narration_is_accurate_and_rarely_exceeds_its_width() {
     let mut lines = Vec::new();
     for step in random_steps(0) {
         // Comparing a buggy step with correct Paxos takes a second line.
-        let text = narrate_step(&notation(), &step);
+        let text = narrate_step(&default_view(), &step);
         if !text.contains("In correct Paxos") {
             lines.push(text);
         }
@@ -34,8 +34,9 @@ fn narration_is_accurate_in_thousands_of_runs() {
     }
 }
 
-/// Returns the `options` field for the default protocol, each variant, each lost field and each bug.
-fn configurations() -> Vec<String> {
+/// Returns scenario `options`: the defaults, each variant, each field missing from stable storage,
+/// and each bug.
+fn option_sets() -> Vec<String> {
     let variants = [
         "",
         "on_preempted: rescout",
@@ -58,10 +59,10 @@ fn configurations() -> Vec<String> {
     variants.chain(lost_fields).chain(bugs).collect()
 }
 
-/// Plays one run per configuration, which checks the claims of every step, and returns the steps.
+/// Plays one run per option set and returns the steps. [`Run::apply`] checks their narration.
 fn random_steps(first_seed: u64) -> Vec<Step> {
     let mut steps = Vec::new();
-    for (seed, options) in (first_seed..).zip(configurations()) {
+    for (seed, options) in (first_seed..).zip(option_sets()) {
         // This bug has an effect only with an even number of acceptors.
         let (acceptors, leaders) =
             if options.contains("half_quorum") { (4, 3) } else { (2 + seed % 4, 2 + seed % 2) };

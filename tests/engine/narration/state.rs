@@ -1,4 +1,4 @@
-//! Text and tables that describe a state: status lines, hints, violations and grids.
+//! Tests of what describes a state: process statuses, violations, and the grids of logs and votes.
 
 use paxoscope::engine::narration::{
     LogCell, LogGrid, SafetyStatus, Tally, ViewOptions, VoteGrid, describe_violation,
@@ -7,18 +7,20 @@ use paxoscope::engine::narration::{
 use paxoscope::engine::protocol::{CommandId, Slot};
 use paxoscope::engine::sim::{Detail, Invariant, ProcessField, process_fields};
 
-use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, showing};
+use super::{
+    L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVAL_PROPOSALS, Run, default_view, view_showing_only,
+};
 
 const A: CommandId = CommandId::lettered(0);
 const B: CommandId = CommandId::lettered(1);
 
-/// Returns the tally of the leader `process` in words.
-fn status(run: &Run, view: &ViewOptions, process: &str) -> String {
+/// Returns the text that says which replies the leader `process` has received and still needs.
+fn reply_status(run: &Run, view: &ViewOptions, process: &str) -> String {
     let leader = &run.state.world.leader(process.parse().unwrap()).unwrap().state;
     Tally::new(view, &run.state, None, leader).map_or(String::new(), |tally| tally.to_string())
 }
 
-fn violation(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
+fn violation_text(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
     let violations = run.state.monitor.violations();
     let violation = violations.iter().find(|violation| violation.invariant() == invariant);
     describe_violation(view, &run.state.world, violation.unwrap())
@@ -26,19 +28,20 @@ fn violation(run: &Run, view: &ViewOptions, invariant: Invariant) -> String {
 
 #[test]
 fn status_counts_only_replies_that_have_arrived() {
-    let mut run = Run::new(RIVALS, "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0");
+    let mut run =
+        Run::new(RIVAL_PROPOSALS, "elect L0; deliver L0>A0; deliver L0>A1; deliver A0>L0");
     assert_eq!(
-        status(&run, &notation(), "L0"),
+        reply_status(&run, &default_view(), "L0"),
         "promises (1 to go): from A0; none yet from A1 and A2"
     );
     run.play("deliver A1>L0; deliver L0>A0; deliver L0>A1");
     assert_eq!(
-        status(&run, &notation(), "L0"),
+        reply_status(&run, &default_view(), "L0"),
         "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
     );
-    assert_eq!(status(&run, &showing(&["L0.proposals"]), "L0"), "");
+    assert_eq!(reply_status(&run, &view_showing_only(&["L0.proposals"]), "L0"), "");
     run.play("deliver A0>L0; deliver A1>L0; crash A2");
-    assert_eq!(status(&run, &notation(), "L0"), "");
+    assert_eq!(reply_status(&run, &default_view(), "L0"), "");
 }
 
 #[test]
@@ -47,15 +50,18 @@ fn status_does_not_count_standby_acceptors_as_replies() {
         "cluster: (standby: 2)",
         "submit C0 put k a; deliver C0>R0; deliver R0>L0; elect L0",
     );
-    assert_eq!(status(&run, &notation(), "L0"), "promises (2 to go): none yet from A0, A1 and A2");
+    assert_eq!(
+        reply_status(&run, &default_view(), "L0"),
+        "promises (2 to go): none yet from A0, A1 and A2"
+    );
     run.play("deliver L0>A0; deliver A0>L0");
     assert_eq!(
-        status(&run, &notation(), "L0"),
+        reply_status(&run, &default_view(), "L0"),
         "promises (1 to go): from A0; none yet from A1 and A2"
     );
     run.play("deliver L0>A1; deliver A1>L0");
     assert_eq!(
-        status(&run, &notation(), "L0"),
+        reply_status(&run, &default_view(), "L0"),
         "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
     );
 }
@@ -63,14 +69,15 @@ fn status_does_not_count_standby_acceptors_as_replies() {
 #[test]
 fn status_shows_preemption_and_pending_slots() {
     let run = Run::new(
-        RIVALS,
+        RIVAL_PROPOSALS,
         &format!(
             "{L0_IS_ELECTED}; {L1_IS_NEARLY_ELECTED}; deliver L0>A0 p2a; deliver A0>L0;
             submit C0 put k c; deliver C0>R0"
         ),
     );
     let line = |process: &str| {
-        process_status_wordings(&notation(), &run.state.world, None, process.parse().unwrap()).pop()
+        process_status_wordings(&default_view(), &run.state.world, None, process.parse().unwrap())
+            .pop()
     };
     assert_eq!(line("L0").unwrap(), "preempted by 0.1");
     assert_eq!(line("R0").unwrap(), "waiting for slot 1");
@@ -79,7 +86,7 @@ fn status_shows_preemption_and_pending_slots() {
 #[test]
 fn leader_is_outdated_once_a_quorum_has_a_higher_ballot() {
     let outdated = |run: &Run| Some(outdated_leaders(&run.state.world).next()?.id.to_string());
-    let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; elect L1; deliver L1>A0"));
+    let mut run = Run::new(RIVAL_PROPOSALS, &format!("{L0_IS_ELECTED}; elect L1; deliver L1>A0"));
     assert_eq!(outdated(&run), None);
     run.play("deliver L1>A1");
     assert_eq!(outdated(&run).unwrap(), "L0");
@@ -89,22 +96,22 @@ fn leader_is_outdated_once_a_quorum_has_a_higher_ballot() {
 
 #[test]
 fn safety_status_escalates_to_a_safety_violation() {
-    let header = |run: &Run| SafetyStatus::from_state(&run.state);
+    let safety = |run: &Run| SafetyStatus::from_state(&run.state);
     let mut run = Run::new(
-        &format!("{RIVALS}, options: (bugs: [ignore_pvalues])"),
+        &format!("{RIVAL_PROPOSALS}, options: (bugs: [ignore_pvalues])"),
         &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}"),
     );
-    assert_eq!(header(&run).label(&notation()), "safe");
+    assert_eq!(safety(&run).label(&default_view()), "safe");
     run.play("deliver A1>L1");
-    assert_eq!(header(&run), SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen));
+    assert_eq!(safety(&run), SafetyStatus::InvariantViolated(Invariant::LeadersKeepChosen));
     assert_eq!(
-        violation(&run, &notation(), Invariant::LeadersKeepChosen),
+        violation_text(&run, &default_view(), Invariant::LeadersKeepChosen),
         "A is chosen for slot 1, but L1 proposes B."
     );
     run.play("deliver L1>A0 p2a; deliver L1>A1 p2a");
-    assert_eq!(header(&run).label(&notation()), "SAFETY VIOLATION: A and B chosen for slot 1");
+    assert_eq!(safety(&run).label(&default_view()), "SAFETY VIOLATION: A and B chosen for slot 1");
     assert_eq!(
-        violation(&run, &notation(), Invariant::OneCommandChosen),
+        violation_text(&run, &default_view(), Invariant::OneCommandChosen),
         "Safety violation in slot 1: both A and B are chosen."
     );
     run.play(
@@ -112,7 +119,7 @@ fn safety_status_escalates_to_a_safety_violation() {
         deliver L0>R0; deliver L1>R1",
     );
     assert_eq!(
-        violation(&run, &notation(), Invariant::SameDecisions),
+        violation_text(&run, &default_view(), Invariant::SameDecisions),
         "Safety violation in slot 1: R0 has A, but R1 has B."
     );
 }
@@ -184,9 +191,12 @@ fn wrong_log_is_described_by_what_the_replica_has_lost() {
         ("decisions", "R0 has forgotten decisions that it has performed."),
     ] {
         let state = replica_loses(field).state;
-        let mut violations = state.monitor.violations().into_iter();
-        let wrong_log = violations.find(|it| it.invariant() == Invariant::PerformedInOrder);
-        let text = describe_violation(&notation(), &state.world, &wrong_log.unwrap());
+        let wrong_log = state
+            .monitor
+            .violations()
+            .into_iter()
+            .find(|violation| violation.invariant() == Invariant::PerformedInOrder);
+        let text = describe_violation(&default_view(), &state.world, &wrong_log.unwrap());
         assert_eq!(text, expected);
     }
 }
@@ -204,12 +214,14 @@ fn log_grid_scrolls_with_the_slowest_running_replica() {
 }
 
 #[test]
-fn vote_table_lists_the_highest_ballot_first() {
-    let mut run =
-        Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a"));
+fn vote_grid_lists_the_highest_ballot_first() {
+    let mut run = Run::new(
+        RIVAL_PROPOSALS,
+        &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a"),
+    );
     run.play(&format!("{L1_IS_NEARLY_ELECTED}; deliver A1>L1; deliver L1>A1 p2a"));
-    let table = VoteGrid::new(&notation(), &run.state, Slot(1));
-    let rows: Vec<_> = table
+    let grid = VoteGrid::new(&default_view(), &run.state, Slot(1));
+    let rows: Vec<_> = grid
         .rows
         .into_iter()
         .map(|row| (row.pvalue.ballot.to_string(), row.accepted_by, row.is_chosen))
@@ -228,7 +240,7 @@ fn visible_fields_keep_the_newest_entries_and_mark_changes() {
     let mut run = two_slots_in_phase_2();
     let step = run.play("deliver L0>A0 p2a(0.0, 1, A); deliver L0>A0 p2a").unwrap();
     let (before, after) = (&step.before.world, &step.after.world);
-    let fields = visible_fields(&notation(), Some(before), after, "A0".parse().unwrap(), 1);
+    let fields = visible_fields(&default_view(), Some(before), after, "A0".parse().unwrap(), 1);
     assert_eq!(fields[0].values, [("0.0".to_owned(), false)]);
     assert_eq!(fields[1].field, ProcessField::Accepted);
     assert_eq!(fields[1].values, [("⟨0.0, 2, B⟩".to_owned(), true)]);
@@ -241,7 +253,7 @@ fn commands_are_named_in_nested_values() {
     let fields = process_fields(&run.state.world, "R0".parse().unwrap());
     let (_, proposals) =
         fields.into_iter().find(|(field, _)| *field == ProcessField::Proposals).unwrap();
-    assert_eq!(notation().notation(Detail::Exact).value(&proposals), "[(1, A), (2, B)]");
+    assert_eq!(default_view().notation(Detail::Exact).value(&proposals), "[(1, A), (2, B)]");
 }
 
 #[test]
@@ -249,17 +261,18 @@ fn status_names_reported_pvalues_and_counts_the_current_ballot_first() {
     let script = format!(
         "{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver A0>L0; elect L0; deliver L0>A0; deliver A0>L0"
     );
-    let run = Run::new(RIVALS, &script);
+    let run = Run::new(RIVAL_PROPOSALS, &script);
     assert_eq!(
-        status(&run, &notation(), "L0"),
+        reply_status(&run, &default_view(), "L0"),
         "promises (1 to go): from A0; none yet from A1 and A2"
     );
     let wordings =
-        process_status_wordings(&notation(), &run.state.world, None, "L0".parse().unwrap());
+        process_status_wordings(&default_view(), &run.state.world, None, "L0".parse().unwrap());
     assert_eq!(wordings[0], "reported: ⟨0.0, 1, A⟩");
-    let run = Run::new(RIVALS, &format!("{script}; deliver L0>A1 p1a(1.0); deliver A1>L0"));
+    let run =
+        Run::new(RIVAL_PROPOSALS, &format!("{script}; deliver L0>A1 p1a(1.0); deliver A1>L0"));
     assert_eq!(
-        status(&run, &notation(), "L0"),
+        reply_status(&run, &default_view(), "L0"),
         "slot 1: L0 heard (2 to go): none yet from A0, A1 and A2"
     );
 }

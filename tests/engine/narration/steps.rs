@@ -1,4 +1,4 @@
-//! The text for each kind of step.
+//! Checks the exact sentences that describe each kind of step.
 
 use std::fmt::Write;
 
@@ -8,7 +8,9 @@ use paxoscope::engine::narration::{
 };
 use paxoscope::engine::sim::Detail;
 
-use super::{L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVALS, Run, notation, showing};
+use super::{
+    L0_IS_ELECTED, L1_IS_NEARLY_ELECTED, RIVAL_PROPOSALS, Run, default_view, view_showing_only,
+};
 
 /// Plays `script` line by line, and lists every text for the last action of each line.
 fn transcript(mut run: Run, script: &str) -> String {
@@ -17,13 +19,13 @@ fn transcript(mut run: Run, script: &str) -> String {
         let step = run.play(line).unwrap();
         let world = &step.before.world;
         let mut rows = vec![
-            ("next", describe_action(&notation(), world, &step.action)),
-            ("last", narrate_step(&notation(), &step)),
-            ("event", summarize_step(&notation(), &step)),
+            ("next", describe_action(&default_view(), world, &step.action)),
+            ("last", narrate_step(&default_view(), &step)),
+            ("event", summarize_step(&default_view(), &step)),
         ];
         if let Some(envelope) = step.action.envelope() {
             let labels = Detail::ON_SCREEN
-                .map(|detail| notation().notation(detail).message(&envelope.message));
+                .map(|detail| default_view().notation(detail).message(&envelope.message));
             rows.push(("labels", labels.join("  ")));
         }
         for (name, row) in rows {
@@ -63,7 +65,7 @@ fn request_is_narrated_from_submission_to_response() {
 #[test]
 fn leader_change_is_narrated() {
     let transcript = transcript(
-        Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; elect L1")),
+        Run::new(RIVAL_PROPOSALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; elect L1")),
         "deliver L1>A0
         deliver A0>L1
         deliver L1>A1; deliver A1>L1
@@ -82,7 +84,7 @@ fn leader_change_is_narrated() {
 #[test]
 fn faults_and_timers_are_narrated() {
     let transcript = transcript(
-        Run::new(RIVALS, L0_IS_ELECTED),
+        Run::new(RIVAL_PROPOSALS, L0_IS_ELECTED),
         "drop L0>A2 p2a
         duplicate L0>A2 p1a
         resend L0
@@ -130,7 +132,7 @@ fn narration_names_the_commands_that_a_new_leader_must_repropose() {
     ] {
         let script = format!("{L0_IS_ELECTED}; {accepts}; {own_proposal}; {L1_IS_NEARLY_ELECTED}");
         assert_eq!(
-            Run::new(fields, &script).narrate(&notation(), "deliver A1>L1"),
+            Run::new(fields, &script).narrate(&default_view(), "deliver A1>L1"),
             format!("L1 wins. It must propose {obligation}")
         );
     }
@@ -144,7 +146,7 @@ fn full_window_is_attributed_to_the_missing_decision() {
     );
     let mut run = Run::new("options: (window: 1)", &script);
     assert_eq!(
-        run.narrate(&notation(), "submit C0 put k b; deliver C0>R0"),
+        run.narrate(&default_view(), "submit C0 put k b; deliver C0>R0"),
         "R0 queues B: its window is full until it learns the decision for slot 1."
     );
 }
@@ -156,9 +158,9 @@ fn conflicting_pvalues_are_compared_by_ballot() {
         elect L1; deliver L1>A1; deliver L1>A2; deliver A1>L1; deliver A2>L1; deliver L1>A2 p2a;
         elect L0; deliver L0>A0 p1a(1.0); deliver L0>A2 p1a(1.0); deliver A0>L0 p1b"
     );
-    let step = Run::new(RIVALS, &script).play("deliver A2>L0 p1b").unwrap();
+    let step = Run::new(RIVAL_PROPOSALS, &script).play("deliver A2>L0 p1b").unwrap();
     assert_eq!(
-        narrate_step(&notation(), &step),
+        narrate_step(&default_view(), &step),
         "L0 wins. It must propose B: the highest vote reported is ⟨0.1, 1, B⟩."
     );
 }
@@ -172,67 +174,70 @@ fn long_lists_are_summarized_as_a_count() {
         run.play(&format!("deliver L0>A0 p2a(0.0, {slot}, {command})"));
     }
     assert_eq!(
-        run.narrate(&notation(), "restart L0; elect L0; deliver L0>A0"),
+        run.narrate(&default_view(), "restart L0; elect L0; deliver L0>A0"),
         "A0 adopts ballot 1.0 and reports 12 pvalues."
     );
     let p1b = run.message("A0>L0 p1b").message;
-    assert_eq!(notation().notation(Detail::Full).message(&p1b), "p1b(1.0, 12 pvalues)");
+    assert_eq!(default_view().notation(Detail::Full).message(&p1b), "p1b(1.0, 12 pvalues)");
     assert_eq!(
-        run.narrate(&notation(), "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"),
+        run.narrate(&default_view(), "deliver A0>L0 p1b; deliver L0>A1 p1a; deliver A1>L0 p1b"),
         "L0 wins. It must propose 12 commands up to slot 12, as reported."
     );
 }
 
 #[test]
 fn replies_to_an_earlier_election_are_ignored() {
-    let mut run = Run::new(RIVALS, "elect L0; deliver L0>A0; elect L0");
+    let mut run = Run::new(RIVAL_PROPOSALS, "elect L0; deliver L0>A0; elect L0");
     assert_eq!(
-        run.narrate(&notation(), "deliver A0>L0"),
+        run.narrate(&default_view(), "deliver A0>L0"),
         "L0 ignores the p1b because it has moved on from ballot 0.0."
     );
 }
 
 #[test]
 fn preempted_scout_loses_its_election() {
-    let mut run = Run::new(RIVALS, "elect L0; elect L1; deliver L1>A0; deliver L0>A0");
-    assert_eq!(run.narrate(&notation(), "deliver A0>L0"), "L0 is preempted by ballot 0.1.");
+    let mut run = Run::new(RIVAL_PROPOSALS, "elect L0; elect L1; deliver L1>A0; deliver L0>A0");
+    assert_eq!(run.narrate(&default_view(), "deliver A0>L0"), "L0 is preempted by ballot 0.1.");
 }
 
 #[test]
 fn servers_crash_and_restart_as_a_whole() {
     let mut run = Run::new("cluster: (servers: 3)", "crash S1");
-    assert_eq!(run.narrate(&notation(), "crash S0"), "S0 crashes.");
+    assert_eq!(run.narrate(&default_view(), "crash S0"), "S0 crashes.");
     assert_eq!(
-        run.narrate(&notation(), "restart S0"),
+        run.narrate(&default_view(), "restart S0"),
         "S0 restarts and recovers its state from disk."
     );
     let mut run = Run::new("cluster: (servers: 3), options: (start: run)", "crash S0");
     assert_eq!(
-        run.narrate(&notation(), "restart S0"),
+        run.narrate(&default_view(), "restart S0"),
         "S0 restarts. L0 starts an election with ballot 1.0."
     );
 }
 
 #[test]
-fn forecast_gives_the_outcome_or_why_the_action_is_not_enabled() {
-    let mut run = Run::new(RIVALS, L0_IS_ELECTED);
+fn preview_gives_the_outcome_or_why_the_action_is_not_enabled() {
+    let mut run = Run::new(RIVAL_PROPOSALS, L0_IS_ELECTED);
     let p2a = run.action("deliver L0>A0 p2a");
-    assert_eq!(preview_action_narration(&notation(), &run.state, &p2a), "A0 accepts ⟨0.0, 1, A⟩.");
     assert_eq!(
-        preview_action_narration(&notation(), &run.state, &run.action("elect L1")),
+        preview_action_narration(&default_view(), &run.state, &p2a),
+        "A0 accepts ⟨0.0, 1, A⟩."
+    );
+    assert_eq!(
+        preview_action_narration(&default_view(), &run.state, &run.action("elect L1")),
         "L1 starts an election by sending p1a(0.1) to all acceptors."
     );
     run.play("crash A0");
     assert_eq!(
-        preview_action_narration(&notation(), &run.state, &p2a),
+        preview_action_narration(&default_view(), &run.state, &p2a),
         "The message can't be delivered while A0 is down."
     );
 }
 
 #[test]
 fn hidden_concepts_and_processes_are_not_mentioned() {
-    let view = showing(&["leaders.proposals"]);
-    let mut run = Run::new(RIVALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a"));
+    let view = view_showing_only(&["leaders.proposals"]);
+    let mut run = Run::new(RIVAL_PROPOSALS, &format!("{L0_IS_ELECTED}; deliver L0>A0 p2a"));
     assert_eq!(
         run.narrate(&view, "resend L0"),
         "The timer at L0 fires. It resends p2a(⟨0.0, 1, A⟩) to 3 nodes."
@@ -242,13 +247,13 @@ fn hidden_concepts_and_processes_are_not_mentioned() {
 
 #[test]
 fn buggy_step_is_compared_with_correct_paxos_unless_rules_are_hidden() {
-    let fields = format!("{RIVALS}, options: (bugs: [ignore_pvalues])");
+    let fields = format!("{RIVAL_PROPOSALS}, options: (bugs: [ignore_pvalues])");
     let script =
         format!("{L0_IS_ELECTED}; deliver L0>A0 p2a; deliver L0>A1 p2a; {L1_IS_NEARLY_ELECTED}");
     let step = Run::new(&fields, &script).play("deliver A1>L1").unwrap();
     let actual = "Ballot 0.1 has a majority. L1 proposes B for slot 1.";
     let correct = "L1 wins. It must propose A, not B, because A0 reported ⟨0.0, 1, A⟩.";
-    let mut view = notation();
+    let mut view = default_view();
     assert_eq!(narrate_step(&view, &step), format!("{actual} In correct Paxos: {correct}"));
     view.hide_concept(HideableConcept::Rules);
     assert_eq!(narrate_step(&view, &step), actual);
@@ -262,16 +267,16 @@ fn replica_announces_a_reconfiguration() {
     );
     let run = Run::new("cluster: (standby: 1)", &script);
     assert_eq!(
-        preview_action_narration(&notation(), &run.state, &run.action("deliver L0>R0")),
+        preview_action_narration(&default_view(), &run.state, &run.action("deliver L0>R0")),
         "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 6."
     );
 }
 
 #[test]
-fn restarted_leader_is_not_said_never_to_have_run() {
+fn restarted_leader_is_said_to_have_run_no_election_since_startup() {
     let mut run = Run::after_unchecked("", "elect L0; deliver all; restart L0; ping L1");
     assert_eq!(
-        run.narrate(&notation(), "deliver L1>L0"),
+        run.narrate(&default_view(), "deliver L1>L0"),
         "L0 ignores the ping: it has run no election since it last started up."
     );
 }
@@ -279,12 +284,12 @@ fn restarted_leader_is_not_said_never_to_have_run() {
 #[test]
 fn request_for_a_missing_decision_is_not_called_a_retransmission() {
     let mut run = Run::new("", "put k a; deliver C0>R0");
-    let narration = run.narrate(&notation(), "resend R0");
+    let narration = run.narrate(&default_view(), "resend R0");
     assert_eq!(narration, "The timer at R0 fires. It proposes again and asks about slot 1.");
 }
 
 #[test]
-fn new_leader_must_propose_only_what_it_did_not_want_already() {
+fn must_propose_is_said_only_of_commands_that_the_leader_did_not_already_want() {
     for (own, expected) in [
         ("", "L1 wins. It must propose A for slot 1 and B for slot 2, as reported."),
         ("propose L1 1 A;", "L1 wins. It must propose B, because A0 reported ⟨0.0, 2, B⟩."),
@@ -298,7 +303,7 @@ fn new_leader_must_propose_only_what_it_did_not_want_already() {
              elect L1; phase1 L1 A0; deliver L1>A1"
         );
         let mut run = Run::after_unchecked("", &script);
-        assert_eq!(run.narrate(&notation(), "deliver A1>L1"), expected);
+        assert_eq!(run.narrate(&default_view(), "deliver A1>L1"), expected);
     }
 }
 
@@ -308,7 +313,7 @@ fn voter_that_has_lost_its_disk_is_not_named_as_the_reporter() {
         (3, "A0", "A1", "because A1"),
         (3, "A1", "A0", "because A1"),
         (5, "A0 A3", "A1", "because A1"),
-        // The scout no longer knows which of the two voters it was.
+        // A0 and A1 have both voted and replied, and the scout does not record who reported what.
         (5, "A0 A1", "A3", ": an acceptor"),
     ] {
         let script = format!(
@@ -316,7 +321,7 @@ fn voter_that_has_lost_its_disk_is_not_named_as_the_reporter() {
              phase2 L0 A0 A1; wipe A0; elect L1; phase1 L1 {earlier}; deliver L1>{last}"
         );
         let mut run = Run::after_unchecked(&format!("cluster: (acceptors: {acceptors})"), &script);
-        let narration = run.narrate(&notation(), &format!("deliver {last}>L1"));
+        let narration = run.narrate(&default_view(), &format!("deliver {last}>L1"));
         let expected = format!("{reporter} reported ⟨0.0, 1, A⟩.");
         assert!(narration.ends_with(&expected), "{narration}");
     }
@@ -331,7 +336,7 @@ fn new_leader_names_only_the_slots_of_the_configuration_that_adopted_it() {
          elect L0; phase1 L0 A0 A1; phase1 L0 A0; deliver L0>A1 p1a",
     );
     assert_eq!(
-        preview_action_narration(&notation(), &run.state, &run.action("deliver A1>L0")),
+        preview_action_narration(&default_view(), &run.state, &run.action("deliver A1>L0")),
         "L0 wins. It must propose A, because A0 reported ⟨0.0, 1, A⟩."
     );
 }
@@ -347,7 +352,7 @@ fn decision_that_opens_the_window_pairs_each_proposal_with_its_slot() {
     );
     run.play("deliver L0>R0 decision(2, B)");
     assert_eq!(
-        run.narrate(&notation(), "deliver L0>R0 decision(1, A)"),
+        run.narrate(&default_view(), "deliver L0>R0 decision(1, A)"),
         "R0 performs A, then B. It also proposes C for slot 3 and D for slot 4."
     );
 }
@@ -359,6 +364,6 @@ fn promise_counts_although_a_p2a_made_the_acceptor_adopt_the_ballot() {
         "elect L0; phase1 L0 A0 A1; drop L0>A2; reconfigure A1 A2 A3; deliver all; \
          put k a; deliver C0>R0; deliver R0>L0; phase1 L0 A1",
     );
-    let text = run.narrate(&notation(), "deliver L0>A2; deliver A2>L0");
+    let text = run.narrate(&default_view(), "deliver L0>A2; deliver A2>L0");
     assert!(text.starts_with("Ballot 0.0 has a majority."), "{text}");
 }

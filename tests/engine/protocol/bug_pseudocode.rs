@@ -1,4 +1,5 @@
-//! At the first faulty step of each bug's counterexample, the pseudocode shows what is broken.
+//! Each injectable bug has a counterexample, a run that exposes it. At the run's first step that
+//! differs from correct Paxos, the displayed pseudocode must show what is broken.
 
 use paxoscope::engine::narration::ViewOptions;
 use paxoscope::engine::narration::pseudocode::executed_lines;
@@ -8,8 +9,8 @@ use paxoscope::engine::sim::Step;
 use super::run::load_counterexample;
 use crate::common::playback::Playback;
 
-/// Returns a part of the line that `bug` breaks, and the values next to it. An acceptor loses its
-/// disk in a crash, which runs no code.
+/// Returns part of the pseudocode line that `bug` breaks, and the values shown next to that line.
+/// Returns `None` for bugs that lose state in a crash, because a crash runs no code.
 const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
     Some(match bug {
         Bug::Amnesia | Bug::ForgetAccepted | Bug::ForgetBallot => return None,
@@ -60,17 +61,19 @@ const fn broken_line(bug: Bug) -> Option<(&'static str, &'static str)> {
     })
 }
 
-fn first_faulty_step(bug: Bug) -> Step {
+fn first_buggy_step(bug: Bug) -> Step {
     let scenario = load_counterexample(bug);
-    let mut steps = Playback::new(&scenario).unwrap().map(Result::unwrap);
-    let step = steps.find(|step| step.after.monitor.has_deviated());
-    step.unwrap_or_else(|| panic!("{bug} has no effect"))
+    Playback::new(&scenario)
+        .unwrap()
+        .map(Result::unwrap)
+        .find(|step| step.after.monitor.has_deviated())
+        .unwrap_or_else(|| panic!("{bug} has no effect"))
 }
 
 /// Returns the lines of pseudocode that `step` executed, each with its values.
 fn code_of(step: &Step) -> Vec<(&'static str, String)> {
-    let lines = executed_lines(&ViewOptions::default(), step).into_iter();
-    lines
+    executed_lines(&ViewOptions::default(), step)
+        .into_iter()
         .map(|line| {
             let values: Vec<_> = line.annotations.iter().map(ToString::to_string).collect();
             (line.text, values.join("; "))
@@ -81,17 +84,18 @@ fn code_of(step: &Step) -> Vec<(&'static str, String)> {
 #[test]
 fn pseudocode_shows_the_line_that_each_bug_breaks() {
     for &bug in Bug::ALL {
-        let step = first_faulty_step(bug);
+        let step = first_buggy_step(bug);
         let code = code_of(&step);
         let Some((line, values)) = broken_line(bug) else {
             assert_eq!(code, [], "{bug}");
             continue;
         };
-        let is_broken =
-            |shown: &(&str, String)| shown.0.contains(line) && shown.1.starts_with(values);
+        let is_broken = |(text, shown_values): &(&str, String)| {
+            text.contains(line) && shown_values.starts_with(values)
+        };
         assert!(code.iter().any(is_broken), "{bug}: {code:#?}");
         let correct = code_of(&step.replay_without_bugs().unwrap());
-        // This one runs every line correctly, and then changes the state.
+        // Only `RestampVotes` shows the same code as correct Paxos: it changes the state afterward.
         assert_eq!(code == correct, bug == Bug::RestampVotes, "{bug}");
     }
 }

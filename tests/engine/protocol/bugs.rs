@@ -1,8 +1,8 @@
-//! A counterexample for each deliberate bug: its length, and the invariants it violates first.
+//! Plays the counterexample of each injectable bug, and checks when agreement fails and which
+//! invariants are violated first.
 //!
-//! A length is the number of deliveries and restarts in the scenario file up to that point, so it
-//! can be checked by counting lines. It pins down where the bug strikes, and is not claimed to be
-//! the shortest possible.
+//! Only deliveries and restarts count as steps here, so the numbers can be checked by counting
+//! those lines in the scenario file. The counterexamples need not be the shortest possible.
 
 use std::collections::BTreeMap;
 
@@ -17,20 +17,20 @@ use crate::common::playback::Playback;
 struct Row {
     name: &'static str,
     /// The number of steps until two commands are chosen in slot 1.
-    chosen: Option<usize>,
+    steps_until_two_chosen: Option<usize>,
     /// The number of steps until two commands are decided in slot 1.
-    decided: Option<usize>,
-    /// The first invariants to be violated, in order. Commas join those of the same step.
+    steps_until_two_decided: Option<usize>,
+    /// The [`Invariant::code`]s of the first violations, in order. Commas join those of one step.
     violations: &'static str,
 }
 
 const fn row(
     name: &'static str,
-    chosen: Option<usize>,
-    decided: Option<usize>,
+    steps_until_two_chosen: Option<usize>,
+    steps_until_two_decided: Option<usize>,
     violations: &'static str,
 ) -> Row {
-    Row { name, chosen, decided, violations }
+    Row { name, steps_until_two_chosen, steps_until_two_decided, violations }
 }
 
 const ROWS: &[Row] = &[
@@ -53,7 +53,7 @@ const ROWS: &[Row] = &[
     row("count_duplicates", None, Some(16), "D1"),
     row("count_duplicates_scout", None, None, "D6"),
     row("no_tiebreak", Some(14), Some(18), "D7 C1 A4"),
-    // Waiting for the first decision delays the second choice by two steps.
+    // This run spends two more steps on deciding the first command before the second is chosen.
     row("reuse_ballot", Some(19), Some(21), "D7 C1 A4"),
     row("reuse_ballot_chosen", Some(17), None, "D7 C1 A4"),
     row("reuse_ballot_set", Some(17), Some(19), "D7 C1 A4"),
@@ -90,8 +90,8 @@ fn without_bugs(mut scenario: Scenario) -> Scenario {
 #[derive(Default)]
 struct Outcome {
     steps: usize,
-    chosen: Option<usize>,
-    decided: Option<usize>,
+    steps_until_two_chosen: Option<usize>,
+    steps_until_two_decided: Option<usize>,
     /// The number of the action that first violated each invariant; 0 is the initial state.
     violations: BTreeMap<Invariant, usize>,
 }
@@ -116,10 +116,10 @@ impl Outcome {
             self.violations.entry(violation.invariant()).or_insert(number);
         }
         if state.history().chosen_commands_in_slot(Slot(1)).count() > 1 {
-            self.chosen.get_or_insert(self.steps);
+            self.steps_until_two_chosen.get_or_insert(self.steps);
         }
         if state.history().decided_commands_in_slot(Slot(1)).count() > 1 {
-            self.decided.get_or_insert(self.steps);
+            self.steps_until_two_decided.get_or_insert(self.steps);
         }
     }
 
@@ -133,10 +133,11 @@ impl Outcome {
             (**step, index.unwrap_or(usize::MAX))
         });
         violations.truncate(codes.len());
-        let steps = violations.chunk_by(|a, b| a.1 == b.1).map(|step| {
-            let codes: Vec<_> = step.iter().map(|(invariant, _)| invariant.code()).collect();
-            codes.join(",")
-        });
+        let steps =
+            violations.chunk_by(|(_, step), (_, next_step)| step == next_step).map(|step| {
+                let codes: Vec<_> = step.iter().map(|(invariant, _)| invariant.code()).collect();
+                codes.join(",")
+            });
         steps.collect::<Vec<_>>().join(" ")
     }
 }
@@ -147,8 +148,9 @@ fn counterexamples_have_the_expected_lengths_and_first_violations() {
     for row in ROWS {
         let outcome = Outcome::of(row.name);
         let violations = outcome.first_violations(row.violations);
-        let actual = (outcome.chosen, outcome.decided, violations.as_str());
-        if actual != (row.chosen, row.decided, row.violations) {
+        let actual =
+            (outcome.steps_until_two_chosen, outcome.steps_until_two_decided, violations.as_str());
+        if actual != (row.steps_until_two_chosen, row.steps_until_two_decided, row.violations) {
             mismatches.push(format!("{}: {actual:?} {:?}", row.name, outcome.violations));
         }
     }
@@ -167,7 +169,7 @@ fn every_safety_bug_has_a_counterexample() {
 }
 
 #[test]
-fn each_bug_violates_the_invariants_that_the_reference_lists() {
+fn each_bug_violates_the_invariants_that_it_declares() {
     for bug in Bug::ALL {
         let listed = bug.violated_invariants();
         let has_counterexample = ROWS.iter().any(|row| row.name == bug.name());
@@ -250,8 +252,8 @@ fn accept_lower_accepts_lower_ballots_but_not_higher_ones() {
          elect L1; deliver L1>A1 p1a; deliver L1>A2 p1a; deliver A1>L1 p1b; deliver A2>L1 p1b;
          deliver L0>A1 p2a(0.0, 1, A); deliver L1>A0 p2a(0.1, 1, B)",
     );
-    let acceptors = run.state.world.acceptors().iter();
-    let accepted: Vec<usize> = acceptors.map(|acceptor| acceptor.state.accepted.len()).collect();
+    let accepted: Vec<usize> =
+        run.state.world.acceptors().iter().map(|acceptor| acceptor.state.accepted.len()).collect();
     assert_eq!(accepted, [0, 1, 0]);
 }
 

@@ -1,4 +1,5 @@
-//! Colocated clusters (section 4.4), in which a replica, a leader and an acceptor share a server.
+//! Tests of colocated clusters (PMMC section 4.4), in which each server hosts a replica, a leader
+//! and an acceptor.
 
 use paxoscope::engine::checker::{BreadthFirstSearch, Budget, Goal, Query, SearchOutcome};
 use paxoscope::engine::protocol::OnPreempted;
@@ -18,8 +19,7 @@ fn three_servers(actions: &str) -> Run {
 /// Returns the state after each action of the scenario `servers/{name}`.
 fn states_of(name: &str) -> Vec<State> {
     let scenario = load_scenario(&format!("servers/{name}"));
-    let steps = Playback::new(&scenario).unwrap();
-    steps.map(|step| step.unwrap().after).collect()
+    Playback::new(&scenario).unwrap().map(|step| step.unwrap().after).collect()
 }
 
 /// Returns `true` if deliveries alone can make `predicate` hold.
@@ -96,8 +96,11 @@ fn faults_apply_to_whole_servers() {
 fn scout_that_needs_one_promise_violates_agreement() {
     let states = states_of("adopted_too_early");
     let violates_agreement = |state: &State| {
-        let mut violations = state.monitor.violations().into_iter();
-        violations.any(|violation| violation.invariant() == Invariant::OneCommandChosen)
+        state
+            .monitor
+            .violations()
+            .into_iter()
+            .any(|violation| violation.invariant() == Invariant::OneCommandChosen)
     };
     let first_violation = states.iter().position(violates_agreement);
     assert_eq!(first_violation, Some(states.len() - 1));

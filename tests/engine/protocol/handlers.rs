@@ -27,8 +27,12 @@ struct Case {
 }
 
 fn cases() -> Vec<Case> {
-    let blocks = TABLE.split("\n\n").map(str::trim).filter(|block| block.starts_with("case: "));
-    blocks.map(parse_case).collect()
+    TABLE
+        .split("\n\n")
+        .map(str::trim)
+        .filter(|block| block.starts_with("case: "))
+        .map(parse_case)
+        .collect()
 }
 
 fn parse_case(block: &str) -> Case {
@@ -46,13 +50,14 @@ fn parse_case(block: &str) -> Case {
 }
 
 fn last_step(case: &Case) -> Step {
-    let steps = Playback::new(&case.scenario).unwrap();
-    let last =
-        steps.map(|step| step.unwrap_or_else(|error| panic!("{}: {error}", case.name))).last();
-    last.unwrap()
+    Playback::new(&case.scenario)
+        .unwrap()
+        .map(|step| step.unwrap_or_else(|error| panic!("{}: {error}", case.name)))
+        .last()
+        .unwrap()
 }
 
-fn event_ids(step: &Step) -> Vec<&'static str> {
+fn branch_names(step: &Step) -> Vec<&'static str> {
     step.events.iter().filter_map(branch_name).collect()
 }
 
@@ -61,15 +66,15 @@ fn branch_name(event: &Event) -> Option<&'static str> {
 }
 
 /// Formats the effects of `step` in the table's notation.
-fn outcome(step: &Step) -> String {
-    let mut text = [vec!["branches:"], event_ids(step)].concat().join(" ") + "\n";
+fn effects_text(step: &Step) -> String {
+    let mut text = [vec!["branches:"], branch_names(step)].concat().join(" ") + "\n";
     for envelope in step.sent_messages() {
         let message = format_message(envelope, &step.after.world);
         writeln!(text, "sent: {}>{} {message}", envelope.from, envelope.to).unwrap();
     }
     for process in step.after.world.cluster().processes() {
         let [before, after] =
-            [&step.before, &step.after].map(|it| process_fields(&it.world, process));
+            [&step.before, &step.after].map(|state| process_fields(&state.world, process));
         for ((field, old), (_, new)) in before.iter().zip(&after).filter(|(old, new)| old != new) {
             let change = change_text(&format!("{process}.{field}"), old, new);
             writeln!(text, "state: {change}").unwrap();
@@ -117,7 +122,7 @@ fn every_case_has_the_listed_effects() {
     let mut mismatches = String::new();
     for case in cases() {
         let step = last_step(&case);
-        let found = outcome(&step);
+        let found = effects_text(&step);
         if found != case.expected {
             writeln!(mismatches, "{}\nexpected:\n{}found:\n{found}", case.name, case.expected)
                 .unwrap();
@@ -132,7 +137,7 @@ fn every_case_has_the_listed_effects() {
 #[test]
 fn table_covers_every_branch() {
     let covered: BTreeSet<String> =
-        cases().iter().flat_map(|case| event_ids(&last_step(case))).map(str::to_owned).collect();
+        cases().iter().flat_map(|case| branch_names(&last_step(case))).map(str::to_owned).collect();
     let branches = [
         ClientBranch::VARIANTS,
         ReplicaBranch::VARIANTS,
@@ -156,7 +161,7 @@ fn every_step_that_runs_a_handler_has_pseudocode() {
 }
 
 #[test]
-fn ignored_adoption_of_the_current_ballot_is_explained_by_its_real_reason() {
+fn narration_and_pseudocode_say_why_an_adoption_of_the_current_ballot_is_ignored() {
     let view = ViewOptions::default();
     let steps: Vec<Step> = cases().iter().map(last_step).collect();
     for (branch, narration, condition) in [
@@ -171,7 +176,7 @@ fn ignored_adoption_of_the_current_ballot_is_explained_by_its_real_reason() {
             "if preempted since becoming active: ignore it",
         ),
     ] {
-        let step = steps.iter().find(|step| event_ids(step).contains(&branch));
+        let step = steps.iter().find(|step| branch_names(step).contains(&branch));
         let step = step.unwrap();
         assert_eq!(narrate_step(&view, step), narration);
         let lines = executed_lines(&view, step);
@@ -191,7 +196,7 @@ fn narration_of_a_leader_step_does_not_depend_on_the_order_of_its_branches() {
             continue;
         }
         let expected = narrate_step(&view, &step);
-        // The sorts are stable, so the iterations of a loop stay in order.
+        // The sorts are stable, so a branch that a handler takes repeatedly keeps its order.
         step.events.sort_by_key(branch_name);
         assert_eq!(narrate_step(&view, &step), expected, "{}", case.name);
         step.events.sort_by_key(|event| Reverse(branch_name(event)));

@@ -1,15 +1,16 @@
-//! Invariant D12 blames a read only if a client could tell that it is stale.
+//! A read violates [`Invariant::ReadsAreFresh`] only if a client could tell that it is stale.
 
 use paxoscope::engine::sim::Invariant;
 
 use super::run::Run;
 
-/// Returns a run in which both replicas have performed `put k old`, and only R0 `put k new`.
+/// Returns a run in which both replicas have performed `put k old`, but only R0 has performed
+/// `put k new`.
 fn run_with_lagging_replica(bugs: &str) -> Run {
     let mut run = Run::new(&format!(
         "cluster: (acceptors: 1, leaders: 1, clients: 2), options: (bugs: [{bugs}])"
     ));
-    run.complete("elect L0; put k old");
+    run.apply_and_deliver("elect L0; put k old");
     run.apply("put k new; deliver C0>R0; deliver R0>L0; deliver L0>A0; deliver A0>L0");
     run.apply("deliver L0>R0");
     run

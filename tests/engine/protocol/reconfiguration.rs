@@ -1,5 +1,5 @@
-//! Reconfiguration (Figure 1): a command decided in slot `s` changes the acceptors from slot
-//! `s + WINDOW`.
+//! Tests of reconfiguration (PMMC Figure 1): a command decided in slot `s` changes the acceptors
+//! from slot `s + WINDOW`. A standby acceptor has yet to join, and a retired one has left.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -29,24 +29,27 @@ use crate::rounds;
 /// Returns a run with a window of 2 in which `command` has been performed in slot 1.
 fn after_reconfiguration(standby: u8, command: &str) -> Run {
     let mut run = Run::new(&format!("cluster: (standby: {standby}), options: (window: 2)"));
-    run.complete(&format!("elect L0; {command}"));
+    run.apply_and_deliver(&format!("elect L0; {command}"));
     run
 }
 
 fn statuses(run: &Run) -> Vec<AcceptorStatus> {
     let world = &run.state.world;
-    let acceptors = world.cluster().acceptors();
-    acceptors.map(|id| world.acceptor_status(id)).collect()
+    world.cluster().acceptors().map(|id| world.acceptor_status(id)).collect()
 }
 
 /// Returns the indexes of the acceptors that have ever voted in `slot`.
 fn voters(run: &Run, slot: u32) -> Vec<u8> {
-    let rows = run.state.history().votes_in_slot(Slot(slot));
-    let ids: BTreeSet<AcceptorId> = rows.flat_map(|(_, voters)| voters.iter()).collect();
-    ids.into_iter().map(|id| id.0).collect()
+    let ids: BTreeSet<AcceptorId> = run
+        .state
+        .history()
+        .votes_in_slot(Slot(slot))
+        .flat_map(|(_, voters)| voters.iter())
+        .collect();
+    ids.into_iter().map(|AcceptorId(index)| index).collect()
 }
 
-/// Follows the default schedule until it has nothing left to do.
+/// Follows the default schedule, [`suggested_action`], until it has nothing left to do.
 fn settle(tree: &mut RunTree) {
     for _ in 0..20_000 {
         let Some(action) = suggested_action(tree, CommandSubmissionMode::Manual) else {
@@ -76,9 +79,9 @@ fn new_configuration_takes_effect_window_slots_later() {
     assert_eq!(run.state.world.new_configuration_start_slots(), [Slot(3)]);
     assert_eq!(statuses(&run), [Member, Member, Member, Standby]);
 
-    run.complete("put k B");
+    run.apply_and_deliver("put k B");
     assert_eq!(statuses(&run), [Member, Member, Retired, Member]);
-    run.complete("put k C");
+    run.apply_and_deliver("put k C");
     assert_eq!(voters(&run, 2), [0, 1, 2]);
     assert_eq!(voters(&run, 3), [0, 1, 3]);
     assert_eq!(run.value_at(1), Some("C"));
@@ -88,10 +91,10 @@ fn new_configuration_takes_effect_window_slots_later() {
 #[test]
 fn five_acceptors_need_three_votes_and_tolerate_two_crashes() {
     let mut run = after_reconfiguration(2, "reconfigure A0 A1 A2 A3 A4");
-    run.complete("noop; crash A0; crash A1; put k C");
+    run.apply_and_deliver("noop; crash A0; crash A1; put k C");
     assert_eq!(voters(&run, 3), [2, 3, 4]);
     assert!(run.is_answered("C"));
-    run.complete("crash A2; put k D");
+    run.apply_and_deliver("crash A2; put k D");
     assert_eq!(voters(&run, 4), [3, 4]);
     assert_eq!(run.state.history().chosen_commands_in_slot(Slot(4)).count(), 0);
     assert!(!run.is_answered("D"));
@@ -101,35 +104,35 @@ fn five_acceptors_need_three_votes_and_tolerate_two_crashes() {
 #[test]
 fn running_cluster_shrinks_without_a_standby() {
     let mut run = Run::new("cluster: (acceptors: 5), options: (window: 2)");
-    run.complete("elect L0; noop; noop; noop; reconfigure A0 A1 A2; noop");
+    run.apply_and_deliver("elect L0; noop; noop; noop; reconfigure A0 A1 A2; noop");
     assert_eq!(statuses(&run), [Member, Member, Member, Retired, Retired]);
-    run.complete("crash A2; crash A3; crash A4; put k F; crash L0; elect L1; put k G");
+    run.apply_and_deliver("crash A2; crash A3; crash A4; put k F; crash L0; elect L1; put k G");
     assert_eq!(voters(&run, 6), [0, 1]);
     assert_eq!(run.value_at(0), Some("G"));
     assert_eq!(run.violated(), []);
 }
 
 #[test]
-fn remark_names_the_slot_until_the_configuration_takes_effect() {
+fn note_names_the_start_slot_until_the_configuration_takes_effect() {
     let mut run = Run::new("cluster: (standby: 2, replicas: 1), options: (window: 2)");
-    let remark = |run: &Run| pending_configuration_note(&ViewOptions::default(), &run.state.world);
-    run.complete("reconfigure A0 A1 A2 A3 A4");
+    let note = |run: &Run| pending_configuration_note(&ViewOptions::default(), &run.state.world);
+    run.apply_and_deliver("reconfigure A0 A1 A2 A3 A4");
     let expected = "If reconfiguration A gets slot 1, it takes effect at slot 3.";
-    assert_eq!(remark(&run).unwrap(), expected);
-    run.complete("elect L0");
+    assert_eq!(note(&run).unwrap(), expected);
+    run.apply_and_deliver("elect L0");
     let expected = "Reconfiguration A takes effect at slot 3; the log is at slot 2.";
-    assert_eq!(remark(&run).unwrap(), expected);
-    run.complete("noop");
-    assert_eq!(remark(&run), None);
+    assert_eq!(note(&run).unwrap(), expected);
+    run.apply_and_deliver("noop");
+    assert_eq!(note(&run), None);
 }
 
 #[test]
 fn commands_complete_after_the_retired_acceptor_crashes() {
     let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
     // With A0 down as well, only the new configuration has a quorum.
-    run.complete("noop; crash A2; crash A0; put k C");
+    run.apply_and_deliver("noop; crash A2; crash A0; put k C");
     assert!(run.is_answered("C"));
-    run.complete("crash L0; elect L1; put k D");
+    run.apply_and_deliver("crash L0; elect L1; put k D");
     assert!(run.is_answered("D"));
     assert_eq!(run.violated(), []);
 }
@@ -137,8 +140,8 @@ fn commands_complete_after_the_retired_acceptor_crashes() {
 #[test]
 fn restarted_leader_works_with_a_disjoint_configuration_alone() {
     let mut run = after_reconfiguration(3, "reconfigure A3 A4 A5");
-    run.complete("noop; crash A0; crash A1; crash A2");
-    run.complete("restart L0; restart R0; elect L0; put k C");
+    run.apply_and_deliver("noop; crash A0; crash A1; crash A2");
+    run.apply_and_deliver("restart L0; restart R0; elect L0; put k C");
     assert!(run.is_answered("C"));
     assert_eq!(run.violated(), []);
 }
@@ -146,7 +149,7 @@ fn restarted_leader_works_with_a_disjoint_configuration_alone() {
 #[test]
 fn new_leader_finishes_the_slots_of_both_configurations() {
     let mut run = after_reconfiguration(3, "reconfigure A3 A4 A5");
-    run.complete("crash L0; append k B; append k C; elect L1");
+    run.apply_and_deliver("crash L0; append k B; append k C; elect L1");
     assert_eq!(run.value_at(0), Some("BC"));
     assert_eq!(voters(&run, 2), [0, 1, 2]);
     assert_eq!(voters(&run, 3), [3, 4, 5]);
@@ -156,7 +159,7 @@ fn new_leader_finishes_the_slots_of_both_configurations() {
 #[test]
 fn duplicate_of_an_earlier_reconfiguration_is_skipped() {
     let mut run = after_reconfiguration(1, "reconfigure A0 A1 A3");
-    run.complete("reconfigure A1 A2 A3; submit C0 A; noop; noop");
+    run.apply_and_deliver("reconfigure A1 A2 A3; submit C0 A; noop; noop");
     assert_eq!(run.state.world.new_configuration_start_slots(), [Slot(3), Slot(4)]);
     assert_eq!(statuses(&run), [Retired, Member, Member, Member]);
 }
@@ -166,9 +169,11 @@ fn suggested_reconfigurations_drop_crashed_acceptors_first() {
     let suggestions = |cluster: &str, actions: &str| {
         let mut run = Run::new(&format!("cluster: ({cluster})"));
         run.apply(actions);
-        let changes = MembershipChange::VARIANTS.iter();
-        let ops = changes.filter_map(|&it| run.state.world.suggested_reconfiguration(it));
-        ops.map(|op| op.to_string()).collect::<Vec<_>>()
+        MembershipChange::VARIANTS
+            .iter()
+            .filter_map(|&change| run.state.world.suggested_reconfiguration(change))
+            .map(|op| op.to_string())
+            .collect::<Vec<_>>()
     };
     let expected = ["reconfigure A0 A2 A3", "reconfigure A0 A1 A2 A3 A4", "reconfigure A2"];
     assert_eq!(suggestions("standby: 2", "crash A1"), expected);
@@ -261,13 +266,13 @@ fn log_export_rejects_a_run_with_a_reconfiguration() {
 }
 
 #[test]
-fn narration_follows_the_handover() {
+fn narration_describes_the_switch_to_the_new_acceptors() {
     let mut tree = tree_of("cluster: (standby: 1), options: (window: 1)");
     apply_and_settle(&mut tree, "reconfigure A0 A1 A3");
     apply_and_settle(&mut tree, "put k B");
     let view = ViewOptions::default();
-    let steps = tree.past_steps_newest_first();
-    let lines: Vec<String> = steps.map(|(_, step)| narrate_step(&view, step)).collect();
+    let lines: Vec<String> =
+        tree.past_steps_newest_first().map(|(_, step)| narrate_step(&view, step)).collect();
     for expected in [
         "R0 performs reconfiguration A: A0, A1 and A3 take over at slot 2.",
         "L0 learns of a new configuration and sends p1a(0.0) to A0, A1 and A3.",
@@ -318,7 +323,8 @@ fn random_run(setup: &Setup, seed: u64) -> (State, Vec<Action>) {
             Action::Submit(..) if rng.next_below(2) == 0 => {
                 Action::Submit(ClientId(0), random_reconfiguration(&mut rng, setup.cluster))
             }
-            // A commander that exits on a lower ballot abandons its slot until the next election.
+            // With `lower_p2b: exit`, a commander may abandon its slot until the next election, so
+            // the run might not recover.
             Action::SetOption(OptionChange::Select(value))
                 if value.option().name == "lower_p2b" =>
             {
@@ -357,7 +363,8 @@ fn recover(setup: &Setup, actions: Vec<Action>) -> RunTree {
     tree
 }
 
-/// Checks `runs` random runs, and that enough of them resize and collect garbage.
+/// Checks `runs` random runs, and that enough of them change the number of acceptors and collect
+/// garbage.
 fn check_random_runs(runs: u64) {
     let (mut resized, mut collected) = (0, 0);
     for seed in 0..runs {
@@ -367,7 +374,8 @@ fn check_random_runs(runs: u64) {
         let world = &state.world;
         resized +=
             u64::from(world.current_acceptors().count() != usize::from(setup.cluster.acceptors));
-        collected += u64::from(world.acceptors().iter().any(|it| it.state.gc_slot > Slot(0)));
+        collected +=
+            u64::from(world.acceptors().iter().any(|acceptor| acceptor.state.gc_slot > Slot(0)));
 
         let tree = recover(&setup, actions);
         assert_eq!(pending_command(tree.world()), None, "seed {seed}");

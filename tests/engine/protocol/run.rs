@@ -1,4 +1,4 @@
-//! A test driver that applies lines of the action language and remembers invariant violations.
+//! A test driver that applies actions such as `elect L0`, and remembers invariant violations.
 
 use std::collections::BTreeSet;
 
@@ -60,8 +60,7 @@ impl Run {
     }
 
     fn try_action(&mut self, action: &Action) -> Result<(), String> {
-        let events = self.state.apply(action);
-        events.map_err(|error| error.to_string())?;
+        self.state.apply(action).map_err(|error| error.to_string())?;
         let violations = self.state.monitor.violations();
         self.violated.extend(violations.iter().map(|violation| violation.invariant()));
         Ok(())
@@ -77,7 +76,7 @@ impl Run {
     }
 
     /// Applies each of `actions`, and delivers all the messages that it causes.
-    pub(super) fn complete(&mut self, actions: &str) {
+    pub(super) fn apply_and_deliver(&mut self, actions: &str) {
         for action in actions.split(';') {
             self.apply(action);
             self.deliver_all();
@@ -98,6 +97,6 @@ impl Run {
     /// Returns `true` if the first client has a response for `command`.
     pub(super) fn is_answered(&self, command: &str) -> bool {
         let responses = &self.state.world.clients()[0].state.responses;
-        responses.keys().any(|it| it.name().as_str() == command)
+        responses.keys().any(|id| id.name().as_str() == command)
     }
 }

@@ -1,6 +1,7 @@
 //! The consequences of losing each of a replica's or leader's stable fields in a crash.
 //!
-//! An acceptor's fields are covered by `amnesia`, `forget_accepted` and `forget_ballot` in `bugs`.
+//! An acceptor's fields are covered by `amnesia`, `forget_accepted` and `forget_ballot` in
+//! `bugs.rs`.
 
 use paxoscope::engine::protocol::{Acceptor, MessageKind, ServerId, StableField};
 use paxoscope::engine::sim::{Action, Invariant, Machine};

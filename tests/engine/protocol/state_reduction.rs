@@ -1,4 +1,4 @@
-//! State reduction (section 4.1): an acceptor keeps only its last pvalue in each slot.
+//! State reduction (PMMC section 4.1): an acceptor keeps only its last pvalue in each slot.
 
 use paxoscope::engine::protocol::Bug;
 use paxoscope::engine::sim::Invariant;
@@ -27,7 +27,7 @@ fn acceptor_keeps_one_pvalue_per_slot() {
 }
 
 #[test]
-fn option_can_change_during_a_run_without_violating_a3() {
+fn switching_state_reduction_during_a_run_violates_no_invariant() {
     let mut run = Run::new(r#"actions: ["propose L0 1 put k A"]"#);
     elect(&mut run, "L0");
     elect(&mut run, "L1");

@@ -2,8 +2,8 @@
 //! process and the messages sent must match `worked_trace.txt`.
 //!
 //! That file is not output of the engine, and must never be regenerated from it. Each line follows
-//! from the lines above it by one handler of the paper's Figures 1, 4, 6 and 7, so it can be checked
-//! by hand.
+//! from the lines above it by one handler of the paper's Figures 1, 4, 6 and 7, so it can be
+//! checked by hand.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -30,8 +30,9 @@ struct TraceLine<'a> {
 }
 
 fn parse_trace() -> Vec<TraceLine<'static>> {
-    let lines = TRACE.lines().filter(|line| !line.starts_with('#'));
-    lines
+    TRACE
+        .lines()
+        .filter(|line| !line.starts_with('#'))
         .map(|line| {
             let mut parts = line.split('|').map(str::trim);
             let mut part = || parts.next().expect("three parts");
@@ -133,7 +134,7 @@ fn states(world: &World) -> BTreeMap<String, String> {
     states
 }
 
-fn message(message: &Message) -> String {
+fn message_text(message: &Message) -> String {
     let name = message.kind().name();
     match message {
         Message::Request { command } => format!("{name}({command})"),
@@ -155,7 +156,7 @@ fn message(message: &Message) -> String {
 }
 
 /// Names the recipient. In the trace, scouts and commanders have addresses of their own.
-fn receiver(envelope: &Envelope) -> String {
+fn receiver_name(envelope: &Envelope) -> String {
     match &envelope.message {
         Message::P1b { to, .. } => format!("S{to}"),
         Message::P2b { to, .. } => format!("C{}/{}", to.ballot, to.slot),
@@ -163,15 +164,15 @@ fn receiver(envelope: &Envelope) -> String {
     }
 }
 
-fn delivery(action: &Action) -> String {
+fn delivery_text(action: &Action) -> String {
     let Action::Deliver(envelope) = action else {
         panic!("the trace has only deliveries: {action:?}")
     };
     format!(
         "{}->{} {}",
         process_name(envelope.from),
-        receiver(envelope),
-        message(&envelope.message)
+        receiver_name(envelope),
+        message_text(&envelope.message)
     )
 }
 
@@ -180,10 +181,10 @@ fn is_response(envelope: &Envelope) -> bool {
 }
 
 /// Formats the messages that `step` sent, except responses, grouping each broadcast.
-fn sent(step: &Step) -> String {
+fn sent_text(step: &Step) -> String {
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for envelope in step.sent_messages().filter(|envelope| !is_response(envelope)) {
-        let (text, to) = (message(&envelope.message), receiver(envelope));
+        let (text, to) = (message_text(&envelope.message), receiver_name(envelope));
         match groups.last_mut() {
             Some((last, receivers)) if *last == text => receivers.push(to),
             _ => groups.push((text, vec![to])),
@@ -217,28 +218,28 @@ fn engine_matches_the_worked_trace() {
     for _ in 0..SETUP_ACTIONS {
         run.next().expect("a request").expect("enabled");
     }
-    let boot =
+    let initial =
         [("R1", "1/1 q[] p{} d{} log[]"), ("R2", "1/1 q[] p{} d{} log[]"), ("L0", "0.0 F {}")];
-    let boot = boot.into_iter().chain([
+    let initial = initial.into_iter().chain([
         ("L1", "0.1 F {}"),
         ("a1", "_ {}"),
         ("a2", "_ {}"),
         ("a3", "_ {}"),
     ]);
-    let boot = boot.chain([("S0.0", "w{a1,a2,a3} v{}"), ("S0.1", "w{a1,a2,a3} v{}")]);
+    let initial = initial.chain([("S0.0", "w{a1,a2,a3} v{}"), ("S0.1", "w{a1,a2,a3} v{}")]);
     let mut expected: BTreeMap<_, _> =
-        boot.map(|(name, text)| (name.to_owned(), text.to_owned())).collect();
+        initial.map(|(name, text)| (name.to_owned(), text.to_owned())).collect();
     assert_eq!(states(&run.state().world), expected);
     assert_eq!(run.state().world.network().all_copies().count(), 4 + 6);
 
     let mut responses = String::new();
-    let mut chosen = Vec::new();
+    let mut lines_that_choose = Vec::new();
     for line in &trace {
         let step = run.next().expect("a step").expect("enabled");
-        assert_eq!(delivery(&step.action), line.delivery, "line {}", line.number);
+        assert_eq!(delivery_text(&step.action), line.delivery, "line {}", line.number);
         apply_line(&mut expected, line);
         assert_eq!(states(&step.after.world), expected, "line {}", line.number);
-        assert_eq!(sent(&step), line.sent, "line {}", line.number);
+        assert_eq!(sent_text(&step), line.sent, "line {}", line.number);
         assert_eq!(step.after.monitor.violations(), [], "line {}", line.number);
         for envelope in step.sent_messages().filter(|envelope| is_response(envelope)) {
             let text = format_message(envelope, &step.after.world);
@@ -249,12 +250,12 @@ fn engine_matches_the_worked_trace() {
                 step.after.history().chosen_commands_in_slot(Slot(*slot)).next().is_some()
             })
             .count();
-        if slots > chosen.len() {
-            chosen.push(line.number);
+        if slots > lines_that_choose.len() {
+            lines_that_choose.push(line.number);
         }
     }
     assert!(run.next().is_none());
-    assert_eq!(chosen, [10, 35, 47]);
+    assert_eq!(lines_that_choose, [10, 35, 47]);
     assert_eq!(
         responses,
         "13 R0>response(A, v1);14 R1>response(A, v1);38 R0>response(B, v2);39 R1>response(B, v2);"
@@ -269,7 +270,7 @@ fn messages_in_flight(world: &World) -> Vec<String> {
     world.network().all_copies().map(text).collect()
 }
 
-/// The trace's 18 messages, plus the 4 responses that it omits.
+/// The 18 messages that the trace sends but never delivers, plus the 4 responses that it omits.
 const FINALLY_IN_FLIGHT: [&str; 22] = [
     "C0>R0 request(B)",
     "R0>C0 response(A, v1)",
