@@ -1,4 +1,4 @@
-//! The measured costs match the formulas.
+//! Checks the counts of messages and message delays against these formulas.
 //!
 //! With n acceptors, r replicas and l leaders, a command takes 3r + rl + 2n messages and 6 delays.
 //! An election takes 2n messages and 2 delays, plus 2n + r messages for each earlier slot.
@@ -57,8 +57,8 @@ fn costs_match_the_formulas() {
                 "{cluster:?}"
             );
         }
-        let elections = costs.elections.values();
-        let elections: Vec<_> = elections.map(|it| (it.messages, it.message_delays)).collect();
+        let elections: Vec<_> =
+            costs.elections.values().map(|cost| (cost.messages, cost.message_delays)).collect();
         let reproposals = command_count * (2 * n + r);
         assert_eq!(elections, [(2 * n, Some(2)), (2 * n + reproposals, Some(2))], "{cluster:?}");
     }
@@ -81,7 +81,7 @@ fn messages_within_a_server_are_free() {
 }
 
 /// Returns a run of the default cluster after `lines`.
-fn after(lines: &[&str]) -> RunTree {
+fn run_after(lines: &[&str]) -> RunTree {
     let mut run = RunTree::new(Setup::default()).unwrap();
     for line in lines {
         run.apply(parse_action(line, run.world()).unwrap()).unwrap();
@@ -106,7 +106,7 @@ const RESPONDED: [&str; 2] = ["deliver L0>R0 decision", "deliver R0>C0 response"
 #[test]
 fn waiting_counts_toward_message_delays() {
     let delays = |parts: &[&[&str]]| {
-        after(&parts.concat()).costs().commands[&CommandId::lettered(0)].message_delays
+        run_after(&parts.concat()).costs().commands[&CommandId::lettered(0)].message_delays
     };
     assert_eq!(delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]), Some(6));
     assert_eq!(
@@ -115,7 +115,7 @@ fn waiting_counts_toward_message_delays() {
         "phase 1 adds two delays"
     );
     let election_delays = |parts: &[&[&str]]| {
-        after(&parts.concat()).costs().commands[&CommandId::lettered(0)].election_delays
+        run_after(&parts.concat()).costs().commands[&CommandId::lettered(0)].election_delays
     };
     assert_eq!(election_delays(&[&PROPOSED, &ELECTED, &ACCEPTED, &RESPONDED]), 2);
     assert_eq!(election_delays(&[&ELECTED, &PROPOSED, &ACCEPTED, &RESPONDED]), 0);
@@ -164,7 +164,7 @@ fn unfinished_election_has_no_delay_count() {
     ];
     let ballot = |seqnum| Ballot { seqnum, leader: LeaderId(0) };
     assert_eq!(
-        [0, 1].map(|seqnum| after(&lines).costs().elections[&ballot(seqnum)].message_delays),
+        [0, 1].map(|seqnum| run_after(&lines).costs().elections[&ballot(seqnum)].message_delays),
         [None, None]
     );
 }

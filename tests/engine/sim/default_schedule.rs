@@ -1,4 +1,5 @@
-//! The default schedule completes commands whenever a quorum and a leader are available.
+//! Tests of the default schedule, [`suggested_action`], which picks the next step when the user
+//! doesn't. It must complete commands whenever a quorum and a leader are available.
 
 use paxoscope::engine::protocol::{Cluster, LeaderId, OnDuplicateRequest, OnPreempted, ProcessId};
 use paxoscope::engine::sim::{
@@ -11,21 +12,20 @@ use paxoscope::engine::timeline::{RunTree, suggested_action};
 use super::preemption::{random_setup, reaches_majority, reconfigurable_setup, reconfiguration};
 use crate::common::random_run::Schedule;
 
-fn sandbox(leaders: u8) -> RunTree {
+fn new_run(leaders: u8) -> RunTree {
     let cluster = Cluster { leaders, clients: 2, ..Cluster::default() };
     let setup = Setup { cluster, ..Setup::default() };
     RunTree::new(setup).unwrap()
 }
 
-pub(super) fn responses(world: &World) -> usize {
-    let clients = world.clients().iter();
-    clients.map(|client| client.state.responses.len()).sum()
+pub(super) fn response_count(world: &World) -> usize {
+    world.clients().iter().map(|client| client.state.responses.len()).sum()
 }
 
 /// Follows the schedule until it stops or `is_done` holds, and returns the steps as text.
-pub(super) fn follow(
+pub(super) fn follow_schedule(
     run: &mut RunTree,
-    workload: CommandSubmissionMode,
+    submission_mode: CommandSubmissionMode,
     is_done: impl Fn(&World) -> bool,
 ) -> Vec<String> {
     // Leaders that retry at once can duel forever.
@@ -34,7 +34,7 @@ pub(super) fn follow(
     }
     let mut lines = Vec::new();
     while !is_done(run.world())
-        && let Some(action) = suggested_action(run, workload)
+        && let Some(action) = suggested_action(run, submission_mode)
     {
         assert!(!matches!(action.kind(), ActionKind::Restart | ActionKind::Heal));
         if let Action::StartElection(leader) = action {
@@ -48,12 +48,13 @@ pub(super) fn follow(
 }
 
 /// Completes `count` more commands, and returns the steps other than deliveries.
-fn complete(run: &mut RunTree, count: usize) -> Vec<String> {
-    let goal = responses(run.world()) + count;
-    let mut lines =
-        follow(run, CommandSubmissionMode::Continuous, |world| responses(world) >= goal);
-    assert!(responses(run.world()) >= goal, "stopped after {lines:#?}");
-    lines.extend(follow(run, CommandSubmissionMode::Manual, |_| false));
+fn complete_commands(run: &mut RunTree, count: usize) -> Vec<String> {
+    let goal = response_count(run.world()) + count;
+    let mut lines = follow_schedule(run, CommandSubmissionMode::Continuous, |world| {
+        response_count(world) >= goal
+    });
+    assert!(response_count(run.world()) >= goal, "stopped after {lines:#?}");
+    lines.extend(follow_schedule(run, CommandSubmissionMode::Manual, |_| false));
     lines.retain(|line| !line.starts_with("deliver"));
     lines
 }
@@ -62,13 +63,15 @@ fn complete(run: &mut RunTree, count: usize) -> Vec<String> {
 fn healthy_cluster_needs_one_election_and_no_retransmission() {
     let expected =
         ["elect L0", "submit C0 put k1 v1", "submit C1 put k1 v2", "submit C0 put k1 v3"];
-    assert_eq!(complete(&mut sandbox(2), 3), expected);
+    assert_eq!(complete_commands(&mut new_run(2), 3), expected);
 }
 
 #[test]
 fn first_command_completes_without_the_third_acceptor() {
-    let mut run = sandbox(2);
-    follow(&mut run, CommandSubmissionMode::Continuous, |world| responses(world) == 1);
+    let mut run = new_run(2);
+    follow_schedule(&mut run, CommandSubmissionMode::Continuous, |world| {
+        response_count(world) == 1
+    });
     assert!(run.world().acceptors()[2].state.accepted.is_empty());
 }
 
@@ -77,51 +80,51 @@ fn failed_leader_is_replaced_after_a_ping_and_a_timeout() {
     for (leaders, fault) in
         [(2, "crash L0"), (3, "crash L0"), (2, "partition L0 | L1 A0 A1 A2 R0 R1")]
     {
-        let mut run = sandbox(leaders);
-        complete(&mut run, 1);
+        let mut run = new_run(leaders);
+        complete_commands(&mut run, 1);
         run.apply_line(fault).unwrap();
         let expected = ["ping L1", "timeout L1", "submit C1 put k1 v2"];
-        assert_eq!(complete(&mut run, 1), expected, "{fault}");
+        assert_eq!(complete_commands(&mut run, 1), expected, "{fault}");
     }
 }
 
 #[test]
 fn stale_leader_is_rejected_by_the_next_command() {
-    let mut run = sandbox(2);
-    complete(&mut run, 1);
+    let mut run = new_run(2);
+    complete_commands(&mut run, 1);
     run.apply_line("elect L1").unwrap();
-    follow(&mut run, CommandSubmissionMode::Manual, |_| false);
+    follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);
     assert!(run.world().leaders().iter().all(|node| node.state.active));
-    complete(&mut run, 1);
+    complete_commands(&mut run, 1);
     assert!(!run.world().leaders()[0].state.active);
 }
 
 #[test]
 fn lost_decision_is_repaired_without_an_election() {
-    let mut run = sandbox(2);
+    let mut run = new_run(2);
     let chosen =
         "put k v; deliver C0>R0; deliver R0>L0; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1";
     run.apply_line(chosen).unwrap();
     run.apply_line("drop L0>R0; drop L0>R1; drop C0>R1").unwrap();
-    let steps = complete(&mut run, 1);
+    let steps = complete_commands(&mut run, 1);
     assert!(!steps.iter().any(|line| line.starts_with("elect")), "{steps:?}");
 }
 
 #[test]
-fn leader_that_answers_pings_is_not_replaced() {
-    let mut run = sandbox(2);
-    complete(&mut run, 1);
+fn leader_that_replies_to_pings_is_not_replaced() {
+    let mut run = new_run(2);
+    complete_commands(&mut run, 1);
     run.apply_line("partition L0 | A0 A1 A2").unwrap();
-    let steps = follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
+    let steps = follow_schedule(&mut run, CommandSubmissionMode::Continuous, |_| false);
     assert!(!steps.iter().any(|line| line.starts_with("timeout")), "{steps:?}");
-    assert_eq!(responses(run.world()), 1);
+    assert_eq!(response_count(run.world()), 1);
     run.apply_line("elect L1").unwrap();
-    complete(&mut run, 1);
+    complete_commands(&mut run, 1);
 }
 
 /// Returns a run in which A2 has rejected L0's p2a because it missed the p1a, and A1 is down.
 fn after_missed_p1a(lower_p2b: &str) -> RunTree {
-    let mut run = sandbox(2);
+    let mut run = new_run(2);
     for line in [
         &format!("option lower_p2b {lower_p2b}"),
         "elect L0; phase1 L0 A0 A1; drop L0>A2; crash A1",
@@ -134,24 +137,24 @@ fn after_missed_p1a(lower_p2b: &str) -> RunTree {
 
 #[test]
 fn acceptor_that_missed_the_p1a_gets_it_again() {
-    let steps = complete(&mut after_missed_p1a("ignore"), 1);
+    let steps = complete_commands(&mut after_missed_p1a("ignore"), 1);
     assert_eq!(steps, ["resend L0 A2", "resend L0"]);
 }
 
 #[test]
 fn commander_that_exits_without_a_decision_is_diagnosed() {
     let mut run = after_missed_p1a("exit");
-    follow(&mut run, CommandSubmissionMode::Manual, |_| false);
+    follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);
     let cause = Wait::find(run.world()).unwrap().cause;
     assert_eq!(cause, WaitCause::Abandoned(LeaderId(0)));
 }
 
 #[test]
 fn schedule_submits_nothing_without_a_quorum() {
-    let mut run = sandbox(2);
-    complete(&mut run, 1);
+    let mut run = new_run(2);
+    complete_commands(&mut run, 1);
     run.apply_line("crash A0; crash A1").unwrap();
-    let mut steps = follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
+    let mut steps = follow_schedule(&mut run, CommandSubmissionMode::Continuous, |_| false);
     steps.retain(|line| !line.starts_with("deliver"));
     assert_eq!(steps, [""; 0]);
 }
@@ -167,13 +170,15 @@ fn is_available(world: &World) -> bool {
     })
 }
 
-/// Like [`complete`], but whenever the schedule is stuck for a reason that it can name, restarts the
-/// leader that nobody suspects.
+/// Like [`complete_commands`], but restarts any leader that can't make progress and still replies
+/// to pings, because no other leader would take over from it.
 fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
-    let goal = responses(run.world()) + count;
+    let goal = response_count(run.world()) + count;
     for _ in run.world().cluster().leaders() {
-        follow(run, CommandSubmissionMode::Continuous, |world| responses(world) >= goal);
-        if responses(run.world()) >= goal {
+        follow_schedule(run, CommandSubmissionMode::Continuous, |world| {
+            response_count(world) >= goal
+        });
+        if response_count(run.world()) >= goal {
             return;
         }
         let progress = Progress::of(run.state(), None);
@@ -182,7 +187,7 @@ fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
         else {
             panic!("{progress:?}")
         };
-        // After a restart it is idle, so it no longer answers pings.
+        // A restarted leader ignores pings until it runs an election.
         let machine = Machine::hosting(leader.into(), run.world().cluster());
         run.apply(Action::Restart(machine)).unwrap();
     }
@@ -207,14 +212,14 @@ fn commands_complete_after_random_faults_exactly_when_the_cluster_is_available()
             }
         }
         println!("seed {seed}");
-        follow(&mut run, CommandSubmissionMode::Manual, |_| false);
+        follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);
         if is_available(run.world()) {
             available += 1;
             complete_despite_unsuspected_leaders(&mut run, 2);
         } else {
-            let before = responses(run.world());
-            follow(&mut run, CommandSubmissionMode::Continuous, |_| false);
-            assert_eq!(responses(run.world()), before);
+            let before = response_count(run.world());
+            follow_schedule(&mut run, CommandSubmissionMode::Continuous, |_| false);
+            assert_eq!(response_count(run.world()), before);
         }
     }
     assert!(available > rounds / 3 && available < rounds, "{available}");
@@ -239,7 +244,7 @@ fn retired_acceptors_are_not_needed_after_random_faults() {
                 run.apply(Action::Restart(machine)).unwrap();
             }
         }
-        complete(&mut run, 3);
+        complete_commands(&mut run, 3);
         for acceptor in run.world().cluster().acceptors() {
             if run.world().acceptor_status(acceptor) == AcceptorStatus::Retired {
                 retired += 1;
@@ -250,7 +255,7 @@ fn retired_acceptors_are_not_needed_after_random_faults() {
         for leader in run.world().cluster().leaders() {
             run.apply(Action::Restart(leader.into())).unwrap();
         }
-        complete(&mut run, 1);
+        complete_commands(&mut run, 1);
     }
     assert!(retired > crate::scaled(5), "{retired}");
 }

@@ -1,4 +1,5 @@
-//! Checking only what a step could have affected gives the same result as checking everything.
+//! After a step, the [`Monitor`] checks only the invariants that the step could have affected. The
+//! result must be the same as that of checking all invariants.
 
 use std::collections::BTreeSet;
 
@@ -89,7 +90,7 @@ fn incremental_check_agrees_with_full_check_under_faults_and_bugs() {
             violated.extend(compare_in_random_run(seeds.next_u64(), bug, true));
         }
     }
-    // Otherwise the comparison would prove little.
+    // The comparison proves little unless the runs violate many different invariants.
     let expected = if STRIDE > 1 { 10 } else { 16 };
     assert!(violated.len() >= expected, "the runs violated only {violated:?}");
 }

@@ -1,4 +1,4 @@
-//! The invariants catch the deliberate bugs. For correct variants, see `properties`.
+//! The invariants catch injected bugs in random runs. For correct Paxos, see `properties.rs`.
 
 use paxoscope::engine::protocol::{Bug, Cluster, LeaderId, Op, ProtocolOptions, Slot};
 use paxoscope::engine::sim::{Action, CommandArgument, DirectProposal, Setup, State};
@@ -59,7 +59,7 @@ fn random_schedules_find_most_bugs_that_break_safety() {
 }
 
 #[test]
-fn direct_proposal_counts_as_requested() {
+fn proposal_without_a_client_request_violates_no_invariant() {
     let proposal = DirectProposal {
         leader: LeaderId(0),
         slot: Slot(1),

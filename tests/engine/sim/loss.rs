@@ -9,10 +9,10 @@ use paxoscope::engine::sim::{
 };
 use paxoscope::engine::timeline::{RunTree, next_timed_action, suggested_action};
 
-use super::default_schedule::{follow, responses};
+use super::default_schedule::{follow_schedule, response_count};
 use super::minority_crashes::varied_setup;
 
-fn sandbox_after(script: &str) -> RunTree {
+fn run_after(script: &str) -> RunTree {
     let mut setup = Setup::default();
     setup.cluster.clients = 2;
     setup.options.duplicate_request = OnDuplicateRequest::Answer;
@@ -21,7 +21,8 @@ fn sandbox_after(script: &str) -> RunTree {
     run
 }
 
-/// Takes the step that Space would, with or without a clock. Returns `false` if there is none.
+/// Takes the next step of the clock, or of the default schedule if the run has no clock. Returns
+/// `false` if there is no step to take.
 fn take_step(run: &mut RunTree) -> bool {
     let next = match run.clock() {
         Some(_) => next_timed_action(run),
@@ -39,34 +40,36 @@ fn take_steps(run: &mut RunTree, count: usize) {
 
 fn messages_to(run: &RunTree, receiver: &str) -> Vec<String> {
     let receiver: ProcessId = receiver.parse().unwrap();
-    let messages = run.messages_in_flight().map(|it| it.envelope);
-    let to_receiver = messages.filter(|it| it.to == receiver);
-    to_receiver.map(|it| it.message.to_string()).collect()
+    run.messages_in_flight()
+        .map(|message| message.envelope)
+        .filter(|envelope| envelope.to == receiver)
+        .map(|envelope| envelope.message.to_string())
+        .collect()
 }
 
 #[test]
-fn new_messages_are_lost_and_those_in_flight_wait_with_and_without_a_clock() {
+fn outage_loses_new_messages_but_only_delays_those_already_in_flight() {
     let outages =
         [("crash A2", "restart A2"), ("partition A2", "heal"), ("partition L0 L1 > A2", "heal")];
     for ((fault, repair), is_timed) in itertools::iproduct!(outages, [false, true]) {
-        let mut run = sandbox_after("elect L0");
+        let mut run = run_after("elect L0");
         run.set_timing(is_timed.then(TimingSettings::default)).unwrap();
         run.apply_line(fault).unwrap();
         take_steps(&mut run, 150);
-        assert!(responses(run.world()) > 1, "{fault}");
+        assert!(response_count(run.world()) > 1, "{fault}");
         assert_eq!(messages_to(&run, "A2"), ["p1a(0.0)"], "{fault}");
 
         run.apply_line(repair).unwrap();
         take_steps(&mut run, 100);
         let acceptor = &run.world().acceptors()[2].state;
         assert_eq!(acceptor.ballot_num.unwrap().to_string(), "0.0");
-        assert!(acceptor.accepted.iter().all(|it| it.slot.0 > 2), "{fault}");
+        assert!(acceptor.accepted.iter().all(|pvalue| pvalue.slot.0 > 2), "{fault}");
     }
 }
 
 #[test]
-fn lost_copy_of_a_held_message_adds_nothing() {
-    let run = sandbox_after("elect L0; crash A2; resend L0");
+fn resending_to_a_crashed_acceptor_adds_no_copy_to_the_network() {
+    let run = run_after("elect L0; crash A2; resend L0");
     let lost: Vec<_> = run.last_step().unwrap().lost_messages().collect();
     assert_eq!(lost.len(), 1);
     assert_eq!(run.world().network().copy_count(lost[0]), 1);
@@ -74,32 +77,32 @@ fn lost_copy_of_a_held_message_adds_nothing() {
 
 #[test]
 fn new_leader_finds_the_votes_as_they_were_at_the_crash() {
-    let mut run = sandbox_after(
+    let mut run = run_after(
         "elect L0; deliver all; put k a; deliver C0>R0; drop C0>R1; drop R0>L1; deliver R0>L0; \
          deliver L0>A0; crash L0",
     );
     let at_crash = run.world().clone();
     let is_elected = |world: &World| world.leaders()[1].state.active;
-    let steps = follow(&mut run, CommandSubmissionMode::Manual, is_elected);
+    let steps = follow_schedule(&mut run, CommandSubmissionMode::Manual, is_elected);
     assert_eq!(steps[..2], ["ping L1", "timeout L1"]);
     for (now, then) in run.world().acceptors().iter().zip(at_crash.acceptors()) {
         assert_eq!(now.state.accepted, then.state.accepted);
     }
-    follow(&mut run, CommandSubmissionMode::Manual, |_| false);
+    follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);
     assert_eq!(messages_to(&run, "A2"), [""; 0]);
 }
 
 #[test]
 fn majority_keeps_serving_although_a_client_waits_on_the_other_side() {
-    let mut run = sandbox_after("elect L0; deliver all; partition C0 R0 L0 A0 | C1 R1 L1 A1 A2");
+    let mut run = run_after("elect L0; deliver all; partition C0 R0 L0 A0 | C1 R1 L1 A1 A2");
     take_steps(&mut run, 300);
-    assert!(responses(run.world()) > 10);
+    assert!(response_count(run.world()) > 10);
     assert!(run.messages_in_flight().count() < 6);
 }
 
 #[test]
 fn replica_that_has_missed_decisions_gets_no_command_decided_twice() {
-    let mut run = sandbox_after("elect L0; deliver all; crash R1; put k a; put k b; deliver all");
+    let mut run = run_after("elect L0; deliver all; crash R1; put k a; put k b; deliver all");
     run.apply_line("restart R1").unwrap();
     take_steps(&mut run, 150);
     let replica = &run.world().replicas()[1].state;
@@ -123,8 +126,7 @@ fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
     let action = match rng.next_below(5) {
         0 => Action::Heal,
         1 => {
-            let all = Machine::all(world.cluster());
-            let (left, right) = all.partition(|_| rng.next_below(3) == 0);
+            let (left, right) = Machine::all(world.cluster()).partition(|_| rng.next_below(3) == 0);
             Action::Partition(Partition::new([left, right])?)
         }
         _ if world.is_machine_up(machine) => Action::Crash(machine),
@@ -141,7 +143,7 @@ fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
 fn check_every_command_is_performed(seed: u64, is_timed: bool) -> usize {
     let rng = &mut Rng::new(seed);
     let mut setup = varied_setup(rng);
-    // A collected slot is lost to a replica once those that have performed it are down.
+    // A lagging replica can't learn a garbage-collected slot if the replicas that have it are down.
     setup.options.garbage_collection = false;
     setup.cluster = Cluster { standby: 0, ..setup.cluster };
     let mut run = RunTree::new(setup).unwrap();
@@ -161,8 +163,7 @@ fn check_every_command_is_performed(seed: u64, is_timed: bool) -> usize {
     let is_done = |world: &World| {
         let replicas = || world.replicas().iter().filter(|node| node.up);
         (0..submitted).map(CommandId::lettered).all(|command| {
-            let mut clients = world.clients().iter();
-            clients.any(|client| client.state.responses.contains_key(&command))
+            world.clients().iter().any(|client| client.state.responses.contains_key(&command))
                 && replicas().all(|replica| replica.state.results.contains_key(&command))
         })
     };
@@ -172,16 +173,15 @@ fn check_every_command_is_performed(seed: u64, is_timed: bool) -> usize {
         assert!(goes_on, "seed {seed}, timed: {is_timed}");
     }
     assert!(run.state().monitor.ever_violated_invariants().is_empty());
-    let steps = run.past_steps_newest_first();
-    steps.flat_map(|(_, step)| step.lost_messages()).count()
+    run.past_steps_newest_first().flat_map(|(_, step)| step.lost_messages()).count()
 }
 
 #[test]
 fn every_command_is_performed_after_tolerated_crashes_and_healed_partitions() {
     for is_timed in [false, true] {
         let rounds = crate::rounds(25);
-        let seeds = 0..rounds;
-        let lost: usize = seeds.map(|seed| check_every_command_is_performed(seed, is_timed)).sum();
+        let lost: usize =
+            (0..rounds).map(|seed| check_every_command_is_performed(seed, is_timed)).sum();
         assert!(lost as u64 > 10 * rounds, "{lost}");
     }
 }

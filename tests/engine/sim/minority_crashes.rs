@@ -1,4 +1,5 @@
-//! Service goes on in timed mode while a minority is down.
+//! In timed mode, where a virtual clock picks the steps, clients keep getting responses while a
+//! minority of the nodes is down.
 
 use std::time::Duration;
 
@@ -25,6 +26,7 @@ fn play(fields: &str) -> Simulation {
     simulation
 }
 
+/// Returns the longest time without a response between the seconds `start` and `end`.
 fn longest_gap(simulation: &Simulation, start: u64, end: u64) -> Duration {
     let interval = seconds(start)..seconds(end);
     simulation.clock().measure(interval).longest_gap
@@ -57,7 +59,7 @@ fn lost_request_is_resent_although_a_later_one_was_answered() {
 }
 
 #[test]
-fn shorter_delay_needs_no_other_setting() {
+fn shortening_only_the_message_delay_causes_no_stall() {
     let run = play(r#"timetable: ["at 1s with delay=10", "at 3s"]"#);
     assert!(longest_gap(&run, 2, 3) < Duration::from_millis(300));
 }
@@ -147,17 +149,17 @@ pub(super) fn random_reconfiguration(rng: &mut Rng, world: &World) -> Option<Act
 /// majority is needed in the current configuration, and in each one that may yet take over.
 fn has_enough_nodes(world: &World) -> bool {
     let context = world.context();
-    let replicas = world.replicas().iter();
-    let best = replicas.max_by_key(|node| (node.state.slot_out, node.up));
-    let best = best.unwrap();
+    let most_advanced_replica =
+        world.replicas().iter().max_by_key(|node| (node.state.slot_out, node.up)).unwrap();
     let mut coming = world.installed_configurations();
     coming.retain(|&configuration| configuration > world.current_configuration());
-    let coming = coming.into_iter().map(|it| context.acceptors_of(it));
+    let coming = coming.into_iter().map(|configuration| context.acceptors_of(configuration));
     let pending = world.clients().iter().flat_map(|node| &node.state.pending);
-    let requested = pending.filter_map(|&command| context.reconfiguration_acceptors(command));
-    let requested = requested.map(|acceptors| acceptors.iter().copied().collect());
+    let requested = pending
+        .filter_map(|&command| context.reconfiguration_acceptors(command))
+        .map(|acceptors| acceptors.iter().copied().collect());
     let mut needed = coming.chain(requested).chain([world.current_acceptors()]);
-    best.up
+    most_advanced_replica.up
         && world.leaders().iter().any(|node| node.up)
         && needed.all(|all| 2 * all.filter(|id| world.is_up(id.into())).count() > all.count())
 }
@@ -174,7 +176,7 @@ fn crash_if_tolerated(simulation: &mut Simulation, time: Duration, machine: Mach
 /// Crashes, restarts and reconfigures for a while, and then crashes as many nodes as Paxos
 /// tolerates. With those nodes down for good, every client must keep getting responses.
 ///
-/// Returns `true` if a retired acceptor was among them.
+/// Returns `true` if a reconfiguration has retired an acceptor.
 fn check_run_with_lasting_crashes(seed: u64) -> bool {
     let mut rng = Rng::new(seed);
     let setup = varied_setup(&mut rng);
@@ -208,12 +210,11 @@ fn check_run_with_lasting_crashes(seed: u64) -> bool {
         crash_if_tolerated(&mut simulation, now, machine);
     }
     let world = &simulation.state().world;
-    let mut acceptors = setup.cluster.acceptors();
-    let has_retired = acceptors.any(|id| world.acceptor_status(id) == AcceptorStatus::Retired);
-    // More commands than any window holds, so that a slot that is stuck must show.
+    let has_retired =
+        setup.cluster.acceptors().any(|id| world.acceptor_status(id) == AcceptorStatus::Retired);
+    // Wait for 7 responses per client. The window is at most 5, so a stuck slot would prevent that.
     let response_counts = |simulation: &Simulation| -> Vec<usize> {
-        let clients = simulation.state().world.clients().iter();
-        clients.map(|node| node.state.responses.len()).collect()
+        simulation.state().world.clients().iter().map(|node| node.state.responses.len()).collect()
     };
     let (before, deadline) = (response_counts(&simulation), now + seconds(60));
     while (response_counts(&simulation).iter().zip(&before)).any(|(new, old)| new - old < 7) {
@@ -227,8 +228,8 @@ fn check_run_with_lasting_crashes(seed: u64) -> bool {
 }
 
 fn check_runs_with_lasting_crashes(count: u64) {
-    let with_retired = (0..count).filter(|&seed| check_run_with_lasting_crashes(seed));
-    let with_retired = with_retired.count() as u64;
+    let with_retired =
+        (0..count).filter(|&seed| check_run_with_lasting_crashes(seed)).count() as u64;
     println!("{with_retired} of {count} runs shut down a retired acceptor");
     assert!(with_retired > count / 8);
 }

@@ -1,4 +1,5 @@
-//! `plan_preemption` succeeds, or gives a reason that is true.
+//! Tests of [`plan_preemption`], which lists the steps by which a rival takes over from a leader.
+//! The plan must work, or the reason why there is no plan must be true.
 
 use paxoscope::engine::protocol::{
     Ballot, Cluster, Configuration, LeaderId, LocalDelivery, OnPreempted, P2aRule, ProtocolOptions,
@@ -45,7 +46,7 @@ pub(super) fn reaches_majority(world: &World, leader: LeaderId) -> bool {
     2 * reachable.count() > acceptors.count()
 }
 
-fn run_of(lines: &[&str]) -> RunTree {
+fn run_after(lines: &[&str]) -> RunTree {
     let mut run = RunTree::new(Setup::default()).unwrap();
     for line in lines {
         run.apply_line(line).unwrap();
@@ -55,7 +56,7 @@ fn run_of(lines: &[&str]) -> RunTree {
 
 #[test]
 fn preemption_succeeds_at_every_step_of_the_default_run() {
-    let mut run = run_of(&[]);
+    let mut run = run_after(&[]);
     let mut attempts = 0;
     for _ in 0..200 {
         run.apply(suggested_action(&run, CommandSubmissionMode::Continuous).unwrap()).unwrap();
@@ -72,7 +73,7 @@ fn preemption_succeeds_at_every_step_of_the_default_run() {
 
 #[test]
 fn rival_learns_a_high_ballot_from_one_rejection() {
-    let mut run = run_of(&["elect L0"; 8]);
+    let mut run = run_after(&["elect L0"; 8]);
     run.apply_line("deliver L0>A2 p1a(7.0)").unwrap();
     let plan = plan_preemption(run.world(), L0).unwrap();
     let elections = plan.iter().filter(|action| action.kind() == ActionKind::Elect);
@@ -82,7 +83,7 @@ fn rival_learns_a_high_ballot_from_one_rejection() {
 
 #[test]
 fn rival_skips_to_a_high_ballot_that_no_acceptor_has_seen() {
-    let run = run_of(&["elect L0 5000.0"]);
+    let run = run_after(&["elect L0 5000.0"]);
     let plan = plan_preemption(run.world(), L0).unwrap();
     assert!(plan.len() < 10, "{plan:#?}");
     assert_takeover(run.world(), L0, &plan);
@@ -90,7 +91,7 @@ fn rival_skips_to_a_high_ballot_that_no_acceptor_has_seen() {
 
 #[test]
 fn higher_ballot_in_flight_is_reused() {
-    let run = run_of(&["elect L0", "elect L1"]);
+    let run = run_after(&["elect L0", "elect L1"]);
     let plan = plan_preemption(run.world(), L0).unwrap();
     assert!(plan.iter().all(|action| action.kind() == ActionKind::Deliver));
     assert_eq!(plan.len(), 6, "two promises and one rejection");
@@ -163,10 +164,10 @@ fn preemption_succeeds_at_every_step_of_a_reconfiguration() {
     }
 }
 
-/// Checks the plan or the refusal, and returns which of the four outcomes it was.
+/// Checks the result of [`plan_preemption`]. Returns 0 for a plan, or 1 to 3 for the kind of error.
 fn check_outcome(world: &World, target: LeaderId) -> usize {
-    let leaders = world.cluster().leaders();
-    let mut rivals = leaders.filter(|&rival| rival != target && world.is_up(rival.into()));
+    let mut rivals =
+        world.cluster().leaders().filter(|&rival| rival != target && world.is_up(rival.into()));
     match plan_preemption(world, target) {
         Ok(plan) => {
             assert_takeover(world, target, &plan);

@@ -1,4 +1,6 @@
-//! The verdict on progress, checked against timed mode, whose steps don't depend on it.
+//! [`Progress`] predicts by rules whether a cluster can decide a new command or is stuck. These
+//! tests compare that verdict with what happens in timed mode, whose clock never consults the
+//! verdict.
 
 use std::time::Duration;
 
@@ -13,7 +15,7 @@ use paxoscope::engine::timeline::{RunTree, TimedRun, next_timed_action, suggeste
 
 use super::stall_diagnosis::{random_fault, random_setup};
 
-/// Returns a run with faults, which may be timed, and which ends at any moment.
+/// Returns a run of random length with random faults. One run in three has a clock.
 fn random_run(seed: u64) -> RunTree {
     let mut rng = Rng::new(seed);
     let mut setup = random_setup(&mut rng);
@@ -56,12 +58,14 @@ fn random_step(rng: &mut Rng, run: &RunTree) -> Option<(Duration, Action)> {
 
 fn decided_slots(state: &State) -> usize {
     let history = state.history();
-    let slots = history.used_slots();
-    slots.filter(|&slot| history.decided_commands_in_slot(slot).next().is_some()).count()
+    history
+        .used_slots()
+        .filter(|&slot| history.decided_commands_in_slot(slot).next().is_some())
+        .count()
 }
 
 /// Returns `true` if timed mode decides another slot within `seconds`.
-fn decides(mut run: Simulation, seconds: u64) -> bool {
+fn decides_another_slot(mut run: Simulation, seconds: u64) -> bool {
     let (before, start) = (decided_slots(run.state()), run.clock().now());
     (1..=seconds).any(|second| {
         run.run_before(start + Duration::from_secs(second)).unwrap();
@@ -81,8 +85,8 @@ fn decides_new_command(mut run: Simulation, seconds: u64) -> bool {
     (1..=seconds).any(|second| {
         run.run_before(now + Duration::from_secs(second)).unwrap();
         let history = run.state().history();
-        let slots = history.used_slots();
-        let mut decided = slots.flat_map(|slot| history.decided_commands_in_slot(slot));
+        let mut decided =
+            history.used_slots().flat_map(|slot| history.decided_commands_in_slot(slot));
         decided.any(|command| world.context().command(command).is_none())
     })
 }
@@ -93,15 +97,14 @@ fn with_clock(run: &RunTree) -> Simulation {
         return Simulation::resume(run.state().clone(), clock.clone());
     }
     let mut settings = TimingSettings::default();
-    let mut leaders = run.world().cluster().leaders();
-    if leaders.any(|it| run.world().is_slow(it.into())) {
+    if run.world().cluster().leaders().any(|leader| run.world().is_slow(leader.into())) {
         settings.timeout *= 3;
     }
     Simulation::new(run.state().clone(), settings).unwrap()
 }
 
 #[test]
-fn new_command_is_decided_after_can_decide_and_never_after_stuck() {
+fn verdict_predicts_whether_a_new_command_is_decided() {
     let check = |seed| {
         let run = random_run(seed);
         let progress = Progress::of(run.state(), run.clock());
@@ -115,10 +118,10 @@ fn new_command_is_decided_after_can_decide_and_never_after_stuck() {
             }
         }
     };
-    // These found a repeated reply that a bug counts, leaders that only look idle, and a
-    // reconfiguration that the last votes finish.
-    let rare = [39_452, 47_257, 73_066, 424, 42_743, 54_442];
-    let counts = (0..crate::rounds(2_000)).chain(rare).map(check).counts();
+    // Regression seeds, for wrong verdicts about a bug that counts a reply twice, leaders that only
+    // look idle, and a reconfiguration that its last votes complete.
+    let regression_seeds = [39_452, 47_257, 73_066, 424, 42_743, 54_442];
+    let counts = (0..crate::rounds(2_000)).chain(regression_seeds).map(check).counts();
     println!("{counts:?}");
     assert_eq!(counts.get("wrong"), None);
     assert!(counts["open"] < counts["stuck"] + counts["can decide"]);
@@ -126,7 +129,7 @@ fn new_command_is_decided_after_can_decide_and_never_after_stuck() {
 }
 
 #[test]
-fn stuck_cluster_comes_to_a_halt_and_decides_again_after_its_repair() {
+fn stuck_cluster_stalls_and_decides_again_after_the_suggested_repair() {
     let mut repaired = 0;
     for seed in 0..crate::rounds(500) {
         let mut run = random_run(seed);
@@ -135,7 +138,7 @@ fn stuck_cluster_comes_to_a_halt_and_decides_again_after_its_repair() {
         if !is_safe || !Progress::of(run.state(), None).is_stuck() {
             continue;
         }
-        // Leaders that retry at once never run out of messages.
+        // The steps are limited, because dueling leaders never run out of messages.
         while let Some(action) = suggested_action(&run, CommandSubmissionMode::Continuous)
             && run.step_number() < 500
         {
@@ -147,16 +150,16 @@ fn stuck_cluster_comes_to_a_halt_and_decides_again_after_its_repair() {
         assert!(run.step_number() < 500 || is_duel, "seed {seed}");
         let repairs = match Repair::find(run.state(), None).unwrap_or_else(|| panic!("seed {seed}"))
         {
-            Repair::AnyOf(actions) => actions.into_iter().map(|it| vec![it]).collect(),
+            Repair::AnyOf(actions) => actions.into_iter().map(|action| vec![action]).collect(),
             Repair::AllOf(actions) => vec![actions],
         };
         for actions in repairs {
             let mut run = run.clone();
-            actions.into_iter().try_for_each(|it| run.apply(it)).unwrap();
+            actions.into_iter().try_for_each(|action| run.apply(action)).unwrap();
             let progress = Progress::of(run.state(), None);
             assert!(!progress.is_stuck(), "seed {seed}");
             if progress == Progress::CanDecide {
-                assert!(decides(with_clock(&run), 120), "seed {seed}");
+                assert!(decides_another_slot(with_clock(&run), 120), "seed {seed}");
                 repaired += 1;
             }
         }

@@ -1,4 +1,5 @@
-//! A cluster that stays stuck is told who is waiting for what, and what it is told is true.
+//! When a cluster stalls, the user is told which process is waiting for what. These tests check
+//! that this diagnosis, a [`Wait`], is true. A wait is *lasting* if no timer can end it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -13,15 +14,15 @@ use paxoscope::engine::sim::{
 use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::{RunTree, TimedRun, suggested_action};
 
-use super::default_schedule::{follow, responses};
+use super::default_schedule::{follow_schedule, response_count};
 use super::minority_crashes::{random_reconfiguration, varied_setup};
 
-/// Plays `script`, follows the schedule to its end, and returns the reason why it ended.
-fn reason(fields: &str, script: &str) -> String {
+/// Plays `script`, follows the default schedule until it stops, and returns the explanation.
+fn stall_reason(fields: &str, script: &str) -> String {
     let scenario = Scenario::parse("run.ron", &format!("(format: 2, {fields})")).unwrap();
     let mut run = RunTree::new(scenario.setup().unwrap()).unwrap();
     run.apply_line(script).unwrap();
-    follow(&mut run, CommandSubmissionMode::Manual, |_| false);
+    follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);
     untimed_stall_reason(run.state()).unwrap_or_default()
 }
 
@@ -52,7 +53,7 @@ fn reason_names_the_waiter_and_the_fault() {
         ),
     ] {
         let script = format!("elect L1; deliver all; {fault}; put k a");
-        assert_eq!(reason("cluster: (replicas: 1)", &script), expected);
+        assert_eq!(stall_reason("cluster: (replicas: 1)", &script), expected);
     }
 }
 
@@ -60,7 +61,7 @@ fn reason_names_the_waiter_and_the_fault() {
 fn lost_response_is_final_if_replicas_respond_only_once() {
     let script = "elect L0; partition R0 > C0; put k a; deliver all; heal";
     assert_eq!(
-        reason("cluster: (replicas: 1)", script),
+        stall_reason("cluster: (replicas: 1)", script),
         "C0 needs a response, but R0 responds only once."
     );
 }
@@ -71,7 +72,7 @@ fn replica_that_needs_a_retired_configuration_is_not_said_to_be_done() {
                   crash R1; put k a; deliver all; \
                   crash R0; crash A0; crash A1; restart L0; restart R1; submit C0 B";
     assert_eq!(
-        reason("cluster: (standby: 3), options: (window: 2)", script),
+        stall_reason("cluster: (standby: 3), options: (window: 2)", script),
         "R1 has missed old decisions, and reaches no replica that has them."
     );
 }
@@ -81,13 +82,13 @@ fn replica_that_missed_a_collected_slot_needs_its_peers() {
     let script = "elect L0; crash R2; put k a; deliver all; \
                   crash R0; crash R1; restart R2; put k b";
     assert_eq!(
-        reason("cluster: (replicas: 3), options: (garbage_collection: true)", script),
+        stall_reason("cluster: (replicas: 3), options: (garbage_collection: true)", script),
         "R2 has missed old decisions, and reaches no replica that has them."
     );
 }
 
 #[test]
-fn total_loss_is_named() {
+fn total_message_loss_is_named_as_the_reason() {
     let settings = TimingSettings { loss_percent: 100, ..TimingSettings::default() };
     let mut run = Simulation::new(State::new(&Setup::default()).unwrap(), settings).unwrap();
     let now = Duration::from_secs(5);
@@ -103,8 +104,8 @@ fn has_round_trip(world: &World, a: impl Into<ProcessId>, b: impl Into<ProcessId
     world.is_up(a) && world.is_up(b) && world.are_connected(a, b) && world.are_connected(b, a)
 }
 
-/// Checks that the waiter really lacks what it is said to wait for. Returns its quorum so far, if
-/// it is a leader.
+/// Checks that the waiting process really lacks the awaited reply. For a leader, returns the
+/// incomplete quorum.
 fn check_awaited(world: &World, wait: &Wait) -> Option<Quorum> {
     assert!(world.is_up(wait.waiter));
     let leader = |id| &world.leader(id).unwrap().state;
@@ -130,7 +131,7 @@ fn check_awaited(world: &World, wait: &Wait) -> Option<Quorum> {
     Some(quorum)
 }
 
-/// Checks each claim of a diagnosis that lasts, and returns a name for its kind.
+/// Checks the stated cause of a lasting `wait`, and returns a name for its kind.
 fn check_lasting(world: &World, wait: &Wait) -> &'static str {
     let quorum = check_awaited(world, wait);
     let leader = |id: LeaderId| &world.leader(id).unwrap().state;
@@ -151,8 +152,12 @@ fn check_lasting(world: &World, wait: &Wait) -> &'static str {
         }
         (&WaitCause::Abandoned(id), AwaitedReply::Decision(slot)) => {
             assert_eq!(world.context().options.lower_p2b, OnLowerP2b::Exit);
-            let mut pvalues = leader(id).commanders.keys();
-            assert!(!pvalues.any(|it| it.slot == slot && it.ballot == leader(id).ballot_num));
+            assert!(
+                !leader(id)
+                    .commanders
+                    .keys()
+                    .any(|pvalue| pvalue.slot == slot && pvalue.ballot == leader(id).ballot_num)
+            );
             "abandoned"
         }
         (&WaitCause::AlreadyAnswered(ProcessId::Replica(id)), AwaitedReply::Response(command)) => {
@@ -173,7 +178,7 @@ pub(super) fn random_setup(rng: &mut Rng) -> Setup {
     setup
 }
 
-/// Returns any fault. A partition leaves some machines out, and is often one-way.
+/// Returns a random fault, restart or reconfiguration. A partition may be partial or one-way.
 pub(super) fn random_fault(rng: &mut Rng, world: &World) -> Option<Action> {
     let machines: Vec<Machine> = Machine::all(world.cluster()).collect();
     let machine = *rng.pick(&machines)?;
@@ -217,11 +222,11 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
         }
     }
     // A window of commands may still complete before the stall shows.
-    let goal = responses(&run.state().world) + 12;
+    let goal = response_count(&run.state().world) + 12;
     let silence = |run: &Simulation, now| run.clock().metrics().time_since_last_response(now);
     let faults_end = now;
     while silence(&run, now).min(now.saturating_sub(faults_end)) < Duration::from_secs(20) {
-        if responses(&run.state().world) >= goal || !is_any_client_up(&run.state().world) {
+        if response_count(&run.state().world) >= goal || !is_any_client_up(&run.state().world) {
             return None;
         }
         now += Duration::from_secs(1);
@@ -239,13 +244,15 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
         assert!(run.clock().measure(recent).elections > 2, "seed {seed}");
         return Some("duel");
     }
-    let (before, kind) = (responses(world), wait.is_lasting().then(|| check_lasting(world, &wait)));
+    let (before, kind) =
+        (response_count(world), wait.is_lasting().then(|| check_lasting(world, &wait)));
     check_awaited(world, &wait);
-    // What is said to last must last, and everything else must pass.
+    // After a lasting wait, service must not resume. After any other wait it must, unless the
+    // continued stall has an explanation.
     run.run_before(now + Duration::from_secs(40)).unwrap();
-    let has_resumed = responses(&run.state().world) > before;
+    let has_resumed = response_count(&run.state().world) > before;
     let later = run.clock().diagnose_stall(&run.state().world, now + Duration::from_secs(40));
-    let is_explained = later.is_some_and(|it| it.is_lasting())
+    let is_explained = later.is_some_and(|wait| wait.is_lasting())
         || Progress::of(run.state(), Some(run.clock())) != Progress::CanDecide;
     assert!(
         if kind.is_some() { !has_resumed } else { has_resumed || is_explained },
@@ -254,7 +261,7 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
     kind
 }
 
-/// The same without a clock: a schedule that ends with a client waiting must say why.
+/// Like [`check_timed_run`], but follows the default schedule instead of a clock.
 fn check_untimed_run(seed: u64) -> Option<&'static str> {
     let mut rng = Rng::new(seed);
     let mut run = RunTree::new(random_setup(&mut rng)).unwrap();
@@ -263,26 +270,28 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
             let Some(action) = suggested_action(&run, CommandSubmissionMode::Continuous) else {
                 break;
             };
-            let loss = action
-                .envelope()
-                .filter(|it| run.world().check_droppable(it).is_ok() && rng.next_below(10) == 0);
+            let loss = action.envelope().filter(|envelope| {
+                run.world().check_droppable(envelope).is_ok() && rng.next_below(10) == 0
+            });
             run.apply(loss.cloned().map_or(action.clone(), Action::Drop)).unwrap();
         }
         if let Some(fault) = random_fault(&mut rng, run.world()) {
             run.apply(fault).unwrap();
         }
     }
-    let goal = responses(run.world()) + 3;
+    let goal = response_count(run.world()) + 3;
     println!("seed {seed}");
-    follow(&mut run, CommandSubmissionMode::Continuous, |world| responses(world) >= goal);
+    follow_schedule(&mut run, CommandSubmissionMode::Continuous, |world| {
+        response_count(world) >= goal
+    });
     let world = run.world();
-    if responses(world) >= goal || !is_any_client_up(world) {
+    if response_count(world) >= goal || !is_any_client_up(world) {
         return None;
     }
     println!("seed {seed}: {}", untimed_stall_reason(run.state()).unwrap());
-    // A stuck cluster takes no new command, so nobody need be waiting.
+    // The schedule submits no command to a stuck cluster, so there may be no waiting process.
     let is_stuck = Progress::of(run.state(), None).is_stuck();
-    if is_stuck && !Wait::find(world).is_some_and(|it| it.is_lasting()) {
+    if is_stuck && !Wait::find(world).is_some_and(|wait| wait.is_lasting()) {
         return None;
     }
     Some(check_lasting(world, &Wait::find(world).unwrap()))

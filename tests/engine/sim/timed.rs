@@ -1,4 +1,5 @@
-//! Timed mode: reference figures, failure detection, and safety and liveness under random faults.
+//! Tests of timed mode, in which a virtual clock picks the steps: exact measurements, failure
+//! detection, and safety and liveness under random faults.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -42,7 +43,7 @@ fn exact_delays() -> TimingSettings {
     }
 }
 
-fn policy(back_off: BackOff, timeout: Duration) -> TimingSettings {
+fn settings_with(back_off: BackOff, timeout: Duration) -> TimingSettings {
     TimingSettings { back_off, timeout, ..TimingSettings::default() }
 }
 
@@ -77,7 +78,8 @@ fn advance(run: &mut RunTree, end: Duration) {
 
 #[test]
 fn latency_is_six_message_delays_through_the_fastest_quorum() {
-    // The longest gap is the first, because a slow majority also slows down the election.
+    // `gap` is the longest time without a response. With a slow majority, that is the wait for the
+    // first response, which includes a slow election.
     for (acceptors, slow, latency, gap, commands) in [
         (3, 0..0, 600, 600, 49),
         (5, 0..0, 600, 600, 49),
@@ -129,17 +131,20 @@ fn crashed_leader_is_replaced_only_when_the_countdown_expires() {
 
 #[test]
 fn long_timeout_is_named_as_the_reason_for_a_stall() {
-    let mut simulation = simulate(&setup(3, 2), policy(BackOff::Fixed, ms(5_000)), ms(3_000));
-    let hint = |it: &Simulation, now| timed_stall_reason(it.state(), it.clock(), now);
-    assert_eq!(hint(&simulation, ms(3_000)), None);
+    let mut simulation =
+        simulate(&setup(3, 2), settings_with(BackOff::Fixed, ms(5_000)), ms(3_000));
+    let stall_reason = |simulation: &Simulation, now| {
+        timed_stall_reason(simulation.state(), simulation.clock(), now)
+    };
+    assert_eq!(stall_reason(&simulation, ms(3_000)), None);
     simulation.apply_at(ms(3_000), &Action::Crash(L1.into())).unwrap();
     simulation.run_before(ms(6_000)).unwrap();
     let expected = "R0 needs slot 5's decision, but no leader takes over until a timeout.";
-    assert_eq!(hint(&simulation, ms(6_000)).as_deref(), Some(expected));
+    assert_eq!(stall_reason(&simulation, ms(6_000)).as_deref(), Some(expected));
 }
 
 #[test]
-fn bars_show_the_commands_that_completed_and_no_others() {
+fn each_plot_bar_measures_the_commands_completed_in_its_interval() {
     let mut simulation = simulate(&setup(3, 2), exact_delays(), ms(3_100));
     for slow in [1, 2] {
         let action = Action::Slow(AcceptorId(slow).into());
@@ -214,7 +219,7 @@ fn timeout_after_preempting_l0(mut simulation: Simulation) -> Duration {
 }
 
 #[test]
-fn aimd_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
+fn adaptive_timeout_doubles_on_preemption_and_shrinks_with_each_command() {
     let settings = TimingSettings { back_off: BackOff::Adaptive, ..exact_delays() };
     let mut simulation = simulate(&setup(3, 2), settings, ms(1_200));
     assert_eq!(timeout_of_l0(&simulation), ms(2_000));
@@ -258,7 +263,7 @@ fn changing_a_setting_keeps_the_metrics_and_marks_the_change() {
     let mut run = timed_run(TimingSettings::default());
     advance(&mut run, ms(2_000));
     let before = run.clock().unwrap().measure(ms(0)..ms(2_000));
-    run.set_timing(Some(policy(BackOff::Adaptive, ms(1_000)))).unwrap();
+    run.set_timing(Some(settings_with(BackOff::Adaptive, ms(1_000)))).unwrap();
     let clock = run.clock().unwrap();
     assert!(before.commands > 0);
     assert_eq!(clock.measure(ms(0)..ms(2_000)), before);
@@ -267,7 +272,7 @@ fn changing_a_setting_keeps_the_metrics_and_marks_the_change() {
 }
 
 #[test]
-fn figures_of_an_interval_do_not_change_as_the_run_goes_on() {
+fn measurements_of_an_interval_do_not_change_as_the_run_goes_on() {
     let mut simulation = simulate(&setup(3, 2), TimingSettings::default(), ms(2_999));
     let early = simulation.clock().measure(ms(1_000)..ms(3_000));
     simulation.run_before(ms(5_000)).unwrap();
@@ -281,7 +286,7 @@ fn saved_run_reopens_with_the_clocks_of_all_branches() {
     run.set_timing(Some(TimingSettings::default())).unwrap();
     advance(&mut run, ms(900));
     let fork = run.current_node_id();
-    let eager = policy(BackOff::AtOnce, ms(300));
+    let eager = settings_with(BackOff::AtOnce, ms(300));
     for settings in [Some(eager), None, Some(TimingSettings::default())] {
         run.jump(fork);
         run.set_timing(settings).unwrap();
@@ -356,19 +361,19 @@ fn check_faulty_run(seed: u64) {
     if !seed.is_multiple_of(4) {
         setup.options.duplicate_request = OnDuplicateRequest::Answer;
     }
-    let calm = TimingSettings {
+    let reliable_network = TimingSettings {
         seed,
         back_off: *rng.pick(&[BackOff::Fixed, BackOff::Adaptive]).unwrap(),
         ..TimingSettings::default()
     };
-    let stormy = TimingSettings {
+    let lossy_network = TimingSettings {
         loss_percent: rng.next_below(25) as u8,
         jitter_percent: rng.next_below(100) as u8,
-        ..calm.clone()
+        ..reliable_network.clone()
     };
-    // With `Rescout` the protocol itself retries at once, which promises no progress.
+    // With `Rescout`, preempted leaders retry at once and may duel forever.
     let must_recover = setup.options.on_preempted == OnPreempted::Wait;
-    let mut simulation = simulate(&setup, stormy, ms(0));
+    let mut simulation = simulate(&setup, lossy_network, ms(0));
     let mut now = ms(0);
     while now < ms(8_000) {
         now += ms(rng.next_below(1_500) as u64);
@@ -377,7 +382,7 @@ fn check_faulty_run(seed: u64) {
             simulation.apply_at(now, &fault).unwrap();
         }
     }
-    simulation.set_timing(calm).unwrap();
+    simulation.set_timing(reliable_network).unwrap();
     for repair in repairs(&simulation.state().world, setup.cluster) {
         simulation.apply_at(now, &repair).unwrap();
     }

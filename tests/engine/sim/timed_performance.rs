@@ -1,4 +1,8 @@
-//! What timed mode teaches. Each test asserts a conclusion over several seeds, not exact figures.
+//! Checks the conclusions about performance that students should draw from timed mode, such as
+//! "failover takes longer as the log grows". They must hold for many seeds, so the bounds are
+//! loose.
+//!
+//! Each run plays a timetable, a list of lines such as `at 12s: crash leader`.
 
 use std::time::Duration;
 
@@ -26,29 +30,30 @@ fn play(scenario: &Scenario, seed: u64) -> Simulation {
     simulation
 }
 
-fn between(simulation: &Simulation, start: u64, end: u64) -> Measurements {
+fn measure_between(simulation: &Simulation, start: u64, end: u64) -> Measurements {
     simulation.clock().measure(Duration::from_secs(start)..Duration::from_secs(end))
 }
 
 fn duel_stalls_and_back_off_ends_it(seed: u64) {
     let lines = ["at 5s with back-off=at-once", "at 11s with back-off=fixed", "at 18s"];
     let run = play(&scenario(DUELING_CLUSTER, 5, &lines), seed);
-    let [before, during, after] = [(1, 5), (6, 11), (14, 18)].map(|(a, b)| between(&run, a, b));
+    let [before, during, after] =
+        [(1, 5), (6, 11), (14, 18)].map(|(start, end)| measure_between(&run, start, end));
     assert!(before.throughput > 2.0, "{before:?}");
     assert!(during.commands == 0 && during.elections > 10, "{during:?}");
     assert!(after.throughput > 2.0 && after.elections == 0, "{after:?}");
 }
 
-/// It is a race, so for some seeds the leaders take turns instead.
+/// Whether the leaders duel depends on a race, so only some of the seeds have to stall.
 #[test]
-fn duel_needs_neither_a_third_leader_nor_a_log() {
+fn two_leaders_can_duel_even_with_an_empty_log() {
     let lines = ["at 0s with back-off=at-once: option garbage_collection true", "at 5s"];
     let duel = scenario("leaders: 2, clients: 2", 5, &lines);
-    let stalled = (1..=8).filter(|&seed| between(&play(&duel, seed), 0, 5).commands == 0);
+    let stalled = (1..=8).filter(|&seed| measure_between(&play(&duel, seed), 0, 5).commands == 0);
     assert!(stalled.count() >= 3);
 }
 
-fn short_timeout_costs_throughput_and_long_one_costs_a_gap(seed: u64) {
+fn short_timeout_lowers_throughput_and_long_timeout_delays_failover(seed: u64) {
     let run = |settings: &str, end: &str| {
         let first = format!("at 0s with {settings}");
         play(&scenario("leaders: 3", 5, &[&first, "at 12s", end]), seed)
@@ -56,9 +61,9 @@ fn short_timeout_costs_throughput_and_long_one_costs_a_gap(seed: u64) {
     let crash_after = |settings| {
         let mut run = run(settings, "at 12s: crash leader");
         run.run_before(Duration::from_secs(22)).unwrap();
-        [between(&run, 0, 12), between(&run, 11, 22)]
+        [measure_between(&run, 0, 12), measure_between(&run, 11, 22)]
     };
-    let short = between(&run("timeout=100", "at 12s"), 0, 12);
+    let short = measure_between(&run("timeout=100", "at 12s"), 0, 12);
     let [usual, usual_failover] = crash_after("timeout=1000");
     let [long, long_failover] = crash_after("timeout=5000");
     let [adaptive, _] = crash_after("timeout=100 back-off=adaptive");
@@ -74,7 +79,7 @@ fn disk_write_is_paid_once_per_command(seed: u64) {
     let latency = |disk: u32| {
         let first = format!("at 0s with disk={disk}");
         let run = play(&scenario("leaders: 2", 5, &[&first, "at 15s"]), seed);
-        between(&run, 2, 15).median_latency.unwrap()
+        measure_between(&run, 2, 15).median_latency.unwrap()
     };
     let extra = latency(200).saturating_sub(latency(0));
     assert!((170..230).contains(&extra.as_millis()), "{extra:?}");
@@ -84,7 +89,7 @@ fn failover_grows_with_the_log(seed: u64) {
     let gap = |crash: u64| {
         let lines = [format!("at {crash}s: crash leader"), format!("at {}s", crash + 8)];
         let run = play(&scenario("leaders: 2", 5, &[&lines[0], &lines[1]]), seed);
-        between(&run, crash - 1, crash + 8).longest_gap
+        measure_between(&run, crash - 1, crash + 8).longest_gap
     };
     let (early, late) = (gap(10), gap(70));
     assert!(late > early * 2, "{early:?} and {late:?}");
@@ -98,7 +103,7 @@ fn garbage_collection_keeps_failover_short(seed: u64) {
             &format!("at {}s", crash + 5),
         ];
         let run = play(&scenario("leaders: 2", 5, &lines), seed);
-        between(&run, crash - 1, crash + 5).longest_gap
+        measure_between(&run, crash - 1, crash + 5).longest_gap
     };
     let (early, late) = (gap(10), gap(100));
     println!("with garbage collection: {early:?} and {late:?}");
@@ -110,7 +115,7 @@ fn garbage_collection_keeps_failover_short(seed: u64) {
 fn leader_saturates_at_the_analytic_bound(seed: u64) {
     for acceptors in [3, 5, 9] {
         let cluster = format!("acceptors: {acceptors}, replicas: 1, clients: 32");
-        let measured = between(&play(&scenario(&cluster, 50, &["at 10s"]), seed), 4, 10);
+        let measured = measure_between(&play(&scenario(&cluster, 50, &["at 10s"]), seed), 4, 10);
         let bound = 1.0 / (f64::from(2 * acceptors + 2) * 0.005);
         assert!((measured.throughput / bound - 1.0).abs() < 0.1, "{bound}: {measured:?}");
         assert!(measured.leader_utilization > 0.95, "{measured:?}");
@@ -120,7 +125,7 @@ fn leader_saturates_at_the_analytic_bound(seed: u64) {
 
 const CONCLUSIONS: [fn(u64); 6] = [
     duel_stalls_and_back_off_ends_it,
-    short_timeout_costs_throughput_and_long_one_costs_a_gap,
+    short_timeout_lowers_throughput_and_long_timeout_delays_failover,
     disk_write_is_paid_once_per_command,
     failover_grows_with_the_log,
     garbage_collection_keeps_failover_short,
@@ -151,12 +156,12 @@ fn conclusions_hold_for_twenty_seeds() {
 #[ignore = "takes a minute without --release"]
 fn backlog_drains_after_the_leader_of_99_clients_crashes() {
     let run = play(&scenario("clients: 99", 50, &["at 10s: crash leader", "at 70s"]), 1);
-    assert!(between(&run, 50, 70).throughput > 5.0);
+    assert!(measure_between(&run, 50, 70).throughput > 5.0);
     assert!(run.state().world.network().all_copies().count() < 1_000);
 }
 
 #[test]
-fn sandbox_and_simulation_play_the_same_timetable() {
+fn run_tree_and_simulation_agree_on_a_timetable() {
     let lines = [
         "at 0s with delay=50 jitter=5",
         "at 1s: slow A0; partition A1 > leader",
@@ -169,6 +174,6 @@ fn sandbox_and_simulation_play_the_same_timetable() {
     let simulation = play(&scenario, TimingSettings::default().seed);
     assert_eq!(recorded.world(), &simulation.state().world);
     let whole = Duration::ZERO..Duration::from_secs(3);
-    assert_eq!(recorded.clock().unwrap().measure(whole), between(&simulation, 0, 3));
+    assert_eq!(recorded.clock().unwrap().measure(whole), measure_between(&simulation, 0, 3));
     assert_eq!(recorded.first_step_that_skips_time(), None);
 }

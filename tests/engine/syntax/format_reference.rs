@@ -1,4 +1,5 @@
-//! `paxoscope formats` lists everything that files can use, and its examples work.
+//! The reference that `paxoscope formats` prints must list every name that a scenario or lesson
+//! file can use, and its examples must work.
 
 use std::path::Path;
 
@@ -17,8 +18,8 @@ fn reference() -> String {
 /// Returns the passages in backticks, with line breaks removed.
 fn examples(text: &str) -> Vec<String> {
     let quoted = text.split('`').skip(1).step_by(2);
-    let unwrap = |example: &str| example.split_whitespace().collect::<Vec<_>>().join(" ");
-    quoted.map(unwrap).collect()
+    let join_lines = |example: &str| example.split_whitespace().collect::<Vec<_>>().join(" ");
+    quoted.map(join_lines).collect()
 }
 
 #[test]
@@ -57,7 +58,7 @@ fn example_timetable_runs() {
 }
 
 #[test]
-fn every_verb_has_an_example_that_parses() {
+fn every_kind_of_action_has_an_example_that_parses() {
     let scouting = world_after(r#"(format: 2, actions: ["Put k1 v1", "elect L0"])"#);
     let active =
         world_after(r#"(format: 2, actions: ["propose L0 1 Noop; elect L0; phase1 L0 A0 A1"])"#);

@@ -1,4 +1,4 @@
-//! Parsing and formatting of predicates.
+//! Parsing and formatting of predicates, which are conditions on a state such as `Chosen(1, _)`.
 
 use paxoscope::engine::sim::Predicate;
 use paxoscope::engine::syntax::{format_predicate, parse_ron};

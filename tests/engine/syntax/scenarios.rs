@@ -40,7 +40,7 @@ fn action_positions_account_for_comments_and_a_byte_order_mark() {
 }
 
 #[test]
-fn titles_in_any_script_round_trip() {
+fn titles_in_any_writing_system_round_trip() {
     for name in [
         "Ελλάδα",
         "Москва",

@@ -1,4 +1,4 @@
-//! Input that stands for several actions.
+//! Parsing of input that expands to several actions, such as `elect L0; phase1 L0 A0 A1`.
 
 use paxoscope::engine::protocol::ClientId;
 use paxoscope::engine::sim::{Action, World};

@@ -1,4 +1,5 @@
-//! The actions that keep a lecturer's own examples short: `propose` and `elect` with a ballot.
+//! Tests of two shortcuts for writing textbook examples: `propose`, which hands a command directly
+//! to a leader, and `elect` with an explicit ballot.
 
 use paxoscope::engine::protocol::{CommandId, Slot};
 use paxoscope::engine::sim::{State, World};
@@ -36,10 +37,10 @@ fn five_acceptor_example_chooses_v2_although_a_majority_accepted_v1() {
 
     scenario.actions.pop();
     let before_last_ballot = final_state(&scenario);
-    let acceptors = before_last_ballot.world.acceptors().iter();
-    let holders = acceptors
-        .filter(|a| a.state.accepted.iter().any(|pvalue| pvalue.command.to_string() == "V1"));
-    assert_eq!(holders.count(), 3);
+    let v1_voters = before_last_ballot.world.acceptors().iter().filter(|acceptor| {
+        acceptor.state.accepted.iter().any(|pvalue| pvalue.command.to_string() == "V1")
+    });
+    assert_eq!(v1_voters.count(), 3);
     assert!(chosen_in_slot_1(&before_last_ballot).is_empty());
 }
 

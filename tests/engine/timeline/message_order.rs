@@ -1,4 +1,5 @@
-//! The order of the messages in flight.
+//! The order in which messages in flight are listed, and in which the default schedule
+//! ([`suggested_action`]) delivers them.
 
 use paxoscope::engine::protocol::OnPreempted;
 use paxoscope::engine::sim::{CommandSubmissionMode, Setup};
@@ -36,7 +37,7 @@ fn default_schedule_delivers_elections_first_and_other_messages_to_acceptors_las
 }
 
 #[test]
-fn default_schedule_skips_held_messages() {
+fn default_schedule_skips_messages_blocked_by_a_crash_or_partition() {
     let run = run_after("elect L0, crash A0, partition L0 | A2");
     assert_eq!(suggested_link(&run), "L0>A1");
 }

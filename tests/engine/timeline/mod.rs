@@ -1,4 +1,4 @@
-//! Tests of the run tree.
+//! Tests of [`RunTree`], which records a run with all its branches.
 
 mod bug_free_replay;
 mod message_order;
@@ -33,6 +33,7 @@ pub(crate) fn apply_random_action(run: &mut RunTree, schedule: &mut Schedule) {
     run.apply(action).unwrap();
 }
 
+/// Returns the sender and the recipient, as in `L0>A1`.
 pub(crate) fn link(envelope: &Envelope) -> String {
     format!("{}>{}", envelope.from, envelope.to)
 }

@@ -1,4 +1,4 @@
-//! Moving around in the tree: branches, jumps, marks.
+//! Moving around in a [`RunTree`]: branches, jumps, and marks (notable steps, such as elections).
 
 use std::collections::BTreeMap;
 
@@ -78,8 +78,8 @@ fn branches_are_listed_depth_first() {
 #[test]
 fn marks_follow_the_current_branch() {
     let marks = |run: &RunTree| -> Vec<String> {
-        let marks = run.marks().into_iter();
-        marks
+        run.marks()
+            .into_iter()
             .map(|mark| match mark.kind {
                 MarkKind::Election(ballot) => format!("{} election {ballot}", mark.step),
                 MarkKind::Chosen(pvalue) => format!("{} chosen {}", mark.step, pvalue.command),
@@ -127,7 +127,7 @@ fn steps_are_found_by_number_and_by_node() {
 /// A model of the tree: the actions that lead to each node.
 type Paths = BTreeMap<NodeId, Vec<Action>>;
 
-/// Asserts that the current state and its totals equal those of a replay from the start.
+/// Asserts that the current state and its costs and votes equal those of a fresh replay.
 fn assert_matches_replay(run: &RunTree, paths: &Paths) {
     let path = &paths[&run.current_node_id()];
     assert_eq!(&run.actions(), path);

@@ -1,4 +1,4 @@
-//! Converting a tree to a scenario and back.
+//! Saving a [`RunTree`] as a scenario file and loading it again.
 
 use std::collections::BTreeSet;
 
