@@ -1,4 +1,4 @@
-//! The figures that `export` draws.
+//! Tests of the figures that `paxoscope export` draws of a run, as SVG or as text.
 
 use paxoscope::engine::sim::Envelope;
 use paxoscope::engine::syntax::Scenario;
@@ -28,8 +28,7 @@ fn sequence_text(scenario: &str, arguments: &[&str]) -> String {
 
 /// Returns the vertical position at which each arrow of an SVG diagram begins.
 fn arrow_origins(svg: &str) -> Vec<&str> {
-    let origins = svg.split("translate(").skip(1);
-    origins.map(|rest| rest.split([' ', ')']).nth(1).unwrap()).collect()
+    svg.split("translate(").skip(1).map(|rest| rest.split([' ', ')']).nth(1).unwrap()).collect()
 }
 
 #[test]
@@ -74,7 +73,7 @@ fn sequence_diagram_of_a_timed_run_shows_times() {
 }
 
 /// Five acceptors, with pvalues and messages of four ballots.
-const HOMEWORK: &str = r#"(format: 2, names: ["x", "y"], cluster: (acceptors: 5), actions: [
+const FOUR_BALLOTS: &str = r#"(format: 2, names: ["x", "y"], cluster: (acceptors: 5), actions: [
     "propose L0 1 put k x; elect L0 18.0; phase1 L0 A0 A3 A4; phase2 L0 A4",
     "propose L1 1 put k y; elect L1 19.1; phase1 L1 A0 A1 A2; phase2 L1 A2",
     "elect L0 20.0; phase1 L0 A0 A3 A4; phase2 L0 A0 A3",
@@ -82,15 +81,15 @@ const HOMEWORK: &str = r#"(format: 2, names: ["x", "y"], cluster: (acceptors: 5)
 ])"#;
 
 #[test]
-fn cluster_figure_has_no_digits_or_selection() {
-    insta::assert_snapshot!(export(HOMEWORK, &["--format=text"]));
-    let svg = export(HOMEWORK, &["--light"]);
+fn cluster_figure_has_no_delivery_keys_or_selection() {
+    insta::assert_snapshot!(export(FOUR_BALLOTS, &["--format=text"]));
+    let svg = export(FOUR_BALLOTS, &["--light"]);
     assert!(!svg.contains("fill=\"#1e1e1e\"/>"), "a cell is reversed");
 }
 
 #[test]
-fn acceptors_figure_has_nothing_else() {
-    insta::assert_snapshot!(export(HOMEWORK, &["--view=acceptors", "--format=text"]));
+fn acceptors_figure_shows_only_the_acceptors() {
+    insta::assert_snapshot!(export(FOUR_BALLOTS, &["--view=acceptors", "--format=text"]));
 }
 
 #[test]

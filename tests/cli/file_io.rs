@@ -20,7 +20,7 @@ fn populated_dir() -> TempDir {
     dir
 }
 
-/// Runs a subcommand in line mode with `lines` as its input.
+/// Runs a subcommand with `--plain`, which reads `lines` from standard input.
 fn run_plain(dir: &Path, args: &[&str], lines: &str) -> ProcessOutput {
     with_stdin(dir, &[&["--plain"], args].concat(), lines.as_bytes())
 }
@@ -53,11 +53,12 @@ fn existing_files_are_never_overwritten() {
 fn full_disk_leaves_no_partial_files() {
     let dir = populated_dir();
     for writer in WRITERS {
+        let (args, lines) = writer;
         let args: Vec<&str> =
-            writer.0.iter().map(|arg| if *arg == "FILE" { "out" } else { arg }).collect();
+            args.iter().map(|arg| if *arg == "FILE" { "out" } else { arg }).collect();
         let mut command = Command::new("sh");
         command.args(["-c", "trap '' XFSZ; ulimit -f 0; printf \"$0\" | \"$@\""]);
-        command.arg(writer.1.replace("FILE", "out"));
+        command.arg(lines.replace("FILE", "out"));
         command
             .arg(env!("CARGO_BIN_EXE_paxoscope"))
             .args(args)

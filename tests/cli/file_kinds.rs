@@ -1,4 +1,5 @@
-//! A file is opened whatever its kind, or the error names the command that does.
+//! Runs, lessons and logs are different kinds of file. A subcommand that gets the wrong kind must
+//! name the subcommand to use instead.
 
 use std::fs;
 
@@ -44,7 +45,7 @@ fn file_opens_without_a_subcommand() {
 }
 
 #[test]
-fn wrong_kind_of_file_gets_the_right_command() {
+fn error_for_the_wrong_kind_of_file_names_the_right_subcommand() {
     let dir = file_of_each_kind();
     for (file, right, wrong) in [
         ("deck.ron", "lesson", "sandbox simulate check-log"),
@@ -59,14 +60,14 @@ fn wrong_kind_of_file_gets_the_right_command() {
 }
 
 #[test]
-fn lesson_with_the_format_of_scenarios_is_told_its_own() {
+fn error_for_a_lesson_in_format_2_says_that_lessons_have_format_1() {
     let dir = tempdir().unwrap();
     fs::write(dir.path().join("x.ron"), LESSON.replace('1', "2")).unwrap();
     assert_refused(&dir, "check x.ron", "lessons have format 1");
 }
 
 #[test]
-fn export_neither_overwrites_a_file_nor_prints_an_empty_picture() {
+fn export_neither_overwrites_a_file_nor_prints_an_empty_figure() {
     let dir = file_of_each_kind();
     assert_refused(&dir, "export run.ron -o run.ron", "already exists");
     assert_refused(&dir, "export slides/1 --format text", "--view screen");

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::common::binary::paxoscope;
 
-fn help(arguments: &[&str]) -> String {
+fn stdout_of(arguments: &[&str]) -> String {
     let result = paxoscope(Path::new("."), arguments);
     assert_eq!((result.code, result.err.as_str()), (Some(0), ""));
     result.out
@@ -12,14 +12,14 @@ fn help(arguments: &[&str]) -> String {
 
 #[test]
 fn format_reference_is_printed_by_formats_and_by_its_help() {
-    let reference = help(&["formats"]);
+    let reference = stdout_of(&["formats"]);
     assert!(reference.contains("# Actions"));
-    assert!(help(&["help", "formats"]).contains(reference.trim()));
+    assert!(stdout_of(&["help", "formats"]).contains(reference.trim()));
 }
 
 #[test]
 fn top_level_help_fits_80_columns() {
-    let text = help(&["--help"]);
+    let text = stdout_of(&["--help"]);
     // The last line is the data directory, which can have any length.
     for line in text.lines().rev().skip(1) {
         assert!(line.chars().count() <= 80, "{line}");
@@ -27,17 +27,17 @@ fn top_level_help_fits_80_columns() {
 }
 
 #[test]
-fn display_options_work_before_and_after_the_command() {
-    let before = help(&["--ascii", "export", "slides/31", "--format=text"]);
-    let after = help(&["export", "slides/31", "--format=text", "--ascii"]);
+fn display_options_work_before_and_after_the_subcommand() {
+    let before = stdout_of(&["--ascii", "export", "slides/31", "--format=text"]);
+    let after = stdout_of(&["export", "slides/31", "--format=text", "--ascii"]);
     assert!(before.is_ascii());
     assert_eq!(before, after);
-    assert_ne!(before, help(&["export", "slides/31", "--format=text"]));
+    assert_ne!(before, stdout_of(&["export", "slides/31", "--format=text"]));
 }
 
 #[test]
-fn help_lists_only_the_display_options_that_a_command_uses() {
-    for (command, expected) in [
+fn help_lists_only_the_display_options_that_a_subcommand_uses() {
+    for (subcommand, expected) in [
         ("sandbox", &["--plain", "--ascii", "--mouse"][..]),
         ("slides", &["--plain", "--ascii", "--mouse"]),
         ("lesson", &["--plain", "--ascii", "--mouse"]),
@@ -45,7 +45,7 @@ fn help_lists_only_the_display_options_that_a_command_uses() {
         ("simulate", &[]),
         ("check", &[]),
     ] {
-        let text = help(&[command, "--help"]);
+        let text = stdout_of(&[subcommand, "--help"]);
         let mut listed = vec!["--plain", "--ascii", "--mouse"];
         listed.retain(|flag| text.contains(flag));
         assert_eq!(listed, expected, "{text}");
@@ -53,7 +53,7 @@ fn help_lists_only_the_display_options_that_a_command_uses() {
 }
 
 #[test]
-fn display_option_that_a_command_would_ignore_is_rejected() {
+fn display_option_that_a_subcommand_would_ignore_is_rejected() {
     for (line, error) in [
         ("simulate --mouse", "`--mouse` has no effect on `simulate`"),
         ("--ascii formats", "`--ascii` has no effect on `formats`"),
@@ -67,9 +67,9 @@ fn display_option_that_a_command_would_ignore_is_rejected() {
 }
 
 #[test]
-fn completion_scripts_cover_commands_and_options() {
+fn completion_scripts_cover_subcommands_and_options() {
     for shell in ["bash", "zsh", "fish", "powershell"] {
-        let script = help(&["completions", shell]);
+        let script = stdout_of(&["completions", shell]);
         assert!(script.contains("check-log"), "{shell}");
         assert!(script.contains("no-answers"), "{shell}");
     }

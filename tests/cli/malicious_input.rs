@@ -1,5 +1,5 @@
-//! Adversarial input: every reader fails with one clear error, and no control sequence from
-//! a file reaches the terminal.
+//! Malicious files and arguments produce one short error, and no control sequence in them reaches
+//! the terminal.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -10,20 +10,20 @@ use std::time::{Duration, Instant};
 
 use crate::common::pty::Terminal;
 
-const HEAD: &str = r#"Lesson(format: 1, id: "x", title: "X", about: "x", "#;
+const LESSON_START: &str = r#"Lesson(format: 1, id: "x", title: "X", about: "x", "#;
 /// Timeout for the screen to update. Only a failing test reaches it.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 fn lesson(pages: &str) -> String {
-    format!("{HEAD}pages: [{pages}])")
+    format!("{LESSON_START}pages: [{pages}])")
 }
 
 /// Returns invalid lessons as (description, file contents, part of the expected error).
 #[allow(clippy::too_many_lines)]
 fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
-    let say = "Page(title: \"T\", say: \"Words.\"),";
+    let page = "Page(title: \"T\", say: \"Words.\"),";
     let megabytes = "word ".repeat(1 << 20);
-    let say_this = |text: &str| lesson(&format!("Page(title: \"T\", say: \"{text}\")"));
+    let lesson_saying = |text: &str| lesson(&format!("Page(title: \"T\", say: \"{text}\")"));
     let deep =
         |open: &str, close: &str| format!("{}{}", open.repeat(100_000), close.repeat(100_000));
     let task = |goal: &str| {
@@ -32,8 +32,8 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         ))
     };
     vec![
-        ("deep lists", format!("{HEAD}pages: {}", deep("[", "]")), "Expected opening `(`"),
-        ("deep unclosed", format!("{HEAD}pages: {}", "[(".repeat(100_000)), ""),
+        ("deep lists", format!("{LESSON_START}pages: {}", deep("[", "]")), "Expected opening `(`"),
+        ("deep unclosed", format!("{LESSON_START}pages: {}", "[(".repeat(100_000)), ""),
         (
             "deep goal",
             task(&format!("{}Up(_){}", "Not(".repeat(50_000), ")".repeat(50_000))),
@@ -41,24 +41,24 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
         ),
         (
             "huge cluster",
-            format!("{HEAD}cluster: (acceptors: 99999999999999999999), pages: [])"),
+            format!("{LESSON_START}cluster: (acceptors: 99999999999999999999), pages: [])"),
             "out of bounds",
         ),
         (
             "huge format",
-            lesson(say).replace("format: 1", "format: 4294967295"),
+            lesson(page).replace("format: 1", "format: 4294967295"),
             "format 4294967295",
         ),
         ("huge limit", task("Up(_), limits: {deliver: 18446744073709551616}"), ""),
         ("huge slot", task("Chosen(18446744073709551615, \"A\")"), ""),
-        ("megabytes of text", say_this(&megabytes), "at most 4096 KiB"),
+        ("megabytes of text", lesson_saying(&megabytes), "at most 4096 KiB"),
         (
             "a long title",
             lesson(&format!("Page(title: \"{}\", say: \"S.\")", "t".repeat(90_000))),
             "doesn't fit",
         ),
-        ("a long word", say_this(&"w".repeat(90_000)), "doesn't fit"),
-        ("a thousand pages", lesson(&say.repeat(1_000)), "1000 pages: expected 1 to 200"),
+        ("a long word", lesson_saying(&"w".repeat(90_000)), "doesn't fit"),
+        ("a thousand pages", lesson(&page.repeat(1_000)), "1000 pages: expected 1 to 200"),
         (
             "many actions",
             lesson(&format!(
@@ -75,16 +75,16 @@ fn malicious_lessons() -> Vec<(&'static str, String, &'static str)> {
             )),
             "there is no A9",
         ),
-        ("an escape", say_this("\u{1b}]0;evil\u{7}\u{1b}[2J"), "\\u{1b}"),
-        ("an escaped escape", say_this("\\u{1b}[2J\\u{7}"), "control character"),
-        ("an escape in a name", lesson(say).replace("id:", "i\u{1b}[2Jd:"), "\\u{1b}"),
-        ("C1 controls", say_this("\u{9b}2J"), "\\u{9b}"),
-        ("a bidi override", say_this("\u{202e}drow\u{200b}"), "\\u{202e}"),
-        ("an escaped bidi override", say_this("\\u{202e}drow"), "control character"),
-        ("a null", say_this("\0"), "\\u{0}"),
+        ("an escape", lesson_saying("\u{1b}]0;evil\u{7}\u{1b}[2J"), "\\u{1b}"),
+        ("an escaped escape", lesson_saying("\\u{1b}[2J\\u{7}"), "control character"),
+        ("an escape in a name", lesson(page).replace("id:", "i\u{1b}[2Jd:"), "\\u{1b}"),
+        ("C1 controls", lesson_saying("\u{9b}2J"), "\\u{9b}"),
+        ("a bidi override", lesson_saying("\u{202e}drow\u{200b}"), "\\u{202e}"),
+        ("an escaped bidi override", lesson_saying("\\u{202e}drow"), "control character"),
+        ("a null", lesson_saying("\0"), "\\u{0}"),
         (
             "an id that is a path",
-            lesson(say).replace("\"x\", title", "\"../../x\", title"),
+            lesson(page).replace("\"x\", title", "\"../../x\", title"),
             "invalid id",
         ),
         ("nothing", String::new(), ""),
@@ -126,8 +126,7 @@ fn assert_safe_output(name: &str, text: &str, max_bytes: usize) {
 
 /// Counts the errors in `stderr`, not the lines of their source excerpts.
 fn error_count(stderr: &str) -> usize {
-    let errors = stderr.lines().filter(|line| line.starts_with("paxoscope: "));
-    errors.count()
+    stderr.lines().filter(|line| line.starts_with("paxoscope: ")).count()
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! Tests that run the binary without a terminal.
+//! Tests that run the binary. Only `terminal` and `malicious_input` give it a terminal.
 
 mod check_and_export;
 mod figures;

@@ -1,4 +1,9 @@
-//! `new-lesson --from`: from a recorded run or a built-in deck to a lesson of one's own.
+//! Tests of `new-lesson --from`, which turns a saved run or a built-in lesson into a new lesson
+//! file.
+//!
+//! The tests record runs with these keys: `C` attaches a caption to the current step, `c` crashes a
+//! node, `>` goes to the next milestone (such as an election won), and `v` sets up a takeover
+//! between leaders with rival commands.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -47,7 +52,7 @@ fn each_caption_becomes_a_page_with_short_actions() {
 }
 
 #[test]
-fn story_keeps_its_order_when_the_run_is_reopened_and_captioned_again() {
+fn captions_keep_their_order_when_the_run_is_reopened_and_captioned_again() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.apply("crash A0; crash A1").enter("C", "Two");
     tui.press("left c A 2").enter("C", "Three");
@@ -120,7 +125,7 @@ fn pages_are_titled_with_their_questions_and_can_all_become_walkthroughs() {
     ])"#;
     let output = make_lesson(dir.path(), run);
     let lesson = parse(&output);
-    let titles: Vec<_> = lesson.pages.iter().map(|it| it.title.as_str()).collect();
+    let titles: Vec<_> = lesson.pages.iter().map(|page| page.title.as_str()).collect();
     assert_eq!(titles, ["Who leads?", "Can L0 win?", "A1 crashes"]);
 
     let changed = output.out.replace("Demo(", "Walkthrough(");
@@ -141,7 +146,7 @@ fn lesson_about_garbage_collection_shows_the_gc_slot() {
 fn page_after_a_failover_shows_all_accepted_pvalues_on_the_standard_screen() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press("> > > c L 0")
-        .press_until("space", 60, |it| it.world().acceptors()[0].state.accepted.len() == 4)
+        .press_until("space", 60, |tui| tui.world().acceptors()[0].state.accepted.len() == 4)
         .enter("C", "L1 has kept A.");
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &tui.saved()));
     Tui::lesson(&lesson).shows("⟨0.1,2,B⟩").does_not_show("earlier");
@@ -158,7 +163,7 @@ fn run_without_captions_gets_a_page_per_milestone() {
 }
 
 #[test]
-fn takeover_without_captions_is_told_once_and_without_its_set_up() {
+fn takeover_without_captions_is_narrated_once_and_its_setup_gets_no_page() {
     let saved = Tui::sandbox(Cluster::default()).press("v").saved();
     let lesson = parse(&make_lesson(tempdir().unwrap().path(), &saved));
     let mut lesson = Tui::lesson(&lesson);
@@ -166,7 +171,7 @@ fn takeover_without_captions_is_told_once_and_without_its_set_up() {
     assert_eq!(lesson.text().matches("It must propose A").count(), 1);
 }
 
-/// Returns a run with faults and branches. Every second one has captions.
+/// Returns a run with faults and branches. It has captions if `seed` is even.
 fn random_run(seed: u64) -> RunTree {
     let mut run = RunTree::new(Setup::default()).unwrap();
     let mut schedule = Schedule::new(seed, Schedule::FAULTS);
@@ -186,7 +191,7 @@ fn random_run(seed: u64) -> RunTree {
     run
 }
 
-/// `new-lesson` runs the checks of `check` on what it writes, and fails if they do.
+/// Asserts that the lesson made from each run shows the run's states and passes `paxoscope check`.
 fn assert_random_runs_make_valid_lessons(count: u64) {
     let dir = tempdir().unwrap();
     for seed in 0..count {
@@ -277,7 +282,7 @@ fn copy_that_keeps_the_id_is_listed_and_reported() {
     let lessons = dir.path().join(".data/paxoscope/lessons");
     fs::create_dir_all(&lessons).unwrap();
     let run = |arguments: &[&str]| paxoscope(dir.path(), arguments);
-    let [first, second] = ["a.ron", "b.ron"].map(|it| format!(".data/paxoscope/lessons/{it}"));
+    let [first, second] = ["a.ron", "b.ron"].map(|name| format!(".data/paxoscope/lessons/{name}"));
     let picker = || {
         let arguments = ["--plain", "lesson", &first];
         with_stdin(dir.path(), &arguments, b"q\n4\n").out
@@ -310,7 +315,7 @@ fn unknown_source_is_an_error_with_examples() {
 }
 
 #[test]
-fn walkthrough_to_a_question_withholds_only_its_last_step_until_the_next_page() {
+fn walkthrough_to_a_question_hides_only_its_last_step_until_the_next_page() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.apply("elect L0; phase1 L0 A0 A1").enter("C", "Has L0 won?");
     let mut source = make_lesson(tempdir().unwrap().path(), &tui.saved());

@@ -1,4 +1,5 @@
-//! Line mode (`--plain`): every input terminates, and the output omits nothing that happened.
+//! Tests of line mode (`--plain`), which reads keys and actions line by line and prints plain text.
+//! Every input must finish, and the output must omit nothing that happened.
 
 use paxoscope::lesson::built_in_lessons;
 
@@ -21,10 +22,9 @@ fn run_plain(arguments: &[&str], lines: &str) -> String {
 fn assert_in_order(output: &str, sentences: &[&str]) {
     let mut rest = output;
     for sentence in sentences {
-        rest = rest
+        (_, rest) = rest
             .split_once(sentence)
-            .unwrap_or_else(|| panic!("{sentence:?} is missing or out of order in:\n{output}"))
-            .1;
+            .unwrap_or_else(|| panic!("{sentence:?} is missing or out of order in:\n{output}"));
     }
 }
 
@@ -52,7 +52,7 @@ fn search_finishes_before_the_next_prompt() {
 }
 
 #[test]
-fn typed_question_lists_the_matches_and_opens_one_only_on_enter() {
+fn faq_search_lists_the_matches_and_opens_one_only_on_enter() {
     let question = "Why is Paxos safe?";
     let output = run_plain(&["sandbox"], "/ Is a committed value final?\n\n");
     assert_in_order(
@@ -66,7 +66,7 @@ fn typed_question_lists_the_matches_and_opens_one_only_on_enter() {
 }
 
 #[test]
-fn matches_are_only_called_the_nearest_questions() {
+fn faq_matches_are_listed_as_nearest_questions() {
     let output = run_plain(&["sandbox"], "/ Does my landlord allow a toaster under the lease?\n");
     assert_in_order(&output, &["Nearest questions\n> "]);
 }
@@ -112,7 +112,7 @@ fn timed_mode_advances_by_one_second_per_line() {
 }
 
 #[test]
-fn mistyped_target_closes_the_prompt() {
+fn mistyped_process_name_closes_the_prompt() {
     let output = run_plain(&["sandbox"], "c A9\n\n");
     assert_in_order(&output, &["no A9", "L0 starts an election by"]);
 }
@@ -168,7 +168,7 @@ fn invalid_utf8_does_not_end_the_session() {
 }
 
 #[test]
-fn model_checker_answers_one_question_after_another() {
+fn model_checker_takes_one_question_after_another() {
     let lines = "reach A0 0.0 A, A1 0.0 B\nreach A3 0.0 A\nesc\nreach A0 0.0 A\n";
     assert_in_order(
         &run_plain(&["sandbox"], lines),
@@ -177,7 +177,7 @@ fn model_checker_answers_one_question_after_another() {
 }
 
 #[test]
-fn habitual_words_work_on_any_screen_but_are_text_in_a_search() {
+fn words_like_help_and_undo_work_on_any_screen_but_are_text_in_a_search() {
     for arguments in [&[][..], &["sandbox"]] {
         for line in ["help\n", ":help\n"] {
             assert_in_order(&run_plain(arguments, line), &["leave the screen"]);

@@ -1,4 +1,5 @@
-//! `paxoscope simulate`.
+//! Tests of `paxoscope simulate`, which runs a cluster on a virtual clock and prints measurements.
+//! A file may give it a timetable, a list of lines such as `at 3s: crash A0`.
 
 use std::path::Path;
 
@@ -10,7 +11,7 @@ fn arguments(flags: &str) -> Vec<&str> {
     ["simulate"].into_iter().chain(flags.split_whitespace()).collect()
 }
 
-/// Runs `simulate` with `flags` on a file whose timetable has `lines`, one per line from line 2 on.
+/// Runs `simulate` with `flags` on a file with the timetable `lines`, which start at its line 2.
 fn simulate_file(directory: &Path, lines: &[&str], flags: &str) -> ProcessOutput {
     let lines: Vec<String> = lines.iter().map(|line| format!("{line:?}")).collect();
     let text = format!("Scenario(format: 2, timetable: [\n{}])", lines.join(",\n"));
@@ -33,20 +34,20 @@ fn json_output_matches_the_reference_metrics() {
 }
 
 #[test]
-fn timetable_is_reported_part_by_part() {
+fn each_interval_of_a_timetable_is_measured_separately() {
     let directory = tempfile::tempdir().unwrap();
     let lines = ["at 3s: crash A0; crash A1", "at 4s", "at 6 s: restart A0", "at 12s"];
     let output = simulate_file(directory.path(), &lines, "--json");
     let report: Value = serde_json::from_str(&output.out).unwrap();
-    let parts = report["parts"].as_array().unwrap().iter();
-    let has_commands: Vec<_> = parts.map(|part| part["commands"] != 0).collect();
+    let has_commands: Vec<_> =
+        report["parts"].as_array().unwrap().iter().map(|part| part["commands"] != 0).collect();
     assert!(matches!(has_commands[..], [true, _, false, true]), "{report}");
     let output = simulate_file(directory.path(), &lines, "--seconds 5");
     assert!(output.out.contains("0-3 s      3-4 s      4-5 s\n"), "{output:?}");
 }
 
 #[test]
-fn bad_timetable_gets_its_line_and_an_example() {
+fn timetable_error_has_the_line_number_and_an_example() {
     let directory = tempfile::tempdir().unwrap();
     for (line, message) in [
         ("crash L0", "as in `at 5s with back-off=at-once`"),
@@ -140,7 +141,7 @@ fn unsafe_quorums_are_run_with_a_warning() {
 }
 
 #[test]
-fn servers_have_one_utilization() {
+fn colocated_cluster_reports_one_utilization_for_all_roles() {
     let directory = tempfile::tempdir().unwrap();
     let output = paxoscope(directory.path(), &arguments("--servers 3 --seconds 2"));
     assert!(output.out.contains("Server utilization"), "{output:?}");

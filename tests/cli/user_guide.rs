@@ -1,4 +1,4 @@
-//! The README and the user's guide: their commands and keys work as printed, and no link is dead.
+//! Checks the README and the user's guide: their examples work as printed, and no link is dead.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};
@@ -15,9 +15,13 @@ fn read(file: impl AsRef<Path>) -> String {
 }
 
 fn markdown_files(root: &Path, directories: &[&str]) -> Vec<PathBuf> {
-    let entries = directories.iter().flat_map(|it| fs::read_dir(root.join(it)).unwrap());
-    let files = entries.map(|entry| entry.unwrap().path());
-    files.filter(|file| file.extension().is_some_and(|it| it == "md")).sorted().collect()
+    directories
+        .iter()
+        .flat_map(|directory| fs::read_dir(root.join(directory)).unwrap())
+        .map(|entry| entry.unwrap().path())
+        .filter(|file| file.extension().is_some_and(|extension| extension == "md"))
+        .sorted()
+        .collect()
 }
 
 /// Returns the code spans and the lines of code in `text`.
@@ -29,15 +33,16 @@ fn on_one_line(text: &str) -> String {
     text.split_whitespace().join(" ")
 }
 
-fn printed_commands(prefix: &str) -> Vec<String> {
+fn documented_lines_starting_with(prefix: &str) -> Vec<String> {
     let guide = markdown_files(Path::new("."), &["docs"]);
     let text = read("README.md") + &guide.iter().map(read).join("\n");
     let download = read("docs/download.txt");
-    let indented = download.lines().filter_map(|it| it.strip_prefix("    ./")?.split("  ").next());
+    let indented =
+        download.lines().filter_map(|line| line.strip_prefix("    ./")?.split("  ").next());
     let commands = code_in(&text)
         .chain(indented)
-        .map(|it| it.replace("cargo run -- ", "paxoscope "))
-        .filter(|it| it.starts_with(prefix) && it != prefix)
+        .map(|line| line.replace("cargo run -- ", "paxoscope "))
+        .filter(|line| line.starts_with(prefix) && line != prefix)
         .unique()
         .collect_vec();
     assert!(commands.len() > 4, "{commands:?}");
@@ -45,33 +50,34 @@ fn printed_commands(prefix: &str) -> Vec<String> {
 }
 
 #[test]
-fn lines_for_the_prompt_can_be_pasted_whether_or_not_it_is_open() {
-    for (line, keys) in printed_commands(":").iter().cartesian_product(["", ":"]) {
+fn colon_examples_can_be_pasted_whether_or_not_the_prompt_is_open() {
+    for (line, keys) in documented_lines_starting_with(":").iter().cartesian_product(["", ":"]) {
         let mut tui = Tui::of(Session::default_sandbox());
         tui.enter(keys, line);
         assert!(!tui.app.was_input_rejected(), "{}", tui.text());
         if line.contains("reach") {
-            let answer = tui.app.notice().unwrap();
-            assert!(answer.starts_with("Yes") || answer.starts_with("No."), "{answer}");
+            let verdict = tui.app.notice().unwrap();
+            assert!(verdict.starts_with("Yes") || verdict.starts_with("No."), "{verdict}");
         }
     }
 }
 
 #[test]
-fn lines_for_the_shell_succeed() {
+fn shell_examples_succeed() {
     let dir = tempdir().unwrap();
     let guide = read("docs/writing-lessons.md");
-    let example = guide.split("```").find_map(|it| it.strip_prefix("ron")).unwrap();
+    let example = guide.split("```").find_map(|block| block.strip_prefix("ron")).unwrap();
     for run in ["example.ron", "run.ron", "failover.ron", "FILE"] {
         fs::write(dir.path().join(run), example).unwrap();
     }
     paxoscope(dir.path(), &["export", "run.ron", "--format", "log", "-o", "run.log"]);
     paxoscope(dir.path(), &["new-lesson", "week5.ron"]);
-    for line in printed_commands("paxoscope ") {
+    for line in documented_lines_starting_with("paxoscope ") {
         let command = line.split(['#', '>', '|']).next().unwrap();
         let mut arguments = command.split_whitespace().skip(1).collect_vec();
         match arguments[..] {
-            // The text only names these subcommands, and the notes need a terminal.
+            // The guide mentions these subcommands without arguments, and `--notes` needs a
+            // terminal.
             ["check" | "check-log" | "export" | "handout"] | [.., "--notes"] => {
                 arguments.push("--help");
             }
@@ -87,15 +93,16 @@ fn lines_for_the_shell_succeed() {
 }
 
 #[test]
-fn model_checker_gives_the_printed_answers() {
+fn model_checker_gives_the_documented_verdicts() {
     let page = read("docs/model-checker.md");
-    let examples = page.split("```").filter_map(|it| it.strip_prefix("text\n:")).collect_vec();
+    let examples =
+        page.split("```").filter_map(|block| block.strip_prefix("text\n:")).collect_vec();
     assert!(examples.len() > 1);
     for example in examples {
-        let (question, answer) = example.split_once('\n').unwrap();
+        let (question, verdict) = example.split_once('\n').unwrap();
         let mut tui = Tui::of(Session::default_sandbox());
         let screen = on_one_line(&tui.enter(":", question).text());
-        for line in answer.lines() {
+        for line in verdict.lines() {
             assert!(screen.contains(line), "{line}\n{}", tui.text());
         }
     }
@@ -103,14 +110,14 @@ fn model_checker_gives_the_printed_answers() {
 
 /// Each row of the README's table has the keys, and then a quotation from the screen.
 #[test]
-fn four_things_to_try_work_in_a_row_and_alone() {
+fn readme_examples_work_alone_and_in_sequence() {
     let readme = read("README.md");
-    let rows = readme.lines().filter(|it| it.starts_with("| **")).collect_vec();
+    let rows = readme.lines().filter(|line| line.starts_with("| **")).collect_vec();
     assert_eq!(rows.len(), 4);
-    for visit in rows.chunks(1).chain([&rows[..]]) {
+    for rows_to_try in rows.chunks(1).chain([&rows[..]]) {
         let mut tui = Tui::home(Vec::new());
         tui.press("2");
-        for row in visit {
+        for row in rows_to_try {
             let (keys, outcome) = row.split('|').skip(2).next_tuple().unwrap();
             for key in code_in(keys) {
                 match key {
@@ -128,7 +135,7 @@ fn four_things_to_try_work_in_a_row_and_alone() {
 }
 
 #[test]
-fn page_of_keys_follows_the_binding_table() {
+fn documented_keys_match_the_key_bindings() {
     const FILE: &str = "docs/keys.md";
     let page = read(FILE);
     let mut expected = page.split_inclusive("-->\n").next().unwrap().to_owned();
@@ -138,25 +145,32 @@ fn page_of_keys_follows_the_binding_table() {
             expected += &format!("| `{keys}` | {} |\n", binding.help);
         }
     }
-    if env::var("INSTA_UPDATE").is_ok_and(|it| it == "always") && page != expected {
+    if env::var("INSTA_UPDATE").is_ok_and(|value| value == "always") && page != expected {
         fs::write(FILE, &expected).unwrap();
     }
     assert_eq!(read(FILE), expected, "run again with INSTA_UPDATE=always");
 }
 
-/// Returns the targets of the links and pictures in `file`, except for those on the web.
+/// Returns the targets of the links and images in `file`, except for those on the web.
 fn local_links(file: &Path) -> Vec<String> {
     let prose = read(file).split('`').step_by(2).join("");
-    let inline = prose.split("](").skip(1).filter_map(|it| it.split(')').next());
-    let defined = prose.lines().filter_map(|it| Some(it.strip_prefix('[')?.split_once("]: ")?.1));
-    inline.chain(defined).filter(|it| !it.starts_with("https://")).map(str::to_owned).collect()
+    let inline = prose.split("](").skip(1).filter_map(|rest| rest.split(')').next());
+    let defined = prose
+        .lines()
+        .filter_map(|line| line.strip_prefix('[')?.split_once("]: "))
+        .map(|(_, target)| target);
+    inline
+        .chain(defined)
+        .filter(|target| !target.starts_with("https://"))
+        .map(str::to_owned)
+        .collect()
 }
 
 /// Returns the anchor that GitHub gives to `line`, if that is a heading.
 fn anchor(line: &str) -> Option<String> {
     let title = line.strip_prefix('#')?.trim_start_matches('#').trim();
     let mut anchor = title.to_lowercase().replace(' ', "-");
-    anchor.retain(|it| it.is_alphanumeric() || "-_".contains(it));
+    anchor.retain(|character| character.is_alphanumeric() || "-_".contains(character));
     Some(anchor)
 }
 
@@ -168,7 +182,8 @@ fn assert_links_are_alive(root: &Path, directories: &[&str]) {
                 "" => file.clone(),
                 _ => file.with_file_name(path),
             };
-            let has_anchor = || read(&target).lines().filter_map(anchor).any(|it| it == fragment);
+            let has_anchor =
+                || read(&target).lines().filter_map(anchor).any(|anchor| anchor == fragment);
             let is_alive = target.exists() && (fragment.is_empty() || has_anchor());
             assert!(is_alive, "{}: {link} is dead", file.display());
         }

@@ -1,4 +1,4 @@
-//! `check-log`, `export --format log` and `handout log-format` as commands.
+//! The output and exit codes of `check-log`, `export --format log` and `handout log-format`.
 
 use std::fs;
 use std::io::Write;
@@ -12,7 +12,7 @@ use crate::common::binary::{paxoscope, with_stdin};
 #[test]
 fn clean_log_prints_one_line_and_exits_0() {
     let directory = tempdir().unwrap();
-    fs::write(directory.path().join("run.log"), Log::new().elect().0).unwrap();
+    fs::write(directory.path().join("run.log"), Log::new().elect().text).unwrap();
     let output = paxoscope(directory.path(), &["check-log", "run.log"]);
     assert_eq!((output.code, output.out.lines().count()), (Some(0), 1));
     assert!(output.out.starts_with("run.log: no violation found in 2 promise"), "{output:?}");
@@ -21,8 +21,8 @@ fn clean_log_prints_one_line_and_exits_0() {
 #[test]
 fn every_file_is_checked_and_a_violation_decides_the_exit_code() {
     let directory = tempdir().unwrap();
-    fs::write(directory.path().join("good"), Log::new().elect().0).unwrap();
-    fs::write(directory.path().join("bad"), Log::new().apply(1, "A").0).unwrap();
+    fs::write(directory.path().join("good"), Log::new().elect().text).unwrap();
+    fs::write(directory.path().join("bad"), Log::new().apply(1, "A").text).unwrap();
     let check = |files: &[&str]| paxoscope(directory.path(), &[&["check-log"], files].concat());
     assert_eq!(check(&["good", "good"]).code, Some(0));
     assert_eq!(check(&["missing", "good"]).code, Some(2));
@@ -55,7 +55,7 @@ fn closed_stdout_does_not_change_the_exit_code() {
             .spawn()
             .unwrap();
         drop(child.stdout.take());
-        child.stdin.take().unwrap().write_all(log.0.as_bytes()).unwrap();
+        child.stdin.take().unwrap().write_all(log.text.as_bytes()).unwrap();
         assert_eq!(child.wait().unwrap().code(), Some(code));
     }
 }

@@ -1,4 +1,4 @@
-//! The format page, the lesson and the lesson references agree with the checker.
+//! Checks that `check-log` agrees with the handout on its format and with the lessons.
 
 use paxoscope::cli::log_check::{LogRule, check_log, export_log};
 use paxoscope::engine::syntax::LessonTrack;

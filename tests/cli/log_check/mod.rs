@@ -1,4 +1,4 @@
-//! Tests of `check-log`, its log format, and the documents that describe them.
+//! Tests of `check-log`, which checks the JSON event log of any Paxos implementation.
 
 mod command_line;
 mod documents;
@@ -15,7 +15,9 @@ type Ballot = [i64; 2];
 
 /// Builds a log one event at a time.
 #[derive(Clone)]
-struct Log(String);
+struct Log {
+    text: String,
+}
 
 impl Log {
     fn new() -> Self {
@@ -23,11 +25,11 @@ impl Log {
     }
 
     fn with_cluster(cluster: &str) -> Self {
-        Self(format!("{cluster}\n"))
+        Self { text: format!("{cluster}\n") }
     }
 
     fn line(self, line: impl std::fmt::Display) -> Self {
-        Self(format!("{}{line}\n", self.0))
+        Self { text: format!("{}{line}\n", self.text) }
     }
 
     fn promise(self, node: &str, ballot: Ballot, accepted: &[(Ballot, u64, &str)]) -> Self {
@@ -71,19 +73,19 @@ impl Log {
 
     #[track_caller]
     fn assert_passes(&self) {
-        match check_log(self.0.as_bytes()) {
+        match check_log(self.text.as_bytes()) {
             Ok(_) => {}
-            Err(error) => panic!("{error}\n{}", self.0),
+            Err(error) => panic!("{error}\n{}", self.text),
         }
     }
 
     /// Asserts that the last line is the first to break a rule, and returns the diagnostic.
     #[track_caller]
     fn assert_breaks(&self, expected: LogRule) -> String {
-        let (rule, diagnostic) = violation(&self.0).expect("the log should have a violation");
+        let (rule, diagnostic) = violation(&self.text).expect("the log should have a violation");
         let text = diagnostic.render("run.log");
         assert_eq!(rule, expected, "{text}");
-        assert_eq!(diagnostic.line_number(), Some(self.0.lines().count()), "{text}");
+        assert_eq!(diagnostic.line_number(), Some(self.text.lines().count()), "{text}");
         text
     }
 }

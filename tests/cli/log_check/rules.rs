@@ -1,4 +1,4 @@
-//! Each rule on small hand-written logs: what breaks it, and the near misses that don't.
+//! Tests each [`LogRule`] on small event logs: some that break it, and similar ones that pass.
 
 use paxoscope::cli::log_check::{LogRule, check_log};
 use serde_json::{Value, json};
@@ -205,7 +205,7 @@ fn declared_quorum_sizes_and_first_slot_replace_the_defaults() {
 }
 
 #[test]
-fn short_quorum_names_the_usual_causes_and_unlogged_local_messages() {
+fn missing_quorum_error_names_the_usual_causes_and_unlogged_local_messages() {
     let promised = Log::new().promise("A1", [0, 0], &[]);
     let text =
         promised.clone().propose("A0", [0, 0], 1, "A").assert_breaks(LogRule::QuorumOfPromises);
@@ -271,7 +271,7 @@ fn summary_counts_events_and_names_the_lowest_open_slot() {
         .propose("L0", [0, 0], 2, "B")
         .decide("L0", 1, "A");
     assert_eq!(
-        check_log(log.0.as_bytes()).unwrap().to_string(),
+        check_log(log.text.as_bytes()).unwrap().to_string(),
         "no violation found in 2 promise, 3 propose, 2 vote, 1 decide and 0 apply events; \
          slots chosen: 1; slot 2 was proposed but never chosen"
     );

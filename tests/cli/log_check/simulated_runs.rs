@@ -1,4 +1,4 @@
-//! The checker against logs exported from the simulator.
+//! Runs the log checker on event logs that the simulator exports, with and without injected bugs.
 
 use paxoscope::cli::log_check::{LogError, check_log, export_log};
 use paxoscope::engine::protocol::Bug;
@@ -38,9 +38,9 @@ fn random_run(setup: Setup, seed: u64) -> RunTree {
     run
 }
 
-/// Returns the first letter of the names of the role that has the bug, or `None` if the bug only
-/// affects liveness, or needs what a log doesn't record: a reconfiguration or a read.
-fn faulty_role(bug: Bug) -> Option<char> {
+/// Returns `A`, `L` or `R` for the role that has `bug`. Returns `None` if a log can't show the bug,
+/// because it affects only liveness, reconfigurations or reads.
+fn buggy_role(bug: Bug) -> Option<char> {
     match bug {
         Bug::Amnesia
         | Bug::ForgetAccepted
@@ -63,7 +63,7 @@ fn faulty_role(bug: Bug) -> Option<char> {
 }
 
 fn safety_bugs() -> Vec<Bug> {
-    Bug::ALL.iter().copied().filter(|bug| faulty_role(*bug).is_some()).collect()
+    Bug::ALL.iter().copied().filter(|bug| buggy_role(*bug).is_some()).collect()
 }
 
 fn counterexample_log(bug: Bug) -> String {
@@ -75,12 +75,12 @@ fn counterexample_log(bug: Bug) -> String {
 }
 
 #[test]
-fn every_safety_bug_is_blamed_on_the_faulty_role() {
+fn every_safety_bug_is_blamed_on_the_role_that_has_it() {
     for bug in safety_bugs() {
         let log = counterexample_log(bug);
         let (_, diagnostic) = violation(&log).unwrap_or_else(|| panic!("{bug} passes:\n{log}"));
-        // Every headline starts with the name of the node that broke the rule.
-        assert_eq!(diagnostic.to_string().chars().next(), faulty_role(bug), "{bug}: {diagnostic}");
+        // Every diagnostic starts with the name of the node that broke the rule.
+        assert_eq!(diagnostic.to_string().chars().next(), buggy_role(bug), "{bug}: {diagnostic}");
     }
 }
 
@@ -121,7 +121,7 @@ proptest! {
     }
 
     #[test]
-    fn random_buggy_runs_are_caught_and_blamed_on_the_faulty_role(
+    fn random_buggy_runs_are_caught_and_blamed_on_the_buggy_role(
         bug in select(safety_bugs()),
         acceptors in 3..=4_u8,
         seed in schedule_seed(),
@@ -133,7 +133,7 @@ proptest! {
         match violation(&export_log(&run).unwrap()) {
             Some((_, diagnostic)) => {
                 let headline = diagnostic.to_string();
-                prop_assert_eq!(headline.chars().next(), faulty_role(bug), "{}", headline);
+                prop_assert_eq!(headline.chars().next(), buggy_role(bug), "{}", headline);
             }
             None => prop_assert!(!run.state().violates_agreement()),
         }

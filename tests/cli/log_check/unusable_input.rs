@@ -1,4 +1,5 @@
-//! Malformed input gets no verdict. The error points at the line and shows a valid example.
+//! `check-log` gives no verdict on a malformed log. Its error points at the line and shows a valid
+//! example.
 
 use std::path::Path;
 
@@ -49,7 +50,7 @@ fn malformed_event_is_rejected() {
         (CLUSTER, "a second `cluster` event"),
     ];
     for (line, expected) in cases {
-        assert_unusable(Log::new().elect().line(line).0, expected);
+        assert_unusable(Log::new().elect().line(line).text, expected);
     }
 }
 
@@ -69,7 +70,7 @@ fn invalid_cluster_is_rejected() {
 }
 
 fn render_error(log: &Log) -> String {
-    match check_log(log.0.as_bytes()) {
+    match check_log(log.text.as_bytes()) {
         Err(LogError::Unusable(diagnostic)) => diagnostic.render("run.log"),
         other => panic!("the log should be unusable: {other:?}"),
     }
@@ -96,14 +97,17 @@ fn slot_that_is_too_large_gets_no_advice_about_the_first_slot() {
 #[test]
 fn log_without_a_cluster_is_rejected() {
     let log = Log::with_cluster("starting").promise("A0", [0, 0], &[]);
-    assert_unusable(log.0, "the first event must be `cluster`");
+    assert_unusable(log.text, "the first event must be `cluster`");
 }
 
 #[test]
 fn promise_or_vote_from_an_unknown_acceptor_is_rejected() {
     let log = Log::new().elect().propose("L0", [0, 0], 1, "A");
-    assert_unusable(log.clone().promise("a2", [0, 0], &[]).0, r#""a2" logs a promise, but is not"#);
-    assert_unusable(log.vote("A2 ", [0, 0], 1, "A").0, r#""A2 " logs a vote, but is not"#);
+    assert_unusable(
+        log.clone().promise("a2", [0, 0], &[]).text,
+        r#""a2" logs a promise, but is not"#,
+    );
+    assert_unusable(log.vote("A2 ", [0, 0], 1, "A").text, r#""A2 " logs a vote, but is not"#);
 }
 
 #[test]
@@ -119,7 +123,7 @@ fn log_without_events_is_rejected() {
 
 #[test]
 fn invalid_utf8_is_an_error_only_inside_an_event() {
-    let log = Log::new().elect().0.into_bytes();
+    let log = Log::new().elect().text.into_bytes();
     assert!(check_log(&[&log[..], b"\xff\xfe\n"].concat()[..]).is_ok());
     let event = b"{\"event\": \"resume\", \"node\": \"\xff\", \"slot\": 1}";
     assert_unusable([&log[..], event].concat(), "invalid JSON");
@@ -127,12 +131,12 @@ fn invalid_utf8_is_an_error_only_inside_an_event() {
 
 #[test]
 fn byte_order_mark_and_windows_line_endings_are_accepted() {
-    let log = format!("\u{feff}{}", Log::new().elect().0.replace('\n', "\r\n"));
+    let log = format!("\u{feff}{}", Log::new().elect().text.replace('\n', "\r\n"));
     assert_eq!(check_log(log.as_bytes()).unwrap().promises, 2);
 }
 
 #[test]
-fn log_with_a_skipped_event_never_passes() {
+fn line_that_resembles_an_event_makes_the_log_unusable() {
     let event = r#"{"event": "apply", "node": "R0", "slot": 1, "command": "A"}"#;
     let disguises = [
         format!("INFO: {event}"),
@@ -147,7 +151,7 @@ fn log_with_a_skipped_event_never_passes() {
     ];
     for line in disguises {
         let log = Log::new().elect().line(line);
-        assert_unusable(log.0, "line 4 looks like an event");
+        assert_unusable(log.text, "line 4 looks like an event");
     }
 }
 
@@ -164,11 +168,11 @@ fn violation_after_a_skipped_event_is_reported_with_a_warning() {
     assert!(text.contains("warning: line 4 looks like"), "{text}");
 }
 
-/// Returns a log with a violation in which each edit has replaced one byte.
+/// Takes a log that breaks a rule, and replaces one of its bytes for each of the `edits`.
 fn corrupted_log(edits: Vec<(Index, String)>) -> Vec<u8> {
     let log =
         Log::new().elect().choose(1, "A").promise("A0", [1, 0], &[([0, 0], 1, "A")]).apply(1, "B");
-    let mut bytes = log.0.into_bytes();
+    let mut bytes = log.text.into_bytes();
     for (position, replacement) in edits {
         let position = position.index(bytes.len());
         bytes.splice(position..=position, replacement.bytes());

@@ -52,7 +52,7 @@ fn alt_and_ctrl_act_on_a_word_and_type_nothing() {
 }
 
 #[test]
-fn pasted_lines_are_actions_whether_or_not_the_terminal_marks_them() {
+fn pasted_lines_are_actions_with_or_without_bracketed_paste() {
     for paste in [
         ":put k v\relect L0\rdeliver all\rcrash A2\r",
         "put\tk v\r\n:elect L0\n\n  deliver all\ncrash A2\n",
@@ -67,7 +67,7 @@ fn pasted_lines_are_actions_whether_or_not_the_terminal_marks_them() {
 }
 
 #[test]
-fn question_can_be_pasted_on_the_home_screen() {
+fn model_checker_question_can_be_pasted_on_the_home_screen() {
     let (_data, mut terminal) = start(&[], "Sandbox");
     terminal.type_keys(":reach A0 0.0 A, A1 0.0 A, A2 0.1 B\r");
     terminal.wait_for("No. A is chosen");
@@ -75,7 +75,7 @@ fn question_can_be_pasted_on_the_home_screen() {
 }
 
 #[test]
-fn terminal_without_a_size_gets_the_standard_screen_until_it_has_one() {
+fn default_size_is_used_until_the_terminal_reports_a_size() {
     let data = tempdir().unwrap();
     let terminal = Terminal::shell(data.path(), "stty rows 0 cols 0; exec \"$0\" sandbox");
     terminal.wait_for("[Space] step");
@@ -107,7 +107,7 @@ fn terminal_may_claim_the_largest_size() {
 fn assert_survives(mut bytes: Vec<u8>) {
     const QUESTION: &str = "still there?";
     let (_data, mut terminal) = start(&["--mouse", "sandbox"], "[Space] step");
-    // These end any unfinished sequence, close whatever is open, and search the FAQ.
+    // These bytes end any unfinished sequence, close whatever is open, and search the FAQ.
     bytes.extend(format!("mu\x0c{}", "\x1b[27u".repeat(3)).bytes());
     bytes.extend(format!("\x1b[200~/{QUESTION}\x1b[201~").bytes());
     // If the program crashes, nobody reads the rest, and the write never returns.
@@ -126,7 +126,8 @@ fn assert_survives(mut bytes: Vec<u8>) {
 
 #[test]
 fn malformed_escape_sequences_do_not_crash() {
-    // Reports of the cursor, the mouse and the terminal's features, and keys by number.
+    // The prefix and the final bytes of cursor, mouse and feature reports, and of numeric key
+    // codes.
     let kinds = [("", "RM~uA"), ("<", "Mm"), ("?", "uc")];
     let parameters = "0 0;0 0;0;0 32;0;0 0;65535;65535 ;; 1;0 1;255:255 7 155 769 55296 \
         1114111 99999999999999999999 1;-1";
@@ -143,7 +144,7 @@ fn malformed_escape_sequences_do_not_crash() {
 
 #[test]
 fn random_bytes_do_not_crash() {
-    // The others would quit, suspend, or save to a random path.
+    // Leave out Ctrl-C, Ctrl-Z, `q` and `S`, which would quit, suspend, or save to a random path.
     let mut alphabet: Vec<u8> = (0..=u8::MAX).collect();
     alphabet.retain(|byte| !b"\x03\x1aqS".contains(byte));
     for seed in 0..rounds(10) {

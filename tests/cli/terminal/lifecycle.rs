@@ -26,11 +26,11 @@ fn start_sandbox() -> (TempDir, Terminal) {
     let mut terminal = Terminal::start(data.path(), &["--mouse", "sandbox"]);
     terminal.wait_for(SANDBOX_KEY_BAR);
     assert!(!terminal.is_restored());
-    crash(&mut terminal);
+    crash_a2(&mut terminal);
     (data, terminal)
 }
 
-fn crash(terminal: &mut Terminal) {
+fn crash_a2(terminal: &mut Terminal) {
     terminal.type_keys(":crash A2\r");
     terminal.wait_for("A2 crashes");
 }
@@ -41,15 +41,15 @@ fn saved_runs(data: &Path) -> Vec<(String, Scenario)> {
         .into_iter()
         .flatten()
         .map(|entry| entry.unwrap().path());
-    let runs = files
+    files
         .filter(|path| path.extension().is_some_and(|extension| extension == "ron"))
         .map(|path| {
             let (name, text) = (path.display().to_string(), fs::read_to_string(&path).unwrap());
             let run =
                 Scenario::parse(&name, &text).unwrap_or_else(|error| panic!("{error}:\n{text}"));
             (name, run)
-        });
-    runs.collect()
+        })
+        .collect()
 }
 
 /// Counts the crashes and restarts of A2 in all branches of `run`.
@@ -105,7 +105,7 @@ fn closed_terminal_is_detected_without_sighup() {
     command.set_controlling_tty(false);
     let mut terminal = Terminal::run(data.path(), command);
     terminal.wait_for(SANDBOX_KEY_BAR);
-    crash(&mut terminal);
+    crash_a2(&mut terminal);
     assert_eq!(terminal.close(), 129);
     assert_run_saved(&data);
 }
@@ -187,6 +187,7 @@ fn signal_ends_a_hung_process() {
 fn signal_ends_a_process_whose_output_is_blocked() {
     let (data, mut terminal) = start_sandbox();
     let mut keyboard = terminal.take_keyboard();
+    // While this guard is held, nothing reads the output. Each Ctrl-L then adds a full redraw.
     let blocked = terminal.received();
     for _ in 0..100 {
         keyboard.write_all(b"\x0c").unwrap();
@@ -219,7 +220,8 @@ fn ctrl_z_suspends_and_fg_resumes() {
     terminal.ends(0);
 }
 
-/// It must not re-enter raw mode on its way out, or the shell would stop it again.
+/// The process must not re-enter raw mode while exiting in the background, or it would be stopped
+/// again.
 #[test]
 fn suspended_process_can_be_terminated() {
     let data = tempdir().unwrap();
@@ -306,7 +308,7 @@ fn large_paste_is_treated_as_text_not_keys() {
 }
 
 #[test]
-fn terminal_with_16_colors_gets_none() {
+fn terminal_with_only_16_colors_gets_no_color() {
     for (term, expects_color) in [("xterm-256color", true), ("linux", false)] {
         let data = tempdir().unwrap();
         let line = format!("NO_COLOR= TERM={term} exec \"$0\" sandbox");
@@ -319,7 +321,7 @@ fn terminal_with_16_colors_gets_none() {
 }
 
 #[test]
-fn line_mode_works_without_a_full_terminal() {
+fn plain_text_interface_works_without_a_full_terminal() {
     let data = tempdir().unwrap();
     let mut terminal = Terminal::shell(data.path(), "TERM=dumb exec \"$0\" sandbox");
     terminal.wait_for("> ");
@@ -407,7 +409,7 @@ fn named_runs_remain_listed_among_many_unnamed_runs() {
     terminal.ends(0);
 }
 
-/// Sends signals at evenly spaced times from launch until shortly after the first frame.
+/// Sends signals at evenly spaced times from launch until shortly after the first redraw.
 fn signal_during_startup(tries: u32) {
     let data = tempdir().unwrap();
     let start = Instant::now();

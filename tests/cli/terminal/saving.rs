@@ -1,5 +1,5 @@
-//! Saving, tested on the binary: every change is written without a further key, and windows that
-//! share a run lose no steps.
+//! Tests of saving in a pseudo-terminal: every change is written without a further key press, and
+//! windows (processes with the same data directory) that share a run lose no steps.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -21,6 +21,7 @@ const TASKS: &str = r#"Lesson(format: 1, id: "own", title: "Own", about: "x", se
     Page(title: "Second", say: "Words.", kind: Task(goal: BallotNum("A1", "0.0"), hints: ["x"], solution: ["deliver L0>A1 p1a"])),
 ])"#;
 
+/// Presses Page Down, which advances the lesson. In a task, it takes the solution's next step.
 fn page_down(terminal: &mut Terminal) {
     terminal.type_keys("\x1b[6~");
 }
@@ -58,7 +59,7 @@ fn solved_tasks(data: &Path) -> Vec<String> {
         .map_or(Vec::new(), |progress| progress.solutions.into_keys().collect())
 }
 
-/// Waits until a saved file contains `text`. A frame is drawn before its save is on disk.
+/// Waits until a saved file contains `text`. The screen shows a change before it is on disk.
 #[track_caller]
 fn wait_until_saved(terminal: &Terminal, data: &Path, text: &str) {
     let is_saved = |_: &Terminal| saved_files(data).values().any(|file| file.contains(text));
@@ -192,14 +193,14 @@ fn idle_window_does_not_overwrite_progress() {
 
 const PROGRESS_LOCK: &str = "paxoscope/progress/lock";
 
-/// Takes the lock that every write of progress needs, as a suspended window might.
+/// Takes the lock that is needed to save a student's progress, as a suspended window might.
 fn lock_progress(data: &Path) -> fs::File {
     let lock = fs::File::create(data.join(PROGRESS_LOCK)).unwrap();
     lock.lock().unwrap();
     lock
 }
 
-/// Replaces that lock with a named pipe. Opening it blocks, as a call to a stalled disk does.
+/// Replaces [`PROGRESS_LOCK`] with a named pipe. Opening it blocks, as on a stalled disk.
 fn stall_progress(data: &Path) {
     fs::remove_file(data.join(PROGRESS_LOCK)).unwrap();
     let status = Command::new("mkfifo").arg(data.join(PROGRESS_LOCK)).status();
@@ -238,7 +239,7 @@ fn two_windows_that_save_at_once_keep_each_others_solutions() {
 }
 
 #[test]
-fn stalled_disk_is_reported_and_blocks_neither_a_rescue_nor_quitting() {
+fn stalled_disk_is_reported_and_blocks_neither_saving_elsewhere_nor_quitting() {
     let data = tempdir().unwrap();
     let mut terminal = open_lesson(data.path());
     wait_until_saved(&terminal, data.path(), "First");
@@ -267,7 +268,8 @@ fn warning_before_quitting_stays_while_the_disk_is_stalled() {
     page_down(&mut terminal);
     terminal.type_keys("\x03");
     terminal.wait_for("Quit again");
-    // Long enough for several polls, the first of which may bring news from before the stall.
+    // The app checks on its saves several times in this period. The first check may report a
+    // success from before the stall, which must not remove the warning.
     thread::sleep(Duration::from_millis(1500));
     assert!(terminal.contents().contains("Quit again"));
     terminal.type_keys("\x03");
@@ -285,7 +287,7 @@ fn second_attempt_to_quit_succeeds_while_autoplay_changes_the_run() {
     terminal.type_keys("\x03");
     terminal.wait_for("Quit again");
     let at_warning = terminal.contents();
-    terminal.wait_until("the run has changed", |it| it.contents() != at_warning);
+    terminal.wait_until("the run has changed", |terminal| terminal.contents() != at_warning);
     terminal.type_keys("\x03");
     assert!(terminal.ends(0).contains("could not be saved"));
 }
@@ -380,11 +382,11 @@ fn random_keys_in_two_windows_cause_no_panic_and_lose_no_run() {
         let mut window = windows.remove(rng.next_below(2));
         for _ in 0..15 {
             window.type_keys(rng.pick(&KEYS).unwrap());
-            // Ctrl-L ends the burst, which would otherwise be a paste.
+            // Keys that arrive together would be taken for a paste. Ctrl-L separates them.
             window.type_keys("\x0c");
         }
         window.resize(100 + rng.next_below(40) as u16, 30 + rng.next_below(10) as u16);
-        // Page Up closes any menu, and the request is then a step that no other round takes.
+        // Page Up closes any menu. The `put` names the round, so it can be found in the saved runs.
         window.type_keys(&format!(
             "\x1b[5~z\x0c:put round{round} x\r\x0cC\x0cround {round} is over\r"
         ));

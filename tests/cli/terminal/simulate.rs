@@ -1,4 +1,4 @@
-//! `paxoscope simulate` on a file that it would never finish.
+//! `paxoscope simulate` reports its progress, even on input that it would never finish.
 
 use std::fs;
 use std::io::{BufRead, BufReader};
@@ -8,7 +8,7 @@ use tempfile::tempdir;
 
 use crate::common::pty::{PROGRAM, Terminal};
 
-/// Even its first virtual millisecond takes long.
+/// A scenario so large that even its first virtual millisecond takes long to simulate.
 const HUGE: &str = r#"(format: 2, timetable: ["at 0s with delay=1 service=0 disk=0", "at 3600s"],
     cluster: (acceptors: 99, leaders: 99, replicas: 99, clients: 99))"#;
 
