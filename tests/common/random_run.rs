@@ -79,8 +79,7 @@ impl Schedule {
 
     /// Returns every kind of action but the wipe, which Paxos does not tolerate.
     pub(crate) fn tolerated_kinds() -> Vec<ActionKind> {
-        let kinds = ActionKind::ALL.iter().copied();
-        kinds.filter(|kind| *kind != ActionKind::Wipe).collect()
+        ActionKind::ALL.iter().copied().filter(|kind| *kind != ActionKind::Wipe).collect()
     }
 
     /// Creates a schedule that takes the [`BASIC_KINDS`] of action and the given `faults`.
@@ -117,7 +116,10 @@ impl Schedule {
                 return Some(action);
             }
         }
-        (0..self.weights.len()).find_map(|index| self.random_action(self.weights[index].0, world))
+        (0..self.weights.len()).find_map(|index| {
+            let (kind, _) = self.weights[index];
+            self.random_action(kind, world)
+        })
     }
 
     /// Returns a workload request or a delivery, or an election if neither is possible. Returns

@@ -55,20 +55,23 @@ impl Module {
     /// Returns `true` if any path contains the segments of `api`, such as `std::fs`.
     pub(crate) fn uses(&self, api: &str) -> bool {
         let api: Vec<&str> = api.split("::").collect();
-        let mut windows = self.paths.iter().flat_map(|path| path.windows(api.len()));
-        windows.any(|window| window == api)
+        self.paths.iter().flat_map(|path| path.windows(api.len())).any(|window| window == api)
     }
 
     /// Returns the absolute form of every path that starts with `crate` or `super`.
     pub(crate) fn crate_paths(&self) -> impl Iterator<Item = ItemPath> {
-        let paths = self.paths.iter();
-        paths.filter(|path| matches!(&*path[0], "crate" | "super")).map(|path| self.absolute(path))
+        self.paths
+            .iter()
+            .filter(|path| matches!(&*path[0], "crate" | "super"))
+            .map(|path| self.absolute(path))
     }
 
     /// Returns the path that each import gets in this module, and the path that it stands for.
     pub(crate) fn aliases(&self) -> impl Iterator<Item = (ItemPath, ItemPath)> {
-        let imports = self.imports.iter().cloned();
-        imports.map(|(name, path)| (self.absolute(&[name]), self.absolute(&path)))
+        self.imports
+            .iter()
+            .cloned()
+            .map(|(name, path)| (self.absolute(&[name]), self.absolute(&path)))
     }
 
     fn absolute(&self, path: &[String]) -> ItemPath {
@@ -143,8 +146,7 @@ impl Visit<'_> for Module {
     }
 
     fn visit_path(&mut self, path: &syn::Path) {
-        let segments = path.segments.iter();
-        self.paths.push(segments.map(|segment| segment.ident.to_string()).collect());
+        self.paths.push(path.segments.iter().map(|segment| segment.ident.to_string()).collect());
         visit::visit_path(self, path);
     }
 

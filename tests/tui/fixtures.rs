@@ -223,8 +223,7 @@ impl Frame {
     }
 
     pub(super) fn text_in(&self, area: Rect) -> String {
-        let positions = area.intersection(self.buf.area).positions();
-        positions.map(|at| self.buf[at].symbol()).collect()
+        area.intersection(self.buf.area).positions().map(|at| self.buf[at].symbol()).collect()
     }
 
     /// Returns the box of `process`, or its name in a table.
@@ -244,15 +243,16 @@ impl Frame {
 
     /// Returns the cells of the cluster, outside its boxes, that show one of `symbols`.
     pub(super) fn lane_cells(&self, symbols: &str) -> Vec<Position> {
-        let cells = self.cluster_area().positions();
         let is_listed = |symbol| symbol != " " && symbols.contains(symbol);
-        let matching = cells.filter(|at| is_listed(self.buf[*at].symbol()));
-        matching.filter(|at| self.node_at(*at).is_none()).collect()
+        self.cluster_area()
+            .positions()
+            .filter(|at| is_listed(self.buf[*at].symbol()))
+            .filter(|at| self.node_at(*at).is_none())
+            .collect()
     }
 
     pub(super) fn node_at(&self, position: Position) -> Option<ProcessId> {
-        let node = self.nodes().find(|(_, area)| area.contains(position));
-        node.map(|(process, _)| process)
+        self.nodes().find(|(_, area)| area.contains(position)).map(|(process, _)| process)
     }
 
     /// Returns the screen from below the header to the last node, without the side column.
@@ -284,7 +284,7 @@ impl Frame {
 
     /// Returns the label of the message, or `None` if it isn't drawn.
     pub(super) fn message_label(&self, envelope: &Envelope) -> Option<String> {
-        let (_, area) = self.messages().find(|(it, _)| *it == envelope)?;
+        let (_, area) = self.messages().find(|(labeled, _)| *labeled == envelope)?;
         Some(self.text_in(area))
     }
 
@@ -313,8 +313,7 @@ impl Frame {
     }
 
     fn area_of(&self, wanted: &ClickTarget) -> Option<Rect> {
-        let hit = self.clicks.iter().find(|(_, target)| target == wanted);
-        hit.map(|(area, _)| *area)
+        self.clicks.iter().find(|(_, target)| target == wanted).map(|(area, _)| *area)
     }
 }
 

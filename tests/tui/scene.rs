@@ -10,24 +10,28 @@ use crate::engine::timeline::link;
 /// Returns the kinds of verdict in `scene` that could answer a question.
 fn verdicts(scene: &Scene<'_>) -> Vec<&'static str> {
     let picture = &scene.picture;
-    let is_marked =
-        |it: &MessageView<'_>| it.rejects.or(scene.history.rejected_ballot(it.envelope)).is_some();
+    let is_marked = |message: &MessageView<'_>| {
+        message.rejects.or(scene.history.rejected_ballot(message.envelope)).is_some()
+    };
     let mut tallies = picture.nodes.iter().flat_map(|node| &node.tally);
     let verdicts = [
         ("rejection", picture.messages.iter().any(is_marked)),
-        ("quorum", picture.sides.iter().any(|it| it.quorum.is_some())),
+        ("quorum", picture.sides.iter().any(|side| side.quorum.is_some())),
         ("tally", tallies.any(|tally| tally.has_changed)),
         ("progress", scene.progress.is_some()),
-        ("next", scene.narration.iter().any(|it| it.kind == StatusLineTopic::Next)),
+        ("next", scene.narration.iter().any(|line| line.kind == StatusLineTopic::Next)),
     ];
-    let shown = verdicts.into_iter().filter(|(_, is_shown)| *is_shown);
-    shown.map(|(name, _)| name).collect()
+    verdicts.into_iter().filter(|(_, is_shown)| *is_shown).map(|(name, _)| name).collect()
 }
 
 fn filled(scene: &Scene<'_>) -> Vec<String> {
-    let messages = scene.picture.messages.iter();
-    let filled = messages.filter(|it| it.prominence == Prominence::Highlighted);
-    filled.map(|message| link(message.envelope)).collect()
+    scene
+        .picture
+        .messages
+        .iter()
+        .filter(|message| message.prominence == Prominence::Highlighted)
+        .map(|message| link(message.envelope))
+        .collect()
 }
 
 const REJECTED: &str = "elect L0; elect L1; deliver L1>A0; deliver L0>A0; deliver A0>L0";
@@ -53,8 +57,12 @@ fn question_never_gives_its_answer_away_and_neither_does_an_exercise_on_paper() 
         scenes.extend(frame.is_awaiting_answer().then_some(screen));
         for scene in scenes {
             assert_eq!(verdicts(&scene), [""; 0], "{}/{}", frame.lesson.id, frame.page);
-            let messages = scene.picture.messages.iter();
-            hidden_rejections += messages.filter(|it| it.envelope.message.is_rejection()).count();
+            hidden_rejections += scene
+                .picture
+                .messages
+                .iter()
+                .filter(|message| message.envelope.message.is_rejection())
+                .count();
         }
     });
     assert!(hidden_rejections > 0);
@@ -92,7 +100,7 @@ fn task_can_hide_the_last_step_of_its_setup_but_not_those_of_the_learner() {
         r#"Page(title: "T", say: "S", hides_last_step: true, setup: ["elect L0", "deliver L0>A0"],
             kind: Task(goal: Active("L0"), hints: ["H"], solution: ["deliver L0>A1", "deliver A0>L0", "deliver A1>L0"]))"#,
     );
-    let tells_step = |scene: Scene<'_>| scene.narration.iter().any(|it| it.kind.is_last_step());
+    let tells_step = |scene: Scene<'_>| scene.narration.iter().any(|line| line.kind.is_last_step());
     assert!(!tells_step(tui.scene()));
     assert!(tells_step(tui.press("1").scene()));
 }

@@ -219,12 +219,12 @@ fn assert_names_are_unique_and_stay(run: &RunTree) {
 fn assert_messages_parse_back(world: &World) {
     for detail in [Detail::Full, Detail::Compact] {
         let notation = Notation { detail, marks_commands: false };
-        let written = |it: &Envelope| {
-            let message = notation.message_listing(&it.message, usize::MAX);
-            format!("deliver {}→{} {message}", it.from, it.to)
+        let written = |envelope: &Envelope| {
+            let message = notation.message_listing(&envelope.message, usize::MAX);
+            format!("deliver {}→{} {message}", envelope.from, envelope.to)
         };
         let messages: BTreeSet<_> = world.network().all_copies().collect();
-        for (line, alike) in messages.into_iter().into_group_map_by(|it| written(it)) {
+        for (line, alike) in messages.into_iter().into_group_map_by(|envelope| written(envelope)) {
             match parse_action(&line, world) {
                 Ok(Action::Deliver(found)) => assert!(alike.contains(&&found), "{line}"),
                 other => assert!(alike.len() > 1, "{line}: {other:?}"),

@@ -14,8 +14,9 @@ fn enabled_bugs(tui: &Tui) -> Vec<Bug> {
 fn assert_shows_harm(tui: &mut Tui, bug: Bug) {
     let state = tui.run_tree().state();
     let violations = state.monitor.violations();
-    let is_violated =
-        violations.iter().any(|it| bug.violated_invariants().contains(&it.invariant()));
+    let is_violated = violations
+        .iter()
+        .any(|violation| bug.violated_invariants().contains(&violation.invariant()));
     let is_idle = violations.is_empty() && state.world.deliverable_messages().next().is_none();
     let is_chosen = state.history().chosen_commands_in_slot(Slot(1)).count() > 0;
     let is_waiting = !state.world.clients()[0].state.pending.is_empty();
@@ -54,7 +55,7 @@ fn captions_fit_in_a_row_and_blame_the_first_faulty_step() {
         }
         let mut tui = sandbox();
         tui.enter("!", bug.name()).press("B");
-        tui.press_until("right", 50, |it| it.run_tree().state().monitor.has_deviated());
+        tui.press_until("right", 50, |tui| tui.run_tree().state().monitor.has_deviated());
         tui.shows("The bug: ");
     }
 }

@@ -68,20 +68,25 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
         play_at_random(seed, (80, 24), |tui| {
             let run = tui.run_tree().clone();
             let after = digits(&run);
-            let is_deliverable = |it: &Envelope| run.world().check_deliverable(it).is_ok();
+            let is_deliverable =
+                |envelope: &Envelope| run.world().check_deliverable(envelope).is_ok();
             assert!(after.keys().all(is_deliverable), "seed {seed}");
             let shares_a_digit = |envelope: &Envelope| {
                 let bundle = Bundle::of(envelope);
                 !after.contains_key(envelope)
                     && bundle.is_some()
-                    && after.keys().any(|it| Bundle::of(it) == bundle)
+                    && after.keys().any(|other| Bundle::of(other) == bundle)
             };
-            let needs_digit = |it: &Envelope| is_deliverable(it) && !shares_a_digit(it);
-            for (envelope, digit) in before.iter().filter(|(it, _)| needs_digit(it)) {
+            let needs_digit =
+                |envelope: &Envelope| is_deliverable(envelope) && !shares_a_digit(envelope);
+            for (envelope, digit) in before.iter().filter(|(envelope, _)| needs_digit(envelope)) {
                 assert_eq!(after.get(envelope), Some(digit), "seed {seed}");
             }
-            let waiting = run.messages_in_flight().map(|message| message.envelope);
-            let waiting = waiting.filter(|it| needs_digit(it)).count();
+            let waiting = run
+                .messages_in_flight()
+                .map(|message| message.envelope)
+                .filter(|envelope| needs_digit(envelope))
+                .count();
             assert_eq!(after.len(), waiting.min(9), "seed {seed}");
             shortages += usize::from(waiting > 9);
 
@@ -102,7 +107,7 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
 
 #[test]
 fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
-    let mut before = (String::new(), BTreeMap::new());
+    let (mut previous_page, mut before) = (String::new(), BTreeMap::new());
     for_each_lesson_frame(|tui| {
         let frame = tui.frame();
         let (page, after) = (format!("{}/{}", frame.lesson.id, frame.page), digits(&frame.run));
@@ -110,13 +115,14 @@ fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
             let mut shown: Vec<_> = after.values().copied().collect();
             shown.sort_unstable();
             assert!(shown.into_iter().eq(1..=after.len() as u8), "{page}");
-        } else if page == before.0 && matches!(frame.page_spec().kind, PageKind::Walkthrough { .. })
+        } else if page == previous_page
+            && matches!(frame.page_spec().kind, PageKind::Walkthrough { .. })
         {
             for (envelope, digit) in &after {
-                assert_eq!(before.1.get(envelope).unwrap_or(digit), digit, "{page}");
+                assert_eq!(before.get(envelope).unwrap_or(digit), digit, "{page}");
             }
         }
-        before = (page, after);
+        (previous_page, before) = (page, after);
     });
 }
 

@@ -19,12 +19,11 @@ const MAX_STEPS: usize = 40;
 
 /// Returns the replicas, leaders and acceptors that the lines on some topics name.
 fn named_processes(tui: &Tui, is_topic: impl Fn(StatusLineTopic) -> bool) -> Vec<ProcessId> {
-    let lines = tui.scene().narration.into_iter();
-    let lines = lines.filter(|it| is_topic(it.kind));
-    let text = lines.map(|it| it.text).join(" ").replace(Notation::is_mark, "");
+    let lines = tui.scene().narration.into_iter().filter(|line| is_topic(line.kind));
+    let text = lines.map(|line| line.text).join(" ").replace(Notation::is_mark, "");
     let words = text.split(|symbol: char| !symbol.is_alphanumeric());
     let processes = words.filter_map(|word| word.parse().ok());
-    processes.filter(|it| !matches!(it, ProcessId::Client(_))).collect()
+    processes.filter(|process| !matches!(process, ProcessId::Client(_))).collect()
 }
 
 /// Returns the number of names that it has checked.
@@ -32,17 +31,18 @@ fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
     let frame = Frame::of(tui);
     let text = frame.to_string();
     let has_diagram = matches!(tui.scene().main_content, MainContent::Panels(_));
-    let mut named = named_processes(tui, |it| it == StatusLineTopic::Next);
+    let mut named = named_processes(tui, |topic| topic == StatusLineTopic::Next);
     // A slide gives up its picture for a role that it omits only once the step is taken.
     let roles = tui.nodes().into_iter().map(ProcessGroup::of_process).collect_vec();
-    named.retain(|&it| {
-        matches!(it, ProcessId::Replica(_)) || roles.contains(&ProcessGroup::of_process(it))
+    named.retain(|&process| {
+        matches!(process, ProcessId::Replica(_))
+            || roles.contains(&ProcessGroup::of_process(process))
     });
     named.extend(named_processes(tui, StatusLineTopic::is_last_step));
     for &process in &named {
         let name = process.to_string();
-        let has_box = frame.nodes().any(|(it, _)| it == process);
-        let has_log_row = text.lines().any(|it| it.starts_with(&format!(" {name}     ")));
+        let has_box = frame.nodes().any(|(drawn, _)| drawn == process);
+        let has_log_row = text.lines().any(|line| line.starts_with(&format!(" {name}     ")));
         // The slides about the flow of messages keep their diagram, whose lifelines begin with boxes.
         let has_lifeline = has_diagram && text.lines().nth(1).unwrap().contains(&name);
         assert!(has_box || has_log_row || has_lifeline, "{name}\n{text}");
@@ -54,7 +54,7 @@ fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
 fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide() {
     let frames = lesson_frames(&lesson("slides")).unwrap();
     // A plot leaves out its messages and their narration.
-    let untimed = frames.iter().positions(|it| it.timed_part.is_none());
+    let untimed = frames.iter().positions(|frame| frame.timed_part.is_none());
     let mut tui = slide(1, 1);
     let mut names = BTreeMap::from(FAULTS.map(|keys| (keys, 0)));
     for (index, keys) in sample(untimed.cartesian_product(FAULTS)) {
@@ -79,7 +79,7 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
 fn log_survives_the_crash_of_its_leader_and_moves_no_box() {
     let mut tui = slide(32, 1);
     let boxes = Frame::of(tui.press("c L 0")).nodes().collect_vec();
-    tui.press_until("page-down", 30, |it| it.text().contains("Last: R2"));
+    tui.press_until("page-down", 30, |tui| tui.text().contains("Last: R2"));
     for replica in ["R0", "R1", "R2"] {
         tui.shows(&format!(" {replica}      A "));
     }
@@ -118,7 +118,7 @@ fn duel_takes_no_command_from_behind_a_partition() {
     let mut tui = Tui::sandbox(Cluster { clients: 2, ..Cluster::default() });
     tui.apply(&format!("elect L0; deliver all; {cut}; put k a; deliver all"));
     let leaders = tui.press("D").world().leaders();
-    assert!(leaders.iter().all(|it| it.state.proposals.is_empty()));
+    assert!(leaders.iter().all(|leader| leader.state.proposals.is_empty()));
 }
 
 #[test]

@@ -27,8 +27,7 @@ fn picker(tui: &Tui) -> &Picker {
 }
 
 fn listed(tui: &Tui) -> Vec<String> {
-    let entries = picker(tui).visible_entries().into_iter();
-    entries.map(|entry| entry.label.clone()).collect()
+    picker(tui).visible_entries().into_iter().map(|entry| entry.label.clone()).collect()
 }
 
 /// Describes each `query | title` line of `table` whose entry is not listed near the top.
@@ -80,8 +79,11 @@ fn every_title_and_phrasing_lists_its_entry_first() {
 #[test]
 fn answer_is_shown_below_its_own_question() {
     let text = search("What is a master lease?").text();
-    let pane = text.lines().filter_map(|line| line.split_once('│'));
-    let pane: Vec<&str> = pane.map(|(_, detail)| detail.trim()).collect();
+    let pane: Vec<&str> = text
+        .lines()
+        .filter_map(|line| line.split_once('│'))
+        .map(|(_, detail)| detail.trim())
+        .collect();
     assert_eq!(pane[..2], ["What is a lease?", ""], "{text}");
     assert!(pane[2].starts_with("A majority"), "{text}");
 }
@@ -144,7 +146,7 @@ fn marks_terms_and_lessons_are_found_but_not_listed_for_browsing() {
     ] {
         tui.app.set_input_text(query);
         let titles = listed(&tui);
-        assert!(titles.iter().take(2).any(|it| it == label), "{query}: {titles:?}");
+        assert!(titles.iter().take(2).any(|title| title == label), "{query}: {titles:?}");
         assert!(!browsed.contains(&label.to_owned()));
     }
 }
@@ -282,7 +284,7 @@ fn faq_entry_with_a_quiz_shows_feedback_before_closing() {
     let FrameKind::Question(choices) = &tui.frame().kind else {
         panic!("no question is open:\n{}", tui.text())
     };
-    let digit = 1 + choices.iter().position(|it| it.is_correct).unwrap();
+    let digit = 1 + choices.iter().position(|choice| choice.is_correct).unwrap();
     tui.press(&digit.to_string()).shows("Right. In black and white.");
     tui.press("space").shows("My page");
 }

@@ -11,8 +11,10 @@ use crate::tui::fixtures::{Frame, cluster, sandbox, sandbox_after};
 /// Returns the names of the acceptors that L0 can reach.
 fn reachable_from_l0(tui: &Tui) -> Vec<String> {
     let world = tui.world();
-    let acceptors = world.cluster().acceptors();
-    let reachable = acceptors.filter(|id| world.are_connected(LeaderId(0).into(), (*id).into()));
+    let reachable = world
+        .cluster()
+        .acceptors()
+        .filter(|id| world.are_connected(LeaderId(0).into(), (*id).into()));
     reachable.map(|id| id.to_string()).collect()
 }
 
@@ -202,8 +204,12 @@ fn slow_node_is_marked_and_served_last_until_the_network_heals() {
     let mut tui = sandbox();
     tui.press("f l A 0").shows("A0 becomes slow").shows("SLOW");
     tui.press_until("space", 12, |tui| tui.is_active(0));
-    let ballots = tui.world().acceptors().iter();
-    let has_promised: Vec<_> = ballots.map(|it| it.state.ballot_num.is_some()).collect();
+    let has_promised: Vec<_> = tui
+        .world()
+        .acceptors()
+        .iter()
+        .map(|acceptor| acceptor.state.ballot_num.is_some())
+        .collect();
     assert_eq!(has_promised, [false, true, true]);
     tui.press("h").does_not_show("SLOW");
 }

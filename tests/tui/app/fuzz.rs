@@ -71,7 +71,8 @@ fn send(tui: &mut Tui, input: &Input) {
         Input::Click(index) => {
             let (_, clicks) = tui.draw();
             if !clicks.is_empty() {
-                _ = tui.app.handle_click(&index.get(&clicks).1);
+                let (_, target) = index.get(&clicks);
+                _ = tui.app.handle_click(target);
             }
         }
         Input::Line(line) => {
@@ -116,6 +117,7 @@ proptest! {
             tui.draw();
         }
         phone::render_cluster_if_visible(&tui.app, PHONE_SIZE);
-        phone::render_text_sections(&tui.app, PHONE_SIZE.0);
+        let (phone_width, _) = PHONE_SIZE;
+        phone::render_text_sections(&tui.app, phone_width);
     }
 }

@@ -99,19 +99,19 @@ fn h_in_a_task_asks_for_no_hint() {
 fn every_key_in_the_key_bar_has_an_effect() {
     let mut failures = Vec::new();
     let hints = EVERY_SCREEN.iter().flat_map(|(name, open)| {
-        let app = open().app;
-        let hints = app.key_hints();
-        hints.into_iter().map(move |hint| (name, open, hint))
+        open().app.key_hints().into_iter().map(move |hint| (name, open, hint))
     });
     for (name, open, hint) in sample(hints) {
         let mut tui = open();
-        let before = tui.draw().0;
+        let (before, _) = tui.draw();
         // Digit 1 may be free, while other digits of the range deliver a message.
         let scene = tui.app.scene();
-        let digit = scene.and_then(|it| it.picture.messages.iter().find_map(|it| it.digit));
+        let digit =
+            scene.and_then(|scene| scene.picture.messages.iter().find_map(|message| message.digit));
         let digit = digit.filter(|_| hint.command == Move::Digit(1).into());
         tui.press(&digit.map_or(hint.key.to_string(), |digit| digit.to_string()));
-        let has_effect = tui.draw().0 != before || tui.effects.contains(&Effect::RequestQuit);
+        let (after, _) = tui.draw();
+        let has_effect = after != before || tui.effects.contains(&Effect::RequestQuit);
         let is_available = hint.availability == KeyAvailability::Available;
         if !has_effect || (is_available && tui.app.was_input_rejected()) {
             failures.push(format!("{name}: [{}] {}", hint.keys, hint.label));

@@ -93,8 +93,11 @@ fn correct_answer_is_where_the_author_put_it_or_else_anywhere() {
         let page = format!(r#"Page(title: "Quiz", kind: Question({fields}, {CHOICES}))"#);
         digit_of_choice(&Tui::pages(&page), true)
     };
-    let drawn: Vec<_> = (0..12).map(|it| digit(format!(r#"ask: "Why {it}?""#))).collect();
-    assert!(drawn.windows(2).any(|it| it[0] == it[1]) && drawn.windows(2).any(|it| it[0] != it[1]));
+    let drawn: Vec<_> = (0..12).map(|number| digit(format!(r#"ask: "Why {number}?""#))).collect();
+    assert!(
+        drawn.windows(2).any(|pair| pair[0] == pair[1])
+            && drawn.windows(2).any(|pair| pair[0] != pair[1])
+    );
     for position in ["1", "2"] {
         assert_eq!(digit(format!(r#"ask: "Why?", position: {position}"#)), position);
     }
@@ -307,8 +310,9 @@ fn lone_leader_gets_no_rival_that_would_bridge_a_partition_or_start_an_election(
         let mut tui = Tui::lesson(&Lesson::parse("lone.ron", &text).unwrap().into());
         tui.apply("crash A0");
         assert_eq!(tui.world().cluster().leaders, leaders, "{text}");
-        let reaches_a1 =
-            |it: &str| tui.world().are_connected(it.parse().unwrap(), "A1".parse().unwrap());
+        let reaches_a1 = |leader: &str| {
+            tui.world().are_connected(leader.parse().unwrap(), "A1".parse().unwrap())
+        };
         assert_eq!(reaches_a1("L1"), reaches_a1("L0"));
     }
 }

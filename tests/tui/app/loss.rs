@@ -21,7 +21,7 @@ fn lost_message_is_drawn_for_one_step_and_explained_once() {
     let mut tui = sandbox_after("crash A2");
     tui.press("space").shows("p1a(0.0) lost").shows(EXPLANATION);
     tui.press("space").does_not_show("lost");
-    tui.press_until("space", 20, |it| it.text().contains("⊘"));
+    tui.press_until("space", 20, |tui| tui.text().contains("⊘"));
     tui.does_not_show(EXPLANATION);
 }
 
@@ -61,10 +61,10 @@ fn milestone_key_stops_at_each_timer() {
 fn minority_catches_up_by_retransmission_after_the_heal() {
     let mut tui = sandbox_after("elect L0; deliver all");
     tui.press("n R 0 L 0 A 0 enter");
-    tui.press_until(">", 12, |it| log_length(it, 1) == 3);
+    tui.press_until(">", 12, |tui| log_length(tui, 1) == 3);
     assert_eq!(log_length(&tui, 0), 0);
     tui.press("h").shows("messages were lost on cut links");
-    tui.press_until(">", 8, |it| it.text().contains("The timer at R0 fires."));
+    tui.press_until(">", 8, |tui| tui.text().contains("The timer at R0 fires."));
     assert_eq!(log_length(&tui, 0), 0);
     tui.press(">");
     assert!(log_length(&tui, 0) >= 3);
@@ -135,9 +135,8 @@ fn run_from_before_messages_could_be_lost_says_why_it_does_not_open() {
 fn crash_loses_no_message_of_its_own_in_timed_mode() {
     let mut tui = sandbox_after("elect L0; deliver all");
     tui.press("t").apply("propose L0 1 put k a; crash L0");
-    tui.press_until("space", 40, |it| {
-        let mut acceptors = it.world().acceptors().iter();
-        acceptors.all(|node| !node.state.accepted.is_empty())
+    tui.press_until("space", 40, |tui| {
+        tui.world().acceptors().iter().all(|node| !node.state.accepted.is_empty())
     });
 }
 

@@ -45,7 +45,7 @@ fn rejection_comes_within_12_presses_from_each_of_the_first_60_steps() {
     for step in 0..=60 {
         if step % STRIDE == 0 && run.world().leaders()[0].state.active {
             let mut tui = Tui::run(&run);
-            tui.press("p 0").press_until("space", 12, |it| it.text().contains(" rejects "));
+            tui.press("p 0").press_until("space", 12, |tui| tui.text().contains(" rejects "));
             assert!(!tui.press("space").is_active(0));
             preemptions += 1;
         }

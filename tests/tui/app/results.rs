@@ -117,7 +117,7 @@ fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
             // The last of these is a second try, which must not replace the first.
             let choices = tui.app.text_panel().unwrap().choices;
             for wrong in [question.wrong.last(), question.wrong.first()].map(Option::unwrap) {
-                let index = choices.iter().position(|it| it.text == wrong.text.as_str());
+                let index = choices.iter().position(|choice| choice.text == wrong.text.as_str());
                 tui.press(&(index.unwrap() + 1).to_string());
             }
             answers.push(strip_markdown(&question.wrong.last().unwrap().text));
@@ -150,7 +150,7 @@ fn report_after_answering(answer: &str) -> String {
 #[test]
 fn counting_command_of_the_guide_reads_plain_files_csv_and_html() {
     let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
-    let command = guide.lines().find(|it| it.ends_with("uniq -c")).unwrap();
+    let command = guide.lines().find(|line| line.ends_with("uniq -c")).unwrap();
     let reports = ["Yes", "older", "older", "tie"].map(report_after_answering);
     let in_csv = |text: &str| format!("\"12/27/2026, 10:00\",\"{}\",Ann\r\n", text.trim());
     let formats: [&dyn Fn(&str) -> String; 4] =

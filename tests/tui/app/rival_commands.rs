@@ -13,7 +13,7 @@ fn default_sandbox() -> Tui {
 /// Presses `v`, and then Space until the plan ends. Returns the last screen.
 fn play_to_the_end(tui: &mut Tui) -> String {
     tui.press("v").shows("take over");
-    tui.press_until("space", 150, |it| it.run_tree().steps_ahead() == 0);
+    tui.press_until("space", 150, |tui| tui.run_tree().steps_ahead() == 0);
     tui.text()
 }
 
@@ -24,11 +24,11 @@ fn plan_works_at_step_0_and_explains_itself() {
     tui.shows("[⟨1, A⟩]").shows("[⟨1, B⟩]");
     // Going back doesn't lose the plan.
     tui.press("space space left left");
-    tui.press_until("space", 15, |it| it.is_active(1));
+    tui.press_until("space", 15, |tui| tui.is_active(1));
     tui.shows("It must propose A, not B");
     assert_eq!(tui.run_tree().steps_ahead(), 0);
-    let logs = |it: &Tui| it.world().replicas()[1].state.log.len();
-    tui.press_until(">", 10, |it| logs(it) == 2);
+    let logs = |tui: &Tui| tui.world().replicas()[1].state.log.len();
+    tui.press_until(">", 10, |tui| logs(tui) == 2);
 }
 
 #[test]
@@ -97,7 +97,7 @@ fn planned_messages_take_their_time_in_timed_mode() {
     for keys in ["v", "p enter"] {
         let mut tui = default_sandbox();
         tui.press("t").repeat("space", 4).press(keys);
-        let now = |it: &Tui| it.run_tree().clock().unwrap().now().as_millis();
+        let now = |tui: &Tui| tui.run_tree().clock().unwrap().now().as_millis();
         let start = now(&tui);
         assert!(now(tui.press("end")) > start + 100, "{keys}");
     }

@@ -13,8 +13,7 @@ use crate::tui::fixtures::{cluster, sandbox, sandbox_after};
 #[test]
 fn space_alone_gets_a_command_decided_at_every_replica() {
     sandbox().press_until("space", 60, |tui| {
-        let mut replicas = tui.world().replicas().iter();
-        replicas.all(|replica| !replica.state.decisions.is_empty())
+        tui.world().replicas().iter().all(|replica| !replica.state.decisions.is_empty())
     });
 }
 
@@ -460,8 +459,16 @@ fn saving_under_a_name_writes_a_file_and_names_the_saved_run() {
         let (path, contents) = written.expect("a file is written");
         assert_eq!(path, "next-year.ron");
         assert!(contents.contains("elect L0"), "{contents}");
-        let runs = tui.app.workspace().library().saved_runs().iter();
-        assert_eq!(runs.map(|run| &run.title).collect::<Vec<_>>(), ["next-year"]);
+        assert_eq!(
+            tui.app
+                .workspace()
+                .library()
+                .saved_runs()
+                .iter()
+                .map(|run| &run.title)
+                .collect::<Vec<_>>(),
+            ["next-year"]
+        );
     }
 }
 

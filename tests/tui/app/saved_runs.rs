@@ -15,7 +15,7 @@ fn slide(number: usize) -> Tui {
 }
 
 fn reopen_newest(tui: &mut Tui) -> &mut Tui {
-    tui.press_until("q", 5, |it| it.depth() == 0);
+    tui.press_until("q", 5, |tui| tui.depth() == 0);
     tui.click_on("Saved runs").press("enter")
 }
 
@@ -139,7 +139,7 @@ fn every_kind_of_change_is_saved() {
 fn run_that_has_not_changed_is_not_saved() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.press("left home end z C enter o enter tab").wait(5_000);
-    assert!(!tui.effects.iter().any(|it| matches!(it, Effect::Save(_))));
+    assert!(!tui.effects.iter().any(|effect| matches!(effect, Effect::Save(_))));
 }
 
 #[test]

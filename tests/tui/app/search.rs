@@ -45,8 +45,7 @@ fn assert_answer(run: &RunTree, goal: &str, expected: &str) {
 }
 
 fn chosen(run: &RunTree, slot: Slot) -> Vec<CommandId> {
-    let chosen = run.history().chosen_commands_in_slot(slot);
-    chosen.map(|(command, _)| command).collect()
+    run.history().chosen_commands_in_slot(slot).map(|(command, _)| command).collect()
 }
 
 #[test]
@@ -293,9 +292,10 @@ fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
     while run.steps_ahead() > 0 {
         let action = run.next_action().cloned().unwrap();
         run.forward();
-        let is_vote = action.envelope().is_some_and(|it| it.message.kind() == MessageKind::P2a);
+        let is_vote =
+            action.envelope().is_some_and(|envelope| envelope.message.kind() == MessageKind::P2a);
         assert_eq!(run.caption().is_some(), is_vote);
-        assert!(run.caption().is_none_or(|it| it.starts_with(lines.next().unwrap())));
+        assert!(run.caption().is_none_or(|caption| caption.starts_with(lines.next().unwrap())));
     }
     assert_eq!(lines.next(), None);
 }
@@ -312,10 +312,9 @@ fn run_uses_the_letters_of_the_question() {
 }
 
 fn highest_pvalues(tui: &Tui) -> Vec<String> {
-    let acceptors = tui.world().acceptors().iter();
-    let highest = acceptors.filter_map(|acceptor| acceptor.state.accepted.last());
-    let texts = highest.map(|pvalue| format!("{} {}", pvalue.ballot, pvalue.command));
-    texts.collect()
+    let highest =
+        tui.world().acceptors().iter().filter_map(|acceptor| acceptor.state.accepted.last());
+    highest.map(|pvalue| format!("{} {}", pvalue.ballot, pvalue.command)).collect()
 }
 
 #[test]

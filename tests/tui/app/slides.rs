@@ -110,7 +110,7 @@ fn crashing_the_leader_on_slide_32_leads_to_a_takeover() {
     tui.press("c L 0");
     tui.press_until("space", 40, |tui| tui.is_active(1));
     tui.shows("Leader L1").does_not_show("Replica R0");
-    tui.press_until("space", 40, |it| log_of_r0(it) == "A");
+    tui.press_until("space", 40, |tui| log_of_r0(tui) == "A");
     tui.does_not_show("Replica R0");
 }
 
@@ -121,11 +121,11 @@ fn b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
         let mut tui = slides();
         tui.enter("j", "32").press("space");
         tui.press("d enter d enter c L 0");
-        tui.press_until("space", 5, |it| it.text().contains("PHASE 1"));
+        tui.press_until("space", 5, |tui| tui.text().contains("PHASE 1"));
         if is_p1a_dropped {
             tui.press("d enter").shows("p1a(0.1) from L1 to A0");
         }
-        tui.press_until("space", 30, |it| log_of_r0(it) == log);
+        tui.press_until("space", 30, |tui| log_of_r0(tui) == log);
     }
 }
 
@@ -133,7 +133,7 @@ fn b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
 fn preempting_the_leader_on_slide_36_gives_a_rejection_within_12_presses() {
     let mut tui = slides();
     tui.enter("j", "36").press("p enter");
-    tui.press_until("space", 11, |it| it.text().contains(" rejects "));
+    tui.press_until("space", 11, |tui| tui.text().contains(" rejects "));
 }
 
 #[test]
@@ -160,7 +160,7 @@ fn preempting_the_leader_of_a_slide_still_gets_a_command_decided() {
     let (only_a, either) = (&["A"][..], &["A", "B"][..]);
     for (slide, logs) in [("31", only_a), ("32", either), ("35", either), ("36", only_a)] {
         tui.enter("j", slide).press("p enter");
-        tui.press_until("space", 60, |it| logs.contains(&log_of_r0(it).as_str()));
+        tui.press_until("space", 60, |tui| logs.contains(&log_of_r0(tui).as_str()));
         assert!(tui.is_active(1), "slide {slide}");
         tui.press("q");
     }
@@ -174,7 +174,7 @@ fn what_if_continues_a_sequence_diagram_and_a_plot() {
     tui.does_not_show("accepted:").press("q");
 
     tui.enter("j", "29");
-    tui.press_until("page-down", 20, |it| it.frame().timed_part.is_some());
+    tui.press_until("page-down", 20, |tui| tui.frame().timed_part.is_some());
     tui.press("c L 1 g").wait(15_000);
     tui.shows("5 s: L1 crashes");
     assert_eq!(plot_outline(&tui), "#_#");
@@ -220,7 +220,7 @@ fn slide_38_breaks_agreement() {
 fn deck_ends_with_its_conclusion_alone_on_the_screen() {
     let mut tui = slides();
     tui.enter("j", "39");
-    tui.press_until("page-down", 5, |it| it.text().contains("Yes."));
+    tui.press_until("page-down", 5, |tui| tui.text().contains("Yes."));
     tui.shows("Availability").does_not_show("┼").does_not_show("L0");
 }
 
@@ -274,7 +274,7 @@ fn clicker_alone_shows_the_duel_and_its_end_on_one_plot() {
     let mut tui = slides();
     tui.app.set_animation(true);
     tui.enter("j", "29");
-    tui.press_until("page-down", 20, |it| it.frame().timed_part.is_some());
+    tui.press_until("page-down", 20, |tui| tui.frame().timed_part.is_some());
     assert_eq!(plot_outline(&tui), "#");
     assert!(!tui.app.needs_frequent_ticks(), "the page opens paused");
 
@@ -302,8 +302,7 @@ fn hidden_slides_are_skipped_and_the_others_stay_as_they_were() {
     let deck = std::sync::Arc::new(deck);
     let outline = |lesson| -> Vec<_> {
         let frames = paxoscope::lesson::lesson_frames(lesson).unwrap();
-        let frames = frames.into_iter();
-        frames.map(|it| (it.page, it.text, it.run.actions())).collect()
+        frames.into_iter().map(|frame| (frame.page, frame.text, frame.run.actions())).collect()
     };
     let mut expected = outline(&original);
     expected.retain(|(page, ..)| !hidden.contains(page));

@@ -22,8 +22,7 @@ fn slide(number: usize) -> Tui {
 }
 
 fn longest_log(tui: &Tui) -> usize {
-    let replicas = tui.world().replicas().iter();
-    replicas.map(|node| node.state.log.len()).max().unwrap()
+    tui.world().replicas().iter().map(|node| node.state.log.len()).max().unwrap()
 }
 
 fn milestone(tui: &Tui) -> Option<Milestone> {
@@ -77,8 +76,7 @@ fn clients_take_turns_to_submit() {
     tui.press("s").shows("C0 submits:").press("enter");
     tui.press("s").shows("C1 submits:").press("esc");
     tui.enter("s", "get k1");
-    let mut clients = tui.world().clients().iter();
-    assert!(clients.all(|node| node.state.pending.len() == 1));
+    assert!(tui.world().clients().iter().all(|node| node.state.pending.len() == 1));
 }
 
 #[test]

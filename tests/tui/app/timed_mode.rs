@@ -142,8 +142,8 @@ fn space_repeats_recorded_steps_at_their_recorded_times() {
 }
 
 fn next_back_off(tui: &mut Tui) -> &mut Tui {
-    tui.press("o").press_until("down", 60, |it| {
-        it.text().lines().any(|row| row.contains("Back-off") && row.contains('◂'))
+    tui.press("o").press_until("down", 60, |tui| {
+        tui.text().lines().any(|row| row.contains("Back-off") && row.contains('◂'))
     });
     tui.press("right enter")
 }

@@ -35,12 +35,12 @@ fn stuck_cluster_names_its_cause_and_every_single_repair() {
 #[test]
 fn clicker_drains_a_stuck_experiment_and_leaves_after_the_explanation() {
     let mut tui = slide("31");
-    tui.press_until("page-down", 3, |it| it.text().contains("p2a(⟨0.0"));
+    tui.press_until("page-down", 3, |tui| tui.text().contains("p2a(⟨0.0"));
     let start = tui.press("c A 0 c A 1").step_number() as usize;
-    tui.press_until("page-down", 5, |it| it.text().contains("To go on"));
+    tui.press_until("page-down", 5, |tui| tui.text().contains("To go on"));
     tui.shows("[r] restart").does_not_show("Replica");
     let actions = tui.run_tree().actions();
-    assert!(actions[start..].iter().all(|it| it.kind() == ActionKind::Deliver));
+    assert!(actions[start..].iter().all(|action| action.kind() == ActionKind::Deliver));
     assert!(!tui.press("page-down").is_in_experiment());
 }
 
@@ -48,7 +48,9 @@ fn clicker_drains_a_stuck_experiment_and_leaves_after_the_explanation() {
 fn duel_is_named_for_as_long_as_it_lasts() {
     let mut tui = sandbox();
     tui.press("D").shows("compete");
-    tui.press_until("space", 60, |it| it.text().contains("! duel: 3 elections, slot 1 undecided"));
+    tui.press_until("space", 60, |tui| {
+        tui.text().contains("! duel: 3 elections, slot 1 undecided")
+    });
     for _ in 0..50 {
         tui.press("space").shows("! duel");
     }
@@ -69,7 +71,7 @@ fn line_mode_announces_a_verdict_when_it_changes() {
     let directory = tempfile::tempdir().unwrap();
     let input = b"crash A0\ncrash A1\nspace\nrestart A0\n";
     let output = binary::with_stdin(directory.path(), &["--plain", "sandbox"], input).out;
-    let verdicts = output.lines().filter_map(|it| it.strip_prefix("Safety: safe. Progress: "));
+    let verdicts = output.lines().filter_map(|line| line.strip_prefix("Safety: safe. Progress: "));
     assert_eq!(
         verdicts.collect::<Vec<_>>(),
         ["can decide.", "stuck: 1 of 3 acceptors is up.", "can decide."]
@@ -96,7 +98,7 @@ fn preemption_says_why_it_submits_a_command() {
 #[test]
 fn missed_p1a_is_repeated_with_garbage_collection() {
     let mut tui = sandbox_after("option garbage_collection true; crash A1; elect L0; restart A1");
-    tui.press_until(">", 10, |it| it.world().acceptors()[1].state.ballot_num.is_some());
+    tui.press_until(">", 10, |tui| tui.world().acceptors()[1].state.ballot_num.is_some());
 }
 
 #[test]
@@ -125,7 +127,7 @@ fn disjoint_quorums_are_safe_only_until_the_leaders_disagree() {
     let mut tui = sandbox();
     tui.press("o right right down left down left enter").shows("safe so far");
     tui.apply("partition L0 A0 A1 R0").repeat(">", 9).press("v");
-    tui.press_until("space", 60, |it| it.text().contains("SAFETY VIOLATION"));
+    tui.press_until("space", 60, |tui| tui.text().contains("SAFETY VIOLATION"));
 }
 
 #[test]
@@ -145,7 +147,7 @@ fn cluster_is_stuck_even_if_a_vote_in_flight_can_finish_an_old_slot() {
     let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k v");
     tui.apply("deliver L0>A0; crash A0; crash A1");
     tui.shows("stuck: 1 of 3 acceptors is up");
-    tui.press_until("space", 20, |it| it.text().contains("log: [A]"));
+    tui.press_until("space", 20, |tui| tui.text().contains("log: [A]"));
     tui.shows("stuck: 1 of 3 acceptors is up");
 }
 
@@ -153,7 +155,7 @@ fn cluster_is_stuck_even_if_a_vote_in_flight_can_finish_an_old_slot() {
 fn duel_names_the_slot_that_is_still_open() {
     let mut tui = sandbox();
     tui.press("> > D");
-    tui.press_until(">", 10, |it| it.text().contains("duel: "));
+    tui.press_until(">", 10, |tui| tui.text().contains("duel: "));
     tui.shows("elections, slot 2 undecided");
 }
 
@@ -198,7 +200,7 @@ fn stuck_cluster_finishes_its_open_slot_and_then_stops() {
                 assert!(!is_rejected, "{}", tui.text());
             }
             assert!(has_decided_slot_1(tui.shows("stuck")));
-            tui.press_until(">", 10, |it| it.app.was_input_rejected());
+            tui.press_until(">", 10, |tui| tui.app.was_input_rejected());
             tui.does_not_show("No milestone");
         }
     }

@@ -12,8 +12,7 @@ fn is_help_open(tui: &Tui) -> bool {
 }
 
 fn has_text_field(tui: &Tui) -> bool {
-    let overlay = tui.app.overlay();
-    overlay.and_then(Overlay::text_input).is_some()
+    tui.app.overlay().and_then(Overlay::text_input).is_some()
 }
 
 #[test]

@@ -22,8 +22,7 @@ fn set_acceptors(tui: &mut Tui, count: u8) -> &mut Tui {
 }
 
 fn chosen(run: &RunTree, view: &ViewOptions, slot: Slot) -> Vec<String> {
-    let chosen = run.history().chosen_commands_in_slot(slot);
-    chosen.map(|(id, _)| view.command_name(id)).collect()
+    run.history().chosen_commands_in_slot(slot).map(|(id, _)| view.command_name(id)).collect()
 }
 
 fn plural(count: usize, noun: &str) -> String {
@@ -33,10 +32,10 @@ fn plural(count: usize, noun: &str) -> String {
 /// Returns a sentence for each quorum that a leader is still waiting for.
 fn true_missing_quorums(original: &RunTree, run: &RunTree) -> Vec<String> {
     let world = run.world();
-    let [old, new] = [original, run].map(|it| it.world().cluster().acceptors / 2 + 1);
+    let [old, new] = [original, run].map(|run| run.world().cluster().acceptors / 2 + 1);
     let needed = format!("{}needs {new}", if old == new { "" } else { "now " });
     let mut sentences = Vec::new();
-    for leader in world.leaders().iter().map(|it| &it.state) {
+    for leader in world.leaders().iter().map(|node| &node.state) {
         let id = leader.ballot_num.leader;
         for scout in leader.scouts.values() {
             let promises = plural(scout.quorum(world.context()).replies().count(), "promise");
@@ -77,7 +76,7 @@ fn check_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a st
         return caption;
     };
     // A request, a proposal, a decision and a response, and a round trip per acceptor.
-    let [old, new] = [original, run].map(|it| 4 + 2 * it.world().cluster().acceptors);
+    let [old, new] = [original, run].map(|run| 4 + 2 * run.world().cluster().acceptors);
     assert_eq!(counts, format!("{new} messages instead of {old}."));
     rest
 }
@@ -87,14 +86,17 @@ fn check_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a st
 fn check_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
     let actions = original.actions();
     let processes = actions.iter().flat_map(|action| {
-        let receiver = action.envelope().map(|it| it.to);
+        let receiver = action.envelope().map(|envelope| envelope.to);
         action.involved_processes().chain(receiver)
     });
-    let removed = processes.filter(|it| !run.world().cluster().contains(*it));
-    let removed = removed.sorted().dedup().collect_vec();
+    let removed = processes
+        .filter(|process| !run.world().cluster().contains(*process))
+        .sorted()
+        .dedup()
+        .collect_vec();
     let (rest, names) = caption.split_once(" The steps of ").unwrap_or((caption, ""));
-    let listed = removed.iter().filter(|it| names.contains(&it.to_string()));
-    let listed = listed.collect_vec();
+    let listed =
+        removed.iter().filter(|process| names.contains(&process.to_string())).collect_vec();
     if !names.is_empty() {
         assert_eq!(names, format!("{} are left out.", join_with_and(&listed)));
     }
@@ -105,17 +107,25 @@ fn check_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'
 /// Asserts that `run` has taken the steps of `original` in order, as far as they exist in it.
 fn assert_moment_is_reached(original: &RunTree, run: &RunTree) {
     let outline = |action: &Action| match action.envelope() {
-        Some(it) => format!("{} {} {} {:?}", action.kind(), it.from, it.to, it.message.kind()),
+        Some(envelope) => format!(
+            "{} {} {} {:?}",
+            action.kind(),
+            envelope.from,
+            envelope.to,
+            envelope.message.kind()
+        ),
         None => format!("{action:?}"),
     };
     let cluster = run.world().cluster();
     // A smaller quorum may make a later message of a round trip unnecessary, and a reply may have
     // come early. Everything else must be there.
     let is_required = |action: &&Action| {
-        let receiver = action.envelope().map(|it| it.to);
+        let receiver = action.envelope().map(|envelope| envelope.to);
         let processes = action.involved_processes().chain(receiver).collect_vec();
-        let has_acceptor = processes.iter().any(|it| matches!(it, ProcessId::Acceptor(_)));
-        processes.iter().all(|it| cluster.contains(*it)) && !(has_acceptor && receiver.is_some())
+        let has_acceptor =
+            processes.iter().any(|process| matches!(process, ProcessId::Acceptor(_)));
+        processes.iter().all(|process| cluster.contains(*process))
+            && !(has_acceptor && receiver.is_some())
     };
     let mut taken = run.actions().iter().map(outline).collect_vec().into_iter();
     for action in original.actions().iter().filter(is_required) {
@@ -150,16 +160,17 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
     let missing_quorums = true_missing_quorums(original, run);
 
     if let Some(reason) = claim.strip_prefix(STOPS_EARLY) {
-        let mut missing_quorums = missing_quorums.iter().map(|it| format!(": {it}"));
+        let mut missing_quorums = missing_quorums.iter().map(|sentence| format!(": {sentence}"));
         assert!(missing_quorums.contains(reason), "{caption}");
         return false;
     }
     assert_moment_is_reached(original, run);
     let differences = true_differences(original, run, view);
-    let after_missing_quorum = missing_quorums.iter().find_map(|it| claim.strip_prefix(it));
+    let after_missing_quorum =
+        missing_quorums.iter().find_map(|sentence| claim.strip_prefix(sentence));
     match after_missing_quorum.unwrap_or(claim).trim_start() {
         "" => assert_eq!(differences, [""; 0], "{caption}"),
-        claim => assert!(differences.iter().any(|it| it == claim), "{caption}"),
+        claim => assert!(differences.iter().any(|sentence| sentence == claim), "{caption}"),
     }
     true
 }
@@ -203,7 +214,7 @@ fn last_quorum_falls_short_and_space_completes_it() {
     set_acceptors(&mut tui, 4).has_caption("L0 has 2 promises, but now needs 3.");
     tui.shows("Acceptor A3").shows("[q] back to slide");
     assert!(!tui.is_active(0));
-    tui.press_until("space", 6, |it| it.is_active(0));
+    tui.press_until("space", 6, |tui| tui.is_active(0));
     assert_eq!(tui.press("q").text(), page);
 }
 
@@ -225,10 +236,11 @@ fn five_acceptors_reach_the_same_moment_on_every_slide_with_no_old_messages() {
             let mut old = original.messages_with_copy_counts();
             // The quorum that the last step completes may not need the reply of a new acceptor.
             let last = run.last_action().and_then(Action::envelope);
-            let is_surplus = last.is_some_and(|it| it.message == envelope.message);
+            let is_surplus = last.is_some_and(|last| last.message == envelope.message);
             assert!(
                 is_surplus
-                    || old.any(|(it, count)| it.message == envelope.message && count == copies),
+                    || old
+                        .any(|(other, count)| other.message == envelope.message && count == copies),
                 "{envelope:?}"
             );
         }
@@ -270,7 +282,7 @@ fn replay_of_a_run_without_losses_loses_nothing() {
     tui.repeat("space", 40).press("p enter");
     set_acceptors(tui.repeat("space", 40), 7).does_not_show(STOPS_EARLY);
     let actions = tui.run_tree().actions();
-    assert!(!actions.iter().any(|it| matches!(it, Action::Drop(_))));
+    assert!(!actions.iter().any(|action| matches!(action, Action::Drop(_))));
 }
 
 #[test]
@@ -286,7 +298,7 @@ fn new_acceptor_keeps_a_vote_that_an_old_leader_is_still_waiting_for() {
 #[test]
 fn five_acceptors_do_not_cure_a_lost_disk() {
     let mut tui = slide(38, 1);
-    tui.press_until("page-down", 9, |it| it.run_tree().state().violates_agreement());
+    tui.press_until("page-down", 9, |tui| tui.run_tree().state().violates_agreement());
     set_acceptors(&mut tui, 5).shows("A and B chosen");
 }
 
@@ -295,7 +307,7 @@ fn five_acceptors_survive_the_two_crashes_that_stop_three() {
     let mut tui = slide(31, 1);
     tui.press("c A 0 c A 1").shows("stuck");
     set_acceptors(&mut tui, 5).shows("✓ can decide").shows("tolerates 2 crashes");
-    tui.press_until("space", 6, |it| it.text().contains("A is chosen"));
+    tui.press_until("space", 6, |tui| tui.text().contains("A is chosen"));
 }
 
 #[test]
@@ -383,7 +395,7 @@ fn question_without_an_answer_changes_nothing() {
 #[test]
 fn timed_slide_starts_afresh_and_says_so() {
     let mut tui = slide(29, 1);
-    tui.press_until("page-down", 9, |it| it.frame().timed_part.is_some());
+    tui.press_until("page-down", 9, |tui| tui.frame().timed_part.is_some());
     set_acceptors(&mut tui, 5).shows("starts afresh");
     assert_eq!(tui.step_number(), 0);
     assert!(tui.run_tree().clock().is_some());
@@ -465,7 +477,7 @@ fn five_acceptors_stop_at_the_promise_that_wins_and_can_go_back_through_the_slid
     set_acceptors(&mut tui, 5).shows("B → A").shows("L0 wins");
     tui.press("page-up");
     assert!(tui.is_in_experiment() && !tui.is_active(0));
-    tui.press_until("page-up", 30, |it| !it.is_in_experiment());
+    tui.press_until("page-up", 30, |tui| !tui.is_in_experiment());
     assert_eq!(tui.frame().page, 23);
 }
 

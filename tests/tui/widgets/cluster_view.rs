@@ -177,9 +177,11 @@ fn assert_list_shown(frame: &Frame, process: ProcessId, field: &str, entries: &[
 fn assert_lists_shown(frame: &Frame, world: &World) {
     let name = |command| ViewOptions::default().command_name(command);
     for (node, id) in world.acceptors().iter().zip((0..).map(AcceptorId)) {
-        let accepted = node.state.accepted.iter();
-        let entries =
-            accepted.map(|vote| format!("⟨{},{},{}⟩", vote.ballot, vote.slot, name(vote.command)));
+        let entries = node
+            .state
+            .accepted
+            .iter()
+            .map(|vote| format!("⟨{},{},{}⟩", vote.ballot, vote.slot, name(vote.command)));
         assert_list_shown(frame, id.into(), "accepted", &entries.collect::<Vec<_>>());
     }
     for node in world.leaders().iter().filter(|node| node.up) {
@@ -379,7 +381,7 @@ fn box_is_below_the_heading_of_its_server_even_if_its_peers_are_hidden() {
     );
     let frame = Frame::of(tui.shows("Server S0").shows("Server S1").shows("Server S2"));
     for pair in [["L0", "A0"], ["L2", "A2"]] {
-        let [leader, acceptor] = pair.map(|it| frame.node_area(it.parse().unwrap()));
+        let [leader, acceptor] = pair.map(|name| frame.node_area(name.parse().unwrap()));
         assert_eq!((leader.x, leader.width), (acceptor.x, acceptor.width), "{frame}");
     }
 }

@@ -124,8 +124,10 @@ fn display_options_apply_to_every_cell() {
 /// Returns the cells at which `text` is on the screen.
 fn cells_of(tui: &Tui, text: &str) -> Vec<Cell> {
     let (buf, _) = tui.draw();
-    let mut windows = buf.content.windows(text.chars().count());
-    let found = windows.find(|cells| widgets::cells_to_string(cells) == text);
+    let found = buf
+        .content
+        .windows(text.chars().count())
+        .find(|cells| widgets::cells_to_string(cells) == text);
     found.unwrap_or_else(|| panic!("{}", tui.text())).to_vec()
 }
 
@@ -133,7 +135,7 @@ fn cells_of(tui: &Tui, text: &str) -> Vec<Cell> {
 fn only_commands_have_the_color_of_a_command() {
     let mut tui =
         sandbox_after("elect L0; deliver all; put k a; put k b; put k c; put k d; deliver all");
-    tui.press("D").press_until("space", 200, |it| it.text().contains("D ends the duel"));
+    tui.press("D").press_until("space", 200, |tui| tui.text().contains("D ends the duel"));
     assert_eq!(cells_of(&tui, "D ends the duel")[0].fg, Color::Reset);
     let tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
     let cells = cells_of(&tui, "accepts ⟨0.0, 1, A");
@@ -156,7 +158,7 @@ fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen(
             "propose L0 1 {name}; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1"
         ));
         let grid = widgets::render_vote_table(&tui.scene(), DisplayOptions::default()).unwrap();
-        colors.push(grid.content.iter().find(|it| it.symbol() == "Ж").unwrap().fg);
+        colors.push(grid.content.iter().find(|cell| cell.symbol() == "Ж").unwrap().fg);
         // The steps ahead are dimmed, and so are not highlighted.
         let text = tui.resize(120, 36).press("home").text();
         assert!(text.contains('Ж') && !text.contains(Notation::is_mark), "{text}");

@@ -20,8 +20,8 @@ fn crowd() -> Tui {
 
 fn is_folded(tui: &Tui) -> bool {
     let messages = tui.scene().picture.messages;
-    let mut waiting = messages.iter().filter(|it| it.state == MessageState::Deliverable);
-    waiting.any(|it| it.prominence == Prominence::Minor)
+    let mut waiting = messages.iter().filter(|message| message.state == MessageState::Deliverable);
+    waiting.any(|message| message.prominence == Prominence::Minor)
 }
 
 #[test]
@@ -80,9 +80,9 @@ fn only_messages_that_share_an_acceptor_fold_and_a_crowd_ends_only_once() {
     for _ in 0..25 {
         folded.push(is_folded(tui.press("space")));
         let messages = tui.scene().picture.messages;
-        let waiting = messages.iter().filter(|it| it.state == MessageState::Deliverable);
-        let columns = waiting.clone().counts_by(|it| anchor_in_flight(it.envelope));
-        for dot in waiting.filter(|it| it.prominence == Prominence::Minor) {
+        let waiting = messages.iter().filter(|message| message.state == MessageState::Deliverable);
+        let columns = waiting.clone().counts_by(|message| anchor_in_flight(message.envelope));
+        for dot in waiting.filter(|message| message.prominence == Prominence::Minor) {
             let process = anchor_in_flight(dot.envelope);
             assert!(matches!(process, ProcessId::Acceptor(_)) && columns[&process] > 1);
         }
@@ -94,7 +94,7 @@ fn only_messages_that_share_an_acceptor_fold_and_a_crowd_ends_only_once() {
 fn rejection_in_a_duel_stands_beside_no_labels_but_the_new_and_the_next() {
     let mut tui = slide(31, 1);
     tui.press("D").repeat(">", 5);
-    tui.press_until("space", 40, |it| it.text().contains("L0 is preempted"));
+    tui.press_until("space", 40, |tui| tui.text().contains("L0 is preempted"));
     let frame = Frame::of(tui.shows("rejects").does_not_show("delivered"));
     let sent = tui.run_tree().last_step().unwrap().sent_messages();
     let expected = sent.chain(tui.next_message()).sorted();
@@ -113,8 +113,12 @@ fn assert_no_message_vanishes(tui: &Tui) {
         let covers = drawn.iter().filter(|(_, other)| other.intersects(*area));
         assert_eq!(covers.count(), 1, "{frame}");
     }
-    let waiting = scene.picture.messages.iter();
-    for message in waiting.filter(|it| it.has_label() && it.state == MessageState::Deliverable) {
+    for message in scene
+        .picture
+        .messages
+        .iter()
+        .filter(|message| message.has_label() && message.state == MessageState::Deliverable)
+    {
         let acceptor @ ProcessId::Acceptor(_) = anchor_in_flight(message.envelope) else {
             continue;
         };
@@ -123,11 +127,13 @@ fn assert_no_message_vanishes(tui: &Tui) {
             return;
         }
         let is_in_column = |x| (column.x..=column.right()).contains(&x);
-        let is_drawn =
-            drawn.iter().any(|(it, area)| *it == message.envelope && is_in_column(area.x));
-        let mut counts = frame.lane_cells("+").into_iter();
-        let is_counted =
-            counts.any(|at| is_in_column(at.x) && frame.buf[(at.x + 1, at.y)].symbol() != "●");
+        let is_drawn = drawn
+            .iter()
+            .any(|(envelope, area)| *envelope == message.envelope && is_in_column(area.x));
+        let is_counted = frame
+            .lane_cells("+")
+            .into_iter()
+            .any(|at| is_in_column(at.x) && frame.buf[(at.x + 1, at.y)].symbol() != "●");
         assert!(is_drawn || is_counted, "{:?}\n{frame}", message.envelope);
     }
 }
@@ -150,7 +156,7 @@ fn no_message_vanishes_with_five_acceptors() {
     for (seed, size) in (0..rounds(5)).cartesian_product([(80, 22), (80, 24)]) {
         let mut tui = Tui::sandbox(cluster(5, 2, 2));
         tui.size = size;
-        play_on_at_random(tui, seed, |it| assert_no_message_vanishes(it));
+        play_on_at_random(tui, seed, |tui| assert_no_message_vanishes(tui));
     }
     for tui in &mut sessions {
         for _ in 0..scaled(100) {

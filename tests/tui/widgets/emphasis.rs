@@ -25,8 +25,11 @@ impl Frame {
     }
 
     fn reversed_cells(&self) -> Vec<Position> {
-        let cells = self.buf.area.positions();
-        cells.filter(|at| self.buf[*at].modifier.contains(Modifier::REVERSED)).collect()
+        self.buf
+            .area
+            .positions()
+            .filter(|at| self.buf[*at].modifier.contains(Modifier::REVERSED))
+            .collect()
     }
 
     fn reversed_text(&self) -> String {
@@ -122,7 +125,7 @@ fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise() {
     let written_in_blue = |frame: &Frame| -> String {
         let inside = frame.area("A0").inner(Margin::new(1, 1));
         let cells: Vec<_> = inside.positions().map(|at| &frame.buf[at]).collect();
-        assert!(cells.iter().all(|it| it.bg == Color::Reset), "{frame}");
+        assert!(cells.iter().all(|cell| cell.bg == Color::Reset), "{frame}");
         let is_blue = |color| widgets::color_to_rgb(color) == Some([0, 135, 255]);
         let blue = cells.iter().filter(|cell| is_blue(cell.fg));
         blue.map(|cell| cell.symbol()).collect()
@@ -330,7 +333,8 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
     for lesson in built_in_lessons() {
         let mut tui = Tui::of(Session::lesson(lesson).unwrap());
         let frames = tui.lesson_frames();
-        for (index, question) in frames.iter().enumerate().filter(|(_, it)| it.is_awaiting_answer())
+        for (index, question) in
+            frames.iter().enumerate().filter(|(_, frame)| frame.is_awaiting_answer())
         {
             tui.app.seek(index);
             let frame = Frame::of(&tui);
@@ -344,7 +348,7 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
                 .world()
                 .cluster()
                 .acceptors()
-                .filter(|&id| frame.nodes().any(|(it, _)| it == id.into()))
+                .filter(|&id| frame.nodes().any(|(process, _)| process == id.into()))
                 .filter(|id| tui.world().is_up((*id).into()))
             {
                 let is_hidden = !question

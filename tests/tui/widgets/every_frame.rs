@@ -51,8 +51,10 @@ impl Expected {
             paragraphs.push(strip_markdown(&panel.markdown));
         }
         // The choices that an explanation isn't about may give way.
-        let choices = panel.choices.iter();
-        let kept = choices.filter(|choice| choice.verdict.is_some() || !panel.explains_answer());
+        let kept = panel
+            .choices
+            .iter()
+            .filter(|choice| choice.verdict.is_some() || !panel.explains_answer());
         paragraphs.extend(kept.map(|choice| strip_markdown(&choice.text)));
         Self {
             name: format!("{}/{}", frame.lesson.id, frame.page),
@@ -81,7 +83,7 @@ impl Expected {
         }
         for changes in self.changes.chunk_by(|left, right| left.process == right.process) {
             // A page may leave out fields, but not all that the step changed.
-            let lists_none = changes.iter().all(|it| !it.is_listed && !it.is_in_panel);
+            let lists_none = changes.iter().all(|change| !change.is_listed && !change.is_in_panel);
             let missing =
                 changes.iter().filter(|change| lists_none || change.is_listed && !shows(change));
             problems.extend(missing.map(|change| {
@@ -101,7 +103,7 @@ fn unbreakable_parts(word: &str) -> Vec<&str> {
 }
 
 fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
-    let is_narrated = scene.narration.iter().any(|it| it.kind.is_last_step());
+    let is_narrated = scene.narration.iter().any(|line| line.kind.is_last_step());
     let step = scene.history.run.last_step().filter(|_| is_narrated);
     // What a crash erases is named as lost instead.
     let Some(step) = step.filter(|step| {
@@ -112,7 +114,7 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
     let mut changes = Vec::new();
     let fields = step.after.world.cluster().processes().flat_map(|process| {
         let [before, after] =
-            [&step.before, &step.after].map(|it| process_fields(&it.world, process));
+            [&step.before, &step.after].map(|state| process_fields(&state.world, process));
         before.into_iter().zip(after).map(move |pair| (process, pair))
     });
     for (process, ((field, before), (_, after))) in fields {

@@ -73,7 +73,7 @@ fn run_that_ends_with_two_active_leaders_says_how_the_old_one_finds_out() {
     tui.press("c A 0").shows("Last: A0 crashes");
     tui.shows("will tell it otherwise.");
     tui.press("s enter");
-    tui.press_until("space", 30, |it| !it.is_active(0));
+    tui.press_until("space", 30, |tui| !tui.is_active(0));
 }
 
 #[test]

@@ -23,12 +23,11 @@ impl Frame {
     fn delivered_label(&self) -> Option<Rect> {
         let right = self.cluster_area().right();
         let is_in_flight = |at: Position| self.messages().any(|(_, area)| area.contains(at));
-        let mut heads = self.lane_cells("▲▼").into_iter();
-        heads.find_map(|Position { x, y }| {
+        self.lane_cells("▲▼").into_iter().find_map(|Position { x, y }| {
             let text = self.text_in(Rect::new(x, y, right - x, 1));
             let label = text.split("  ").next()?.split(" delivered").next()?;
-            let mut symbols = label.chars().skip(1).skip_while(|it| "✗ ".contains(*it));
-            let names_sender = symbols.next().is_some_and(|it| "ACLR".contains(it));
+            let mut symbols = label.chars().skip(1).skip_while(|symbol| "✗ ".contains(*symbol));
+            let names_sender = symbols.next().is_some_and(|symbol| "ACLR".contains(symbol));
             let is_clickable = is_in_flight(Position::new(x + 2, y));
             (names_sender && !is_clickable)
                 .then(|| Rect::new(x, y, label.chars().count() as u16, 1))
@@ -82,11 +81,13 @@ fn assert_delivery_is_named(frame: &Frame, delivered: Option<&Envelope>) -> bool
 
 /// A message from a node that has crashed is not filled.
 fn assert_only_next_is_filled(frame: &Frame, tui: &Tui) {
-    let next = tui.next_message();
-    let next = next.filter(|next| tui.world().is_up(next.from));
-    let has_red_bar = frame.delivered_label().is_some_and(|it| frame.is_filled(it));
-    let filled = frame.messages().filter(|(_, area)| frame.is_filled(*area));
-    let filled: Vec<_> = filled.map(|(envelope, _)| envelope).collect();
+    let next = tui.next_message().filter(|next| tui.world().is_up(next.from));
+    let has_red_bar = frame.delivered_label().is_some_and(|label| frame.is_filled(label));
+    let filled: Vec<_> = frame
+        .messages()
+        .filter(|(_, area)| frame.is_filled(*area))
+        .map(|(envelope, _)| envelope)
+        .collect();
     let expected = Vec::from_iter(next.filter(|_| !has_red_bar));
     assert_eq!(filled, expected, "{frame}");
 }
@@ -94,8 +95,8 @@ fn assert_only_next_is_filled(frame: &Frame, tui: &Tui) {
 /// Returns the number of wires.
 fn assert_wires_point_at_receivers(frame: &Frame) -> usize {
     assert_eq!(frame.lane_cells("◀▶"), [], "{frame}");
-    let labels = frame.messages().map(|(_, area)| area);
-    let labels: Vec<Rect> = labels.chain(frame.delivered_label()).collect();
+    let labels: Vec<Rect> =
+        frame.messages().map(|(_, area)| area).chain(frame.delivered_label()).collect();
     let mut heads = frame.lane_cells("▲▼");
     heads.retain(|head| !labels.iter().any(|label| label.contains(*head)));
     for head in &heads {
@@ -114,16 +115,18 @@ fn assert_wires_point_at_receivers(frame: &Frame) -> usize {
 fn assert_no_arrowhead_touches_another_label(frame: &Frame) {
     for head in frame.lane_cells("▲▼") {
         let on_wire = frame.messages_on_wire(head);
-        let labels = frame.messages();
-        let own = labels.filter(|(it, area)| area.contains(head) || on_wire.contains(it));
-        let own: Vec<Rect> = own.map(|(_, area)| area).collect();
+        let own: Vec<Rect> = frame
+            .messages()
+            .filter(|(envelope, area)| area.contains(head) || on_wire.contains(envelope))
+            .map(|(_, area)| area)
+            .collect();
         for x in head.x.checked_sub(1).into_iter().chain([head.x + 1]) {
             let beside = Position::new(x, head.y);
             let text = frame.text_in(Rect::new(beside.x, beside.y, 1, 1));
             let is_line = WIRE_SYMBOLS.contains(&text) || " ║".contains(&text);
             // The label of a delivered message starts at its arrowhead, and can't be clicked.
-            let is_delivered =
-                beside.x >= head.x && frame.delivered_label().is_some_and(|it| it.contains(head));
+            let is_delivered = beside.x >= head.x
+                && frame.delivered_label().is_some_and(|label| label.contains(head));
             let is_own = own.iter().any(|area| area.contains(beside));
             assert!(is_line || is_own || is_delivered, "{head}\n{frame}");
         }
@@ -134,11 +137,13 @@ fn assert_no_arrowhead_touches_another_label(frame: &Frame) {
 fn assert_held_messages_are_dots_on_their_senders_side(frame: &Frame, tui: &Tui) -> usize {
     let world = tui.world();
     let is_held = |envelope: &Envelope| world.is_held(envelope);
-    assert!(!frame.messages().any(|(it, _)| is_held(it)), "{frame}");
+    assert!(!frame.messages().any(|(envelope, _)| is_held(envelope)), "{frame}");
     let bottom = frame.cluster_area().bottom() - 1;
     let walls_before = |x| (0..x).filter(|x| frame.buf[(*x, bottom)].symbol() == "║").count();
-    let dots = frame.dots();
-    let blocked: Vec<_> = dots.filter(|(it, _)| !world.are_connected(it.from, it.to)).collect();
+    let blocked: Vec<_> = frame
+        .dots()
+        .filter(|(envelope, _)| !world.are_connected(envelope.from, envelope.to))
+        .collect();
     for (envelope, dot) in &blocked {
         if let Some((_, sender)) = frame.nodes().find(|(id, _)| *id == envelope.from) {
             assert_eq!(walls_before(dot.x), walls_before(sender.x), "{frame}");
@@ -229,8 +234,8 @@ fn default_run_tags_the_next_message_and_names_each_delivered_reply() {
 #[test]
 fn broadcast_fans_out_to_every_receiver() {
     let frame = Frame::of(&sandbox_after("elect L1"));
-    let heads = frame.lane_cells("▼").into_iter();
-    let targets: BTreeSet<_> = heads.filter_map(|head| frame.target_of(head)).collect();
+    let targets: BTreeSet<_> =
+        frame.lane_cells("▼").into_iter().filter_map(|head| frame.target_of(head)).collect();
     assert_eq!(targets.len(), 3, "{frame}");
     assert_eq!(assert_wires_point_at_receivers(&frame), 3);
 }
@@ -276,8 +281,7 @@ fn no_arrowhead_touches_another_label_in_a_lesson() {
 /// numbered label of a message which it neither delivers nor sends.
 fn jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     let places = |frame: &Frame| -> BTreeMap<Envelope, Position> {
-        let labels = frame.messages();
-        labels.map(|(it, area)| (it.clone(), area.as_position())).collect()
+        frame.messages().map(|(envelope, area)| (envelope.clone(), area.as_position())).collect()
     };
     let mut jumps = Vec::new();
     for _ in 0..presses {
@@ -286,20 +290,18 @@ fn jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
         let (mut old, new) = (places(&before), places(&after));
         // A label gets its row together with its digit.
         let digits = before.digits();
-        old.retain(|it, _| digits.contains_key(it));
+        old.retain(|envelope, _| digits.contains_key(envelope));
         // Only the cause of a milestone outranks the next message.
         let scene = tui.scene();
         let is_next_written = tui.next_message().is_none_or(|next| new.contains_key(next));
-        let is_milestone = scene
-            .picture
-            .messages
-            .iter()
-            .any(|it| it.is_just_delivered() && it.prominence <= Prominence::Featured);
+        let is_milestone = scene.picture.messages.iter().any(|message| {
+            message.is_just_delivered() && message.prominence <= Prominence::Featured
+        });
         assert!(is_next_written || is_milestone, "{after}");
         for sent in tui.run_tree().last_step().unwrap().sent_messages() {
             old.remove(sent);
         }
-        if old.iter().any(|(it, place)| new.get(it).unwrap_or(place) != place) {
+        if old.iter().any(|(envelope, place)| new.get(envelope).unwrap_or(place) != place) {
             jumps.push(format!("{before}\n{after}"));
         }
     }
@@ -331,8 +333,11 @@ fn phone_draws_and_fills_the_next_message() {
         let (buf, clicks) = phone::render_cluster_if_visible(&tui.app, (52, 18)).unwrap();
         let frame = Frame { buf, clicks };
         let next = tui.next_message();
-        let filled = frame.messages().filter(|(_, area)| frame.is_filled(*area));
-        let filled: Vec<_> = filled.map(|(envelope, _)| envelope).collect();
+        let filled: Vec<_> = frame
+            .messages()
+            .filter(|(_, area)| frame.is_filled(*area))
+            .map(|(envelope, _)| envelope)
+            .collect();
         assert_eq!(filled, Vec::from_iter(next), "{frame}");
     }
 }

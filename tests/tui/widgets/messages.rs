@@ -61,7 +61,10 @@ fn further_slots(frame: &Frame) -> usize {
             - number(text[..index].rsplit(is_end).next())
     });
     let lists = text.split(" slots ").skip(1).map(|list| {
-        list.chars().take_while(|it| "0123456789–, ".contains(*it)).filter(|it| *it == ',').count()
+        list.chars()
+            .take_while(|symbol| "0123456789–, ".contains(*symbol))
+            .filter(|symbol| *symbol == ',')
+            .count()
     });
     ranges.chain(lists).sum()
 }
@@ -143,7 +146,7 @@ fn held_message_is_a_dot_until_it_is_selected() {
     let mut tui = sandbox_after("elect L0; crash A2");
     let frame = Frame::of(tui.shows("▿● held"));
     let (held, _) = frame.dots().next().unwrap();
-    let is_written = |it: &Tui| Frame::of(it).message_label(held).is_some();
+    let is_written = |tui: &Tui| Frame::of(tui).message_label(held).is_some();
     tui.press_until("down", 3, is_written).shows("▿ L0 p1a(0.0)");
 }
 

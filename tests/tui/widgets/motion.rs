@@ -29,8 +29,7 @@ fn film(tui: &mut Tui) -> Vec<Frame> {
 }
 
 fn label_on(frame: &Frame, wanted: &str) -> Option<Rect> {
-    let mut labels = frame.messages();
-    labels.find_map(|(envelope, area)| (link(envelope) == wanted).then_some(area))
+    frame.messages().find_map(|(envelope, area)| (link(envelope) == wanted).then_some(area))
 }
 
 #[test]
@@ -38,11 +37,11 @@ fn reply_travels_to_its_leader_before_the_leader_or_the_sentence_changes() {
     let before = "propose L0 1 put k v; elect L0; phase1 L0 A0; deliver L0>A2";
     let mut tui = animated(sandbox_after(before));
     let frames = film(tui.press("space"));
-    let arrival = frames.iter().position(|it| label_on(it, "A2>L0").is_none());
+    let arrival = frames.iter().position(|frame| label_on(frame, "A2>L0").is_none());
     let (before, after) = frames.split_at(arrival.unwrap());
 
-    let places: Vec<Rect> = before.iter().filter_map(|it| label_on(it, "A2>L0")).collect();
-    assert!(places.windows(2).all(|it| it[1].x <= it[0].x && it[1].y <= it[0].y));
+    let places: Vec<Rect> = before.iter().filter_map(|frame| label_on(frame, "A2>L0")).collect();
+    assert!(places.windows(2).all(|pair| pair[1].x <= pair[0].x && pair[1].y <= pair[0].y));
     assert!(places[places.len() - 1].x + 30 < places[0].x, "{places:?}");
     for frame in before {
         let text = frame.to_string();
@@ -50,7 +49,7 @@ fn reply_travels_to_its_leader_before_the_leader_or_the_sentence_changes() {
         assert!(!text.contains("ACTIVE") && !text.contains("delivered"), "{frame}");
     }
 
-    assert!(after.iter().all(|it| it.to_string().contains("ACTIVE")));
+    assert!(after.iter().all(|frame| frame.to_string().contains("ACTIVE")));
     let places = after.iter().filter_map(|frame| label_on(frame, "L0>A2"));
     let columns: BTreeSet<u16> = places.map(|area| area.x).collect();
     assert!(columns.len() > 3, "{columns:?}");
@@ -109,7 +108,10 @@ fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
     tui.resize(100, 30).press("3 3");
     let frames = film(animated(tui).press("3"));
     let has_both = |shared: &str, single: &str| {
-        frames.iter().map(Frame::to_string).any(|it| it.contains(shared) && it.contains(single))
+        frames
+            .iter()
+            .map(Frame::to_string)
+            .any(|text| text.contains(shared) && text.contains(single))
     };
     assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"), "{}", frames[2]);
     assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"));

@@ -101,9 +101,9 @@ fn grid_and_header_are_about_the_slot_of_the_task() {
 
 #[test]
 fn trail_leads_to_the_arrowhead_of_the_delivered_reply() {
-    for size in [(80, 24), (100, 30), (120, 36)] {
+    for (width, height) in [(80, 24), (100, 30), (120, 36)] {
         for number in [28, 34] {
-            let frame = Frame::of(slide(number, 1).resize(size.0, size.1));
+            let frame = Frame::of(slide(number, 1).resize(width, height));
             let (arrowhead, trail) = (frame.lane_cells("▲")[0], frame.lane_cells("╏")[0]);
             assert_eq!(arrowhead.x, trail.x, "{frame}");
         }

@@ -51,15 +51,17 @@ fn code_and_picture_are_about_the_same_message() {
     );
     for (key, receiver, has_run) in [("", "A0", false), ("space", "A0", true)] {
         let scene = tui.press(key).scene();
-        let next = scene.picture.messages.iter().find(|it| it.is_next);
-        let subject = scene.picture.messages.iter().find(|it| it.is_subject);
+        let next = scene.picture.messages.iter().find(|message| message.is_next);
+        let subject = scene.picture.messages.iter().find(|message| message.is_subject);
         let subject = subject.or(next).unwrap();
         assert!([subject.envelope.from, subject.envelope.to].contains(&receiver.parse().unwrap()));
-        let mut filled = scene.picture.messages.iter();
         assert!(
-            !filled
-                .any(|it| it.prominence == Prominence::Highlighted
-                    && it.envelope != subject.envelope)
+            !scene
+                .picture
+                .messages
+                .iter()
+                .any(|message| message.prominence == Prominence::Highlighted
+                    && message.envelope != subject.envelope)
         );
         assert_eq!(scene.code.unwrap()[0].status == LineStatus::Ran, has_run);
     }
@@ -95,8 +97,9 @@ fn no_line_that_was_tested_looks_skipped() {
                 let is_unconditional = depth(line) == depth(above)
                     && !line.is_header
                     && !line.text.trim_start().starts_with("else");
-                let is_tested_first = above.annotations.iter().any(|it| it.holds == Some(true))
-                    && depth(line) > depth(above);
+                let is_tested_first =
+                    above.annotations.iter().any(|annotation| annotation.holds == Some(true))
+                        && depth(line) > depth(above);
                 if above.status == LineStatus::Ran && (is_unconditional || is_tested_first) {
                     assert_ne!(line.status, LineStatus::Skipped, "{code:#?}");
                 }
