@@ -85,8 +85,8 @@ impl Schedule {
     /// Creates a schedule that takes the [`BASIC_KINDS`] of action and the given `faults`.
     ///
     /// Once the workload is used up, it generates further requests so that the run never goes idle.
-    pub(crate) fn new(seed: u64, faults: impl IntoIterator<Item = ActionKind>) -> Self {
-        let optional = faults.into_iter().filter(|kind| !BASIC_KINDS.contains(kind));
+    pub(crate) fn new(seed: u64, extra_kinds: impl IntoIterator<Item = ActionKind>) -> Self {
+        let optional = extra_kinds.into_iter().filter(|kind| !BASIC_KINDS.contains(kind));
         let kinds = BASIC_KINDS.into_iter().chain(optional);
         let weights = kinds.map(|kind| (kind, weight(kind))).collect();
         Self {

@@ -75,12 +75,12 @@ pub(super) fn sample_page(page: usize) -> Tui {
     tui
 }
 
-/// Opens the slides at build `build` (from 1) of slide `page`.
-pub(super) fn slide(page: usize, build: usize) -> Tui {
+/// Opens the slides at build `frame` (from 1) of slide `page`.
+pub(super) fn slide(page: usize, frame: usize) -> Tui {
     let mut slides = Session::lesson(&lesson("slides")).unwrap();
     slides.go_to_page(page);
     let mut tui = Tui::of(slides);
-    tui.repeat("page-down", build - 1);
+    tui.repeat("page-down", frame - 1);
     tui
 }
 
@@ -112,8 +112,8 @@ pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("empty sandbox",   sandbox),
     ("busy sandbox",    || busy_sandbox("")),
     ("faulty sandbox",  || busy_sandbox("c A 2 n L 0 enter d enter")),
-    ("servers",         || busy(Cluster::new_colocated(3, 2), "c S 1")),
-    ("large cluster",   || busy(cluster(9, 5, 5), "e 1 e 2 e 3 e 4")),
+    ("servers",         || busy_cluster(Cluster::new_colocated(3, 2), "c S 1")),
+    ("large cluster",   || busy_cluster(cluster(9, 5, 5), "e 1 e 2 e 3 e 4")),
     ("timed mode",      || busy_sandbox("t")),
     ("maximized panel", || busy_sandbox("tab m")),
     ("help",            || busy_sandbox("?")),
@@ -124,7 +124,7 @@ pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("options",         || busy_sandbox("o")),
     ("jump list",       || busy_sandbox("j")),
     ("bug list",        || busy_sandbox("!")),
-    ("command line",    || after(sandbox_after("crash A0"), "s")),
+    ("command line",    || after_keys(sandbox_after("crash A0"), "s")),
     ("caption prompt",  || busy_sandbox("C")),
     ("caption",         || busy_sandbox("C h i enter")),
     ("save prompt",     || busy_sandbox("S")),
@@ -132,40 +132,40 @@ pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("lesson page",     || sample_page(2)),
     ("question",        || sample_page(QUESTION_PAGE)),
     ("walkthrough",     || sample_page(WALKTHROUGH_PAGE)),
-    ("task",            || after(sample_page(TASK_PAGE), "down")),
+    ("task",            || after_keys(sample_page(TASK_PAGE), "down")),
     ("last page",       || sample_page(LAST_PAGE)),
-    ("experiment",     || after(sample_page(2), "c A 2")),
+    ("experiment",     || after_keys(sample_page(2), "c A 2")),
 ];
 
-fn after(mut tui: Tui, keys: &str) -> Tui {
+fn after_keys(mut tui: Tui, keys: &str) -> Tui {
     tui.press(keys);
     tui
 }
 
 fn home_after(keys: &str) -> Tui {
-    after(Tui::home(Vec::new()), keys)
+    after_keys(Tui::home(Vec::new()), keys)
 }
 
 fn busy_sandbox(keys: &str) -> Tui {
-    busy(Cluster::default(), keys)
+    busy_cluster(Cluster::default(), keys)
 }
 
 /// Opens a sandbox in which L0 is active and has started phase 2, and presses `keys`.
-fn busy(cluster: Cluster, keys: &str) -> Tui {
+fn busy_cluster(cluster: Cluster, keys: &str) -> Tui {
     let mut tui = Tui::sandbox(cluster);
     tui.press_until("space", 100, |tui| !tui.world().leaders()[0].state.commanders.is_empty());
-    after(tui, keys)
+    after_keys(tui, keys)
 }
 
 /// Plays the default sandbox at `size` with random faults, and calls `check` after each step.
 pub(super) fn play_at_random(seed: u64, size: (u16, u16), check: impl FnMut(&mut Tui)) {
     let mut tui = Tui::of(Session::default_sandbox());
     tui.size = size;
-    play_on_at_random(tui, seed, check);
+    continue_at_random(tui, seed, check);
 }
 
 /// Like [`play_at_random`], for any `session`.
-pub(super) fn play_on_at_random(mut tui: Tui, seed: u64, mut check: impl FnMut(&mut Tui)) {
+pub(super) fn continue_at_random(mut tui: Tui, seed: u64, mut check: impl FnMut(&mut Tui)) {
     let mut rng = Rng::new(seed);
     let kinds = Schedule::FAULTS.into_iter().chain([ActionKind::Partition, ActionKind::Heal]);
     let mut schedule = Schedule::new(seed, kinds);
@@ -211,12 +211,12 @@ pub(super) fn for_each_lesson_frame(mut check: impl FnMut(&mut Tui)) {
 }
 
 /// A drawn screen, with the positions of its nodes and messages.
-pub(super) struct Frame {
+pub(super) struct DrawnScreen {
     pub(super) buf: Buffer,
     pub(super) clicks: ClickAreas,
 }
 
-impl Frame {
+impl DrawnScreen {
     pub(super) fn of(tui: &Tui) -> Self {
         let (buf, clicks) = tui.draw();
         Self { buf, clicks }
@@ -263,11 +263,11 @@ impl Frame {
         Rect::new(0, 1, width - side_column, bottom - 1)
     }
 
-    /// Returns the text inside the box of `process`, [`squeeze`]d because lists wrap.
+    /// Returns the text inside the box of `process`, [`without_whitespace`]d because lists wrap.
     #[track_caller]
     pub(super) fn box_contents(&self, process: ProcessId) -> String {
         let inner = self.node_area(process).inner(Margin::new(1, 1));
-        squeeze(&self.text_in(inner))
+        without_whitespace(&self.text_in(inner))
     }
 
     /// Like [`Self::box_contents`], but with `active:false` in place of `active:true→false`.
@@ -284,19 +284,19 @@ impl Frame {
 
     /// Returns the label of the message, or `None` if it isn't drawn.
     pub(super) fn message_label(&self, envelope: &Envelope) -> Option<String> {
-        let (_, area) = self.messages().find(|(labeled, _)| *labeled == envelope)?;
+        let (_, area) = self.labels().find(|(labeled, _)| *labeled == envelope)?;
         Some(self.text_in(area))
     }
 
     /// Returns the digit of each message that has one.
     pub(super) fn digits(&self) -> BTreeMap<Envelope, char> {
-        let first =
+        let first_symbol =
             |(envelope, area): (&Envelope, Rect)| (envelope.clone(), self.text_in(area).remove(0));
-        self.messages().map(first).filter(|(_, digit)| digit.is_ascii_digit()).collect()
+        self.labels().map(first_symbol).filter(|(_, digit)| digit.is_ascii_digit()).collect()
     }
 
     /// Returns every message in flight that is written out, with the area of its label.
-    pub(super) fn messages(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
+    pub(super) fn labels(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
         self.labels_and_dots().filter(|(_, area)| area.width > 1)
     }
 
@@ -317,13 +317,13 @@ impl Frame {
     }
 }
 
-impl std::fmt::Display for Frame {
+impl std::fmt::Display for DrawnScreen {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(&widgets::buffer_to_string(&self.buf))
     }
 }
 
 /// Removes all whitespace from `text`.
-pub(super) fn squeeze(text: &str) -> String {
+pub(super) fn without_whitespace(text: &str) -> String {
     text.split_whitespace().collect()
 }

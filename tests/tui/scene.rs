@@ -8,23 +8,23 @@ use crate::common::screen::Tui;
 use crate::engine::timeline::link;
 
 /// Returns the kinds of verdict in `scene` that could answer a question.
-fn verdicts(scene: &Scene<'_>) -> Vec<&'static str> {
+fn giveaways(scene: &Scene<'_>) -> Vec<&'static str> {
     let picture = &scene.picture;
-    let is_marked = |message: &MessageView<'_>| {
+    let is_marked_as_rejection = |message: &MessageView<'_>| {
         message.rejects.or(scene.history.rejected_ballot(message.envelope)).is_some()
     };
     let mut tallies = picture.nodes.iter().flat_map(|node| &node.tally);
-    let verdicts = [
-        ("rejection", picture.messages.iter().any(is_marked)),
+    let giveaways = [
+        ("rejection", picture.messages.iter().any(is_marked_as_rejection)),
         ("quorum", picture.sides.iter().any(|side| side.quorum.is_some())),
         ("tally", tallies.any(|tally| tally.has_changed)),
         ("progress", scene.progress.is_some()),
         ("next", scene.narration.iter().any(|line| line.kind == StatusLineTopic::Next)),
     ];
-    verdicts.into_iter().filter(|(_, is_shown)| *is_shown).map(|(name, _)| name).collect()
+    giveaways.into_iter().filter(|(_, is_shown)| *is_shown).map(|(name, _)| name).collect()
 }
 
-fn filled(scene: &Scene<'_>) -> Vec<String> {
+fn highlighted_links(scene: &Scene<'_>) -> Vec<String> {
     scene
         .picture
         .messages
@@ -39,7 +39,7 @@ const REJECTED: &str = "elect L0; elect L1; deliver L1>A0; deliver L0>A0; delive
 #[test]
 fn free_play_shows_every_verdict() {
     assert_eq!(
-        verdicts(&sandbox_after(REJECTED).scene()),
+        giveaways(&sandbox_after(REJECTED).scene()),
         ["rejection", "quorum", "tally", "progress", "next"]
     );
 }
@@ -48,15 +48,15 @@ fn free_play_shows_every_verdict() {
 fn question_never_gives_its_answer_away_and_neither_does_an_exercise_on_paper() {
     let mut hidden_rejections = 0;
     for_each_lesson_frame(|tui| {
-        let (frame, screen) = (tui.frame(), tui.scene());
+        let (frame, on_screen) = (tui.frame(), tui.scene());
         if !frame.is_exercise() {
             return;
         }
         let mut scenes =
-            vec![Scene::figure(&screen), Scene::of(&SceneInput::for_page(&frame.run, frame))];
-        scenes.extend(frame.is_awaiting_answer().then_some(screen));
+            vec![Scene::figure(&on_screen), Scene::of(&SceneInput::for_page(&frame.run, frame))];
+        scenes.extend(frame.is_awaiting_answer().then_some(on_screen));
         for scene in scenes {
-            assert_eq!(verdicts(&scene), [""; 0], "{}/{}", frame.lesson.id, frame.page);
+            assert_eq!(giveaways(&scene), [""; 0], "{}/{}", frame.lesson.id, frame.page);
             hidden_rejections += scene
                 .picture
                 .messages
@@ -73,14 +73,14 @@ fn task_suggests_no_message() {
     let tui = sample_page(TASK_PAGE);
     let scene = tui.scene();
     assert_eq!(scene.history.spoiler, Some(Spoiler::Solution));
-    assert_eq!(filled(&scene), [""; 0]);
-    assert_eq!(verdicts(&scene), ["quorum"]);
+    assert_eq!(highlighted_links(&scene), [""; 0]);
+    assert_eq!(giveaways(&scene), ["quorum"]);
 }
 
 #[test]
 fn free_play_fills_the_next_message_unless_a_rejection_has_just_arrived() {
-    assert_eq!(filled(&sandbox_after("elect L0").scene()), ["L0>A0"]);
-    assert_eq!(filled(&sandbox_after(REJECTED).scene()), ["A0>L0"]);
+    assert_eq!(highlighted_links(&sandbox_after("elect L0").scene()), ["L0>A0"]);
+    assert_eq!(highlighted_links(&sandbox_after(REJECTED).scene()), ["A0>L0"]);
 }
 
 #[test]
@@ -90,8 +90,8 @@ fn page_and_its_figure_fill_the_new_reply_and_not_the_next_message() {
     );
     tui.press_until("space", 3, |tui| tui.step_number() == 2);
     assert_eq!(link(tui.next_message().unwrap()), "L0>A1");
-    assert_eq!(filled(&tui.scene()), ["A0>L0"]);
-    assert_eq!(filled(&Scene::figure(&tui.scene())), ["A0>L0"]);
+    assert_eq!(highlighted_links(&tui.scene()), ["A0>L0"]);
+    assert_eq!(highlighted_links(&Scene::figure(&tui.scene())), ["A0>L0"]);
 }
 
 #[test]
@@ -100,7 +100,8 @@ fn task_can_hide_the_last_step_of_its_setup_but_not_those_of_the_learner() {
         r#"Page(title: "T", say: "S", hides_last_step: true, setup: ["elect L0", "deliver L0>A0"],
             kind: Task(goal: Active("L0"), hints: ["H"], solution: ["deliver L0>A1", "deliver A0>L0", "deliver A1>L0"]))"#,
     );
-    let tells_step = |scene: Scene<'_>| scene.narration.iter().any(|line| line.kind.is_last_step());
-    assert!(!tells_step(tui.scene()));
-    assert!(tells_step(tui.press("1").scene()));
+    let narrates_last_step =
+        |scene: Scene<'_>| scene.narration.iter().any(|line| line.kind.is_last_step());
+    assert!(!narrates_last_step(tui.scene()));
+    assert!(narrates_last_step(tui.press("1").scene()));
 }

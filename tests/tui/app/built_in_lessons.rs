@@ -18,18 +18,18 @@ fn is_finished(tui: &Tui) -> bool {
 }
 
 /// Returns the lessons except the FAQ, which has more pages than all others together.
-fn course() -> impl Iterator<Item = Arc<Lesson>> {
+fn lessons_except_faq() -> impl Iterator<Item = Arc<Lesson>> {
     lessons_to_page_through().filter(|lesson| lesson.id != "faq")
 }
 
 /// Calls `check` for every `stride`th frame of the course that draws boxes. More `ROUNDS`
 /// shorten the stride.
-fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Tui)) {
-    for lesson in course() {
-        let opened = Session::lesson(&lesson).unwrap();
-        let count = opened.guide().unwrap().frames().len();
+fn for_sampled_frames(stride: usize, mut check: impl FnMut(&mut Tui)) {
+    for lesson in lessons_except_faq() {
+        let session = Session::lesson(&lesson).unwrap();
+        let count = session.guide().unwrap().frames().len();
         let mut tui = Tui::home(Vec::new());
-        tui.app = App::showing(opened);
+        tui.app = App::showing(session);
         for index in (0..count).step_by(stride.div_ceil(all_rounds(1) as usize)) {
             tui.app.seek(index);
             let scene = tui.scene();
@@ -42,7 +42,7 @@ fn for_each_frame(stride: usize, mut check: impl FnMut(&mut Tui)) {
 
 #[test]
 fn every_question_and_task_can_be_solved() {
-    for lesson in course() {
+    for lesson in lessons_except_faq() {
         let mut tui = Tui::of(Session::lesson(&lesson).unwrap());
         for _ in 0..2_000 {
             match tui.frame().kind.clone() {
@@ -87,14 +87,14 @@ fn solve(tui: &mut Tui, solution: &[Action]) {
 #[test]
 fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
     let (mut crashes, mut preemptions) = (0, 0);
-    for_each_frame(17, |tui| {
+    for_sampled_frames(17, |tui| {
         // In a task, a fault may be a move.
         if tui.is_in_task() {
             return;
         }
         let page = tui.text();
         let world = tui.world().clone();
-        for process in tui.nodes() {
+        for process in tui.pictured_processes() {
             let key = if world.is_up(process) { "c" } else { "r" };
             let name = process.to_string();
             tui.press(&format!("{key} {} {}", &name[..1], &name[1..]));

@@ -25,7 +25,7 @@ fn names(tui: &Tui) -> Vec<String> {
     ids.map(|id| id.to_string()).collect()
 }
 
-fn reply(tui: &mut Tui, line: &str) -> String {
+fn notice_after(tui: &mut Tui, line: &str) -> String {
     tui.enter(":", line).app.notice().unwrap().to_owned()
 }
 
@@ -49,7 +49,7 @@ fn name_that_resembles_another_is_a_new_command() {
     let mut tui = sandbox();
     tui.enter(":", "reach A0 1 foo, A1 2 bar, A2 none");
     for line in ["reach A0 1 foo, A1 2 bar, A2 3 baz", "reach A0 1.0 foo, A1 1.0 fooo"] {
-        assert!(reply(tui.press("end"), line).starts_with("No."));
+        assert!(notice_after(tui.press("end"), line).starts_with("No."));
     }
 }
 
@@ -57,7 +57,7 @@ fn name_that_resembles_another_is_a_new_command() {
 fn message_is_delivered_by_the_name_on_screen() {
     let mut tui = sandbox();
     tui.enter(":", "reach A0 1 red, A1 2 blue, A2 none");
-    let error = reply(tui.press("end"), "deliver L1>A2 p2a(2.1, 1, Blue)");
+    let error = notice_after(tui.press("end"), "deliver L1>A2 p2a(2.1, 1, Blue)");
     assert!(error.contains("L1>A2 p2a(2.1, 1, blue)"), "{error}");
     tui.press("esc").apply("deliver L1>A2 p2a(2.1, 1, blue)");
 }
@@ -73,7 +73,7 @@ fn names_of_another_branch_are_free_again() {
 fn value_is_not_a_name() {
     let mut tui = sandbox_after("put k v1; propose L1 2 v1; propose L0 3 v1");
     assert_eq!(names(&tui), ["A", "v1"]);
-    let error = reply(&mut tui, "submit C0 v2");
+    let error = notice_after(&mut tui, "submit C0 v2");
     assert!(error.contains("no command `v2`: this run has A, v1."));
 }
 
@@ -127,8 +127,8 @@ fn first_command_is_found_however_its_name_sorts() {
     for name in NAMES.iter().chain(&["-1", "0"]) {
         let request = format!("submit C0 {name}; deliver C0>R0 request({name})");
         let line = format!("propose L0 1 {name}; {request}; elect L0; deliver all");
-        let answer = reply(&mut sandbox_after(&line), &format!("reach A0 0.0 {name}"));
-        assert!(answer.starts_with("Yes, that is already the case"), "{name}");
+        let verdict = notice_after(&mut sandbox_after(&line), &format!("reach A0 0.0 {name}"));
+        assert!(verdict.starts_with("Yes, that is already the case"), "{name}");
     }
 }
 
@@ -157,9 +157,9 @@ fn replay_with_one_leader(actions: &str) -> (Tui, bool) {
 
 #[test]
 fn what_if_does_not_reuse_the_letter_of_a_command_that_it_leaves_out() {
-    let (replay, is_whole) =
+    let (replay, reaches_end) =
         replay_with_one_leader("propose L1 1 A; put k v; elect L0; deliver all");
-    assert!(is_whole);
+    assert!(reaches_end);
     assert_eq!(names(&replay), ["B"]);
 }
 
@@ -167,15 +167,17 @@ fn what_if_does_not_reuse_the_letter_of_a_command_that_it_leaves_out() {
 fn what_if_stops_at_a_step_whose_command_it_has_left_out() {
     for actions in ["propose L1 1 x; put k v; submit C0 x", "propose L1 1 put k v; propose L0 1 A"]
     {
-        let (_, is_whole) = replay_with_one_leader(actions);
-        assert!(!is_whole, "{actions}");
+        let (_, reaches_end) = replay_with_one_leader(actions);
+        assert!(!reaches_end, "{actions}");
     }
 }
 
 #[test]
 fn proposal_without_a_slot_says_so() {
     for line in ["propose L0 42", "propose L0 red", "propose L0"] {
-        assert!(reply(&mut sandbox(), line).starts_with("expected a slot and then a command"));
+        assert!(
+            notice_after(&mut sandbox(), line).starts_with("expected a slot and then a command")
+        );
     }
 }
 
@@ -206,7 +208,7 @@ fn commands_of(world: &World) -> Vec<(CommandId, &Command)> {
     ids.zip_eq(&world.context().commands).collect()
 }
 
-fn assert_names_are_unique_and_stay(run: &RunTree) {
+fn assert_names_are_unique_and_stable(run: &RunTree) {
     let commands = commands_of(run.world());
     assert!(commands.iter().map(|(id, _)| id.to_string()).all_unique());
     if let Some(step) = run.last_step() {
@@ -266,7 +268,7 @@ proptest! {
                 assert_eq!(loaded.world(), tui.world());
                 tui = Tui::run(&loaded);
             }
-            assert_names_are_unique_and_stay(tui.run_tree());
+            assert_names_are_unique_and_stable(tui.run_tree());
             assert_messages_parse_back(tui.world());
             assert_pvalues_parse_back(tui.run_tree());
         }

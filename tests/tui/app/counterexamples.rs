@@ -38,7 +38,7 @@ fn two_keys_lead_from_any_bug_to_its_harm_and_a_third_to_its_rule() {
         tui.enter("!", bug.name()).shows("Press B").shows("[B]");
         tui.press("B").shows("End shows the harm");
         assert_eq!(enabled_bugs(&tui), [bug]);
-        assert_eq!((tui.depth(), tui.step_number()), (2, 0));
+        assert_eq!((tui.session_count(), tui.step_number()), (2, 0));
         assert_shows_harm(tui.press("end"), bug);
         tui.shows("[F]").press("F end");
         let caption = tui.run_tree().caption().unwrap();
@@ -77,7 +77,7 @@ fn counterexample_starts_over_instead_of_stacking() {
     let mut tui = sandbox();
     tui.enter("!", "amnesia").press("B end").does_not_show("[B]");
     tui.press("B");
-    assert_eq!((tui.depth(), tui.step_number()), (2, 0));
+    assert_eq!((tui.session_count(), tui.step_number()), (2, 0));
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn run_that_only_has_the_title_of_a_counterexample_is_not_one() {
     let mut tui = sandbox();
     tui.enter("!", "amnesia");
     tui.enter("S", "Counterexample: amnesia").shows("[B]");
-    assert_eq!(tui.press("B").depth(), 2);
+    assert_eq!(tui.press("B").session_count(), 2);
 }
 
 #[test]

@@ -14,7 +14,7 @@ use crate::engine::timeline::link;
 use crate::rounds;
 
 use crate::tui::fixtures::{
-    Frame, for_each_lesson_frame, play_at_random, sample_page, sandbox_after, slide,
+    DrawnScreen, for_each_lesson_frame, play_at_random, sample_page, sandbox_after, slide,
 };
 
 fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
@@ -23,7 +23,7 @@ fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
 }
 
 /// Returns the link of each digit after `actions`.
-fn digits_after(actions: &str) -> String {
+fn links_by_digit_after(actions: &str) -> String {
     let mut links = vec!["-".to_owned(); 9];
     for (envelope, digit) in digits(sandbox_after(actions).run_tree()) {
         links[usize::from(digit) - 1] = link(&envelope);
@@ -33,20 +33,26 @@ fn digits_after(actions: &str) -> String {
 
 #[test]
 fn new_message_gets_the_lowest_free_digit() {
-    assert_eq!(digits_after("elect L0; elect L1"), "L0>A0 L0>A1 L0>A2 L1>A0 L1>A1 L1>A2 - - -");
+    assert_eq!(
+        links_by_digit_after("elect L0; elect L1"),
+        "L0>A0 L0>A1 L0>A2 L1>A0 L1>A1 L1>A2 - - -"
+    );
 }
 
 #[test]
 fn reply_takes_over_the_digit_of_its_request_although_a_lower_one_is_free() {
-    assert_eq!(digits_after("elect L0; drop L0>A0; deliver L0>A2"), "- L0>A1 A2>L0 - - - - - -");
+    assert_eq!(
+        links_by_digit_after("elect L0; drop L0>A0; deliver L0>A2"),
+        "- L0>A1 A2>L0 - - - - - -"
+    );
 }
 
 #[test]
 fn held_message_gives_up_its_digit_until_it_can_be_delivered() {
     let faults = "elect L0; partition L0 | A2; crash A0; elect L1";
-    assert_eq!(digits_after(faults), "L1>A1 L0>A1 L1>A2 - - - - - -");
+    assert_eq!(links_by_digit_after(faults), "L1>A1 L0>A1 L1>A2 - - - - - -");
     assert_eq!(
-        digits_after(&format!("{faults}; heal; restart A0")),
+        links_by_digit_after(&format!("{faults}; heal; restart A0")),
         "L1>A1 L0>A1 L1>A2 L0>A2 L0>A0 - - - -"
     );
 }
@@ -54,7 +60,10 @@ fn held_message_gives_up_its_digit_until_it_can_be_delivered() {
 #[test]
 fn next_message_waits_for_a_free_digit_and_space_delivers_it() {
     let all_in_use = "elect L0; elect L0; elect L0; slow L0; put k v";
-    assert_eq!(digits_after(all_in_use), "L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2");
+    assert_eq!(
+        links_by_digit_after(all_in_use),
+        "L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2 L0>A0 L0>A1 L0>A2"
+    );
     let mut tui = sandbox_after(all_in_use);
     let delivered = tui.press("space").run_tree().last_action();
     assert_eq!(link(delivered.unwrap().envelope().unwrap()), "C0>R0");
@@ -91,7 +100,7 @@ fn message_keeps_its_digit_while_it_is_deliverable_at_every_size_and_after_a_rel
             shortages += usize::from(waiting > 9);
 
             for (width, height) in [(80, 24), (120, 36)] {
-                for (envelope, digit) in Frame::of(tui.resize(width, height)).digits() {
+                for (envelope, digit) in DrawnScreen::of(tui.resize(width, height)).digits() {
                     assert_eq!(digit, char::from(b'0' + after[&envelope]), "seed {seed}");
                 }
             }
@@ -129,8 +138,8 @@ fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
 #[test]
 fn digit_delivers_a_message_that_is_only_a_dot() {
     let mut tui = sandbox_after("put k 1; put k 2; put k 3; put k 4");
-    let frame = Frame::of(&tui);
-    let (envelope, _) = frame.dots().next().unwrap();
+    let screen = DrawnScreen::of(&tui);
+    let (envelope, _) = screen.dots().next().unwrap();
     let digit = digits(tui.run_tree())[envelope];
     tui.press(&digit.to_string());
     assert_eq!(tui.run_tree().last_action(), Some(&Action::Deliver(envelope.clone())));
@@ -152,14 +161,14 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
                 if !tui.is_in_task() {
                     break;
                 }
-                let frame = Frame::of(&tui);
+                let screen = DrawnScreen::of(&tui);
                 let Action::Deliver(envelope) = &action else {
                     let line = paxoscope::engine::syntax::format_action(&action, tui.world());
                     tui.apply(&line);
                     continue;
                 };
-                let Some(digit) = frame.digits().get(envelope).copied() else {
-                    problems.push(format!("{}/{}: {envelope:?}\n{frame}", lesson.id, task.page));
+                let Some(digit) = screen.digits().get(envelope).copied() else {
+                    problems.push(format!("{}/{}: {envelope:?}\n{screen}", lesson.id, task.page));
                     break;
                 };
                 // `press` would wait for the dead-end search.
@@ -176,8 +185,8 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
 #[test]
 fn prompt_for_a_message_shows_the_digits_on_a_page_too() {
     let mut tui = sample_page(2);
-    assert!(Frame::of(&tui).digits().is_empty());
-    let digits = Frame::of(tui.press("d")).digits();
+    assert!(DrawnScreen::of(&tui).digits().is_empty());
+    let digits = DrawnScreen::of(tui.press("d")).digits();
     let (envelope, digit) = digits.into_iter().next_back().unwrap();
     tui.press(&digit.to_string());
     assert_eq!(tui.run_tree().last_action(), Some(&Action::Drop(envelope)));
@@ -187,7 +196,7 @@ fn prompt_for_a_message_shows_the_digits_on_a_page_too() {
 fn first_digit_on_a_slide_shows_the_digits_and_the_second_delivers() {
     let mut tui = slide(31, 1);
     let page = tui.text();
-    let digits = Frame::of(tui.press("3")).digits();
+    let digits = DrawnScreen::of(tui.press("3")).digits();
     let delivered = tui.press("3").run_tree().last_action().and_then(Action::envelope);
     assert_eq!(digits[delivered.unwrap()], '3');
     assert_eq!(tui.press("q").text(), page);
@@ -207,9 +216,9 @@ fn digit_on_any_page_shows_the_digits_or_says_why_not() {
             return;
         }
         assert_eq!(tui.run_tree().last_action(), last_action.as_ref());
-        let frame = Frame::of(tui);
+        let screen = DrawnScreen::of(tui);
         let has_numbered_dot = (1..=9).any(|digit| tui.text().contains(&format!("{digit}●")));
-        assert!(has_numbered_dot || !frame.digits().is_empty(), "{frame}");
+        assert!(has_numbered_dot || !screen.digits().is_empty(), "{screen}");
         assert!(!tui.press("left").is_in_experiment());
         experiments += 1;
     });

@@ -11,9 +11,9 @@ use paxoscope::tui::scene::{MainContent, StatusLineTopic};
 
 use crate::common::screen::{Tui, lesson};
 use crate::sample;
-use crate::tui::fixtures::{Frame, slide};
+use crate::tui::fixtures::{DrawnScreen, slide};
 
-const FAULTS: [&str; 6] = ["c enter", "c A 0", "n L 0 A 0 enter", "p enter", "D", "v"];
+const EXPERIMENT_KEYS: [&str; 6] = ["c enter", "c A 0", "n L 0 A 0 enter", "p enter", "D", "v"];
 /// Enough for a takeover, the decision that follows it, and the response.
 const MAX_STEPS: usize = 40;
 
@@ -28,12 +28,12 @@ fn named_processes(tui: &Tui, is_topic: impl Fn(StatusLineTopic) -> bool) -> Vec
 
 /// Returns the number of names that it has checked.
 fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
-    let frame = Frame::of(tui);
-    let text = frame.to_string();
+    let screen = DrawnScreen::of(tui);
+    let text = screen.to_string();
     let has_diagram = matches!(tui.scene().main_content, MainContent::Panels(_));
     let mut named = named_processes(tui, |topic| topic == StatusLineTopic::Next);
     // A slide gives up its picture for a role that it omits only once the step is taken.
-    let roles = tui.nodes().into_iter().map(ProcessGroup::of_process).collect_vec();
+    let roles = tui.pictured_processes().into_iter().map(ProcessGroup::of_process).collect_vec();
     named.retain(|&process| {
         matches!(process, ProcessId::Replica(_))
             || roles.contains(&ProcessGroup::of_process(process))
@@ -41,7 +41,7 @@ fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
     named.extend(named_processes(tui, StatusLineTopic::is_last_step));
     for &process in &named {
         let name = process.to_string();
-        let has_box = frame.nodes().any(|(drawn, _)| drawn == process);
+        let has_box = screen.nodes().any(|(drawn, _)| drawn == process);
         let has_log_row = text.lines().any(|line| line.starts_with(&format!(" {name}     ")));
         // The slides about the flow of messages keep their diagram, whose lifelines begin with boxes.
         let has_lifeline = has_diagram && text.lines().nth(1).unwrap().contains(&name);
@@ -56,15 +56,15 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
     // A plot leaves out its messages and their narration.
     let untimed = frames.iter().positions(|frame| frame.timed_part.is_none());
     let mut tui = slide(1, 1);
-    let mut names = BTreeMap::from(FAULTS.map(|keys| (keys, 0)));
-    for (index, keys) in sample(untimed.cartesian_product(FAULTS)) {
+    let mut checked_names = BTreeMap::from(EXPERIMENT_KEYS.map(|keys| (keys, 0)));
+    for (index, keys) in sample(untimed.cartesian_product(EXPERIMENT_KEYS)) {
         tui.app.seek(index);
         let (key, target) = keys.split_at(1);
         if tui.press(key).app.was_input_rejected() || !tui.press(target).is_in_experiment() {
             continue;
         }
         for _ in 0..MAX_STEPS {
-            *names.entry(keys).or_default() += assert_named_processes_are_drawn(&tui);
+            *checked_names.entry(keys).or_default() += assert_named_processes_are_drawn(&tui);
             if tui.scene().next_action.is_none() {
                 break;
             }
@@ -72,18 +72,18 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
         }
         tui.press("q");
     }
-    assert!(names.values().all(|&count| count > 50), "{names:?}");
+    assert!(checked_names.values().all(|&count| count > 50), "{checked_names:?}");
 }
 
 #[test]
 fn log_survives_the_crash_of_its_leader_and_moves_no_box() {
     let mut tui = slide(32, 1);
-    let boxes = Frame::of(tui.press("c L 0")).nodes().collect_vec();
+    let boxes = DrawnScreen::of(tui.press("c L 0")).nodes().collect_vec();
     tui.press_until("page-down", 30, |tui| tui.text().contains("Last: R2"));
     for replica in ["R0", "R1", "R2"] {
         tui.shows(&format!(" {replica}      A "));
     }
-    assert_eq!(Frame::of(&tui).nodes().collect_vec(), boxes);
+    assert_eq!(DrawnScreen::of(&tui).nodes().collect_vec(), boxes);
 }
 
 #[test]
@@ -97,7 +97,7 @@ fn log_is_left_out_until_a_replica_takes_part() {
 fn reported_vote_is_in_the_box_of_its_acceptor() {
     let mut tui = slide(28, 1);
     tui.press("v end").shows("A1 reported ⟨0.0, 1, A⟩");
-    let contents = Frame::of(&tui).box_contents("A1".parse().unwrap());
+    let contents = DrawnScreen::of(&tui).box_contents("A1".parse().unwrap());
     assert!(contents.contains("accepted:[⟨0.0,1,A⟩]"), "{contents}");
 }
 
@@ -124,7 +124,7 @@ fn duel_takes_no_command_from_behind_a_partition() {
 #[test]
 fn leader_that_joins_the_picture_has_the_fields_of_its_peer() {
     let mut tui = slide(20, 1);
-    let contents = Frame::of(tui.press("s enter space")).box_contents("L1".parse().unwrap());
+    let contents = DrawnScreen::of(tui.press("s enter space")).box_contents("L1".parse().unwrap());
     assert!(contents.contains("ballot_num"), "{contents}");
 }
 

@@ -251,7 +251,7 @@ fn leader_can_be_crashed_from_the_faq() {
 }
 
 /// Opens a lesson whose second page is an FAQ entry with `fields`, and looks that entry up.
-fn open_custom_answer(fields: &str) -> Tui {
+fn open_custom_entry(fields: &str) -> Tui {
     let mut tui = Tui::pages(&format!(
         r#"Page(title: "My page", say: "Text.", setup: ["elect L0"]),
         Page(title: "Why zebras?", faq: (topic: "Zoo", keywords: ["zebra"]), {fields})"#
@@ -265,7 +265,7 @@ fn open_custom_answer(fields: &str) -> Tui {
 #[test]
 fn answer_without_text_opens_and_closes_at_either_end() {
     for key in ["space", "left"] {
-        let mut tui = open_custom_answer("");
+        let mut tui = open_custom_entry("");
         tui.shows("Why zebras?");
         assert_eq!(tui.frame().run.step_number(), 1);
         tui.press(key).shows("My page");
@@ -274,7 +274,7 @@ fn answer_without_text_opens_and_closes_at_either_end() {
 
 #[test]
 fn faq_entry_with_a_quiz_shows_feedback_before_closing() {
-    let mut tui = open_custom_answer(
+    let mut tui = open_custom_entry(
         r#"kind: Question(
             ask: "Are they striped?",
             right: (text: "Yes", why: "In black and white."),

@@ -6,7 +6,7 @@ use paxoscope::tui::scene::picture::MessageState;
 
 use crate::common::screen::Tui;
 
-use crate::tui::fixtures::{Frame, cluster, sandbox, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after};
 
 /// Returns the names of the acceptors that L0 can reach.
 fn reachable_from_l0(tui: &Tui) -> Vec<String> {
@@ -22,7 +22,7 @@ fn reachable_from_l0(tui: &Tui) -> Vec<String> {
 fn crashed_acceptor_shows_its_disk_and_recovers_from_it() {
     let mut tui = sandbox_after("elect L0; deliver all");
     tui.press("c A 1").shows("CRASHED").shows("on disk");
-    let contents = Frame::of(&tui).box_contents(AcceptorId(1).into());
+    let contents = DrawnScreen::of(&tui).box_contents(AcceptorId(1).into());
     assert!(contents.contains("ballot_num:0.0"), "{contents}");
     tui.press("r enter").does_not_show("CRASHED");
     assert!(tui.world().acceptors()[1].state.ballot_num.is_some());
@@ -130,8 +130,8 @@ fn cut_links_accumulate_and_are_restored_individually() {
     let mut tui = sandbox_after("elect L0");
     tui.press("x 1 x 2").shows("Links cut");
     assert_eq!(reachable_from_l0(&tui), ["A2"]);
-    let frame = Frame::of(tui.press("x"));
-    let (held, _) = frame.dots().nth(1).unwrap();
+    let screen = DrawnScreen::of(tui.press("x"));
+    let (held, _) = screen.dots().nth(1).unwrap();
     tui.click(&ClickTarget::Message(held.clone()));
     assert_eq!(reachable_from_l0(&tui), ["A1", "A2"]);
 }

@@ -90,12 +90,12 @@ fn press_offered_key(tui: &mut Tui, index: Index) {
     hints.retain(|hint| hint.availability == KeyAvailability::Available);
     let hint = index.get(&hints);
     // A prompt may refuse what was typed into it, and a blank screen takes any key.
-    let is_answerable = tui.app.overlay().is_none() && !tui.app.is_screen_blanked();
+    let is_ordinary_screen = tui.app.overlay().is_none() && !tui.app.is_screen_blanked();
     // The first Enter after a complete target is ignored.
     let is_ignorable = hint.key == Key::Enter;
     _ = tui.app.handle_key(hint.key);
     // A digit stands for a range, and not every digit of it is in use.
-    let is_checked = is_answerable && !is_ignorable && hint.key_sent_on_click().is_some();
+    let is_checked = is_ordinary_screen && !is_ignorable && hint.key_sent_on_click().is_some();
     assert!(!is_checked || !tui.app.was_input_rejected(), "{hint:?}:\n{}", tui.text());
 }
 

@@ -124,9 +124,9 @@ fn every_key_in_the_key_bar_has_an_effect() {
 fn escape_closes_overlays_and_never_leaves_a_screen() {
     for (name, open) in EVERY_SCREEN {
         let mut tui = open();
-        let depth = tui.depth();
+        let session_count = tui.session_count();
         assert!(tui.press("esc").app.overlay().is_none(), "{name}");
-        assert_eq!(tui.press("esc").depth(), depth, "{name}");
+        assert_eq!(tui.press("esc").session_count(), session_count, "{name}");
         assert!(!tui.effects.contains(&Effect::RequestQuit), "{name}");
     }
 }
@@ -135,9 +135,10 @@ fn escape_closes_overlays_and_never_leaves_a_screen() {
 fn q_leaves_a_screen_only_if_no_overlay_is_open() {
     for (name, open) in EVERY_SCREEN {
         let mut tui = open();
-        let (depth, has_overlay) = (tui.depth(), tui.app.overlay().is_some());
+        let (session_count, has_overlay) = (tui.session_count(), tui.app.overlay().is_some());
         tui.press("q");
-        let has_left = tui.depth() + 1 == depth || tui.effects.contains(&Effect::RequestQuit);
+        let has_left =
+            tui.session_count() + 1 == session_count || tui.effects.contains(&Effect::RequestQuit);
         assert_eq!(has_left, !has_overlay, "{name}");
     }
 }

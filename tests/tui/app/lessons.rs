@@ -93,10 +93,11 @@ fn correct_answer_is_where_the_author_put_it_or_else_anywhere() {
         let page = format!(r#"Page(title: "Quiz", kind: Question({fields}, {CHOICES}))"#);
         digit_of_choice(&Tui::pages(&page), true)
     };
-    let drawn: Vec<_> = (0..12).map(|number| digit(format!(r#"ask: "Why {number}?""#))).collect();
+    let positions: Vec<_> =
+        (0..12).map(|number| digit(format!(r#"ask: "Why {number}?""#))).collect();
     assert!(
-        drawn.windows(2).any(|pair| pair[0] == pair[1])
-            && drawn.windows(2).any(|pair| pair[0] != pair[1])
+        positions.windows(2).any(|pair| pair[0] == pair[1])
+            && positions.windows(2).any(|pair| pair[0] != pair[1])
     );
     for position in ["1", "2"] {
         assert_eq!(digit(format!(r#"ask: "Why?", position: {position}"#)), position);
@@ -115,7 +116,7 @@ fn space_at_the_end_of_a_lesson_opens_the_next_one() {
     let mut tui = Tui::lesson(&lesson("roles"));
     tui.press("end").press_until("page-down", 20, |tui| tui.app.was_input_rejected());
     tui.shows("[Space] next lesson").press("space");
-    assert_eq!((tui.frame().lesson.id.as_str(), tui.depth()), ("acceptors", 1));
+    assert_eq!((tui.frame().lesson.id.as_str(), tui.session_count()), ("acceptors", 1));
 }
 
 #[test]
@@ -130,7 +131,7 @@ fn z_starts_the_page_over() {
 fn enter_lists_the_pseudocode_and_an_answer_returns_to_the_page() {
     let mut tui = Tui::lesson(&lesson("pseudocode-tour"));
     let page = tui.enter("j", "line fixed").text();
-    assert_eq!(tui.press("enter enter").depth(), 2);
+    assert_eq!(tui.press("enter enter").session_count(), 2);
     assert_eq!(tui.press("q").text(), page);
 }
 
@@ -239,7 +240,7 @@ fn clicker_returns_to_the_page_from_any_menu_or_experiment() {
         let page = tui.text();
         tui.press(keys).press_until("page-up", 60, |tui| {
             let app = &tui.app;
-            app.overlay().is_none() && !app.is_screen_blanked() && tui.depth() == 1
+            app.overlay().is_none() && !app.is_screen_blanked() && tui.session_count() == 1
         });
         assert_eq!(tui.text(), page, "{keys}");
     }

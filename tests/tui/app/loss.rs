@@ -126,7 +126,7 @@ fn run_from_before_messages_could_be_lost_says_why_it_does_not_open() {
     let mut tui = Tui::home(Vec::new());
     let old = r#"Scenario(format: 1, actions: ["crash A2", "elect L0", "drop L0>A2"])"#;
     let effects = tui.app.open_saved_run("old", old, true);
-    assert_eq!((effects, tui.depth()), (Vec::new(), 0));
+    assert_eq!((effects, tui.session_count()), (Vec::new(), 0));
     let notice = tui.app.notice().unwrap();
     assert!(notice.contains("before crashes and partitions lost messages"));
 }

@@ -6,7 +6,7 @@ use paxoscope::tui::app::PanelTab;
 use crate::common::screen::Tui;
 
 use crate::tui::fixtures::{
-    EVERY_SCREEN, Frame, QUESTION_PAGE, cluster, sample_page, sandbox, sandbox_after,
+    DrawnScreen, EVERY_SCREEN, QUESTION_PAGE, cluster, sample_page, sandbox, sandbox_after,
 };
 
 #[test]
@@ -82,9 +82,9 @@ fn click_on_a_message_in_a_lesson_delivers_it_in_a_copy() {
 #[test]
 fn click_areas_are_within_the_screen_bounds() {
     for (name, open) in EVERY_SCREEN {
-        let frame = Frame::of(&open());
-        for (area, target) in &frame.clicks {
-            assert_eq!(area.intersection(frame.buf.area), *area, "{name}: {target:?}");
+        let screen = DrawnScreen::of(&open());
+        for (area, target) in &screen.clicks {
+            assert_eq!(area.intersection(screen.buf.area), *area, "{name}: {target:?}");
         }
     }
 }

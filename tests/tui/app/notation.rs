@@ -5,7 +5,7 @@ use paxoscope::engine::protocol::Cluster;
 use crate::common::screen::Tui;
 use crate::tui::fixtures::{sandbox, sandbox_after};
 
-fn reply(tui: &mut Tui, line: &str) -> String {
+fn notice_after(tui: &mut Tui, line: &str) -> String {
     tui.enter(":", line).app.notice().unwrap().to_owned()
 }
 
@@ -30,9 +30,9 @@ fn new_name_is_also_the_value_that_its_command_writes() {
 #[test]
 fn error_shows_a_line_that_works() {
     let mut servers = Tui::sandbox(Cluster::new_colocated(3, 1));
-    assert!(reply(&mut servers, "cut S0 S1").contains("`partition S0 | S1`"));
+    assert!(notice_after(&mut servers, "cut S0 S1").contains("`partition S0 | S1`"));
     for line in ["cut L0 A0", "elect L1 5.0", "propose L0 42"] {
-        let error = reply(&mut sandbox(), line);
+        let error = notice_after(&mut sandbox(), line);
         sandbox().apply(error.rsplit('`').nth(1).unwrap());
     }
 }
@@ -44,12 +44,12 @@ fn five_acceptors() -> Tui {
 #[test]
 fn run_for_whole_ballots_keeps_their_numbers_and_needs_no_restart() {
     let mut tui = five_acceptors();
-    let answer = reply(&mut tui, "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan");
+    let verdict = notice_after(&mut tui, "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan");
     let leaders = "1 is L0's 1.0, 5 is L0's 5.0, 7 is L2's 7.2 and 8 is L1's 8.1.";
-    assert!(answer.contains(leaders), "{answer}");
-    assert!(answer.starts_with("Yes") && !answer.contains("restart"));
+    assert!(verdict.contains(leaders), "{verdict}");
+    assert!(verdict.starts_with("Yes") && !verdict.contains("restart"));
     tui.press("end").shows("7.2").press("q");
-    assert_eq!((tui.depth(), tui.step_number()), (1, 0));
+    assert_eq!((tui.session_count(), tui.step_number()), (1, 0));
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
         "A0 1 x, A1 3 x, A2 4 y",
     ];
     for question in questions {
-        let expected = reply(&mut sandbox(), &format!("reach {question}"));
+        let expected = notice_after(&mut sandbox(), &format!("reach {question}"));
         assert!(expected.contains("from a fresh start"), "{expected}");
         assert_eq!(expected.contains("L0"), expected.starts_with("Yes"));
         for actions in [
@@ -71,12 +71,12 @@ fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
             "option garbage_collection true",
             "reconfigure A0",
         ] {
-            let answer = reply(&mut sandbox_after(actions), &format!("reach {question}"));
-            assert_eq!(answer, expected, "{actions}");
+            let verdict = notice_after(&mut sandbox_after(actions), &format!("reach {question}"));
+            assert_eq!(verdict, expected, "{actions}");
         }
         let rename = |text: &str| text.replace(" x", " zz").replace(" y,", " B,");
         let mut servers = Tui::sandbox(Cluster::new_colocated(3, 1));
-        let renamed = reply(&mut servers, &rename(&format!("reach {question},")));
+        let renamed = notice_after(&mut servers, &rename(&format!("reach {question},")));
         assert_eq!(renamed.replace(" zz", " x").replace(" B", " y"), expected);
     }
 }
@@ -84,9 +84,9 @@ fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
 #[test]
 fn answer_from_a_fresh_start_says_that_it_ignores_the_votes_on_screen() {
     let mut tui = sandbox_after("propose L0 1 x; elect L0; deliver all");
-    let answer = reply(&mut tui, "reach A0 1 y");
-    assert!(answer.starts_with("Yes") && answer.contains("ignores the votes on screen"));
-    assert!(reply(tui.press("q"), "reach A0 1.0 y").starts_with("No. x is chosen"));
+    let verdict = notice_after(&mut tui, "reach A0 1 y");
+    assert!(verdict.starts_with("Yes") && verdict.contains("ignores the votes on screen"));
+    assert!(notice_after(tui.press("q"), "reach A0 1.0 y").starts_with("No. x is chosen"));
 }
 
 #[test]
@@ -106,39 +106,39 @@ fn pair_is_a_ballot_only_if_a_command_follows_it() {
 
 #[test]
 fn no_ballot_lies_between_consecutive_whole_numbers() {
-    for (line, verdict) in
+    for (line, expected) in
         [("reach A0 1 X, A1 2 X, A2 3 Y", "No."), ("reach A0 1 X, A1 3 X, A2 4 Y", "Yes")]
     {
         for keys in ["", "space"] {
-            let answer = reply(sandbox().press(keys), line);
-            assert!(answer.contains(verdict), "{line}: {answer}");
+            let verdict = notice_after(sandbox().press(keys), line);
+            assert!(verdict.contains(expected), "{line}: {verdict}");
         }
     }
-    let roomy = reply(&mut sandbox(), "reach A0 10 X, A1 20 X, A2 30 Y");
-    assert!(roomy.contains("20 is L0's 20.0"), "{roomy}");
+    let with_gaps = notice_after(&mut sandbox(), "reach A0 10 X, A1 20 X, A2 30 Y");
+    assert!(with_gaps.contains("20 is L0's 20.0"), "{with_gaps}");
 }
 
 #[test]
 fn punctuation_of_a_question_does_not_matter() {
-    let expected = reply(&mut sandbox(), "reach A0 1.0 X, A1 2.1 Y, A2 none");
+    let expected = notice_after(&mut sandbox(), "reach A0 1.0 X, A1 2.1 Y, A2 none");
     for line in [
         "reach A0 (1.0, X), A1 (2.1, Y), A2 (-, -)",
         "reach A0: [1.0,1,X]; A1: {2.1, \"Y\"}; A2: ⊥?",
         ": reach S0=<1.0,X>\nS1=⟨2.1,Y⟩\nS2=(0, null)",
     ] {
-        assert_eq!(reply(&mut sandbox(), line), expected, "{line}");
+        assert_eq!(notice_after(&mut sandbox(), line), expected, "{line}");
     }
 }
 
 #[test]
 fn question_about_another_cluster_is_answered_or_corrected() {
-    let answer = reply(&mut five_acceptors(), "reach A0 4.1 X, A4 4.5 Y");
-    assert!(answer.starts_with("Yes") && answer.contains("names L5"));
+    let verdict = notice_after(&mut five_acceptors(), "reach A0 4.1 X, A4 4.5 Y");
+    assert!(verdict.starts_with("Yes") && verdict.contains("names L5"));
     for line in ["reach A1 1 X, A2 2 Y, A3 none", "reach A1 4.1 X, A3 4.5 Y"] {
-        let error = reply(&mut sandbox(), line);
+        let error = notice_after(&mut sandbox(), line);
         let (_, corrected) = error.rsplit_once(": ").unwrap();
         assert!(corrected.contains('Y'), "{error}");
-        assert!(reply(&mut sandbox(), corrected).starts_with("Yes"), "{error}");
+        assert!(notice_after(&mut sandbox(), corrected).starts_with("Yes"), "{error}");
     }
 }
 
@@ -146,7 +146,10 @@ fn question_about_another_cluster_is_answered_or_corrected() {
 fn question_may_be_a_sentence() {
     let mut tui = sandbox();
     let line = "reach A0 accepted (1, x), A1 (2, v2) and A2 has accepted nothing";
-    assert_eq!(reply(&mut tui, line), reply(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none"));
+    assert_eq!(
+        notice_after(&mut tui, line),
+        notice_after(&mut sandbox(), "reach A0 1 x, A1 2 v2, A2 none")
+    );
 }
 
 #[test]
@@ -158,17 +161,17 @@ fn paste_runs_into_no_earlier_paste_and_closes_no_menu() {
     assert!(!tui.is_up("A0") && !tui.is_up("A1"));
     tui.press("o right").paste("elect L0");
     tui.shows("◂ 4 ▸").press("esc");
-    assert!(reply(&mut tui, "restart A0\n:reach A0 1 x").contains("only by itself"));
-    assert!(reply(tui.press("esc"), ":save a\n  :elect L0").contains("only by itself"));
+    assert!(notice_after(&mut tui, "restart A0\n:reach A0 1 x").contains("only by itself"));
+    assert!(notice_after(tui.press("esc"), ":save a\n  :elect L0").contains("only by itself"));
 }
 
 #[test]
 fn question_is_never_read_as_another() {
-    let error = reply(&mut sandbox(), "reach A0 accepted value 7 with ballot 1");
+    let error = notice_after(&mut sandbox(), "reach A0 accepted value 7 with ballot 1");
     assert!(error.contains("Example"), "{error}");
     let mut tui = sandbox();
     tui.enter(":", "reach A0 1 b").press("end").apply("propose L1 1 put k 2");
-    assert!(reply(&mut tui, "reach A0 1 b, A1 1 b, A2 2 B").contains("No."));
+    assert!(notice_after(&mut tui, "reach A0 1 b, A1 1 b, A2 2 B").contains("No."));
 }
 
 #[test]
@@ -178,14 +181,14 @@ fn names_that_differ_in_case_are_never_taken_for_each_other() {
         ("", "reach A0 1 é, A1 1 É", "No."),
         ("put k a", "reach A0 1.0 a, A1 1.0 A", "Did you mean `A`?"),
     ] {
-        let answer = reply(&mut sandbox_after(actions), line);
-        assert!(answer.contains(part), "{line}: {answer}");
+        let notice = notice_after(&mut sandbox_after(actions), line);
+        assert!(notice.contains(part), "{line}: {notice}");
     }
 }
 
 #[test]
 fn action_after_a_question_is_not_a_value() {
-    let error = reply(&mut sandbox(), "reach A0 1 1; A1 1 1; heal");
+    let error = notice_after(&mut sandbox(), "reach A0 1 1; A1 1 1; heal");
     assert!(error.contains("an acceptor") && error.contains("heal"), "{error}");
 }
 
@@ -205,13 +208,13 @@ fn pasted_line_leaves_the_value_before_it_alone() {
 fn question_may_have_round_numbers_dashes_and_capitals() {
     for question in ["A0 10 x, A1 20 x, A2 40 y", "A0 <1,x>, A1 <-,->", "A0 1 x AND A1 2 y"] {
         let mut tui = sandbox_after("option bugs +hide_accepted");
-        let answer = reply(&mut tui, &format!("reach {question}"));
-        assert!(answer.starts_with("Yes"), "{question}: {answer}");
+        let verdict = notice_after(&mut tui, &format!("reach {question}"));
+        assert!(verdict.starts_with("Yes"), "{question}: {verdict}");
     }
 }
 
 #[test]
 fn question_about_promises_is_refused_with_the_reason() {
-    let answer = reply(&mut sandbox(), "reach A0 promised 2 accepted (1, v)");
-    assert!(answer.contains("Promises can't be asked about"), "{answer}");
+    let error = notice_after(&mut sandbox(), "reach A0 promised 2 accepted (1, v)");
+    assert!(error.contains("Promises can't be asked about"), "{error}");
 }

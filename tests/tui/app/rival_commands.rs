@@ -27,8 +27,8 @@ fn plan_works_at_step_0_and_explains_itself() {
     tui.press_until("space", 15, |tui| tui.is_active(1));
     tui.shows("It must propose A, not B");
     assert_eq!(tui.run_tree().steps_ahead(), 0);
-    let logs = |tui: &Tui| tui.world().replicas()[1].state.log.len();
-    tui.press_until(">", 10, |tui| logs(tui) == 2);
+    let log_length = |tui: &Tui| tui.world().replicas()[1].state.log.len();
+    tui.press_until(">", 10, |tui| log_length(tui) == 2);
 }
 
 #[test]

@@ -418,7 +418,7 @@ fn home_screen_resumes_the_last_run_or_starts_a_new_one() {
     let mut tui = sandbox();
     let before = tui.repeat("space", 5).text();
     tui.press("q").shows("resume at step 5");
-    assert_eq!(tui.depth(), 0);
+    assert_eq!(tui.session_count(), 0);
     assert_eq!(tui.press("space").text(), before);
     assert_eq!(tui.press("q z").step_number(), 0);
 }

@@ -5,7 +5,7 @@ use paxoscope::engine::syntax::Scenario;
 use paxoscope::tui::app::{ContentLibrary, Effect, SaveData};
 
 use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures::{Frame, TASK_PAGE, sample_page};
+use crate::tui::fixtures::{DrawnScreen, TASK_PAGE, sample_page};
 
 fn slide(number: usize) -> Tui {
     let mut tui = Tui::lesson(&lesson("slides"));
@@ -15,19 +15,19 @@ fn slide(number: usize) -> Tui {
 }
 
 fn reopen_newest(tui: &mut Tui) -> &mut Tui {
-    tui.press_until("q", 5, |tui| tui.depth() == 0);
+    tui.press_until("q", 5, |tui| tui.session_count() == 0);
     tui.click_on("Saved runs").press("enter")
 }
 
 /// Returns the screen without its header, its key bar and the digits of its messages, which belong
 /// to the lesson.
-fn picture(tui: &Tui) -> Vec<String> {
-    let mut frame = Frame::of(tui);
-    let labels = frame.messages().map(|(_, area)| area.as_position());
+fn screen_body(tui: &Tui) -> Vec<String> {
+    let mut screen = DrawnScreen::of(tui);
+    let labels = screen.labels().map(|(_, area)| area.as_position());
     for digit in labels.collect::<Vec<_>>() {
-        frame.buf[digit].set_symbol(" ");
+        screen.buf[digit].set_symbol(" ");
     }
-    let text = frame.to_string();
+    let text = screen.to_string();
     let lines: Vec<_> = text.lines().map(str::to_owned).collect();
     lines[1..lines.len() - 1].to_vec()
 }
@@ -35,13 +35,13 @@ fn picture(tui: &Tui) -> Vec<String> {
 #[test]
 fn reopened_experiment_has_the_picture_that_it_was_left_with() {
     for mut tui in [slide(12), slide(24), sample_page(TASK_PAGE)] {
-        let left = picture(tui.press("c A 0"));
+        let before_closing = screen_body(tui.press("c A 0"));
         assert!(tui.is_in_experiment());
-        assert_eq!(picture(reopen_newest(&mut tui)), left);
+        assert_eq!(screen_body(reopen_newest(&mut tui)), before_closing);
 
         // Saving it again keeps the picture too.
-        let left = picture(tui.press("c A 1"));
-        assert_eq!(picture(reopen_newest(&mut tui)), left);
+        let before_closing = screen_body(tui.press("c A 1"));
+        assert_eq!(screen_body(reopen_newest(&mut tui)), before_closing);
     }
 }
 
@@ -78,9 +78,10 @@ fn each_row_says_what_happened_last_and_when_the_run_was_saved() {
     // Opening a run doesn't save it.
     tui.press("down enter q").click_on("Saved runs");
     let text = tui.text();
-    for (event, age) in [("A2", "1 min ago"), ("A1", "2 h ago"), ("A0", "2 days ago")] {
-        let is_its_row = |row: &str| row.contains(&format!("12: {event} cra")) && row.contains(age);
-        assert!(text.lines().any(is_its_row), "{event}:\n{text}");
+    for (acceptor, age) in [("A2", "1 min ago"), ("A1", "2 h ago"), ("A0", "2 days ago")] {
+        let is_its_row =
+            |row: &str| row.contains(&format!("12: {acceptor} cra")) && row.contains(age);
+        assert!(text.lines().any(is_its_row), "{acceptor}:\n{text}");
     }
 }
 

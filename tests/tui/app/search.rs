@@ -14,8 +14,8 @@ use crate::sample;
 
 use crate::tui::fixtures::{sandbox, sandbox_after};
 
-const NO: &str = "No. No order of messages and elections leads from here to";
-const HANDED: &str = "handed their commands directly";
+const PLAIN_NO: &str = "No. No order of messages and elections leads from here to";
+const HANDED_DIRECTLY: &str = "handed their commands directly";
 
 /// Chooses A for slot 1 at A0 and A1, while B is still on its way to the replicas.
 const A_IS_CHOSEN: &str = "put k1 v1; put k1 v2; deliver C0>R0 request(A); deliver R0>L0; \
@@ -31,17 +31,17 @@ fn run_of(actions: &str) -> RunTree {
 /// Asks the question that contains `goal`, and returns the answer.
 fn ask(tui: &mut Tui, goal: &str) -> String {
     tui.press("/").pick(&format!("Can it happen that {goal}"));
-    answer(tui)
+    notice(tui)
 }
 
-fn answer(tui: &Tui) -> String {
+fn notice(tui: &Tui) -> String {
     tui.app.notice().unwrap().to_owned()
 }
 
 #[track_caller]
-fn assert_answer(run: &RunTree, goal: &str, expected: &str) {
-    let answer = ask(&mut Tui::run(run), goal);
-    assert!(answer.starts_with(expected), "{goal}: {answer}");
+fn assert_verdict(run: &RunTree, goal: &str, expected: &str) {
+    let verdict = ask(&mut Tui::run(run), goal);
+    assert!(verdict.starts_with(expected), "{goal}: {verdict}");
 }
 
 fn chosen(run: &RunTree, slot: Slot) -> Vec<CommandId> {
@@ -83,15 +83,15 @@ fn found_run_plays_one_step_a_second_and_stops_at_its_conclusion() {
 #[test]
 fn chosen_command_is_final_across_a_restart() {
     let run = run_of(&format!("{A_IS_CHOSEN}; restart A1"));
-    let answer = ask(&mut Tui::run(&run), "B is chosen for slot 1");
-    assert!(answer.starts_with(NO) && answer.ends_with("no disk is wiped."));
+    let verdict = ask(&mut Tui::run(&run), "B is chosen for slot 1");
+    assert!(verdict.starts_with(PLAIN_NO) && verdict.ends_with("no disk is wiped."));
 }
 
 #[test]
 fn chosen_command_is_not_final_after_a_wiped_disk() {
     let mut tui = Tui::run(&run_of(A_IS_CHOSEN));
-    let answer = ask(tui.press("f w 1"), "B is chosen for slot 1");
-    assert!(answer.starts_with("Yes"), "{answer}");
+    let verdict = ask(tui.press("f w 1"), "B is chosen for slot 1");
+    assert!(verdict.starts_with("Yes"), "{verdict}");
     assert_eq!(chosen(tui.press("end").run_tree(), Slot(1)).len(), 2);
 }
 
@@ -99,7 +99,7 @@ fn chosen_command_is_not_final_after_a_wiped_disk() {
 fn run_that_hands_a_leader_a_command_says_so() {
     let mut run = run_of("put k v; elect L0; deliver all");
     let before = ask(&mut Tui::run(&run), "A is chosen for slot 2");
-    assert!(before.starts_with("Yes") && before.contains(HANDED));
+    assert!(before.starts_with("Yes") && before.contains(HANDED_DIRECTLY));
     run.apply_line("submit C0 A").unwrap();
     let after = ask(&mut Tui::run(&run), "A is chosen for slot 2");
     assert_eq!(after, "Yes, in 4 steps: A is chosen for slot 2.");
@@ -110,7 +110,7 @@ fn repeated_request_is_not_suggested_if_replicas_cache_results() {
     for faults in ["wait", "crash A0; crash A1"] {
         let tui = sandbox_after(&format!("put k v; elect L0; deliver all; {faults}"));
         let expected = "No. Every replica has performed A";
-        assert_answer(tui.run_tree(), "A is chosen for slot 2", expected);
+        assert_verdict(tui.run_tree(), "A is chosen for slot 2", expected);
     }
 }
 
@@ -123,7 +123,7 @@ fn command_is_not_chosen_while_no_replica_can_propose_it() {
         ("deliver C0>R0; crash R0; crash R1", "Yes"),
     ] {
         let tui = sandbox_after(&format!("put k v; {faults}"));
-        assert_answer(tui.run_tree(), "A is chosen for slot 1", expected);
+        assert_verdict(tui.run_tree(), "A is chosen for slot 1", expected);
     }
 }
 
@@ -137,10 +137,10 @@ fn answer_names_the_faults_that_prevent_a_quorum() {
         let tui = sandbox_after(&format!("put k1 v1; put k2 v2; {faults}"));
         for goal in ["L1 becomes active", "A is chosen for slot 1"] {
             let expected = format!("No, not while {condition}. No order");
-            assert_answer(tui.run_tree(), goal, &expected);
+            assert_verdict(tui.run_tree(), goal, &expected);
         }
         // The faults are not the reason for this one.
-        assert_answer(tui.run_tree(), "two commands", NO);
+        assert_verdict(tui.run_tree(), "two commands", PLAIN_NO);
     }
 }
 
@@ -160,8 +160,8 @@ fn sandbox_with_standby(acceptors: u8, leaders: u8, actions: &str) -> Tui {
 #[test]
 fn no_says_that_it_does_not_cover_a_reconfiguration() {
     let mut tui = sandbox_with_standby(3, 2, "partition L0 | A0 A1 A2");
-    let answer = ask(&mut tui, "L0 becomes active");
-    assert!(answer.starts_with("No, not while") && answer.ends_with("no acceptor is replaced."));
+    let verdict = ask(&mut tui, "L0 becomes active");
+    assert!(verdict.starts_with("No, not while") && verdict.ends_with("no acceptor is replaced."));
     tui.enter(":", "reconfigure A3; elect L1; deliver all");
     tui.enter(":", "noop; noop; noop; noop; noop; deliver all");
     assert!(tui.enter(":", "elect L0 5.0; deliver all").is_active(0));
@@ -177,16 +177,16 @@ fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
         ("reconfigure A1; drop C0>R0; partition C1", "A0 0.0 B", "Inconclusive"),
     ] {
         let mut tui = sandbox_with_standby(1, 1, actions);
-        let answer = answer(tui.enter(":", &format!("reach {question}")));
-        assert!(answer.starts_with(expected), "{question}: {answer}");
+        let verdict = notice(tui.enter(":", &format!("reach {question}")));
+        assert!(verdict.starts_with(expected), "{question}: {verdict}");
     }
 }
 
 #[test]
 fn search_with_a_bug_never_says_no() {
     let run = run_of("option bugs +no_dedup; crash A1; crash A2; crash L1");
-    let answer = ask(&mut Tui::run(&run), "L0 becomes active");
-    assert!(answer.starts_with("Inconclusive") && answer.contains("often misses runs"));
+    let verdict = ask(&mut Tui::run(&run), "L0 becomes active");
+    assert!(verdict.starts_with("Inconclusive") && verdict.contains("often misses runs"));
 }
 
 fn three_leaders() -> Tui {
@@ -197,9 +197,9 @@ fn three_leaders() -> Tui {
 fn typed_question_gets_a_no_or_a_run() {
     let mut tui = three_leaders();
     tui.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 C");
-    assert!(answer(&tui).starts_with("No. A leader copies the command of the highest"));
+    assert!(notice(&tui).starts_with("No. A leader copies the command of the highest"));
     tui.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 A");
-    let yes = answer(&tui);
+    let yes = notice(&tui);
     assert!(yes.starts_with("Yes, in 20 steps.\n1.0: L0 hears"), "{yes}");
     let highest = highest_pvalues(tui.press("end"));
     assert_eq!(highest, ["1.0 A", "2.1 B", "3.2 A"]);
@@ -215,14 +215,14 @@ fn earlier_yes_is_not_on_screen_beside_a_no() {
 }
 
 /// Types `question` after `actions`, and returns the verdict, all of which must fit on the screen.
-fn verdict(acceptors: u8, actions: &str, question: &str) -> String {
+fn verdict_on_screen(acceptors: u8, actions: &str, question: &str) -> String {
     let mut tui = Tui::sandbox(Cluster {
         acceptors,
         standby: u8::from(actions.contains("A3")),
         ..Cluster::default()
     });
     tui.resize(80, 24).enter(":", actions);
-    let verdict = answer(tui.enter(":", &format!("reach {question}")));
+    let verdict = notice(tui.enter(":", &format!("reach {question}")));
     let screen = tui.text().split_whitespace().join(" ");
     let words = verdict.split_whitespace().join(" ");
     assert!(screen.contains(&words), "{verdict}\n{}", tui.text());
@@ -276,17 +276,17 @@ fn verdicts_give_their_reasons() {
         (3, "option bugs +overwrite_proposal", "A0 5 x, A1 5 y"),
         (3, "wait", "A0 1.1 X, A1 2.2 Y, A2 3.3 X"),
     ];
-    let mut answers = cases.into_iter().map(|(acceptors, actions, question)| {
-        let verdict = verdict(acceptors, actions, question);
+    let mut verdicts = cases.into_iter().map(|(acceptors, actions, question)| {
+        let verdict = verdict_on_screen(acceptors, actions, question);
         format!("{acceptors} acceptors: {actions}; reach {question}\n{verdict}\n")
     });
-    insta::assert_snapshot!(answers.join("\n"));
+    insta::assert_snapshot!(verdicts.join("\n"));
 }
 
 #[test]
 fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
     let mut tui = sandbox_after("put k v");
-    let yes = answer(tui.enter(":", "reach A0 1.0 X, A1 2.0 X, A2 3.0 Y"));
+    let yes = notice(tui.enter(":", "reach A0 1.0 X, A1 2.0 X, A2 3.0 Y"));
     let mut run = tui.run_tree().clone();
     let mut lines = yes.lines().filter(|line| line.ends_with("votes."));
     while run.steps_ahead() > 0 {
@@ -319,7 +319,7 @@ fn highest_pvalues(tui: &Tui) -> Vec<String> {
 
 #[test]
 fn question_may_use_the_notation_of_the_slides() {
-    let ask = |question: &str| answer(sandbox().enter(":", &format!("reach {question}")));
+    let ask = |question: &str| notice(sandbox().enter(":", &format!("reach {question}")));
     assert_eq!(ask("A0 <0.0,1,A>, A1 ⟨0.1, 1, B⟩, A2 none"), ask("A0 0.0 A, A1 0.1 B, A2 none"));
 }
 
@@ -330,8 +330,8 @@ fn unknown_word_is_a_new_command_that_keeps_its_name() {
         ("wait", "A0 0.0 v1, A1 0.0 v1, A2 0.1 A", "v1, not A"),
         (A_IS_CHOSEN, "A2 <0.1,1,42>", "A, not 42"),
     ] {
-        let answer = answer(sandbox_after(actions).enter(":", &format!("reach {question}")));
-        assert!(answer.contains(expected), "{question}: {answer}");
+        let verdict = notice(sandbox_after(actions).enter(":", &format!("reach {question}")));
+        assert!(verdict.contains(expected), "{question}: {verdict}");
     }
     let mut tui = sandbox();
     tui.enter(":", "reach A0 0.0 v1, A1 0.1 v2");
@@ -343,7 +343,7 @@ fn faq_screen_shows_the_typed_question_and_asks_its_example() {
     let mut tui = sandbox();
     tui.press("/").shows("Model checker");
     tui.shows("reach A0 1.0 A, A1 2.1 B, A2 3.0 A");
-    assert!(answer(tui.pick("reach").press("enter")).starts_with("Yes"));
+    assert!(notice(tui.pick("reach").press("enter")).starts_with("Yes"));
 }
 
 #[test]
@@ -351,7 +351,7 @@ fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
     for verb in ["reach ", ":Reach ", ""] {
         let mut tui = sandbox();
         tui.enter("/", &format!("{verb}A0 0.0 A, A1 0.0 A, A2 0.1 B"));
-        assert!(answer(&tui).starts_with("No. A is chosen"), "{verb}");
+        assert!(notice(&tui).starts_with("No. A is chosen"), "{verb}");
     }
     let mut tui = sandbox();
     tui.enter("/", "reach A0 0.0 A, A7 0.1 B");
@@ -404,8 +404,8 @@ fn assert_counterexamples_are_found(bugs: &[(&str, u32)]) {
         }
         run.clear_redo();
         let mut tui = Tui::run(&run);
-        let answer = ask(&mut tui, "two commands");
-        assert!(answer.starts_with("Yes"), "{name}: {answer}");
+        let verdict = ask(&mut tui, "two commands");
+        assert!(verdict.starts_with("Yes"), "{name}: {verdict}");
         assert!(tui.run_tree().steps_ahead() <= max_steps, "{name}");
         assert!(tui.press("end").run_tree().state().violates_agreement());
     }
@@ -466,7 +466,7 @@ fn escape_cancels_a_running_search() {
     _ = tui.app.handle_key(Key::Enter);
     tui.shows("Searching").press("esc");
     assert!(!tui.app.needs_frequent_ticks());
-    assert_eq!(tui.depth(), 1);
+    assert_eq!(tui.session_count(), 1);
 }
 
 #[test]
@@ -499,8 +499,8 @@ fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
     let mut tui = sandbox();
     tui.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; elect L1 1.1");
     tui.enter(":", "reach A0 0.0 A, A1 2.0 A, A2 3.0 B");
-    let answer = tui.app.notice().unwrap();
-    assert!(answer.contains("which you didn't name.\n"), "{answer}");
+    let verdict = tui.app.notice().unwrap();
+    assert!(verdict.contains("which you didn't name.\n"), "{verdict}");
 }
 
 #[test]
@@ -516,9 +516,9 @@ fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
 #[test]
 fn start_of_the_found_run_shows_the_verdict_again() {
     let mut tui = sandbox();
-    let verdict = answer(tui.enter(":", "reach A0 1 X, A1 2 Y, A2 none"));
+    let verdict = notice(tui.enter(":", "reach A0 1 X, A1 2 Y, A2 none"));
     for keys in ["space left", "end home", "esc home", "space <", "q q 5 enter"] {
-        assert_eq!(answer(tui.press(keys)), verdict, "{keys}");
+        assert_eq!(notice(tui.press(keys)), verdict, "{keys}");
     }
     tui.press("esc").does_not_show("Yes");
     tui.press("o right enter space home").does_not_show("Yes");
@@ -532,7 +532,7 @@ fn no_run_uses_a_ballot_that_the_bug_rules_out() {
         ("A0 1 X, A1 2 Y, A2 none", "Yes"),
         ("A0 5 X, A1 5 Y, A2 none", "Yes"),
     ] {
-        let verdict = verdict(3, "option bugs +no_tiebreak", question);
+        let verdict = verdict_on_screen(3, "option bugs +no_tiebreak", question);
         assert!(verdict.starts_with(expected), "{question}: {verdict}");
     }
 }
@@ -547,7 +547,7 @@ fn typo_does_not_change_a_question_about_the_run() {
         ("propose L0 2 red; propose L0 3 Red", "Did you mean `red`?"),
     ] {
         let mut tui = sandbox_after("put k1 v1; elect l0; deliver all");
-        let error = answer(tui.enter(":", line));
+        let error = notice(tui.enter(":", line));
         assert!(error.contains(problem), "{error}");
         assert_eq!(error.contains("fresh start"), line.starts_with("reach"));
         assert!(tui.app.overlay().is_some(), "the line can be corrected");

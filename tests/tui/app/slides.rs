@@ -5,7 +5,7 @@ use paxoscope::tui::app::Effect;
 
 use crate::common::screen::{Tui, lesson};
 
-use crate::tui::fixtures::{Frame, squeeze};
+use crate::tui::fixtures::{DrawnScreen, without_whitespace};
 
 /// A slide, a process, and the contents of its box in the deck. Its slides 27 and 35 only add
 /// "Or..." to the previous picture, so ours show the other outcome at once.
@@ -36,12 +36,12 @@ fn slides() -> Tui {
 
 /// Asserts that `is_shown` holds for one of the frames of `slide`.
 #[track_caller]
-fn assert_on_slide(tui: &mut Tui, slide: usize, is_shown: impl Fn(&Frame) -> bool) {
+fn assert_on_slide(tui: &mut Tui, slide: usize, is_shown: impl Fn(&DrawnScreen) -> bool) {
     tui.enter("j", &slide.to_string());
-    let mut frame = Frame::of(tui);
-    while !is_shown(&frame) {
-        assert_eq!(tui.press("page-down").frame().page, slide, "{frame}");
-        frame = Frame::of(tui);
+    let mut screen = DrawnScreen::of(tui);
+    while !is_shown(&screen) {
+        assert_eq!(tui.press("page-down").frame().page, slide, "{screen}");
+        screen = DrawnScreen::of(tui);
     }
 }
 
@@ -49,8 +49,8 @@ fn assert_on_slide(tui: &mut Tui, slide: usize, is_shown: impl Fn(&Frame) -> boo
 fn node_state_matches_the_slide_deck() {
     let mut tui = slides();
     for (slide, process, values) in BOXES {
-        assert_on_slide(&mut tui, *slide, |frame| {
-            frame.current_values(process.parse().unwrap()).starts_with(&squeeze(values))
+        assert_on_slide(&mut tui, *slide, |screen| {
+            screen.current_values(process.parse().unwrap()).starts_with(&without_whitespace(values))
         });
     }
 }
@@ -61,7 +61,7 @@ fn messages_are_written_as_in_the_deck() {
     for (slide, message) in
         [(9, "p1a(0.1)"), (13, "p1a(0.0)"), (16, "p2a(⟨0.1, 0, A⟩)"), (20, "p2a(⟨0.0, 0, B⟩)")]
     {
-        assert_on_slide(&mut tui, slide, |frame| frame.to_string().contains(message));
+        assert_on_slide(&mut tui, slide, |screen| screen.to_string().contains(message));
     }
 }
 
@@ -142,9 +142,9 @@ fn what_if_keeps_the_boxes_and_their_fields() {
     for (width, height) in [(80, 24), (120, 36)] {
         for slide in ["24", "27", "31", "32", "33", "36"] {
             let boxes = |tui: &Tui| {
-                let frame = Frame::of(tui);
+                let screen = DrawnScreen::of(tui);
                 let processes = ["L0", "A0", "A1"].map(|name| name.parse().unwrap());
-                processes.map(|process| (frame.node_area(process), frame.current_values(process)))
+                processes.map(|process| (screen.node_area(process), screen.current_values(process)))
             };
             let before = boxes(tui.resize(width, height).enter("j", slide));
             assert_eq!(boxes(tui.press("c A 2")), before, "slide {slide}");
@@ -204,15 +204,15 @@ fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
 fn slide_37_wires_every_replica_and_then_fills_their_logs() {
     let mut tui = slides();
     tui.enter("j", "37").shows("● ● ○");
-    assert_eq!(Frame::of(&tui).lane_cells("▲").len(), 3, "{}", tui.text());
+    assert_eq!(DrawnScreen::of(&tui).lane_cells("▲").len(), 3, "{}", tui.text());
     let text = tui.press("page-down").text();
     assert_eq!(text.matches("decisions: [⟨1, A⟩]").count(), 3);
 }
 
 #[test]
 fn slide_38_breaks_agreement() {
-    assert_on_slide(&mut slides(), 38, |frame| {
-        frame.to_string().contains("both A and B are chosen")
+    assert_on_slide(&mut slides(), 38, |screen| {
+        screen.to_string().contains("both A and B are chosen")
     });
 }
 
@@ -230,7 +230,7 @@ fn any_one_key_pages_through_the_whole_deck() {
         let mut tui = slides();
         let mut pages = vec![1];
         while !tui.press(key).app.was_input_rejected() {
-            assert_eq!(tui.depth(), 1, "{key}");
+            assert_eq!(tui.session_count(), 1, "{key}");
             pages.push(tui.frame().page);
         }
         pages.dedup();

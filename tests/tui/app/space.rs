@@ -31,7 +31,7 @@ fn milestone(tui: &Tui) -> Option<Milestone> {
 
 #[test]
 fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
-    let mut longest_link = 0;
+    let mut longest_queue = 0;
     for seed in 0..rounds(8) {
         let (mut tui, mut rng) = (default_sandbox(), Rng::new(seed));
         let mut keys = vec!["space"; 6 + 2 * (seed as usize % 8)];
@@ -44,7 +44,7 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
             assert!(!step.rejects_higher_p2a(), "seed {seed}");
             if let Action::Deliver(envelope) = &step.action {
                 let link = links.get_mut(&(envelope.from, envelope.to)).unwrap();
-                longest_link = longest_link.max(link.len());
+                longest_queue = longest_queue.max(link.len());
                 assert_eq!(link.pop_front().as_ref(), Some(envelope), "seed {seed}");
             }
             for sent in step.sent_messages() {
@@ -53,7 +53,7 @@ fn space_keeps_every_link_in_order_and_no_acceptor_rejects_a_higher_ballot() {
             }
         }
     }
-    assert!(longest_link > 2, "{longest_link}");
+    assert!(longest_queue > 2, "{longest_queue}");
 }
 
 #[test]

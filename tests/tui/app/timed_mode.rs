@@ -11,7 +11,7 @@ use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{cluster, sandbox};
 
 /// Lets `seconds` pass in frames of 100 ms.
-pub(crate) fn play(tui: &mut Tui, seconds: u64) -> &mut Tui {
+pub(crate) fn play_for_seconds(tui: &mut Tui, seconds: u64) -> &mut Tui {
     for _ in 0..seconds * 10 {
         tui.wait(100);
     }
@@ -19,9 +19,9 @@ pub(crate) fn play(tui: &mut Tui, seconds: u64) -> &mut Tui {
 }
 
 /// Returns a timed sandbox that has been playing for three seconds.
-pub(crate) fn steady_state() -> Tui {
+pub(crate) fn playing_timed_sandbox() -> Tui {
     let mut tui = sandbox();
-    play(tui.resize(120, 36).press("t g"), 3);
+    play_for_seconds(tui.resize(120, 36).press("t g"), 3);
     tui
 }
 
@@ -39,7 +39,7 @@ fn is_stalled(tui: &Tui) -> bool {
 
 #[test]
 fn timed_mode_starts_playing_and_plots_throughput() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     tui.shows("3.00 s").shows("Commands per second");
     assert_eq!(tui.app.panel_state().tab(), PanelTab::Costs);
     let so_far = Duration::ZERO..displayed_time(&tui);
@@ -51,47 +51,47 @@ fn t_plots_throughput_in_the_costs_panel_of_a_page() {
     let mut tui = Tui::lesson(&lesson("costs"));
     tui.repeat("tab", 5);
     tui.shows("[t] plots throughput");
-    play(tui.press("t g"), 3).shows("Commands per second");
+    play_for_seconds(tui.press("t g"), 3).shows("Commands per second");
     tui.press("esc").does_not_show("Commands per second");
 }
 
 #[test]
 fn pressing_t_again_turns_timed_mode_off() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     let step = tui.press("t").step_number();
     assert!(tui.run_tree().clock().is_none());
-    assert_eq!(play(&mut tui, 2).step_number(), step);
+    assert_eq!(play_for_seconds(&mut tui, 2).step_number(), step);
     assert_eq!(tui.press("space").step_number(), step + 1);
 }
 
 #[test]
 fn speed_changes_the_pace_but_not_the_run() {
     let mut fast = sandbox();
-    play(fast.press("t g + +"), 1);
+    play_for_seconds(fast.press("t g + +"), 1);
     assert_eq!(displayed_time(&fast), Duration::from_secs(4));
-    let mut normal = steady_state();
-    play(&mut normal, 1);
+    let mut normal = playing_timed_sandbox();
+    play_for_seconds(&mut normal, 1);
     assert_eq!(fast.run_tree().actions(), normal.run_tree().actions());
 }
 
 #[test]
 fn pause_stops_the_clock() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     let paused_at = displayed_time(tui.press("g"));
-    assert_eq!(displayed_time(play(&mut tui, 2)), paused_at);
+    assert_eq!(displayed_time(play_for_seconds(&mut tui, 2)), paused_at);
     assert!(!tui.app.needs_frequent_ticks());
 }
 
 #[test]
 fn open_prompt_stops_the_clock() {
-    let mut tui = steady_state();
-    play(tui.press("c"), 2);
+    let mut tui = playing_timed_sandbox();
+    play_for_seconds(tui.press("c"), 2);
     assert_eq!(displayed_time(&tui), Duration::from_secs(3));
 }
 
 #[test]
 fn space_takes_the_same_steps_as_autoplay() {
-    let played = steady_state();
+    let played = playing_timed_sandbox();
     let mut stepped = sandbox();
     stepped.press("t").press_until("space", 200, |tui| tui.step_number() == played.step_number());
     assert_eq!(stepped.run_tree().actions(), played.run_tree().actions());
@@ -100,7 +100,7 @@ fn space_takes_the_same_steps_as_autoplay() {
 
 #[test]
 fn leader_crash_stalls_commands_until_the_other_leader_times_out() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     let successor = u8::from(tui.is_active(0));
     tui.press("c enter");
     let mut was_stalled = false;
@@ -113,14 +113,14 @@ fn leader_crash_stalls_commands_until_the_other_leader_times_out() {
     }
     assert!(was_stalled && saw_countdown, "{was_stalled} {saw_countdown}");
     assert!(tui.is_active(successor), "{}", tui.text());
-    assert!(!is_stalled(play(&mut tui, 2)));
+    assert!(!is_stalled(play_for_seconds(&mut tui, 2)));
 }
 
 #[test]
 fn stepping_back_rewinds_the_clock_and_playing_repeats_the_run() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     let (step, time) = (tui.step_number(), clock(&tui).now());
-    play(tui.press("c enter"), 3);
+    play_for_seconds(tui.press("c enter"), 3);
     let (end, world) = (tui.step_number(), tui.world().clone());
     let end_time = clock(&tui).now();
 
@@ -129,19 +129,19 @@ fn stepping_back_rewinds_the_clock_and_playing_repeats_the_run() {
     assert!(tui.is_up("L0") && tui.is_up("L1"));
 
     // Autoplay alone would leave out the crash that was just undone.
-    play(tui.press("right g"), 4).enter("j", &end.to_string());
+    play_for_seconds(tui.press("right g"), 4).enter("j", &end.to_string());
     assert_eq!((tui.world(), clock(&tui).now()), (&world, end_time));
 }
 
 #[test]
 fn space_repeats_recorded_steps_at_their_recorded_times() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     let end = tui.run_tree().current_node_id();
     tui.repeat("left", 10).repeat("space", 10);
     assert_eq!(tui.run_tree().current_node_id(), end);
 }
 
-fn next_back_off(tui: &mut Tui) -> &mut Tui {
+fn select_next_back_off(tui: &mut Tui) -> &mut Tui {
     tui.press("o").press_until("down", 60, |tui| {
         tui.text().lines().any(|row| row.contains("Back-off") && row.contains('◂'))
     });
@@ -153,15 +153,15 @@ fn options_cycle_through_the_back_off_policies() {
     let mut tui = sandbox();
     tui.press("t g");
     for policy in [BackOff::Adaptive, BackOff::AtOnce, BackOff::Fixed] {
-        assert_eq!(clock(next_back_off(&mut tui)).settings().back_off, policy);
+        assert_eq!(clock(select_next_back_off(&mut tui)).settings().back_off, policy);
     }
 }
 
 #[test]
 fn plot_survives_a_change_of_policy_and_names_it() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     tui.shows("Leader utilization").shows("Slots per command");
-    play(next_back_off(&mut tui), 1).shows("┴").shows("3 s: adaptive back-off");
+    play_for_seconds(select_next_back_off(&mut tui), 1).shows("┴").shows("3 s: adaptive back-off");
     let earlier = clock(&tui).measure(Duration::ZERO..Duration::from_secs(3));
     assert!(earlier.commands > 0);
     tui.resize(80, 24).press("esc").shows("3 s: adaptive back-off");
@@ -169,11 +169,11 @@ fn plot_survives_a_change_of_policy_and_names_it() {
 
 #[test]
 fn plot_gives_the_time_of_an_event_to_a_tenth_of_a_second() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     for _ in 0..5 {
         tui.wait(100);
     }
-    play(tui.press("c A 0"), 1).shows("3.5 s: A0 crashes");
+    play_for_seconds(tui.press("c A 0"), 1).shows("3.5 s: A0 crashes");
 }
 
 #[test]
@@ -182,9 +182,11 @@ fn three_leaders_duel_without_back_off() {
         let mut tui = Tui::sandbox(cluster(3, 3, 2));
         tui.press("t");
         for _ in 0..changes {
-            next_back_off(&mut tui);
+            select_next_back_off(&mut tui);
         }
-        clock(play(tui.press("g"), 3)).measure(Duration::ZERO..Duration::from_secs(3)).elections
+        clock(play_for_seconds(tui.press("g"), 3))
+            .measure(Duration::ZERO..Duration::from_secs(3))
+            .elections
     };
     let (fixed, at_once) = (elections_after(0), elections_after(2));
     assert!(at_once > 3 * fixed, "{at_once} and {fixed} elections");
@@ -192,14 +194,14 @@ fn three_leaders_duel_without_back_off() {
 
 #[test]
 fn options_change_the_timing() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     tui.press("o").click_on("Loss").press("right enter");
     assert_eq!(clock(&tui).settings().loss_percent, 5);
 }
 
 #[test]
 fn saved_timed_run_reopens_with_its_clock() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     tui.press("c enter ctrl-c");
     let mut reopened = Tui::home(Vec::new());
     _ = reopened.app.open_file_contents("run", &tui.saved());
@@ -227,12 +229,12 @@ fn screen_says_why_there_is_no_progress() {
         ("crash leader", "is still re-proposing"),
     ] {
         let mut tui = sandbox();
-        play(tui.press("t g"), 8).enter(":", fault);
+        play_for_seconds(tui.press("t g"), 8).enter(":", fault);
         play_until_shown(&mut tui, 4, reason);
     }
     let mut duel = Tui::sandbox(cluster(3, 3, 2));
-    play(duel.press("t g"), 5);
-    next_back_off(next_back_off(&mut duel)).press("g g");
+    play_for_seconds(duel.press("t g"), 5);
+    select_next_back_off(select_next_back_off(&mut duel)).press("g g");
     play_until_shown(&mut duel, 4, "The leaders keep preempting each other");
 }
 
@@ -245,7 +247,7 @@ fn change_of_timing_is_saved_without_a_further_step() {
         assert_eq!(timing(tui.press("q space")), before, "{keys}");
     }
     let mut tui = sandbox();
-    next_back_off(tui.press("t space")).press("q space");
+    select_next_back_off(tui.press("t space")).press("q space");
     assert_eq!(clock(&tui).settings().back_off, BackOff::Adaptive);
 }
 
@@ -259,8 +261,8 @@ fn timetable_file_opens_at_its_end_with_its_plot() {
 
 #[test]
 fn plot_names_the_start_and_the_end_of_a_duel() {
-    let mut tui = steady_state();
-    play(tui.resize(120, 36).press("D"), 2);
+    let mut tui = playing_timed_sandbox();
+    play_for_seconds(tui.resize(120, 36).press("D"), 2);
     tui.shows("s: duel starts").does_not_show("on_preempted");
     tui.press("D").shows("s: duel ends");
 }

@@ -19,12 +19,12 @@ fn has_text_field(tui: &Tui) -> bool {
 fn every_screen_shows_its_exit_key() {
     for (name, open) in EVERY_SCREEN {
         let tui = open();
-        let way_out = match tui.app.overlay() {
+        let exit_key = match tui.app.overlay() {
             Some(_) => "[Esc]",
             None => "[q]",
         };
         let text = tui.text();
-        assert!(text.contains(way_out), "{name}:\n{text}");
+        assert!(text.contains(exit_key), "{name}:\n{text}");
     }
 }
 
@@ -108,7 +108,7 @@ fn list_beside_the_cluster_widens_for_its_titles() {
 #[test]
 fn command_line_takes_the_words_of_shells_and_editors() {
     for word in ["q", "quit", "exit", ":q!", "wq"] {
-        assert_eq!(sandbox().enter(":", word).depth(), 0, "{word}");
+        assert_eq!(sandbox().enter(":", word).session_count(), 0, "{word}");
     }
     for word in ["help", "HELP", "h", "?"] {
         assert!(is_help_open(sandbox().enter(":", word)), "{word}");
@@ -155,8 +155,8 @@ fn search_for_a_feature_names_its_key() {
         let Some(Overlay::Picker(faq)) = tui.app.overlay() else {
             panic!("the FAQ is not open");
         };
-        let answer = faq.selected_detail();
-        assert!(answer.contains(key), "{query}: {answer}");
+        let detail = faq.selected_detail();
+        assert!(detail.contains(key), "{query}: {detail}");
     }
 }
 
@@ -198,10 +198,10 @@ fn q_closes_every_overlay_unless_it_takes_text() {
         let Some(kind) = tui.app.overlay().map(kind_of) else {
             continue;
         };
-        let (depth, takes_text) = (tui.depth(), has_text_field(&tui));
+        let (session_count, takes_text) = (tui.session_count(), has_text_field(&tui));
         kinds.insert((kind, takes_text));
         _ = tui.app.handle_key(Key::Char('q'));
-        assert_eq!((tui.depth(), tui.app.notice()), (depth, None), "{kind}");
+        assert_eq!((tui.session_count(), tui.app.notice()), (session_count, None), "{kind}");
         let typed = tui.app.overlay().map(|overlay| overlay.text_input().unwrap().text());
         assert_eq!(typed, takes_text.then_some("q"), "{kind}");
     }

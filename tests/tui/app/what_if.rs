@@ -30,7 +30,7 @@ fn plural(count: usize, noun: &str) -> String {
 }
 
 /// Returns a sentence for each quorum that a leader is still waiting for.
-fn true_missing_quorums(original: &RunTree, run: &RunTree) -> Vec<String> {
+fn missing_quorum_sentences(original: &RunTree, run: &RunTree) -> Vec<String> {
     let world = run.world();
     let [old, new] = [original, run].map(|run| run.world().cluster().acceptors / 2 + 1);
     let needed = format!("{}needs {new}", if old == new { "" } else { "now " });
@@ -51,7 +51,11 @@ fn true_missing_quorums(original: &RunTree, run: &RunTree) -> Vec<String> {
 }
 
 /// Returns the sentences about slots in which `run` has not chosen what `original` has.
-fn true_differences(original: &RunTree, run: &RunTree, view: &ViewOptions) -> Vec<String> {
+fn chosen_difference_sentences(
+    original: &RunTree,
+    run: &RunTree,
+    view: &ViewOptions,
+) -> Vec<String> {
     let mut sentences = Vec::new();
     for slot in original.history().used_slots() {
         let now = chosen(run, view, slot);
@@ -71,7 +75,7 @@ fn true_differences(original: &RunTree, run: &RunTree, view: &ViewOptions) -> Ve
 }
 
 /// Returns the part of `caption` before the sentence about the messages of command A.
-fn check_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
+fn check_and_strip_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
     let Some((rest, counts)) = caption.split_once(" A takes ") else {
         return caption;
     };
@@ -83,7 +87,7 @@ fn check_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a st
 
 /// Returns the part of `caption` before the sentence about removed processes. At the end of the
 /// original, it must name all that took a step.
-fn check_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
+fn check_and_strip_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
     let actions = original.actions();
     let processes = actions.iter().flat_map(|action| {
         let receiver = action.envelope().map(|envelope| envelope.to);
@@ -105,7 +109,7 @@ fn check_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'
 }
 
 /// Asserts that `run` has taken the steps of `original` in order, as far as they exist in it.
-fn assert_moment_is_reached(original: &RunTree, run: &RunTree) {
+fn assert_original_steps_are_replayed(original: &RunTree, run: &RunTree) {
     let outline = |action: &Action| match action.envelope() {
         Some(envelope) => format!(
             "{} {} {} {:?}",
@@ -154,18 +158,18 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
         count / 2 + 1,
         format_count((count - 1) / 2, "crash", "crashes")
     );
-    let claim = check_left_out(caption, original, run);
-    let claim = check_cost(claim, original, run).strip_prefix(&quorum);
+    let claim = check_and_strip_left_out(caption, original, run);
+    let claim = check_and_strip_cost(claim, original, run).strip_prefix(&quorum);
     let claim = claim.unwrap_or_else(|| panic!("{caption}")).trim_start();
-    let missing_quorums = true_missing_quorums(original, run);
+    let missing_quorums = missing_quorum_sentences(original, run);
 
     if let Some(reason) = claim.strip_prefix(STOPS_EARLY) {
         let mut missing_quorums = missing_quorums.iter().map(|sentence| format!(": {sentence}"));
         assert!(missing_quorums.contains(reason), "{caption}");
         return false;
     }
-    assert_moment_is_reached(original, run);
-    let differences = true_differences(original, run, view);
+    assert_original_steps_are_replayed(original, run);
+    let differences = chosen_difference_sentences(original, run, view);
     let after_missing_quorum =
         missing_quorums.iter().find_map(|sentence| claim.strip_prefix(sentence));
     match after_missing_quorum.unwrap_or(claim).trim_start() {
@@ -230,7 +234,7 @@ fn five_acceptors_reach_the_same_moment_on_every_slide_with_no_old_messages() {
         tui.app.seek(index);
         let run = set_acceptors(&mut tui, 5).run_tree();
         assert_eq!(run.last_action(), frame.run.last_action());
-        assert_eq!(true_differences(&frame.run, run, &frame.view), [""; 0]);
+        assert_eq!(chosen_difference_sentences(&frame.run, run, &frame.view), [""; 0]);
         let original = frame.run.world().network();
         for (envelope, copies) in run.world().network().messages_with_copy_counts() {
             let mut old = original.messages_with_copy_counts();

@@ -14,12 +14,12 @@ use crate::common::random_run::Schedule;
 use crate::common::screen::{Tui, lesson};
 use crate::{rounds, sample};
 
-use crate::tui::fixtures::{Frame, cluster, sandbox, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after};
 
 /// Asserts that every node shows its name, and its `ballot_num` and `active` if it has them.
 #[track_caller]
 fn assert_all_nodes_shown(tui: &Tui) {
-    let (frame, world) = (Frame::of(tui), tui.world());
+    let (screen, world) = (DrawnScreen::of(tui), tui.world());
     for process in world.cluster().processes() {
         let (ballot, is_active) = match process {
             ProcessId::Client(_) => continue,
@@ -31,29 +31,29 @@ fn assert_all_nodes_shown(tui: &Tui) {
             }
             ProcessId::Acceptor(id) => (Some(acceptor_ballot(world, id)), None),
         };
-        let is_shown = is_node_shown(&frame, process, ballot.as_deref(), is_active);
-        assert!(is_shown, "{process}: {ballot:?}, {is_active:?}\n{frame}");
+        let is_shown = is_node_shown(&screen, process, ballot.as_deref(), is_active);
+        assert!(is_shown, "{process}: {ballot:?}, {is_active:?}\n{screen}");
     }
 }
 
 fn is_node_shown(
-    frame: &Frame,
+    screen: &DrawnScreen,
     process: ProcessId,
     ballot: Option<&str>,
     is_active: Option<bool>,
 ) -> bool {
-    let area = frame.node_area(process);
-    let text = frame.text_in(area);
+    let area = screen.node_area(process);
+    let text = screen.text_in(area);
     if !text.contains(&process.to_string()) {
         return false;
     }
     if area.height > 1 {
-        let contents = frame.current_values(process).replace("ballot:", "ballot_num:");
+        let contents = screen.current_values(process).replace("ballot:", "ballot_num:");
         return ballot.is_none_or(|ballot| contents.contains(&format!("ballot_num:{ballot}")))
             && is_active.is_none_or(|is_active| contents.contains(&format!("active:{is_active}")));
     }
     // In a table, a mark after the name stands for `active`, and the ballot comes next.
-    let rest_of_row = frame.text_in(Rect::new(area.right(), area.y, 12, 1));
+    let rest_of_row = screen.text_in(Rect::new(area.right(), area.y, 12, 1));
     let has_mark = text.contains('●') || text.contains("ACTIVE");
     ballot.is_none_or(|ballot| rest_of_row.split_whitespace().take(3).any(|word| word == ballot))
         && is_active.is_none_or(|is_active| is_active == has_mark)
@@ -103,9 +103,9 @@ fn boxes_never_move_during_a_run() {
         let mut tui = sandbox();
         tui.resize(width, height);
         let areas = |tui: &Tui| {
-            let frame = Frame::of(tui);
+            let screen = DrawnScreen::of(tui);
             let names = ["R0", "R1", "L0", "L1", "A0", "A1", "A2"];
-            names.map(|name| frame.node_area(name.parse().unwrap()))
+            names.map(|name| screen.node_area(name.parse().unwrap()))
         };
         let initial = areas(&tui);
         for keys in ["space space space space space", "c A 2", "p enter", "r enter"].repeat(4) {
@@ -150,8 +150,8 @@ impl Votes {
         }
     }
 
-    fn assert_matches(&self, table: &VoteGrid) {
-        for row in &table.rows {
+    fn assert_matches(&self, grid: &VoteGrid) {
+        for row in &grid.rows {
             let voters = self.0.get(&row.pvalue).cloned().unwrap_or_default();
             for (has_voted, id) in row.accepted_by.iter().zip((0..).map(AcceptorId)) {
                 assert_eq!(*has_voted, voters.contains(&id), "{id} in {row:?}");
@@ -162,19 +162,19 @@ impl Votes {
 }
 
 /// Asserts that the box of `process` lists a run of `entries`, with an ellipsis for the rest.
-fn assert_list_shown(frame: &Frame, process: ProcessId, field: &str, entries: &[String]) {
-    let contents = frame.box_contents(process);
+fn assert_list_shown(screen: &DrawnScreen, process: ProcessId, field: &str, entries: &[String]) {
+    let contents = screen.box_contents(process);
     let ellipsis = |is_cut| if is_cut { "…" } else { "" };
-    let mut runs = (0..=entries.len()).flat_map(|end| (0..=end).map(move |start| start..end));
-    let is_shown = runs.any(|run| {
-        let (before, after) = (ellipsis(run.start > 0), ellipsis(run.end < entries.len()));
-        let shown = entries[run].join(",");
+    let mut ranges = (0..=entries.len()).flat_map(|end| (0..=end).map(move |start| start..end));
+    let is_shown = ranges.any(|range| {
+        let (before, after) = (ellipsis(range.start > 0), ellipsis(range.end < entries.len()));
+        let shown = entries[range].join(",");
         contents.contains(&format!("{field}:[{before}{shown}{after}]"))
     });
-    assert!(is_shown, "{process} should show {entries:?}:\n{frame}");
+    assert!(is_shown, "{process} should show {entries:?}:\n{screen}");
 }
 
-fn assert_lists_shown(frame: &Frame, world: &World) {
+fn assert_lists_shown(screen: &DrawnScreen, world: &World) {
     let name = |command| ViewOptions::default().command_name(command);
     for (node, id) in world.acceptors().iter().zip((0..).map(AcceptorId)) {
         let entries = node
@@ -182,40 +182,40 @@ fn assert_lists_shown(frame: &Frame, world: &World) {
             .accepted
             .iter()
             .map(|vote| format!("⟨{},{},{}⟩", vote.ballot, vote.slot, name(vote.command)));
-        assert_list_shown(frame, id.into(), "accepted", &entries.collect::<Vec<_>>());
+        assert_list_shown(screen, id.into(), "accepted", &entries.collect::<Vec<_>>());
     }
     for node in world.leaders().iter().filter(|node| node.up) {
         let proposals = node.state.proposals.iter();
         let entries = proposals.map(|(slot, command)| format!("⟨{slot},{}⟩", name(*command)));
-        assert_list_shown(frame, node.state.id.into(), "proposals", &entries.collect::<Vec<_>>());
+        assert_list_shown(screen, node.state.id.into(), "proposals", &entries.collect::<Vec<_>>());
     }
 }
 
 /// Asserts that labels don't touch, and that only held messages look held.
-fn assert_labels_correct(frame: &Frame, world: &World) {
-    for (envelope, area) in frame.messages() {
+fn assert_labels_correct(screen: &DrawnScreen, world: &World) {
+    for (envelope, area) in screen.labels() {
         let padded = area.outer(Margin::new(1, 0));
-        let neighbors = frame.messages().filter(|(_, other)| other.intersects(padded));
-        assert_eq!(neighbors.count(), 1, "{envelope:?} touches another label:\n{frame}");
+        let neighbors = screen.labels().filter(|(_, other)| other.intersects(padded));
+        assert_eq!(neighbors.count(), 1, "{envelope:?} touches another label:\n{screen}");
 
-        let label = frame.text_in(area);
+        let label = screen.text_in(area);
         let is_held =
             world.network().contains(envelope) && world.check_deliverable(envelope).is_err();
         let looks_held = label.contains(['▿', '▵', '◃', '▹']);
-        assert!(is_held == looks_held, "{envelope:?}\n{frame}");
+        assert!(is_held == looks_held, "{envelope:?}\n{screen}");
     }
 }
 
-fn assert_header_correct(frame: &Frame, run: &RunTree) {
-    let header = frame.text_in(frame.buf.area.rows().next().unwrap());
+fn assert_header_correct(screen: &DrawnScreen, run: &RunTree) {
+    let header = screen.text_in(screen.buf.area.rows().next().unwrap());
     let has_violation = !run.state().monitor.ever_violated_invariants().is_empty();
-    assert_eq!(header.contains("✓ safe"), !has_violation, "{frame}");
+    assert_eq!(header.contains("✓ safe"), !has_violation, "{screen}");
     let Some(vote) = run.quorum_completing_votes().next().filter(|_| !has_violation) else {
         return;
     };
     let name = ViewOptions::default().command_name(vote.command);
     let headline = format!("slot {}: {name} is chosen", vote.slot);
-    assert!(header.contains(&headline), "{frame}");
+    assert!(header.contains(&headline), "{screen}");
 }
 
 #[test]
@@ -238,14 +238,14 @@ fn screen_matches_the_state_in_random_runs() {
             votes.record(run.last_step().unwrap());
             let mut tui = Tui::run(&run);
             assert_all_nodes_shown(&tui);
-            let frame = Frame::of(tui.resize(132, 38));
-            assert_header_correct(&frame, &run);
-            assert_labels_correct(&frame, run.world());
-            if frame.node_area(AcceptorId(0).into()).height > 1 {
-                assert_lists_shown(&frame, run.world());
+            let screen = DrawnScreen::of(tui.resize(132, 38));
+            assert_header_correct(&screen, &run);
+            assert_labels_correct(&screen, run.world());
+            if screen.node_area(AcceptorId(0).into()).height > 1 {
+                assert_lists_shown(&screen, run.world());
             }
-            if let Some(table) = tui.scene().votes {
-                votes.assert_matches(&table);
+            if let Some(grid) = tui.scene().votes {
+                votes.assert_matches(&grid);
             }
         }
     }
@@ -275,12 +275,12 @@ fn acceptors_have_room_for_their_pvalues() {
         [(3, 3, (80, 24)), (3, 7, (100, 30)), (3, 7, (120, 36)), (5, 3, (100, 30))]
     {
         let mut tui = sandbox_with_pvalues(acceptors, pvalues);
-        let frame = Frame::of(tui.resize(width, height));
+        let screen = DrawnScreen::of(tui.resize(width, height));
         for id in tui.world().cluster().acceptors() {
-            let shown = frame.box_contents(id.into()).matches('⟩').count();
-            assert_eq!(shown, pvalues, "{id}:\n{frame}");
+            let shown = screen.box_contents(id.into()).matches('⟩').count();
+            assert_eq!(shown, pvalues, "{id}:\n{screen}");
         }
-        assert_eq!(frame.to_string().contains("Events"), width == 120, "{frame}");
+        assert_eq!(screen.to_string().contains("Events"), width == 120, "{screen}");
     }
 }
 
@@ -288,15 +288,15 @@ fn acceptors_have_room_for_their_pvalues() {
 fn long_list_shows_its_end_unless_an_earlier_entry_has_just_changed() {
     let a0 = AcceptorId(0).into();
     let mut tui = sandbox_with_pvalues(3, 8);
-    let frame = Frame::of(&tui);
-    assert!(frame.box_contents(a0).contains("[…⟨0.0,4,D⟩"), "{frame}");
-    assert!(!frame.to_string().contains("earlier"), "{frame}");
-    assert_lists_shown(&frame, tui.world());
+    let screen = DrawnScreen::of(&tui);
+    assert!(screen.box_contents(a0).contains("[…⟨0.0,4,D⟩"), "{screen}");
+    assert!(!screen.to_string().contains("earlier"), "{screen}");
+    assert_lists_shown(&screen, tui.world());
 
     tui.apply("elect L1; phase1 L1 A0 A1; deliver L1>A0 p2a(0.1, 1, A)");
-    let frame = Frame::of(&tui);
-    assert!(frame.box_contents(a0).contains("⟨0.1,1,A⟩"), "{frame}");
-    assert_lists_shown(&frame, tui.world());
+    let screen = DrawnScreen::of(&tui);
+    assert!(screen.box_contents(a0).contains("⟨0.1,1,A⟩"), "{screen}");
+    assert_lists_shown(&screen, tui.world());
 }
 
 #[test]
@@ -379,9 +379,9 @@ fn box_is_below_the_heading_of_its_server_even_if_its_peers_are_hidden() {
         r#"Page(title: "T", say: "Look.", start: NewRun(cluster: (servers: 3, clients: 1)),
             shows: ["L0.ballot_num", "L2.ballot_num", "acceptors.ballot_num"])"#,
     );
-    let frame = Frame::of(tui.shows("Server S0").shows("Server S1").shows("Server S2"));
+    let screen = DrawnScreen::of(tui.shows("Server S0").shows("Server S1").shows("Server S2"));
     for pair in [["L0", "A0"], ["L2", "A2"]] {
-        let [leader, acceptor] = pair.map(|name| frame.node_area(name.parse().unwrap()));
-        assert_eq!((leader.x, leader.width), (acceptor.x, acceptor.width), "{frame}");
+        let [leader, acceptor] = pair.map(|name| screen.node_area(name.parse().unwrap()));
+        assert_eq!((leader.x, leader.width), (acceptor.x, acceptor.width), "{screen}");
     }
 }

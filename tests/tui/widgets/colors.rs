@@ -7,7 +7,7 @@ use ratatui::style::{Color, Modifier};
 
 use crate::common::screen::{Tui, lesson};
 
-use crate::tui::app::timed_mode::{play, steady_state};
+use crate::tui::app::timed_mode::{play_for_seconds, playing_timed_sandbox};
 use crate::tui::fixtures::{EVERY_SCREEN, sandbox_after};
 
 type Rgb = [u8; 3];
@@ -24,19 +24,19 @@ fn min_contrast(cell: &Cell) -> f64 {
 
 /// Returns sessions that together use every style.
 fn gallery() -> Vec<Tui> {
-    let mut sessions: Vec<Tui> = EVERY_SCREEN.iter().map(|(_, open)| open()).collect();
-    let mut timed = steady_state();
-    play(timed.press("c enter"), 2);
+    let mut tuis: Vec<Tui> = EVERY_SCREEN.iter().map(|(_, open)| open()).collect();
+    let mut timed = playing_timed_sandbox();
+    play_for_seconds(timed.press("c enter"), 2);
     let violation = "option bugs +ignore_pvalues; elect L0; phase1 L0 A0 A1; propose L0 1 put k a; \
         phase2 L0 A0 A1; propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2";
-    sessions.push(timed);
+    tuis.push(timed);
     for keys in ["", "tab left", "tab tab", "tab tab tab", "tab tab tab tab", "? tab", "? tab tab"]
     {
         let mut tui = sandbox_after(violation);
         tui.resize(120, 36).press(keys);
-        sessions.push(tui);
+        tuis.push(tui);
     }
-    sessions
+    tuis
 }
 
 fn render(tui: &Tui, display: DisplayOptions) -> Buffer {

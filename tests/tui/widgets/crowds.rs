@@ -10,7 +10,9 @@ use paxoscope::tui::widgets::screens::phone;
 use ratatui::layout::Rect;
 
 use crate::common::screen::{Tui, lesson};
-use crate::tui::fixtures::{Frame, cluster, play_on_at_random, sandbox, sandbox_after, slide};
+use crate::tui::fixtures::{
+    DrawnScreen, cluster, continue_at_random, sandbox, sandbox_after, slide,
+};
 use crate::{rounds, scaled};
 
 /// Opens a sandbox in which three p1a messages wait at each acceptor, and none of them is new.
@@ -27,13 +29,13 @@ fn is_folded(tui: &Tui) -> bool {
 #[test]
 fn crowd_has_a_label_for_the_next_message_and_a_numbered_dot_for_each_other() {
     let tui = crowd();
-    let frame = Frame::of(&tui);
-    let labeled = frame.messages().map(|(envelope, _)| envelope).collect_vec();
-    assert_eq!(labeled, [tui.next_message().unwrap()], "{frame}");
-    assert_eq!(frame.dots().count(), 8, "{frame}");
-    for (envelope, dot) in frame.dots() {
+    let screen = DrawnScreen::of(&tui);
+    let labeled = screen.labels().map(|(envelope, _)| envelope).collect_vec();
+    assert_eq!(labeled, [tui.next_message().unwrap()], "{screen}");
+    assert_eq!(screen.dots().count(), 8, "{screen}");
+    for (envelope, dot) in screen.dots() {
         let digit = tui.run_tree().digits().of(envelope).unwrap();
-        assert_eq!(frame.text_in(Rect { x: dot.x - 1, ..dot }), digit.to_string(), "{frame}");
+        assert_eq!(screen.text_in(Rect { x: dot.x - 1, ..dot }), digit.to_string(), "{screen}");
     }
 }
 
@@ -59,10 +61,10 @@ fn choice_of_a_message_ends_with_its_session() {
 fn new_leader_keeps_the_labels_of_the_p2a_messages_that_it_has_just_sent() {
     let mut tui = sandbox();
     tui.press("> v >").shows("It must propose");
-    let frame = Frame::of(&tui);
-    assert!(is_folded(&tui), "{frame}");
+    let screen = DrawnScreen::of(&tui);
+    assert!(is_folded(&tui), "{screen}");
     for envelope in tui.run_tree().last_step().unwrap().sent_messages() {
-        assert!(frame.message_label(envelope).is_some(), "{frame}");
+        assert!(screen.message_label(envelope).is_some(), "{screen}");
     }
 }
 
@@ -95,23 +97,23 @@ fn rejection_in_a_duel_stands_beside_no_labels_but_the_new_and_the_next() {
     let mut tui = slide(31, 1);
     tui.press("D").repeat(">", 5);
     tui.press_until("space", 40, |tui| tui.text().contains("L0 is preempted"));
-    let frame = Frame::of(tui.shows("rejects").does_not_show("delivered"));
+    let screen = DrawnScreen::of(tui.shows("rejects").does_not_show("delivered"));
     let sent = tui.run_tree().last_step().unwrap().sent_messages();
     let expected = sent.chain(tui.next_message()).sorted();
-    let labeled = frame.messages().map(|(envelope, _)| envelope).sorted();
-    assert!(labeled.eq(expected), "{frame}");
+    let labeled = screen.labels().map(|(envelope, _)| envelope).sorted();
+    assert!(labeled.eq(expected), "{screen}");
 }
 
 /// Asserts that each message that waits at an acceptor has a label or a dot in its column, or is
 /// counted there, and that none of them is drawn over another.
 fn assert_no_message_vanishes(tui: &Tui) {
-    let (frame, scene) = (Frame::of(tui), tui.scene());
-    let drawn = frame.messages().chain(frame.dots()).collect_vec();
+    let (screen, scene) = (DrawnScreen::of(tui), tui.scene());
+    let drawn = screen.labels().chain(screen.dots()).collect_vec();
     for (envelope, area) in &drawn {
-        let text = frame.text_in(*area);
-        assert!(text == "●" || text.contains(envelope.message.kind().name()), "{frame}");
-        let covers = drawn.iter().filter(|(_, other)| other.intersects(*area));
-        assert_eq!(covers.count(), 1, "{frame}");
+        let text = screen.text_in(*area);
+        assert!(text == "●" || text.contains(envelope.message.kind().name()), "{screen}");
+        let overlapping = drawn.iter().filter(|(_, other)| other.intersects(*area));
+        assert_eq!(overlapping.count(), 1, "{screen}");
     }
     for message in scene
         .picture
@@ -122,7 +124,7 @@ fn assert_no_message_vanishes(tui: &Tui) {
         let acceptor @ ProcessId::Acceptor(_) = anchor_in_flight(message.envelope) else {
             continue;
         };
-        let column = frame.node_area(acceptor);
+        let column = screen.node_area(acceptor);
         if column.height == 1 {
             return;
         }
@@ -130,17 +132,17 @@ fn assert_no_message_vanishes(tui: &Tui) {
         let is_drawn = drawn
             .iter()
             .any(|(envelope, area)| *envelope == message.envelope && is_in_column(area.x));
-        let is_counted = frame
+        let is_counted = screen
             .lane_cells("+")
             .into_iter()
-            .any(|at| is_in_column(at.x) && frame.buf[(at.x + 1, at.y)].symbol() != "●");
-        assert!(is_drawn || is_counted, "{:?}\n{frame}", message.envelope);
+            .any(|at| is_in_column(at.x) && screen.buf[(at.x + 1, at.y)].symbol() != "●");
+        assert!(is_drawn || is_counted, "{:?}\n{screen}", message.envelope);
     }
 }
 
 #[test]
 fn no_message_vanishes_with_five_acceptors() {
-    let mut sessions = ["> > > space p L 0", "> v", "> > D", "> > n L 0 A 0 enter s enter"]
+    let mut tuis = ["> > > space p L 0", "> v", "> > D", "> > n L 0 A 0 enter s enter"]
         .map(|keys| {
             let mut tui = Tui::sandbox(cluster(5, 2, 2));
             tui.press(keys);
@@ -151,14 +153,14 @@ fn no_message_vanishes_with_five_acceptors() {
     for (page, keys) in [(31, "D"), (32, "p L 0"), (37, "v")] {
         let mut tui = slide(page, 1);
         tui.press("o right right enter").press(keys);
-        sessions.push(tui);
+        tuis.push(tui);
     }
     for (seed, size) in (0..rounds(5)).cartesian_product([(80, 22), (80, 24)]) {
         let mut tui = Tui::sandbox(cluster(5, 2, 2));
         tui.size = size;
-        play_on_at_random(tui, seed, |tui| assert_no_message_vanishes(tui));
+        continue_at_random(tui, seed, |tui| assert_no_message_vanishes(tui));
     }
-    for tui in &mut sessions {
+    for tui in &mut tuis {
         for _ in 0..scaled(100) {
             if tui.scene().next_action.is_none() {
                 break;

@@ -14,12 +14,12 @@ use ratatui::style::{Color, Modifier};
 use crate::common::screen::{Tui, lesson};
 use crate::{rounds, scaled};
 
-use crate::tui::app::timed_mode::steady_state;
-use crate::tui::fixtures::{Frame, cluster, play_at_random, sandbox_after};
+use crate::tui::app::timed_mode::playing_timed_sandbox;
+use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
 
 const DECIDED: &str = "elect L0; deliver all; propose L0 1 put k a; deliver all";
 
-impl Frame {
+impl DrawnScreen {
     fn area(&self, process: &str) -> Rect {
         self.node_area(process.parse().unwrap())
     }
@@ -51,30 +51,30 @@ fn actors(step: &Step) -> Vec<ProcessId> {
 }
 
 /// Reverse video is in the box of the process that acted, or else on the votes that chose a command.
-fn assert_emphasis_belongs_to_actor(frame: &Frame, step: &Step) {
+fn assert_emphasis_belongs_to_actor(screen: &DrawnScreen, step: &Step) {
     let owners: Vec<ProcessId> = match step.after.monitor.newly_chosen_pvalue() {
         Some(chosen) => step.after.history().voters(&chosen).iter().map(Into::into).collect(),
         None => actors(step),
     };
     let boxes = owners.into_iter().filter(|owner| !matches!(owner, ProcessId::Client(_)));
-    let boxes: Vec<Rect> = boxes.map(|owner| frame.node_area(owner)).collect();
-    let reversed = frame.reversed_cells();
-    assert!(reversed.iter().all(|at| boxes.iter().any(|area| area.contains(*at))), "{frame}");
+    let boxes: Vec<Rect> = boxes.map(|owner| screen.node_area(owner)).collect();
+    let reversed = screen.reversed_cells();
+    assert!(reversed.iter().all(|at| boxes.iter().any(|area| area.contains(*at))), "{screen}");
     let rows: BTreeSet<_> = reversed.iter().map(|at| at.y).collect();
-    assert!(rows.len() <= boxes.len(), "{frame}");
+    assert!(rows.len() <= boxes.len(), "{screen}");
 
     let (before, after) = (step.before.world.acceptors(), step.after.world.acceptors());
     if matches!(step.action, Action::Deliver(_)) && before != after {
         for area in boxes {
-            assert!(reversed.iter().any(|at| area.contains(*at)), "{frame}");
+            assert!(reversed.iter().any(|at| area.contains(*at)), "{screen}");
         }
     }
 }
 
 /// Returns the reply of `step` if its acceptor took a branch that refuses the request.
-fn refusal(step: &Step) -> Option<&Envelope> {
+fn rejection_sent(step: &Step) -> Option<&Envelope> {
     let reply = step.sent_messages().next()?;
-    let has_refused = step.handler_branches().any(|branch| match (branch, reply.from) {
+    let has_rejected = step.handler_branches().any(|branch| match (branch, reply.from) {
         (HandlerBranch::Acceptor(AcceptorBranch::P2aReject { .. }), _) => true,
         // A repeated p1a takes the same branch, but gets the same promise again.
         (
@@ -83,7 +83,7 @@ fn refusal(step: &Step) -> Option<&Envelope> {
         ) => step.before.world.acceptor(id).unwrap().state.ballot_num != Some(*ballot),
         _ => false,
     });
-    has_refused.then_some(reply)
+    has_rejected.then_some(reply)
 }
 
 #[test]
@@ -92,18 +92,18 @@ fn picture_shows_the_last_step_in_random_runs() {
     for seed in 0..rounds(4) {
         // Only the largest screen writes out the rejections in a crowd.
         for size in [(80, 24), (120, 36), (170, 48)] {
-            let mut refusals = BTreeSet::new();
+            let mut rejections = BTreeSet::new();
             play_at_random(seed, size, |tui| {
-                let (frame, step) = (Frame::of(tui), tui.run_tree().last_step().unwrap());
-                refusals.extend(refusal(step).cloned());
-                for (envelope, area) in frame.messages() {
-                    let is_marked = frame.text_in(area).contains('✗');
-                    assert_eq!(is_marked, refusals.contains(envelope), "{envelope:?}\n{frame}");
+                let (screen, step) = (DrawnScreen::of(tui), tui.run_tree().last_step().unwrap());
+                rejections.extend(rejection_sent(step).cloned());
+                for (envelope, area) in screen.labels() {
+                    let is_marked = screen.text_in(area).contains('✗');
+                    assert_eq!(is_marked, rejections.contains(envelope), "{envelope:?}\n{screen}");
                     marks += usize::from(is_marked);
                 }
-                let is_table = frame.node_area(AcceptorId(0).into()).height == 1;
+                let is_table = screen.node_area(AcceptorId(0).into()).height == 1;
                 if !is_table {
-                    assert_emphasis_belongs_to_actor(&frame, step);
+                    assert_emphasis_belongs_to_actor(&screen, step);
                 }
             });
         }
@@ -113,34 +113,35 @@ fn picture_shows_the_last_step_in_random_runs() {
 
 #[test]
 fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
-    let frame = Frame::of(&sandbox_after("elect L0; deliver L0>A0; elect L1; deliver L1>A1"));
+    let screen =
+        DrawnScreen::of(&sandbox_after("elect L0; deliver L0>A0; elect L1; deliver L1>A1"));
     let colors =
-        ["A0", "A1", "A2"].map(|acceptor| widgets::color_to_rgb(frame.title_color(acceptor)));
+        ["A0", "A1", "A2"].map(|acceptor| widgets::color_to_rgb(screen.title_color(acceptor)));
     assert_eq!(colors, [Some([0, 95, 215]), Some([255, 135, 0]), None]);
 }
 
 #[test]
 fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise() {
     let tui = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
-    let written_in_blue = |frame: &Frame| -> String {
-        let inside = frame.area("A0").inner(Margin::new(1, 1));
-        let cells: Vec<_> = inside.positions().map(|at| &frame.buf[at]).collect();
-        assert!(cells.iter().all(|cell| cell.bg == Color::Reset), "{frame}");
+    let written_in_blue = |screen: &DrawnScreen| -> String {
+        let inside = screen.area("A0").inner(Margin::new(1, 1));
+        let cells: Vec<_> = inside.positions().map(|at| &screen.buf[at]).collect();
+        assert!(cells.iter().all(|cell| cell.bg == Color::Reset), "{screen}");
         let is_blue = |color| widgets::color_to_rgb(color) == Some([0, 135, 255]);
         let blue = cells.iter().filter(|cell| is_blue(cell.fg));
         blue.map(|cell| cell.symbol()).collect()
     };
-    let frame = Frame::of(&tui);
-    assert!(![frame.title_color("A1"), Color::Reset].contains(&frame.title_color("A0")));
-    assert_eq!(written_in_blue(&frame), "0.0", "{frame}");
+    let screen = DrawnScreen::of(&tui);
+    assert!(![screen.title_color("A1"), Color::Reset].contains(&screen.title_color("A0")));
+    assert_eq!(written_in_blue(&screen), "0.0", "{screen}");
 }
 
 #[test]
 fn command_is_filled_only_where_it_is_decided() {
-    let frame = Frame::of(&sandbox_after(DECIDED));
+    let screen = DrawnScreen::of(&sandbox_after(DECIDED));
     let is_filled_in = |process| {
-        let inside = frame.area(process).inner(Margin::new(1, 1));
-        let mut cells = inside.positions().map(|at| &frame.buf[at]);
+        let inside = screen.area(process).inner(Margin::new(1, 1));
+        let mut cells = inside.positions().map(|at| &screen.buf[at]);
         cells.find(|cell| cell.symbol() == "A").unwrap().bg != Color::Reset
     };
     assert_eq!(["R0", "L0", "A0"].map(is_filled_in), [true, false, false]);
@@ -148,11 +149,11 @@ fn command_is_filled_only_where_it_is_decided() {
 
 #[test]
 fn message_of_a_crashed_node_has_no_fill_and_no_wire() {
-    let frame = Frame::of(&sandbox_after("elect L0; crash L0"));
-    assert_eq!(frame.messages().count(), 3, "{frame}");
-    assert_eq!(frame.lane_cells("━┃▲▼"), [], "{frame}");
-    let mut starts = frame.messages().map(|(_, area)| area.as_position());
-    assert!(starts.all(|at| frame.buf[at].bg == Color::Reset), "{frame}");
+    let screen = DrawnScreen::of(&sandbox_after("elect L0; crash L0"));
+    assert_eq!(screen.labels().count(), 3, "{screen}");
+    assert_eq!(screen.lane_cells("━┃▲▼"), [], "{screen}");
+    let mut starts = screen.labels().map(|(_, area)| area.as_position());
+    assert!(starts.all(|at| screen.buf[at].bg == Color::Reset), "{screen}");
 }
 
 #[test]
@@ -175,30 +176,30 @@ fn header_shortens_a_verdict_instead_of_cutting_it_off() {
 fn title_is_filled_for_an_active_leader_and_not_for_an_abandoned_ballot() {
     let mut tui = sandbox_after("elect L0; deliver all");
     let filled = |tui: &Tui| {
-        let frame = Frame::of(tui);
-        ["L0", "L1", "A0", "A1"].map(|name| frame.title_color(name) != Color::Reset)
+        let screen = DrawnScreen::of(tui);
+        ["L0", "L1", "A0", "A1"].map(|name| screen.title_color(name) != Color::Reset)
     };
     assert_eq!(filled(&tui), [true, false, true, true]);
     tui.apply("crash L0; restart L0; elect L0; deliver L0>A0");
     assert_eq!(filled(&tui), [false, false, true, false]);
 
-    let frame = Frame::of(&tui);
-    let title = frame.text_in(frame.area("A1").rows().next().unwrap());
-    assert!(title.contains(" 0.0 "), "{frame}");
+    let screen = DrawnScreen::of(&tui);
+    let title = screen.text_in(screen.area("A1").rows().next().unwrap());
+    assert!(title.contains(" 0.0 "), "{screen}");
 }
 
 #[test]
 fn selection_takes_the_reverse_video_from_the_changed_value() {
     let mut tui = sandbox_after("elect L0; deliver L0>A0");
-    assert_eq!(Frame::of(&tui).reversed_text(), "ballot_num: 0 → 0.0");
-    assert_eq!(Frame::of(tui.press("down")).reversed_text(), "2▾ L0 p1a(0.0)");
+    assert_eq!(DrawnScreen::of(&tui).reversed_text(), "ballot_num: 0 → 0.0");
+    assert_eq!(DrawnScreen::of(tui.press("down")).reversed_text(), "2▾ L0 p1a(0.0)");
 }
 
 #[test]
 fn finished_tally_stays_for_one_step() {
     let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a; phase2 L0 A0");
     tui.shows("slot 1 ● ○ ○ 1 to go");
-    assert_eq!(Frame::of(&tui).reversed_text(), "1 to go");
+    assert_eq!(DrawnScreen::of(&tui).reversed_text(), "1 to go");
     tui.apply("phase2 L0 A2").shows("slot 1 ● ○ ● ✓ enough");
     tui.press("space").does_not_show("enough");
 }
@@ -255,10 +256,10 @@ fn refusal_with_a_lower_ballot_is_a_rejection() {
 #[test]
 fn only_the_step_that_chooses_a_command_marks_its_votes() {
     let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a; deliver L0>A0");
-    let frame = Frame::of(tui.apply("deliver L0>A2"));
-    assert_eq!(frame.reversed_text(), "⟨0.0,1,A⟩⟨0.0,1,A⟩");
-    assert!(frame.reversed_cells().iter().all(|at| !frame.area("A1").contains(*at)));
-    assert_eq!(Frame::of(tui.apply("deliver L0>A1")).reversed_text(), "⟨0.0,1,A⟩");
+    let screen = DrawnScreen::of(tui.apply("deliver L0>A2"));
+    assert_eq!(screen.reversed_text(), "⟨0.0,1,A⟩⟨0.0,1,A⟩");
+    assert!(screen.reversed_cells().iter().all(|at| !screen.area("A1").contains(*at)));
+    assert_eq!(DrawnScreen::of(tui.apply("deliver L0>A1")).reversed_text(), "⟨0.0,1,A⟩");
 }
 
 #[test]
@@ -272,35 +273,35 @@ fn new_leader_names_the_report_that_binds_it() {
 
 #[test]
 fn running_clock_has_no_wire_and_no_reverse_video() {
-    let mut tui = steady_state();
+    let mut tui = playing_timed_sandbox();
     for _ in 0..20 {
         tui.wait(50);
-        let frame = Frame::of(&tui);
-        assert_eq!(frame.reversed_text(), "", "{frame}");
-        assert_eq!(frame.lane_cells("━┃▲▼"), [], "{frame}");
+        let screen = DrawnScreen::of(&tui);
+        assert_eq!(screen.reversed_text(), "", "{screen}");
+        assert_eq!(screen.lane_cells("━┃▲▼"), [], "{screen}");
     }
 }
 
 #[test]
 fn table_shows_the_colors_and_the_changed_value() {
     let mut tui = Tui::sandbox(cluster(9, 5, 5));
-    let frame = Frame::of(tui.apply("elect L1; deliver L1>A4"));
-    assert_eq!(frame.reversed_text(), "0.1");
-    let name = frame.area("A4");
-    assert_eq!(widgets::color_to_rgb(frame.buf[name.as_position()].bg), Some([255, 135, 0]));
+    let screen = DrawnScreen::of(tui.apply("elect L1; deliver L1>A4"));
+    assert_eq!(screen.reversed_text(), "0.1");
+    let name = screen.area("A4");
+    assert_eq!(widgets::color_to_rgb(screen.buf[name.as_position()].bg), Some([255, 135, 0]));
 }
 
 #[test]
 fn value_that_looks_like_a_ballot_is_not_colored() {
     let mut tui = sandbox_after("put price 1.1");
-    let frame = Frame::of(tui.resize(120, 36).shows("put price “1.1”"));
-    let dots = frame
+    let screen = DrawnScreen::of(tui.resize(120, 36).shows("put price “1.1”"));
+    let after_first_digit = screen
         .buf
         .area
         .positions()
-        .filter(|at| at.x > 1 && frame.buf[(at.x - 2, at.y)].symbol() == "“");
-    for at in dots.filter(|at| frame.buf[*at].symbol() == ".") {
-        assert_eq!(frame.buf[at].fg, Color::Reset, "{frame}");
+        .filter(|at| at.x > 1 && screen.buf[(at.x - 2, at.y)].symbol() == "“");
+    for at in after_first_digit.filter(|at| screen.buf[*at].symbol() == ".") {
+        assert_eq!(screen.buf[at].fg, Color::Reset, "{screen}");
     }
 }
 
@@ -321,9 +322,10 @@ fn crashed_box_does_not_suggest_that_a_hidden_field_is_lost() {
 fn high_contrast_keeps_the_colors_of_the_leaders() {
     let tui = sandbox_after("elect L0; elect L1");
     let display = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
-    let (frame, buf) = (Frame::of(&tui), widgets::render_screen(&tui.app, display, tui.size));
+    let (screen, buf) =
+        (DrawnScreen::of(&tui), widgets::render_screen(&tui.app, display, tui.size));
     let [blue, orange] = ["L0", "L1"]
-        .map(|leader| widgets::color_to_rgb(buf[frame.area(leader).as_position()].fg).unwrap());
+        .map(|leader| widgets::color_to_rgb(buf[screen.area(leader).as_position()].fg).unwrap());
     assert!(blue[2] > blue[0] && orange[0] > orange[2], "{blue:?} {orange:?}");
 }
 
@@ -337,30 +339,30 @@ fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
             frames.iter().enumerate().filter(|(_, frame)| frame.is_awaiting_answer())
         {
             tui.app.seek(index);
-            let frame = Frame::of(&tui);
-            let is_marked = |(_, area)| frame.text_in(area).contains('✗');
-            assert!(!frame.messages().any(is_marked), "{frame}");
+            let screen = DrawnScreen::of(&tui);
+            let is_marked = |(_, area)| screen.text_in(area).contains('✗');
+            assert!(!screen.labels().any(is_marked), "{screen}");
             assert!(
-                !frame.text_in(frame.buf.area.rows().next().unwrap()).contains(": A is chosen"),
-                "{frame}"
+                !screen.text_in(screen.buf.area.rows().next().unwrap()).contains(": A is chosen"),
+                "{screen}"
             );
             for id in tui
                 .world()
                 .cluster()
                 .acceptors()
-                .filter(|&id| frame.nodes().any(|(process, _)| process == id.into()))
+                .filter(|&id| screen.nodes().any(|(process, _)| process == id.into()))
                 .filter(|id| tui.world().is_up((*id).into()))
             {
                 let is_hidden = !question
                     .view
                     .shows_field(id.into(), paxoscope::engine::sim::ProcessField::BallotNum);
                 assert!(
-                    !is_hidden || frame.title_color(&id.to_string()) == Color::Reset,
-                    "{frame}"
+                    !is_hidden || screen.title_color(&id.to_string()) == Color::Reset,
+                    "{screen}"
                 );
             }
-            let is_choosing_vote = |at: &Position| frame.buf[*at].bg != Color::Reset;
-            assert!(!frame.reversed_cells().iter().any(is_choosing_vote), "{frame}");
+            let is_choosing_vote = |at: &Position| screen.buf[*at].bg != Color::Reset;
+            assert!(!screen.reversed_cells().iter().any(is_choosing_vote), "{screen}");
             questions += 1;
         }
     }

@@ -15,7 +15,7 @@ use crate::common::binary::with_stdin;
 use crate::common::screen::Tui;
 use crate::sample;
 
-use crate::tui::fixtures::{Frame, lessons_to_page_through, squeeze};
+use crate::tui::fixtures::{DrawnScreen, lessons_to_page_through, without_whitespace};
 
 const MAX_PRESSES: usize = 2_000;
 
@@ -137,7 +137,7 @@ fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
             && scene.history.view.shows_process(process)
         {
             let notation = scene.history.view.notation(Detail::Compact);
-            let mut texts = vec![squeeze(&notation.value(entry))];
+            let mut texts = vec![without_whitespace(&notation.value(entry))];
             if let FieldValue::InSlot(_, command) = entry {
                 texts.push(format!("→{}⟩", notation.command(*command)));
             }
@@ -157,18 +157,18 @@ impl Change {
     /// Returns `true` if the entry follows the name of its field in `text`. Where `text` has no
     /// room for the name, the entry may be anywhere.
     fn is_in(&self, text: &str) -> bool {
-        let text = squeeze(text);
+        let text = without_whitespace(text);
         let rest = text.split_once(self.field.name()).map_or(text.as_str(), |(_, rest)| rest);
         self.texts.iter().any(|entry| rest.contains(entry))
     }
 
-    fn is_on_screen(&self, frame: &Frame) -> bool {
-        let area = frame.node_area(self.process);
+    fn is_on_screen(&self, screen: &DrawnScreen) -> bool {
+        let area = screen.node_area(self.process);
         if area.height > 1 {
-            return self.is_in(&frame.box_contents(self.process));
+            return self.is_in(&screen.box_contents(self.process));
         }
         // In a table, a badge stands for `active`.
-        let row = frame.text_in(Rect { width: frame.buf.area.width, ..area });
+        let row = screen.text_in(Rect { width: screen.buf.area.width, ..area });
         self.field == ProcessField::Active || self.is_in(&row)
     }
 }
@@ -177,20 +177,20 @@ impl Change {
 fn screen_problems(tui: &mut Tui, expected: &Expected, sizes: &[(u16, u16)]) -> Vec<String> {
     let mut problems = Vec::new();
     for &(width, height) in sizes {
-        let frame = Frame::of(tui.resize(width, height));
+        let screen = DrawnScreen::of(tui.resize(width, height));
         let scene = tui.scene();
         let has_boxes = !matches!(scene.main_content, MainContent::Panels(_));
-        let shows = |change: &Change| !has_boxes || change.is_on_screen(&frame);
-        let mut found = expected.problems(&frame.to_string(), shows);
-        let mut nodes = tui.nodes();
+        let shows = |change: &Change| !has_boxes || change.is_on_screen(&screen);
+        let mut found = expected.problems(&screen.to_string(), shows);
+        let mut nodes = tui.pictured_processes();
         nodes.retain(|_| has_boxes);
         for process in &nodes {
-            frame.node_area(*process);
+            screen.node_area(*process);
         }
         let next = scene.picture.messages.iter().find(|message| message.is_next);
         if let Some(next) = next
             && nodes.contains(&next.envelope.to)
-            && frame.message_label(next.envelope).is_none()
+            && screen.message_label(next.envelope).is_none()
         {
             found.push("the next message is not drawn".to_owned());
         }

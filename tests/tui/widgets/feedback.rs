@@ -12,11 +12,11 @@ use crate::tui::fixtures::lessons_to_page_through;
 const QUESTION: &str = r#"Page(title: "T", say: "S.", setup: ["elect L0"], kind: Question(
     ask: "Is it so?", right: (text: "Yes", why: "It is."), wrong: [(text: "No", why: "Look again.")], position: 1))"#;
 
-/// Returns the background of the row that begins with `verdict`, which fills most of the screen's width.
-fn banner_color(tui: &Tui, verdict: &str) -> Color {
+/// Returns the background of the row that begins with `grade`, which fills most of the screen's width.
+fn banner_color(tui: &Tui, grade: &str) -> Color {
     let screen = tui.text();
-    let row = screen.lines().position(|line| line.trim_start().starts_with(verdict));
-    let y = row.unwrap_or_else(|| panic!("no {verdict}:\n{screen}")) as u16;
+    let row = screen.lines().position(|line| line.trim_start().starts_with(grade));
+    let y = row.unwrap_or_else(|| panic!("no {grade}:\n{screen}")) as u16;
     let (buf, _) = tui.draw();
     assert!((5..40).all(|x| buf[(x, y)].bg == buf[(5, y)].bg), "{screen}");
     buf[(5, y)].bg
@@ -63,7 +63,9 @@ fn explanation_keeps_the_question_its_choice_and_the_vote_grid() {
                 tui.app.seek(index);
                 tui.press(&digit.to_string()).shows(&format!("[{digit}] "));
                 tui.shows(ask.split(' ').next_back().unwrap());
-                if let Some(votes) = tui.scene().votes.filter(|_| !tui.nodes().is_empty()) {
+                if let Some(votes) =
+                    tui.scene().votes.filter(|_| !tui.pictured_processes().is_empty())
+                {
                     tui.shows(&format!("Slot {}: accepted by", votes.slot));
                 }
             }

@@ -4,14 +4,14 @@ use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
 
 use crate::common::screen::Tui;
-use crate::tui::fixtures::{Frame, cluster, sandbox, sandbox_after, slide};
+use crate::tui::fixtures::{DrawnScreen, cluster, sandbox, sandbox_after, slide};
 
 const TAKEOVER: &str = "elect L0; deliver all; elect L1; phase1 L1 A0 A1";
 
 fn has_filled_title(tui: &Tui, name: &str) -> bool {
-    let frame = Frame::of(tui);
-    let area = frame.node_area(name.parse().unwrap());
-    frame.buf[(area.x + 1, area.y)].bg != Color::Reset
+    let screen = DrawnScreen::of(tui);
+    let area = screen.node_area(name.parse().unwrap());
+    screen.buf[(area.x + 1, area.y)].bg != Color::Reset
 }
 
 #[test]
@@ -22,7 +22,7 @@ fn crashed_node_is_filled_as_a_box_and_in_a_table_with_or_without_high_contrast(
         let display = DisplayOptions { is_high_contrast, ..DisplayOptions::default() };
         let buf = widgets::render_screen(&tui.app, display, tui.size);
         let is_filled = |name: &str| {
-            let area = Frame::of(&tui).node_area(name.parse().unwrap());
+            let area = DrawnScreen::of(&tui).node_area(name.parse().unwrap());
             area.positions().all(|at| buf[at].bg != Color::Reset)
         };
         assert!(is_filled("L0") && !is_filled("L1"), "{}", tui.text());
@@ -37,7 +37,7 @@ fn crashed_node_is_dim_without_color() {
         let display = DisplayOptions { is_monochrome: true, ..DisplayOptions::default() };
         let buf = widgets::render_screen(&tui.app, display, tui.size);
         let is_dim = |name: &str| {
-            let area = Frame::of(&tui).node_area(name.parse().unwrap());
+            let area = DrawnScreen::of(&tui).node_area(name.parse().unwrap());
             let mut cells = area.positions().map(|at| &buf[at]);
             let name = cells.find(|cell| cell.symbol() == "L").unwrap();
             name.modifier.contains(Modifier::DIM)
@@ -52,7 +52,7 @@ fn leader_loses_its_bar_once_a_quorum_has_adopted_a_higher_ballot() {
     assert!(has_filled_title(&tui, "L0"));
     tui.apply("deliver L1>A1").shows("thinks it's active");
     assert!(!has_filled_title(&tui, "L0"));
-    let contents = Frame::of(&tui).box_contents("L0".parse().unwrap());
+    let contents = DrawnScreen::of(&tui).box_contents("L0".parse().unwrap());
     assert!(contents.starts_with("active:true"), "{contents}");
 }
 

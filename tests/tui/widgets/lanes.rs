@@ -14,15 +14,17 @@ use ratatui::style::Color;
 use crate::common::screen::Tui;
 use crate::{rounds, sample};
 
-use crate::tui::fixtures::{Frame, for_each_lesson_frame, play_at_random, sandbox, sandbox_after};
+use crate::tui::fixtures::{
+    DrawnScreen, for_each_lesson_frame, play_at_random, sandbox, sandbox_after,
+};
 
 const WIRE_SYMBOLS: &str = "─│╭╮╰╯├┤┬┴┼━┃┏┓┗┛╍╏";
 
-impl Frame {
+impl DrawnScreen {
     /// Returns the label of the message that has been delivered, from its arrowhead to its tag.
     fn delivered_label(&self) -> Option<Rect> {
         let right = self.cluster_area().right();
-        let is_in_flight = |at: Position| self.messages().any(|(_, area)| area.contains(at));
+        let is_in_flight = |at: Position| self.labels().any(|(_, area)| area.contains(at));
         self.lane_cells("▲▼").into_iter().find_map(|Position { x, y }| {
             let text = self.text_in(Rect::new(x, y, right - x, 1));
             let label = text.split("  ").next()?.split(" delivered").next()?;
@@ -56,97 +58,98 @@ impl Frame {
             wire.push(unvisited.swap_remove(index));
         }
         let is_on_wire = |area: &Rect| wire.contains(&Position::new(area.x.max(1) - 1, area.y));
-        let labels = self.messages().filter(|(_, area)| is_on_wire(area));
+        let labels = self.labels().filter(|(_, area)| is_on_wire(area));
         labels.map(|(envelope, _)| envelope).collect()
     }
 }
 
 /// Returns `true` if there was a delivered label to check.
-fn assert_delivery_is_named(frame: &Frame, delivered: Option<&Envelope>) -> bool {
-    let Some(label) = frame.delivered_label() else {
+fn assert_delivery_is_named(screen: &DrawnScreen, delivered: Option<&Envelope>) -> bool {
+    let Some(label) = screen.delivered_label() else {
         return false;
     };
-    let envelope = delivered.unwrap_or_else(|| panic!("nothing was delivered:\n{frame}"));
-    let text = frame.text_in(label);
-    assert!(text.contains(&envelope.from.to_string()), "{frame}");
-    assert!(text.contains(&envelope.message.kind().to_string()), "{frame}");
+    let envelope = delivered.unwrap_or_else(|| panic!("nothing was delivered:\n{screen}"));
+    let text = screen.text_in(label);
+    assert!(text.contains(&envelope.from.to_string()), "{screen}");
+    assert!(text.contains(&envelope.message.kind().to_string()), "{screen}");
     let is_rejection = envelope.message.is_rejection();
-    assert_eq!(frame.is_filled(label), is_rejection, "{frame}");
+    assert_eq!(screen.is_filled(label), is_rejection, "{screen}");
     if !matches!(envelope.to, ProcessId::Client(_)) {
-        let target = frame.target_of(label.as_position());
-        assert_eq!(target, Some(envelope.to), "{frame}");
+        let target = screen.target_of(label.as_position());
+        assert_eq!(target, Some(envelope.to), "{screen}");
     }
     true
 }
 
 /// A message from a node that has crashed is not filled.
-fn assert_only_next_is_filled(frame: &Frame, tui: &Tui) {
+fn assert_only_next_is_filled(screen: &DrawnScreen, tui: &Tui) {
     let next = tui.next_message().filter(|next| tui.world().is_up(next.from));
-    let has_red_bar = frame.delivered_label().is_some_and(|label| frame.is_filled(label));
-    let filled: Vec<_> = frame
-        .messages()
-        .filter(|(_, area)| frame.is_filled(*area))
+    let has_filled_rejection =
+        screen.delivered_label().is_some_and(|label| screen.is_filled(label));
+    let filled: Vec<_> = screen
+        .labels()
+        .filter(|(_, area)| screen.is_filled(*area))
         .map(|(envelope, _)| envelope)
         .collect();
-    let expected = Vec::from_iter(next.filter(|_| !has_red_bar));
-    assert_eq!(filled, expected, "{frame}");
+    let expected = Vec::from_iter(next.filter(|_| !has_filled_rejection));
+    assert_eq!(filled, expected, "{screen}");
 }
 
 /// Returns the number of wires.
-fn assert_wires_point_at_receivers(frame: &Frame) -> usize {
-    assert_eq!(frame.lane_cells("◀▶"), [], "{frame}");
+fn assert_wires_point_at_receivers(screen: &DrawnScreen) -> usize {
+    assert_eq!(screen.lane_cells("◀▶"), [], "{screen}");
     let labels: Vec<Rect> =
-        frame.messages().map(|(_, area)| area).chain(frame.delivered_label()).collect();
-    let mut heads = frame.lane_cells("▲▼");
+        screen.labels().map(|(_, area)| area).chain(screen.delivered_label()).collect();
+    let mut heads = screen.lane_cells("▲▼");
     heads.retain(|head| !labels.iter().any(|label| label.contains(*head)));
     for head in &heads {
-        let mut messages = frame.messages_on_wire(*head).into_iter();
-        let target = frame.target_of(*head);
+        let mut messages = screen.messages_on_wire(*head).into_iter();
+        let target = screen.target_of(*head);
         // A response has no box to point at.
         let points_at_receiver = |envelope: &Envelope| {
             target == Some(envelope.to) || matches!(envelope.to, ProcessId::Client(_))
         };
-        assert!(messages.any(points_at_receiver), "{head}\n{frame}");
+        assert!(messages.any(points_at_receiver), "{head}\n{screen}");
     }
     heads.len()
 }
 
 /// Beside an arrowhead there is only its own label, a label on its wire, or a line.
-fn assert_no_arrowhead_touches_another_label(frame: &Frame) {
-    for head in frame.lane_cells("▲▼") {
-        let on_wire = frame.messages_on_wire(head);
-        let own: Vec<Rect> = frame
-            .messages()
+fn assert_no_arrowhead_touches_another_label(screen: &DrawnScreen) {
+    for head in screen.lane_cells("▲▼") {
+        let on_wire = screen.messages_on_wire(head);
+        let own: Vec<Rect> = screen
+            .labels()
             .filter(|(envelope, area)| area.contains(head) || on_wire.contains(envelope))
             .map(|(_, area)| area)
             .collect();
         for x in head.x.checked_sub(1).into_iter().chain([head.x + 1]) {
             let beside = Position::new(x, head.y);
-            let text = frame.text_in(Rect::new(beside.x, beside.y, 1, 1));
+            let text = screen.text_in(Rect::new(beside.x, beside.y, 1, 1));
             let is_line = WIRE_SYMBOLS.contains(&text) || " ║".contains(&text);
             // The label of a delivered message starts at its arrowhead, and can't be clicked.
             let is_delivered = beside.x >= head.x
-                && frame.delivered_label().is_some_and(|label| label.contains(head));
+                && screen.delivered_label().is_some_and(|label| label.contains(head));
             let is_own = own.iter().any(|area| area.contains(beside));
-            assert!(is_line || is_own || is_delivered, "{head}\n{frame}");
+            assert!(is_line || is_own || is_delivered, "{head}\n{screen}");
         }
     }
 }
 
 /// Returns the number of dots that a cut link holds.
-fn assert_held_messages_are_dots_on_their_senders_side(frame: &Frame, tui: &Tui) -> usize {
+fn assert_held_messages_are_dots_on_their_senders_side(screen: &DrawnScreen, tui: &Tui) -> usize {
     let world = tui.world();
     let is_held = |envelope: &Envelope| world.is_held(envelope);
-    assert!(!frame.messages().any(|(envelope, _)| is_held(envelope)), "{frame}");
-    let bottom = frame.cluster_area().bottom() - 1;
-    let walls_before = |x| (0..x).filter(|x| frame.buf[(*x, bottom)].symbol() == "║").count();
-    let blocked: Vec<_> = frame
+    assert!(!screen.labels().any(|(envelope, _)| is_held(envelope)), "{screen}");
+    let bottom = screen.cluster_area().bottom() - 1;
+    let walls_before = |x| (0..x).filter(|x| screen.buf[(*x, bottom)].symbol() == "║").count();
+    let blocked: Vec<_> = screen
         .dots()
         .filter(|(envelope, _)| !world.are_connected(envelope.from, envelope.to))
         .collect();
     for (envelope, dot) in &blocked {
-        if let Some((_, sender)) = frame.nodes().find(|(id, _)| *id == envelope.from) {
-            assert_eq!(walls_before(dot.x), walls_before(sender.x), "{frame}");
+        if let Some((_, sender)) = screen.nodes().find(|(id, _)| *id == envelope.from) {
+            assert_eq!(walls_before(dot.x), walls_before(sender.x), "{screen}");
         }
     }
     blocked.len()
@@ -154,30 +157,30 @@ fn assert_held_messages_are_dots_on_their_senders_side(frame: &Frame, tui: &Tui)
 
 /// "lost" and "held" would read as one phrase in the same row, or one above the other. Returns
 /// `true` if both words are in the lanes.
-fn assert_lost_and_held_do_not_touch(frame: &Frame) -> bool {
+fn assert_lost_and_held_do_not_touch(screen: &DrawnScreen) -> bool {
     let words = |word: &str| -> Vec<Rect> {
-        let areas = frame.cluster_area().positions().map(|at| Rect::new(at.x, at.y, 4, 1));
-        areas.filter(|area| frame.text_in(*area) == word).collect()
+        let areas = screen.cluster_area().positions().map(|at| Rect::new(at.x, at.y, 4, 1));
+        areas.filter(|area| screen.text_in(*area) == word).collect()
     };
     let (mut lost, held) = (words("lost"), words("held"));
-    lost.retain(|word| frame.node_at(word.as_position()).is_none());
+    lost.retain(|word| screen.node_at(word.as_position()).is_none());
     for (lost, held) in lost.iter().cartesian_product(&held) {
-        assert!(!lost.outer(Margin::new(2, 1)).intersects(*held), "{frame}");
+        assert!(!lost.outer(Margin::new(2, 1)).intersects(*held), "{screen}");
     }
     !lost.is_empty() && !held.is_empty()
 }
 
-fn assert_walls_are_whole(frame: &Frame, walls: usize) {
-    let cluster = frame.cluster_area();
-    let top = frame.nodes().map(|(_, area)| area.y).min().unwrap();
-    let is_wall = |x: &u16| (top..cluster.bottom()).all(|y| frame.buf[(*x, y)].symbol() == "║");
+fn assert_walls_are_whole(screen: &DrawnScreen, walls: usize) {
+    let cluster = screen.cluster_area();
+    let top = screen.nodes().map(|(_, area)| area.y).min().unwrap();
+    let is_wall = |x: &u16| (top..cluster.bottom()).all(|y| screen.buf[(*x, y)].symbol() == "║");
     let columns = cluster.x..cluster.right();
-    assert_eq!(columns.filter(is_wall).count(), walls, "{frame}");
+    assert_eq!(columns.filter(is_wall).count(), walls, "{screen}");
 }
 
 #[test]
 fn lanes_follow_the_legend_in_random_runs() {
-    let (mut deliveries, mut wires, mut held, mut both) = (0, 0, 0, 0);
+    let (mut deliveries, mut wires, mut held, mut lost_and_held) = (0, 0, 0, 0);
     // Odd and even seeds play different kinds of run.
     for seed in 0..rounds(3).max(2) {
         for size in [(80, 24), (100, 30), (120, 36)] {
@@ -187,57 +190,57 @@ fn lanes_follow_the_legend_in_random_runs() {
                 if steps % 20 == 10 && tui.world().partition().is_none() {
                     tui.apply(["partition L0 A0", "partition L1 A1 A2"][seed as usize % 2]);
                 }
-                let (frame, scene) = (Frame::of(tui), tui.scene());
-                assert_only_next_is_filled(&frame, tui);
-                if frame.nodes().any(|(_, area)| area.height == 1) {
+                let (screen, scene) = (DrawnScreen::of(tui), tui.scene());
+                assert_only_next_is_filled(&screen, tui);
+                if screen.nodes().any(|(_, area)| area.height == 1) {
                     return;
                 }
                 let delivered = match scene.history.run.last_action() {
                     Some(Action::Deliver(envelope)) => Some(envelope),
                     _ => None,
                 };
-                deliveries += usize::from(assert_delivery_is_named(&frame, delivered));
-                wires += assert_wires_point_at_receivers(&frame);
-                held += assert_held_messages_are_dots_on_their_senders_side(&frame, tui);
-                assert_no_arrowhead_touches_another_label(&frame);
-                both += usize::from(assert_lost_and_held_do_not_touch(&frame));
-                assert_walls_are_whole(&frame, scene.picture.sides.len() - 1);
+                deliveries += usize::from(assert_delivery_is_named(&screen, delivered));
+                wires += assert_wires_point_at_receivers(&screen);
+                held += assert_held_messages_are_dots_on_their_senders_side(&screen, tui);
+                assert_no_arrowhead_touches_another_label(&screen);
+                lost_and_held += usize::from(assert_lost_and_held_do_not_touch(&screen));
+                assert_walls_are_whole(&screen, scene.picture.sides.len() - 1);
             });
         }
     }
     let totals = format!("{deliveries} deliveries, {wires} wires, {held} held");
     assert!(deliveries > 50 && wires > 50 && held > 10, "{totals}");
-    assert!(both > 0, "no frame had both a lost and a held message");
+    assert!(lost_and_held > 0, "no frame had both a lost and a held message");
 }
 
 #[test]
 fn default_run_tags_the_next_message_and_names_each_delivered_reply() {
     let mut tui = sandbox();
     for _ in 0..45 {
-        let frame = Frame::of(tui.press("space"));
+        let screen = DrawnScreen::of(tui.press("space"));
         let scene = tui.scene();
-        let text = frame.text_in(frame.cluster_area());
+        let text = screen.text_in(screen.cluster_area());
         // In a full lane of one row, the dots take the room of the tag.
-        if frame.dots().next().is_none() {
+        if screen.dots().next().is_none() {
             let has_next = tui.next_message().is_some();
-            assert_eq!(text.matches(" next").count(), usize::from(has_next), "{frame}");
+            assert_eq!(text.matches(" next").count(), usize::from(has_next), "{screen}");
         }
         if let Some(Action::Deliver(envelope)) = scene.history.run.last_action()
             && matches!(envelope.from, ProcessId::Acceptor(_))
         {
-            assert!(assert_delivery_is_named(&frame, Some(envelope)), "{frame}");
-            assert_ne!(frame.lane_cells("╏"), [], "{frame}");
+            assert!(assert_delivery_is_named(&screen, Some(envelope)), "{screen}");
+            assert_ne!(screen.lane_cells("╏"), [], "{screen}");
         }
     }
 }
 
 #[test]
 fn broadcast_fans_out_to_every_receiver() {
-    let frame = Frame::of(&sandbox_after("elect L1"));
+    let screen = DrawnScreen::of(&sandbox_after("elect L1"));
     let targets: BTreeSet<_> =
-        frame.lane_cells("▼").into_iter().filter_map(|head| frame.target_of(head)).collect();
-    assert_eq!(targets.len(), 3, "{frame}");
-    assert_eq!(assert_wires_point_at_receivers(&frame), 3);
+        screen.lane_cells("▼").into_iter().filter_map(|head| screen.target_of(head)).collect();
+    assert_eq!(targets.len(), 3, "{screen}");
+    assert_eq!(assert_wires_point_at_receivers(&screen), 3);
 }
 
 #[test]
@@ -245,48 +248,48 @@ fn held_messages_fit_on_a_narrow_side() {
     let mut tui = Tui::sandbox(Cluster::new_colocated(5, 1));
     tui.resize(100, 30);
     tui.apply("elect L0; deliver all; propose L0 1 put k v; partition S0; phase2 L0 A0");
-    let frame = Frame::of(&tui);
-    let held = assert_held_messages_are_dots_on_their_senders_side(&frame, &tui);
-    assert_eq!(held, 4, "{frame}");
-    assert_walls_are_whole(&frame, 1);
+    let screen = DrawnScreen::of(&tui);
+    let held = assert_held_messages_are_dots_on_their_senders_side(&screen, &tui);
+    assert_eq!(held, 4, "{screen}");
+    assert_walls_are_whole(&screen, 1);
 }
 
 #[test]
 fn two_short_labels_share_a_row_before_either_is_hidden() {
     let mut tui = sandbox();
     tui.resize(100, 30).press("s enter s enter");
-    let frame = Frame::of(&tui);
-    assert_eq!(frame.digits().len(), 4, "{frame}");
+    let screen = DrawnScreen::of(&tui);
+    assert_eq!(screen.digits().len(), 4, "{screen}");
 }
 
 #[test]
 fn full_column_has_dots_apart_from_its_labels_and_not_in_a_title() {
     let mut tui = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0; elect L1");
-    let frame = Frame::of(tui.press("d esc"));
-    assert_eq!(frame.to_string().matches("  +●●●").count(), 3, "{frame}");
-    assert_eq!(frame.lane_cells("+").len(), 3, "{frame}");
+    let screen = DrawnScreen::of(tui.press("d esc"));
+    assert_eq!(screen.to_string().matches("  +●●●").count(), 3, "{screen}");
+    assert_eq!(screen.lane_cells("+").len(), 3, "{screen}");
 }
 
 #[test]
 fn no_arrowhead_touches_another_label_in_a_lesson() {
     for_each_lesson_frame(|tui| {
-        let frame = Frame::of(tui);
-        if frame.nodes().next().is_some() {
-            assert_no_arrowhead_touches_another_label(&frame);
+        let screen = DrawnScreen::of(tui);
+        if screen.nodes().next().is_some() {
+            assert_no_arrowhead_touches_another_label(&screen);
         }
     });
 }
 
 /// Presses Space `presses` times. Returns the screens before and after each step that moves the
 /// numbered label of a message which it neither delivers nor sends.
-fn jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
-    let places = |frame: &Frame| -> BTreeMap<Envelope, Position> {
-        frame.messages().map(|(envelope, area)| (envelope.clone(), area.as_position())).collect()
+fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
+    let places = |screen: &DrawnScreen| -> BTreeMap<Envelope, Position> {
+        screen.labels().map(|(envelope, area)| (envelope.clone(), area.as_position())).collect()
     };
-    let mut jumps = Vec::new();
+    let mut label_jumps = Vec::new();
     for _ in 0..presses {
-        let before = Frame::of(tui);
-        let after = Frame::of(tui.press("space"));
+        let before = DrawnScreen::of(tui);
+        let after = DrawnScreen::of(tui.press("space"));
         let (mut old, new) = (places(&before), places(&after));
         // A label gets its row together with its digit.
         let digits = before.digits();
@@ -302,10 +305,10 @@ fn jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
             old.remove(sent);
         }
         if old.iter().any(|(envelope, place)| new.get(envelope).unwrap_or(place) != place) {
-            jumps.push(format!("{before}\n{after}"));
+            label_jumps.push(format!("{before}\n{after}"));
         }
     }
-    jumps
+    label_jumps
 }
 
 #[test]
@@ -317,9 +320,9 @@ fn no_step_moves_the_label_of_another_message_in_the_default_run_or_after_a_pree
             tui.size = size;
             tui
         };
-        all.extend(jumps(&mut open(), 80));
+        all.extend(label_jumps(&mut open(), 80));
         for steps in sample([5, 10, 14, 17, 24, 31, 41]) {
-            all.extend(jumps(open().repeat("space", steps).press("p enter"), 40));
+            all.extend(label_jumps(open().repeat("space", steps).press("p enter"), 40));
         }
     }
     assert!(all.is_empty(), "{} jumps:\n{}", all.len(), all.join("\n"));
@@ -331,13 +334,13 @@ fn phone_draws_and_fills_the_next_message() {
     for _ in 0..25 {
         tui.press("space");
         let (buf, clicks) = phone::render_cluster_if_visible(&tui.app, (52, 18)).unwrap();
-        let frame = Frame { buf, clicks };
+        let screen = DrawnScreen { buf, clicks };
         let next = tui.next_message();
-        let filled: Vec<_> = frame
-            .messages()
-            .filter(|(_, area)| frame.is_filled(*area))
+        let filled: Vec<_> = screen
+            .labels()
+            .filter(|(_, area)| screen.is_filled(*area))
             .map(|(envelope, _)| envelope)
             .collect();
-        assert_eq!(filled, Vec::from_iter(next), "{frame}");
+        assert_eq!(filled, Vec::from_iter(next), "{screen}");
     }
 }

@@ -11,7 +11,7 @@ use crate::common::screen::{Tui, lesson};
 use crate::engine::timeline::link;
 use crate::rounds;
 
-use crate::tui::fixtures::{Frame, cluster, play_at_random, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
 
 fn default_sandbox() -> Tui {
     Tui::of(Session::default_sandbox())
@@ -30,12 +30,12 @@ fn last_delivery(tui: &Tui) -> Option<&Envelope> {
 
 /// Returns the number of messages that have neither a label that can be clicked nor a dot: the
 /// counts such as `+7`, and each `⊘` of a lost message.
-fn counted_messages(frame: &Frame) -> usize {
-    let is_label = |at: &Position| frame.messages().any(|(_, area)| area.contains(*at));
+fn counted_messages(screen: &DrawnScreen) -> usize {
+    let is_label = |at: &Position| screen.labels().any(|(_, area)| area.contains(*at));
     let mut sum = 0;
-    for row in frame.cluster_area().rows() {
+    for row in screen.cluster_area().rows() {
         let cells = row.positions().filter(|at| !is_label(at));
-        let text: String = cells.map(|at| frame.buf[at].symbol()).collect();
+        let text: String = cells.map(|at| screen.buf[at].symbol()).collect();
         for (index, mark) in text.match_indices(['+', '⊘']) {
             let after = &text[index + mark.len()..];
             let digits = after.split(|char: char| !char.is_ascii_digit()).next();
@@ -51,8 +51,8 @@ fn counted_messages(frame: &Frame) -> usize {
 }
 
 /// Returns the number of messages, beyond one each, for which the shared labels stand.
-fn further_slots(frame: &Frame) -> usize {
-    let rows = frame.cluster_area().rows().map(|row| frame.text_in(row));
+fn extra_messages_in_shared_labels(screen: &DrawnScreen) -> usize {
+    let rows = screen.cluster_area().rows().map(|row| screen.text_in(row));
     let text = rows.collect::<Vec<_>>().join("\n");
     let number = |digits: Option<&str>| digits.unwrap().parse::<usize>().unwrap();
     let is_end = |char: char| !char.is_ascii_digit();
@@ -72,15 +72,15 @@ fn further_slots(frame: &Frame) -> usize {
 /// Returns the numbers of labels, dots and counted messages, which must add up to the messages in
 /// flight and those that the last step lost.
 fn account_for_messages(tui: &Tui) -> [usize; 3] {
-    let frame = Frame::of(tui);
+    let screen = DrawnScreen::of(tui);
     let parts = [
-        frame.messages().count() + further_slots(&frame),
-        frame.dots().count(),
-        counted_messages(&frame),
+        screen.labels().count() + extra_messages_in_shared_labels(&screen),
+        screen.dots().count(),
+        counted_messages(&screen),
     ];
     let step = tui.run_tree().last_step().unwrap();
     let lost = step.lost_messages().count() + usize::from(matches!(step.action, Action::Drop(_)));
-    assert_eq!(parts.iter().sum::<usize>(), in_flight(tui).len() + lost, "{frame}");
+    assert_eq!(parts.iter().sum::<usize>(), in_flight(tui).len() + lost, "{screen}");
     parts
 }
 
@@ -91,15 +91,15 @@ fn default_run_draws_and_numbers_every_message() {
     let mut first_response = None;
     for press in 1..=100 {
         let before = in_flight(&tui);
-        let frame = Frame::of(tui.press("space"));
-        let numbered: BTreeSet<_> = frame.digits().into_keys().collect();
-        assert_eq!(numbered, in_flight(&tui), "{frame}");
+        let screen = DrawnScreen::of(tui.press("space"));
+        let numbered: BTreeSet<_> = screen.digits().into_keys().collect();
+        assert_eq!(numbered, in_flight(&tui), "{screen}");
         match tui.run_tree().last_action().unwrap() {
             Action::Deliver(envelope) if envelope.message.kind() == MessageKind::Response => {
                 first_response.get_or_insert(press);
             }
             Action::Deliver(_) => {}
-            _ => assert!(before.is_empty(), "{frame}"),
+            _ => assert!(before.is_empty(), "{screen}"),
         }
     }
     assert_eq!(first_response, Some(21));
@@ -125,7 +125,7 @@ fn table_accounts_for_the_messages_that_it_does_not_write_out() {
     let mut tui = Tui::sandbox(cluster(9, 5, 5));
     tui.apply("elect L0; elect L1; put k v");
     assert_eq!(account_for_messages(&tui).iter().sum::<usize>(), 23);
-    assert_eq!(Frame::of(tui.press("d")).digits().len(), 9);
+    assert_eq!(DrawnScreen::of(tui.press("d")).digits().len(), 9);
     account_for_messages(tui.press("esc").apply("crash A0; elect L2"));
 }
 
@@ -144,9 +144,9 @@ fn count_of_held_messages_does_not_look_like_a_digit() {
 #[test]
 fn held_message_is_a_dot_until_it_is_selected() {
     let mut tui = sandbox_after("elect L0; crash A2");
-    let frame = Frame::of(tui.shows("▿● held"));
-    let (held, _) = frame.dots().next().unwrap();
-    let is_written = |tui: &Tui| Frame::of(tui).message_label(held).is_some();
+    let screen = DrawnScreen::of(tui.shows("▿● held"));
+    let (held, _) = screen.dots().next().unwrap();
+    let is_written = |tui: &Tui| DrawnScreen::of(tui).message_label(held).is_some();
     tui.press_until("down", 3, is_written).shows("▿ L0 p1a(0.0)");
 }
 
@@ -155,9 +155,9 @@ fn arrows_reach_the_messages_that_are_only_dots() {
     let mut tui = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0");
     let mut seen = BTreeSet::new();
     for _ in 0..15 {
-        let frame = Frame::of(tui.press("down"));
+        let screen = DrawnScreen::of(tui.press("down"));
         let selected = tui.next_message().unwrap().clone();
-        assert!(frame.message_label(&selected).is_some(), "{frame}");
+        assert!(screen.message_label(&selected).is_some(), "{screen}");
         seen.insert(selected);
     }
     assert_eq!(seen, in_flight(&tui));
@@ -165,19 +165,19 @@ fn arrows_reach_the_messages_that_are_only_dots() {
 
 #[test]
 fn message_waits_next_to_its_receiver_but_never_beyond_a_wall() {
-    let column_of = |frame: &Frame, wanted: &str, process: &str| {
-        let (_, label) = frame.messages().find(|(envelope, _)| link(envelope) == wanted).unwrap();
-        let node = frame.node_area(process.parse().unwrap());
-        assert!(node.x <= label.x && label.right() <= node.right() + 1, "{wanted}\n{frame}");
+    let assert_in_column = |screen: &DrawnScreen, wanted: &str, process: &str| {
+        let (_, label) = screen.labels().find(|(envelope, _)| link(envelope) == wanted).unwrap();
+        let node = screen.node_area(process.parse().unwrap());
+        assert!(node.x <= label.x && label.right() <= node.right() + 1, "{wanted}\n{screen}");
     };
     let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k v; phase2 L0 A0 A1");
     tui.resize(100, 30);
-    column_of(&Frame::of(&tui), "L0>R1", "R1");
-    column_of(&Frame::of(&tui), "L0>A2", "A2");
+    assert_in_column(&DrawnScreen::of(&tui), "L0>R1", "R1");
+    assert_in_column(&DrawnScreen::of(&tui), "L0>A2", "A2");
     tui.apply("partition L0 R0 R1 A0 A1 | L1 A2");
-    let frame = Frame::of(tui.shows("held ●▹"));
-    let (_, dot) = frame.dots().next().unwrap();
-    assert!(frame.lane_cells("║").iter().all(|wall| dot.x < wall.x), "{frame}");
+    let screen = DrawnScreen::of(tui.shows("held ●▹"));
+    let (_, dot) = screen.dots().next().unwrap();
+    assert!(screen.lane_cells("║").iter().all(|wall| dot.x < wall.x), "{screen}");
 }
 
 #[test]
@@ -200,14 +200,14 @@ fn message_can_be_held_back_through_a_takeover() {
     tui.press_until("space", 20, |tui| {
         in_flight(tui).iter().any(|envelope| envelope.message.kind() == MessageKind::P2a)
     });
-    let digits = Frame::of(&tui).digits();
+    let digits = DrawnScreen::of(&tui).digits();
     let (p2a, digit) = digits.iter().find(|(envelope, _)| link(envelope) == "L0>A2").unwrap();
     tui.press(&format!("x {digit} c L 0"));
     tui.press_until("space", 100, |tui| {
         let log = &tui.world().replicas()[0].state.log;
         tui.is_active(1) && log.len() == 2
     });
-    let digit = Frame::of(tui.press("h")).digits()[p2a];
+    let digit = DrawnScreen::of(tui.press("h")).digits()[p2a];
     tui.press(&digit.to_string()).shows("A2 rejects p2a(⟨0.0, 1, A⟩)");
 }
 
@@ -216,10 +216,10 @@ fn label_keeps_its_ballot_slot_and_command_in_narrow_boxes_and_tables() {
     for (acceptors, others) in [(5, 2), (9, 5)] {
         let mut tui = Tui::sandbox(cluster(acceptors, others, others));
         tui.apply("elect L1; deliver all; propose L1 7 put k v");
-        let frame = Frame::of(&tui);
-        assert_eq!(frame.messages().count(), usize::from(acceptors), "{frame}");
-        for (_, area) in frame.messages() {
-            assert!(frame.text_in(area).contains("⟨0.1,7,A⟩"), "{frame}");
+        let screen = DrawnScreen::of(&tui);
+        assert_eq!(screen.labels().count(), usize::from(acceptors), "{screen}");
+        for (_, area) in screen.labels() {
+            assert!(screen.text_in(area).contains("⟨0.1,7,A⟩"), "{screen}");
         }
     }
 }

@@ -8,9 +8,9 @@ use ratatui::layout::Rect;
 use crate::common::screen::{Tui, lesson};
 use crate::engine::timeline::link;
 
-use crate::tui::fixtures::{Frame, sandbox, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, sandbox, sandbox_after};
 
-const FRAME_MILLISECONDS: u64 = 40;
+const REDRAW_MILLISECONDS: u64 = 40;
 
 fn animated(mut tui: Tui) -> Tui {
     tui.app.set_animation(true);
@@ -18,39 +18,39 @@ fn animated(mut tui: Tui) -> Tui {
 }
 
 /// Returns the frames until the picture is still, including the last.
-fn film(tui: &mut Tui) -> Vec<Frame> {
-    let mut frames = vec![Frame::of(tui)];
+fn record_animation(tui: &mut Tui) -> Vec<DrawnScreen> {
+    let mut screens = vec![DrawnScreen::of(tui)];
     while tui.app.needs_frequent_ticks() {
-        assert!(frames.len() < 20, "the animation takes too long");
-        tui.wait(FRAME_MILLISECONDS);
-        frames.push(Frame::of(tui));
+        assert!(screens.len() < 20, "the animation takes too long");
+        tui.wait(REDRAW_MILLISECONDS);
+        screens.push(DrawnScreen::of(tui));
     }
-    frames
+    screens
 }
 
-fn label_on(frame: &Frame, wanted: &str) -> Option<Rect> {
-    frame.messages().find_map(|(envelope, area)| (link(envelope) == wanted).then_some(area))
+fn label_on(screen: &DrawnScreen, wanted: &str) -> Option<Rect> {
+    screen.labels().find_map(|(envelope, area)| (link(envelope) == wanted).then_some(area))
 }
 
 #[test]
 fn reply_travels_to_its_leader_before_the_leader_or_the_sentence_changes() {
     let before = "propose L0 1 put k v; elect L0; phase1 L0 A0; deliver L0>A2";
     let mut tui = animated(sandbox_after(before));
-    let frames = film(tui.press("space"));
-    let arrival = frames.iter().position(|frame| label_on(frame, "A2>L0").is_none());
-    let (before, after) = frames.split_at(arrival.unwrap());
+    let screens = record_animation(tui.press("space"));
+    let arrival = screens.iter().position(|screen| label_on(screen, "A2>L0").is_none());
+    let (before, after) = screens.split_at(arrival.unwrap());
 
-    let places: Vec<Rect> = before.iter().filter_map(|frame| label_on(frame, "A2>L0")).collect();
+    let places: Vec<Rect> = before.iter().filter_map(|screen| label_on(screen, "A2>L0")).collect();
     assert!(places.windows(2).all(|pair| pair[1].x <= pair[0].x && pair[1].y <= pair[0].y));
     assert!(places[places.len() - 1].x + 30 < places[0].x, "{places:?}");
-    for frame in before {
-        let text = frame.to_string();
-        assert!(text.contains("1 to go") && text.contains("Last: A2 adopts"), "{frame}");
-        assert!(!text.contains("ACTIVE") && !text.contains("delivered"), "{frame}");
+    for screen in before {
+        let text = screen.to_string();
+        assert!(text.contains("1 to go") && text.contains("Last: A2 adopts"), "{screen}");
+        assert!(!text.contains("ACTIVE") && !text.contains("delivered"), "{screen}");
     }
 
-    assert!(after.iter().all(|frame| frame.to_string().contains("ACTIVE")));
-    let places = after.iter().filter_map(|frame| label_on(frame, "L0>A2"));
+    assert!(after.iter().all(|screen| screen.to_string().contains("ACTIVE")));
+    let places = after.iter().filter_map(|screen| label_on(screen, "L0>A2"));
     let columns: BTreeSet<u16> = places.map(|area| area.x).collect();
     assert!(columns.len() > 3, "{columns:?}");
 }
@@ -60,10 +60,10 @@ fn moving_labels_stay_off_the_boxes_and_end_in_the_still_picture() {
     let (mut moving, mut still) = (animated(sandbox()), sandbox());
     for _ in 0..22 {
         moving.wait(1_000);
-        let frames = film(moving.press("space"));
-        for frame in &frames {
-            for (_, label) in frame.messages() {
-                assert!(frame.nodes().all(|(_, area)| !area.intersects(label)), "{frame}");
+        let screens = record_animation(moving.press("space"));
+        for screen in &screens {
+            for (_, label) in screen.labels() {
+                assert!(screen.nodes().all(|(_, area)| !area.intersects(label)), "{screen}");
             }
         }
         assert_eq!(moving.text(), still.press("space").text());
@@ -104,16 +104,16 @@ fn autoplay_and_slides_are_animated_too() {
 
 #[test]
 fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
-    let mut tui = super::takeover::takeover();
+    let mut tui = super::takeover::sandbox_after_takeover();
     tui.resize(100, 30).press("3 3");
-    let frames = film(animated(tui).press("3"));
+    let screens = record_animation(animated(tui).press("3"));
     let has_both = |shared: &str, single: &str| {
-        frames
+        screens
             .iter()
-            .map(Frame::to_string)
+            .map(DrawnScreen::to_string)
             .any(|text| text.contains(shared) && text.contains(single))
     };
-    assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"), "{}", frames[2]);
+    assert!(has_both("3–4", "p2a(⟨0.1, 3, C⟩)"), "{}", screens[2]);
     assert!(has_both("p2b(0.1) slots 1–3", "p2b(0.1, 3)"));
 }
 
@@ -123,11 +123,11 @@ fn no_dot_of_a_crowd_turns_into_a_label_while_another_message_travels() {
     tui.press("> v >");
     let mut tui = animated(tui);
     for _ in 0..8 {
-        let before = Frame::of(&tui);
-        let during = Frame::of(tui.press("space"));
+        let before = DrawnScreen::of(&tui);
+        let during = DrawnScreen::of(tui.press("space"));
         for (dot, _) in before.dots() {
             assert_eq!(during.message_label(dot), None, "{before}\n{during}");
         }
-        film(&mut tui);
+        record_animation(&mut tui);
     }
 }

@@ -7,7 +7,8 @@ use ratatui::layout::Rect;
 
 use crate::common::screen::{Tui, lesson};
 use crate::tui::fixtures::{
-    Frame, cluster, for_each_lesson_frame, lessons_to_page_through, sandbox, slide, squeeze,
+    DrawnScreen, cluster, for_each_lesson_frame, lessons_to_page_through, sandbox, slide,
+    without_whitespace,
 };
 
 fn page(id: &str, title: &str) -> Tui {
@@ -18,7 +19,7 @@ fn page(id: &str, title: &str) -> Tui {
 }
 
 fn boxes(tui: &Tui) -> Vec<(ProcessId, Rect)> {
-    Frame::of(tui).nodes().collect()
+    DrawnScreen::of(tui).nodes().collect()
 }
 
 #[test]
@@ -64,7 +65,7 @@ fn mistake_moves_no_box() {
 #[test]
 fn lesson_on_garbage_collection_shows_the_garbage() {
     let tui = Tui::lesson(&lesson("garbage-collection"));
-    let contents = squeeze(&Frame::of(&tui).box_contents(AcceptorId(0).into()));
+    let contents = without_whitespace(&DrawnScreen::of(&tui).box_contents(AcceptorId(0).into()));
     assert!(contents.contains("⟨0.0,1,A⟩,⟨0.0,2,B⟩"), "{contents}");
 }
 
@@ -73,8 +74,8 @@ fn task_about_pmax_shows_the_reason_and_the_message_that_was_picked() {
     let mut tui = page("preemption", "Get B chosen instead of A");
     tui.press("1 1 3").shows("reported: ⟨0.0, 1, A⟩");
     tui.press("3").shows("▲ A2");
-    let contents = Frame::of(&tui).box_contents(LeaderId(1).into());
-    assert!(squeeze(&contents).contains("⟨0.1,1,B⟩beats⟨0.0,1,A⟩"), "{contents}");
+    let contents = DrawnScreen::of(&tui).box_contents(LeaderId(1).into());
+    assert!(without_whitespace(&contents).contains("⟨0.1,1,B⟩beats⟨0.0,1,A⟩"), "{contents}");
 }
 
 #[test]
@@ -103,9 +104,9 @@ fn grid_and_header_are_about_the_slot_of_the_task() {
 fn trail_leads_to_the_arrowhead_of_the_delivered_reply() {
     for (width, height) in [(80, 24), (100, 30), (120, 36)] {
         for number in [28, 34] {
-            let frame = Frame::of(slide(number, 1).resize(width, height));
-            let (arrowhead, trail) = (frame.lane_cells("▲")[0], frame.lane_cells("╏")[0]);
-            assert_eq!(arrowhead.x, trail.x, "{frame}");
+            let screen = DrawnScreen::of(slide(number, 1).resize(width, height));
+            let (arrowhead, trail) = (screen.lane_cells("▲")[0], screen.lane_cells("╏")[0]);
+            assert_eq!(arrowhead.x, trail.x, "{screen}");
         }
     }
     sandbox().repeat("space", 5).shows("▲ A1→L0 p1b(0.0, [])╍");

@@ -80,7 +80,7 @@ fn code_follows_an_experiment_and_is_in_line_mode_and_on_a_phone() {
 }
 
 /// Returns the depth of the indentation of `line`.
-fn depth(line: &ExecutedLine) -> usize {
+fn indentation(line: &ExecutedLine) -> usize {
     line.text.len() - line.text.trim_start().len()
 }
 
@@ -94,13 +94,13 @@ fn no_line_that_was_tested_looks_skipped() {
             let code = executed_handlers(&ViewOptions::default(), &step);
             for (above, line) in code.iter().zip(code.iter().skip(1)) {
                 // Only an `else` or a line within a condition can be skipped after one that ran.
-                let is_unconditional = depth(line) == depth(above)
+                let is_unconditional = indentation(line) == indentation(above)
                     && !line.is_header
                     && !line.text.trim_start().starts_with("else");
-                let is_tested_first =
+                let follows_true_condition =
                     above.annotations.iter().any(|annotation| annotation.holds == Some(true))
-                        && depth(line) > depth(above);
-                if above.status == LineStatus::Ran && (is_unconditional || is_tested_first) {
+                        && indentation(line) > indentation(above);
+                if above.status == LineStatus::Ran && (is_unconditional || follows_true_condition) {
                     assert_ne!(line.status, LineStatus::Skipped, "{code:#?}");
                 }
             }

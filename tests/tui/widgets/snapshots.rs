@@ -4,7 +4,7 @@ use insta::assert_snapshot;
 
 use crate::common::screen::Tui;
 
-use crate::tui::app::timed_mode::{play, steady_state};
+use crate::tui::app::timed_mode::{play_for_seconds, playing_timed_sandbox};
 use crate::tui::fixtures::{QUESTION_PAGE, TASK_PAGE, cluster, sample_page, sandbox};
 
 /// Returns the default sandbox while its second command is in phase 2.
@@ -73,7 +73,7 @@ fn help() {
 
 #[test]
 fn timed_mode() {
-    assert_snapshot!(play(steady_state().press("c enter"), 1).text());
+    assert_snapshot!(play_for_seconds(playing_timed_sandbox().press("c enter"), 1).text());
 }
 
 #[test]

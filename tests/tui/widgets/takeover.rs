@@ -10,10 +10,10 @@ use paxoscope::tui::widgets::{
 
 use crate::common::screen::{Tui, lesson};
 use crate::rounds;
-use crate::tui::fixtures::{Frame, cluster, play_at_random, sandbox_after};
+use crate::tui::fixtures::{DrawnScreen, cluster, play_at_random, sandbox_after};
 
 /// Returns the default sandbox just after L1 has taken over four slots.
-pub(super) fn takeover() -> Tui {
+pub(super) fn sandbox_after_takeover() -> Tui {
     let mut tui = Tui::of(Session::default_sandbox());
     tui.press("> > > > > e enter >");
     tui
@@ -25,36 +25,36 @@ fn slide(number: u8) -> Tui {
     tui
 }
 
-fn last_slot(tui: &Tui) -> Option<Slot> {
+fn slot_of_last_message(tui: &Tui) -> Option<Slot> {
     tui.run_tree().last_action()?.envelope()?.message.slot()
 }
 
 #[test]
 fn new_leader_has_one_label_per_acceptor_and_the_next_message_always_has_a_digit() {
-    let mut tui = takeover();
+    let mut tui = sandbox_after_takeover();
     // The prompt writes out the crowd.
     let text = tui.resize(100, 30).press("d esc").text();
     tui.resize(80, 24);
     assert_eq!(text.matches("p2a(0.1) slots 1–4").count(), 3, "{text}");
     for _ in 0..35 {
-        let frame = Frame::of(&tui);
-        assert!(frame.digits().contains_key(tui.next_message().unwrap()), "{frame}");
+        let screen = DrawnScreen::of(&tui);
+        assert!(screen.digits().contains_key(tui.next_message().unwrap()), "{screen}");
         tui.press("space");
     }
 }
 
 #[test]
 fn digit_of_a_shared_label_delivers_its_messages_in_order() {
-    let mut tui = takeover();
+    let mut tui = sandbox_after_takeover();
     for slot in 1..=4 {
-        assert_eq!(last_slot(tui.press("3")), Some(Slot(slot)));
+        assert_eq!(slot_of_last_message(tui.press("3")), Some(Slot(slot)));
     }
     tui.shows("p2b(0.1) slots 1–4");
 }
 
 #[test]
 fn arrow_keys_single_out_a_message_and_dropping_it_leaves_a_gap() {
-    let mut tui = takeover();
+    let mut tui = sandbox_after_takeover();
     tui.resize(100, 30).press_until("down", 20, |tui| tui.text().contains("p2a(⟨0.1, 2, B⟩)"));
     tui.press("d enter").shows("p2a(0.1) slots 1, 3–4");
 }
@@ -63,15 +63,15 @@ fn arrow_keys_single_out_a_message_and_dropping_it_leaves_a_gap() {
 fn pair_keeps_its_commands_and_a_duplicate_stays_apart() {
     let mut tui =
         sandbox_after("elect L0; deliver all; propose L0 1 put k a; propose L0 2 put k b");
-    assert_eq!(Frame::of(&tui).digits().len(), 6);
+    assert_eq!(DrawnScreen::of(&tui).digits().len(), 6);
     tui.apply("propose L0 3 put k c");
-    assert_eq!(Frame::of(&tui).digits().len(), 3);
+    assert_eq!(DrawnScreen::of(&tui).digits().len(), 3);
     tui.apply("duplicate L0>A1 p2a(0.0, 3, C)").shows("slots 1–2").shows("C⟩) ×2");
 }
 
 #[test]
 fn phone_says_how_many_messages_a_digit_stands_for() {
-    let list = phone::render_targets(&takeover().app).unwrap();
+    let list = phone::render_targets(&sandbox_after_takeover().app).unwrap();
     assert_eq!(buffer_to_string(&list.rows).matches(", then 3 more").count(), 3);
 }
 
@@ -79,15 +79,15 @@ fn phone_says_how_many_messages_a_digit_stands_for() {
 fn large_terminal_is_filled_and_has_dots_only_beside_a_label() {
     for seed in 0..rounds(3).max(2) {
         play_at_random(seed, (200, 50), |tui| {
-            let frame = Frame::of(tui);
-            let text = frame.to_string();
-            assert!(text.starts_with(" Sandbox") && text.lines().count() == 50, "{frame}");
+            let screen = DrawnScreen::of(tui);
+            let text = screen.to_string();
+            assert!(text.starts_with(" Sandbox") && text.lines().count() == 50, "{screen}");
             // Dots share the row of a label only if their column has no free row.
-            for (_, dot) in frame.dots() {
+            for (_, dot) in screen.dots() {
                 let row = text.lines().nth(dot.y.into()).unwrap();
                 let before: String =
                     row.chars().take(dot.x.into()).skip(dot.x.saturating_sub(44).into()).collect();
-                assert!(before.contains('(') || before.contains("slots"), "{frame}");
+                assert!(before.contains('(') || before.contains("slots"), "{screen}");
             }
         });
     }
@@ -98,16 +98,16 @@ fn five_acceptors_in_a_partition_stay_boxes_in_their_order() {
     for side in ["L 0 A 0 A 1", "A 3 A 4"] {
         let mut tui = slide(31);
         tui.press(&format!("o right right enter n {side} enter"));
-        let frame = Frame::of(tui.shows("no quorum: 2 of 5").shows(" quorum: 3 of 5"));
-        let boxes = [0, 1, 2, 3, 4].map(|id| frame.node_area(AcceptorId(id).into()));
-        assert!(boxes.is_sorted_by_key(|area| area.x) && boxes[0].height > 1, "{frame}");
+        let screen = DrawnScreen::of(tui.shows("no quorum: 2 of 5").shows(" quorum: 3 of 5"));
+        let boxes = [0, 1, 2, 3, 4].map(|id| screen.node_area(AcceptorId(id).into()));
+        assert!(boxes.is_sorted_by_key(|area| area.x) && boxes[0].height > 1, "{screen}");
     }
 }
 
 #[test]
 fn slides_leave_nothing_unmarked() {
-    assert_eq!(Frame::of(&slide(15)).lane_cells("▲").len(), 1);
-    assert_eq!(Frame::of(&slide(28)).lane_cells("▼").len(), 1);
+    assert_eq!(DrawnScreen::of(&slide(15)).lane_cells("▲").len(), 1);
+    assert_eq!(DrawnScreen::of(&slide(28)).lane_cells("▼").len(), 1);
     slide(36).shows("L0 heard ● ○ ○ 1 to go");
     slide(38).press("space").shows("✗ lost ⟨0.0, 1, A⟩");
     assert_eq!(slide(1).text().matches("Moderately Complex").count(), 1);
@@ -115,13 +115,13 @@ fn slides_leave_nothing_unmarked() {
 
 #[test]
 fn fan_never_runs_past_the_label_of_another_leader() {
-    let frame = Frame::of(&sandbox_after("elect L0; elect L1"));
-    assert_eq!(frame.lane_cells("│"), [], "{frame}");
+    let screen = DrawnScreen::of(&sandbox_after("elect L0; elect L1"));
+    assert_eq!(screen.lane_cells("│"), [], "{screen}");
 }
 
 #[test]
 fn side_panels_cut_no_message_and_no_tuple() {
-    let mut tui = takeover();
+    let mut tui = sandbox_after_takeover();
     tui.resize(120, 36).redraw().press("3 tab").shows("p2a⟨0.1,1,A⟩").shows("propose(4, D)");
     tui.press("tab");
     for _ in 0..20 {
@@ -138,12 +138,12 @@ fn side_panels_cut_no_message_and_no_tuple() {
 
 #[test]
 fn next_message_leaves_a_label_whose_digit_would_deliver_another() {
-    let mut tui = takeover();
+    let mut tui = sandbox_after_takeover();
     tui.apply("deliver L1>A0 p2a(0.1, 4, D)").press("left");
     let mut tui = Tui::run(tui.run_tree());
-    let frame = Frame::of(tui.press("d esc").shows("3▾ L1 p2a(0.1) slots 1–3"));
-    let label = frame.message_label(tui.next_message().unwrap());
-    assert!(label.unwrap().contains("D⟩"), "{frame}");
+    let screen = DrawnScreen::of(tui.press("d esc").shows("3▾ L1 p2a(0.1) slots 1–3"));
+    let label = screen.message_label(tui.next_message().unwrap());
+    assert!(label.unwrap().contains("D⟩"), "{screen}");
 }
 
 #[test]
@@ -168,7 +168,7 @@ fn dots_between_two_walls_point_at_neither() {
 
 #[test]
 fn figure_has_no_rows_for_the_messages_behind_a_shared_label() {
-    let tui = takeover();
+    let tui = sandbox_after_takeover();
     let figure = Scene::figure(&tui.scene());
     let text = buffer_to_string(&render_cluster_to_fit(&figure, DisplayOptions::default(), 200));
     assert!(text.contains("slots 1–4") && !text.contains("\n\n\n\n"), "{text}");
@@ -221,6 +221,6 @@ fn accepted_shows_five_pvalues_on_the_standard_screen() {
         "elect L0; deliver all; put k a; deliver all; put k b; deliver all; \
          elect L1; deliver all; put k c; deliver all",
     );
-    let contents = Frame::of(&tui).box_contents("A0".parse().unwrap());
+    let contents = DrawnScreen::of(&tui).box_contents("A0".parse().unwrap());
     assert_eq!(contents.matches('⟨').count(), 5, "{contents}");
 }
