@@ -14,10 +14,12 @@ pub(crate) struct ProcessOutput {
     pub(crate) err: String,
 }
 
+/// Runs the executable in `directory` with an empty standard input, and waits for it to exit.
 pub(crate) fn paxoscope(directory: &Path, arguments: &[&str]) -> ProcessOutput {
     with_stdin(directory, arguments, b"")
 }
 
+/// Like [`paxoscope`], but writes `input` to the standard input.
 pub(crate) fn with_stdin(directory: &Path, arguments: &[&str], input: &[u8]) -> ProcessOutput {
     let mut command = Command::new(env!("CARGO_BIN_EXE_paxoscope"));
     command.current_dir(directory).args(arguments);

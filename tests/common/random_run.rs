@@ -1,5 +1,8 @@
 //! Random runs. A [`Schedule`] picks one action at a time, and a [`RandomRunner`] executes whole
 //! runs.
+//!
+//! The *workload* is the list of client requests in a run's [`Setup`]. An action is *enabled* if it
+//! can be taken in the current state.
 
 use std::collections::BTreeSet;
 
@@ -39,7 +42,7 @@ const BASIC_KINDS: [ActionKind; 6] = [
 /// The number of distinct messages in flight above which [`KINDS_THAT_ADD_MESSAGES`] are avoided.
 const CONGESTION_LIMIT: usize = 120;
 
-/// The number of kinds to draw before falling back to the first kind that is enabled.
+/// How many kinds of action are drawn at random before falling back to the first enabled kind.
 const MAX_DRAWS: usize = 16;
 
 const KINDS_THAT_ADD_MESSAGES: [ActionKind; 7] = [
@@ -77,12 +80,12 @@ impl Schedule {
         ActionKind::Resend,
     ];
 
-    /// Returns every kind of action but the wipe, which Paxos does not tolerate.
+    /// Returns every kind of action except wiping a disk, which Paxos does not tolerate.
     pub(crate) fn tolerated_kinds() -> Vec<ActionKind> {
         ActionKind::ALL.iter().copied().filter(|kind| *kind != ActionKind::Wipe).collect()
     }
 
-    /// Creates a schedule that takes the [`BASIC_KINDS`] of action and the given `faults`.
+    /// Creates a schedule that takes the [`BASIC_KINDS`] of action and the `extra_kinds`.
     ///
     /// Once the workload is used up, it generates further requests so that the run never goes idle.
     pub(crate) fn new(seed: u64, extra_kinds: impl IntoIterator<Item = ActionKind>) -> Self {
@@ -123,7 +126,7 @@ impl Schedule {
     }
 
     /// Returns a workload request or a delivery, or an election if neither is possible. Returns
-    /// `None` once the whole workload has been answered.
+    /// `None` once every request of the workload has its response.
     fn next_fair(&mut self, world: &World) -> Option<Action> {
         let request = world
             .next_workload_request()
@@ -175,7 +178,8 @@ impl Schedule {
             }
             _ => {
                 let mut candidates = world.enabled_actions_of_kind(kind);
-                // Restarting a running machine would crash it, and crashes may be excluded.
+                // Restarting a running machine crashes it first, and this schedule may not allow
+                // crashes.
                 candidates.retain(|action| match action {
                     Action::Restart(machine) => !world.is_machine_up(*machine),
                     _ => true,
@@ -275,7 +279,7 @@ pub(crate) struct RandomRunner {
     /// The faults to inject. Fair runs ignore this.
     pub(crate) faults: Vec<ActionKind>,
     /// Whether runs are fair: nothing fails, elections start only when no other action is possible,
-    /// and a run ends once every request has been answered.
+    /// and a run ends once every request has its response.
     pub(crate) is_fair: bool,
 }
 

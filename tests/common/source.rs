@@ -1,4 +1,5 @@
-//! The library's source code, parsed into the facts that the design rules are about.
+//! Parses the library's source code into the paths, types and signatures that `tests/layering.rs`
+//! checks.
 
 use std::path::PathBuf;
 use std::sync::LazyLock;
@@ -66,7 +67,8 @@ impl Module {
             .map(|path| self.absolute(path))
     }
 
-    /// Returns the path that each import gets in this module, and the path that it stands for.
+    /// Returns two absolute paths for each import: the one that it creates, and the one that it
+    /// refers to. In module `a`, `use crate::b::C` gives `(a::C, b::C)`.
     pub(crate) fn aliases(&self) -> impl Iterator<Item = (ItemPath, ItemPath)> {
         self.imports
             .iter()

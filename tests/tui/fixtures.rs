@@ -1,4 +1,5 @@
-//! Lessons, sessions and screen readers that several test modules share.
+//! What the tests of the user interface share: a sample lesson, ways to open the app in a given
+//! state, and [`DrawnScreen`], which finds nodes and messages on a screen.
 
 use std::collections::BTreeMap;
 
@@ -75,7 +76,7 @@ pub(super) fn sample_page(page: usize) -> Tui {
     tui
 }
 
-/// Opens the slides at build `frame` (from 1) of slide `page`.
+/// Opens frame `frame` of slide `page`, both counted from 1. Each Page Down shows the next frame.
 pub(super) fn slide(page: usize, frame: usize) -> Tui {
     let mut slides = Session::lesson(&lesson("slides")).unwrap();
     slides.go_to_page(page);
@@ -101,10 +102,10 @@ pub(super) fn cluster(acceptors: u8, leaders: u8, replicas: u8) -> Cluster {
     Cluster { acceptors, leaders, replicas, ..Cluster::default() }
 }
 
-/// Creates a session in a particular state.
+/// Opens the app in a particular state.
 pub(super) type Opener = fn() -> Tui;
 
-/// One example of every screen and every overlay.
+/// One example of every screen, and of every menu or prompt that opens over a screen.
 #[rustfmt::skip]
 pub(super) const EVERY_SCREEN: &[(&str, Opener)] = &[
     ("home",            || home_after("")),
@@ -164,7 +165,7 @@ pub(super) fn play_at_random(seed: u64, size: (u16, u16), check: impl FnMut(&mut
     continue_at_random(tui, seed, check);
 }
 
-/// Like [`play_at_random`], for any `session`.
+/// Like [`play_at_random`], but continues the run that is open in `tui`.
 pub(super) fn continue_at_random(mut tui: Tui, seed: u64, mut check: impl FnMut(&mut Tui)) {
     let mut rng = Rng::new(seed);
     let kinds = Schedule::FAULTS.into_iter().chain([ActionKind::Partition, ActionKind::Heal]);
@@ -184,8 +185,8 @@ pub(super) fn continue_at_random(mut tui: Tui, seed: u64, mut check: impl FnMut(
 
 /// Returns the built-in lessons for a test that visits all their frames.
 ///
-/// Playing the timetables takes longer than all other frames together, so a build that takes only a
-/// sample of the cases leaves them to the test of `paxoscope check`.
+/// Timed simulations take longer than all other frames together, so a debug build (`STRIDE > 1`)
+/// removes them from their pages. The test of `paxoscope check` still plays them.
 pub(super) fn lessons_to_page_through() -> impl Iterator<Item = Arc<Lesson>> {
     built_in_lessons().iter().map(|lesson| {
         let mut lesson = Lesson::clone(lesson);
@@ -210,7 +211,18 @@ pub(super) fn for_each_lesson_frame(mut check: impl FnMut(&mut Tui)) {
     }
 }
 
-/// A drawn screen, with the positions of its nodes and messages.
+/// One drawing of the terminal, with the positions of its nodes and messages.
+///
+/// ```text
+///   5▾ L0 p2a(⟨0.0, 2, B⟩)     a label with the digit 5
+///   6● 8●                      two dots
+/// ╭ Acceptor A1 ────── 0.0 ╮
+/// │ ballot_num: 0.0        │   a node's box
+/// ```
+///
+/// A message in flight is drawn in a *lane*, the rows between two rows of boxes. It is written out
+/// as a *label*, or reduced to a *dot*. Its *digit* is the key that delivers it. If the boxes don't
+/// fit, each role is drawn as a *table*, in which a node is one row high.
 pub(super) struct DrawnScreen {
     pub(super) buf: Buffer,
     pub(super) clicks: ClickAreas,
@@ -226,14 +238,14 @@ impl DrawnScreen {
         area.intersection(self.buf.area).positions().map(|at| self.buf[at].symbol()).collect()
     }
 
-    /// Returns the box of `process`, or its name in a table.
+    /// Returns the area of the box of `process`, or of its name in a table.
     #[track_caller]
     pub(super) fn node_area(&self, process: ProcessId) -> Rect {
         let area = self.area_of(&ClickTarget::Node(process));
         area.unwrap_or_else(|| panic!("{process} is not on the screen:\n{self}"))
     }
 
-    /// Returns the boxes, or the names in a table.
+    /// Returns each drawn process with its [`Self::node_area`].
     pub(super) fn nodes(&self) -> impl Iterator<Item = (ProcessId, Rect)> {
         self.clicks.iter().filter_map(|(area, target)| match target {
             ClickTarget::Node(process) => Some((*process, *area)),
@@ -255,7 +267,7 @@ impl DrawnScreen {
         self.nodes().find(|(_, area)| area.contains(position)).map(|(process, _)| process)
     }
 
-    /// Returns the screen from below the header to the last node, without the side column.
+    /// Returns the area from below the header to the last node, without a wide screen's panels.
     pub(super) fn cluster_area(&self) -> Rect {
         let bottom = self.nodes().map(|(_, area)| area.bottom()).max().unwrap();
         let width = self.buf.area.width;
@@ -263,7 +275,7 @@ impl DrawnScreen {
         Rect::new(0, 1, width - side_column, bottom - 1)
     }
 
-    /// Returns the text inside the box of `process`, [`without_whitespace`]d because lists wrap.
+    /// Returns the text inside the box of `process`. Whitespace is removed, because lists wrap.
     #[track_caller]
     pub(super) fn box_contents(&self, process: ProcessId) -> String {
         let inner = self.node_area(process).inner(Margin::new(1, 1));
@@ -288,14 +300,14 @@ impl DrawnScreen {
         Some(self.text_in(area))
     }
 
-    /// Returns the digit of each message that has one.
+    /// Returns the digit of each label that starts with one.
     pub(super) fn digits(&self) -> BTreeMap<Envelope, char> {
         let first_symbol =
             |(envelope, area): (&Envelope, Rect)| (envelope.clone(), self.text_in(area).remove(0));
         self.labels().map(first_symbol).filter(|(_, digit)| digit.is_ascii_digit()).collect()
     }
 
-    /// Returns every message in flight that is written out, with the area of its label.
+    /// Returns every message in flight that has a label, with the label's area.
     pub(super) fn labels(&self) -> impl Iterator<Item = (&Envelope, Rect)> {
         self.labels_and_dots().filter(|(_, area)| area.width > 1)
     }

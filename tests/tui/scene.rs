@@ -1,4 +1,6 @@
-//! The rules of each kind of screen, checked on its scene and not on what is drawn.
+//! What a question, a task, a page and a sandbox each reveal and highlight.
+//!
+//! These tests check the [`Scene`], the data from which a screen is drawn, and not the drawing.
 
 use paxoscope::tui::scene::picture::{MessageView, Prominence};
 use paxoscope::tui::scene::{Scene, SceneInput, Spoiler, StatusLineTopic};
@@ -7,7 +9,7 @@ use super::fixtures::{TASK_PAGE, for_each_lesson_frame, sample_page, sandbox_aft
 use crate::common::screen::Tui;
 use crate::engine::timeline::link;
 
-/// Returns the kinds of verdict in `scene` that could answer a question.
+/// Names the things in `scene` that could give away the answer to a lesson's question.
 fn giveaways(scene: &Scene<'_>) -> Vec<&'static str> {
     let picture = &scene.picture;
     let is_marked_as_rejection = |message: &MessageView<'_>| {
@@ -24,6 +26,7 @@ fn giveaways(scene: &Scene<'_>) -> Vec<&'static str> {
     giveaways.into_iter().filter(|(_, is_shown)| *is_shown).map(|(name, _)| name).collect()
 }
 
+/// Returns the sender and receiver of each highlighted message, as in `L0>A0`.
 fn highlighted_links(scene: &Scene<'_>) -> Vec<String> {
     scene
         .picture
@@ -34,10 +37,11 @@ fn highlighted_links(scene: &Scene<'_>) -> Vec<String> {
         .collect()
 }
 
+/// Actions that end when L0 receives A0's rejection of its p1a.
 const REJECTED: &str = "elect L0; elect L1; deliver L1>A0; deliver L0>A0; deliver A0>L0";
 
 #[test]
-fn free_play_shows_every_verdict() {
+fn sandbox_hides_nothing() {
     assert_eq!(
         giveaways(&sandbox_after(REJECTED).scene()),
         ["rejection", "quorum", "tally", "progress", "next"]
@@ -45,7 +49,7 @@ fn free_play_shows_every_verdict() {
 }
 
 #[test]
-fn question_never_gives_its_answer_away_and_neither_does_an_exercise_on_paper() {
+fn open_questions_and_exported_exercises_do_not_give_their_answers_away() {
     let mut hidden_rejections = 0;
     for_each_lesson_frame(|tui| {
         let (frame, on_screen) = (tui.frame(), tui.scene());
@@ -78,13 +82,13 @@ fn task_suggests_no_message() {
 }
 
 #[test]
-fn free_play_fills_the_next_message_unless_a_rejection_has_just_arrived() {
+fn sandbox_highlights_the_next_message_unless_a_rejection_has_just_arrived() {
     assert_eq!(highlighted_links(&sandbox_after("elect L0").scene()), ["L0>A0"]);
     assert_eq!(highlighted_links(&sandbox_after(REJECTED).scene()), ["A0>L0"]);
 }
 
 #[test]
-fn page_and_its_figure_fill_the_new_reply_and_not_the_next_message() {
+fn page_and_its_exported_figure_highlight_the_new_reply_and_not_the_next_message() {
     let mut tui = Tui::pages(
         r#"Page(title: "T", say: "S", setup: ["elect L0"], kind: Walkthrough(actions: ["deliver L0>A0", "deliver L0>A1"], after: "Done."))"#,
     );
@@ -95,7 +99,7 @@ fn page_and_its_figure_fill_the_new_reply_and_not_the_next_message() {
 }
 
 #[test]
-fn task_can_hide_the_last_step_of_its_setup_but_not_those_of_the_learner() {
+fn task_can_hide_the_last_step_of_its_setup_but_narrates_the_students_steps() {
     let mut tui = Tui::pages(
         r#"Page(title: "T", say: "S", hides_last_step: true, setup: ["elect L0", "deliver L0>A0"],
             kind: Task(goal: Active("L0"), hints: ["H"], solution: ["deliver L0>A1", "deliver A0>L0", "deliver A1>L0"]))"#,
