@@ -22,8 +22,8 @@ fn lessons_except_faq() -> impl Iterator<Item = Arc<Lesson>> {
     lessons_to_page_through().filter(|lesson| lesson.id != "faq")
 }
 
-/// Calls `check` for every `stride`th frame of the course that draws boxes. More `ROUNDS`
-/// shorten the stride.
+/// Calls `check` on every `stride`th frame of each lesson, if that frame draws any nodes. A frame
+/// is what a lesson shows between two key presses. The `ROUNDS` variable divides the stride.
 fn for_sampled_frames(stride: usize, mut check: impl FnMut(&mut Tui)) {
     for lesson in lessons_except_faq() {
         let session = Session::lesson(&lesson).unwrap();
@@ -72,7 +72,8 @@ fn answer(tui: &mut Tui) {
     assert!(matches!(kind, FrameKind::Answer(_)), "{}", tui.text());
 }
 
-/// Types `solution` on the command line, without waiting for the dead-end search.
+/// Types `solution` on the command line. The keys go straight to the app, because [`Tui::press`]
+/// would wait while the app checks that the task can still be solved.
 fn solve(tui: &mut Tui, solution: &[Action]) {
     for action in solution {
         assert!(tui.is_in_task(), "{}", tui.text());
@@ -88,13 +89,14 @@ fn solve(tui: &mut Tui, solution: &[Action]) {
 fn faults_can_be_injected_on_any_page_and_q_returns_to_it() {
     let (mut crashes, mut preemptions) = (0, 0);
     for_sampled_frames(17, |tui| {
-        // In a task, a fault may be a move.
+        // A task may count a fault as a move toward its goal, and then `q` would leave the lesson.
         if tui.is_in_task() {
             return;
         }
         let page = tui.text();
         let world = tui.world().clone();
         for process in tui.pictured_processes() {
+            // `c A 1` crashes A1, and `r A 1` restarts it. Both open a copy of the page's run.
             let key = if world.is_up(process) { "c" } else { "r" };
             let name = process.to_string();
             tui.press(&format!("{key} {} {}", &name[..1], &name[1..]));

@@ -1,4 +1,7 @@
-//! A command has one name, which the screen writes and every parser reads.
+//! A Paxos command has one name, which the screen writes and every parser reads.
+//!
+//! `reach A0 1 X` asks the model checker for a run in which A0 accepts command X in ballot 1. A
+//! *what-if* replays a run in another cluster, without the steps of the processes it removes.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +20,7 @@ use crate::common::random_run::Schedule;
 use crate::common::screen::Tui;
 use crate::tui::fixtures::{sandbox, sandbox_after};
 
-/// Names that look like a letter, a value, a slot, a node, or a word within a message.
+/// Names that a parser could mistake for a generated name, a value, a slot, a node or a keyword.
 const NAMES: [&str; 12] = ["A", "B", "b", "X", "v1", "V1", "1", "42", "C0", "to", "for", "é"];
 
 fn names(tui: &Tui) -> Vec<String> {
@@ -25,6 +28,7 @@ fn names(tui: &Tui) -> Vec<String> {
     ids.map(|id| id.to_string()).collect()
 }
 
+/// Enters `line` on the command line, and returns the app's feedback.
 fn notice_after(tui: &mut Tui, line: &str) -> String {
     tui.enter(":", line).app.notice().unwrap().to_owned()
 }
@@ -36,7 +40,7 @@ fn run_of(scenario: &str) -> RunTree {
 }
 
 #[test]
-fn question_creates_only_the_commands_that_it_names() {
+fn reach_creates_only_the_commands_that_it_names() {
     let mut tui = sandbox();
     tui.enter(":", "reach A0 1 X, A1 2 Y, A2 none");
     assert_eq!(names(tui.press("end")), ["X", "Y"]);
@@ -65,12 +69,13 @@ fn message_is_delivered_by_the_name_on_screen() {
 #[test]
 fn names_of_another_branch_are_free_again() {
     let mut tui = sandbox_after("propose L0 1 red; propose L1 1 blue");
+    // Reset the run, and submit three commands.
     tui.press("z s enter s enter s enter");
     assert_eq!(names(&tui), ["A", "B", "C"]);
 }
 
 #[test]
-fn value_is_not_a_name() {
+fn value_of_a_put_does_not_name_its_command() {
     let mut tui = sandbox_after("put k v1; propose L1 2 v1; propose L0 3 v1");
     assert_eq!(names(&tui), ["A", "v1"]);
     let error = notice_after(&mut tui, "submit C0 v2");
@@ -84,10 +89,10 @@ fn new_command_gets_the_first_letter_that_is_not_in_use() {
 }
 
 #[test]
-fn every_letter_that_a_long_run_gives_out_can_be_typed() {
+fn every_generated_name_can_be_parsed() {
     let mut context = ProtocolContext::new(Cluster::default(), <_>::default());
     let noop = Command { client: None, op: Op::Noop };
-    // The letters pass GET on the way.
+    // The generated names A, B, …, AA, AB, … get past GET, which is a reserved word.
     for _ in 0..5_000 {
         let name = context.add_command(noop.clone()).name();
         assert_eq!(name.as_str().parse(), Ok(name));
@@ -102,7 +107,7 @@ fn file_and_command_line_give_the_same_name() {
 }
 
 #[test]
-fn names_of_a_file_go_to_its_first_unnamed_commands() {
+fn names_listed_in_a_file_go_to_its_first_unnamed_commands() {
     let actions = r#"["noop; propose L0 1 B; noop; noop; submit C0 Ann"]"#;
     let run = run_of(&format!(r#"(format: 2, names: ["Ann", "B", "Cy"], actions: {actions})"#));
     assert_eq!(names(&Tui::run(&run)), ["Ann", "B", "Cy", "A"]);
@@ -173,7 +178,7 @@ fn what_if_stops_at_a_step_whose_command_it_has_left_out() {
 }
 
 #[test]
-fn proposal_without_a_slot_says_so() {
+fn proposal_without_a_slot_gets_an_error_that_asks_for_the_slot() {
     for line in ["propose L0 42", "propose L0 red", "propose L0"] {
         assert!(
             notice_after(&mut sandbox(), line).starts_with("expected a slot and then a command")
@@ -181,7 +186,7 @@ fn proposal_without_a_slot_says_so() {
     }
 }
 
-/// Takes a random step, goes back, names a command, or asks a question and enters its answer.
+/// Takes a random step, goes back, names a command, or asks `reach` and goes to the end of its run.
 fn play_one_move(tui: &mut Tui, rng: &mut Rng, schedule: &mut Schedule) {
     let [name, other] = [(); 2].map(|()| *rng.pick(&NAMES).unwrap());
     let line = match rng.next_below(24) {
@@ -216,8 +221,10 @@ fn assert_names_are_unique_and_stable(run: &RunTree) {
     }
 }
 
-/// The screen leaves out which request a reply answers, so two replies can look the same. Such a
-/// label must select one of them, or ask which is meant.
+/// Asserts that each message in flight can be delivered by typing it as it is written on screen.
+///
+/// The screen leaves out which request a reply belongs to, so two replies can look the same. Their
+/// text may then select either reply, or fail to parse.
 fn assert_messages_parse_back(world: &World) {
     for detail in [Detail::Full, Detail::Compact] {
         let notation = Notation { detail, marks_commands: false };
@@ -256,7 +263,7 @@ proptest! {
     #![proptest_config(crate::common::strategies::cases(60))]
 
     #[test]
-    fn names_are_unique_stay_and_parse_back(seed: u64) {
+    fn names_are_unique_and_stable_and_parse_back_in_random_runs(seed: u64) {
         let (mut tui, mut rng) = (sandbox(), Rng::new(seed));
         let mut schedule = Schedule::new(seed, Schedule::FAULTS.into_iter().chain([ActionKind::Propose]));
         for turn in 1..=90 {

@@ -1,4 +1,8 @@
-//! The bug menu, and the key that shows how a bug breaks Paxos.
+//! Injected bugs and their counterexamples.
+//!
+//! `!` opens the bug menu. `B` opens the enabled bug's *counterexample*, a prepared run that ends
+//! in the bug's *harm*, such as broken agreement. `F` replays the first faulty step without the
+//! bug.
 
 use paxoscope::engine::protocol::{Bug, BugGroup, Invariant, Slot};
 use paxoscope::engine::syntax::Scenario;
@@ -32,7 +36,7 @@ fn assert_shows_harm(tui: &mut Tui, bug: Bug) {
 }
 
 #[test]
-fn two_keys_lead_from_any_bug_to_its_harm_and_a_third_to_its_rule() {
+fn counterexample_of_every_bug_shows_its_harm_and_the_replay_names_the_broken_rule() {
     for &bug in Bug::ALL {
         let mut tui = sandbox();
         tui.enter("!", bug.name()).shows("Press B").shows("[B]");
@@ -73,7 +77,7 @@ fn counterexample_is_of_the_latest_bug_that_is_still_on() {
 }
 
 #[test]
-fn counterexample_starts_over_instead_of_stacking() {
+fn reopening_a_counterexample_restarts_it_without_opening_a_second_session() {
     let mut tui = sandbox();
     tui.enter("!", "amnesia").press("B end").does_not_show("[B]");
     tui.press("B");
@@ -81,7 +85,7 @@ fn counterexample_starts_over_instead_of_stacking() {
 }
 
 #[test]
-fn run_that_only_has_the_title_of_a_counterexample_is_not_one() {
+fn run_saved_under_the_title_of_a_counterexample_is_not_treated_as_a_counterexample() {
     let mut tui = sandbox();
     tui.enter("!", "amnesia");
     tui.enter("S", "Counterexample: amnesia").shows("[B]");
@@ -89,7 +93,7 @@ fn run_that_only_has_the_title_of_a_counterexample_is_not_one() {
 }
 
 #[test]
-fn counterexample_is_withheld_in_a_task_and_in_an_experiment_on_it() {
+fn counterexample_is_unavailable_during_a_task_even_in_a_copy_of_its_run() {
     let mut tui = Tui::lesson(&lesson("common-bugs"));
     tui.press_until(">", 10, Tui::is_in_task);
     tui.press("B").shows("could give away");
@@ -117,6 +121,7 @@ fn menu_shows_the_title_name_and_harm_of_each_bug() {
 #[test]
 fn unsafe_quorums_have_a_counterexample_and_are_fixed_in_the_options() {
     let mut tui = slide(28, 1);
+    // Shrink the phase 1 quorum in the options, so that quorums need not overlap.
     tui.press("o down left enter").shows("unsafe quorums");
     tui.shows("[B]").shows("or o to change them").does_not_show("[F]");
     tui.press("F").shows("Press o");
@@ -151,7 +156,7 @@ fn header_keeps_the_first_broken_rule() {
 }
 
 #[test]
-fn header_does_not_blame_a_new_violation_on_one_that_is_over() {
+fn header_does_not_blame_a_new_violation_on_an_earlier_violation_that_is_over() {
     let mut tui = sandbox();
     tui.resize(120, 36)
         .apply("option bugs +forget_ballot; elect L0; deliver all; restart A0")

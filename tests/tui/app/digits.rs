@@ -1,4 +1,8 @@
-//! The digits that pick messages. They depend on the run alone.
+//! A message's *digit* is the key, 1 to 9, that delivers it. Digits depend only on the run, and not
+//! on the size of the screen.
+//!
+//! A message is *held* while its receiver is down or its link is cut. Messages that differ only in
+//! their slot and command form a [`Bundle`], and can share a digit.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,7 +26,7 @@ fn digits(run: &RunTree) -> BTreeMap<Envelope, u8> {
     messages.filter_map(|envelope| Some((envelope.clone(), run.digits().of(envelope)?))).collect()
 }
 
-/// Returns the link of each digit after `actions`.
+/// Returns the sender and receiver for each of the digits 1 to 9, with `-` for an unused digit.
 fn links_by_digit_after(actions: &str) -> String {
     let mut links = vec!["-".to_owned(); 9];
     for (envelope, digit) in digits(sandbox_after(actions).run_tree()) {
@@ -58,7 +62,7 @@ fn held_message_gives_up_its_digit_until_it_can_be_delivered() {
 }
 
 #[test]
-fn next_message_waits_for_a_free_digit_and_space_delivers_it() {
+fn space_delivers_the_next_message_even_if_no_digit_is_free_for_it() {
     let all_in_use = "elect L0; elect L0; elect L0; slow L0; put k v";
     assert_eq!(
         links_by_digit_after(all_in_use),
@@ -136,7 +140,7 @@ fn message_keeps_its_digit_within_a_page_and_each_task_counts_from_1() {
 }
 
 #[test]
-fn digit_delivers_a_message_that_is_only_a_dot() {
+fn digit_delivers_a_message_that_is_drawn_only_as_a_dot() {
     let mut tui = sandbox_after("put k 1; put k 2; put k 3; put k 4");
     let screen = DrawnScreen::of(&tui);
     let (envelope, _) = screen.dots().next().unwrap();
@@ -171,7 +175,7 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
                     problems.push(format!("{}/{}: {envelope:?}\n{screen}", lesson.id, task.page));
                     break;
                 };
-                // `press` would wait for the dead-end search.
+                // `press` would wait while the app checks that the task can still be solved.
                 _ = tui.app.handle_key(Key::Char(digit));
                 deliveries += 1;
             }
@@ -183,7 +187,7 @@ fn every_task_shows_the_messages_that_it_needs_with_their_digits_at_80x24() {
 }
 
 #[test]
-fn prompt_for_a_message_shows_the_digits_on_a_page_too() {
+fn drop_prompt_shows_the_digits_on_a_lesson_page() {
     let mut tui = sample_page(2);
     assert!(DrawnScreen::of(&tui).digits().is_empty());
     let digits = DrawnScreen::of(tui.press("d")).digits();

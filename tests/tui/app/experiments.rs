@@ -1,4 +1,8 @@
-//! An experiment on a slide draws whatever its narration names.
+//! A fault on a slide opens an *experiment*: a copy of the slide's run, in which the user picks the
+//! steps.
+//!
+//! A slide may omit processes, but its experiment must draw every process that the narration (the
+//! "Last:" and "Next:" lines) names. Omitted replicas appear as rows of the log grid.
 
 use std::collections::BTreeMap;
 
@@ -13,11 +17,14 @@ use crate::common::screen::{Tui, lesson};
 use crate::sample;
 use crate::tui::fixtures::{DrawnScreen, slide};
 
+/// Keys that open an experiment: two crashes, a partition, a preemption, a duel between two
+/// leaders, and two leaders that want different commands.
 const EXPERIMENT_KEYS: [&str; 6] = ["c enter", "c A 0", "n L 0 A 0 enter", "p enter", "D", "v"];
 /// Enough for a takeover, the decision that follows it, and the response.
 const MAX_STEPS: usize = 40;
 
-/// Returns the replicas, leaders and acceptors that the lines on some topics name.
+/// Returns the replicas, leaders and acceptors named in the narration lines that `is_topic`
+/// selects.
 fn named_processes(tui: &Tui, is_topic: impl Fn(StatusLineTopic) -> bool) -> Vec<ProcessId> {
     let lines = tui.scene().narration.into_iter().filter(|line| is_topic(line.kind));
     let text = lines.map(|line| line.text).join(" ").replace(Notation::is_mark, "");
@@ -26,13 +33,14 @@ fn named_processes(tui: &Tui, is_topic: impl Fn(StatusLineTopic) -> bool) -> Vec
     processes.filter(|process| !matches!(process, ProcessId::Client(_))).collect()
 }
 
-/// Returns the number of names that it has checked.
+/// Asserts that each process in the narration is drawn, and returns the number of names checked.
 fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
     let screen = DrawnScreen::of(tui);
     let text = screen.to_string();
     let has_diagram = matches!(tui.scene().main_content, MainContent::Panels(_));
     let mut named = named_processes(tui, |topic| topic == StatusLineTopic::Next);
-    // A slide gives up its picture for a role that it omits only once the step is taken.
+    // If the slide omits all leaders or all acceptors, they are added only once a step involves
+    // them. Until then, "Next:" may name a process that isn't drawn.
     let roles = tui.pictured_processes().into_iter().map(ProcessGroup::of_process).collect_vec();
     named.retain(|&process| {
         matches!(process, ProcessId::Replica(_))
@@ -43,7 +51,7 @@ fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
         let name = process.to_string();
         let has_box = screen.nodes().any(|(drawn, _)| drawn == process);
         let has_log_row = text.lines().any(|line| line.starts_with(&format!(" {name}     ")));
-        // The slides about the flow of messages keep their diagram, whose lifelines begin with boxes.
+        // A slide with a sequence diagram keeps it, and the diagram's top row names the processes.
         let has_lifeline = has_diagram && text.lines().nth(1).unwrap().contains(&name);
         assert!(has_box || has_log_row || has_lifeline, "{name}\n{text}");
     }
@@ -53,7 +61,7 @@ fn assert_named_processes_are_drawn(tui: &Tui) -> usize {
 #[test]
 fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide() {
     let frames = lesson_frames(&lesson("slides")).unwrap();
-    // A plot leaves out its messages and their narration.
+    // A timed frame shows a plot, and neither draws nor narrates messages.
     let untimed = frames.iter().positions(|frame| frame.timed_part.is_none());
     let mut tui = slide(1, 1);
     let mut checked_names = BTreeMap::from(EXPERIMENT_KEYS.map(|keys| (keys, 0)));
@@ -76,7 +84,7 @@ fn every_process_that_the_narration_names_is_drawn_after_any_fault_on_any_slide(
 }
 
 #[test]
-fn log_survives_the_crash_of_its_leader_and_moves_no_box() {
+fn log_grid_fills_after_the_leader_crashes_and_no_box_moves() {
     let mut tui = slide(32, 1);
     let boxes = DrawnScreen::of(tui.press("c L 0")).nodes().collect_vec();
     tui.press_until("page-down", 30, |tui| tui.text().contains("Last: R2"));
@@ -87,7 +95,7 @@ fn log_survives_the_crash_of_its_leader_and_moves_no_box() {
 }
 
 #[test]
-fn log_is_left_out_until_a_replica_takes_part() {
+fn log_grid_is_left_out_until_a_replica_takes_part() {
     let mut tui = slide(28, 1);
     tui.press("c L 0").shows("Leader L1").does_not_show("Log");
     tui.press("s enter").shows("Log");
@@ -102,7 +110,7 @@ fn reported_vote_is_in_the_box_of_its_acceptor() {
 }
 
 #[test]
-fn duel_is_about_the_command_that_is_under_way() {
+fn duel_reuses_the_undecided_command_of_the_slide() {
     for page in [6, 30, 31, 32, 33, 34] {
         let mut tui = slide(page, 1);
         let commands = tui.world().context().commands.len();
@@ -113,7 +121,7 @@ fn duel_is_about_the_command_that_is_under_way() {
 }
 
 #[test]
-fn duel_takes_no_command_from_behind_a_partition() {
+fn duel_does_not_hand_the_leaders_a_command_from_a_cut_off_replica() {
     let cut = "partition C0 R0 | L0 L1 R1 A0 A1 A2 C1";
     let mut tui = Tui::sandbox(Cluster { clients: 2, ..Cluster::default() });
     tui.apply(&format!("elect L0; deliver all; {cut}; put k a; deliver all"));
@@ -129,7 +137,7 @@ fn leader_that_joins_the_picture_has_the_fields_of_its_peer() {
 }
 
 #[test]
-fn log_stays_when_a_panel_opens() {
+fn log_grid_stays_when_a_panel_opens() {
     let mut tui = slide(32, 1);
     tui.press("c L 0").repeat("space", 13);
     assert!(assert_named_processes_are_drawn(tui.press("tab")) > 0);

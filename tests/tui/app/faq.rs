@@ -1,4 +1,4 @@
-//! Finding and opening answers in the FAQ.
+//! Finding and opening entries of the FAQ, which `/` opens.
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::lesson::FrameKind;
@@ -6,7 +6,7 @@ use paxoscope::tui::app::{Overlay, Picker};
 
 use crate::common::screen::{Tui, lesson};
 
-/// The expected entry must be among this many.
+/// An entry is "near the top" if it is among this many first results.
 const MAX_RANK: usize = 3;
 
 fn sandbox() -> Tui {
@@ -53,13 +53,13 @@ fn keyword_search_ranks_the_expected_entry_near_the_top() {
 }
 
 #[test]
-fn at_least_16_of_20_whole_questions_rank_their_answer_near_the_top() {
+fn at_least_16_of_20_full_sentence_questions_rank_their_entry_near_the_top() {
     let misses = misses(include_str!("faq_questions.txt"));
     assert!(misses.len() <= 4, "{}", misses.join("\n"));
 }
 
 #[test]
-fn student_questions_rank_their_answer_near_the_top() {
+fn student_questions_rank_their_entry_near_the_top() {
     let misses = misses(include_str!("faq_student_questions.txt"));
     assert!(misses.is_empty(), "{}", misses.join("\n"));
 }
@@ -77,7 +77,7 @@ fn every_title_and_phrasing_lists_its_entry_first() {
 }
 
 #[test]
-fn answer_is_shown_below_its_own_question() {
+fn preview_of_an_entry_starts_with_its_title() {
     let text = search("What is a master lease?").text();
     let pane: Vec<&str> = text
         .lines()
@@ -111,7 +111,7 @@ fn good_and_poor_matches_have_the_same_heading() {
 }
 
 #[test]
-fn general_answer_ranks_above_the_experiment_on_this_run() {
+fn general_entry_ranks_above_the_offer_to_try_the_fault_in_this_run() {
     let mut tui = sandbox();
     tui.enter(":", "elect L0; deliver all").press("/");
     tui.paste("leader crashes");
@@ -119,7 +119,7 @@ fn general_answer_ranks_above_the_experiment_on_this_run() {
 }
 
 #[test]
-fn terms_of_other_courses_find_the_entries_that_use_ours() {
+fn synonyms_such_as_proposer_and_learner_find_the_matching_entries() {
     for (term, title) in [
         ("proposers", "Why have more than one leader?"),
         ("learner", "What if a replica crashes or falls behind?"),
@@ -131,7 +131,7 @@ fn terms_of_other_courses_find_the_entries_that_use_ours() {
 }
 
 #[test]
-fn marks_terms_and_lessons_are_found_but_not_listed_for_browsing() {
+fn legend_glossary_and_lessons_are_searchable_but_not_listed_for_browsing() {
     let mut tui = search("");
     let browsed = listed(&tui);
     for (query, label) in [
@@ -152,7 +152,7 @@ fn marks_terms_and_lessons_are_found_but_not_listed_for_browsing() {
 }
 
 #[test]
-fn definition_opens_the_help_and_a_lessons_page_opens_its_run() {
+fn legend_entry_opens_the_help_and_page_entry_opens_its_lesson() {
     let mut tui = sandbox();
     tui.enter("/", "⊘").shows("Legend").shows("reverse video");
     tui.press("esc").enter("/", "Page: The scout");
@@ -186,7 +186,7 @@ fn opening_a_topic_lists_its_questions_and_closes_the_previous_topic() {
 }
 
 #[test]
-fn answer_plays_to_its_end_and_returns_to_the_page() {
+fn entry_plays_to_its_end_and_returns_to_the_page() {
     let mut tui = Tui::pages(r#"Page(title: "My page", say: "Text.")"#);
     let page = tui.text();
     tui.enter("/", "amnesia").shows("It must not rejoin");
@@ -201,7 +201,7 @@ fn answer_plays_to_its_end_and_returns_to_the_page() {
 }
 
 #[test]
-fn leaving_an_answer_returns_to_the_run() {
+fn leaving_an_entry_returns_to_the_run() {
     let mut tui = sandbox();
     tui.press("space space").enter("/", "livelock").press("q");
     assert_eq!(tui.run_tree().step_number(), 2);
@@ -263,7 +263,7 @@ fn open_custom_entry(fields: &str) -> Tui {
 }
 
 #[test]
-fn answer_without_text_opens_and_closes_at_either_end() {
+fn entry_without_text_opens_and_closes_on_a_step_in_either_direction() {
     for key in ["space", "left"] {
         let mut tui = open_custom_entry("");
         tui.shows("Why zebras?");

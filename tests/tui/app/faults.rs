@@ -1,4 +1,8 @@
-//! Injecting faults in the sandbox: crashes, lost messages, partitions and bugs.
+//! Injecting crashes, lost messages, partitions and bugs in the sandbox.
+//!
+//! A fault is typed as its key and then its target: `c A 1` crashes A1, `d 2` drops the message
+//! numbered 2, and `enter` takes the suggested target. `f` opens the fault menu. `docs/keys.md`
+//! lists all keys.
 
 use paxoscope::engine::protocol::{AcceptorId, Cluster, LeaderId, Slot};
 use paxoscope::tui::app::ClickTarget;
@@ -36,7 +40,7 @@ fn crashed_leader_lists_the_fields_it_lost() {
 }
 
 #[test]
-fn space_alone_replaces_a_crashed_leader() {
+fn pressing_only_space_elects_a_successor_to_a_crashed_leader() {
     let mut tui = sandbox_after("elect L0; deliver all; crash L0");
     tui.press_until("space", 40, |tui| tui.is_active(1));
 }
@@ -96,7 +100,7 @@ fn duplicated_message_shows_its_count() {
 }
 
 #[test]
-fn held_message_has_no_digit_and_says_why_it_cannot_be_delivered() {
+fn undeliverable_message_has_no_number_and_a_click_on_it_says_why() {
     for (fault, reason) in
         [("crash A1", "A1 is down"), ("partition A1", "a partition separates L0 from A1")]
     {
@@ -155,7 +159,7 @@ fn fault_menu_accepts_a_selection_or_a_shortcut_key() {
 }
 
 #[test]
-fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
+fn wipe_is_one_step_and_its_replay_in_correct_paxos_keeps_the_disk() {
     let mut tui = sandbox_after("elect L0; deliver L0>A0");
     let has_promised = |tui: &Tui| tui.world().acceptors()[0].state.ballot_num.is_some();
     let before = tui.step_number();
@@ -168,7 +172,7 @@ fn wipe_is_one_step_and_its_replay_keeps_the_disk() {
 }
 
 #[test]
-fn bug_violates_agreement_and_its_replay_does_not() {
+fn bug_violates_agreement_and_the_replay_without_it_does_not() {
     let mut tui = sandbox();
     tui.enter("!", "ignore_pvalues").shows("bug enabled");
     tui.apply("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; phase2 L0 A0 A1");
@@ -238,7 +242,7 @@ fn bug_is_found_by_any_word_of_its_name_and_no_match_injects_nothing() {
 }
 
 #[test]
-fn missing_server_is_called_by_its_own_name() {
+fn error_about_a_missing_server_names_the_server_and_not_one_of_its_roles() {
     for line in ["elect S3 2.3", "propose S3 1 A", "phase1 S0 S3", "reach S3 1 A", "preempt S3"] {
         let mut tui = Tui::sandbox(Cluster::new_colocated(3, 1));
         tui.apply("elect S0").enter(":", line).shows("here is no S3");

@@ -27,7 +27,7 @@ const PHONE_SIZE: (u16, u16) = (40, 20);
 #[derive(Clone, Debug)]
 enum Input {
     Keys(Vec<Key>),
-    /// One of the keys that the key bar offers.
+    /// One of the keys listed in the key bar, at the bottom of the screen.
     OfferedKey(Index),
     Click(Index),
     /// A line that is entered on the command line, or into whatever is open.
@@ -59,7 +59,8 @@ fn input() -> impl Strategy<Value = Input> {
     ]
 }
 
-/// Sends `input` to the app directly, because [`Session::press`] would finish every search.
+/// Sends `input` straight to the app. [`Tui::press`] would wait for the model checker to finish, so
+/// no input would ever arrive during a search.
 fn send(tui: &mut Tui, input: &Input) {
     match input {
         Input::Keys(keys) => {
@@ -85,16 +86,17 @@ fn send(tui: &mut Tui, input: &Input) {
     }
 }
 
+/// Presses a key that the key bar shows as available, and asserts that the app doesn't reject it.
 fn press_offered_key(tui: &mut Tui, index: Index) {
     let mut hints = tui.app.key_hints();
     hints.retain(|hint| hint.availability == KeyAvailability::Available);
     let hint = index.get(&hints);
-    // A prompt may refuse what was typed into it, and a blank screen takes any key.
+    // A prompt may refuse what was typed into it, and on a blanked screen any key only unblanks it.
     let is_ordinary_screen = tui.app.overlay().is_none() && !tui.app.is_screen_blanked();
-    // The first Enter after a complete target is ignored.
+    // `c A 0` crashes A0 without waiting for Enter, so the app ignores an Enter that follows.
     let is_ignorable = hint.key == Key::Enter;
     _ = tui.app.handle_key(hint.key);
-    // A digit stands for a range, and not every digit of it is in use.
+    // A hint such as `[1-9]` covers several keys, and some of them may be unused.
     let is_checked = is_ordinary_screen && !is_ignorable && hint.key_sent_on_click().is_some();
     assert!(!is_checked || !tui.app.was_input_rejected(), "{hint:?}:\n{}", tui.text());
 }

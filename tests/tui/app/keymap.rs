@@ -1,4 +1,5 @@
-//! The binding table, the help that is generated from it, and the key bar.
+//! The key bindings, the help that is generated from them, and the key bar at the bottom of the
+//! screen. An *overlay* is a menu, list or prompt that opens over a screen.
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::tui::app::Overlay;
@@ -71,7 +72,7 @@ fn fault_menu_has_each_heading_once() {
 }
 
 #[test]
-fn name_of_a_node_is_not_taken_for_the_digit_of_a_message() {
+fn message_prompt_does_not_read_the_1_of_a1_as_a_message_number() {
     let mut tui = sandbox_after("elect L0");
     tui.press("f X A 1").shows("a message, not a node");
     tui.shows("[Enter] cut or restore its link in that direction");
@@ -88,7 +89,7 @@ fn right_arrow_at_the_end_of_a_run_does_what_space_does() {
 }
 
 #[test]
-fn h_in_a_task_asks_for_no_hint() {
+fn lowercase_h_in_a_task_is_not_recorded_as_a_request_for_a_hint() {
     let mut tui = Tui::lesson(&lesson("dueling-leaders"));
     tui.press_until("page-down", 30, Tui::is_in_task);
     let before = tui.saved();
@@ -104,7 +105,8 @@ fn every_key_in_the_key_bar_has_an_effect() {
     for (name, open, hint) in sample(hints) {
         let mut tui = open();
         let (before, _) = tui.draw();
-        // Digit 1 may be free, while other digits of the range deliver a message.
+        // The key of the hint `[1-9]` is 1, but no message may have that number. Use a number that
+        // is on screen instead.
         let scene = tui.app.scene();
         let digit =
             scene.and_then(|scene| scene.picture.messages.iter().find_map(|message| message.digit));

@@ -1,4 +1,8 @@
 //! Paging through a lesson, answering its questions, and resuming it.
+//!
+//! A page has one or more *frames*, with a key press between them. A fault such as `c A 2` (crash
+//! A2) opens an *experiment*, a copy of the page's run that `q` closes. An *attempt* is the
+//! student's moves in a task. A *clicker* is a presenter's remote: Page Up and Page Down.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +21,7 @@ use crate::tui::fixtures::{
 const CHOICES: &str =
     r#"right: (text: "Yes", why: "It is."), wrong: [(text: "No", why: "It isn't.")]"#;
 
-/// Opens the sample lesson in a new process that finds `progress` on disk.
+/// Opens the sample lesson as if the program had restarted and found `progress` on disk.
 fn reopen(progress: LessonProgress) -> Tui {
     let mut tui = Tui::home(vec![progress]);
     let resumed = Session::resume_lesson(&sample_lesson(), tui.app.workspace().library());
@@ -57,7 +61,7 @@ fn space_never_reveals_an_answer() {
 }
 
 #[test]
-fn answer_is_not_revealed_before_the_vote() {
+fn no_panel_or_faq_entry_reveals_the_answer_to_an_open_question() {
     let mut tui = sample_page(QUESTION_PAGE);
     for keys in ["", "tab", "tab", "tab", "tab", "tab", "tab"] {
         tui.resize(120, 36).press(keys).does_not_show("A1 adopts");
@@ -88,7 +92,7 @@ fn only_a_correct_pick_is_called_correct() {
 }
 
 #[test]
-fn correct_answer_is_where_the_author_put_it_or_else_anywhere() {
+fn position_of_the_correct_answer_varies_unless_the_author_sets_it() {
     let digit = |fields: String| {
         let page = format!(r#"Page(title: "Quiz", kind: Question({fields}, {CHOICES}))"#);
         digit_of_choice(&Tui::pages(&page), true)
@@ -105,7 +109,7 @@ fn correct_answer_is_where_the_author_put_it_or_else_anywhere() {
 }
 
 #[test]
-fn milestone_keys_go_from_page_to_page_and_skip_a_task() {
+fn angle_bracket_keys_go_from_page_to_page_and_can_skip_a_task() {
     let mut tui = sample_page(TASK_PAGE);
     assert_eq!(tui.press(">").frame().page, LAST_PAGE);
     assert!(tui.press("<").is_in_task());
@@ -128,7 +132,7 @@ fn z_starts_the_page_over() {
 }
 
 #[test]
-fn enter_lists_the_pseudocode_and_an_answer_returns_to_the_page() {
+fn picking_a_line_of_pseudocode_opens_its_explanation_and_q_returns_to_the_page() {
     let mut tui = Tui::lesson(&lesson("pseudocode-tour"));
     let page = tui.enter("j", "line fixed").text();
     assert_eq!(tui.press("enter enter").session_count(), 2);
@@ -136,7 +140,7 @@ fn enter_lists_the_pseudocode_and_an_answer_returns_to_the_page() {
 }
 
 #[test]
-fn pseudocode_fills_the_screen_and_a_clicker_pages_through_it_and_out() {
+fn clicker_pages_through_the_full_screen_pseudocode_and_then_closes_it() {
     let mut tui = Tui::lesson(&lesson("pseudocode-tour"));
     let page = tui.enter("j", "line fixed").text();
     tui.press("enter page-down page-up").shows(" 1 of ");
@@ -164,7 +168,7 @@ fn partition_says_which_side_has_a_quorum_only_after_the_question() {
 }
 
 #[test]
-fn key_says_deliver_only_if_it_delivers_a_single_message() {
+fn space_is_labeled_deliver_only_if_it_delivers_a_single_message() {
     let mut tui = Tui::pages(
         r#"Page(title: "Stages", say: "Words.", setup: ["elect L0"], kind: Demo(stages: [
             (say: "One.", actions: ["deliver L0>A0"]),
@@ -211,7 +215,7 @@ fn lesson_resumes_on_the_right_one_of_two_pages_with_the_same_title() {
 }
 
 #[test]
-fn only_a_clicker_closes_an_experiment_by_stepping_forward() {
+fn space_and_the_other_forward_keys_do_not_close_an_experiment() {
     for key in ["space", "right", ">"] {
         let mut tui = sample_page(2);
         tui.press("c A 2").repeat(key, 30);
@@ -298,7 +302,7 @@ fn lone_leader_gets_a_rival_when_it_is_preempted_or_crashed() {
 }
 
 #[test]
-fn lone_leader_gets_no_rival_that_would_bridge_a_partition_or_start_an_election() {
+fn rival_added_for_a_lone_leader_never_bridges_a_partition_or_starts_an_election() {
     for (fields, leaders) in [
         (r#"setup: ["partition L0 A0 | A1 A2"],"#, 2),
         ("options: (start: run),", 1),
@@ -319,7 +323,7 @@ fn lone_leader_gets_no_rival_that_would_bridge_a_partition_or_start_an_election(
 }
 
 #[test]
-fn lesson_without_the_saved_progress_is_never_saved() {
+fn lesson_opened_without_loading_its_progress_is_never_saved() {
     let mut tui = Tui::of(Session::lesson(&sample_lesson()).unwrap());
     tui.press("space");
     assert_eq!(tui.app.take_final_save_effects(), []);
@@ -356,7 +360,8 @@ fn starting_a_finished_lesson_over_keeps_the_saved_work() {
     tui.press("page-up end");
     let finished = tui.saved_progress();
     assert_eq!(finished.solutions.len(), 1);
-    // If the disk is full, this save replaces the earlier ones before they are written.
+    // The new save must repeat the old work: on a full disk, earlier saves are still waiting to be
+    // written, and this save replaces them.
     let again = reopen(finished.clone()).press("space").saved_progress();
     assert_eq!(again.solutions, finished.solutions);
     assert!(again.is_finished && again.page_number < LAST_PAGE);
@@ -467,7 +472,7 @@ fn lesson_file_never_replaces_a_built_in_lesson() {
 }
 
 #[test]
-fn home_screen_offers_a_start_to_a_new_user_and_the_place_to_a_returning_one() {
+fn home_screen_offers_start_to_a_new_user_and_continue_to_a_returning_user() {
     let mut tui = Tui::home(Vec::new());
     tui.shows("▸ [1] Start here").press("enter > >");
     assert_eq!(tui.frame().lesson.id, "introduction");
@@ -478,7 +483,7 @@ fn home_screen_offers_a_start_to_a_new_user_and_the_place_to_a_returning_one() {
 }
 
 #[test]
-fn continue_leads_to_the_next_lesson_only_once_the_last_one_is_done() {
+fn continue_opens_the_next_lesson_only_once_the_current_lesson_is_done() {
     let mut tui = Tui::lesson(&lesson("roles"));
     tui.press("end q space").shows("Roles and messages: not done");
     tui.press("home");
@@ -499,7 +504,7 @@ fn space_reopens_a_deck_from_a_file_after_an_accidental_quit() {
     tui.press("space q space").shows("2 of 2");
 }
 
-/// A lesson's assertions can't say that a message was not sent.
+/// This is checked here because the assertions in a lesson file can't say that nothing was sent.
 #[test]
 fn replica_that_missed_the_last_decisions_asks_for_nothing() {
     let mut tui = Tui::lesson(&lesson("lost-message"));

@@ -1,4 +1,7 @@
-//! What the screen says about lost messages, and about the timers that make up for them.
+//! What the screen says about lost messages (`⊘`), and about the timers that resend them.
+//!
+//! A message is *lost* if it is sent to a crashed node or over a cut link. If it was already in
+//! flight, it is *held* until the fault ends. `>` runs to the next *milestone*, such as a decision.
 
 use paxoscope::tui::app::Session;
 
@@ -71,11 +74,12 @@ fn minority_catches_up_by_retransmission_after_the_heal() {
 }
 
 #[test]
-fn replica_that_cannot_know_that_it_lags_is_pointed_out() {
+fn screen_points_out_a_replica_that_has_unknowingly_missed_a_decision() {
     let mut tui = sandbox_after("elect L0; crash R1; put k a; deliver all; restart R1; wait");
     tui.shows("R1 has missed slot 1's decision.");
 
-    // While it is cut off no command reveals anything, and a held decision will still arrive.
+    // No note appears if R1 is still cut off, since a later command can't reveal the gap to it, or
+    // if its decision is only held and will still arrive.
     for actions in [
         "partition R1; put k a; deliver all; wait",
         "propose L0 1 put k a; phase2 L0 A0 A1; crash R1; deliver all; partition R1; restart R1; wait",
@@ -112,7 +116,7 @@ fn command_that_nobody_knows_to_be_chosen_has_to_be_proposed_again() {
 }
 
 #[test]
-fn replica_needs_no_disk() {
+fn replica_that_restarts_without_any_state_is_not_reported_as_incorrect() {
     let fields = ["decisions", "app", "slot_out", "results"];
     let options = fields.map(|field| format!("option stable -replica.{field}; "));
     let actions = options.concat() + "elect L0; put k a; deliver all; restart R1";
@@ -122,7 +126,7 @@ fn replica_needs_no_disk() {
 }
 
 #[test]
-fn run_from_before_messages_could_be_lost_says_why_it_does_not_open() {
+fn run_in_format_1_that_drops_an_already_lost_message_fails_to_open_with_a_reason() {
     let mut tui = Tui::home(Vec::new());
     let old = r#"Scenario(format: 1, actions: ["crash A2", "elect L0", "drop L0>A2"])"#;
     let effects = tui.app.open_saved_run("old", old, true);
@@ -132,7 +136,7 @@ fn run_from_before_messages_could_be_lost_says_why_it_does_not_open() {
 }
 
 #[test]
-fn crash_loses_no_message_of_its_own_in_timed_mode() {
+fn messages_sent_before_their_sender_crashes_still_arrive_in_timed_mode() {
     let mut tui = sandbox_after("elect L0; deliver all");
     tui.press("t").apply("propose L0 1 put k a; crash L0");
     tui.press_until("space", 40, |tui| {
@@ -141,7 +145,7 @@ fn crash_loses_no_message_of_its_own_in_timed_mode() {
 }
 
 #[test]
-fn first_loss_names_the_message_and_claims_no_held_one_that_is_missing() {
+fn note_on_the_first_loss_mentions_held_messages_only_if_there_are_some() {
     let mut tui = Tui::of(paxoscope::tui::app::Session::default_sandbox());
     tui.apply("crash A2; elect L0");
     tui.shows("A2 is down, so this p1a is lost.");
@@ -153,7 +157,7 @@ fn first_loss_names_the_message_and_claims_no_held_one_that_is_missing() {
 }
 
 #[test]
-fn lost_message_is_never_a_bare_mark_beside_another() {
+fn symbol_of_a_lost_message_is_always_followed_by_text() {
     let mut count = 0;
     for seed in 0..crate::rounds(10) {
         crate::tui::fixtures::play_at_random(seed, (80, 24), |tui| {

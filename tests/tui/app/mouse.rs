@@ -15,7 +15,7 @@ fn click_on_a_message_delivers_it() {
 }
 
 #[test]
-fn click_on_a_message_in_a_table_delivers_it() {
+fn click_on_a_message_delivers_it_in_a_cluster_too_large_for_boxes() {
     let mut tui = Tui::sandbox(cluster(9, 5, 5));
     tui.apply("elect L0").click_on("7◂").shows("A6 adopts");
 }
@@ -72,7 +72,7 @@ fn click_on_a_choice_answers_the_question() {
 }
 
 #[test]
-fn click_on_a_message_in_a_lesson_delivers_it_in_a_copy() {
+fn click_on_a_message_in_a_lesson_delivers_it_in_a_copy_of_the_run() {
     let mut tui = sample_page(1);
     let page = tui.text();
     tui.click_on("L0 p1a").shows("A0 adopts");

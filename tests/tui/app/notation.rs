@@ -1,16 +1,21 @@
-//! The notation of textbooks and exams: whole ballots, values, brackets and servers.
+//! The command line accepts the notation of textbooks and exams, typed or pasted.
+//!
+//! `reach A0 1 x, A1 none` is a *question* for the model checker: can A0's highest vote be for x in
+//! ballot 1, while A1 has none? A ballot is `round.leader`, or just an integer. A question with
+//! integer ballots is checked from a *fresh start*, and not from the run on screen.
 
 use paxoscope::engine::protocol::Cluster;
 
 use crate::common::screen::Tui;
 use crate::tui::fixtures::{sandbox, sandbox_after};
 
+/// Enters `line` on the command line, and returns the app's feedback: a verdict or an error.
 fn notice_after(tui: &mut Tui, line: &str) -> String {
     tui.enter(":", line).app.notice().unwrap().to_owned()
 }
 
 #[test]
-fn actions_take_whole_ballots_any_brackets_and_servers() {
+fn actions_accept_integer_ballots_any_brackets_and_server_names() {
     let after = |actions| Tui::sandbox(Cluster::new_colocated(3, 1)).apply(actions).world().clone();
     assert_eq!(
         after(
@@ -21,14 +26,14 @@ fn actions_take_whole_ballots_any_brackets_and_servers() {
 }
 
 #[test]
-fn new_name_is_also_the_value_that_its_command_writes() {
+fn command_proposed_by_a_new_name_writes_that_name_as_its_value() {
     let mut tui = sandbox_after("propose L0 1 7; propose L1 1 7; elect L0; deliver all");
     assert_eq!(tui.world().context().commands.len(), 1);
     tui.press("q space").shows("log: [7]").press("i R 0 m").shows("k1 = 7");
 }
 
 #[test]
-fn error_shows_a_line_that_works() {
+fn error_suggests_a_line_that_works() {
     let mut servers = Tui::sandbox(Cluster::new_colocated(3, 1));
     assert!(notice_after(&mut servers, "cut S0 S1").contains("`partition S0 | S1`"));
     for line in ["cut L0 A0", "elect L1 5.0", "propose L0 42"] {
@@ -42,7 +47,7 @@ fn five_acceptors() -> Tui {
 }
 
 #[test]
-fn run_for_whole_ballots_keeps_their_numbers_and_needs_no_restart() {
+fn run_found_for_integer_ballots_keeps_their_numbers_and_restarts_no_node() {
     let mut tui = five_acceptors();
     let verdict = notice_after(&mut tui, "reach A0 1 red, A1 5 red, A2 7 blue, A3 8 tan");
     let leaders = "1 is L0's 1.0, 5 is L0's 5.0, 7 is L2's 7.2 and 8 is L1's 8.1.";
@@ -53,7 +58,7 @@ fn run_for_whole_ballots_keeps_their_numbers_and_needs_no_restart() {
 }
 
 #[test]
-fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
+fn verdict_on_integer_ballots_depends_on_neither_the_current_run_nor_the_command_names() {
     let questions = [
         "A0 2 x, A1 3 y, A2 none",
         "A0 1 x, A1 1 x, A2 2 y",
@@ -82,7 +87,7 @@ fn verdict_on_whole_ballots_ignores_the_sandbox_and_the_names() {
 }
 
 #[test]
-fn answer_from_a_fresh_start_says_that_it_ignores_the_votes_on_screen() {
+fn verdict_from_a_fresh_start_says_that_it_ignores_the_votes_on_screen() {
     let mut tui = sandbox_after("propose L0 1 x; elect L0; deliver all");
     let verdict = notice_after(&mut tui, "reach A0 1 y");
     assert!(verdict.starts_with("Yes") && verdict.contains("ignores the votes on screen"));
@@ -105,7 +110,7 @@ fn pair_is_a_ballot_only_if_a_command_follows_it() {
 }
 
 #[test]
-fn no_ballot_lies_between_consecutive_whole_numbers() {
+fn no_ballot_lies_between_consecutive_integer_ballots() {
     for (line, expected) in
         [("reach A0 1 X, A1 2 X, A2 3 Y", "No."), ("reach A0 1 X, A1 3 X, A2 4 Y", "Yes")]
     {
@@ -131,7 +136,7 @@ fn punctuation_of_a_question_does_not_matter() {
 }
 
 #[test]
-fn question_about_another_cluster_is_answered_or_corrected() {
+fn question_that_names_a_missing_node_gets_a_verdict_or_a_corrected_line() {
     let verdict = notice_after(&mut five_acceptors(), "reach A0 4.1 X, A4 4.5 Y");
     assert!(verdict.starts_with("Yes") && verdict.contains("names L5"));
     for line in ["reach A1 1 X, A2 2 Y, A3 none", "reach A1 4.1 X, A3 4.5 Y"] {
@@ -153,7 +158,7 @@ fn question_may_be_a_sentence() {
 }
 
 #[test]
-fn paste_runs_into_no_earlier_paste_and_closes_no_menu() {
+fn pasted_lines_stay_separate_and_a_paste_closes_no_menu() {
     let mut tui = sandbox();
     tui.paste(":crash A0\n");
     tui.paste(":crash A1\n");
@@ -166,7 +171,7 @@ fn paste_runs_into_no_earlier_paste_and_closes_no_menu() {
 }
 
 #[test]
-fn question_is_never_read_as_another() {
+fn ambiguous_wording_or_names_do_not_silently_change_a_question() {
     let error = notice_after(&mut sandbox(), "reach A0 accepted value 7 with ballot 1");
     assert!(error.contains("Example"), "{error}");
     let mut tui = sandbox();
@@ -187,13 +192,13 @@ fn names_that_differ_in_case_are_never_taken_for_each_other() {
 }
 
 #[test]
-fn action_after_a_question_is_not_a_value() {
+fn action_appended_to_a_question_is_an_error() {
     let error = notice_after(&mut sandbox(), "reach A0 1 1; A1 1 1; heal");
     assert!(error.contains("an acceptor") && error.contains("heal"), "{error}");
 }
 
 #[test]
-fn pasted_line_leaves_the_value_before_it_alone() {
+fn pasted_action_is_not_appended_to_the_value_before_it() {
     for second in [":crash A0", " :crash A0", "\ncrash A0"] {
         let mut tui = sandbox();
         tui.paste(":put k v");
@@ -205,7 +210,7 @@ fn pasted_line_leaves_the_value_before_it_alone() {
 }
 
 #[test]
-fn question_may_have_round_numbers_dashes_and_capitals() {
+fn question_may_have_multiples_of_ten_dashes_and_capitals() {
     for question in ["A0 10 x, A1 20 x, A2 40 y", "A0 <1,x>, A1 <-,->", "A0 1 x AND A1 2 y"] {
         let mut tui = sandbox_after("option bugs +hide_accepted");
         let verdict = notice_after(&mut tui, &format!("reach {question}"));

@@ -1,4 +1,7 @@
-//! The preempt key. The planner behind it is tested in `sim::preemption`.
+//! The preempt key. `p 0` queues the steps by which a rival takes over from L0, and Space takes
+//! them one at a time. `p enter` preempts the suggested leader.
+//!
+//! `tests/engine/sim/preemption.rs` tests how those steps are planned.
 
 use paxoscope::engine::protocol::{Ballot, LeaderId};
 use paxoscope::engine::sim::{ActionKind, CommandSubmissionMode, plan_preemption};

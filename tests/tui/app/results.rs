@@ -1,4 +1,8 @@
-//! The result at the end of a lesson.
+//! The *result*: the screen at the end of a lesson that says how each question and task went.
+//!
+//! End goes to the result, where a digit reopens an exercise and `z` starts the lesson over. `>`
+//! and `<` turn the pages, `H` asks for a hint, and Page Down reveals an answer or a solution's
+//! step.
 
 use paxoscope::engine::syntax::{Lesson, strip_markdown};
 use paxoscope::lesson::{FrameKind, built_in_lessons};
@@ -9,7 +13,8 @@ use crate::common::screen::{Tui, lesson};
 use super::lessons::digit_of_choice;
 use crate::tui::fixtures::{QUESTION_PAGE, TASK_PAGE, sample_lesson, sample_page};
 
-/// Presses `keys`, in which `right` and `wrong` stand for the digits of such answers.
+/// Presses `keys`, in which `right` and `wrong` pick a right or a wrong answer, and `solve` solves
+/// the sample lesson's task.
 fn play(tui: &mut Tui, keys: &str) {
     for key in keys.split(' ') {
         match key {
@@ -85,7 +90,7 @@ fn every_result_fits_the_standard_screen_and_leads_back_to_each_page() {
 }
 
 #[test]
-fn deck_ends_on_its_last_slide() {
+fn slides_have_no_result() {
     let mut tui = Tui::lesson(&lesson("slides"));
     let guide = tui.press("end").app.session().unwrap().guide().unwrap();
     let last = guide.frames().last().unwrap();
@@ -114,7 +119,7 @@ fn result_names_the_first_wrong_answer_and_fits_even_if_all_were_wrong() {
                 continue;
             };
             tui.press("j").pick(&format!("{number} {}", page.title));
-            // The last of these is a second try, which must not replace the first.
+            // Answer wrongly twice. The result must keep the first answer.
             let choices = tui.app.text_panel().unwrap().choices;
             for wrong in [question.wrong.last(), question.wrong.first()].map(Option::unwrap) {
                 let index = choices.iter().position(|choice| choice.text == wrong.text.as_str());
@@ -148,7 +153,7 @@ fn report_after_answering(answer: &str) -> String {
 
 #[cfg(unix)]
 #[test]
-fn counting_command_of_the_guide_reads_plain_files_csv_and_html() {
+fn shell_command_in_the_teaching_guide_counts_results_in_plain_text_csv_and_html() {
     let guide = std::fs::read_to_string("docs/teaching.md").unwrap();
     let command = guide.lines().find(|line| line.ends_with("uniq -c")).unwrap();
     let reports = ["Yes", "older", "older", "tie"].map(report_after_answering);
@@ -180,13 +185,13 @@ fn counting_command_of_the_guide_reads_plain_files_csv_and_html() {
 }
 
 #[test]
-fn page_that_is_made_up_leads_back_to_the_result() {
+fn page_opened_from_the_result_leads_back_to_the_result() {
     let mut tui = sample_page(TASK_PAGE);
     play(&mut tui, "solve end 1 right");
     tui.shows("[Space] your result");
     tui.press("space").shows("Sample: done");
     tui.press("2 >").shows("Sample: done");
-    // Leaving the page ends the detour.
+    // Once the student turns to another page, `>` no longer returns to the result.
     assert_eq!(tui.press("1 < > >").frame().page, QUESTION_PAGE + 1);
 }
 
@@ -218,7 +223,7 @@ fn next_student_can_start_over_after_a_confirmation() {
 }
 
 #[test]
-fn window_that_rests_on_an_answer_starts_over_with_the_other() {
+fn starting_over_in_one_window_also_erases_the_answer_shown_in_another() {
     let (mut idle, mut busy) = (sample_page(QUESTION_PAGE), sample_page(QUESTION_PAGE));
     play(&mut idle, "right");
     play(&mut busy, "right end z y");

@@ -1,4 +1,7 @@
-//! The key that makes two leaders want different commands.
+//! The key `v`, which makes two leaders want different commands for one slot.
+//!
+//! It records a *plan*: the steps of a takeover in which the new leader must propose the old
+//! leader's command. Space takes them one at a time. `t` toggles timed mode.
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::tui::app::Session;
@@ -55,7 +58,7 @@ fn plan_works_in_other_clusters_and_on_a_slide() {
 }
 
 #[test]
-fn plan_says_what_it_needs() {
+fn impossible_plan_is_rejected_with_a_reason() {
     for (keys, reason) in
         [("c L 1", "no other leader is up"), ("c A 0 c A 1", "no leader can get elected")]
     {
@@ -86,7 +89,7 @@ fn plan_works_on_every_slide() {
 }
 
 #[test]
-fn plan_shows_what_a_bug_makes_of_it() {
+fn new_leader_keeps_its_own_command_if_a_bug_makes_it_ignore_pvalues() {
     let mut tui = default_sandbox();
     tui.enter(":", "option bugs +ignore_pvalues").press("v end");
     assert!(tui.shows("[⟨1, B⟩]").is_active(1));
@@ -104,7 +107,7 @@ fn planned_messages_take_their_time_in_timed_mode() {
 }
 
 #[test]
-fn plan_survives_a_change_of_mode() {
+fn plan_survives_toggling_timed_mode() {
     for (keys, is_timed) in [("v t", true), ("t v t", false)] {
         let mut tui = default_sandbox();
         tui.press(keys).repeat("space", 6).shows("It must propose A, not B");
@@ -113,7 +116,7 @@ fn plan_survives_a_change_of_mode() {
 }
 
 #[test]
-fn change_of_mode_does_not_bring_back_a_plan_that_was_undone() {
+fn toggling_timed_mode_does_not_bring_back_a_plan_that_was_undone() {
     let mut tui = default_sandbox();
     tui.apply("elect L0; deliver all").press("v left t space");
     assert_eq!(tui.run_tree().steps_ahead(), 0);

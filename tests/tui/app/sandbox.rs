@@ -1,4 +1,8 @@
 //! The sandbox: stepping, branches, autoplay, the command line, options, panels and saving.
+//!
+//! A different step after going back starts a new *branch* of the run. `>` and `<` go to the next
+//! and previous *milestone*, such as an election or a decision. A *caption* is the user's comment
+//! on a step. `docs/keys.md` lists all keys.
 
 use paxoscope::engine::narration::{Milestone, ViewOptions};
 use paxoscope::engine::protocol::{Cluster, Phase};
@@ -11,14 +15,14 @@ use crate::common::screen::Tui;
 use crate::tui::fixtures::{cluster, sandbox, sandbox_after};
 
 #[test]
-fn space_alone_gets_a_command_decided_at_every_replica() {
+fn pressing_only_space_gets_a_command_decided_at_every_replica() {
     sandbox().press_until("space", 60, |tui| {
         tui.world().replicas().iter().all(|replica| !replica.state.decisions.is_empty())
     });
 }
 
 #[test]
-fn badges_follow_a_leader_through_its_election() {
+fn leader_is_marked_phase_1_and_then_active() {
     let mut tui = sandbox();
     tui.press("e 0").shows("PHASE 1").shows("L0 p1a(0.0)");
     tui.apply("phase1 L0 A0 A1");
@@ -108,7 +112,7 @@ fn reset_keeps_the_options_and_bugs() {
 }
 
 #[test]
-fn full_run_says_so_and_z_continues_in_a_fresh_one() {
+fn run_at_its_step_limit_says_so_and_reset_opens_a_new_run_with_the_same_settings() {
     let mut run = sandbox_after("option window 2").run_tree().clone();
     run.set_timing(Some(TimingSettings::default())).unwrap();
     let restart = Action::Restart("A0".parse().unwrap());
@@ -125,7 +129,7 @@ fn full_run_says_so_and_z_continues_in_a_fresh_one() {
 
 #[test]
 fn milestone_keys_stop_at_elections_rejections_and_decisions() {
-    /// Presses `keys`, and describes the milestone at which they stop. No notice repeats it.
+    /// Presses `keys`, asserts that they cause no notice, and describes the milestone they reach.
     fn stop_after(tui: &mut Tui, keys: &str) -> String {
         assert_eq!(tui.press(keys).app.notice(), None);
         let milestone = Milestone::of(tui.run_tree().last_step().unwrap());
@@ -185,7 +189,7 @@ fn reset_stays_in_timed_mode() {
 }
 
 #[test]
-fn enter_after_a_complete_target_does_not_take_a_step() {
+fn redundant_enter_after_crashing_a_node_does_not_take_a_step() {
     let mut tui = sandbox();
     tui.press("c A 0 enter");
     assert_eq!(tui.step_number(), 1);
@@ -328,7 +332,7 @@ fn colocating_roles_withdraws_the_request_to_replace_an_acceptor() {
 }
 
 #[test]
-fn options_state_flexible_quorum_sizes() {
+fn options_show_flexible_quorum_sizes() {
     let scenario =
         "(format: 2, cluster: (acceptors: 5), options: (phase1_quorum: 4, phase2_quorum: 2))";
     let mut tui = Tui::home(Vec::new());
@@ -346,7 +350,7 @@ fn reconfiguration_retires_an_acceptor() {
 }
 
 #[test]
-fn growing_says_when_it_takes_effect_and_then_needs_three_votes() {
+fn adding_acceptors_says_when_it_takes_effect_and_then_needs_three_votes() {
     let mut tui = sandbox();
     tui.resize(120, 36).press("o");
     tui.click_on("Reconfigure").press("right right enter");
@@ -491,7 +495,7 @@ fn jump_list_has_the_captions_of_other_branches() {
 }
 
 #[test]
-fn lamports_name_for_a_message_leads_to_ours() {
+fn error_for_prepare_or_accept_suggests_p1a_or_p2a() {
     for (line, name) in [("prepare L0 A0", "`p1a`"), ("deliver L0>A0 accept", "`p2a`")] {
         let mut tui = sandbox();
         tui.enter(":", line).shows(name);

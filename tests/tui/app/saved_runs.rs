@@ -1,4 +1,7 @@
 //! The list of saved runs, and reopening a run as it was left.
+//!
+//! A fault on a lesson's page, such as `c A 0` (crash A0), opens an *experiment*: a copy of the
+//! page's run, which is saved like any other run.
 
 use paxoscope::engine::protocol::Cluster;
 use paxoscope::engine::syntax::Scenario;
@@ -19,8 +22,8 @@ fn reopen_newest(tui: &mut Tui) -> &mut Tui {
     tui.click_on("Saved runs").press("enter")
 }
 
-/// Returns the screen without its header, its key bar and the digits of its messages, which belong
-/// to the lesson.
+/// Returns the rows of the screen without what may differ once a run is reopened outside its
+/// lesson: the first row, the last row, and the digits that number the messages.
 fn screen_body(tui: &Tui) -> Vec<String> {
     let mut screen = DrawnScreen::of(tui);
     let labels = screen.labels().map(|(_, area)| area.as_position());
@@ -86,7 +89,7 @@ fn each_row_says_what_happened_last_and_when_the_run_was_saved() {
 }
 
 #[test]
-fn run_is_deleted_after_a_confirmation_and_the_list_stays_in_its_place() {
+fn run_is_deleted_after_a_confirmation_and_the_next_run_is_selected() {
     let mut tui = list_of_experiments();
     tui.press("down").shows("[Delete] delete");
     for refusal in ["n", "enter"] {

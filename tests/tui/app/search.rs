@@ -1,4 +1,8 @@
-//! "Can it happen that…?": a yes comes with a run, and a no claims only what is certain.
+//! Asking the model checker whether something can happen. Its *verdict* is "Yes" with a run that
+//! shows how, "No" if that is certain, or else "Inconclusive".
+//!
+//! A question is picked in the FAQ ("Can it happen that…?") or typed: `reach A0 1.0 X, A1 none`
+//! asks whether A0's highest vote can be for X in ballot 1.0, while A1 has no vote.
 
 use std::time::Duration;
 
@@ -28,12 +32,13 @@ fn run_of(actions: &str) -> RunTree {
     run
 }
 
-/// Asks the question that contains `goal`, and returns the answer.
+/// Picks "Can it happen that `goal`" in the FAQ, and returns the verdict.
 fn ask(tui: &mut Tui, goal: &str) -> String {
     tui.press("/").pick(&format!("Can it happen that {goal}"));
     notice(tui)
 }
 
+/// Returns the app's feedback to the last input: a verdict or an error.
 fn notice(tui: &Tui) -> String {
     tui.app.notice().unwrap().to_owned()
 }
@@ -96,7 +101,7 @@ fn chosen_command_is_not_final_after_a_wiped_disk() {
 }
 
 #[test]
-fn run_that_hands_a_leader_a_command_says_so() {
+fn verdict_says_if_its_run_hands_a_command_directly_to_a_leader() {
     let mut run = run_of("put k v; elect L0; deliver all");
     let before = ask(&mut Tui::run(&run), "A is chosen for slot 2");
     assert!(before.starts_with("Yes") && before.contains(HANDED_DIRECTLY));
@@ -128,7 +133,7 @@ fn command_is_not_chosen_while_no_replica_can_propose_it() {
 }
 
 #[test]
-fn answer_names_the_faults_that_prevent_a_quorum() {
+fn verdict_names_the_faults_that_prevent_a_quorum() {
     for (faults, condition) in [
         ("crash A1; crash R1; crash L0; crash A2", "A1 and A2 are down"),
         ("crash A1; crash A2; partition C0 | R1", "A1 and A2 are down"),
@@ -139,7 +144,7 @@ fn answer_names_the_faults_that_prevent_a_quorum() {
             let expected = format!("No, not while {condition}. No order");
             assert_verdict(tui.run_tree(), goal, &expected);
         }
-        // The faults are not the reason for this one.
+        // Two commands can't be chosen even without the faults, so this verdict doesn't name them.
         assert_verdict(tui.run_tree(), "two commands", PLAIN_NO);
     }
 }
@@ -158,7 +163,7 @@ fn sandbox_with_standby(acceptors: u8, leaders: u8, actions: &str) -> Tui {
 }
 
 #[test]
-fn no_says_that_it_does_not_cover_a_reconfiguration() {
+fn negative_verdict_says_that_it_does_not_cover_a_reconfiguration() {
     let mut tui = sandbox_with_standby(3, 2, "partition L0 | A0 A1 A2");
     let verdict = ask(&mut tui, "L0 becomes active");
     assert!(verdict.starts_with("No, not while") && verdict.ends_with("no acceptor is replaced."));
@@ -171,9 +176,9 @@ fn no_says_that_it_does_not_cover_a_reconfiguration() {
 fn search_after_a_reconfiguration_finds_runs_but_never_says_no() {
     for (actions, question, expected) in [
         ("reconfigure A1", "A0 0.0 A", "Yes"),
-        // `elect L0 5.0` gets there, but the search picks no ballots.
+        // `elect L0 5.0` reaches the goal, but the search never picks a leader's ballot.
         ("reconfigure A1", "A0 5.0 A", "Inconclusive"),
-        // A request of C0 gets there, but the search tries only one of C1.
+        // A request from C0 reaches the goal, but the search only tries a request from C1.
         ("reconfigure A1; drop C0>R0; partition C1", "A0 0.0 B", "Inconclusive"),
     ] {
         let mut tui = sandbox_with_standby(1, 1, actions);
@@ -194,7 +199,7 @@ fn three_leaders() -> Tui {
 }
 
 #[test]
-fn typed_question_gets_a_no_or_a_run() {
+fn typed_question_gets_a_negative_verdict_or_a_run_that_reaches_it() {
     let mut tui = three_leaders();
     tui.enter(":", "reach A0 1.0 A, A1 2.1 B, A2 3.2 C");
     assert!(notice(&tui).starts_with("No. A leader copies the command of the highest"));
@@ -206,7 +211,7 @@ fn typed_question_gets_a_no_or_a_run() {
 }
 
 #[test]
-fn earlier_yes_is_not_on_screen_beside_a_no() {
+fn negative_verdict_removes_an_earlier_positive_verdict_from_the_screen() {
     let mut tui = sandbox();
     tui.enter(":", "reach A0 0.0 A, A1 0.1 B");
     tui.shows("Yes, ").shows("Run to A0 0.0 A, A1 0.1 B");
@@ -284,7 +289,7 @@ fn verdicts_give_their_reasons() {
 }
 
 #[test]
-fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
+fn verdict_line_about_each_ballot_is_also_the_caption_of_that_ballots_last_vote() {
     let mut tui = sandbox_after("put k v");
     let yes = notice(tui.enter(":", "reach A0 1.0 X, A1 2.0 X, A2 3.0 Y"));
     let mut run = tui.run_tree().clone();
@@ -301,7 +306,7 @@ fn each_line_of_a_yes_is_the_caption_of_its_last_vote() {
 }
 
 #[test]
-fn run_uses_the_letters_of_the_question() {
+fn found_run_uses_the_command_names_of_the_question() {
     for (question, expected) in
         [("A0 0.0 B, A1 0.1 A", ["0.0 B", "0.1 A"]), ("a0 0.1 X, a1 0.0 Y", ["0.1 X", "0.0 Y"])]
     {
@@ -339,7 +344,7 @@ fn unknown_word_is_a_new_command_that_keeps_its_name() {
 }
 
 #[test]
-fn faq_screen_shows_the_typed_question_and_asks_its_example() {
+fn faq_offers_an_example_of_reach_that_can_be_run() {
     let mut tui = sandbox();
     tui.press("/").shows("Model checker");
     tui.shows("reach A0 1.0 A, A1 2.1 B, A2 3.0 A");
@@ -347,7 +352,7 @@ fn faq_screen_shows_the_typed_question_and_asks_its_example() {
 }
 
 #[test]
-fn question_typed_on_the_faq_screen_is_the_one_that_is_answered() {
+fn reach_question_typed_in_the_faq_goes_to_the_model_checker() {
     for verb in ["reach ", ":Reach ", ""] {
         let mut tui = sandbox();
         tui.enter("/", &format!("{verb}A0 0.0 A, A1 0.0 A, A2 0.1 B"));
@@ -494,8 +499,10 @@ fn notice_that_is_taller_than_the_screen_can_be_read_to_its_end() {
     tui.press("space").does_not_show("Line 15.");
 }
 
+/// A verdict may advise asking again with consecutive ballots. After an election, those ballots
+/// could already be in use.
 #[test]
-fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
+fn verdict_does_not_advise_renumbering_the_ballots_after_an_election() {
     let mut tui = sandbox();
     tui.apply("propose L0 1 A; elect L0; phase1 L0 A0 A1; phase2 L0 A0; elect L1 1.1");
     tui.enter(":", "reach A0 0.0 A, A1 2.0 A, A2 3.0 B");
@@ -504,7 +511,7 @@ fn renumbering_is_not_advised_once_a_ballot_may_be_taken() {
 }
 
 #[test]
-fn arrows_select_a_message_if_the_whole_answer_is_on_screen() {
+fn arrows_select_a_message_if_the_verdict_needs_no_scrolling() {
     let mut tui = sandbox();
     tui.apply("elect L0").enter(":", "reach A0 0.0 A");
     assert!(tui.app.notice().unwrap().lines().count() > 1);
@@ -525,7 +532,7 @@ fn start_of_the_found_run_shows_the_verdict_again() {
 }
 
 #[test]
-fn no_run_uses_a_ballot_that_the_bug_rules_out() {
+fn found_run_never_uses_a_ballot_that_the_enabled_bug_rules_out() {
     for (question, expected) in [
         ("A0 0.0 X, A1 0.1 Y, A2 none", "with this bug, there is no ballot 0.1"),
         ("A0 0.0 X, A1 0.0 Y, A2 none", "Yes"),
@@ -538,7 +545,7 @@ fn no_run_uses_a_ballot_that_the_bug_rules_out() {
 }
 
 #[test]
-fn typo_does_not_change_a_question_about_the_run() {
+fn likely_typo_in_a_name_is_an_error_that_can_be_corrected() {
     for (line, problem) in [
         ("reach A0 1.0 x, A1 1.0 X", "Did you mean `x`?"),
         ("reach a0 0.0 a", "Did you mean `A`?"),
@@ -555,7 +562,7 @@ fn typo_does_not_change_a_question_about_the_run() {
 }
 
 #[test]
-fn question_in_whole_numbers_may_use_any_names_and_its_run_loads_again() {
+fn question_with_integer_ballots_may_use_any_names_and_its_run_loads_again() {
     let mut tui = sandbox_after("put k1 v1; elect l0; deliver all");
     let saved = tui.enter(":", "reach A0 1 a, A1 2 A").press("end").saved();
     let run = run_from_scenario(&Scenario::parse("saved", &saved).unwrap()).unwrap();
@@ -563,7 +570,7 @@ fn question_in_whole_numbers_may_use_any_names_and_its_run_loads_again() {
 }
 
 #[test]
-fn ballot_that_is_picked_by_hand_is_subject_to_the_bug() {
+fn no_tiebreak_bug_also_applies_to_a_ballot_typed_in_elect() {
     let mut tui = sandbox_after("option bugs +no_tiebreak; elect L1 2.1");
     tui.enter(":", "elect L1 2.1").shows("L1 needs one higher than 2.0");
 }

@@ -1,4 +1,7 @@
-//! The slides. Their page numbers and values are those of the original deck.
+//! The built-in slides. Their page numbers and values are those of the lecture deck they reproduce.
+//!
+//! `j` jumps to a slide. Page Down, which a presenter's *clicker* sends, shows a slide's next
+//! *frame*. A crash (`c`) or preemption (`p`) opens an *experiment*, a copy of the slide's run.
 
 use paxoscope::lesson::LessonProgress;
 use paxoscope::tui::app::Effect;
@@ -7,8 +10,8 @@ use crate::common::screen::{Tui, lesson};
 
 use crate::tui::fixtures::{DrawnScreen, without_whitespace};
 
-/// A slide, a process, and the contents of its box in the deck. Its slides 27 and 35 only add
-/// "Or..." to the previous picture, so ours show the other outcome at once.
+/// A slide, a process, and the contents of its box in the original deck. Slides 27 and 35 are left
+/// out: the original only adds "Or..." to the previous picture, while ours show the other outcome.
 #[rustfmt::skip]
 const BOXES: &[(usize, &str, &str)] = &[
     (8,  "A0", "ballot_num: 0    accepted: []"),
@@ -116,7 +119,7 @@ fn crashing_the_leader_on_slide_32_leads_to_a_takeover() {
 
 /// Follows the speaker notes of slide 32.
 #[test]
-fn b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
+fn command_b_can_be_chosen_on_slide_32_unless_the_new_leader_hears_from_a0() {
     for (is_p1a_dropped, log) in [(true, "B"), (false, "A")] {
         let mut tui = slides();
         tui.enter("j", "32").press("space");
@@ -137,7 +140,7 @@ fn preempting_the_leader_on_slide_36_gives_a_rejection_within_12_presses() {
 }
 
 #[test]
-fn what_if_keeps_the_boxes_and_their_fields() {
+fn experiment_keeps_the_boxes_and_their_fields() {
     let mut tui = slides();
     for (width, height) in [(80, 24), (120, 36)] {
         for slide in ["24", "27", "31", "32", "33", "36"] {
@@ -167,7 +170,7 @@ fn preempting_the_leader_of_a_slide_still_gets_a_command_decided() {
 }
 
 #[test]
-fn what_if_continues_a_sequence_diagram_and_a_plot() {
+fn experiment_continues_the_sequence_diagram_or_the_plot_of_its_slide() {
     let mut tui = slides();
     tui.enter("j", "6").press("c A 0").repeat("space", 4);
     tui.shows("request(A)").shows("A0 crashes");
@@ -187,7 +190,7 @@ fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
     let rows = |tui: &Tui| -> Vec<String> {
         let text = tui.text();
         let rows = text.lines().filter(|row| row.contains(['▶', '◀']));
-        // A bracket grows with its phase.
+        // Cut off the brackets at the right, which mark the phases and grow as arrows are added.
         rows.map(|row| row.chars().take(68).collect::<String>().trim_end().to_owned()).collect()
     };
     let mut earlier = rows(tui.enter("j", "6").shows("6 of 39 (1/3)"));
@@ -201,7 +204,7 @@ fn sequence_diagram_of_slide_6_grows_into_that_of_slide_7() {
 }
 
 #[test]
-fn slide_37_wires_every_replica_and_then_fills_their_logs() {
+fn slide_37_draws_an_arrow_to_every_replica_and_then_delivers_the_decision() {
     let mut tui = slides();
     tui.enter("j", "37").shows("● ● ○");
     assert_eq!(DrawnScreen::of(&tui).lane_cells("▲").len(), 3, "{}", tui.text());
@@ -225,7 +228,7 @@ fn deck_ends_with_its_conclusion_alone_on_the_screen() {
 }
 
 #[test]
-fn any_one_key_pages_through_the_whole_deck() {
+fn each_forward_key_pages_through_the_whole_deck() {
     for key in ["space", "right", "page-down"] {
         let mut tui = slides();
         let mut pages = vec![1];
@@ -257,7 +260,7 @@ fn slides_resume_after_a_restart_even_if_they_were_finished_before() {
     assert_eq!(restart(&lecture).press("3").text(), page);
 }
 
-/// Returns the bottom row of the plot's bars, with `#` for a bar and `_` for none.
+/// Returns the outline of the throughput plot: `#` for each stretch of bars, and `_` for each gap.
 fn plot_outline(tui: &Tui) -> String {
     let text = tui.text();
     let rows: Vec<&str> = text.lines().collect();
@@ -325,7 +328,7 @@ fn log_of_r0(tui: &Tui) -> String {
 }
 
 #[test]
-fn key_bar_offers_the_what_if_on_every_slide() {
+fn every_slide_offers_the_what_if_key() {
     let mut tui = Tui::lesson(&lesson("slides"));
     for _ in 0..39 {
         tui.shows("[o] what if").press(">");

@@ -1,4 +1,8 @@
-//! What Space, `>` and a clicker do when the user has left the script.
+//! Which steps the app picks when no lesson prescribes them.
+//!
+//! Space takes one step, and so does Page Down, which a presenter's *clicker* sends. `>` runs to
+//! the next *milestone*, such as an election or a decision. `D` starts or ends a *duel*, in which
+//! two leaders keep preempting each other. `docs/keys.md` lists the other keys.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -87,7 +91,7 @@ fn first_press_starts_an_election() {
 }
 
 #[test]
-fn next_milestone_stops_only_at_milestones_among_them_the_timeout_of_a_takeover() {
+fn milestone_key_stops_only_at_milestones_including_the_timeout_before_a_takeover() {
     let mut tui = default_sandbox();
     for _ in 0..7 {
         assert!(milestone(tui.press(">")).is_some(), "{}", tui.text());
@@ -99,7 +103,7 @@ fn next_milestone_stops_only_at_milestones_among_them_the_timeout_of_a_takeover(
 }
 
 #[test]
-fn next_milestone_says_why_a_timed_run_without_a_quorum_has_none() {
+fn milestone_key_gives_up_with_a_reason_in_a_timed_run_without_a_quorum() {
     let mut tui = default_sandbox();
     tui.press("t > > c A 0 c A 1");
     let before = tui.step_number();
@@ -151,7 +155,7 @@ fn rejection_on_slide_36_comes_within_12_presses_of_the_preempt_key() {
 }
 
 #[test]
-fn clicker_alone_returns_from_a_finished_experiment_to_its_slide() {
+fn clicker_returns_to_the_slide_once_a_fault_has_played_out() {
     for faults in ["c L 0", "c A 0 c A 1"] {
         let mut tui = slide(36);
         assert!(tui.press(faults).is_in_experiment());
@@ -161,7 +165,7 @@ fn clicker_alone_returns_from_a_finished_experiment_to_its_slide() {
 }
 
 #[test]
-fn wait_for_retired_acceptors_is_not_called_a_stall() {
+fn crash_of_replaced_acceptors_is_not_reported_as_a_stall() {
     let cluster = paxoscope::engine::protocol::Cluster { standby: 3, ..Default::default() };
     let mut tui = Tui::sandbox(cluster);
     tui.apply(
@@ -181,7 +185,7 @@ fn duel_needs_a_replica() {
 }
 
 #[test]
-fn end_of_a_duel_is_put_in_plain_words() {
+fn ending_a_duel_says_that_preempted_leaders_now_stay_passive() {
     let mut tui = default_sandbox();
     tui.press("D D").shows("From now on, a preempted leader stays passive.");
 }

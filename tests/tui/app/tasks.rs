@@ -1,4 +1,8 @@
-//! Tasks: allowed moves, hints, dead ends and solutions.
+//! A lesson's *tasks*, in which the student picks steps to reach a goal.
+//!
+//! A digit delivers the message with that number, `H` asks for a hint, and Page Down takes a step
+//! of the solution. In a *dead end*, the goal is out of reach. An action that the task forbids runs
+//! in an *experiment*, a copy of the run.
 
 use crate::common::screen::Tui;
 
@@ -73,7 +77,7 @@ fn forbidden_action_runs_in_an_experiment() {
 }
 
 #[test]
-fn every_action_of_a_group_counts_toward_the_limits() {
+fn every_action_on_one_command_line_counts_toward_the_limits() {
     let rules = "allow: [deliver, elect], limits: {elect: 2},";
     let mut tui = race(rules);
     tui.apply("elect L1; elect L1");
@@ -112,7 +116,7 @@ fn experiment_does_not_replace_the_saved_attempt() {
 #[test]
 fn solved_task_is_undone_move_by_move() {
     let mut tui = race(DELIVER_ONLY);
-    // The header remembers that the task was solved.
+    // The header is left out, because it says "already solved" even after the moves are undone.
     let below_header = |tui: &Tui| tui.text().split_once('\n').unwrap().1.to_owned();
     let start = below_header(&tui);
     let after_first_move = below_header(tui.press("5"));
@@ -123,7 +127,7 @@ fn solved_task_is_undone_move_by_move() {
 }
 
 #[test]
-fn page_down_continues_from_the_learners_moves() {
+fn page_down_continues_from_the_students_moves() {
     let mut tui = race(DELIVER_ONLY);
     tui.apply("deliver L1>A1").press("page-down").shows("✓ SOLVED");
     assert_eq!(tui.step_number(), 4);

@@ -1,4 +1,5 @@
-//! Timed mode in the sandbox. The scheduler itself is tested in `sim::timed`.
+//! *Timed mode*, in which a virtual clock picks the steps. `t` toggles it, `g` plays or pauses, and
+//! `c enter` crashes the active leader. The clock itself is tested in `tests/engine/sim`.
 
 use std::time::Duration;
 
@@ -10,7 +11,7 @@ use crate::common::screen::{Tui, lesson};
 
 use crate::tui::fixtures::{cluster, sandbox};
 
-/// Lets `seconds` pass in frames of 100 ms.
+/// Lets `seconds` pass in ticks of 100 ms.
 pub(crate) fn play_for_seconds(tui: &mut Tui, seconds: u64) -> &mut Tui {
     for _ in 0..seconds * 10 {
         tui.wait(100);
@@ -38,7 +39,7 @@ fn is_stalled(tui: &Tui) -> bool {
 }
 
 #[test]
-fn timed_mode_starts_playing_and_plots_throughput() {
+fn playing_in_timed_mode_plots_throughput() {
     let mut tui = playing_timed_sandbox();
     tui.shows("3.00 s").shows("Commands per second");
     assert_eq!(tui.app.panel_state().tab(), PanelTab::Costs);
@@ -47,7 +48,7 @@ fn timed_mode_starts_playing_and_plots_throughput() {
 }
 
 #[test]
-fn t_plots_throughput_in_the_costs_panel_of_a_page() {
+fn timed_mode_plots_throughput_in_the_costs_panel_of_a_lesson() {
     let mut tui = Tui::lesson(&lesson("costs"));
     tui.repeat("tab", 5);
     tui.shows("[t] plots throughput");
@@ -141,6 +142,7 @@ fn space_repeats_recorded_steps_at_their_recorded_times() {
     assert_eq!(tui.run_tree().current_node_id(), end);
 }
 
+/// Switches to the next back-off policy in the options.
 fn select_next_back_off(tui: &mut Tui) -> &mut Tui {
     tui.press("o").press_until("down", 60, |tui| {
         tui.text().lines().any(|row| row.contains("Back-off") && row.contains('◂'))
@@ -252,7 +254,7 @@ fn change_of_timing_is_saved_without_a_further_step() {
 }
 
 #[test]
-fn timetable_file_opens_at_its_end_with_its_plot() {
+fn scenario_with_timed_actions_opens_at_its_end_with_its_plot() {
     let text = r#"Scenario(format: 2, cluster: (leaders: 3), timetable: ["at 3s"])"#;
     let mut tui = Tui::home(Vec::new());
     _ = tui.app.open_file_contents("timetable.ron", text);

@@ -1,4 +1,8 @@
-//! The screen says what came of a fault, and an experiment stays on its question.
+//! The header's *verdicts* on safety and progress, such as `✓ safe ✗ stuck`, and what else the
+//! screen says after a fault.
+//!
+//! A fault on a lesson's page opens an *experiment*, a copy of the page's run. A *what-if* replays
+//! the run with other options (`o`). In a *duel* (`D`), two leaders keep preempting each other.
 
 use paxoscope::engine::protocol::{Cluster, Slot};
 use paxoscope::engine::sim::ActionKind;
@@ -14,7 +18,7 @@ fn slide(number: &str) -> Tui {
 }
 
 #[test]
-fn stuck_cluster_names_its_cause_and_every_single_repair() {
+fn stuck_cluster_names_its_cause_and_the_possible_repairs() {
     for (faults, cause, repair) in [
         ("crash A0; crash A1", "1 of 3 acceptors is up", "restart A0 or A1."),
         ("crash L0; crash L1", "no leader is up", "restart L0 or L1."),
@@ -33,7 +37,7 @@ fn stuck_cluster_names_its_cause_and_every_single_repair() {
 }
 
 #[test]
-fn clicker_drains_a_stuck_experiment_and_leaves_after_the_explanation() {
+fn page_down_delivers_what_is_left_in_a_stuck_experiment_explains_it_and_leaves() {
     let mut tui = slide("31");
     tui.press_until("page-down", 3, |tui| tui.text().contains("p2a(⟨0.0"));
     let start = tui.press("c A 0 c A 1").step_number() as usize;
@@ -45,7 +49,7 @@ fn clicker_drains_a_stuck_experiment_and_leaves_after_the_explanation() {
 }
 
 #[test]
-fn duel_is_named_for_as_long_as_it_lasts() {
+fn header_reports_a_duel_for_as_long_as_it_lasts() {
     let mut tui = sandbox();
     tui.press("D").shows("compete");
     tui.press_until("space", 60, |tui| {
@@ -67,7 +71,7 @@ fn experiment_on_an_open_task_has_no_verdict_on_progress() {
 }
 
 #[test]
-fn line_mode_announces_a_verdict_when_it_changes() {
+fn plain_output_announces_a_verdict_when_it_changes() {
     let directory = tempfile::tempdir().unwrap();
     let input = b"crash A0\ncrash A1\nspace\nrestart A0\n";
     let output = binary::with_stdin(directory.path(), &["--plain", "sandbox"], input).out;
@@ -117,7 +121,7 @@ fn experiment_on_an_open_question_does_not_explain_its_stall() {
 }
 
 #[test]
-fn takeovers_that_nobody_opposes_are_no_duel() {
+fn unopposed_takeovers_are_not_reported_as_a_duel() {
     let elections = "elect L0; deliver all; elect L1; deliver all; elect L0; deliver all";
     sandbox_after(elections).apply("propose L0 1 put k v").shows("✓ can decide");
 }
@@ -125,6 +129,7 @@ fn takeovers_that_nobody_opposes_are_no_duel() {
 #[test]
 fn disjoint_quorums_are_safe_only_until_the_leaders_disagree() {
     let mut tui = sandbox();
+    // Five acceptors, with quorums of two in both phases.
     tui.press("o right right down left down left enter").shows("safe so far");
     tui.apply("partition L0 A0 A1 R0").repeat(">", 9).press("v");
     tui.press_until("space", 60, |tui| tui.text().contains("SAFETY VIOLATION"));

@@ -1,4 +1,7 @@
-//! Every screen shows the way back and the way out, and what people try out of habit works.
+//! Users can find their way without a manual: every screen shows how to leave it and how to get
+//! help, and habits such as `:q`, or `u` for undo, work or point to the right key.
+//!
+//! An *overlay* is a menu, list or prompt that opens over a screen.
 
 use std::collections::BTreeSet;
 
@@ -32,7 +35,7 @@ fn every_screen_shows_its_exit_key() {
 fn help_is_offered_outside_text_fields_and_returns_to_the_same_screen() {
     for (name, open) in EVERY_SCREEN {
         let mut tui = open();
-        // Any key ends a notice.
+        // Any key clears the feedback to the previous key, so a screen with a notice won't return.
         let has_notice = tui.app.notice().is_some();
         let text = tui.text();
         let offers_help = !has_text_field(&tui) && !is_help_open(&tui);
@@ -62,7 +65,7 @@ fn visit_tabs(tui: &mut Tui, key: &str) -> Vec<PanelTab> {
 }
 
 #[test]
-fn tab_visits_every_panel_and_returns_to_the_boxes() {
+fn tab_visits_every_panel_and_returns_to_the_cluster() {
     let mut wide_slide = slide(20, 1);
     wide_slide.resize(120, 36);
     for mut tui in [sandbox_after("elect L0"), sample_page(2), wide_slide] {
@@ -78,7 +81,7 @@ fn tab_visits_every_panel_and_returns_to_the_boxes() {
 }
 
 #[test]
-fn panel_that_is_always_shown_wraps_around_unless_it_is_maximized() {
+fn tab_wraps_around_in_the_side_panel_of_a_wide_screen_unless_it_is_maximized() {
     let mut tui = sandbox_after("elect L0");
     tui.resize(120, 36);
     let tabs = visit_tabs(&mut tui, "tab");
@@ -119,12 +122,12 @@ fn command_line_takes_the_words_of_shells_and_editors() {
 }
 
 #[test]
-fn caption_may_be_one_of_those_words() {
+fn caption_prompt_takes_quit_as_text() {
     sandbox().enter("C", "quit").has_caption("quit");
 }
 
 #[test]
-fn unknown_action_is_shown_with_the_words_that_are_not_actions() {
+fn error_for_an_unknown_action_also_lists_words_such_as_save_and_quit() {
     let mut tui = sandbox();
     tui.enter(":", "frobnicate").shows("unknown action");
     tui.shows("reach, preempt, save, help or quit");
@@ -168,7 +171,7 @@ fn timed_mode_shows_the_key_that_ends_it() {
 }
 
 #[test]
-fn digit_after_a_guess_at_undo_is_not_swallowed() {
+fn digit_still_delivers_a_message_after_u_was_tried_for_undo() {
     sandbox().press("space u 1").shows("step 2");
     sandbox().press("space f u enter").shows("×2");
 }
@@ -205,7 +208,7 @@ fn q_closes_every_overlay_unless_it_takes_text() {
         let typed = tui.app.overlay().map(|overlay| overlay.text_input().unwrap().text());
         assert_eq!(typed, takes_text.then_some("q"), "{kind}");
     }
-    // Lists come with and without a filter.
+    // There are seven kinds of overlay, and lists count twice: with and without a text filter.
     assert_eq!(kinds.len(), 8, "{kinds:?}");
 }
 
@@ -217,7 +220,7 @@ fn q_in_the_help_returns_to_the_menu_below_it() {
 }
 
 #[test]
-fn home_and_end_say_why_they_go_nowhere() {
+fn home_and_end_say_so_if_they_are_already_at_the_first_or_last_step() {
     sandbox().press("> c L 0 end").shows("This is the latest step. Press >");
     sandbox().press("home").shows("This is the start of the run.");
     let mut stuck = sandbox_after("crash L0; crash L1");

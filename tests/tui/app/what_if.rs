@@ -1,4 +1,8 @@
-//! "What if there were five?": the options menu replays a run in another cluster.
+//! A *what-if* replays a run in another cluster: "What if there were five acceptors?" The replay's
+//! *caption* says what has changed.
+//!
+//! `o` opens the options, whose first rows are acceptors, phase 1 quorum, phase 2 quorum, leaders,
+//! replicas, clients and colocated roles. So `o down left enter` shrinks the phase 1 quorum.
 
 use itertools::Itertools;
 use paxoscope::engine::narration::{ViewOptions, join_with_and};
@@ -29,7 +33,7 @@ fn plural(count: usize, noun: &str) -> String {
     format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-/// Returns a sentence for each quorum that a leader is still waiting for.
+/// Returns what a caption may say about each quorum that a leader in `run` is still waiting for.
 fn missing_quorum_sentences(original: &RunTree, run: &RunTree) -> Vec<String> {
     let world = run.world();
     let [old, new] = [original, run].map(|run| run.world().cluster().acceptors / 2 + 1);
@@ -50,7 +54,7 @@ fn missing_quorum_sentences(original: &RunTree, run: &RunTree) -> Vec<String> {
     sentences
 }
 
-/// Returns the sentences about slots in which `run` has not chosen what `original` has.
+/// Returns what a caption may say about the slots in which `run` and `original` chose differently.
 fn chosen_difference_sentences(
     original: &RunTree,
     run: &RunTree,
@@ -74,7 +78,8 @@ fn chosen_difference_sentences(
     sentences
 }
 
-/// Returns the part of `caption` before the sentence about the messages of command A.
+/// Checks the sentence "A takes 14 messages instead of 10.", if `caption` has one like it, and
+/// returns the text before it.
 fn check_and_strip_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
     let Some((rest, counts)) = caption.split_once(" A takes ") else {
         return caption;
@@ -85,8 +90,8 @@ fn check_and_strip_cost<'a>(caption: &'a str, original: &RunTree, run: &RunTree)
     rest
 }
 
-/// Returns the part of `caption` before the sentence about removed processes. At the end of the
-/// original, it must name all that took a step.
+/// Checks the sentence "The steps of A2 are left out.", and returns the text before it. Unless the
+/// replay stopped early, the sentence must name every removed process that took a step.
 fn check_and_strip_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunTree) -> &'a str {
     let actions = original.actions();
     let processes = actions.iter().flat_map(|action| {
@@ -108,7 +113,8 @@ fn check_and_strip_left_out<'a>(caption: &'a str, original: &RunTree, run: &RunT
     rest
 }
 
-/// Asserts that `run` has taken the steps of `original` in order, as far as they exist in it.
+/// Asserts that `run` has taken the steps of `original` in order, except those of removed
+/// processes.
 fn assert_original_steps_are_replayed(original: &RunTree, run: &RunTree) {
     let outline = |action: &Action| match action.envelope() {
         Some(envelope) => format!(
@@ -121,8 +127,8 @@ fn assert_original_steps_are_replayed(original: &RunTree, run: &RunTree) {
         None => format!("{action:?}"),
     };
     let cluster = run.world().cluster();
-    // A smaller quorum may make a later message of a round trip unnecessary, and a reply may have
-    // come early. Everything else must be there.
+    // Messages to and from acceptors are exempt: a smaller quorum may not need them, and the replay
+    // may deliver a reply early to complete a quorum.
     let is_required = |action: &&Action| {
         let receiver = action.envelope().map(|envelope| envelope.to);
         let processes = action.involved_processes().chain(receiver).collect_vec();
@@ -141,14 +147,14 @@ fn assert_original_steps_are_replayed(original: &RunTree, run: &RunTree) {
             assert!(taken.get(&action) >= Some(&count), "{action} is missing");
         }
     }
-    // No acceptor of the slide has voted less often.
+    // Each acceptor that is in both clusters has at least as many votes as in the original.
     for (old, new) in original.world().acceptors().iter().zip(run.world().acceptors()) {
         assert_eq!(old.up, new.up);
         assert!(new.state.accepted.len() >= old.state.accepted.len());
     }
 }
 
-/// Checks every claim of the caption of `run`. Returns `true` if it has reached the moment.
+/// Checks every claim of the caption of the replay `run`. Returns `false` if it stopped early.
 fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool {
     let count = usize::from(run.world().cluster().acceptors);
     let caption = run.caption().unwrap();
@@ -164,8 +170,8 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
     let missing_quorums = missing_quorum_sentences(original, run);
 
     if let Some(reason) = claim.strip_prefix(STOPS_EARLY) {
-        let mut missing_quorums = missing_quorums.iter().map(|sentence| format!(": {sentence}"));
-        assert!(missing_quorums.contains(reason), "{caption}");
+        let mut possible_reasons = missing_quorums.iter().map(|sentence| format!(": {sentence}"));
+        assert!(possible_reasons.contains(reason), "{caption}");
         return false;
     }
     assert_original_steps_are_replayed(original, run);
@@ -180,7 +186,7 @@ fn check_caption(original: &RunTree, run: &RunTree, view: &ViewOptions) -> bool 
 }
 
 #[test]
-fn every_untimed_slide_reaches_its_moment_with_one_to_seven_acceptors_or_says_why_not() {
+fn every_untimed_slide_replays_fully_with_one_to_seven_acceptors_or_says_why_not() {
     let frames = lesson_frames(&lesson("slides")).unwrap();
     let mut tui = slide(1, 1);
     let (mut reached, mut stopped) = (0, Vec::new());
@@ -206,13 +212,14 @@ fn every_untimed_slide_reaches_its_moment_with_one_to_seven_acceptors_or_says_wh
             assert_eq!(tui.press("q").frame().page, frame.page);
         }
     }
-    // New acceptors can always make up a quorum, but removed ones may have been part of it.
+    // Only a replay with fewer than three acceptors may stop, since a quorum of the original may
+    // have relied on the removed ones.
     assert!(stopped.iter().all(|(_, count)| *count < 3), "{stopped:?}");
     assert!(reached > 10 * stopped.len(), "{reached}, {stopped:?}");
 }
 
 #[test]
-fn last_quorum_falls_short_and_space_completes_it() {
+fn replay_may_end_short_of_a_quorum_that_space_then_completes() {
     let mut tui = slide(28, 1);
     let page = tui.text();
     set_acceptors(&mut tui, 4).has_caption("L0 has 2 promises, but now needs 3.");
@@ -223,7 +230,7 @@ fn last_quorum_falls_short_and_space_completes_it() {
 }
 
 #[test]
-fn five_acceptors_reach_the_same_moment_on_every_slide_with_no_old_messages() {
+fn replay_with_five_acceptors_ends_on_the_same_step_and_leaves_no_stale_messages() {
     let frames = lesson_frames(&lesson("slides")).unwrap();
     let mut tui = slide(1, 1);
     for (index, frame) in frames.iter().enumerate() {
@@ -253,7 +260,7 @@ fn five_acceptors_reach_the_same_moment_on_every_slide_with_no_old_messages() {
 }
 
 #[test]
-fn replay_does_not_end_on_a_drop_of_its_own() {
+fn replay_ends_on_the_last_original_action_and_not_on_an_added_drop() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.apply("elect L0; deliver L0>A0; deliver L0>A1; deliver L0>A2");
     tui.apply("drop A0>L0; drop A1>L0; drop A2>L0; crash L0");
@@ -262,7 +269,7 @@ fn replay_does_not_end_on_a_drop_of_its_own() {
 }
 
 #[test]
-fn replay_does_not_stop_at_a_stale_message_that_can_not_be_lost() {
+fn replay_on_colocated_servers_does_not_stop_at_a_stale_message_that_cannot_be_dropped() {
     let mut tui = Tui::sandbox(Cluster { leaders: 4, ..Cluster::default() });
     tui.apply("elect L3; drop L3>A0; drop L3>A1; drop L3>A2");
     tui.apply("elect L0 1.0; phase1 L0 A0 A1 A2; crash C0");
@@ -272,7 +279,7 @@ fn replay_does_not_stop_at_a_stale_message_that_can_not_be_lost() {
 }
 
 #[test]
-fn faulty_new_acceptor_keeps_the_request_of_a_lower_ballot() {
+fn added_acceptor_also_adopts_a_lower_ballot_under_the_adopt_lower_bug() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.apply("option bugs +adopt_lower; elect L0; phase1 L0 A0 A1; drop L0>A2");
     tui.apply("elect L1; phase1 L1 A0 A1 A2; resend L0 A2; deliver L0>A2");
@@ -290,7 +297,7 @@ fn replay_of_a_run_without_losses_loses_nothing() {
 }
 
 #[test]
-fn new_acceptor_keeps_a_vote_that_an_old_leader_is_still_waiting_for() {
+fn added_acceptor_can_complete_the_quorum_of_an_overtaken_leader() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.apply("propose L0 1 put k v; elect L0; phase1 L0 A0 A1 A2");
     tui.apply("deliver L0>A0; deliver L0>A1; deliver L0>A2; deliver A1>L0");
@@ -300,7 +307,7 @@ fn new_acceptor_keeps_a_vote_that_an_old_leader_is_still_waiting_for() {
 }
 
 #[test]
-fn five_acceptors_do_not_cure_a_lost_disk() {
+fn lost_disk_still_breaks_agreement_with_five_acceptors() {
     let mut tui = slide(38, 1);
     tui.press_until("page-down", 9, |tui| tui.run_tree().state().violates_agreement());
     set_acceptors(&mut tui, 5).shows("A and B chosen");
@@ -347,7 +354,7 @@ fn quorum_that_is_larger_than_the_cluster_becomes_a_majority() {
 }
 
 #[test]
-fn added_acceptors_are_on_the_sides_of_their_twins() {
+fn added_acceptors_join_the_partition_side_of_the_acceptors_that_they_imitate() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.apply("elect L0; partition L0 A0 | L1 A1 A2; elect L1; phase1 L1 A1 A2");
     set_acceptors(&mut tui, 5).shows("L0 A0 | L1 A1 A2 A3 A4");
@@ -355,7 +362,7 @@ fn added_acceptors_are_on_the_sides_of_their_twins() {
 }
 
 #[test]
-fn steps_ahead_carry_over_and_the_original_is_saved() {
+fn recorded_future_steps_carry_over_and_the_original_is_saved() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.enter(":", "reach A0 0.0 A, A1 0.1 B, A2 1.0 A");
     let mut original = tui.run_tree().clone();
@@ -370,7 +377,7 @@ fn steps_ahead_carry_over_and_the_original_is_saved() {
 }
 
 #[test]
-fn added_replica_has_kept_up() {
+fn added_replica_has_the_same_log_as_an_original_replica() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.repeat("space", 62).press("o down down down down right enter");
     let replicas = tui.world().replicas();
@@ -379,12 +386,12 @@ fn added_replica_has_kept_up() {
 }
 
 #[test]
-fn cost_of_a_command_is_counted_again() {
+fn caption_compares_the_number_of_messages_per_command() {
     set_acceptors(&mut slide(39, 1), 5).has_caption("14 messages instead of 10");
 }
 
 #[test]
-fn question_without_an_answer_changes_nothing() {
+fn impossible_what_if_changes_nothing_and_says_why() {
     let colocate = "o down down down down down down right enter";
     for (actions, keys, reason) in [
         ("reconfigure A0 A1", "o right right enter", "names its acceptors"),
@@ -407,14 +414,14 @@ fn timed_slide_starts_afresh_and_says_so() {
 }
 
 #[test]
-fn page_that_shows_one_acceptor_or_none_gets_them_all() {
+fn what_if_draws_all_acceptors_even_if_its_page_omits_some() {
     for page in [1, 17] {
         set_acceptors(&mut slide(page, 1), 5).shows("A1").shows("A4");
     }
 }
 
 #[test]
-fn task_keeps_its_cluster() {
+fn options_cannot_be_opened_in_a_task() {
     let mut tui = sample_page(TASK_PAGE);
     tui.press("o").shows("The rules are fixed");
     assert!(tui.app.overlay().is_none());
@@ -444,7 +451,7 @@ fn caption_speaks_only_of_what_has_changed_and_happened() {
 }
 
 #[test]
-fn standby_that_becomes_a_member_helps_like_a_new_acceptor() {
+fn standby_that_becomes_a_member_completes_quorums_like_an_added_acceptor() {
     let cluster = Cluster { standby: 1, ..Cluster::default() };
     assert_eq!(
         caption_after(cluster, "o right enter"),
@@ -453,14 +460,14 @@ fn standby_that_becomes_a_member_helps_like_a_new_acceptor() {
 }
 
 #[test]
-fn second_question_gets_its_answer_too() {
+fn what_if_on_a_what_if_gets_its_own_caption() {
     let mut tui = slide(28, 1);
     set_acceptors(&mut tui, 4);
     set_acceptors(&mut tui, 6).has_caption("L0 has 3 promises, but now needs 4.");
 }
 
 #[test]
-fn answer_is_not_saved_unasked_and_keeps_its_start_in_another_cluster() {
+fn run_found_by_reach_is_not_autosaved_and_its_what_if_rewinds_to_step_0() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.enter(":", "reach A0 0.1 A");
     assert_eq!(tui.app.workspace().library().saved_runs(), []);
@@ -469,14 +476,14 @@ fn answer_is_not_saved_unasked_and_keeps_its_start_in_another_cluster() {
 }
 
 #[test]
-fn two_faults_remain_two_with_five_acceptors() {
+fn added_acceptors_are_neither_crashed_nor_isolated_like_the_faulty_ones() {
     let mut tui = Tui::sandbox(Cluster::default());
     tui.apply("elect L0; deliver all; partition A2; crash A0");
     set_acceptors(&mut tui, 5).shows("✓ can decide");
 }
 
 #[test]
-fn five_acceptors_stop_at_the_promise_that_wins_and_can_go_back_through_the_slide() {
+fn what_if_ends_on_the_winning_promise_and_page_up_leads_back_to_the_slide() {
     let mut tui = slide(23, 3);
     set_acceptors(&mut tui, 5).shows("B → A").shows("L0 wins");
     tui.press("page-up");
@@ -486,7 +493,7 @@ fn five_acceptors_stop_at_the_promise_that_wins_and_can_go_back_through_the_slid
 }
 
 #[test]
-fn pseudocode_tests_for_the_chosen_quorum_and_blames_no_bug() {
+fn pseudocode_uses_the_configured_quorum_size_and_blames_no_bug() {
     for options in ["o down down left enter", "o down right down left enter"] {
         let mut tui = sandbox();
         tui.press(options).press("tab tab tab m");
