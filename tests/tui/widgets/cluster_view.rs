@@ -1,4 +1,8 @@
 //! The drawing of the cluster: every node is on screen, and what it shows is true.
+//!
+//! A node is a box, or one row of a *table* if the boxes don't fit. The *vote grid* shows who has
+//! accepted what in one slot, and the *log grid* shows each replica's slots. A *wall* (`║`) divides
+//! the sides of a partition. The *standard screen* is 80x24.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -52,7 +56,7 @@ fn is_node_shown(
         return ballot.is_none_or(|ballot| contents.contains(&format!("ballot_num:{ballot}")))
             && is_active.is_none_or(|is_active| contents.contains(&format!("active:{is_active}")));
     }
-    // In a table, a mark after the name stands for `active`, and the ballot comes next.
+    // In a table, `●` or `ACTIVE` after the name stands for `active`, and the ballot comes next.
     let rest_of_row = screen.text_in(Rect::new(area.right(), area.y, 12, 1));
     let has_mark = text.contains('●') || text.contains("ACTIVE");
     ballot.is_none_or(|ballot| rest_of_row.split_whitespace().take(3).any(|word| word == ballot))
@@ -161,7 +165,7 @@ impl Votes {
     }
 }
 
-/// Asserts that the box of `process` lists a run of `entries`, with an ellipsis for the rest.
+/// Asserts that the box of `process` lists consecutive `entries`, with an ellipsis for the rest.
 fn assert_list_shown(screen: &DrawnScreen, process: ProcessId, field: &str, entries: &[String]) {
     let contents = screen.box_contents(process);
     let ellipsis = |is_cut| if is_cut { "…" } else { "" };
@@ -191,7 +195,8 @@ fn assert_lists_shown(screen: &DrawnScreen, world: &World) {
     }
 }
 
-/// Asserts that labels don't touch, and that only held messages look held.
+/// Asserts that the labels of messages don't touch, and that a label has a hollow arrowhead exactly
+/// if its message is held up by a crash or a cut link.
 fn assert_labels_correct(screen: &DrawnScreen, world: &World) {
     for (envelope, area) in screen.labels() {
         let padded = area.outer(Margin::new(1, 0));
@@ -220,7 +225,7 @@ fn assert_header_correct(screen: &DrawnScreen, run: &RunTree) {
 
 #[test]
 fn screen_matches_the_state_in_random_runs() {
-    // Odd and even seeds play different kinds of run.
+    // Only odd seeds enable a bug, so at least two seeds are needed.
     for seed in 0..rounds(4).max(2) {
         let mut run = RunTree::new(Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, Schedule::FAULTS).with_max_requests(2);
@@ -322,7 +327,7 @@ fn partition_keeps_the_vote_grid_on_the_standard_screen() {
 }
 
 #[test]
-fn long_command_name_does_not_cut_off_the_verdict_of_the_vote_grid() {
+fn long_command_name_does_not_cut_off_the_chosen_line_of_the_vote_grid() {
     let mut run = RunTree::new(Setup::default()).unwrap();
     run.apply_line("elect L0; propose L0 1 orange; deliver all").unwrap();
     Tui::run(&run).shows("0.0 orange ✓").shows("chosen in 0.0");
@@ -364,7 +369,7 @@ fn replaced_acceptor_keeps_its_name_in_a_narrow_box() {
 }
 
 #[test]
-fn vote_grid_follows_the_slot_at_stake_and_has_no_empty_row() {
+fn vote_grid_shows_the_slot_being_voted_on_and_has_no_empty_row() {
     let mut tui = sandbox_after("elect L0; put k a; deliver all; propose L0 2 put k b");
     tui.shows("Slot 2: accepted by").shows("no votes yet");
     sandbox().press("> > > > D").shows("Slot 4: accepted by");

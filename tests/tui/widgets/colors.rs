@@ -17,12 +17,13 @@ const PALETTES: [(Rgb, Rgb); 3] = [([255; 3], [0; 3]), ([212; 3], [30; 3]), ([0;
 /// The WCAG minimum for large text and graphics.
 const MIN_CONTRAST: f64 = 3.0;
 
-/// The teal of command B falls just short on white. Any darker one is gray on a dark background.
+/// Returns the contrast that `cell` needs. Command B's teal (color 37) is allowed a little less,
+/// because a teal that is dark enough for a white background looks gray on a dark one.
 fn min_contrast(cell: &Cell) -> f64 {
     if cell.fg == Color::Indexed(37) { 2.7 } else { MIN_CONTRAST }
 }
 
-/// Returns sessions that together use every style.
+/// Returns screens that together use every style.
 fn gallery() -> Vec<Tui> {
     let mut tuis: Vec<Tui> = EVERY_SCREEN.iter().map(|(_, open)| open()).collect();
     let mut timed = playing_timed_sandbox();
@@ -71,7 +72,7 @@ fn every_style_is_readable_on_dark_and_light_backgrounds() {
     let mut examples = rustc_hash::FxHashMap::default();
     for tui in gallery() {
         let buf = render(&tui, DisplayOptions::default());
-        // The border in a filled title is meant to be invisible.
+        // Where a box's title has a background color, the border line is meant to blend into it.
         let is_text = |cell: &&Cell| {
             cell.symbol() != " " && (!"─━".contains(cell.symbol()) || cell.bg == Color::Reset)
         };
@@ -88,7 +89,7 @@ fn every_style_is_readable_on_dark_and_light_backgrounds() {
 }
 
 #[test]
-fn high_contrast_lowers_the_contrast_on_no_background() {
+fn high_contrast_never_lowers_the_contrast_on_any_background() {
     let high_contrast = DisplayOptions { is_high_contrast: true, ..DisplayOptions::default() };
     let mut changes = rustc_hash::FxHashMap::default();
     for tui in gallery() {
@@ -143,7 +144,7 @@ fn only_commands_have_the_color_of_a_command() {
 }
 
 #[test]
-fn broadcast_on_a_slide_is_brighter_than_the_titles() {
+fn broadcast_on_a_slide_is_brighter_than_the_titles_of_the_boxes() {
     let mut tui = Tui::lesson(&lesson("slides"));
     tui.enter("j", "31");
     let brightness = |text| luminance(widgets::color_to_rgb(cells_of(&tui, text)[0].bg).unwrap());
@@ -151,7 +152,7 @@ fn broadcast_on_a_slide_is_brighter_than_the_titles() {
 }
 
 #[test]
-fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen() {
+fn command_is_colored_whatever_its_name_and_no_color_marker_reaches_the_screen() {
     let mut colors = Vec::new();
     for name in ["Ж", "L1-Ж", "a'Ж", "1Ж", "买Ж", "Ж_is_too_long"] {
         let mut tui = sandbox_after(&format!(
@@ -159,7 +160,8 @@ fn command_has_its_color_whatever_its_name_and_its_marks_never_reach_the_screen(
         ));
         let grid = widgets::render_vote_table(&tui.scene(), DisplayOptions::default()).unwrap();
         colors.push(grid.content.iter().find(|cell| cell.symbol() == "Ж").unwrap().fg);
-        // The steps ahead are dimmed, and so are not highlighted.
+        // After Home, the events panel lists all steps dimmed, without coloring their commands. The
+        // invisible characters that mark a name for coloring must be removed there too.
         let text = tui.resize(120, 36).press("home").text();
         assert!(text.contains('Ж') && !text.contains(Notation::is_mark), "{text}");
     }

@@ -1,4 +1,8 @@
-//! When many messages wait, most of them are numbered dots.
+//! How a *crowd*, a large number of messages in flight, is drawn.
+//!
+//! A message is normally written out as a *label*, such as `3▾ L0 p1a(0.0)`. In a crowd, most
+//! labels at the acceptors *fold* into *dots*, such as `3●`. The *digit* is the key that delivers
+//! the message.
 
 use itertools::Itertools;
 use paxoscope::engine::protocol::ProcessId;
@@ -15,7 +19,8 @@ use crate::tui::fixtures::{
 };
 use crate::{rounds, scaled};
 
-/// Opens a sandbox in which three p1a messages wait at each acceptor, and none of them is new.
+/// Opens a sandbox in which three p1a messages wait at each acceptor. It ends with an unrelated
+/// crash, because the messages that the last step sent would keep their labels.
 fn crowd() -> Tui {
     sandbox_after("elect L0; elect L1; elect L0; crash R1")
 }
@@ -27,7 +32,7 @@ fn is_folded(tui: &Tui) -> bool {
 }
 
 #[test]
-fn crowd_has_a_label_for_the_next_message_and_a_numbered_dot_for_each_other() {
+fn crowd_has_a_label_for_the_next_message_and_numbered_dots_for_the_rest() {
     let tui = crowd();
     let screen = DrawnScreen::of(&tui);
     let labeled = screen.labels().map(|(envelope, _)| envelope).collect_vec();
@@ -40,7 +45,7 @@ fn crowd_has_a_label_for_the_next_message_and_a_numbered_dot_for_each_other() {
 }
 
 #[test]
-fn labels_stay_from_the_choice_of_a_message_until_the_program_picks_a_step() {
+fn choosing_a_message_unfolds_a_crowd_until_the_program_picks_a_step() {
     for choice in ["9", "down", "down space", "d", "d 9", "d esc"] {
         let mut tui = crowd();
         assert!(!is_folded(tui.press(choice)), "{choice}");
@@ -50,7 +55,7 @@ fn labels_stay_from_the_choice_of_a_message_until_the_program_picks_a_step() {
 }
 
 #[test]
-fn choice_of_a_message_ends_with_its_session() {
+fn crowd_is_folded_again_in_a_newly_opened_run() {
     let mut tui = crowd();
     assert!(!is_folded(tui.press("down esc")));
     _ = tui.app.open(Session::from_run("Other", crowd().run_tree().clone()));
@@ -75,7 +80,7 @@ fn dots_keep_their_digits_beside_a_lost_message() {
 }
 
 #[test]
-fn only_messages_that_share_an_acceptor_fold_and_a_crowd_ends_only_once() {
+fn only_messages_that_share_an_acceptor_fold_and_folding_does_not_flicker() {
     let mut tui = sandbox();
     tui.press("> v");
     let mut folded = Vec::new();
@@ -93,7 +98,7 @@ fn only_messages_that_share_an_acceptor_fold_and_a_crowd_ends_only_once() {
 }
 
 #[test]
-fn rejection_in_a_duel_stands_beside_no_labels_but_the_new_and_the_next() {
+fn after_a_rejection_in_a_duel_only_new_messages_and_the_next_message_have_labels() {
     let mut tui = slide(31, 1);
     tui.press("D").repeat(">", 5);
     tui.press_until("space", 40, |tui| tui.text().contains("L0 is preempted"));
@@ -104,8 +109,8 @@ fn rejection_in_a_duel_stands_beside_no_labels_but_the_new_and_the_next() {
     assert!(labeled.eq(expected), "{screen}");
 }
 
-/// Asserts that each message that waits at an acceptor has a label or a dot in its column, or is
-/// counted there, and that none of them is drawn over another.
+/// Asserts that each message that waits at an acceptor has a label or a dot above that acceptor, or
+/// is part of a count such as `+7` there, and that no message is drawn over another.
 fn assert_no_message_vanishes(tui: &Tui) {
     let (screen, scene) = (DrawnScreen::of(tui), tui.scene());
     let drawn = screen.labels().chain(screen.dots()).collect_vec();
@@ -125,6 +130,7 @@ fn assert_no_message_vanishes(tui: &Tui) {
             continue;
         };
         let column = screen.node_area(acceptor);
+        // The nodes are drawn as rows of a table, so there are no columns to check.
         if column.height == 1 {
             return;
         }
@@ -173,7 +179,7 @@ fn no_message_vanishes_with_five_acceptors() {
 }
 
 #[test]
-fn drop_prompt_says_that_a_shared_label_gives_one_message() {
+fn drop_prompt_says_that_it_drops_only_the_oldest_message_of_a_shared_label() {
     let mut tui = sandbox_after("elect L0; deliver all; propose L0 1 put k a");
     tui.press("d").does_not_show("only its oldest").press("esc");
     tui.apply("propose L0 2 put k b; propose L0 3 put k c");
@@ -181,7 +187,7 @@ fn drop_prompt_says_that_a_shared_label_gives_one_message() {
 }
 
 #[test]
-fn tag_never_overwrites_its_label_on_a_phone() {
+fn word_delivered_never_overwrites_its_label_on_a_phone() {
     let mut roles = Session::lesson(&lesson("roles")).unwrap();
     let frames = roles.guide().unwrap().frames().len();
     roles.seek(0);

@@ -1,4 +1,7 @@
-//! The picture of the last step, judged by the state and the colors, and never by the narration.
+//! How colors and reverse video point out what the last step did.
+//!
+//! Text is *filled* if it has a background color. A *wire* is the line from a message to its
+//! receiver. A *tally* is a leader's count of replies, such as `● ○ ○ 1 to go`.
 
 use std::collections::BTreeSet;
 
@@ -50,7 +53,8 @@ fn actors(step: &Step) -> Vec<ProcessId> {
     }
 }
 
-/// Reverse video is in the box of the process that acted, or else on the votes that chose a command.
+/// Asserts that reverse video appears only in the box of the process that acted. If the step got a
+/// command chosen, it belongs in the boxes of the acceptors that voted instead.
 fn assert_emphasis_belongs_to_actor(screen: &DrawnScreen, step: &Step) {
     let owners: Vec<ProcessId> = match step.after.monitor.newly_chosen_pvalue() {
         Some(chosen) => step.after.history().voters(&chosen).iter().map(Into::into).collect(),
@@ -71,7 +75,7 @@ fn assert_emphasis_belongs_to_actor(screen: &DrawnScreen, step: &Step) {
     }
 }
 
-/// Returns the reply of `step` if its acceptor took a branch that refuses the request.
+/// Returns the reply that `step` sent, if it is an acceptor's rejection of a p1a or p2a.
 fn rejection_sent(step: &Step) -> Option<&Envelope> {
     let reply = step.sent_messages().next()?;
     let has_rejected = step.handler_branches().any(|branch| match (branch, reply.from) {
@@ -90,7 +94,7 @@ fn rejection_sent(step: &Step) -> Option<&Envelope> {
 fn picture_shows_the_last_step_in_random_runs() {
     let mut marks = 0;
     for seed in 0..rounds(4) {
-        // Only the largest screen writes out the rejections in a crowd.
+        // When many messages are in flight, only the largest screen writes out the rejections.
         for size in [(80, 24), (120, 36), (170, 48)] {
             let mut rejections = BTreeSet::new();
             play_at_random(seed, size, |tui| {
@@ -121,7 +125,7 @@ fn acceptors_take_the_color_of_the_ballot_that_they_adopt() {
 }
 
 #[test]
-fn vote_keeps_the_color_of_its_ballot_as_text_under_a_new_promise() {
+fn vote_keeps_the_text_color_of_its_ballot_after_a_new_promise() {
     let tui = sandbox_after(&format!("{DECIDED}; elect L1; phase1 L1 A0"));
     let written_in_blue = |screen: &DrawnScreen| -> String {
         let inside = screen.area("A0").inner(Margin::new(1, 1));
@@ -157,7 +161,7 @@ fn message_of_a_crashed_node_has_no_fill_and_no_wire() {
 }
 
 #[test]
-fn new_leader_shows_the_report_that_loses() {
+fn new_leader_shows_which_reported_pvalue_beats_the_other() {
     let mut tui = Tui::lesson(&lesson("slides"));
     tui.enter("j", "23");
     tui.repeat("space", 2).shows("⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩");
@@ -231,7 +235,7 @@ fn note_says_why_a_chosen_slot_is_proposed_again() {
 }
 
 #[test]
-fn leader_that_was_told_nothing_does_not_propose_again() {
+fn proposal_is_not_called_a_repeat_if_no_acceptor_reported_a_vote() {
     let minority = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; propose L1 1 A";
     sandbox_after(&format!("{minority}; elect L1; phase1 L1 A1 A2; phase2 L1 A1"))
         .resize(120, 36)
@@ -247,7 +251,7 @@ fn slides_tell_a_message_in_flight_from_one_that_has_arrived() {
 }
 
 #[test]
-fn refusal_with_a_lower_ballot_is_a_rejection() {
+fn p2b_with_a_lower_ballot_than_its_p2a_is_shown_as_a_rejection() {
     sandbox_after("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; deliver L0>A2 p2a")
         .shows("rejects 0.0")
         .shows("p2b(none,1)");
@@ -263,7 +267,7 @@ fn only_the_step_that_chooses_a_command_marks_its_votes() {
 }
 
 #[test]
-fn new_leader_names_the_report_that_binds_it() {
+fn new_leader_names_the_reported_pvalue_that_forces_its_proposal() {
     let votes = "elect L0; deliver all; propose L0 1 put k a; deliver L0>A0; deliver L0>A2";
     sandbox_after(&format!("{votes}; propose L1 1 put k b; elect L1; phase1 L1 A1 A2"))
         .shows("It must propose A, not B, because A2 reported ⟨0.0, 1, A⟩.")
@@ -272,7 +276,7 @@ fn new_leader_names_the_report_that_binds_it() {
 }
 
 #[test]
-fn running_clock_has_no_wire_and_no_reverse_video() {
+fn autoplay_in_timed_mode_draws_no_wire_and_no_reverse_video() {
     let mut tui = playing_timed_sandbox();
     for _ in 0..20 {
         tui.wait(50);
@@ -283,7 +287,7 @@ fn running_clock_has_no_wire_and_no_reverse_video() {
 }
 
 #[test]
-fn table_shows_the_colors_and_the_changed_value() {
+fn cluster_drawn_as_tables_shows_the_colors_and_the_changed_value() {
     let mut tui = Tui::sandbox(cluster(9, 5, 5));
     let screen = DrawnScreen::of(tui.apply("elect L1; deliver L1>A4"));
     assert_eq!(screen.reversed_text(), "0.1");
@@ -330,7 +334,7 @@ fn high_contrast_keeps_the_colors_of_the_leaders() {
 }
 
 #[test]
-fn no_question_marks_a_rejection_or_a_choice_or_colors_a_hidden_ballot() {
+fn open_question_reveals_no_rejection_chosen_command_or_color_of_a_hidden_ballot() {
     let mut questions = 0;
     for lesson in built_in_lessons() {
         let mut tui = Tui::of(Session::lesson(lesson).unwrap());
@@ -381,7 +385,7 @@ fn large_window_centers_a_slide_and_opens_the_sequence_diagram() {
 }
 
 #[test]
-fn promise_that_the_leader_ignores_fills_no_tally() {
+fn promise_that_the_leader_ignores_does_not_count_in_its_tally() {
     let mut tui = sandbox_after("elect L0; deliver L0>A0; deliver L0>A1; elect L0; deliver A0>L0");
     tui.shows("promises ○ ○ ○ 2 to go");
     tui.apply("deliver A1>L0").shows("L0 ignores");

@@ -1,5 +1,7 @@
-//! Every frame of every built-in lesson, on three screens and in line mode: all of its text is
-//! there, and so is what its last step changed.
+//! Every frame of every built-in lesson shows all of its text, and what its last step changed.
+//!
+//! A *frame* is what a lesson shows between two key presses. Frames are checked at three screen
+//! sizes, and in *line mode* (`--plain`), which prints text instead of drawing a screen.
 
 use std::sync::Arc;
 
@@ -23,20 +25,22 @@ const MAX_PRESSES: usize = 2_000;
 struct Expected {
     name: String,
     title: String,
-    /// The text and the choices, without Markdown.
+    /// The frame's text and its question's choices, without Markdown.
     paragraphs: Vec<String>,
-    /// The entries that the narrated step added to the processes that are drawn.
+    /// What the last step changed in the processes that are drawn, if the frame describes that
+    /// step.
     changes: Vec<Change>,
 }
 
+/// An entry that a step added to a field of a process, such as a pvalue in `accepted`.
 struct Change {
     process: ProcessId,
     field: ProcessField,
     /// The ways to write the entry, without spaces: `⟨1,A⟩`, or the end of `⟨1,B→A⟩`.
     texts: Vec<String>,
-    /// Whether the page lists the field.
+    /// Whether the page includes the field in the process's box.
     is_listed: bool,
-    /// Whether the page's strip of slots or its code shows the change instead.
+    /// Whether the page's log panel or code panel shows the change instead.
     is_in_panel: bool,
 }
 
@@ -45,12 +49,12 @@ impl Expected {
         let frame = tui.frame();
         let mut paragraphs: Vec<String> =
             strip_markdown(&frame.text).lines().map(str::to_owned).collect();
-        // An answer has no text of its own.
+        // The frame after a question has no `text`. Its explanation is in the text panel.
         let panel = tui.app.text_panel().unwrap();
         if paragraphs.is_empty() {
             paragraphs.push(strip_markdown(&panel.markdown));
         }
-        // The choices that an explanation isn't about may give way.
+        // To make room for an explanation, the choices that aren't graded may be left out.
         let kept = panel
             .choices
             .iter()
@@ -64,10 +68,11 @@ impl Expected {
         }
     }
 
-    /// Returns the problems of a screen with this `text`, on which `shows` finds a change.
+    /// Describes what is missing from a screen with this `text`. `shows` says whether a change is
+    /// visible on that screen.
     fn problems(&self, text: &str, shows: impl Fn(&Change) -> bool) -> Vec<String> {
         let mut problems = Vec::new();
-        // The vote grid may come between two lines of a paragraph.
+        // Match word by word, because the grid of votes may be drawn beside the text.
         let mut rest = text;
         let words = [&self.title]
             .into_iter()
@@ -105,7 +110,7 @@ fn unbreakable_parts(word: &str) -> Vec<&str> {
 fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
     let is_narrated = scene.narration.iter().any(|line| line.kind.is_last_step());
     let step = scene.history.run.last_step().filter(|_| is_narrated);
-    // What a crash erases is named as lost instead.
+    // A field that a crash erases is shown as "lost", and not with a new value.
     let Some(step) = step.filter(|step| {
         !matches!(step.action, Action::Crash(_) | Action::Restart(_) | Action::Wipe(_))
     }) else {
@@ -167,7 +172,7 @@ impl Change {
         if area.height > 1 {
             return self.is_in(&screen.box_contents(self.process));
         }
-        // In a table, a badge stands for `active`.
+        // The node is a row of a table, where a symbol after its name stands for `active`.
         let row = screen.text_in(Rect { width: screen.buf.area.width, ..area });
         self.field == ProcessField::Active || self.is_in(&row)
     }
@@ -185,6 +190,7 @@ fn screen_problems(tui: &mut Tui, expected: &Expected, sizes: &[(u16, u16)]) -> 
         let mut nodes = tui.pictured_processes();
         nodes.retain(|_| has_boxes);
         for process in &nodes {
+            // This panics if the process isn't drawn.
             screen.node_area(*process);
         }
         let next = scene.picture.messages.iter().find(|message| message.is_next);
@@ -227,7 +233,7 @@ fn line_mode_problems(lesson: &Lesson, frames: &[Expected]) -> Vec<String> {
     problems
 }
 
-/// Goes through `lesson` with a clicker, which also takes each step of a task's solution.
+/// Goes through `lesson` with Page Down, which also solves its tasks, and returns the problems.
 fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
     let mut tui = Tui::lesson(lesson);
     let (mut frames, mut problems) = (Vec::new(), Vec::new());
@@ -242,7 +248,8 @@ fn lesson_problems(lesson: &Arc<Lesson>, sizes: &[(u16, u16)]) -> Vec<String> {
         tui.press("page-down");
     }
     assert_eq!(tui.frame().page, lesson.pages.len(), "{}", lesson.id);
-    // A lesson whose timetables were left out equals no built-in one, and has other frames.
+    // Line mode runs the executable's own copy of the lesson. Its frames differ if
+    // `lessons_to_page_through` has removed timed simulations, so such a lesson is skipped.
     if sample(built_in_lessons()).any(|built_in| built_in == lesson) {
         problems.extend(line_mode_problems(lesson, &frames));
     }
@@ -262,6 +269,6 @@ fn every_frame_shows_its_text_and_what_its_step_changed() {
 
 #[test]
 #[ignore = "takes a minute without --release"]
-fn every_frame_does_so_on_larger_screens_too() {
+fn every_frame_shows_its_text_and_what_its_step_changed_on_larger_screens() {
     check_every_frame(&[(100, 30), (120, 36)]);
 }

@@ -12,7 +12,8 @@ use crate::tui::fixtures::lessons_to_page_through;
 const QUESTION: &str = r#"Page(title: "T", say: "S.", setup: ["elect L0"], kind: Question(
     ask: "Is it so?", right: (text: "Yes", why: "It is."), wrong: [(text: "No", why: "Look again.")], position: 1))"#;
 
-/// Returns the background of the row that begins with `grade`, which fills most of the screen's width.
+/// Returns the background color of the banner that begins with `grade`, such as `✓ RIGHT`. Asserts
+/// that the color extends along the row.
 fn banner_color(tui: &Tui, grade: &str) -> Color {
     let screen = tui.text();
     let row = screen.lines().position(|line| line.trim_start().starts_with(grade));
@@ -50,7 +51,7 @@ fn task_whose_goal_is_out_of_reach_is_done_and_not_solved() {
 }
 
 #[test]
-fn explanation_keeps_the_question_its_choice_and_the_vote_grid() {
+fn question_picked_choice_and_vote_grid_stay_visible_with_the_explanation() {
     for lesson in lessons_to_page_through() {
         let mut tui = Tui::lesson(&lesson);
         let frames = tui.lesson_frames();
@@ -74,7 +75,7 @@ fn explanation_keeps_the_question_its_choice_and_the_vote_grid() {
 }
 
 #[test]
-fn choices_that_gave_way_come_back_with_an_arrow_key() {
+fn choices_hidden_by_a_long_explanation_come_back_with_an_arrow_key() {
     let reason = "Look again. ".repeat(45);
     let mut tui = Tui::pages(&QUESTION.replace("Look again.", &reason));
     tui.press("2").shows("[2] No").does_not_show("[1] Yes");
@@ -106,7 +107,7 @@ fn wrong_answer_keeps_the_other_choices_if_the_picture_has_rows_to_spare() {
 }
 
 #[test]
-fn verdict_is_a_bar_without_color_too() {
+fn grade_banner_is_in_reverse_video_in_monochrome() {
     let mut tui = Tui::pages(QUESTION);
     let screen = tui.press("1").text();
     let y = screen.lines().position(|line| line.contains("RIGHT")).unwrap();

@@ -1,4 +1,7 @@
-//! The boxes show who is down and who is in charge.
+//! How the boxes show that a node has crashed, and which leader is current.
+//!
+//! A crashed node is *filled*: it has a background color. So is the title of an active leader,
+//! until a quorum adopts a higher ballot and the leader is *outdated*.
 
 use paxoscope::tui::widgets::{self, DisplayOptions};
 use ratatui::style::{Color, Modifier};
@@ -16,6 +19,7 @@ fn has_filled_title(tui: &Tui, name: &str) -> bool {
 
 #[test]
 fn crashed_node_is_filled_as_a_box_and_in_a_table_with_or_without_high_contrast() {
+    // Nine acceptors don't fit as boxes, and are drawn as a table.
     for (acceptors, is_high_contrast) in [(3, false), (3, true), (9, false)] {
         let mut tui = Tui::sandbox(cluster(acceptors, 2, 2));
         tui.apply("elect L0; deliver all; crash L0");
@@ -30,7 +34,7 @@ fn crashed_node_is_filled_as_a_box_and_in_a_table_with_or_without_high_contrast(
 }
 
 #[test]
-fn crashed_node_is_dim_without_color() {
+fn crashed_node_is_dim_in_monochrome() {
     for acceptors in [3, 9] {
         let mut tui = Tui::sandbox(cluster(acceptors, 2, 2));
         tui.apply("elect L0; deliver all; crash L1");
@@ -47,7 +51,7 @@ fn crashed_node_is_dim_without_color() {
 }
 
 #[test]
-fn leader_loses_its_bar_once_a_quorum_has_adopted_a_higher_ballot() {
+fn leader_loses_its_filled_title_once_a_quorum_has_adopted_a_higher_ballot() {
     let mut tui = sandbox_after("elect L0; deliver all; elect L1; deliver L1>A0");
     assert!(has_filled_title(&tui, "L0"));
     tui.apply("deliver L1>A1").shows("thinks it's active");
@@ -57,7 +61,7 @@ fn leader_loses_its_bar_once_a_quorum_has_adopted_a_higher_ballot() {
 }
 
 #[test]
-fn only_the_new_leader_has_a_bar_during_and_after_a_partition() {
+fn only_the_new_leader_has_a_filled_title_during_and_after_a_partition() {
     let mut tui = sandbox();
     for keys in ["> > n L 0 A 0 enter > >", "h space"] {
         tui.press(keys).shows("thinks it's active");
@@ -77,7 +81,7 @@ fn run_that_ends_with_two_active_leaders_says_how_the_old_one_finds_out() {
 }
 
 #[test]
-fn open_question_or_task_and_an_experiment_on_it_do_not_say_who_is_in_charge() {
+fn open_question_or_task_does_not_reveal_an_outdated_leader_even_after_a_fault() {
     let question = r#"Question(ask: "Who?", right: (text: "L1", why: "So."), wrong: [(text: "L0", why: "No.")])"#;
     let task = r#"Task(goal: BallotNum("A2", "0.1"), allow: [deliver], hints: ["Go."], solution: ["deliver L1>A2 p1a"])"#;
     let page =

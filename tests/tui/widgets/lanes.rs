@@ -1,4 +1,17 @@
-//! The lanes between the boxes: which label is filled, where wires end, and where labels go.
+//! The *lanes*: the rows between the boxes, in which messages are drawn.
+//!
+//! ```text
+//! ┗━━ slot 2 ○ ○ ○ 2 to go ┛ ║
+//!  ▲                         ║   a wire's arrowhead, and a wall
+//!  ┃1 p2b(0.0, 2) to L0 next ║   a label on the wire
+//!  ┃                 held ●●▹║   two dots
+//! ╭ Acceptor A0 ────── 0.0 ╮ ║
+//! ```
+//!
+//! A message is written out as a *label*, which starts with the *digit* that delivers it and may
+//! end in a *tag* such as "next". A *filled* label has a background color. A *wire* leads from a
+//! label to its receiver. A message that a crash or a partition blocks is *held*, and is drawn as a
+//! *dot*. A *wall* divides the sides of a partition.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -47,7 +60,7 @@ impl DrawnScreen {
         self.node_at(Position::new(head.x, y))
     }
 
-    /// Returns the messages whose labels hang on the wire that ends at `head`.
+    /// Returns the messages whose labels touch the wire that ends at `head`.
     fn messages_on_wire(&self, head: Position) -> Vec<&Envelope> {
         let mut unvisited = self.lane_cells(WIRE_SYMBOLS);
         let mut wire = vec![head];
@@ -63,7 +76,8 @@ impl DrawnScreen {
     }
 }
 
-/// Returns `true` if there was a delivered label to check.
+/// Asserts that the label of the `delivered` message names its sender and kind, and points at its
+/// receiver. Returns `false` if no such label is drawn.
 fn assert_delivery_is_named(screen: &DrawnScreen, delivered: Option<&Envelope>) -> bool {
     let Some(label) = screen.delivered_label() else {
         return false;
@@ -81,7 +95,8 @@ fn assert_delivery_is_named(screen: &DrawnScreen, delivered: Option<&Envelope>) 
     true
 }
 
-/// A message from a node that has crashed is not filled.
+/// Asserts that the next message is the only filled one in flight. None is filled if the next
+/// message's sender has crashed, or if a rejection that has just arrived is filled instead.
 fn assert_only_next_is_filled(screen: &DrawnScreen, tui: &Tui) {
     let next = tui.next_message().filter(|next| tui.world().is_up(next.from));
     let has_filled_rejection =
@@ -95,7 +110,7 @@ fn assert_only_next_is_filled(screen: &DrawnScreen, tui: &Tui) {
     assert_eq!(filled, expected, "{screen}");
 }
 
-/// Returns the number of wires.
+/// Asserts that each wire ends at the receiver of a message on it. Returns the number of wires.
 fn assert_wires_point_at_receivers(screen: &DrawnScreen) -> usize {
     assert_eq!(screen.lane_cells("◀▶"), [], "{screen}");
     let labels: Vec<Rect> =
@@ -105,7 +120,7 @@ fn assert_wires_point_at_receivers(screen: &DrawnScreen) -> usize {
     for head in &heads {
         let mut messages = screen.messages_on_wire(*head).into_iter();
         let target = screen.target_of(*head);
-        // A response has no box to point at.
+        // A client has no box for the wire to point at.
         let points_at_receiver = |envelope: &Envelope| {
             target == Some(envelope.to) || matches!(envelope.to, ProcessId::Client(_))
         };
@@ -114,7 +129,7 @@ fn assert_wires_point_at_receivers(screen: &DrawnScreen) -> usize {
     heads.len()
 }
 
-/// Beside an arrowhead there is only its own label, a label on its wire, or a line.
+/// Asserts that an arrowhead touches only its own label, a label on its wire, or a line.
 fn assert_no_arrowhead_touches_another_label(screen: &DrawnScreen) {
     for head in screen.lane_cells("▲▼") {
         let on_wire = screen.messages_on_wire(head);
@@ -136,7 +151,8 @@ fn assert_no_arrowhead_touches_another_label(screen: &DrawnScreen) {
     }
 }
 
-/// Returns the number of dots that a cut link holds.
+/// Asserts that no held message has a label or is beyond a wall from its sender. Returns the number
+/// of dots whose link is cut.
 fn assert_held_messages_are_dots_on_their_senders_side(screen: &DrawnScreen, tui: &Tui) -> usize {
     let world = tui.world();
     let is_held = |envelope: &Envelope| world.is_held(envelope);
@@ -155,8 +171,8 @@ fn assert_held_messages_are_dots_on_their_senders_side(screen: &DrawnScreen, tui
     blocked.len()
 }
 
-/// "lost" and "held" would read as one phrase in the same row, or one above the other. Returns
-/// `true` if both words are in the lanes.
+/// Asserts that the words "lost" and "held" are not adjacent, where they would read as one phrase.
+/// Returns `true` if both words are in the lanes.
 fn assert_lost_and_held_do_not_touch(screen: &DrawnScreen) -> bool {
     let words = |word: &str| -> Vec<Rect> {
         let areas = screen.cluster_area().positions().map(|at| Rect::new(at.x, at.y, 4, 1));
@@ -179,9 +195,9 @@ fn assert_walls_are_whole(screen: &DrawnScreen, walls: usize) {
 }
 
 #[test]
-fn lanes_follow_the_legend_in_random_runs() {
+fn labels_wires_dots_and_walls_match_the_state_in_random_runs() {
     let (mut deliveries, mut wires, mut held, mut lost_and_held) = (0, 0, 0, 0);
-    // Odd and even seeds play different kinds of run.
+    // Odd and even seeds use different partitions, so at least two seeds are needed.
     for seed in 0..rounds(3).max(2) {
         for size in [(80, 24), (100, 30), (120, 36)] {
             let mut steps = 0;
@@ -192,6 +208,7 @@ fn lanes_follow_the_legend_in_random_runs() {
                 }
                 let (screen, scene) = (DrawnScreen::of(tui), tui.scene());
                 assert_only_next_is_filled(&screen, tui);
+                // If the boxes don't fit, each node is one row of a table, and there are no lanes.
                 if screen.nodes().any(|(_, area)| area.height == 1) {
                     return;
                 }
@@ -210,7 +227,7 @@ fn lanes_follow_the_legend_in_random_runs() {
     }
     let totals = format!("{deliveries} deliveries, {wires} wires, {held} held");
     assert!(deliveries > 50 && wires > 50 && held > 10, "{totals}");
-    assert!(lost_and_held > 0, "no frame had both a lost and a held message");
+    assert!(lost_and_held > 0, "no screen had both a lost and a held message");
 }
 
 #[test]
@@ -220,7 +237,7 @@ fn default_run_tags_the_next_message_and_names_each_delivered_reply() {
         let screen = DrawnScreen::of(tui.press("space"));
         let scene = tui.scene();
         let text = screen.text_in(screen.cluster_area());
-        // In a full lane of one row, the dots take the room of the tag.
+        // Dots may take the place of the tag "next", so only screens without dots are checked.
         if screen.dots().next().is_none() {
             let has_next = tui.next_message().is_some();
             assert_eq!(text.matches(" next").count(), usize::from(has_next), "{screen}");
@@ -244,7 +261,7 @@ fn broadcast_fans_out_to_every_receiver() {
 }
 
 #[test]
-fn held_messages_fit_on_a_narrow_side() {
+fn held_messages_fit_on_the_narrow_side_of_a_partition() {
     let mut tui = Tui::sandbox(Cluster::new_colocated(5, 1));
     tui.resize(100, 30);
     tui.apply("elect L0; deliver all; propose L0 1 put k v; partition S0; phase2 L0 A0");
@@ -263,7 +280,7 @@ fn two_short_labels_share_a_row_before_either_is_hidden() {
 }
 
 #[test]
-fn full_column_has_dots_apart_from_its_labels_and_not_in_a_title() {
+fn overflow_dots_are_apart_from_the_labels_and_not_in_a_box_title() {
     let mut tui = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0; elect L1");
     let screen = DrawnScreen::of(tui.press("d esc"));
     assert_eq!(screen.to_string().matches("  +●●●").count(), 3, "{screen}");
@@ -280,8 +297,8 @@ fn no_arrowhead_touches_another_label_in_a_lesson() {
     });
 }
 
-/// Presses Space `presses` times. Returns the screens before and after each step that moves the
-/// numbered label of a message which it neither delivers nor sends.
+/// Presses Space `presses` times, and returns the screens before and after each *jump*: a step that
+/// moves the label of a message without having sent or delivered that message.
 fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
     let places = |screen: &DrawnScreen| -> BTreeMap<Envelope, Position> {
         screen.labels().map(|(envelope, area)| (envelope.clone(), area.as_position())).collect()
@@ -291,10 +308,11 @@ fn label_jumps(tui: &mut Tui, presses: usize) -> Vec<String> {
         let before = DrawnScreen::of(tui);
         let after = DrawnScreen::of(tui.press("space"));
         let (mut old, new) = (places(&before), places(&after));
-        // A label gets its row together with its digit.
+        // A label has a fixed row only once it has a digit.
         let digits = before.digits();
         old.retain(|envelope, _| digits.contains_key(envelope));
-        // Only the cause of a milestone outranks the next message.
+        // The next message may lose its label only to a delivery that has just caused a milestone,
+        // such as an election result.
         let scene = tui.scene();
         let is_next_written = tui.next_message().is_none_or(|next| new.contains_key(next));
         let is_milestone = scene.picture.messages.iter().any(|message| {

@@ -1,4 +1,8 @@
-//! The messages in flight: each is written out, a dot, or counted.
+//! Every message in flight is on screen: as a *label* (`3▾ L0 p1a(0.0)`), as a *dot* (`●`), or in a
+//! count (`+7`).
+//!
+//! A label starts with the *digit* that delivers its message. A message is *held* while its
+//! receiver is down or its link is cut. A cluster that is too large for boxes is drawn as *tables*.
 
 use std::collections::BTreeSet;
 
@@ -50,7 +54,8 @@ fn counted_messages(screen: &DrawnScreen) -> usize {
     sum
 }
 
-/// Returns the number of messages, beyond one each, for which the shared labels stand.
+/// Returns how many more messages than labels there are. The label `p2a(0.1) slots 1, 3–4` stands
+/// for three messages, so it adds two.
 fn extra_messages_in_shared_labels(screen: &DrawnScreen) -> usize {
     let rows = screen.cluster_area().rows().map(|row| screen.text_in(row));
     let text = rows.collect::<Vec<_>>().join("\n");
@@ -69,8 +74,8 @@ fn extra_messages_in_shared_labels(screen: &DrawnScreen) -> usize {
     ranges.chain(lists).sum()
 }
 
-/// Returns the numbers of labels, dots and counted messages, which must add up to the messages in
-/// flight and those that the last step lost.
+/// Returns how many messages are in labels, dots and counts. Asserts that together they are the
+/// messages in flight and those that the last step lost.
 fn account_for_messages(tui: &Tui) -> [usize; 3] {
     let screen = DrawnScreen::of(tui);
     let parts = [
@@ -151,7 +156,7 @@ fn held_message_is_a_dot_until_it_is_selected() {
 }
 
 #[test]
-fn arrows_reach_the_messages_that_are_only_dots() {
+fn arrow_keys_select_and_write_out_the_messages_that_are_only_dots() {
     let mut tui = sandbox_after("elect L0; elect L1; elect L0; elect L1; elect L0");
     let mut seen = BTreeSet::new();
     for _ in 0..15 {
@@ -164,7 +169,7 @@ fn arrows_reach_the_messages_that_are_only_dots() {
 }
 
 #[test]
-fn message_waits_next_to_its_receiver_but_never_beyond_a_wall() {
+fn message_is_drawn_next_to_its_receiver_but_never_across_a_partition() {
     let assert_in_column = |screen: &DrawnScreen, wanted: &str, process: &str| {
         let (_, label) = screen.labels().find(|(envelope, _)| link(envelope) == wanted).unwrap();
         let node = screen.node_area(process.parse().unwrap());

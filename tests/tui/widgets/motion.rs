@@ -1,4 +1,7 @@
-//! The animation of a step: the label travels, the receiver changes, and the replies leave.
+//! The animation of a step: the message travels, the receiver changes, and the replies leave.
+//!
+//! A message is written out as a *label*, or reduced to a *dot* if many are in flight. Messages for
+//! several slots can have one *shared label*, such as `p2a(0.1) slots 1–4`.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +20,7 @@ fn animated(mut tui: Tui) -> Tui {
     tui
 }
 
-/// Returns the frames until the picture is still, including the last.
+/// Lets the animation finish, and returns each screen of it, including the final one.
 fn record_animation(tui: &mut Tui) -> Vec<DrawnScreen> {
     let mut screens = vec![DrawnScreen::of(tui)];
     while tui.app.needs_frequent_ticks() {
@@ -28,12 +31,13 @@ fn record_animation(tui: &mut Tui) -> Vec<DrawnScreen> {
     screens
 }
 
+/// Returns the area of the label of a message on the link `wanted`, such as `A2>L0`.
 fn label_on(screen: &DrawnScreen, wanted: &str) -> Option<Rect> {
     screen.labels().find_map(|(envelope, area)| (link(envelope) == wanted).then_some(area))
 }
 
 #[test]
-fn reply_travels_to_its_leader_before_the_leader_or_the_sentence_changes() {
+fn reply_travels_to_its_leader_before_the_leader_or_the_narration_changes() {
     let before = "propose L0 1 put k v; elect L0; phase1 L0 A0; deliver L0>A2";
     let mut tui = animated(sandbox_after(before));
     let screens = record_animation(tui.press("space"));
@@ -71,7 +75,7 @@ fn moving_labels_stay_off_the_boxes_and_end_in_the_still_picture() {
 }
 
 #[test]
-fn key_skips_the_motion_and_does_its_own_job() {
+fn key_pressed_during_an_animation_ends_it_and_still_takes_effect() {
     let mut tui = animated(sandbox_after("elect L0"));
     tui.press("space").does_not_show("A0 adopts");
     tui.press("c").shows("ballot_num: 0 → 0.0").shows("[A0]");
@@ -79,7 +83,7 @@ fn key_skips_the_motion_and_does_its_own_job() {
 }
 
 #[test]
-fn held_key_is_not_animated() {
+fn steps_of_a_key_that_is_held_down_are_not_animated() {
     let mut tui = animated(sandbox());
     tui.press("space");
     for step in 2..12 {
@@ -118,7 +122,7 @@ fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
 }
 
 #[test]
-fn no_dot_of_a_crowd_turns_into_a_label_while_another_message_travels() {
+fn no_dot_turns_into_a_label_while_another_message_travels() {
     let mut tui = sandbox();
     tui.press("> v >");
     let mut tui = animated(tui);

@@ -1,4 +1,5 @@
-//! The layout of a lesson's page: boxes that stay put, and rows for what the page is about.
+//! The layout of a lesson's page: the nodes' boxes don't move, and there is room for the state and
+//! the messages that the page is about.
 
 use paxoscope::engine::protocol::{AcceptorId, LeaderId, ProcessId};
 use paxoscope::lesson::FrameKind;
@@ -42,7 +43,7 @@ fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
                 FrameKind::Task(_) => {
                     while tui.is_in_task() {
                         tui.press("page-down");
-                        // A partition adds a wall, and a caption above it.
+                        // A partition may move the boxes, since it adds a divider and a heading.
                         if tui.world().partition() == frame.run.world().partition() {
                             assert_eq!(boxes(&tui), before, "{name}\n{}", tui.text());
                         }
@@ -55,7 +56,7 @@ fn no_box_moves_when_a_question_is_answered_or_a_task_is_solved() {
 }
 
 #[test]
-fn mistake_moves_no_box() {
+fn mistake_in_a_task_moves_no_box() {
     let mut tui = page("safety", "Make L2 propose B");
     let before = boxes(&tui);
     tui.press("1").shows("✗ MISTAKE");
@@ -63,14 +64,14 @@ fn mistake_moves_no_box() {
 }
 
 #[test]
-fn lesson_on_garbage_collection_shows_the_garbage() {
+fn lesson_on_garbage_collection_shows_the_pvalues_to_be_collected() {
     let tui = Tui::lesson(&lesson("garbage-collection"));
     let contents = without_whitespace(&DrawnScreen::of(&tui).box_contents(AcceptorId(0).into()));
     assert!(contents.contains("⟨0.0,1,A⟩,⟨0.0,2,B⟩"), "{contents}");
 }
 
 #[test]
-fn task_about_pmax_shows_the_reason_and_the_message_that_was_picked() {
+fn task_about_pmax_shows_the_delivered_p1b_and_which_pvalue_wins() {
     let mut tui = page("preemption", "Get B chosen instead of A");
     tui.press("1 1 3").shows("reported: ⟨0.0, 1, A⟩");
     tui.press("3").shows("▲ A2");
@@ -79,7 +80,7 @@ fn task_about_pmax_shows_the_reason_and_the_message_that_was_picked() {
 }
 
 #[test]
-fn box_shows_a_pvalue_even_if_its_name_has_to_be_shortened() {
+fn box_shows_a_pvalue_even_if_its_command_name_has_to_be_shortened() {
     for (name, shown) in [("banana", "⟨2.1,1,banana⟩"), ("watermelon", "⟨2.1,1,water…⟩")]
     {
         let mut tui = Tui::sandbox(cluster(5, 2, 2));
@@ -89,19 +90,19 @@ fn box_shows_a_pvalue_even_if_its_name_has_to_be_shortened() {
 }
 
 #[test]
-fn grid_and_header_are_about_the_slot_of_the_task() {
+fn vote_grid_and_header_are_about_the_slot_of_the_task() {
     let mut tui = page("proposals", "Get B chosen in four deliveries");
     tui.shows("Slot 2: accepted by").does_not_show("slot 1: A is chosen");
     tui.press_until("page-down", 9, |tui| !tui.is_in_task());
     tui.shows("Slot 2: accepted by").shows("slot 2: B is chosen");
 
-    // Its goal names no slot, but its solution does.
+    // This task's goal names no slot, so the slot comes from its solution.
     page("costs", "Get B performed in five deliveries").shows("Slot 2: accepted by");
     page("lost-message", "Get A performed twice").shows("no votes yet");
 }
 
 #[test]
-fn trail_leads_to_the_arrowhead_of_the_delivered_reply() {
+fn dashed_path_of_a_delivered_reply_lines_up_with_its_arrowhead() {
     for (width, height) in [(80, 24), (100, 30), (120, 36)] {
         for number in [28, 34] {
             let screen = DrawnScreen::of(slide(number, 1).resize(width, height));
@@ -113,7 +114,7 @@ fn trail_leads_to_the_arrowhead_of_the_delivered_reply() {
 }
 
 #[test]
-fn line_of_code_whose_body_did_not_run_has_no_bar_and_values_share_a_column() {
+fn code_panel_leaves_a_false_condition_unmarked_and_aligns_the_values() {
     let mut tui = Tui::lesson(&lesson("pseudocode-tour"));
     let screen = tui.press("space").text();
     let line = |text| screen.lines().find(|line| line.contains(text)).unwrap();
@@ -126,7 +127,7 @@ fn line_of_code_whose_body_did_not_run_has_no_bar_and_values_share_a_column() {
 }
 
 #[test]
-fn prompt_for_a_message_offers_the_one_that_is_highlighted() {
+fn drop_prompt_suggests_the_highlighted_message() {
     for_each_lesson_frame(|tui| {
         let messages = tui.scene().picture.messages;
         let mut in_flight = messages.iter().filter(|message| message.is_in_flight());
@@ -154,7 +155,7 @@ fn response_in_an_experiment_moves_no_box() {
 }
 
 #[test]
-fn hint_about_the_dots_is_also_shown_above_a_bottom_panel() {
+fn hint_to_unfold_messages_is_also_shown_above_a_bottom_panel() {
     let mut tui = sandbox();
     tui.resize(100, 50).repeat(">", 3).repeat("space", 6);
     tui.press("p L 0 end space").shows("[↓] unfold ●");

@@ -1,4 +1,5 @@
-//! The code and the strip of slots that a lesson's page draws with the cluster.
+//! The panels that a lesson's page can show: pseudocode, a sequence diagram, and the *strip*, which
+//! has a row of slots for each replica.
 
 use paxoscope::engine::narration::ViewOptions;
 use paxoscope::engine::narration::pseudocode::{ExecutedLine, LineStatus, executed_handlers};
@@ -20,13 +21,14 @@ const LATE_P1A: &str = r#"Page(
     ),
 )"#;
 
-/// A and B are chosen, and A again. R0 knows only slot 2, and R1 knows all three.
+/// A, B and A again are chosen in slots 1 to 3. R0 knows only slot 2, and R1 knows all three.
 const GAP: &str = r#"setup: [
     "elect L0; deliver all; propose L0 1 put k a; propose L0 2 put k b; propose L0 3 A",
     "phase2 L0 A0 A1; deliver L0>R0 decision(2)",
     "deliver L0>R1 decision(1); deliver L0>R1 decision(2); deliver L0>R1 decision(3)",
 ]"#;
 
+/// Opens a page with the strip of [`GAP`], with the panel's `details` and the `rest` of its fields.
 fn strip_page(details: &str, rest: &str) -> Tui {
     Tui::pages(&format!(
         r#"Page(title: "T", say: "S", shows: ["chosen"], panels: [log({details})], {GAP}, {rest})"#
@@ -68,7 +70,7 @@ fn code_and_picture_are_about_the_same_message() {
 }
 
 #[test]
-fn code_follows_an_experiment_and_is_in_line_mode_and_on_a_phone() {
+fn code_is_shown_in_plain_output_on_a_phone_and_after_the_users_own_steps() {
     let mut tui = Tui::pages(LATE_P1A);
     let has_code = |text: &str| text.contains("p1b(ballot_num");
     assert!(has_code(&plain_text::body_lines(&tui.app).join("\n")));
@@ -85,7 +87,7 @@ fn indentation(line: &ExecutedLine) -> usize {
 }
 
 #[test]
-fn no_line_that_was_tested_looks_skipped() {
+fn no_line_of_code_that_must_have_run_is_shown_as_skipped() {
     for seed in 0..rounds(40) {
         let mut state = State::new(&Setup::default()).unwrap();
         let mut schedule = Schedule::new(seed, Schedule::FAULTS);
@@ -93,7 +95,8 @@ fn no_line_that_was_tested_looks_skipped() {
             let step = state.step(schedule.next(&state.world).unwrap()).unwrap();
             let code = executed_handlers(&ViewOptions::default(), &step);
             for (above, line) in code.iter().zip(code.iter().skip(1)) {
-                // Only an `else` or a line within a condition can be skipped after one that ran.
+                // After a line that ran, the next line must run too if it is at the same level and
+                // not an `else`, or if it starts the body of a condition that held.
                 let is_unconditional = indentation(line) == indentation(above)
                     && !line.is_header
                     && !line.text.trim_start().starts_with("else");
@@ -128,7 +131,7 @@ fn open_question_hides_the_row_of_chosen_commands() {
 }
 
 #[test]
-fn panel_that_squeezes_out_the_boxes_is_reported() {
+fn panel_that_leaves_no_room_for_the_boxes_is_reported_as_an_overflow() {
     let overflow = |shows: &str| {
         let tui = Tui::pages(&format!(
             r#"Page(title: "T", say: "S", {shows} panels: [code], setup: ["elect L0; deliver L0>A0"],
@@ -141,7 +144,7 @@ fn panel_that_squeezes_out_the_boxes_is_reported() {
 }
 
 #[test]
-fn events_panel_does_not_name_a_concealed_bug() {
+fn events_panel_does_not_name_a_hidden_bug() {
     let page = |shows: &str| {
         let mut tui = Tui::pages(&format!(
             r#"Page(title: "T", say: "S", shows: [{shows}], setup: ["option bugs +amnesia"])"#
@@ -153,7 +156,7 @@ fn events_panel_does_not_name_a_concealed_bug() {
 }
 
 #[test]
-fn wide_window_does_not_push_the_log_out_of_the_strip() {
+fn large_slot_window_does_not_push_the_log_out_of_the_strip() {
     let widen = r#"kind: Demo(actions: ["option window 30"])"#;
     strip_page("window: true", widen).shows("-A-");
 }
@@ -174,7 +177,7 @@ fn code_says_why_a_pending_request_is_not_queued_again() {
 }
 
 #[test]
-fn line_mode_lists_the_messages_of_a_diagram_that_it_does_not_narrate() {
+fn plain_output_lists_the_messages_of_a_diagram_even_if_the_last_step_is_hidden() {
     let tui = Tui::pages(
         r#"Page(title: "T", say: "S", panels: [sequence], hides_last_step: true,
         setup: ["elect L0; deliver all"])"#,

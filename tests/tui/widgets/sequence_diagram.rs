@@ -1,4 +1,6 @@
-//! The sequence diagram, on a page and in the panel.
+//! The sequence diagram, on a lesson's page and as an exported figure.
+//!
+//! A broadcast is drawn as a *fan*: one arrow that branches to each receiver.
 
 use paxoscope::engine::sim::ActionClass;
 use paxoscope::tui::widgets::screens::phone;
@@ -32,12 +34,13 @@ fn slide_2_has_a_fan_for_each_broadcast_and_a_bracket_for_each_phase() {
 }
 
 #[test]
-fn every_frame_of_the_diagram_slides_has_its_labels_above_its_arrows() {
+fn diagram_slides_always_have_room_for_labels_above_the_arrows() {
     let mut tui = Tui::lesson(&lesson("slides"));
     for (width, height) in [(80, 24), (100, 30), (120, 36)] {
         for slide in [2, 6, 7] {
             tui.resize(width, height).enter("j", &slide.to_string());
             while tui.frame().page == slide {
+                // Roles precede the names only in the layout that puts labels above the arrows.
                 tui.shows("Leader L0").shows("Acceptor A2");
                 tui.press("page-down");
             }
@@ -88,7 +91,7 @@ fn phone_shows_the_whole_path_of_a_command() {
     }
 }
 
-/// Returns the rows of the diagram of the whole run, starting with the names.
+/// Returns the rows of the diagram of the whole run. The first row has the processes' names.
 fn figure_rows(tui: &Tui) -> Vec<Vec<char>> {
     let scene = tui.scene();
     let figure = SequenceFigure::new(&scene.history, 1).unwrap();
@@ -98,6 +101,7 @@ fn figure_rows(tui: &Tui) -> Vec<Vec<char>> {
 
 #[test]
 fn message_gets_a_lane_only_if_something_happens_to_its_sender_meanwhile() {
+    // A *lane* is a line beside the sender's lifeline, from where a message was sent to its arrow.
     let has_lane = |actions| figure_rows(&sandbox_after(actions)).concat().contains(&'╮');
     assert!(!has_lane("elect L0; deliver L0>A0; crash A1; deliver A0>L0"));
     assert!(has_lane("elect L0; deliver L0>A0; crash A0; deliver A0>L0"));
@@ -128,7 +132,7 @@ fn every_arrow_points_at_its_receiver() {
 }
 
 #[test]
-fn label_of_a_crash_leaves_its_mark_visible_on_every_lifeline() {
+fn text_about_a_crash_does_not_cover_the_cross_on_the_lifeline() {
     for process in ["R0", "L0", "A0", "A2"] {
         let tui = page(&format!("elect L0; crash {process}"));
         let text = tui.text();

@@ -1,4 +1,9 @@
-//! Crowded pictures: shared labels, large terminals, and five acceptors in a partition.
+//! Screens with much to fit in, above all after a *takeover*, in which a new leader repeats phase 2
+//! for every slot. Also large terminals, and partitions.
+//!
+//! A message is written out as a *label*, or reduced to a *dot*. Messages for several slots can
+//! have one *shared label*, such as `3▾ L1 p2a(0.1) slots 1–4`. Its *digit*, 3, delivers the
+//! oldest.
 
 use paxoscope::engine::protocol::{AcceptorId, Slot};
 use paxoscope::tui::app::Session;
@@ -32,7 +37,7 @@ fn slot_of_last_message(tui: &Tui) -> Option<Slot> {
 #[test]
 fn new_leader_has_one_label_per_acceptor_and_the_next_message_always_has_a_digit() {
     let mut tui = sandbox_after_takeover();
-    // The prompt writes out the crowd.
+    // Opening and closing the drop prompt turns the dots back into labels.
     let text = tui.resize(100, 30).press("d esc").text();
     tui.resize(80, 24);
     assert_eq!(text.matches("p2a(0.1) slots 1–4").count(), 3, "{text}");
@@ -60,7 +65,7 @@ fn arrow_keys_single_out_a_message_and_dropping_it_leaves_a_gap() {
 }
 
 #[test]
-fn pair_keeps_its_commands_and_a_duplicate_stays_apart() {
+fn messages_share_a_label_only_from_three_on_and_a_duplicate_keeps_its_own() {
     let mut tui =
         sandbox_after("elect L0; deliver all; propose L0 1 put k a; propose L0 2 put k b");
     assert_eq!(DrawnScreen::of(&tui).digits().len(), 6);
@@ -105,7 +110,7 @@ fn five_acceptors_in_a_partition_stay_boxes_in_their_order() {
 }
 
 #[test]
-fn slides_leave_nothing_unmarked() {
+fn slides_show_their_arrowheads_vote_count_and_lost_vote_and_the_title_only_once() {
     assert_eq!(DrawnScreen::of(&slide(15)).lane_cells("▲").len(), 1);
     assert_eq!(DrawnScreen::of(&slide(28)).lane_cells("▼").len(), 1);
     slide(36).shows("L0 heard ● ○ ○ 1 to go");
@@ -114,13 +119,13 @@ fn slides_leave_nothing_unmarked() {
 }
 
 #[test]
-fn fan_never_runs_past_the_label_of_another_leader() {
+fn line_of_a_broadcast_never_runs_past_the_label_of_another_leader() {
     let screen = DrawnScreen::of(&sandbox_after("elect L0; elect L1"));
     assert_eq!(screen.lane_cells("│"), [], "{screen}");
 }
 
 #[test]
-fn side_panels_cut_no_message_and_no_tuple() {
+fn side_panels_never_cut_off_a_message_or_a_tuple_without_an_ellipsis() {
     let mut tui = sandbox_after_takeover();
     tui.resize(120, 36).redraw().press("3 tab").shows("p2a⟨0.1,1,A⟩").shows("propose(4, D)");
     tui.press("tab");
@@ -137,7 +142,7 @@ fn side_panels_cut_no_message_and_no_tuple() {
 }
 
 #[test]
-fn next_message_leaves_a_label_whose_digit_would_deliver_another() {
+fn next_message_gets_its_own_label_if_the_shared_digit_would_deliver_another() {
     let mut tui = sandbox_after_takeover();
     tui.apply("deliver L1>A0 p2a(0.1, 4, D)").press("left");
     let mut tui = Tui::run(tui.run_tree());
@@ -160,7 +165,7 @@ fn command_that_a_takeover_forces_is_written_out_on_screen_and_in_a_figure() {
 }
 
 #[test]
-fn dots_between_two_walls_point_at_neither() {
+fn blocked_messages_in_the_middle_of_a_three_way_partition_have_no_arrowhead() {
     sandbox_after("elect L1; partition L0 A0 R0 | L1 A1 | A2 R1")
         .shows("●● held")
         .does_not_show("◃");
@@ -216,7 +221,7 @@ fn takeover_of_many_slots_counts_them() {
 }
 
 #[test]
-fn accepted_shows_five_pvalues_on_the_standard_screen() {
+fn acceptor_shows_five_pvalues_at_80x24() {
     let tui = sandbox_after(
         "elect L0; deliver all; put k a; deliver all; put k b; deliver all; \
          elect L1; deliver all; put k c; deliver all",
