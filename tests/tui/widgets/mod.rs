@@ -1,17 +1,17 @@
 //! Tests of what is drawn, and where.
 
+mod animation;
 mod cluster_view;
 mod colors;
-mod crowds;
+mod crashed_and_outdated_nodes;
+mod dense_screens;
 mod emphasis;
-mod every_frame;
-mod feedback;
-mod in_charge;
+mod every_lesson_frame;
+mod exercise_feedback;
+mod folded_messages;
 mod lanes;
 mod messages;
-mod motion;
 mod page_layout;
 mod page_panels;
 mod sequence_diagram;
 mod snapshots;
-mod takeover;

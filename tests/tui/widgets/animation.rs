@@ -108,7 +108,7 @@ fn autoplay_and_slides_are_animated_too() {
 
 #[test]
 fn one_message_leaves_a_shared_label_and_its_reply_joins_another() {
-    let mut tui = super::takeover::sandbox_after_takeover();
+    let mut tui = super::dense_screens::sandbox_after_takeover();
     tui.resize(100, 30).press("3 3");
     let screens = record_animation(animated(tui).press("3"));
     let has_both = |shared: &str, single: &str| {
