@@ -78,7 +78,7 @@ pub(super) fn check_timed_assertion(
     let Some(Measurement { value: actual, .. }) = asserted_measurement(assertion, measurements)
     else {
         let names: Vec<_> = measurements
-            .figures()
+            .to_list()
             .iter()
             .map(|measurement| measurement.name.to_lowercase())
             .collect();
@@ -106,7 +106,7 @@ pub(super) fn asserted_measurement(
 ) -> Option<Measurement> {
     let subject = assertion.split(':').next()?.trim();
     measurements
-        .figures()
+        .to_list()
         .into_iter()
         .find(|measurement| measurement.name.eq_ignore_ascii_case(subject))
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use paxoscope::engine::syntax::{FileError, Lesson, LessonText, Position};
+use paxoscope::engine::syntax::{FileError, Lesson, LessonText, TextPosition};
 use paxoscope::lesson::parse_and_validate;
 
 use super::{IMPOSSIBLE_TASK, TEMPLATE, actions_of, lesson};
@@ -47,7 +47,7 @@ fn actions_and_assertions(lesson: &Lesson) -> BTreeSet<&str> {
 #[track_caller]
 fn assert_error_at(text: &str, offset: usize) -> String {
     let error = errors(text).remove(0);
-    let expected = Position::from_byte_offset(text, offset);
+    let expected = TextPosition::from_byte_offset(text, offset);
     assert_eq!(error.position, Some(expected), "{error}");
     error.to_string()
 }

@@ -21,7 +21,7 @@ fn giveaways(scene: &Scene<'_>) -> Vec<&'static str> {
         ("quorum", picture.sides.iter().any(|side| side.quorum.is_some())),
         ("tally", tallies.any(|tally| tally.has_changed)),
         ("progress", scene.progress.is_some()),
-        ("next", scene.narration.iter().any(|line| line.kind == StatusLineTopic::Next)),
+        ("next", scene.narration.iter().any(|line| line.topic == StatusLineTopic::Next)),
     ];
     giveaways.into_iter().filter(|(_, is_shown)| *is_shown).map(|(name, _)| name).collect()
 }
@@ -105,7 +105,7 @@ fn task_can_hide_the_last_step_of_its_setup_but_narrates_the_students_steps() {
             kind: Task(goal: Active("L0"), hints: ["H"], solution: ["deliver L0>A1", "deliver A0>L0", "deliver A1>L0"]))"#,
     );
     let narrates_last_step =
-        |scene: Scene<'_>| scene.narration.iter().any(|line| line.kind.is_last_step());
+        |scene: Scene<'_>| scene.narration.iter().any(|line| line.topic.is_last_step());
     assert!(!narrates_last_step(tui.scene()));
     assert!(narrates_last_step(tui.press("1").scene()));
 }

@@ -4,7 +4,7 @@
 //! width in cells, and the style sheet paints the lines of boxes itself.
 
 use paxoscope::tui::app::ClickTarget;
-use paxoscope::tui::widgets::screens::phone::NarrowSection;
+use paxoscope::tui::widgets::screens::phone::PhoneSection;
 use paxoscope::tui::widgets::{
     box_drawing_sides_and_weight, cells_to_string, chunk_cells_by_style, color_to_rgb,
 };
@@ -76,7 +76,7 @@ fn classes(cell: &Cell) -> Vec<&'static str> {
 /// what each button does to `targets`.
 ///
 /// Blank rows are dropped at both ends, and collapsed into one elsewhere.
-pub(crate) fn section(section: &NarrowSection, targets: &mut Vec<ClickTarget>) -> Vec<String> {
+pub(crate) fn section(section: &PhoneSection, targets: &mut Vec<ClickTarget>) -> Vec<String> {
     let rows: Vec<&[Cell]> = rows(&section.rows).collect();
     let mut blocks = Vec::new();
     let mut needs_gap = false;

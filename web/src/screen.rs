@@ -89,7 +89,7 @@ pub(crate) fn render(
     let mut scroll_target = None;
     for section in phone::render_text_sections(app, text_width) {
         text.extend(html::section(&section, &mut targets));
-        if section.narrates_move && has_just_stepped {
+        if section.narrates_task_step && has_just_stepped {
             scroll_target = text.len().checked_sub(1);
         }
         // In the full layout this text is invisible, so the grid decides how far a panel scrolls.
@@ -128,5 +128,5 @@ pub(crate) fn render(
 fn draw_full_screen(app: &mut App, (columns, rows): (u16, u16)) -> (Buffer, ClickAreas) {
     let mut buffer = Buffer::empty(Rect::new(0, 0, columns, rows));
     let render_state = widgets::draw(app, DisplayOptions::default(), buffer.area, &mut buffer);
-    (buffer, render_state.report_to(app))
+    (buffer, render_state.report_fit_and_take_clicks(app))
 }

@@ -227,7 +227,7 @@ fn render_view(
         ExportView::Votes => {
             let mut view = scene.history.view.clone();
             view.hide_concept(HideableConcept::Chosen);
-            widgets::render_vote_table(&Scene::exam_figure(&screen, &view), display)
+            widgets::render_vote_grid(&Scene::exam_figure(&screen, &view), display)
                 .ok_or(ExportError::NoVotes)?
         }
         ExportView::Sequence => {

@@ -15,7 +15,7 @@ const WIDTH: usize = 100;
 pub(crate) fn file_formats_help() -> String {
     let messages = MessageKind::ALL.iter().map(|kind| (kind.name().to_owned(), kind.help_text()));
     let bugs = Bug::ALL.iter().map(|bug| (bug.name().to_owned(), describe_bug(*bug)));
-    let predicates = Predicate::FORMS.iter().map(|predicate| {
+    let predicates = Predicate::SIGNATURES.iter().map(|predicate| {
         let signature = format!("{}({})", predicate.name, predicate.parameters.join(", "));
         (signature, predicate.description.trim())
     });

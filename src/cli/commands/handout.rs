@@ -222,7 +222,7 @@ fn diagram_text(session: &Session, frame: &LessonFrame) -> String {
     let scene = Scene::of(&SceneInput::for_page(session.run(), frame));
     let cluster = widgets::render_cluster_to_fit(&scene, DisplayOptions::default(), PAGE_WIDTH);
     let mut text = widgets::buffer_to_string(&cluster);
-    if let Some(votes) = widgets::render_vote_table(&scene, DisplayOptions::default()) {
+    if let Some(votes) = widgets::render_vote_grid(&scene, DisplayOptions::default()) {
         text.push('\n');
         text.push_str(&widgets::buffer_to_string(&votes));
     }

@@ -279,7 +279,7 @@ impl IntervalMeasurements {
         Self {
             from_seconds: interval.start.as_secs_f64(),
             to_seconds: interval.end.as_secs_f64(),
-            measurements: clock.measure(interval).figures(),
+            measurements: clock.measure(interval).to_list(),
         }
     }
 

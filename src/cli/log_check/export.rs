@@ -103,10 +103,12 @@ fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
     let node = envelope.from.to_string();
     Some(match &envelope.message {
         // A p1b is a promise only if it carries the ballot of the p1a that it replies to.
-        Message::P1b { ballot_num, accepted, gc_slot, to } if *ballot_num == Some(*to) => {
+        Message::P1b { ballot_num, accepted, gc_slot, request }
+            if *ballot_num == Some(*request) =>
+        {
             LogEvent::Promise(LogPromise {
                 node,
-                ballot: log_ballot(*to),
+                ballot: log_ballot(*request),
                 accepted: accepted.iter().map(log_pvalue).collect(),
                 chosen: Vec::new(),
                 from_slot: Some(gc_slot.0.into()).filter(|slot| *slot > 0),

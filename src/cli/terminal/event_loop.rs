@@ -99,7 +99,7 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
         terminal.draw(|frame| {
             let render_state =
                 widgets::draw(self.app, self.display, frame.area(), frame.buffer_mut());
-            self.click_areas = render_state.report_to(self.app);
+            self.click_areas = render_state.report_fit_and_take_clicks(self.app);
             self.is_too_small = widgets::is_too_small(frame.area());
         })?;
         Ok(())

@@ -92,7 +92,7 @@ pub enum Reason {
     /// has the command of `asked`.
     EveryQuorumReports {
         /// The range, which is below the ballot of `asked`.
-        stretch: BallotRange,
+        range: BallotRange,
         /// The pvalue that no acceptor can get.
         asked: PValue,
     },
@@ -102,9 +102,9 @@ pub enum Reason {
     /// Like [`Self::TooManyCommands`], but the quorum would also have to miss a range's voters.
     TooFewAcceptors {
         /// The range. Only the acceptors whose last vote is in it count as its voters.
-        stretch: BallotRange,
+        range: BallotRange,
         /// The open ballots in the range. There are fewer of them than of `commands`.
-        unused: BTreeSet<Ballot>,
+        open_ballots: BTreeSet<Ballot>,
         /// At least two commands that are asked for above the range, and are not in it.
         commands: BTreeSet<CommandId>,
     },
@@ -398,10 +398,10 @@ impl Question<'_> {
     fn every_quorum_reports(&self) -> Option<Reason> {
         self.ranges().find_map(|ballots| {
             let has_open_ballot = self.open_ballots_in(&ballots).next().is_some();
-            let stretch = self.ballot_range(ballots);
-            let asked = self.asked_beyond(&stretch).next()?;
-            let is_reported = !has_open_ballot && self.is_too_many_to_miss(stretch.voters.count());
-            is_reported.then_some(Reason::EveryQuorumReports { stretch, asked })
+            let range = self.ballot_range(ballots);
+            let asked = self.asked_beyond(&range).next()?;
+            let is_reported = !has_open_ballot && self.is_too_many_to_miss(range.voters.count());
+            is_reported.then_some(Reason::EveryQuorumReports { range, asked })
         })
     }
 
@@ -414,17 +414,17 @@ impl Question<'_> {
         self.ranges().find_map(|ballots| {
             let last_votes =
                 self.asked.iter().filter(|(pvalue, _)| ballots.contains(&pvalue.ballot));
-            let stretch = BallotRange {
+            let range = BallotRange {
                 voters: last_votes.map(|&(_, acceptor)| acceptor).collect(),
                 ..self.ballot_range(ballots)
             };
             let later: BTreeSet<_> =
-                self.asked_beyond(&stretch).map(|pvalue| pvalue.command).collect();
-            let unused: BTreeSet<_> =
-                self.open_ballots_in(&stretch.ballots).take(later.len()).collect();
+                self.asked_beyond(&range).map(|pvalue| pvalue.command).collect();
+            let open_ballots: BTreeSet<_> =
+                self.open_ballots_in(&range.ballots).take(later.len()).collect();
             let commands =
-                self.too_many_to_bring_in(later, stretch.voters.count(), unused.len())?;
-            Some(Reason::TooFewAcceptors { stretch, unused, commands })
+                self.too_many_to_bring_in(later, range.voters.count(), open_ballots.len())?;
+            Some(Reason::TooFewAcceptors { range, open_ballots, commands })
         })
     }
 
@@ -442,9 +442,9 @@ impl Question<'_> {
     }
 
     /// Returns the pvalues that are asked for above `range`, with commands that are not in it.
-    fn asked_beyond(&self, stretch: &BallotRange) -> impl Iterator<Item = PValue> {
+    fn asked_beyond(&self, range: &BallotRange) -> impl Iterator<Item = PValue> {
         self.asked.iter().map(|&(pvalue, _)| pvalue).filter(|pvalue| {
-            pvalue.ballot > *stretch.ballots.end() && !stretch.commands.contains(&pvalue.command)
+            pvalue.ballot > *range.ballots.end() && !range.commands.contains(&pvalue.command)
         })
     }
 

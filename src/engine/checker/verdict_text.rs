@@ -33,7 +33,7 @@ pub struct VerdictWriter<'a> {
     /// The state that the question starts from.
     pub start: &'a State,
     /// The question that the user entered, or `None` if the goal was picked from a list.
-    pub typed: Option<&'a ReachQuestion>,
+    pub question: Option<&'a ReachQuestion>,
 }
 
 /// A [`Verdict`] in words.
@@ -294,7 +294,7 @@ impl VerdictWriter<'_> {
                 (state.as_str(), "This assumes that no disk is wiped and no acceptor is replaced.")
             }
         };
-        let is_fresh = self.typed.is_some_and(|question| question.fresh_start.is_some());
+        let is_fresh = self.question.is_some_and(|question| question.fresh_start.is_some());
         let leads = if is_fresh { "leads" } else { "leads from here" };
         format!("No order of messages and elections {leads} to {result}. {assumption}")
     }
@@ -355,12 +355,12 @@ impl VerdictWriter<'_> {
                 asked.ballot.leader, asked.slot, asked.ballot
             ),
             Reason::Chosen { chosen, voters, asked } => self.chosen(chosen, voters, asked),
-            Reason::EveryQuorumReports { ref stretch, asked } => {
-                self.every_quorum_reports(stretch, asked)
+            Reason::EveryQuorumReports { ref range, asked } => {
+                self.every_quorum_reports(range, asked)
             }
             Reason::TooManyCommands(ref commands) => self.too_many_commands(commands),
-            Reason::TooFewAcceptors { ref stretch, ref unused, ref commands } => {
-                self.too_few_acceptors(stretch, unused, commands)
+            Reason::TooFewAcceptors { ref range, ref open_ballots, ref commands } => {
+                self.too_few_acceptors(range, open_ballots, commands)
             }
             Reason::NoQuorumLeft { refusers, asked } => self.no_quorum_left(refusers, asked),
             Reason::OwnProposal { proposal, asked } => format!(
@@ -400,12 +400,12 @@ impl VerdictWriter<'_> {
         )
     }
 
-    fn every_quorum_reports(&self, stretch: &BallotRange, asked: PValue) -> String {
-        let (quorum, voters) = (self.quorum_noun(), join_with_or(stretch.voters.iter()));
-        let (ballot, commands) = (self.some_ballot_in(stretch), &stretch.commands);
+    fn every_quorum_reports(&self, range: &BallotRange, asked: PValue) -> String {
+        let (quorum, voters) = (self.quorum_noun(), join_with_or(range.voters.iter()));
+        let (ballot, commands) = (self.some_ballot_in(range), &range.commands);
         let (commands, other) = (join_with_or(commands), asked.command);
-        let which = if stretch.voters.count() == 1 { "which" } else { "each of which" };
-        let no_gap = if stretch.ballots.start() == stretch.ballots.end() {
+        let which = if range.voters.count() == 1 { "which" } else { "each of which" };
+        let no_gap = if range.ballots.start() == range.ballots.end() {
             String::new()
         } else {
             format!(" No ballot in that range can have {other}.")
@@ -428,32 +428,32 @@ impl VerdictWriter<'_> {
 
     fn too_few_acceptors(
         &self,
-        stretch: &BallotRange,
-        unused: &BTreeSet<Ballot>,
+        range: &BallotRange,
+        open_ballots: &BTreeSet<Ballot>,
         commands: &BTreeSet<CommandId>,
     ) -> String {
         let (all, any) = (join_with_and(commands), join_with_or(commands));
-        let [first, last] = self.ends_of(stretch);
-        let room = match unused.len() {
+        let [first, last] = self.ends_of(range);
+        let room = match open_ballots.len() {
             0 if first == last => format!("That ballot can't also have {any}."),
             0 => format!("No ballot in that range can have {any}."),
             _ => format!(
                 "In that range, only {} can have {any}, and a ballot has only one command.",
-                self.ballots(unused.iter().copied())
+                self.ballots(open_ballots.iter().copied())
             ),
         };
-        let introduced = if unused.is_empty() {
+        let introduced = if open_ballots.is_empty() {
             format!("{all} were each introduced")
         } else {
             format!("at least one of {all} was introduced")
         };
-        let each = if stretch.voters.count() == 1 { "" } else { " each" };
+        let each = if range.voters.count() == 1 { "" } else { " each" };
         format!(
             "{}{each} last voted in {}. {room} {COPIES_HIGHEST_VOTE}, so {introduced} in a ballot \
              above {last}, whose leader heard of no vote in ballot {first} or higher. {}",
-            join_with_and(stretch.voters.iter()),
-            self.some_ballot_in(stretch),
-            self.last_command_lacks_quorum(commands.len() - 1, stretch.voters)
+            join_with_and(range.voters.iter()),
+            self.some_ballot_in(range),
+            self.last_command_lacks_quorum(commands.len() - 1, range.voters)
         )
     }
 
@@ -507,7 +507,7 @@ impl VerdictWriter<'_> {
     }
 
     fn numbering(&self) -> Option<Numbering> {
-        self.typed?.numbering
+        self.question?.numbering
     }
 
     /// Returns `ballot` as the question writes it. Reasons such as `AlreadyVoted` print their
@@ -520,13 +520,13 @@ impl VerdictWriter<'_> {
         join_with_and(ballots.map(|ballot| self.ballot(ballot)))
     }
 
-    fn ends_of(&self, stretch: &BallotRange) -> [String; 2] {
-        [stretch.ballots.start(), stretch.ballots.end()].map(|&ballot| self.ballot(ballot))
+    fn ends_of(&self, range: &BallotRange) -> [String; 2] {
+        [range.ballots.start(), range.ballots.end()].map(|&ballot| self.ballot(ballot))
     }
 
     /// Returns `ballot 0.0` or `some ballot from 0.0 to 1.0`.
-    fn some_ballot_in(&self, stretch: &BallotRange) -> String {
-        match self.ends_of(stretch) {
+    fn some_ballot_in(&self, range: &BallotRange) -> String {
+        match self.ends_of(range) {
             [first, last] if first == last => format!("ballot {first}"),
             [first, last] => format!("some ballot from {first} to {last}"),
         }

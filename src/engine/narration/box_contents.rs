@@ -31,7 +31,7 @@ pub struct Tally {
     /// Wordings of what is being counted, such as `slot 2: L0 heard` and `slot 2`.
     pub subjects: Vec<String>,
     /// The reply of each acceptor that was asked.
-    pub replies: Vec<(AcceptorId, Reply)>,
+    pub replies: Vec<(AcceptorId, ReplyStatus)>,
     /// The quorum size, or `None` if it could give away a bug that the student is meant to find.
     pub needed: Option<usize>,
     /// Whether the last step changed one of the replies.
@@ -40,7 +40,7 @@ pub struct Tally {
 
 /// What the leader has heard from one acceptor.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Reply {
+pub enum ReplyStatus {
     /// It has promised or voted.
     Counted,
     /// Its reply has not arrived.
@@ -78,13 +78,13 @@ impl Tally {
 
     /// Returns the number of acceptors that have promised or voted.
     pub fn counted(&self) -> usize {
-        self.replies.iter().filter(|(_, reply)| *reply == Reply::Counted).count()
+        self.replies.iter().filter(|(_, reply)| *reply == ReplyStatus::Counted).count()
     }
 
     /// Returns `1 to go`, or `✓ enough` once the quorum is reached. Returns `None` if the quorum
     /// size is hidden, or if a rejection has just arrived.
     pub fn progress(&self) -> Option<String> {
-        if self.replies.iter().any(|(_, reply)| *reply == Reply::Rejected) {
+        if self.replies.iter().any(|(_, reply)| *reply == ReplyStatus::Rejected) {
             return None;
         }
         let (counted, needed) = (self.counted(), self.needed?);
@@ -115,9 +115,9 @@ impl Tally {
         // A scout or commander that has exited no longer has a count, so its last reply is added
         // here. If it still runs, its own count is kept, because a bug may have miscounted.
         if message.is_rejection() {
-            *reply = Reply::Rejected;
+            *reply = ReplyStatus::Rejected;
         } else if running.is_none() {
-            *reply = Reply::Counted;
+            *reply = ReplyStatus::Counted;
         }
         tally.has_changed = tally.replies != before.replies;
         Some(tally)
@@ -175,9 +175,13 @@ fn vote_subjects(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> 
     wordings.into()
 }
 
-fn replies_in(quorum: Quorum) -> Vec<(AcceptorId, Reply)> {
+fn replies_in(quorum: Quorum) -> Vec<(AcceptorId, ReplyStatus)> {
     let reply = |acceptor| {
-        if quorum.replies().contains(acceptor) { Reply::Counted } else { Reply::Missing }
+        if quorum.replies().contains(acceptor) {
+            ReplyStatus::Counted
+        } else {
+            ReplyStatus::Missing
+        }
     };
     quorum.members().iter().map(|acceptor| (acceptor, reply(acceptor))).collect()
 }
@@ -186,9 +190,9 @@ fn replies_in(quorum: Quorum) -> Vec<(AcceptorId, Reply)> {
 impl fmt::Display for Tally {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let groups = [
-            (Reply::Counted, "from"),
-            (Reply::Rejected, "rejected by"),
-            (Reply::Missing, "none yet from"),
+            (ReplyStatus::Counted, "from"),
+            (ReplyStatus::Rejected, "rejected by"),
+            (ReplyStatus::Missing, "none yet from"),
         ];
         let mut clauses = Vec::new();
         for (status, words) in groups {
@@ -310,7 +314,7 @@ pub struct VisibleField {
     pub replaced: Option<String>,
     /// Text to append if there is room. It is ` (none)` for an acceptor's initial ballot, which is
     /// written `0` and could be mistaken for `0.0`.
-    pub remark: &'static str,
+    pub suffix: &'static str,
     /// Number of earlier entries that were left out of `values`.
     pub omitted: usize,
     /// Whether the process is down, and the variable was not on its disk.
@@ -353,7 +357,7 @@ pub fn visible_fields(
             field: *field,
             is_list,
             values: values.collect(),
-            remark: if *new == FieldValue::Ballot(None) { " (none)" } else { "" },
+            suffix: if *new == FieldValue::Ballot(None) { " (none)" } else { "" },
             replaced: (!is_list && old != new).then(|| notation.value(old)),
             omitted,
             is_lost: !after.is_up(process) && !field.is_on_disk(after, process),

@@ -9,11 +9,11 @@ use crate::engine::protocol::{
     CommandId, CommanderBranch, Configuration, HandlerBranch, Leader, LeaderId, PValue, Phase,
     ProcessId, Quorum, Slot,
 };
-use crate::engine::sim::{AwaitedReply, Step, Wait, WaitCause, World};
+use crate::engine::sim::{AwaitedReply, Step, WaitCause, WaitForReply, World};
 use crate::engine::wording::format_count;
 
 /// Says what a process is waiting for: `L0 needs 1 more vote for slot 2, but A1 and A2 are down.`
-pub(super) fn describe_wait(world: &World, wait: &Wait) -> String {
+pub(super) fn describe_wait(world: &World, wait: &WaitForReply) -> String {
     let subject = format!("{} needs {}", wait.waiter, describe_awaited(world, wait));
     let obstacle = match &wait.cause {
         WaitCause::Delayed(_) => return format!("{subject}."),
@@ -23,7 +23,7 @@ pub(super) fn describe_wait(world: &World, wait: &Wait) -> String {
         }
         WaitCause::Unreachable(peers) => describe_unreachable(world, wait.waiter, peers),
         WaitCause::Abandoned(leader) => format!("{leader}'s commander has given up on it"),
-        WaitCause::AlreadyAnswered(replica) => format!("{replica} responds only once"),
+        WaitCause::AlreadyResponded(replica) => format!("{replica} responds only once"),
     };
     let is_collected = |slot| world.leaders().iter().any(|leader| slot < leader.state.gc_slot);
     if matches!(wait.awaited, AwaitedReply::Decision(slot) if is_collected(slot)) {
@@ -32,7 +32,7 @@ pub(super) fn describe_wait(world: &World, wait: &Wait) -> String {
     format!("{subject}, but {obstacle}.")
 }
 
-fn describe_awaited(world: &World, wait: &Wait) -> String {
+fn describe_awaited(world: &World, wait: &WaitForReply) -> String {
     // The leader is found by the waiter's id, because with a bug its ballot may name another.
     let leader = || world.leader_state(LeaderId(wait.waiter.index()));
     let missing =

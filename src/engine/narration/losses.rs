@@ -18,7 +18,7 @@ pub fn loss_note<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String
     match last.action.class() {
         ActionClass::Restart(machine) => missed_while_down(machine, steps),
         ActionClass::NetworkRepair => lost_in_partition(steps),
-        ActionClass::Initiative(_)
+        ActionClass::NewExchange(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)
         | ActionClass::Delivery(_) => first_loss(last, steps),

@@ -30,7 +30,7 @@ mod view_options;
 mod violation;
 
 pub use actions::describe_action;
-pub use box_contents::{Reply, Tally, VisibleField, process_status_wordings, visible_fields};
+pub use box_contents::{ReplyStatus, Tally, VisibleField, process_status_wordings, visible_fields};
 pub use cluster_notes::{
     lagging_replica_note, outdated_leaders, pending_configuration_note, reproposal_note,
 };

@@ -9,7 +9,8 @@ use super::cluster_notes::{describe_unreachable, describe_wait};
 use super::phrases::{join_with_and, join_with_or};
 use crate::engine::protocol::{LeaderId, Phase, ProcessId, Quorum};
 use crate::engine::sim::{
-    Action, Blocker, Clock, OptionChange, Progress, Repair, SetChange, State, Wait, World,
+    Action, Clock, NewCommandBlocker, OptionChange, Progress, Repair, SetChange, State,
+    WaitForReply, World,
 };
 use crate::engine::wording::format_count;
 
@@ -29,11 +30,11 @@ pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
     [format!("{verdict}: {cause}"), verdict.to_owned()]
 }
 
-fn summarize_blocker(world: &World, blocker: &Blocker) -> String {
+fn summarize_blocker(world: &World, blocker: &NewCommandBlocker) -> String {
     match *blocker {
-        Blocker::Loss(percent) => format!("{percent}% of messages are lost"),
-        Blocker::NoLeader => "no leader is up".to_owned(),
-        Blocker::NoQuorum(_, phase, quorum) => {
+        NewCommandBlocker::Loss(percent) => format!("{percent}% of messages are lost"),
+        NewCommandBlocker::NoLeader => "no leader is up".to_owned(),
+        NewCommandBlocker::NoQuorum(_, phase, quorum) => {
             let running = quorum.with_replies_where(|acceptor| world.is_up(acceptor.into()));
             let is_current = quorum.members() == world.current_acceptors();
             let acceptors = if is_current { "acceptors" } else { "new acceptors" };
@@ -46,52 +47,54 @@ fn summarize_blocker(world: &World, blocker: &Blocker) -> String {
                 (_, up, all) => format!("{up} of {all} {acceptors} are up"),
             }
         }
-        Blocker::NoReplica(leader) => format!("{leader} has no replica"),
-        Blocker::ReplicaBehind(replica) => format!("{replica} is too far behind"),
-        Blocker::NoClient(replica) => format!("{replica} has no client"),
-        Blocker::Abandoned(leader, slot) => format!("{leader} gave up on slot {slot}"),
-        Blocker::VoteRefused(acceptor, _) => format!("{acceptor} won't vote again"),
-        Blocker::HeldBack(.., ref cause) => match **cause {
-            Blocker::NoQuorum(rival, ..) => format!("{rival} has no quorum"),
+        NewCommandBlocker::NoReplica(leader) => format!("{leader} has no replica"),
+        NewCommandBlocker::ReplicaBehind(replica) => format!("{replica} is too far behind"),
+        NewCommandBlocker::NoClient(replica) => format!("{replica} has no client"),
+        NewCommandBlocker::Abandoned(leader, slot) => format!("{leader} gave up on slot {slot}"),
+        NewCommandBlocker::VoteRefused(acceptor, _) => format!("{acceptor} won't vote again"),
+        NewCommandBlocker::HeldBack(.., ref cause) => match **cause {
+            NewCommandBlocker::NoQuorum(rival, ..) => format!("{rival} has no quorum"),
             ref cause => summarize_blocker(world, cause),
         },
-        Blocker::Rivals(leader, rival) => format!("{leader} and {rival} compete"),
-        Blocker::RuleOff => "a rule is off".to_owned(),
+        NewCommandBlocker::Rivals(leader, rival) => format!("{leader} and {rival} compete"),
+        NewCommandBlocker::RuleOff => "a rule is off".to_owned(),
     }
 }
 
-fn describe_blocker(world: &World, blocker: &Blocker) -> String {
+fn describe_blocker(world: &World, blocker: &NewCommandBlocker) -> String {
     let needs = |process: ProcessId, role: &str, peers: Vec<ProcessId>| {
         format!("{process} needs {role}, but {}.", describe_unreachable(world, process, &peers))
     };
     let cluster = world.cluster();
     match *blocker {
-        Blocker::Loss(percent) => format!("The network loses {percent}% of all messages."),
-        Blocker::RuleOff => "A rule that progress depends on is turned off.".to_owned(),
-        Blocker::NoLeader => "Only a leader can get a command decided.".to_owned(),
-        Blocker::NoQuorum(leader, phase, quorum) => {
+        NewCommandBlocker::Loss(percent) => {
+            format!("The network loses {percent}% of all messages.")
+        }
+        NewCommandBlocker::RuleOff => "A rule that progress depends on is turned off.".to_owned(),
+        NewCommandBlocker::NoLeader => "Only a leader can get a command decided.".to_owned(),
+        NewCommandBlocker::NoQuorum(leader, phase, quorum) => {
             describe_missing_quorum(world, leader, phase, quorum)
         }
-        Blocker::NoReplica(leader) => {
+        NewCommandBlocker::NoReplica(leader) => {
             needs(leader.into(), "a replica", cluster.replicas().map_into().collect())
         }
-        Blocker::NoClient(replica) => {
+        NewCommandBlocker::NoClient(replica) => {
             needs(replica.into(), "a client", cluster.clients().map_into().collect())
         }
-        Blocker::ReplicaBehind(replica) => {
+        NewCommandBlocker::ReplicaBehind(replica) => {
             format!("{replica} has missed old decisions, and reaches no replica that has them.")
         }
-        Blocker::Abandoned(leader, slot) => {
+        NewCommandBlocker::Abandoned(leader, slot) => {
             format!("{leader}'s commander has given up on slot {slot}, and the log can't skip it.")
         }
-        Blocker::VoteRefused(acceptor, slot) => {
+        NewCommandBlocker::VoteRefused(acceptor, slot) => {
             format!("Slot {slot} needs {acceptor}'s vote, but {acceptor} keeps its first one.")
         }
-        Blocker::HeldBack(leader, rival, ref cause) => format!(
+        NewCommandBlocker::HeldBack(leader, rival, ref cause) => format!(
             "{} {leader} won't take over while {rival} answers its pings.",
             describe_blocker(world, cause)
         ),
-        Blocker::Rivals(leader, rival) => {
+        NewCommandBlocker::Rivals(leader, rival) => {
             format!("{leader} and {rival} may keep preempting each other.")
         }
     }
@@ -145,9 +148,9 @@ fn verb_and_object(repair: &Action) -> Option<(&'static str, String)> {
 /// is waiting for.
 pub fn untimed_stall_reason(state: &State) -> Option<String> {
     let world = &state.world;
-    Some(match Progress::of(state, None).fault() {
+    Some(match Progress::of(state, None).structural_blocker() {
         Some(blocker) => describe_blocker(world, blocker),
-        None => describe_wait(world, &Wait::find(world)?),
+        None => describe_wait(world, &WaitForReply::find(world)?),
     })
 }
 
@@ -158,7 +161,7 @@ pub fn timed_stall_reason(state: &State, clock: &Clock, now: Duration) -> Option
         return None;
     }
     let progress = Progress::of(state, Some(clock));
-    if let Some(blocker) = progress.fault() {
+    if let Some(blocker) = progress.structural_blocker() {
         return Some(describe_blocker(world, blocker));
     }
     if let Progress::Duel(..) = progress {
@@ -167,8 +170,8 @@ pub fn timed_stall_reason(state: &State, clock: &Clock, now: Duration) -> Option
     let wait = clock.diagnose_stall(world, now)?;
     let text = describe_wait(world, &wait);
     Some(match clock.settings().loss_percent {
-        loss @ 1.. if !wait.is_lasting() => {
-            format!("{text} {}", describe_blocker(world, &Blocker::Loss(loss)))
+        loss @ 1.. if !wait.needs_intervention() => {
+            format!("{text} {}", describe_blocker(world, &NewCommandBlocker::Loss(loss)))
         }
         _ => text,
     })

@@ -245,7 +245,7 @@ fn trace_step<'a>(view: &'a ViewOptions, step: &'a Step) -> Trace<'a> {
         let Event::Executed { process, branch } = *event else {
             continue;
         };
-        let count = counts.entry(branch.stable_name()).or_insert(0);
+        let count = counts.entry(branch.qualified_name()).or_insert(0);
         *count += 1;
         if *count <= MAX_ITERATIONS
             && let Some(before) = step.before.world.process(process)

@@ -56,7 +56,7 @@ impl ProtocolContext {
 
     /// Makes new commands take `names`, in order, before the letters `A`, `B`, …
     #[must_use]
-    pub fn with_first_names(self, names: &[CommandName]) -> Self {
+    pub fn with_preferred_names(self, names: &[CommandName]) -> Self {
         let preferred_names = names.into();
         Self { preferred_names, ..self }
     }

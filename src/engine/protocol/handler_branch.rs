@@ -24,7 +24,7 @@ macro_rules! define_handler_branch {
 
         impl HandlerBranch {
             /// Returns the name of this branch, such as `acceptor.p1a_adopt`.
-            pub fn stable_name(&self) -> &'static str {
+            pub fn qualified_name(&self) -> &'static str {
                 match self {
                     $(Self::$role(branch) => branch.into()),*
                 }

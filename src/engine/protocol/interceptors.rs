@@ -217,7 +217,7 @@ fn proceed_as_if_adopted(ballot: Ballot, acceptor: &mut Acceptor, delivery: &mut
 
 /// Turns a reply to an earlier scout into a promise for the newest one.
 fn stale_p1b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
-    if let Message::P1b { ballot_num, to: request, .. } = &mut delivery.message
+    if let Message::P1b { ballot_num, request, .. } = &mut delivery.message
         && let Some((&newest, _)) = leader.scouts.last_key_value()
         && *ballot_num <= Some(newest)
     {
@@ -254,7 +254,7 @@ fn scout_and_report<'a>(
     leader: &'a mut Leader,
     delivery: &'a mut Delivery<'_>,
 ) -> Option<(&'a mut Scout, &'a mut SharedSet<PValue>)> {
-    let (Message::P1b { ballot_num, accepted, to: request, .. }, ProcessId::Acceptor(from)) =
+    let (Message::P1b { ballot_num, accepted, request, .. }, ProcessId::Acceptor(from)) =
         (&mut delivery.message, delivery.from)
     else {
         return None;
@@ -268,7 +268,7 @@ fn scout_and_report<'a>(
 /// Redirects a `p2b` to the commander that matches its slot and `ballot_num`, even if it is the
 /// reply to another commander's `p2a`.
 fn stale_p2b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
-    if let Message::P2b { ballot_num, to: request } = &mut delivery.message {
+    if let Message::P2b { ballot_num, request } = &mut delivery.message {
         let is_match =
             |other: &PValue| other.slot == request.slot && Some(other.ballot) == *ballot_num;
         let matching = leader.commanders.keys().copied().find(is_match);
@@ -279,7 +279,7 @@ fn stale_p2b(leader: &mut Leader, delivery: &mut Delivery<'_>) {
 
 /// Replaces the ballot in every `p2b` with the commander's own.
 fn rejection_is_vote(leader: &mut Leader, delivery: &mut Delivery<'_>) {
-    if let Message::P2b { ballot_num, to: request } = &mut delivery.message {
+    if let Message::P2b { ballot_num, request } = &mut delivery.message {
         *ballot_num = Some(request.ballot);
     }
     delivery.proceed(leader);
@@ -289,8 +289,10 @@ fn rejection_is_vote(leader: &mut Leader, delivery: &mut Delivery<'_>) {
 fn count_duplicates(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     let ctx = delivery.ctx;
     let quorum = match &delivery.message {
-        Message::P1b { to: ballot, .. } => leader.scouts.get(ballot).map(|scout| scout.quorum(ctx)),
-        Message::P2b { to: pvalue, .. } => {
+        Message::P1b { request: ballot, .. } => {
+            leader.scouts.get(ballot).map(|scout| scout.quorum(ctx))
+        }
+        Message::P2b { request: pvalue, .. } => {
             leader.commanders.get(pvalue).map(|commander| commander.quorum(ctx))
         }
         _ => None,

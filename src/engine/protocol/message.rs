@@ -80,7 +80,7 @@ pub enum Message {
         /// The acceptor has discarded the pvalues of all earlier slots (section 4.2).
         gc_slot: Slot,
         /// The ballot of the `p1a`.
-        to: Ballot,
+        request: Ballot,
     },
     /// From a commander to an acceptor: accept a pvalue. Lamport's *accept* request.
     P2a {
@@ -93,7 +93,7 @@ pub enum Message {
         /// The acceptor's ballot after handling the `p2a`.
         ballot_num: Option<Ballot>,
         /// The pvalue of the `p2a`.
-        to: PValue,
+        request: PValue,
     },
     /// From a scout to its leader: a quorum has adopted the ballot.
     Adopted {
@@ -153,7 +153,7 @@ impl Message {
             | Self::Response { command, .. }
             | Self::Propose { command, .. }
             | Self::Decision { command, .. } => Some(*command),
-            Self::P2a { pvalue } | Self::P2b { to: pvalue, .. } => Some(pvalue.command),
+            Self::P2a { pvalue } | Self::P2b { request: pvalue, .. } => Some(pvalue.command),
             _ => None,
         }
     }
@@ -164,7 +164,7 @@ impl Message {
             Self::Propose { slot, .. } | Self::Decision { slot, .. } | Self::Learn { slot } => {
                 Some(*slot)
             }
-            Self::P2a { pvalue } | Self::P2b { to: pvalue, .. } => Some(pvalue.slot),
+            Self::P2a { pvalue } | Self::P2b { request: pvalue, .. } => Some(pvalue.slot),
             _ => None,
         }
     }
@@ -197,8 +197,12 @@ impl Message {
     /// Returns the request that the message makes or replies to, if it belongs to phase 1 or 2.
     pub const fn phase_request(&self) -> Option<PhaseRequest> {
         match *self {
-            Self::P1a { ballot } | Self::P1b { to: ballot, .. } => Some(PhaseRequest::P1a(ballot)),
-            Self::P2a { pvalue } | Self::P2b { to: pvalue, .. } => Some(PhaseRequest::P2a(pvalue)),
+            Self::P1a { ballot } | Self::P1b { request: ballot, .. } => {
+                Some(PhaseRequest::P1a(ballot))
+            }
+            Self::P2a { pvalue } | Self::P2b { request: pvalue, .. } => {
+                Some(PhaseRequest::P2a(pvalue))
+            }
             _ => None,
         }
     }
@@ -207,8 +211,8 @@ impl Message {
     /// this is the ballot of the request, even if the reply is a rejection.
     pub const fn request_ballot(&self) -> Option<Ballot> {
         match self {
-            Self::P1b { to: ballot, .. } => Some(*ballot),
-            Self::P2b { to: pvalue, .. } => Some(pvalue.ballot),
+            Self::P1b { request: ballot, .. } => Some(*ballot),
+            Self::P2b { request: pvalue, .. } => Some(pvalue.ballot),
             Self::Preempted { .. } => None,
             _ => self.ballot(),
         }

@@ -65,7 +65,7 @@ pub enum Action {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ActionClass<'a> {
     /// A process starts an exchange, such as a command or an election.
-    Initiative(ProcessId),
+    NewExchange(ProcessId),
     /// A process repeats requests that have not been answered.
     Retransmission(ProcessId),
     /// A leader pings the leaders that it monitors.
@@ -135,13 +135,13 @@ impl Action {
     /// Returns the class of this action.
     pub fn class(&self) -> ActionClass<'_> {
         match *self {
-            Self::Submit(client, _) => ActionClass::Initiative(client.into()),
+            Self::Submit(client, _) => ActionClass::NewExchange(client.into()),
             Self::StartElection(leader)
             | Self::StartElectionWith(Ballot { leader, .. })
             | Self::Timeout(leader)
             | Self::ResendP1a(leader, _)
             | Self::Propose(DirectProposal { leader, .. }) => {
-                ActionClass::Initiative(leader.into())
+                ActionClass::NewExchange(leader.into())
             }
             Self::Resubmit(client, _) => ActionClass::Retransmission(client.into()),
             Self::Resend(process) => ActionClass::Retransmission(process),
@@ -200,7 +200,7 @@ impl Action {
             ActionClass::Delivery(envelope)
             | ActionClass::Loss(envelope)
             | ActionClass::Duplication(envelope) => Some(envelope),
-            ActionClass::Initiative(_)
+            ActionClass::NewExchange(_)
             | ActionClass::Retransmission(_)
             | ActionClass::Ping(_)
             | ActionClass::Crash(_)
@@ -215,7 +215,7 @@ impl Action {
     /// Returns the processes that take a step, and whose state may therefore change.
     pub fn actors(&self) -> Vec<ProcessId> {
         match self.class() {
-            ActionClass::Initiative(actor) | ActionClass::Retransmission(actor) => vec![actor],
+            ActionClass::NewExchange(actor) | ActionClass::Retransmission(actor) => vec![actor],
             ActionClass::Ping(leader) => vec![leader.into()],
             ActionClass::Delivery(envelope) => vec![envelope.to],
             ActionClass::Crash(machine) | ActionClass::Restart(machine) => {

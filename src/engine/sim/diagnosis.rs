@@ -19,7 +19,7 @@ use crate::engine::protocol::{
 /// This concerns work that is already under way. What would stop a command that nobody has
 /// submitted yet is a [`NewCommandBlocker`](super::NewCommandBlocker).
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Wait {
+pub struct WaitForReply {
     /// The process that is waiting.
     pub waiter: ProcessId,
     /// What it is waiting for.
@@ -57,7 +57,7 @@ pub enum WaitCause {
     /// This happens only with a bug, or with the option `lower_p2b: exit`.
     Abandoned(LeaderId),
     /// This replica has performed the command, and as in Figure 1 it responds only once.
-    AlreadyAnswered(ProcessId),
+    AlreadyResponded(ProcessId),
 }
 
 /// What will end a wait, from the quickest to the slowest.
@@ -71,7 +71,7 @@ enum EndedBy {
     Intervention,
 }
 
-impl Wait {
+impl WaitForReply {
     /// Returns the wait that holds up the clients. If no client is waiting, returns the wait of a
     /// replica or a leader.
     ///
@@ -92,7 +92,7 @@ impl Wait {
     /// Like [`Self::find`], but also detects [`WaitCause::Reproposing`], for a timed run.
     pub(super) fn find_timed(world: &World) -> Option<Self> {
         let mut wait = Self::find(world)?;
-        if wait.is_lasting() {
+        if wait.needs_intervention() {
             return Some(wait);
         }
         if let AwaitedReply::Votes(PValue { ballot, slot, .. }) = wait.awaited {
@@ -119,7 +119,7 @@ impl Wait {
 
     /// Returns `true` if no retransmission or timeout will end this wait, so the user has to step
     /// in. A link that works in only one direction counts as cut.
-    pub const fn is_lasting(&self) -> bool {
+    pub const fn needs_intervention(&self) -> bool {
         matches!(self.ended_by(), EndedBy::Intervention)
     }
 
@@ -128,9 +128,9 @@ impl Wait {
             WaitCause::Delayed(Action::Resubmit(..)) => EndedBy::ClientRetry,
             WaitCause::Delayed(_) | WaitCause::Reproposing(_) => EndedBy::Retransmission,
             WaitCause::NoLeader(_) => EndedBy::Election,
-            WaitCause::Unreachable(_) | WaitCause::Abandoned(_) | WaitCause::AlreadyAnswered(_) => {
-                EndedBy::Intervention
-            }
+            WaitCause::Unreachable(_)
+            | WaitCause::Abandoned(_)
+            | WaitCause::AlreadyResponded(_) => EndedBy::Intervention,
         }
     }
 
@@ -140,8 +140,8 @@ impl Wait {
 }
 
 /// Returns the first of the `waits` that are quickest to end.
-fn quickest_of(waits: impl Iterator<Item = Wait>) -> Option<Wait> {
-    waits.min_by_key(Wait::ended_by)
+fn quickest_of(waits: impl Iterator<Item = WaitForReply>) -> Option<WaitForReply> {
+    waits.min_by_key(WaitForReply::ended_by)
 }
 
 /// Returns the unanswered commands with their clients, oldest first.
@@ -161,8 +161,8 @@ pub(super) fn follow_client(
     world: &World,
     client: ClientId,
     command: CommandId,
-) -> Vec<(Option<Slot>, Wait)> {
-    let wait = |cause| Wait::new(client, AwaitedReply::Response(command), cause);
+) -> Vec<(Option<Slot>, WaitForReply)> {
+    let wait = |cause| WaitForReply::new(client, AwaitedReply::Response(command), cause);
     let mut replicas: Vec<&Replica> =
         world.replicas().iter().map(|process| &*process.state).collect();
     replicas.retain(|replica| world.can_reach(client, replica.id));
@@ -175,7 +175,7 @@ pub(super) fn follow_client(
     let wait_via = |replica: &Replica| {
         let is_performed = replica.results.contains_key(&command);
         if is_performed && responds_once {
-            wait(WaitCause::AlreadyAnswered(replica.id.into()))
+            wait(WaitCause::AlreadyResponded(replica.id.into()))
         } else if is_performed || !replica.proposals.contains_key(&replica.slot_out) {
             wait(WaitCause::Delayed(Action::Resubmit(client, command)))
         } else {
@@ -190,7 +190,7 @@ pub(super) fn follow_client(
 ///
 /// A leader's wait for acceptors that a reconfiguration has replaced counts only if a replica
 /// depends on it. Those acceptors have no slot left to decide, and may be gone for good.
-fn follow_leaders_and_replicas(world: &World) -> impl Iterator<Item = Wait> {
+fn follow_leaders_and_replicas(world: &World) -> impl Iterator<Item = WaitForReply> {
     let current = world.current_configuration();
     let leader_waits = world
         .leaders()
@@ -215,9 +215,9 @@ fn follow_leaders_and_replicas(world: &World) -> impl Iterator<Item = Wait> {
 }
 
 /// Follows the wait of `replica` for the decision of its `slot_out`.
-fn follow_replica(world: &World, replica: &Replica) -> Wait {
+fn follow_replica(world: &World, replica: &Replica) -> WaitForReply {
     let slot = replica.slot_out;
-    let wait = |cause| Wait::new(replica.id, AwaitedReply::Decision(slot), cause);
+    let wait = |cause| WaitForReply::new(replica.id, AwaitedReply::Decision(slot), cause);
     let resend = wait(WaitCause::Delayed(Action::Resend(replica.id.into())));
     let informed = processes_that_know_decision(world, slot);
     if informed.iter().any(|&id| world.can_reach(replica.id, id)) {
@@ -235,7 +235,7 @@ fn follow_replica(world: &World, replica: &Replica) -> Wait {
     let wait_via = |&id: &LeaderId| {
         let leader = world.leader_state(id);
         if !leader.is_active_or_campaigning() {
-            let will_time_out = world.answering_rival(id).is_none();
+            let will_time_out = world.replying_rival(id).is_none();
             return will_time_out.then(|| wait(WaitCause::NoLeader(id)));
         }
         if leader.needs_proposal_for(world.context(), slot) {
@@ -263,7 +263,7 @@ fn processes_that_know_decision(world: &World, slot: Slot) -> Vec<ProcessId> {
 }
 
 /// Follows the commander for `slot`, or else the scout that must finish before phase 2 can start.
-fn follow_leader(world: &World, leader: &Leader, slot: Slot) -> Option<Wait> {
+fn follow_leader(world: &World, leader: &Leader, slot: Slot) -> Option<WaitForReply> {
     if !leader.active || leader.phase2_configuration(world.context(), slot).is_none() {
         return follow_scout(world, leader);
     }
@@ -273,18 +273,18 @@ fn follow_leader(world: &World, leader: &Leader, slot: Slot) -> Option<Wait> {
         .find_map(|(&pvalue, _)| follow_commander(world, leader, pvalue))
 }
 
-fn follow_scout(world: &World, leader: &Leader) -> Option<Wait> {
+fn follow_scout(world: &World, leader: &Leader) -> Option<WaitForReply> {
     let quorum = leader.scouts.get(&leader.ballot_num)?.quorum(world.context());
     let cause = cause_of_missing_replies(world, leader.id, quorum);
-    Some(Wait::new(leader.id, AwaitedReply::Promises(leader.ballot_num), cause))
+    Some(WaitForReply::new(leader.id, AwaitedReply::Promises(leader.ballot_num), cause))
 }
 
 /// Returns `None` for the commander of an earlier ballot, on which nothing depends.
-fn follow_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<Wait> {
+fn follow_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<WaitForReply> {
     let quorum = leader.commanders.get(&pvalue)?.quorum(world.context());
     let cause = cause_of_missing_replies(world, leader.id, quorum);
     (pvalue.ballot == leader.ballot_num)
-        .then(|| Wait::new(leader.id, AwaitedReply::Votes(pvalue), cause))
+        .then(|| WaitForReply::new(leader.id, AwaitedReply::Votes(pvalue), cause))
 }
 
 fn cause_of_missing_replies(world: &World, leader: LeaderId, quorum: Quorum) -> WaitCause {

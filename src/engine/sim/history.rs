@@ -75,7 +75,7 @@ impl History {
     fn record_sent(&mut self, context: &ProtocolContext, envelope: &Envelope) {
         let message = &envelope.message;
         self.sent_counts[message.kind() as usize] += 1;
-        if let Message::P1b { ballot_num, to: ballot, .. } = *message
+        if let Message::P1b { ballot_num, request: ballot, .. } = *message
             && let ProcessId::Acceptor(acceptor) = envelope.from
             && ballot_num == Some(ballot)
         {

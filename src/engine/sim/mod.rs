@@ -34,7 +34,7 @@ mod world;
 
 pub use action::{Action, ActionClass, ActionKind, OptionChange, SetChange};
 pub use costs::{MessageCost, RunCosts};
-pub use diagnosis::{AwaitedReply, Wait, WaitCause};
+pub use diagnosis::{AwaitedReply, WaitCause, WaitForReply};
 pub use fields::{FieldValue, ProcessField, process_fields, recent_process_fields};
 pub use history::History;
 pub use invariants::{CommandConflict, ConflictKind, Invariant, Monitor, Violation};
@@ -51,7 +51,7 @@ pub use predicate::{
 pub(crate) use preemption::pick_rival;
 pub use preemption::{CannotPreempt, plan_preemption};
 pub use process::{Event, Process, ProcessRef};
-pub use progress::{Blocker, Progress, Repair};
+pub use progress::{NewCommandBlocker, Progress, Repair};
 pub use setup::{
     ClientRequest, CommandArgument, DirectProposal, InvalidReconfiguration, Setup, SetupError,
 };

@@ -224,7 +224,7 @@ impl Notation {
                 Detail::Exact => self.pvalue_components(*pvalue).into(),
                 Detail::Full | Detail::Compact | Detail::Minimal => vec![self.pvalue(*pvalue)],
             },
-            Message::P2b { to: pvalue, .. } => vec![ballot(), pvalue.slot.to_string()],
+            Message::P2b { request: pvalue, .. } => vec![ballot(), pvalue.slot.to_string()],
         }
     }
 

@@ -42,7 +42,7 @@ macro_rules! predicates {
 
         impl Predicate {
             /// The signature of every kind of predicate.
-            pub const FORMS: &[PredicateSignature] = &[$(PredicateSignature {
+            pub const SIGNATURES: &[PredicateSignature] = &[$(PredicateSignature {
                 name: stringify!($name),
                 description: concat!($($description),+),
                 parameters: &[$(stringify!($parameter)),+],

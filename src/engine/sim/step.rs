@@ -154,7 +154,7 @@ impl Step {
         self.sent_messages().any(|sent| {
             matches!(
                 sent.message,
-                Message::P2b { ballot_num, to: pvalue } if ballot_num < Some(pvalue.ballot)
+                Message::P2b { ballot_num, request: pvalue } if ballot_num < Some(pvalue.ballot)
             )
         })
     }

@@ -7,7 +7,7 @@
 //! network.
 
 use super::diagnosis::follow_client;
-use super::{Action, ClientRequest, Wait, WaitCause, World};
+use super::{Action, ClientRequest, WaitCause, WaitForReply, World};
 use crate::engine::protocol::{ClientId, Leader, LeaderId, P2aRule, Phase};
 
 /// Returns the action that keeps the cluster going, assuming that no message is deliverable.
@@ -22,7 +22,7 @@ pub(crate) fn recovery_action(
     if let Some(action) = missed_p1a_action(world) {
         return Some(action);
     }
-    let timer = match Wait::quickest_to_end(world).map(|wait| wait.cause) {
+    let timer = match WaitForReply::quickest_to_end(world).map(|wait| wait.cause) {
         Some(WaitCause::Delayed(retry)) => Some(retry),
         Some(WaitCause::NoLeader(leader)) => {
             Some(next_action_toward_election(world, leader, pinger))
@@ -80,7 +80,7 @@ fn next_candidate(world: &World) -> Option<LeaderId> {
     if has_leader {
         return None;
     }
-    able.into_iter().find(|&leader| world.answering_rival(leader).is_none())
+    able.into_iter().find(|&leader| world.replying_rival(leader).is_none())
 }
 
 /// Returns `true` if `client` is ready for a new command. It submits one at a time, but gives up on
@@ -89,7 +89,7 @@ fn can_submit(world: &World, client: ClientId) -> bool {
     let is_abandoned = |&command| {
         follow_client(world, client, command)
             .into_iter()
-            .any(|(_, wait)| matches!(wait.cause, WaitCause::AlreadyAnswered(_)))
+            .any(|(_, wait)| matches!(wait.cause, WaitCause::AlreadyResponded(_)))
     };
     world
         .client(client)

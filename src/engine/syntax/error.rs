@@ -64,14 +64,14 @@ pub struct FileError {
     /// The name of the file, as the user gave it.
     pub file: String,
     /// The position of the problem, or `None` if it concerns the whole file.
-    pub position: Option<Position>,
+    pub position: Option<TextPosition>,
     /// A one-line description of the problem, without the position.
     pub message: String,
 }
 
 impl FileError {
     /// Creates an error, truncating `message` if it is very long.
-    pub fn new(file: &str, position: Option<Position>, message: impl AsRef<str>) -> Self {
+    pub fn new(file: &str, position: Option<TextPosition>, message: impl AsRef<str>) -> Self {
         Self {
             file: file.to_owned(),
             position,
@@ -83,7 +83,7 @@ impl FileError {
     ///
     /// `source` is the text of the file. The excerpt is omitted if the error has no position.
     pub fn format_with_excerpt(&self, source: &str) -> String {
-        let Some(Position { line, column }) = self.position else {
+        let Some(TextPosition { line, column }) = self.position else {
             return self.to_string();
         };
         let source = source.trim_start_matches('\u{feff}');
@@ -106,7 +106,7 @@ impl FileError {
 impl fmt::Display for FileError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&escape_unprintable(&self.file))?;
-        if let Some(Position { line, column }) = self.position {
+        if let Some(TextPosition { line, column }) = self.position {
             write!(f, ":{line}:{column}")?;
         }
         write!(f, ": {}", self.message)
@@ -176,14 +176,14 @@ pub(super) fn unknown_name_message<'a>(
 
 /// A position in a text. Lines and columns start at 1, and columns count characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Position {
+pub struct TextPosition {
     /// The line number.
     pub line: usize,
     /// The column number.
     pub column: usize,
 }
 
-impl Position {
+impl TextPosition {
     /// Returns the position of byte `offset` in `text`, or of its end if `offset` is invalid.
     pub fn from_byte_offset(text: &str, offset: usize) -> Self {
         let before = text.get(..offset).unwrap_or(text);
@@ -192,7 +192,7 @@ impl Position {
     }
 }
 
-impl From<ron::error::Position> for Position {
+impl From<ron::error::Position> for TextPosition {
     fn from(position: ron::error::Position) -> Self {
         Self { line: position.line, column: position.col }
     }

@@ -33,7 +33,9 @@ pub fn format_message(envelope: &Envelope, world: &World) -> String {
 fn format_message_unambiguously(envelope: &Envelope) -> String {
     let text = envelope.message.to_string();
     match (&envelope.message, text.strip_suffix(')')) {
-        (Message::P2b { to, .. }, Some(fields)) => format!("{fields}, for {})", to.command),
+        (Message::P2b { request, .. }, Some(fields)) => {
+            format!("{fields}, for {})", request.command)
+        }
         _ => text,
     }
 }

@@ -27,7 +27,7 @@ pub use action::{format_action, parse_action};
 pub use action_script::{format_steps, parse_actions, parse_typed_actions};
 pub(crate) use error::quote_user_input;
 pub use error::{
-    ActionError, FileError, Position, did_you_mean, escape_unprintable, is_unprintable,
+    ActionError, FileError, TextPosition, did_you_mean, escape_unprintable, is_unprintable,
     suggestion_suffix,
 };
 pub use lesson::{Lesson, LessonTrack, is_lesson_source, is_valid_lesson_id};

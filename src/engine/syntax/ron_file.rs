@@ -11,7 +11,7 @@ use serde::de::{
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::error::{
-    FileError, Position, did_you_mean, escape_unprintable, is_unprintable, quote_user_input,
+    FileError, TextPosition, did_you_mean, escape_unprintable, is_unprintable, quote_user_input,
     unknown_name_message,
 };
 
@@ -32,7 +32,7 @@ pub fn parse_ron<T: DeserializeOwned>(file: &str, text: &str) -> Result<T, FileE
     let text = strip_bom(text);
     let is_forbidden = |char| is_unprintable(char) && !matches!(char, '\n' | '\r' | '\t');
     if let Some((offset, char)) = text.char_indices().find(|(_, char)| is_forbidden(*char)) {
-        let position = Position::from_byte_offset(text, offset);
+        let position = TextPosition::from_byte_offset(text, offset);
         let message = format!("invisible character {}; remove it", char.escape_unicode());
         return Err(FileError::new(file, Some(position), message));
     }
@@ -78,7 +78,7 @@ fn to_file_error(file: &str, text: &str, error: SpannedError) -> FileError {
 }
 
 /// Quotes the rest of the line at `position`, for an error message.
-fn describe_text_at(text: &str, position: Position) -> String {
+fn describe_text_at(text: &str, position: TextPosition) -> String {
     let line = text.lines().nth(position.line - 1).unwrap_or_default();
     let rest: String = line.chars().skip(position.column - 1).collect();
     match rest.trim() {
@@ -190,7 +190,7 @@ impl FieldPath {
     /// Returns the position of this path's value in the valid RON document `text`.
     ///
     /// For a field that was omitted, this is the position of the closest enclosing value.
-    pub fn position_in(&self, text: &str) -> Option<Position> {
+    pub fn position_in(&self, text: &str) -> Option<TextPosition> {
         (0..=self.0.len()).rev().find_map(|len| {
             let seed = StopAtPathVisitor(&self.0[..len]);
             let stop = ron_options().from_str_seed(strip_bom(text), seed).err()?;

@@ -36,7 +36,7 @@ pub(super) fn marks_of(number: u32, step: &Step) -> impl Iterator<Item = Timelin
             was_up.then_some(MarkKind::Crash(machine))
         }
         ActionClass::LinkCut | ActionClass::Slowdown(_) => Some(MarkKind::NetworkFault),
-        ActionClass::Initiative(_)
+        ActionClass::NewExchange(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)
         | ActionClass::Delivery(_)

@@ -45,7 +45,7 @@ impl Plan {
     }
 
     /// Adds `text` to the caption of the last queued step.
-    pub fn conclude(&mut self, text: &str) {
+    pub fn append_to_last_caption(&mut self, text: &str) {
         self.captions
             .entry(self.queued.len().saturating_sub(1))
             .and_modify(|caption| *caption += &format!(" {text}"))

@@ -73,7 +73,8 @@ pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
 /// vote.
 fn is_futile(run: &RunTree, action: &Action) -> bool {
     let progress = Progress::of(run.state(), None);
-    let has_stalled_slot = progress.fault().is_some_and(|blocker| blocker.stalled_slot().is_some());
+    let has_stalled_slot =
+        progress.structural_blocker().is_some_and(|blocker| blocker.stalled_slot().is_some());
     let is_hopeless = progress.is_stuck() && !Progress::may_finish_open_slot(run.state(), None);
     is_hopeless || has_stalled_slot && matches!(action, Action::Resend(_))
 }

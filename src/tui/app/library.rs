@@ -236,7 +236,7 @@ impl ContentLibrary {
     pub(super) fn describe_suggested_lesson(&self) -> String {
         let lesson = self.suggested_lesson();
         let place = match self.lesson_progress(lesson) {
-            Some(progress) => progress.place(lesson),
+            Some(progress) => progress.describe_current_page(lesson),
             None => self.lesson_status(lesson),
         };
         format!("{} ({place})", lesson.title)

@@ -38,7 +38,7 @@ impl<'a> RunHistory<'a> {
             now: input.now,
             spoiler,
             has_vote_grids: match input.screen {
-                ScreenKind::Page(frame) => frame.shows_vote_table,
+                ScreenKind::Page(frame) => frame.shows_vote_grid,
                 ScreenKind::FreePlay(_) | ScreenKind::Task { .. } => true,
             },
             detail,

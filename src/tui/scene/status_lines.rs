@@ -42,7 +42,7 @@ const MISSED_P1A_NOTE: &str =
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StatusLine {
     /// What the line is about, which determines its label and style.
-    pub kind: StatusLineTopic,
+    pub topic: StatusLineTopic,
     /// The text, without its label. The app replaces `<kbd>g</kbd>` with the name of that key or,
     /// on a phone, of its button.
     pub text: String,
@@ -87,8 +87,8 @@ impl StatusLineTopic {
 }
 
 impl StatusLine {
-    pub(crate) fn new(kind: StatusLineTopic, text: impl Into<String>) -> Self {
-        Self { kind, text: text.into() }
+    pub(crate) fn new(topic: StatusLineTopic, text: impl Into<String>) -> Self {
+        Self { topic, text: text.into() }
     }
 }
 
@@ -233,9 +233,9 @@ fn last_step_line(history: &RunHistory<'_>, step: &Step) -> Option<StatusLine> {
     {
         return None;
     }
-    let kind = match step.after.monitor.newly_chosen_pvalue() {
+    let topic = match step.after.monitor.newly_chosen_pvalue() {
         Some(vote) if view.shows_concept(HideableConcept::Chosen) => Chosen(vote.command),
         Some(_) | None => Last,
     };
-    Some(StatusLine::new(kind, narrate_step(view, step)))
+    Some(StatusLine::new(topic, narrate_step(view, step)))
 }

@@ -43,7 +43,7 @@ pub fn render_cluster_to_fit(scene: &Scene<'_>, display: DisplayOptions, max_wid
 }
 
 /// Returns the vote grid, or `None` if `scene` has none.
-pub fn render_vote_table(scene: &Scene<'_>, display: DisplayOptions) -> Option<Buffer> {
+pub fn render_vote_grid(scene: &Scene<'_>, display: DisplayOptions) -> Option<Buffer> {
     let grid = scene.votes.as_ref()?;
     let mut buf = blank_buffer(grid.min_size());
     grid.render(buf.area, &mut buf);

@@ -22,7 +22,7 @@ mod theme;
 
 pub use figures::{
     box_drawing_sides_and_weight, chunk_cells_by_style, render_cluster, render_cluster_to_fit,
-    render_screen, render_vote_table,
+    render_screen, render_vote_grid,
 };
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect};
@@ -73,7 +73,7 @@ impl RenderState {
 
     /// Tells `app` how the panel and the notice fit, which it needs for scrolling, and returns the
     /// clickable areas.
-    pub fn report_to(self, app: &mut App) -> ClickAreas {
+    pub fn report_fit_and_take_clicks(self, app: &mut App) -> ClickAreas {
         app.set_panel_fit(self.panel_fit, self.panel_scroll);
         app.set_notice_cut_off(self.is_notice_cut_off);
         self.clicks

@@ -555,6 +555,6 @@ impl<'a> LiveMetrics<'a> {
             (measurement.name, value)
         };
         // The first measurement is the total number of commands, which the panel leaves out.
-        self.measurements().figures().into_iter().skip(1).map(row).collect()
+        self.measurements().to_list().into_iter().skip(1).map(row).collect()
     }
 }

@@ -56,7 +56,7 @@ impl Narration {
             _ => app.status_lines(Some(scene)),
         };
         if scene.narration_style == NarrationStyle::WithoutLastStep {
-            lines.retain(|line| line.kind != StatusLineTopic::Last);
+            lines.retain(|line| line.topic != StatusLineTopic::Last);
         }
         let lines: Vec<_> = lines.iter().map(wrap).collect();
         let heights = allocate_status_rows(&lines, usual_height, area.height);
@@ -139,15 +139,15 @@ const fn priority_rank(topic: StatusLineTopic) -> u8 {
 impl WrappedStatusLine {
     fn new(scene: &Scene<'_>, line: &StatusLine, width: u16) -> Self {
         let label =
-            if scene.narration_style == NarrationStyle::Labeled { line.kind.label() } else { "" };
+            if scene.narration_style == NarrationStyle::Labeled { line.topic.label() } else { "" };
         let text_width = width.saturating_sub(label_width(label));
         let rows = wrap_with_hanging_indent(&line.text, text_width, "");
         Self {
-            topic: line.kind,
+            topic: line.topic,
             label,
             rows,
             text_width,
-            can_scroll: line.kind == StatusLineTopic::Notice && line.text.lines().count() > 1,
+            can_scroll: line.topic == StatusLineTopic::Notice && line.text.lines().count() > 1,
         }
     }
 

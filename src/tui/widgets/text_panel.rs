@@ -87,7 +87,7 @@ impl TextPanelFit {
                 trimmed_height + u16::from(other.is_task) - u16::from(text.is_task);
             height = height.max(trimmed_height.min(spare.keeping_boxes));
             let full_height = Self::with_all_choices(votes.as_ref(), other, size).height;
-            if other.verdict == Some(Grade::Wrong) && full_height <= spare.keeping_contents {
+            if other.grade == Some(Grade::Wrong) && full_height <= spare.keeping_contents {
                 height = height.max(full_height);
             }
         }
@@ -98,7 +98,7 @@ impl TextPanelFit {
 /// Returns `text`. If it explains an answer, only the choices marked right or wrong are kept.
 fn without_irrelevant_choices(text: &TextPanel) -> TextPanel {
     let mut trimmed = text.clone();
-    trimmed.choices.retain(|choice| choice.verdict.is_some() || !text.explains_answer());
+    trimmed.choices.retain(|choice| choice.grade.is_some() || !text.explains_answer());
     trimmed
 }
 
@@ -129,7 +129,7 @@ pub(super) fn draw(
     let block = Block::new().borders(Borders::TOP).border_style(DIM).padding(Padding::left(1));
     let body = Rect { width: body_width(area.width), ..block.inner(area) };
     block.render(area, buf);
-    draw_grade(text.verdict, nth_row(area, 0), buf);
+    draw_grade(text.grade, nth_row(area, 0), buf);
     let has_room = required_panel_height(text, area.width) <= area.height;
     draw_text_and_choices(if has_room { text } else { trimmed }, body, buf, clicks)
 }
@@ -183,7 +183,7 @@ pub(super) fn draw_text_only_page(
         // The extra row separates the question from its choices.
         let body = centered(1);
         let above = Rect { y: body.y.saturating_sub(2), height: 1, ..body };
-        draw_grade(text.verdict, above.intersection(area), buf);
+        draw_grade(text.grade, above.intersection(area), buf);
         return draw_text_and_choices(text, body, buf, clicks);
     }
     let area = centered(TITLE_ROWS);
@@ -244,7 +244,7 @@ fn prose_height(markdown: &str, width: u16, gap: u16) -> u16 {
 
 fn choice_paragraph(choice: &ChoiceRow) -> Line<'static> {
     let text = strip_markdown(&choice.text);
-    match choice.verdict.map(symbol_and_fill) {
+    match choice.grade.map(symbol_and_fill) {
         Some((symbol, fill)) => Span::styled(format!("{text}\u{a0}{symbol}"), fill).into(),
         None if choice.is_selected => Span::styled(text, SELECTED).into(),
         None => Line::from(text),
@@ -281,7 +281,7 @@ mod tests {
             number: 1,
             text: "Only the highest ballot".to_owned(),
             is_selected: false,
-            verdict: None,
+            grade: None,
         };
         let text = TextPanel {
             markdown: "Which?".to_owned(),

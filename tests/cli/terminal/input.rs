@@ -121,7 +121,7 @@ fn assert_survives(mut bytes: Vec<u8>) {
     assert!(terminal.contents().contains(QUESTION));
     let mut keyboard = typist.join().unwrap().unwrap();
     keyboard.write_all(b"\x03").unwrap();
-    assert_eq!(terminal.ends(0), "");
+    assert_eq!(terminal.assert_exits_with(0), "");
 }
 
 #[test]

@@ -72,7 +72,7 @@ fn quitting_restores_the_terminal_and_saves() {
     for keys in ["qq", "\x03"] {
         let (data, mut terminal) = start_sandbox();
         terminal.type_keys(keys);
-        assert_eq!(terminal.ends(0), "");
+        assert_eq!(terminal.assert_exits_with(0), "");
         assert_run_saved(&data);
         let files = fs::read_dir(data.path().join("paxoscope/runs")).unwrap();
         assert_eq!(files.count(), 1, "no lock file is left");
@@ -84,7 +84,7 @@ fn termination_signal_saves_and_exits() {
     for (signal, code) in [("TERM", 143), ("HUP", 129), ("INT", 130), ("QUIT", 131)] {
         let (data, mut terminal) = start_sandbox();
         terminal.signal(signal);
-        assert_eq!(terminal.ends(code), "");
+        assert_eq!(terminal.assert_exits_with(code), "");
         assert_run_saved(&data);
     }
 }
@@ -117,7 +117,7 @@ fn error_is_printed_after_restoring_the_terminal() {
     let mut terminal = Terminal::shell(data.path(), r#"exec "$0" sandbox 0>"$(tty)""#);
     terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys("x");
-    let screen = terminal.ends(2);
+    let screen = terminal.assert_exits_with(2);
     assert!(screen.contains("paxoscope: can't use the terminal: "), "{screen}");
 }
 
@@ -154,7 +154,7 @@ fn sandbox_that_fails(fail: fn()) -> (TempDir, Terminal) {
 #[track_caller]
 fn assert_panic_is_reported(fail: fn()) {
     let (_data, mut terminal) = sandbox_that_fails(fail);
-    let screen = terminal.ends(101);
+    let screen = terminal.assert_exits_with(101);
     assert!(screen.contains("crashed because of a bug"), "{screen}");
     assert!(screen.contains("injected"), "{screen}");
 }
@@ -179,7 +179,7 @@ fn signal_ends_a_hung_process() {
     });
     terminal.wait_for("hanging");
     terminal.signal("TERM");
-    assert_eq!(terminal.ends(143), "running 1 test");
+    assert_eq!(terminal.assert_exits_with(143), "running 1 test");
 }
 
 /// Output blocks after ctrl-s, or when an SSH connection stalls.
@@ -195,7 +195,7 @@ fn signal_ends_a_process_whose_output_is_blocked() {
     }
     terminal.signal("TERM");
     let start = Instant::now();
-    while !terminal.has_old_modes() {
+    while !terminal.has_original_termios() {
         assert!(start.elapsed() < Duration::from_secs(30), "raw mode is still on");
         thread::sleep(Duration::from_millis(50));
     }
@@ -217,7 +217,7 @@ fn ctrl_z_suspends_and_fg_resumes() {
     terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys("\x03");
     terminal.wait_for("code 0");
-    terminal.ends(0);
+    terminal.assert_exits_with(0);
 }
 
 /// The process must not re-enter raw mode while exiting in the background, or it would be stopped
@@ -236,7 +236,7 @@ fn suspended_process_can_be_terminated() {
         terminal.wait_for(SANDBOX_KEY_BAR);
         terminal.type_keys("\x1a");
         terminal.wait_for("code 143");
-        terminal.ends(0);
+        terminal.assert_exits_with(0);
     }
 }
 
@@ -261,7 +261,7 @@ fn suspend_is_refused_without_a_shell() {
     terminal.signal("TSTP");
     terminal.wait_for("there is no shell to return to");
     terminal.type_keys("\x03");
-    assert_eq!(terminal.ends(0), "");
+    assert_eq!(terminal.assert_exits_with(0), "");
 }
 
 /// SIGSTOP can't be caught, so the shell writes over the screen.
@@ -276,7 +276,7 @@ fn screen_is_repainted_after_sigcont() {
     });
     terminal.wait_for("CRASHED");
     terminal.type_keys("\x03");
-    assert_eq!(terminal.ends(0), "");
+    assert_eq!(terminal.assert_exits_with(0), "");
 }
 
 #[test]
@@ -304,7 +304,7 @@ fn large_paste_is_treated_as_text_not_keys() {
     terminal.type_keys("\x1b");
     terminal.wait_for(SANDBOX_KEY_BAR);
     terminal.type_keys("\x03");
-    assert_eq!(terminal.ends(0), "");
+    assert_eq!(terminal.assert_exits_with(0), "");
 }
 
 #[test]
@@ -378,7 +378,7 @@ fn save_is_retried_after_a_full_disk() {
     terminal.type_keys(":restart A2\r\x03");
     terminal.wait_for("Quit again");
     terminal.type_keys("\x03");
-    assert!(terminal.ends(0).contains("could not be saved"));
+    assert!(terminal.assert_exits_with(0).contains("could not be saved"));
     assert_run_saved(&data);
 }
 
@@ -388,7 +388,7 @@ fn named_runs_remain_listed_among_many_unnamed_runs() {
     terminal.type_keys("S");
     terminal.wait_for("Save as:");
     terminal.type_keys(&format!("{}/Two leaders\r\x03", data.path().display()));
-    terminal.ends(0);
+    terminal.assert_exits_with(0);
     let (named, run) = saved_runs(data.path()).pop().unwrap();
     let runs_dir = Path::new(&named).parent().unwrap();
     let unnamed = Scenario { title: DEFAULT_RUN_TITLE.to_owned(), ..run }.to_ron();
@@ -406,7 +406,7 @@ fn named_runs_remain_listed_among_many_unnamed_runs() {
     terminal.type_keys("\r");
     terminal.wait_for("broken:");
     terminal.type_keys("\x03");
-    terminal.ends(0);
+    terminal.assert_exits_with(0);
 }
 
 /// Sends signals at evenly spaced times from launch until shortly after the first redraw.

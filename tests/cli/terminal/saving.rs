@@ -177,7 +177,7 @@ fn idle_window_does_not_overwrite_progress() {
     let data = tempdir().unwrap();
     let mut terminal = open_lesson(data.path());
     terminal.type_keys("\x03");
-    terminal.ends(0);
+    terminal.assert_exits_with(0);
     let before = saved_files(data.path());
     let mut idle = open_lesson(data.path());
     let mut other = open_lesson(data.path());
@@ -186,7 +186,7 @@ fn idle_window_does_not_overwrite_progress() {
     idle.type_keys("?");
     idle.wait_for("Glossary");
     idle.type_keys("\x03");
-    idle.ends(0);
+    idle.assert_exits_with(0);
     assert_ne!(before, saved_files(data.path()));
     assert_eq!(solved_tasks(data.path()), ["First"]);
 }
@@ -256,7 +256,7 @@ fn stalled_disk_is_reported_and_blocks_neither_saving_elsewhere_nor_quitting() {
     terminal.type_keys("\x03");
     terminal.wait_for("Quit again");
     terminal.type_keys("\x03");
-    assert!(terminal.ends(0).contains("could not be saved"));
+    assert!(terminal.assert_exits_with(0).contains("could not be saved"));
 }
 
 #[test]
@@ -273,7 +273,7 @@ fn warning_before_quitting_stays_while_the_disk_is_stalled() {
     thread::sleep(Duration::from_millis(1500));
     assert!(terminal.contents().contains("Quit again"));
     terminal.type_keys("\x03");
-    terminal.ends(0);
+    terminal.assert_exits_with(0);
 }
 
 #[test]
@@ -289,7 +289,7 @@ fn second_attempt_to_quit_succeeds_while_autoplay_changes_the_run() {
     let at_warning = terminal.contents();
     terminal.wait_until("the run has changed", |terminal| terminal.contents() != at_warning);
     terminal.type_keys("\x03");
-    assert!(terminal.ends(0).contains("could not be saved"));
+    assert!(terminal.assert_exits_with(0).contains("could not be saved"));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Tests that [`BallotSearch`] never rules out a reachable goal, and that the runs it finds replay.
 //!
 //! The search tries only *sorted* runs, which play one ballot at a time, in increasing order. The
-//! steps of one ballot are a *round*. A *question* such as `A0 0.0 A, A1 none` asks whether each
+//! steps of one ballot are a *turn*. A *question* such as `A0 0.0 A, A1 none` asks whether each
 //! acceptor can have that ballot and command as its highest vote in the first slot.
 
 // The iteration order of the visited sets is never observed.
@@ -516,12 +516,12 @@ fn compare_with_the_unreduced_search(cases: u64) {
 /// Returns the fingerprints of the runs that extend `run` by one move, with `None` for a goal
 /// state.
 ///
-/// If `run` is between rounds, returns those at the end of the next round instead. Which leader
-/// runs that round depends on the previous ballot's number, which a fingerprint leaves out.
+/// If `run` is between turns, returns those at the end of the next turn instead. Which leader
+/// runs that turn depends on the previous ballot's number, which a fingerprint leaves out.
 fn successor_fingerprints(run: &SortedRun) -> BTreeSet<Option<u64>> {
     let fingerprint = |run: &SortedRun| (!run.reaches_goal()).then(|| run.fingerprint());
     let mut pending = run.extensions().unwrap();
-    if pending.iter().all(|next| next.round() == run.round()) {
+    if pending.iter().all(|next| next.turn() == run.turn()) {
         return pending.iter().map(fingerprint).collect();
     }
     let (mut visited, mut ends) = (BTreeSet::new(), BTreeSet::new());
@@ -530,7 +530,7 @@ fn successor_fingerprints(run: &SortedRun) -> BTreeSet<Option<u64>> {
             continue;
         }
         let extensions = run.extensions().unwrap();
-        if run.reaches_goal() || extensions.iter().any(|next| next.round() != run.round()) {
+        if run.reaches_goal() || extensions.iter().any(|next| next.turn() != run.turn()) {
             ends.insert(fingerprint(&run));
         } else {
             pending.extend(extensions);
@@ -540,7 +540,7 @@ fn successor_fingerprints(run: &SortedRun) -> BTreeSet<Option<u64>> {
 }
 
 /// Checks that the search may treat runs with equal fingerprints as duplicates: the run in the
-/// lower round must have every successor that the other has. Returns the number of pairs compared.
+/// lower turn must have every successor that the other has. Returns the number of pairs compared.
 fn check_equal_fingerprints(
     start: &State,
     goal: &Goal,
@@ -557,8 +557,8 @@ fn check_equal_fingerprints(
             continue;
         }
         let (fingerprint, own) = (run.fingerprint(), successor_fingerprints(&run));
-        let Some((round, other)) = known.get(&fingerprint) else {
-            known.insert(fingerprint, (run.round(), own));
+        let Some((turn, other)) = known.get(&fingerprint) else {
+            known.insert(fingerprint, (run.turn(), own));
             stack.extend(run.extensions().unwrap().into_iter().rev());
             continue;
         };
@@ -566,8 +566,8 @@ fn check_equal_fingerprints(
         let covers = |all: &BTreeSet<_>, part: &BTreeSet<_>| {
             part.difference(all).all(|&successor| successor == Some(fingerprint))
         };
-        assert!(run.round() < *round || covers(other, &own), "{description}");
-        assert!(run.round() > *round || covers(&own, other), "{description}");
+        assert!(run.turn() < *turn || covers(other, &own), "{description}");
+        assert!(run.turn() > *turn || covers(&own, other), "{description}");
         pairs += 1;
     }
     pairs

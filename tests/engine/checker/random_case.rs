@@ -175,7 +175,9 @@ fn example_arguments(parameter: &str) -> Vec<String> {
 }
 
 fn atomic_signatures() -> impl Iterator<Item = &'static PredicateSignature> {
-    Predicate::FORMS.iter().filter(|signature| !signature.parameters[0].starts_with("predicate"))
+    Predicate::SIGNATURES
+        .iter()
+        .filter(|signature| !signature.parameters[0].starts_with("predicate"))
 }
 
 fn random_atom(rng: &mut Rng) -> String {

@@ -170,19 +170,19 @@ impl Case {
                     && (chosen.ballot < asked.ballot && chosen.command != asked.command)
                     && self.is_asked(asked)
             }
-            Reason::EveryQuorumReports { ref stretch, asked } => {
-                self.is_valid_range(stretch, &BTreeSet::new())
-                    && self.every_quorum_intersects(stretch.voters)
+            Reason::EveryQuorumReports { ref range, asked } => {
+                self.is_valid_range(range, &BTreeSet::new())
+                    && self.every_quorum_intersects(range.voters)
                     && self.is_asked(asked)
-                    && *stretch.ballots.end() < asked.ballot
-                    && !stretch.commands.contains(&asked.command)
+                    && *range.ballots.end() < asked.ballot
+                    && !range.commands.contains(&asked.command)
             }
             Reason::TooManyCommands(ref commands) => {
                 commands.iter().all(|&command| self.is_asked_above(None, command))
                     && self.leaves_no_quorum(commands.len() - 1)
             }
-            Reason::TooFewAcceptors { ref stretch, ref unused, ref commands } => {
-                self.too_few_are_left(stretch, unused, commands)
+            Reason::TooFewAcceptors { ref range, ref open_ballots, ref commands } => {
+                self.too_few_are_left(range, open_ballots, commands)
             }
             Reason::NoQuorumLeft { refusers, asked } => {
                 self.all_refuse(refusers, asked) && self.every_quorum_intersects(refusers)
@@ -193,21 +193,21 @@ impl Case {
 
     fn too_few_are_left(
         &self,
-        stretch: &BallotRange,
-        unused: &BTreeSet<Ballot>,
+        range: &BallotRange,
+        open_ballots: &BTreeSet<Ballot>,
         commands: &BTreeSet<CommandId>,
     ) -> bool {
         let has_last_vote_in_range = |voter| {
             let wanted = self.wanted.by_acceptor[&voter];
-            wanted.is_some_and(|(ballot, _)| stretch.ballots.contains(&ballot))
+            wanted.is_some_and(|(ballot, _)| range.ballots.contains(&ballot))
         };
-        let end = Some(*stretch.ballots.end());
-        self.is_valid_range(stretch, unused)
-            && unused.len() < commands.len()
-            && stretch.voters.iter().all(has_last_vote_in_range)
-            && commands.is_disjoint(&stretch.commands)
+        let end = Some(*range.ballots.end());
+        self.is_valid_range(range, open_ballots)
+            && open_ballots.len() < commands.len()
+            && range.voters.iter().all(has_last_vote_in_range)
+            && commands.is_disjoint(&range.commands)
             && commands.iter().all(|&command| self.is_asked_above(end, command))
-            && self.leaves_no_quorum(stretch.voters.count() + commands.len() - 1)
+            && self.leaves_no_quorum(range.voters.count() + commands.len() - 1)
     }
 
     fn must_propose_own(&self, proposal: CommandId, asked: PValue) -> bool {
@@ -219,17 +219,17 @@ impl Case {
             && lower.all(|ballot| !self.can_have_command(ballot, asked.command))
     }
 
-    fn is_valid_range(&self, stretch: &BallotRange, unused: &BTreeSet<Ballot>) -> bool {
+    fn is_valid_range(&self, range: &BallotRange, open_ballots: &BTreeSet<Ballot>) -> bool {
         let has_voted =
-            |voter| self.votes_of(voter).iter().any(|vote| stretch.ballots.contains(&vote.ballot));
-        let end = *stretch.ballots.end();
+            |voter| self.votes_of(voter).iter().any(|vote| range.ballots.contains(&vote.ballot));
+        let end = *range.ballots.end();
         let ballots = self.ballots_below(end).chain([end]);
-        let mut ballots = ballots.filter(|ballot| stretch.ballots.contains(ballot));
+        let mut ballots = ballots.filter(|ballot| range.ballots.contains(ballot));
         let is_known = |ballot| match self.command_of(ballot) {
-            Some(command) => stretch.commands.contains(&command),
-            None => self.can_never_be_active(ballot) != unused.contains(&ballot),
+            Some(command) => range.commands.contains(&command),
+            None => self.can_never_be_active(ballot) != open_ballots.contains(&ballot),
         };
-        stretch.voters.count() > 0 && stretch.voters.iter().all(has_voted) && ballots.all(is_known)
+        range.voters.count() > 0 && range.voters.iter().all(has_voted) && ballots.all(is_known)
     }
 
     fn can_have_command(&self, ballot: Ballot, command: CommandId) -> bool {
@@ -542,7 +542,9 @@ fn each_unused_ballot_makes_room_for_one_command() {
     assert!(planned_run(&start, &two_unused).is_some());
     let one_unused = parse_goal(&start, "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C");
     let reason = Reason::find(&start, &one_unused);
-    assert!(matches!(reason, Some(Reason::TooFewAcceptors { unused, .. }) if unused.len() == 1));
+    assert!(
+        matches!(reason, Some(Reason::TooFewAcceptors { open_ballots, .. }) if open_ballots.len() == 1)
+    );
 }
 
 #[test]
@@ -624,9 +626,9 @@ fn rebuilt_summary(start: &State, run: &[Action], pvalue: PValue) -> BallotSumma
         let highest = |pvalues: &SharedSet<PValue>| {
             pvalues.iter().filter(|pvalue| pvalue.slot == SLOT).map(|pvalue| pvalue.ballot).max()
         };
-        if let (Message::P1b { to, accepted, .. }, ProcessId::Acceptor(from)) =
+        if let (Message::P1b { request, accepted, .. }, ProcessId::Acceptor(from)) =
             (&envelope.message, envelope.from)
-            && let Some(scout) = old.scouts.get(&ballot).filter(|_| *to == ballot)
+            && let Some(scout) = old.scouts.get(&ballot).filter(|_| *request == ballot)
         {
             origin.heard = start
                 .world
@@ -774,7 +776,7 @@ fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
             continue;
         };
         let end = final_state(start, &run);
-        let writer = VerdictWriter { goal, clause: "", start, typed: None };
+        let writer = VerdictWriter { goal, clause: "", start, question: None };
         let sentences = writer.write(&Verdict::Yes(run)).conclusions;
         kinds.push([
             case.check_what_is_chosen(&sentences[0], &end),

@@ -62,7 +62,7 @@ fn branch_names(step: &Step) -> Vec<&'static str> {
 }
 
 fn branch_name(event: &Event) -> Option<&'static str> {
-    event.handler_branch().map(HandlerBranch::stable_name)
+    event.handler_branch().map(HandlerBranch::qualified_name)
 }
 
 /// Formats the effects of `step` in the table's notation.

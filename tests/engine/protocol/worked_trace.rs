@@ -158,8 +158,8 @@ fn message_text(message: &Message) -> String {
 /// Names the recipient. In the trace, scouts and commanders have addresses of their own.
 fn receiver_name(envelope: &Envelope) -> String {
     match &envelope.message {
-        Message::P1b { to, .. } => format!("S{to}"),
-        Message::P2b { to, .. } => format!("C{}/{}", to.ballot, to.slot),
+        Message::P1b { request, .. } => format!("S{request}"),
+        Message::P2b { request, .. } => format!("C{}/{}", request.ballot, request.slot),
         _ => process_name(envelope.to),
     }
 }

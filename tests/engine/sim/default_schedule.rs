@@ -3,8 +3,8 @@
 
 use paxoscope::engine::protocol::{Cluster, LeaderId, OnDuplicateRequest, OnPreempted, ProcessId};
 use paxoscope::engine::sim::{
-    AcceptorStatus, Action, ActionKind, Blocker, CommandSubmissionMode, ElectionReason, Machine,
-    Progress, Setup, Wait, WaitCause, World,
+    AcceptorStatus, Action, ActionKind, CommandSubmissionMode, ElectionReason, Machine,
+    NewCommandBlocker, Progress, Setup, WaitCause, WaitForReply, World,
 };
 use paxoscope::engine::syntax::format_action;
 use paxoscope::engine::timeline::{RunTree, suggested_action};
@@ -145,7 +145,7 @@ fn acceptor_that_missed_the_p1a_gets_it_again() {
 fn commander_that_exits_without_a_decision_is_diagnosed() {
     let mut run = after_missed_p1a("exit");
     follow_schedule(&mut run, CommandSubmissionMode::Manual, |_| false);
-    let cause = Wait::find(run.world()).unwrap().cause;
+    let cause = WaitForReply::find(run.world()).unwrap().cause;
     assert_eq!(cause, WaitCause::Abandoned(LeaderId(0)));
 }
 
@@ -182,8 +182,8 @@ fn complete_despite_unsuspected_leaders(run: &mut RunTree, count: usize) {
             return;
         }
         let progress = Progress::of(run.state(), None);
-        let (Progress::Stuck(Blocker::HeldBack(_, leader, _))
-        | Progress::AtRisk(Blocker::HeldBack(_, leader, _))) = progress
+        let (Progress::Stuck(NewCommandBlocker::HeldBack(_, leader, _))
+        | Progress::AtRisk(NewCommandBlocker::HeldBack(_, leader, _))) = progress
         else {
             panic!("{progress:?}")
         };

@@ -1,5 +1,5 @@
 //! When a cluster stalls, the user is told which process is waiting for what. These tests check
-//! that this diagnosis, a [`Wait`], is true. A wait is *lasting* if no timer can end it.
+//! that this diagnosis, a [`WaitForReply`], is true. A wait is *lasting* if no timer can end it.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use paxoscope::engine::protocol::{LeaderId, OnDuplicateRequest, OnLowerP2b, Proc
 use paxoscope::engine::sim::rng::Rng;
 use paxoscope::engine::sim::{
     Action, AwaitedReply, BackOff, CommandSubmissionMode, Machine, Partition, Progress, Setup,
-    Simulation, State, TimingSettings, Wait, WaitCause, World,
+    Simulation, State, TimingSettings, WaitCause, WaitForReply, World,
 };
 use paxoscope::engine::syntax::Scenario;
 use paxoscope::engine::timeline::{RunTree, TimedRun, suggested_action};
@@ -106,7 +106,7 @@ fn has_round_trip(world: &World, a: impl Into<ProcessId>, b: impl Into<ProcessId
 
 /// Checks that the waiting process really lacks the awaited reply. For a leader, returns the
 /// incomplete quorum.
-fn check_awaited(world: &World, wait: &Wait) -> Option<Quorum> {
+fn check_awaited(world: &World, wait: &WaitForReply) -> Option<Quorum> {
     assert!(world.is_up(wait.waiter));
     let leader = |id| &world.leader(id).unwrap().state;
     let quorum = match (wait.waiter, wait.awaited) {
@@ -132,7 +132,7 @@ fn check_awaited(world: &World, wait: &Wait) -> Option<Quorum> {
 }
 
 /// Checks the stated cause of a lasting `wait`, and returns a name for its kind.
-fn check_lasting(world: &World, wait: &Wait) -> &'static str {
+fn check_lasting(world: &World, wait: &WaitForReply) -> &'static str {
     let quorum = check_awaited(world, wait);
     let leader = |id: LeaderId| &world.leader(id).unwrap().state;
     match (&wait.cause, wait.awaited) {
@@ -160,7 +160,7 @@ fn check_lasting(world: &World, wait: &Wait) -> &'static str {
             );
             "abandoned"
         }
-        (&WaitCause::AlreadyAnswered(ProcessId::Replica(id)), AwaitedReply::Response(command)) => {
+        (&WaitCause::AlreadyResponded(ProcessId::Replica(id)), AwaitedReply::Response(command)) => {
             assert!(world.replica(id).unwrap().state.results.contains_key(&command));
             "answered"
         }
@@ -245,14 +245,14 @@ fn check_timed_run(seed: u64) -> Option<&'static str> {
         return Some("duel");
     }
     let (before, kind) =
-        (response_count(world), wait.is_lasting().then(|| check_lasting(world, &wait)));
+        (response_count(world), wait.needs_intervention().then(|| check_lasting(world, &wait)));
     check_awaited(world, &wait);
     // After a lasting wait, service must not resume. After any other wait it must, unless the
     // continued stall has an explanation.
     run.run_before(now + Duration::from_secs(40)).unwrap();
     let has_resumed = response_count(&run.state().world) > before;
     let later = run.clock().diagnose_stall(&run.state().world, now + Duration::from_secs(40));
-    let is_explained = later.is_some_and(|wait| wait.is_lasting())
+    let is_explained = later.is_some_and(|wait| wait.needs_intervention())
         || Progress::of(run.state(), Some(run.clock())) != Progress::CanDecide;
     assert!(
         if kind.is_some() { !has_resumed } else { has_resumed || is_explained },
@@ -291,10 +291,10 @@ fn check_untimed_run(seed: u64) -> Option<&'static str> {
     println!("seed {seed}: {}", untimed_stall_reason(run.state()).unwrap());
     // The schedule submits no command to a stuck cluster, so there may be no waiting process.
     let is_stuck = Progress::of(run.state(), None).is_stuck();
-    if is_stuck && !Wait::find(world).is_some_and(|wait| wait.is_lasting()) {
+    if is_stuck && !WaitForReply::find(world).is_some_and(|wait| wait.needs_intervention()) {
         return None;
     }
-    Some(check_lasting(world, &Wait::find(world).unwrap()))
+    Some(check_lasting(world, &WaitForReply::find(world).unwrap()))
 }
 
 fn check_diagnoses(runs: u64, check: fn(u64) -> Option<&'static str>) {

@@ -31,7 +31,7 @@ fn format_reference_lists_every_name() {
     let names = ActionKind::all_names()
         .chain(MessageKind::ALL.iter().map(|kind| kind.name()))
         .chain(Bug::ALL.iter().map(|bug| bug.name()))
-        .chain(Predicate::FORMS.iter().map(|predicate| predicate.name))
+        .chain(Predicate::SIGNATURES.iter().map(|predicate| predicate.name))
         .chain(Invariant::ALL.iter().map(|invariant| invariant.code()));
     let options = options.as_object().unwrap().keys().cloned();
     for name in names.map(str::to_owned).chain(options) {

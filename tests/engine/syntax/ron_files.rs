@@ -1,6 +1,6 @@
 //! The RON loader: source positions and diagnostics.
 
-use paxoscope::engine::syntax::{FieldPath, Lesson, Position, Scenario};
+use paxoscope::engine::syntax::{FieldPath, Lesson, Scenario, TextPosition};
 
 #[test]
 fn path_is_located_at_its_value_or_the_closest_enclosing_one() {
@@ -14,7 +14,7 @@ fn path_is_located_at_its_value_or_the_closest_enclosing_one() {
         (root.join_field("list").join_index(1).join_field("omitted"), 4, 21),
         (root.join_field("omitted").join_index(3), 2, 1),
     ] {
-        assert_eq!(path.position_in(text), Some(Position { line, column }), "{path:?}");
+        assert_eq!(path.position_in(text), Some(TextPosition { line, column }), "{path:?}");
     }
 }
 

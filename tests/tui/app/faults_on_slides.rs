@@ -26,7 +26,7 @@ const MAX_STEPS: usize = 40;
 /// Returns the replicas, leaders and acceptors named in the narration lines that `is_topic`
 /// selects.
 fn named_processes(tui: &Tui, is_topic: impl Fn(StatusLineTopic) -> bool) -> Vec<ProcessId> {
-    let lines = tui.scene().narration.into_iter().filter(|line| is_topic(line.kind));
+    let lines = tui.scene().narration.into_iter().filter(|line| is_topic(line.topic));
     let text = lines.map(|line| line.text).join(" ").replace(Notation::is_mark, "");
     let words = text.split(|symbol: char| !symbol.is_alphanumeric());
     let processes = words.filter_map(|word| word.parse().ok());

@@ -161,7 +161,7 @@ fn milestone_key_stops_at_a_violation() {
         sandbox_after("option bugs +amnesia; elect L0; deliver L0>A0; restart A0; crash R1");
     assert_eq!(tui.press("<").step_number(), 4);
     let lines = tui.app.status_lines(tui.app.scene().as_ref());
-    assert_eq!(lines[0].kind, StatusLineTopic::Violation);
+    assert_eq!(lines[0].topic, StatusLineTopic::Violation);
 }
 
 #[test]

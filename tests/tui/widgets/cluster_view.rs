@@ -146,10 +146,10 @@ impl Votes {
     fn record(&mut self, step: &Step) {
         for Envelope { from, message, .. } in step.sent_messages() {
             if let ProcessId::Acceptor(id) = from
-                && let Message::P2b { ballot_num, to } = message
-                && *ballot_num == Some(to.ballot)
+                && let Message::P2b { ballot_num, request } = message
+                && *ballot_num == Some(request.ballot)
             {
-                self.0.entry(*to).or_default().insert(*id);
+                self.0.entry(*request).or_default().insert(*id);
             }
         }
     }

@@ -158,7 +158,7 @@ fn command_is_colored_whatever_its_name_and_no_color_marker_reaches_the_screen()
         let mut tui = sandbox_after(&format!(
             "propose L0 1 {name}; elect L0; phase1 L0 A0 A1; phase2 L0 A0 A1"
         ));
-        let grid = widgets::render_vote_table(&tui.scene(), DisplayOptions::default()).unwrap();
+        let grid = widgets::render_vote_grid(&tui.scene(), DisplayOptions::default()).unwrap();
         colors.push(grid.content.iter().find(|cell| cell.symbol() == "Ж").unwrap().fg);
         // After Home, the events panel lists all steps dimmed, without coloring their commands. The
         // invisible characters that mark a name for coloring must be removed there too.

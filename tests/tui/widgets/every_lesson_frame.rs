@@ -58,7 +58,7 @@ impl Expected {
         let kept = panel
             .choices
             .iter()
-            .filter(|choice| choice.verdict.is_some() || !panel.explains_answer());
+            .filter(|choice| choice.grade.is_some() || !panel.explains_answer());
         paragraphs.extend(kept.map(|choice| strip_markdown(&choice.text)));
         Self {
             name: format!("{}/{}", frame.lesson.id, frame.page),
@@ -108,7 +108,7 @@ fn unbreakable_parts(word: &str) -> Vec<&str> {
 }
 
 fn narrated_changes(scene: &Scene<'_>) -> Vec<Change> {
-    let is_narrated = scene.narration.iter().any(|line| line.kind.is_last_step());
+    let is_narrated = scene.narration.iter().any(|line| line.topic.is_last_step());
     let step = scene.history.run.last_step().filter(|_| is_narrated);
     // A field that a crash erases is shown as "lost", and not with a new value.
     let Some(step) = step.filter(|step| {

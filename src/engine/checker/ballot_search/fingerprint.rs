@@ -46,7 +46,7 @@ impl SortedRun {
 
     fn hash_search_position(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         hasher.add((self.pass().mode, self.budget, self.late_messages_left));
-        hasher.add((self.is_turn_running, canonical.live_ballot(self.round())));
+        hasher.add((self.is_turn_running, canonical.live_ballot(self.turn())));
         hasher.add(self.world().context().commands.len());
         for ballot in self.scope.goal.named_ballots() {
             hasher.add(canonical.live_ballot(Some(ballot)));

@@ -221,8 +221,8 @@ impl BallotSearch {
     fn enqueue_if_new(&mut self, run: SortedRun) {
         let fingerprint = run.fingerprint();
         let earlier = self.visited.get(&fingerprint);
-        if earlier.is_none_or(|&turn| run.round() < turn) {
-            self.visited.insert(fingerprint, run.round());
+        if earlier.is_none_or(|&turn| run.turn() < turn) {
+            self.visited.insert(fingerprint, run.turn());
             self.queue.push_back(run);
         }
     }

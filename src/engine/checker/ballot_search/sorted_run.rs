@@ -132,7 +132,7 @@ impl SortedRun {
     }
 
     /// Returns the ballot of the latest turn, or `None` before the first.
-    pub const fn round(&self) -> Option<Ballot> {
+    pub const fn turn(&self) -> Option<Ballot> {
         self.turn
     }
 

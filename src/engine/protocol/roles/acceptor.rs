@@ -29,7 +29,7 @@ impl Acceptor {
             ballot_num: self.ballot_num,
             accepted: self.accepted.clone(),
             gc_slot: self.gc_slot,
-            to: ballot,
+            request: ballot,
         };
         output.send(scout, p1b);
     }
@@ -53,7 +53,7 @@ impl Acceptor {
         } else {
             output.record_branch(AcceptorBranch::P2aReject { pvalue });
         }
-        let p2b = Message::P2b { ballot_num: self.ballot_num, to: pvalue };
+        let p2b = Message::P2b { ballot_num: self.ballot_num, request: pvalue };
         output.send(commander, p2b);
     }
 }

@@ -209,7 +209,7 @@ impl Role for Leader {
                 self.route_adopted(ctx, ballot, pvalues, configuration, output);
             }
             Message::Preempted { ballot } => self.on_preempted(ctx, ballot, output),
-            Message::P1b { ballot_num, ref accepted, gc_slot, to: ballot } => {
+            Message::P1b { ballot_num, ref accepted, gc_slot, request: ballot } => {
                 // Invariant C2: a `p1b` leaves out the votes of collected slots, so the leader must
                 // not propose in those slots.
                 self.collect_garbage(gc_slot, output);
@@ -217,7 +217,7 @@ impl Role for Leader {
                     self.route_p1b(ctx, ballot, from, ballot_num, accepted, output);
                 }
             }
-            Message::P2b { ballot_num, to: pvalue } => {
+            Message::P2b { ballot_num, request: pvalue } => {
                 if let ProcessId::Acceptor(from) = from {
                     self.route_p2b(ctx, pvalue, from, ballot_num, output);
                 }

@@ -317,7 +317,7 @@ impl<'a> InvariantCheck<'a> {
 
     /// Returns the violation if `message` is a `p2b` that reports a vote that was never cast.
     fn check_p2b_is_truthful(&self, id: AcceptorId, message: &Message) -> Option<Violation> {
-        let Message::P2b { ballot_num, to: pvalue } = message else {
+        let Message::P2b { ballot_num, request: pvalue } = message else {
             return None;
         };
         if *ballot_num != Some(pvalue.ballot) || self.history.voters(pvalue).contains(id) {

@@ -77,12 +77,12 @@ impl IncorrectStep {
                     ballot_num: Some(higher),
                     accepted: SharedSet::new(),
                     gc_slot: Slot(0),
-                    to: higher,
+                    request: higher,
                 };
                 self.send(A0, L0, promise);
             }
             Invariant::ReportedVotesAreReal => {
-                let vote = Message::P2b { ballot_num: Some(ballot), to: b_in_same_ballot };
+                let vote = Message::P2b { ballot_num: Some(ballot), request: b_in_same_ballot };
                 self.send(A0, L0, vote);
             }
             Invariant::LeaderHasMajority => leader.ballot_num = higher,

@@ -16,7 +16,7 @@ use crate::engine::sim::World;
 /// Unlike a [`WaitForReply`](crate::engine::sim::WaitForReply), a blocker exists even if no process
 /// is waiting for anything.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum Blocker {
+pub enum NewCommandBlocker {
     /// The network loses this percentage of all messages.
     Loss(u8),
     /// Every leader is down.
@@ -44,7 +44,7 @@ pub enum Blocker {
     RuleOff,
 }
 
-impl Blocker {
+impl NewCommandBlocker {
     /// Returns `None` if every leader that may end up in charge can get a new command decided.
     pub(super) fn find(possibilities: &Possibilities<'_>) -> Option<Self> {
         let loss = possibilities.loss_percent();
@@ -129,19 +129,22 @@ fn lacks_rule_for_progress(world: &World) -> bool {
 }
 
 /// Checks that `leader` could get a new command decided if it were in charge.
-fn check_leader(possibilities: &Possibilities<'_>, leader: &Leader) -> Result<(), Blocker> {
+fn check_leader(
+    possibilities: &Possibilities<'_>,
+    leader: &Leader,
+) -> Result<(), NewCommandBlocker> {
     let world = possibilities.world;
     for &configuration in &possibilities.configurations {
         let [promises, votes] = [Phase::One, Phase::Two]
             .map(|phase| world.reachable_quorum(leader.id, configuration, phase));
         if !votes.is_reached() {
-            return Err(Blocker::NoQuorum(leader.id, Phase::Two, votes));
+            return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::Two, votes));
         }
         // Phase 1 may need more acceptors than phase 2 (flexible quorums). A leader that is already
         // active can do without them, as long as nothing preempts it.
         let is_adopted = leader.active_configurations().contains(&configuration);
         if !(promises.is_reached() || is_adopted && possibilities.stays_in_charge(leader)) {
-            return Err(Blocker::NoQuorum(leader.id, Phase::One, promises));
+            return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::One, promises));
         }
     }
     world
@@ -150,14 +153,14 @@ fn check_leader(possibilities: &Possibilities<'_>, leader: &Leader) -> Result<()
         .filter(|&replica| world.can_reach(replica, leader.id))
         .map(|replica| check_replica(world, world.replica_state(replica)))
         .find_or_first(Result::is_ok)
-        .unwrap_or(Err(Blocker::NoReplica(leader.id)))?;
+        .unwrap_or(Err(NewCommandBlocker::NoReplica(leader.id)))?;
     possibilities
         .open_proposals(leader)
         .try_for_each(|pvalue| check_proposal(possibilities, leader, pvalue))
 }
 
 /// Checks that `replica` can catch up with the log, and reaches a client.
-fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
+fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlocker> {
     // A leader can repeat phase 2 only for slots that are not collected and have the current
     // acceptors. Earlier decisions must come from a replica, which may be `replica` itself.
     let leader_gc_slots = world.leaders().iter().map(|leader| leader.state.gc_slot);
@@ -168,10 +171,10 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), Blocker> {
         peer.state.slot_out >= first_repeatable && world.can_reach(replica.id, peer.state.id)
     });
     if !can_catch_up {
-        return Err(Blocker::ReplicaBehind(replica.id));
+        return Err(NewCommandBlocker::ReplicaBehind(replica.id));
     }
     if !world.cluster().clients().any(|client| world.can_reach(client, replica.id)) {
-        return Err(Blocker::NoClient(replica.id));
+        return Err(NewCommandBlocker::NoClient(replica.id));
     }
     Ok(())
 }
@@ -181,7 +184,7 @@ fn check_proposal(
     possibilities: &Possibilities<'_>,
     leader: &Leader,
     pvalue: PValue,
-) -> Result<(), Blocker> {
+) -> Result<(), NewCommandBlocker> {
     let world = possibilities.world;
     let (context, slot) = (world.context(), pvalue.slot);
     let Some(configuration) = leader.phase2_configuration(context, slot) else {
@@ -191,7 +194,7 @@ fn check_proposal(
         && !leader.commanders.contains_key(&pvalue)
         && !possibilities.has_internal_message(leader)
     {
-        return Err(Blocker::Abandoned(leader.id, slot));
+        return Err(NewCommandBlocker::Abandoned(leader.id, slot));
     }
     if !context.options.has_bug(Bug::KeepFirstAccepted) {
         return Ok(());
@@ -206,7 +209,7 @@ fn check_proposal(
         quorum.replies().filter(|acceptor| votes_of(acceptor).any(|vote| vote.command != command));
     match refusing.iter().next() {
         Some(acceptor) if quorum.replies().count() - refusing.count() < quorum.size() => {
-            Err(Blocker::VoteRefused(acceptor, slot))
+            Err(NewCommandBlocker::VoteRefused(acceptor, slot))
         }
         Some(_) | None => Ok(()),
     }

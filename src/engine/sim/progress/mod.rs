@@ -23,7 +23,7 @@
 mod blocker;
 mod possibilities;
 
-pub use blocker::Blocker;
+pub use blocker::NewCommandBlocker;
 use possibilities::Possibilities;
 
 use super::{Action, Clock, OptionChange, SetChange, State};
@@ -37,9 +37,9 @@ pub enum Progress {
     /// Leaders have taken turns to start this many elections, and this slot is still undecided.
     Duel(usize, Slot),
     /// Whether the command is decided depends on a race.
-    AtRisk(Blocker),
+    AtRisk(NewCommandBlocker),
     /// The command won't be decided without a [`Repair`].
-    Stuck(Blocker),
+    Stuck(NewCommandBlocker),
 }
 
 impl Progress {
@@ -50,9 +50,11 @@ impl Progress {
         // In an ordinary takeover, each leader starts at most one election.
         let elections = state.monitor.elections_in_a_row();
         let is_duel = elections > state.world.leaders().len();
-        match (Blocker::find(&possibilities), possibilities.first_open_slot()) {
+        match (NewCommandBlocker::find(&possibilities), possibilities.first_open_slot()) {
             (None, _) => Self::CanDecide,
-            (Some(Blocker::Rivals(..)), Some(slot)) if is_duel => Self::Duel(elections, slot),
+            (Some(NewCommandBlocker::Rivals(..)), Some(slot)) if is_duel => {
+                Self::Duel(elections, slot)
+            }
             (Some(blocker), _) if possibilities.may_decide_new_command() => Self::AtRisk(blocker),
             (Some(blocker), _) => Self::Stuck(blocker),
         }
@@ -66,7 +68,7 @@ impl Progress {
 
     /// Returns the blocker if it is more than a matter of luck: a missing quorum, for example, but
     /// not rivals that may keep preempting each other.
-    pub fn fault(&self) -> Option<&Blocker> {
+    pub fn structural_blocker(&self) -> Option<&NewCommandBlocker> {
         match self {
             Self::CanDecide | Self::Duel(..) => None,
             Self::AtRisk(blocker) | Self::Stuck(blocker) => {
@@ -134,6 +136,6 @@ fn is_unblocked_after(state: &State, clock: Option<&Clock>, actions: &[Action]) 
             return false;
         }
     }
-    let blocker = Blocker::find(&Possibilities::new(&state, clock));
+    let blocker = NewCommandBlocker::find(&Possibilities::new(&state, clock));
     blocker.is_none_or(|blocker| blocker.is_matter_of_luck())
 }

@@ -121,7 +121,7 @@ impl Possibilities<'_> {
                     .is_none_or(|clock| !clock.may_miss_pongs(leader.id, rival, self.world))
         };
         let leads_or_trusts_rival = leader.is_active_or_campaigning()
-            || self.world.answering_rival(leader.id).is_some_and(keeps_trusting);
+            || self.world.replying_rival(leader.id).is_some_and(keeps_trusting);
         let is_deferred_to = |rival| self.defers_to(leader, rival) && keeps_trusting(rival);
         let may_be_preempted = !leader.is_idle() || self.has_internal_message(leader);
         !leads_or_trusts_rival || may_be_preempted && !self.preemptors(leader).all(is_deferred_to)

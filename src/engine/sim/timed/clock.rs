@@ -15,7 +15,7 @@ use super::settings::{BackOff, InvalidTiming, TimingSettings, truncate_to_millis
 use crate::engine::protocol::{AcceptorBranch, HandlerBranch, LeaderId, Message, ProcessId};
 use crate::engine::sim::when_idle::{clients_in_turn_order, is_before_first_election};
 use crate::engine::sim::{
-    Action, ActionClass, Envelope, Event, Machine, NotEnabled, State, Wait, World,
+    Action, ActionClass, Envelope, Event, Machine, NotEnabled, State, WaitForReply, World,
 };
 
 /// The virtual time, timers and metrics that belong to one state of a run.
@@ -151,11 +151,11 @@ impl Clock {
 
     /// Returns which process is waiting for which reply, if the run is [stalled](Self::is_stalled)
     /// at `now`.
-    pub fn diagnose_stall(&self, world: &World, now: Duration) -> Option<Wait> {
+    pub fn diagnose_stall(&self, world: &World, now: Duration) -> Option<WaitForReply> {
         if !self.is_stalled(now) {
             return None;
         }
-        Wait::find_timed(world)
+        WaitForReply::find_timed(world)
     }
 
     /// Returns the time at which the first copy of `envelope` arrives or is dropped, or `None` if
@@ -291,7 +291,7 @@ impl Clock {
             ActionClass::Retransmission(process) => {
                 self.retransmissions.observe_retry(process, self.now, world);
             }
-            ActionClass::Initiative(_)
+            ActionClass::NewExchange(_)
             | ActionClass::LinkCut
             | ActionClass::Slowdown(_)
             | ActionClass::NetworkRepair
@@ -331,7 +331,7 @@ fn reaction_to_missed_p1a(action: &Action, world: &World) -> Option<Action> {
     let Action::Deliver(Envelope {
         from: ProcessId::Acceptor(acceptor),
         to: ProcessId::Leader(leader),
-        message: Message::P2b { ballot_num, to: pvalue },
+        message: Message::P2b { ballot_num, request: pvalue },
     }) = *action
     else {
         return None;

@@ -85,7 +85,7 @@ pub struct Measurements {
 impl Measurements {
     /// Returns the measurements with their names and units. The number of commands comes first, and
     /// the rest follow in order of importance.
-    pub fn figures(&self) -> Vec<Measurement> {
+    pub fn to_list(&self) -> Vec<Measurement> {
         let measurement = |name, value, unit, decimals| Measurement { name, value, unit, decimals };
         let count = |name, count: u32| measurement(name, Some(count.into()), "", 0);
         let ratio = |name, ratio| measurement(name, ratio, "", 1);
@@ -360,7 +360,7 @@ fn mark_for(action: &Action) -> Option<TimeAxisMark> {
         ActionClass::LinkCut => Some(TimeAxisMark::LinkCut),
         ActionClass::Slowdown(machine) => Some(TimeAxisMark::Slowdown(machine)),
         ActionClass::NetworkRepair => Some(TimeAxisMark::NetworkRepair),
-        ActionClass::Initiative(_)
+        ActionClass::NewExchange(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)
         | ActionClass::Delivery(_)

@@ -55,7 +55,7 @@ impl World {
         check_cluster(cluster)?;
         check_options(cluster, &setup.options)?;
         let context =
-            ProtocolContext::new(cluster, setup.options.clone()).with_first_names(&setup.names);
+            ProtocolContext::new(cluster, setup.options.clone()).with_preferred_names(&setup.names);
         let mut world = Self {
             clients: start_processes(cluster.clients().map(|_| Client::default())),
             replicas: start_processes(cluster.replicas().map(|id| Replica::new(id, &context))),
@@ -270,7 +270,7 @@ impl World {
     }
 
     /// Returns a leader that `leader` monitors, and that replies to its pings.
-    pub(crate) fn answering_rival(&self, leader: LeaderId) -> Option<LeaderId> {
+    pub(crate) fn replying_rival(&self, leader: LeaderId) -> Option<LeaderId> {
         let monitored = self.leader_state(leader).monitored_ballots(self.context());
         monitored
             .into_iter()

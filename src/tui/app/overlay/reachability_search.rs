@@ -89,8 +89,11 @@ impl ReachabilitySearch {
     /// If possible, replaces `actions` with a run that is easier to follow, in which each command
     /// has its own leader. The question and the starting cluster are changed to match.
     fn substitute_clearer_run(&mut self, actions: &mut Vec<Action>) {
-        if let Some((reach_question, clearer_actions)) =
-            self.question.reach_question.as_ref().and_then(|question| question.retold(actions))
+        if let Some((reach_question, clearer_actions)) = self
+            .question
+            .reach_question
+            .as_ref()
+            .and_then(|question| question.with_leader_per_command(actions))
             && let Some(Ok(run)) = reach_question.fresh_start.clone().map(RunTree::new)
         {
             self.question = goal_of_reach_question(reach_question);
@@ -128,7 +131,7 @@ impl ReachabilitySearch {
             goal: &self.question.goal,
             clause: &self.question.text,
             start: self.run.state(),
-            typed: self.question.reach_question.as_deref(),
+            question: self.question.reach_question.as_deref(),
         }
     }
 
@@ -139,7 +142,7 @@ impl ReachabilitySearch {
         let mut plan = Plan::queued(actions);
         plan.captions.extend(verdict.ballot_lines.clone());
         let conclusion = format!("So it can happen that {goal}.");
-        plan.conclude(&chain([&conclusion], &verdict.conclusions).join(" "));
+        plan.append_to_last_caption(&chain([&conclusion], &verdict.conclusions).join(" "));
         // The title stays on screen during later searches, so it must not read like their verdict.
         let title = match &self.question.reach_question {
             Some(reach_question) => format!("Run to {reach_question}"),

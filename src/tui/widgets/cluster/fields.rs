@@ -66,7 +66,7 @@ impl<'a> StyledField<'a> {
         let value = self.single_value();
         let mut texts = Vec::from_iter(self.change().map(|change| format!("{name}: {change}")));
         texts.extend([
-            format!("{name}: {value}{}", self.field.remark),
+            format!("{name}: {value}{}", self.field.suffix),
             format!("{name}: {value}"),
             format!("{name}:{value}"),
             format!("{}: {value}", name.trim_end_matches("_num")),

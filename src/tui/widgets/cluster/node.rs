@@ -21,7 +21,7 @@ use ratatui::text::{Line, Span};
 use ratatui::widgets::{Block, Padding, Widget};
 
 use super::fields::{StyledField, emphasized_field};
-use crate::engine::narration::{Reply, Tally, VisibleField, first_that_fits};
+use crate::engine::narration::{ReplyStatus, Tally, VisibleField, first_that_fits};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{FailureDetector, ProcessField};
 use crate::engine::wording::{comma_separated, format_count};
@@ -303,16 +303,16 @@ pub(super) fn tally_line(
 ) -> Line<'static> {
     let has_changed_field = emphasized_field(node, drawn).is_some();
     let has_counted =
-        tally.has_changed && tally.replies.iter().all(|(_, reply)| *reply != Reply::Rejected);
+        tally.has_changed && tally.replies.iter().all(|(_, reply)| *reply != ReplyStatus::Rejected);
     let is_emphasized = has_counted && node.changes.is_some() && !has_changed_field;
     let style = if is_emphasized { SELECTED } else { PLAIN };
     let progress: Option<Line<'static>> =
         tally.progress().map(|text| Span::styled(text, style).into());
     let dots = |gap: &'static str| {
         let dots = tally.replies.iter().map(|(_, reply)| match reply {
-            Reply::Counted => Span::styled("●", process_name_style(node.name.process)),
-            Reply::Missing => Span::raw("○"),
-            Reply::Rejected => Span::styled("✗", FAULT.patch(BOLD)),
+            ReplyStatus::Counted => Span::styled("●", process_name_style(node.name.process)),
+            ReplyStatus::Missing => Span::raw("○"),
+            ReplyStatus::Rejected => Span::styled("✗", FAULT.patch(BOLD)),
         });
         Some(Itertools::intersperse(dots, Span::raw(gap)).collect::<Line<'_>>())
     };

@@ -44,7 +44,7 @@ const UNWRAPPED_WIDTH: u16 = 600;
 const PANEL_ROWS: u16 = 24;
 
 /// A section of a phone's screen.
-pub struct NarrowSection {
+pub struct PhoneSection {
     /// Its rows.
     pub rows: Buffer,
     /// Its clickable areas.
@@ -55,7 +55,7 @@ pub struct NarrowSection {
     pub panel_scroll: Option<isize>,
     /// Whether it narrates the student's last step in a task, and so should be scrolled into view.
     /// After a mistake it is `false`, because the explanation of the mistake matters more.
-    pub narrates_move: bool,
+    pub narrates_task_step: bool,
 }
 
 /// Returns the cluster drawn for `size`, or `None` if a menu or a page of text takes its place.
@@ -76,8 +76,8 @@ pub fn render_cluster_if_visible(
     if scene.has_page_panels() {
         size.height = rows.max(main_content::PagePanels::height_with_boxes(&scene, size));
     }
-    let NarrowSection { mut rows, targets, .. } =
-        NarrowSection::render_fixed_width(size, |area, buf, clicks| {
+    let PhoneSection { mut rows, targets, .. } =
+        PhoneSection::render_fixed_width(size, |area, buf, clicks| {
             main_content::draw(&scene, area, buf, clicks);
         });
     let height = buffer_to_string(&rows).lines().count() as u16;
@@ -86,7 +86,7 @@ pub fn render_cluster_if_visible(
 }
 
 /// Returns everything but the cluster and the keys. Aligned sections are `width` columns wide.
-pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
+pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
     if app.is_screen_blanked() {
         return Vec::new();
     }
@@ -105,13 +105,13 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
     };
     if scene.shows_log {
         let size = Size::new(width, min_log_grid_height(&scene.history));
-        sections.push(NarrowSection::render_fixed_width(size, |area, buf, _| {
+        sections.push(PhoneSection::render_fixed_width(size, |area, buf, _| {
             log_grid(&scene.history, size).render(area, buf);
         }));
     }
     if let Some(grid) = &scene.votes {
         let size = grid.min_size();
-        sections.push(NarrowSection::render_fixed_width(size, |area, buf, _| {
+        sections.push(PhoneSection::render_fixed_width(size, |area, buf, _| {
             grid.render(area, buf);
         }));
     }
@@ -119,7 +119,7 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<NarrowSection> {
 }
 
 /// Returns what the user can pick: the nodes of an open prompt, or else the messages.
-pub fn render_targets(app: &App) -> Option<NarrowSection> {
+pub fn render_targets(app: &App) -> Option<PhoneSection> {
     match app.overlay() {
         Some(Overlay::Prompt(prompt)) if !prompt.nodes().is_empty() => {
             Some(node_list_section(prompt.nodes()))
@@ -145,9 +145,9 @@ pub fn render_targets(app: &App) -> Option<NarrowSection> {
 }
 
 /// Returns one row for each of `nodes`, since a page may not draw their boxes.
-fn node_list_section(nodes: &[Machine]) -> NarrowSection {
+fn node_list_section(nodes: &[Machine]) -> PhoneSection {
     let size = Size::new(UNWRAPPED_WIDTH, nodes.len() as u16);
-    NarrowSection::render_wrappable(size, |area, buf, clicks| {
+    PhoneSection::render_wrappable(size, |area, buf, clicks| {
         for (node, row) in nodes.iter().sorted().zip(area.rows()) {
             highlight_notation(&node.to_string(), BOLD).render(row, buf);
             let process = node.processes().next();
@@ -169,9 +169,9 @@ fn numbered_messages<'a>(scene: &'a Scene<'a>) -> Vec<Option<&'a MessageView<'a>
     (1..=last_digit).map(|digit| by_digit.get(&digit).copied()).collect()
 }
 
-fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) -> NarrowSection {
+fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) -> PhoneSection {
     let size = Size::new(UNWRAPPED_WIDTH, rows.len() as u16);
-    NarrowSection::render_wrappable(size, |area, buf, clicks| {
+    PhoneSection::render_wrappable(size, |area, buf, clicks| {
         for (message, row) in rows.iter().zip(area.rows()) {
             let Some(message) = message else {
                 draw_lines([Line::styled("·", DIM)], row, buf);
@@ -210,7 +210,7 @@ fn is_body_first(app: &App) -> bool {
 
 /// Returns the title, a status, and a warning if the work is not being saved. The status is the
 /// position in a lesson, or else the verdicts on safety and progress.
-fn title_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
+fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let heading = app.heading();
     let frame = app.session().and_then(Session::frame);
     // Omit the lesson's name in a task, whose instruction needs the room, and above the student's
@@ -227,32 +227,32 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
     let mut lines = vec![Line::styled(heading.title, BOLD), status];
     let warning = app.save_error().map(|error| format!("Not saved: {error}."));
     lines.extend(warning.map(|text| Line::styled(text, FAULT)));
-    NarrowSection::from_paragraphs(lines)
+    PhoneSection::from_paragraphs(lines)
 }
 
 /// Returns what is chosen, and the status lines.
-fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> NarrowSection {
+fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let headline = scene.and_then(|scene| scene.headline.as_ref());
     let mut lines = Vec::from_iter(headline.map(|text| highlight_notation(text, PLAIN)));
     for line in app.status_lines(scene) {
-        let text = match line.kind {
+        let text = match line.topic {
             StatusLineTopic::Next | StatusLineTopic::Note => {
-                format!("{} {}", line.kind.label(), line.text)
+                format!("{} {}", line.topic.label(), line.text)
             }
             _ => line.text,
         };
-        lines.extend(text.lines().map(|row| style_status_text(line.kind, row)));
+        lines.extend(text.lines().map(|row| style_status_text(line.topic, row)));
     }
     let guide = app.session().and_then(Session::guide);
-    NarrowSection {
-        narrates_move: guide
+    PhoneSection {
+        narrates_task_step: guide
             .is_some_and(|guide| guide.has_steps_in_task() && guide.mistake().is_none()),
-        ..NarrowSection::from_paragraphs(lines)
+        ..PhoneSection::from_paragraphs(lines)
     }
 }
 
 /// Returns the open menu, or else the panel or the lesson's text.
-fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<NarrowSection> {
+fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<PhoneSection> {
     Some(match (app.overlay(), scene) {
         (Some(overlay), _) => {
             let (standard_width, _) = STANDARD_SCREEN_SIZE;
@@ -260,13 +260,13 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Narr
                 Overlay::Help(_) => help::MIN_WIDTH_FOR_COLUMNS - 1,
                 _ => width.max(standard_width),
             };
-            NarrowSection::render_wrappable(Size::new(width, MAX_ROWS), |area, buf, clicks| {
+            PhoneSection::render_wrappable(Size::new(width, MAX_ROWS), |area, buf, clicks| {
                 menu::draw_without_details(overlay, area, buf, clicks);
             })
         }
         (None, None) => {
             let size = Size::new(UNWRAPPED_WIDTH, MAX_ROWS);
-            NarrowSection::render_wrappable(size, |area, buf, clicks| {
+            PhoneSection::render_wrappable(size, |area, buf, clicks| {
                 home::draw_menu_as_list(app, area, buf, clicks);
             })
         }
@@ -276,11 +276,11 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Narr
         (None, Some(_)) => {
             let text = app.text_panel()?;
             let rows = text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH);
-            let grade_rows = u16::from(text.verdict.is_some());
+            let grade_rows = u16::from(text.grade.is_some());
             let size = Size::new(UNWRAPPED_WIDTH, grade_rows + rows);
-            NarrowSection::render_wrappable(size, |area, buf, clicks| {
+            PhoneSection::render_wrappable(size, |area, buf, clicks| {
                 let grade_area = Rect::new(0, 0, width, grade_rows);
-                text_panel::draw_grade(text.verdict, grade_area, buf);
+                text_panel::draw_grade(text.grade, grade_area, buf);
                 let body = Rect::new(0, grade_rows, area.width, rows);
                 text_panel::draw_text_and_choices(&text, body, buf, clicks);
             })
@@ -288,9 +288,9 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Narr
     })
 }
 
-fn panel_section(app: &App, scene: &Scene<'_>, width: u16) -> NarrowSection {
+fn panel_section(app: &App, scene: &Scene<'_>, width: u16) -> PhoneSection {
     let (size, mut scroll) = (Size::new(width, PANEL_ROWS), 0);
-    let mut section = NarrowSection::render_fixed_width(size, |area, buf, clicks| {
+    let mut section = PhoneSection::render_fixed_width(size, |area, buf, clicks| {
         scroll =
             panel::draw(&scene.history, *app.panel_state(), app.input_device(), area, buf, clicks);
     });
@@ -298,7 +298,7 @@ fn panel_section(app: &App, scene: &Scene<'_>, width: u16) -> NarrowSection {
     section
 }
 
-impl NarrowSection {
+impl PhoneSection {
     /// Returns a section with a paragraph for each of `lines` that isn't empty.
     fn from_paragraphs(mut lines: Vec<Line<'_>>) -> Self {
         lines.retain(|line| line.width() > 0);
@@ -312,7 +312,7 @@ impl NarrowSection {
         let mut targets = Vec::new();
         draw(rows.area, &mut rows, &mut targets);
         DisplayOptions::default().apply_to_buffer(&mut rows);
-        Self { rows, targets, has_columns: false, panel_scroll: None, narrates_move: false }
+        Self { rows, targets, has_columns: false, panel_scroll: None, narrates_task_step: false }
     }
 
     /// Draws a section whose columns must stay aligned.

@@ -63,7 +63,7 @@ pub fn body_lines(app: &App) -> Vec<String> {
 
 /// Returns the steps of a sequence diagram from number `first` on, unless line mode narrates them.
 fn unnarrated_steps(scene: &Scene<'_>, first: u32) -> Vec<String> {
-    if scene.narration.iter().any(|line| line.kind.is_last_step()) {
+    if scene.narration.iter().any(|line| line.topic.is_last_step()) {
         return Vec::new();
     }
     let RunHistory { run, view, .. } = scene.history;
@@ -80,11 +80,11 @@ fn lesson_text_lines(app: &App) -> Vec<String> {
     };
     let choice_line = |choice: &ChoiceRow| {
         let marker = if choice.is_selected { '>' } else { ' ' };
-        let grade = choice.verdict.map(|grade| format!(" ({grade})")).unwrap_or_default();
+        let grade = choice.grade.map(|grade| format!(" ({grade})")).unwrap_or_default();
         format!("{marker} [{}] {}{grade}", choice.number, strip_markdown(&choice.text))
     };
     // The explanation of an answer or of a mistake already begins with its grade.
-    let grade = text.verdict.filter(|grade| matches!(grade, Grade::Solved | Grade::Done));
+    let grade = text.grade.filter(|grade| matches!(grade, Grade::Solved | Grade::Done));
     let mut lines = Vec::from_iter(grade.map(|grade| format!("Task {grade}.")));
     lines.push(strip_markdown(&text.markdown));
     lines.extend(text.choices.iter().map(choice_line));

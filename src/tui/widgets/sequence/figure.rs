@@ -252,7 +252,7 @@ impl<'a> SendingSteps<'a> {
                         !(machine.hosts(envelope.from) && machine.hosts(envelope.to))
                     });
                 }
-                ActionClass::Initiative(_)
+                ActionClass::NewExchange(_)
                 | ActionClass::Retransmission(_)
                 | ActionClass::Ping(_)
                 | ActionClass::LinkCut

@@ -409,7 +409,7 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
         ActionClass::Crash(_) => ("✗", FAULT),
         ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => ("✗", FAULT),
         ActionClass::Restart(_)
-        | ActionClass::Initiative(_)
+        | ActionClass::NewExchange(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_) => ("●", PLAIN),
         ActionClass::Duplication(_)

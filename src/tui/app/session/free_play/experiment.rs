@@ -79,7 +79,10 @@ pub(crate) fn replay_without_bug(
 ) -> Result<FreePlay, InputError> {
     let replay = BugFreeReplayPlan::new(run).ok_or(InputError::NoFaultyStep)?;
     let mut plan = Plan::queued(replay.actions);
-    plan.conclude(&format!("The rule that prevents this failure: {}.", replay.restored_rule));
+    plan.append_to_last_caption(&format!(
+        "The rule that prevents this failure: {}.",
+        replay.restored_rule
+    ));
     let mut view = view.clone();
     view.reveal_everything();
     generated("Replay without the bug", replay.run, view, &plan, None)

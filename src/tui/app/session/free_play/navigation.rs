@@ -164,6 +164,6 @@ fn is_retrying_in_vain(run: &RunTree) -> bool {
         clock.is_stalled(now) && !Progress::may_finish_open_slot(state, Some(clock))
     } else {
         let stall = clock.diagnose_stall(&state.world, now);
-        stall.is_some_and(|stall| stall.is_lasting())
+        stall.is_some_and(|stall| stall.needs_intervention())
     }
 }

@@ -15,7 +15,7 @@ pub struct ChoiceRow {
     /// Whether it is highlighted.
     pub is_selected: bool,
     /// Its grade, or `None` while the student isn't meant to know.
-    pub verdict: Option<Grade>,
+    pub grade: Option<Grade>,
 }
 
 /// How the student did. It is displayed as its name, in lower case.
@@ -62,7 +62,7 @@ impl Choice {
             number: index + 1,
             text,
             is_selected: self.selected(frame) == Some(index),
-            verdict: self.grade(frame, index),
+            grade: self.grade(frame, index),
         };
         texts.into_iter().enumerate().map(row).collect()
     }

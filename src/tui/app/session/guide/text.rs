@@ -17,7 +17,7 @@ pub struct TextPanel {
     /// The numbered choices.
     pub choices: Vec<ChoiceRow>,
     /// How the student has just done, if they have answered a question or finished a task.
-    pub verdict: Option<Grade>,
+    pub grade: Option<Grade>,
     /// Whether the text poses a task. A task needs room for one more status line, "Next:".
     pub is_task: bool,
 }
@@ -25,7 +25,7 @@ pub struct TextPanel {
 impl TextPanel {
     /// Returns `true` if the text is the feedback on an answer, so that some choice has a grade.
     pub fn explains_answer(&self) -> bool {
-        self.choices.iter().any(|choice| choice.verdict.is_some())
+        self.choices.iter().any(|choice| choice.grade.is_some())
     }
 }
 
@@ -41,11 +41,11 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
         },
         FrameKind::Task(_) => TextPanel {
             markdown: task_text(guide),
-            verdict: guide.mistake().map(|_| Grade::Mistake),
+            grade: guide.mistake().map(|_| Grade::Mistake),
             ..panel
         },
         FrameKind::Read | FrameKind::Question(_) | FrameKind::Answer(_) | FrameKind::TaskSolved => {
-            TextPanel { verdict: task_grade(guide).or(panel.verdict), ..panel }
+            TextPanel { grade: task_grade(guide).or(panel.grade), ..panel }
         }
     }
 }
@@ -77,7 +77,7 @@ fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
     TextPanel {
         markdown: choice.explanation(frame).unwrap_or_else(|| frame.text.clone()),
         choices: choice.rows(frame, texts.collect()),
-        verdict: choice.grade_of_answer(frame),
+        grade: choice.grade_of_answer(frame),
         is_task: frame.task().is_some(),
     }
 }
