@@ -100,7 +100,6 @@ impl TargetPrompt {
             Key::Enter => return self.selected_command().map(Some),
             Key::Char(' ' | ',') => {}
             Key::Backspace => _ = self.partial_name.pop(),
-            Key::Char('q') => return Err(InputError::OverlayIsOpen),
             Key::Char(symbol) if self.nodes.is_empty() => return self.pick_digit(symbol),
             Key::Char(symbol) => return self.type_node_name(symbol),
             _ => return Err(InputError::OverlayIsOpen),
