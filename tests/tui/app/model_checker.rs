@@ -574,3 +574,11 @@ fn no_tiebreak_bug_also_applies_to_a_ballot_typed_in_elect() {
     let mut tui = sandbox_after("option bugs +no_tiebreak; elect L1 2.1");
     tui.enter(":", "elect L1 2.1").shows("L1 needs one higher than 2.0");
 }
+
+#[test]
+fn last_caption_of_a_long_question_fits_on_the_screen() {
+    let mut tui = Tui::sandbox(Cluster { acceptors: 5, ..Cluster::default() });
+    tui.enter(":", "reach A0 1 apple, A1 2 banana, A2 3 cherry, A3 none, A4 none").press("end");
+    let screen = tui.text().split_whitespace().join(" ");
+    assert!(screen.contains(tui.run_tree().caption().unwrap()), "{}", tui.text());
+}

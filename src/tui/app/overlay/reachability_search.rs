@@ -141,8 +141,13 @@ impl ReachabilitySearch {
         // the caption of the step that it describes.
         let mut plan = Plan::queued(actions);
         plan.captions.extend(verdict.ballot_lines.clone());
-        let conclusion = format!("So it can happen that {goal}.");
-        plan.append_to_last_caption(&chain([&conclusion], &verdict.conclusions).join(" "));
+        // The boxes show the votes of a `reach` question, and the caption has no room to repeat them.
+        plan.append_to_last_caption(&match self.question.reach_question {
+            Some(_) => {
+                format!("That is the state you asked about. {}", verdict.conclusions.join(" "))
+            }
+            None => format!("So it can happen that {goal}."),
+        });
         // The title stays on screen during later searches, so it must not read like their verdict.
         let title = match &self.question.reach_question {
             Some(reach_question) => format!("Run to {reach_question}"),
