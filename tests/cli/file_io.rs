@@ -16,7 +16,7 @@ const NOTES: &str = "# My notes\nA file begins with `Scenario(`, a picture with 
 fn populated_dir() -> TempDir {
     let dir = tempdir().unwrap();
     fs::write(dir.path().join("lesson.ron"), LESSON).unwrap();
-    fs::write(dir.path().join("notes"), NOTES).unwrap();
+    fs::write(dir.path().join("notes.ron"), NOTES).unwrap();
     dir
 }
 
@@ -38,12 +38,12 @@ fn write_with(dir: &Path, (args, lines): (&[&str], &str), file: &str) -> Process
 fn existing_files_are_never_overwritten() {
     let dir = populated_dir();
     for writer in WRITERS {
-        let result = write_with(dir.path(), writer, "notes");
+        let result = write_with(dir.path(), writer, "notes.ron");
         assert!(
-            (result.out + &result.err).contains("notes"),
+            (result.out + &result.err).contains("notes.ron"),
             "{writer:?} should name the existing file"
         );
-        assert_eq!(fs::read_to_string(dir.path().join("notes")).unwrap(), NOTES, "{writer:?}");
+        assert_eq!(fs::read_to_string(dir.path().join("notes.ron")).unwrap(), NOTES, "{writer:?}");
     }
 }
 
@@ -55,10 +55,10 @@ fn full_disk_leaves_no_partial_files() {
     for writer in WRITERS {
         let (args, lines) = writer;
         let args: Vec<&str> =
-            args.iter().map(|arg| if *arg == "FILE" { "out" } else { arg }).collect();
+            args.iter().map(|arg| if *arg == "FILE" { "out.ron" } else { arg }).collect();
         let mut command = Command::new("sh");
         command.args(["-c", "trap '' XFSZ; ulimit -f 0; printf \"$0\" | \"$@\""]);
-        command.arg(lines.replace("FILE", "out"));
+        command.arg(lines.replace("FILE", "out.ron"));
         command
             .arg(env!("CARGO_BIN_EXE_paxoscope"))
             .args(args)
@@ -66,7 +66,7 @@ fn full_disk_leaves_no_partial_files() {
         let output = command.current_dir(dir.path()).output().unwrap();
         let result = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
         assert!(result.contains("File too large"), "{writer:?}: {result}");
-        let out = dir.path().join("out");
+        let out = dir.path().join("out.ron");
         assert!(fs::read(&out).is_err(), "{writer:?}");
         let names = fs::read_dir(dir.path()).unwrap().map(|entry| entry.unwrap().file_name());
         assert!(

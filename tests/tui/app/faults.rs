@@ -147,7 +147,7 @@ fn wiping_a_disk_is_one_undoable_step() {
     tui.press("f w 1");
     assert_eq!(tui.world().acceptors()[1].state.ballot_num, None);
     assert!(tui.world().context().options.bugs.is_empty());
-    tui.does_not_show("invariants hold");
+    tui.does_not_show("✓ safe  ");
     assert_eq!(*tui.press("left").world(), before);
 }
 
@@ -178,7 +178,7 @@ fn bug_violates_agreement_and_the_replay_without_it_does_not() {
     tui.apply("elect L0; phase1 L0 A0 A1; propose L0 1 put k a; phase2 L0 A0 A1");
     tui.apply("propose L1 1 put k b; elect L1; phase1 L1 A1 A2; phase2 L1 A1 A2");
     assert_eq!(tui.run_tree().history().chosen_commands_in_slot(Slot(1)).count(), 2);
-    tui.does_not_show("invariants hold");
+    tui.does_not_show("✓ safe  ");
 
     tui.press("F").shows("Replay without the bug");
     tui.press("end").shows("rule that prevents this failure");
