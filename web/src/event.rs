@@ -13,7 +13,7 @@ use crate::history::HistoryEntry;
 pub enum Event {
     /// The page has loaded.
     Start(Startup),
-    /// It is time for the next redraw of an animation.
+    /// It is time to continue an animation, autoplay or a search.
     Tick,
     /// The window has changed size.
     Resize(Layout),

@@ -25,7 +25,7 @@ const SIDE_CLASSES: [(Borders, &str); 4] = [
     (Borders::TOP, "up"),
     (Borders::BOTTOM, "down"),
 ];
-/// A row that begins with this character is a heading, as in `── Title ──`.
+/// A row that begins with this character is a divider, and becomes an `<h2>`.
 const HORIZONTAL_RULE: &str = "─";
 const EM_SPACE: char = '\u{2003}';
 

@@ -27,7 +27,7 @@ type EventResult = Result<Vec<Effect>, Box<dyn Error>>;
 pub struct Response {
     /// The new contents of the page.
     pub screen: Screen,
-    /// Whether the page must send [`Event::Tick`] to continue an animation.
+    /// Whether the page must send [`Event::Tick`] to continue an animation, autoplay or a search.
     pub is_animating: bool,
     /// The change to the browser's history, if there is one.
     pub history: Option<HistoryUpdate>,

@@ -122,7 +122,8 @@ fn force_repaint(terminal: &mut DefaultTerminal) -> io::Result<()> {
     terminal.resize(screen_area()?)
 }
 
-/// A terminal that doesn't know its size, such as a serial line, reports 0.
+/// Returns the area to draw in. A terminal that doesn't know its size, such as a serial line,
+/// reports 0.
 fn screen_area() -> io::Result<Rect> {
     let (columns, rows) = match crossterm::terminal::size()? {
         (0, _) | (_, 0) => STANDARD_SCREEN_SIZE,

@@ -220,7 +220,7 @@ impl HideableConcept {
         [Self::Chosen, Self::Status, Self::Rules, Self::Clients, Self::Details];
 }
 
-/// All processes of one role. Clients have no group, because none of their fields is displayed.
+/// All processes of a role that is drawn as boxes: every role except the clients.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum ProcessGroup {

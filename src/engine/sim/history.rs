@@ -116,8 +116,8 @@ impl History {
         }
     }
 
-    /// Returns the part of the history that a [`Predicate`](super::Predicate) can depend on. The
-    /// model checker hashes it to recognize the states that it has already visited.
+    /// Returns the part of the history that the goal of a search can depend on. The model checker
+    /// hashes it to recognize the states that it has already visited.
     pub(crate) fn state_dedup_key(&self, include_message_counts: bool) -> impl Hash {
         (&self.votes, &self.decided_commands, include_message_counts.then_some(&self.sent_counts))
     }

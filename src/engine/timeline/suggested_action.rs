@@ -68,9 +68,9 @@ pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
     None
 }
 
-/// Returns `true` if `action` can't help: either the cluster is stuck, or `action` is a resend
-/// while the log is blocked at one slot, for example by a bug that makes an acceptor refuse to
-/// vote.
+/// Returns `true` if `action` can't help: either the cluster is stuck and can't finish an open
+/// slot, or `action` is a resend while the log is blocked at one slot, for example by a bug that
+/// makes an acceptor refuse to vote.
 fn is_futile(run: &RunTree, action: &Action) -> bool {
     let progress = Progress::of(run.state(), None);
     let has_stalled_slot =

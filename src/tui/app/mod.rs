@@ -55,5 +55,5 @@ pub use session::{Heading, Session};
 pub use state::{App, LaunchSettings};
 pub use workspace::Workspace;
 
-/// The number of steps that a search tries in one tick, which takes as long as a redraw or two.
+/// The units of work that a search does in one tick, which take as long as a redraw or two.
 const STEPS_PER_SLICE: usize = 4_000;

@@ -38,8 +38,7 @@ pub struct SceneInput<'a> {
 /// The kinds of screen that show a run.
 #[derive(Clone, Copy)]
 pub enum ScreenKind<'a> {
-    /// The sandbox, or an experiment: free play on a copy of another run. The page is given if that
-    /// run was a lesson's.
+    /// The sandbox, or an experiment. The page is given if the experiment began in a lesson.
     FreePlay(Option<SourcePage<'a>>),
     /// A lesson's task, until it is solved.
     Task {

@@ -2,7 +2,7 @@
 //! *label*, *digit* and *crowd*. There are three stages:
 //!
 //! 1. `list_messages` collects the messages to draw.
-//! 2. `merge_bundles` lets messages that differ only in their slot share a label.
+//! 2. `merge_bundles` lets messages that differ only in slot and command share a label.
 //! 3. `prominence` decides how much each message stands out.
 
 use itertools::{Itertools, chain};

@@ -40,7 +40,7 @@ pub(super) struct Story<'a> {
     pub(super) marks_rejections_and_quorums: bool,
     /// Whether a leader that has been replaced, and doesn't know it yet, is marked.
     pub(super) marks_outdated_leaders: bool,
-    /// Whether messages that differ only in their slot share a label.
+    /// Whether messages that differ only in slot and command share a label.
     pub(super) merges_bundles: bool,
     /// Whether the messages keep their rows from step to step. Otherwise they are stacked by age.
     pub(super) keeps_rows: bool,

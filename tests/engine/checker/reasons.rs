@@ -2,7 +2,7 @@
 //!
 //! A *question* such as `A0 0.0 A, A1 none` asks whether each acceptor can have that ballot and
 //! command as its highest vote in slot 1. A "no" may come with a [`Reason`], which must be true. A
-//! "yes" may come with a *planned* run, which is constructed directly and must reach the goal.
+//! "yes" may come with a *built* run, which is constructed directly and must reach the goal.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::{Range, RangeInclusive};
@@ -372,8 +372,8 @@ fn variant_name(reason: &Reason) -> String {
     text.chars().take_while(char::is_ascii_alphanumeric).collect()
 }
 
-/// Returns the run that [`ReachabilityCheck`] plans before it starts to search.
-fn planned_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
+/// Returns the run that [`ReachabilityCheck`] builds before it starts to search.
+fn built_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
     let Some(Verdict::Yes(actions)) = ReachabilityCheck::new(start, goal).advance(0) else {
         return None;
     };
@@ -434,24 +434,24 @@ fn states_that_random_runs_reach_have_no_reason_against_them() {
     }
 }
 
-/// The number of searches with each outcome. `planned` is the part of `yes` that also has a planned
+/// The number of searches with each outcome. `built` is the part of `yes` that also has a built
 /// run, and `explained` is the part of `no` that also has a reason.
 #[derive(Default, Debug)]
 struct OutcomeCounts {
     yes: u64,
-    planned: u64,
+    built: u64,
     no: u64,
     explained: u64,
     inconclusive: u64,
 }
 
-/// Fails if a reason or a plan contradicts the search, or too few of its "no"s have a reason.
+/// Fails if a reason or a built run contradicts the search, or too few of its "no"s have a reason.
 fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max_steps: usize) {
     let (mut initial, mut later) = (OutcomeCounts::default(), OutcomeCounts::default());
     for seed in seeds {
         let case = random_case(seed, acceptors.clone());
         let (start, goal, description) = (&case.start, &case.goal(), &case.description);
-        let (reason, plan) = (Reason::find(start, goal), planned_run(start, goal));
+        let (reason, built) = (Reason::find(start, goal), built_run(start, goal));
         let outcomes = if case.is_initial { &mut initial } else { &mut later };
         let mut search = BallotSearch::new(start, goal, max_steps).unwrap();
         match search.run_to_completion() {
@@ -459,13 +459,13 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
                 assert_eq!(reason, None, "{description}");
                 checked_summaries(&case, &actions);
                 outcomes.yes += 1;
-                outcomes.planned += u64::from(plan.is_some());
-                if let Some(plan) = plan.filter(|_| case.is_initial) {
-                    assert!(case.cost(&plan) <= case.cost(&actions), "{description}");
+                outcomes.built += u64::from(built.is_some());
+                if let Some(built) = built.filter(|_| case.is_initial) {
+                    assert!(case.cost(&built) <= case.cost(&actions), "{description}");
                 }
             }
             SearchOutcome::Exhausted => {
-                assert_eq!(plan, None, "{description}");
+                assert_eq!(built, None, "{description}");
                 outcomes.no += 1;
                 outcomes.explained += u64::from(reason.is_some());
             }
@@ -473,7 +473,7 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
         }
     }
     println!("initial state: {initial:?}\nrandom runs: {later:?}");
-    assert!(100 * initial.planned >= 95 * initial.yes);
+    assert!(100 * initial.built >= 95 * initial.yes);
     for outcomes in [initial, later] {
         assert!(outcomes.yes > 0 && outcomes.no > outcomes.inconclusive, "{outcomes:?}");
         assert!(100 * outcomes.explained >= 95 * outcomes.no, "{outcomes:?}");
@@ -481,14 +481,14 @@ fn compare_with_search(seeds: Range<u64>, acceptors: &RangeInclusive<usize>, max
 }
 
 #[test]
-fn reasons_and_plans_agree_with_the_search() {
+fn reasons_and_built_runs_agree_with_the_search() {
     compare_with_search(0..rounds(80), &(3..=3), 3_000);
 }
 
 /// Set `FIRST_SEED` and `CASES` in the environment to check other questions.
 #[test]
 #[ignore = "minutes with --release"]
-fn reasons_and_plans_agree_with_the_search_on_thousands_of_questions() {
+fn reasons_and_built_runs_agree_with_the_search_on_thousands_of_questions() {
     let first = env_or("FIRST_SEED", 0);
     compare_with_search(first..first + env_or("CASES", 3_000), &(3..=5), 100_000);
 }
@@ -501,7 +501,7 @@ fn large_clusters_and_high_rounds_need_no_search() {
         "A0 999998.0 A, A1 999998.0 A, A2 999998.0 A, A3 999998.0 A, A4 1000000.2 B",
     ] {
         let goal = parse_goal(&start, question);
-        let end = final_state(&start, &planned_run(&start, &goal).expect(question));
+        let end = final_state(&start, &built_run(&start, &goal).expect(question));
         assert!(goal.is_reached_in(&end) && end.monitor.violations().is_empty());
     }
     let chosen = "A0 3.0 A, A1 3.0 A, A2 3.0 A, A3 3.0 A, A4 3.0 A, A5 1000000.1 B";
@@ -539,7 +539,7 @@ fn outage_does_not_rule_out_a_vote_that_is_cast_or_on_its_way() {
 fn each_unused_ballot_makes_room_for_one_command() {
     let start = state_after("cluster: (acceptors: 5)", "");
     let two_unused = parse_goal(&start, "A0 0.0 A, A1 1.1 A, A2 2.0 B, A3 2.1 C");
-    assert!(planned_run(&start, &two_unused).is_some());
+    assert!(built_run(&start, &two_unused).is_some());
     let one_unused = parse_goal(&start, "A0 0.0 A, A1 1.0 A, A2 2.0 B, A3 2.1 C");
     let reason = Reason::find(&start, &one_unused);
     assert!(
@@ -548,7 +548,7 @@ fn each_unused_ballot_makes_room_for_one_command() {
 }
 
 #[test]
-fn question_with_neither_reason_nor_plan_gets_no_verdict_without_a_search() {
+fn question_with_neither_reason_nor_built_run_gets_no_verdict_without_a_search() {
     let start = state_after("cluster: (acceptors: 5)", "");
     let goal = parse_goal(&start, "A0 0.0 A, A1 0.1 B, A2 1.1 C, A3 1.1 C, A4 2.0 A");
     assert_eq!(ReachabilityCheck::new(&start, &goal).advance(0), None);
@@ -567,10 +567,10 @@ fn no_reason_is_given_once_a_disk_has_been_wiped() {
 }
 
 #[test]
-fn plan_restarts_a_leader_rather_than_use_a_ballot_that_was_not_named() {
+fn built_run_restarts_a_leader_rather_than_use_a_ballot_that_was_not_named() {
     let start = state_after("", "");
     for (question, restarts) in [("A0 0.0 A, A1 1.0 B", 1), ("A0 0.0 A, A1 0.1 B", 0)] {
-        let run = planned_run(&start, &parse_goal(&start, question)).unwrap();
+        let run = built_run(&start, &parse_goal(&start, question)).unwrap();
         assert_eq!(summarize_ballots(&start.world, &run).len(), 2);
         assert_eq!(restart_count(&run), restarts);
     }
@@ -664,7 +664,7 @@ fn summary_of_each_ballot_can_be_rebuilt_from_the_run() {
     let mut origins = Vec::new();
     for seed in 0..rounds(200) {
         let case = random_case(seed, 3..=5);
-        if let Some(run) = planned_run(&case.start, &case.goal()) {
+        if let Some(run) = built_run(&case.start, &case.goal()) {
             origins.extend(checked_summaries(&case, &run).iter().map(|summary| summary.origin));
         }
     }
@@ -772,7 +772,7 @@ fn conclusions_of_a_yes_are_true_of_the_state_that_its_run_ends_in() {
     for seed in 0..all_rounds(700) {
         let case = random_case(seed, 3..=5);
         let (start, goal) = (&case.start, &case.goal());
-        let Some(run) = planned_run(start, goal).filter(|run| !run.is_empty()) else {
+        let Some(run) = built_run(start, goal).filter(|run| !run.is_empty()) else {
             continue;
         };
         let end = final_state(start, &run);

@@ -26,8 +26,8 @@ pub enum NewCommandBlocker {
     NoQuorum(LeaderId, Phase, Quorum),
     /// This leader has its quorums, but reaches no replica.
     NoReplica(LeaderId),
-    /// This replica has missed decisions that no leader can repeat, because of garbage collection
-    /// or a reconfiguration, and it reaches no replica that has them.
+    /// This replica has missed the decisions of slots that were garbage collected or belong to an
+    /// earlier configuration, and it reaches no replica that has them.
     ReplicaBehind(ReplicaId),
     /// This replica could get a command decided, but reaches no client.
     NoClient(ReplicaId),
@@ -161,8 +161,9 @@ fn check_leader(
 
 /// Checks that `replica` can catch up with the log, and reaches a client.
 fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlocker> {
-    // A leader can repeat phase 2 only for slots that are not collected and have the current
-    // acceptors. Earlier decisions must come from a replica, which may be `replica` itself.
+    // No leader repeats phase 2 for a slot that was garbage collected, and retired acceptors may be
+    // gone for good. So assume that the decisions of such slots must come from a replica, which may
+    // be `replica` itself.
     let leader_gc_slots = world.leaders().iter().map(|leader| leader.state.gc_slot);
     let acceptor_gc_slots = world.acceptors().iter().map(|acceptor| acceptor.state.gc_slot);
     let first_slot = world.current_configuration().first_slot();

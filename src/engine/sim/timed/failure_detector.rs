@@ -2,8 +2,8 @@
 //!
 //! A passive leader pings its *rival*, the leader that preempted it, and starts an election if no
 //! pong arrives in time. Under [`BackOff::Adaptive`], the timeout doubles with each preemption and
-//! shrinks by a constant with each chosen command. Its rate of elections thus follows TCP's *AIMD*
-//! (additive increase, multiplicative decrease).
+//! shrinks by a constant with each new slot that this leader decides. That is modeled on TCP's
+//! *AIMD* (additive increase, multiplicative decrease).
 
 use std::time::Duration;
 

@@ -11,7 +11,7 @@
 //!
 //! The digit is the key that delivers the message. A held message can't be delivered, because its
 //! link is cut or its receiver is down. A tag stays on its label's row, or is left out. Where the
-//! user picks the steps, messages that differ only in their slot share a label.
+//! user picks the steps, messages that differ only in slot and command share a label.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
