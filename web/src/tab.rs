@@ -96,7 +96,7 @@ impl Tab {
         let is_input = matches!(event, Event::Key(_) | Event::Click(_) | Event::Home);
         let opens_file = matches!(event, Event::OpenFile { .. });
         let previous_place = self.current_place();
-        let previous_step = self.step_number();
+        let (previous_frame, previous_step) = (self.frame_index(), self.step_number());
         match self.dispatch(event) {
             Ok(effects) => self.perform(effects),
             Err(error) => self.app.notify(error.to_string()),
@@ -111,7 +111,8 @@ impl Tab {
             self.update_history_entry(is_input)
         };
         if is_input {
-            self.has_just_stepped = self.step_number() != previous_step;
+            self.has_just_stepped =
+                self.frame_index() == previous_frame && self.step_number() != previous_step;
         }
         let (screen, click_targets) =
             screen::render(&mut self.app, self.layout, self.has_just_stepped);
@@ -132,6 +133,10 @@ impl Tab {
     /// Returns the app.
     pub const fn app(&self) -> &App {
         &self.app
+    }
+
+    fn frame_index(&self) -> Option<usize> {
+        Some(self.app.session()?.guide()?.frame_index())
     }
 
     fn step_number(&self) -> Option<u32> {

@@ -245,8 +245,9 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     }
     let guide = app.session().and_then(Session::guide);
     PhoneSection {
-        narrates_task_step: guide
-            .is_some_and(|guide| guide.has_steps_in_task() && guide.mistake().is_none()),
+        // An open panel is above the narration, and must not be scrolled away.
+        narrates_task_step: app.panel_state().size() == PanelSize::Automatic
+            && guide.is_some_and(|guide| guide.has_steps_in_task() && guide.mistake().is_none()),
         ..PhoneSection::from_paragraphs(lines)
     }
 }
