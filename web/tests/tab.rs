@@ -622,3 +622,14 @@ fn home_screen_does_not_offer_to_quit() {
     assert!(!tab.grid().contains("quit"), "{}", tab.grid());
     assert!(!tab.on_phone().response.screen.menu.concat().contains("quit"));
 }
+
+#[test]
+fn task_scrolls_to_its_narration_only_after_a_move_with_no_panel_open() {
+    let mut tab = Browser::default().open("introduction/7");
+    tab.send(Event::Resize(PHONE));
+    for (keys, scrolls) in [("2", true), ("q 1", false), ("tab 2", false)] {
+        tab.press(keys);
+        assert!(tab.inner.app().session().unwrap().guide().unwrap().has_steps_in_task());
+        assert_eq!(tab.response.screen.scroll_target.is_some(), scrolls, "{keys}");
+    }
+}
