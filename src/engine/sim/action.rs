@@ -163,7 +163,7 @@ impl Action {
     ///
     /// The model checker calls a state unreachable only if the run has kept to those assumptions.
     /// Its reasoning (see `checker`) has to cover every action for which this returns `None`.
-    pub(crate) const fn tolerated_substitute(&self) -> Option<Self> {
+    pub(crate) const fn substitute_if_outside_fault_model(&self) -> Option<Self> {
         match self {
             Self::Wipe(machine) => Some(Self::Restart(*machine)),
             Self::Submit(..)
@@ -191,7 +191,7 @@ impl Action {
     /// Returns this action if Paxos tolerates it, and otherwise its substitute.
     #[must_use]
     pub(crate) fn to_tolerated(&self) -> Self {
-        self.tolerated_substitute().unwrap_or_else(|| self.clone())
+        self.substitute_if_outside_fault_model().unwrap_or_else(|| self.clone())
     }
 
     /// Returns the message that this action delivers, drops or duplicates.

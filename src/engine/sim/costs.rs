@@ -101,12 +101,12 @@ impl RunCosts {
 
     /// Counts `envelope`, and returns the earliest time at which it could arrive.
     fn record_sent(&mut self, envelope: &Envelope, step: &Step, now: u32) -> u32 {
-        let hops = u32::from(!envelope.is_local(step.after.world.cluster()));
+        let network_hops = u32::from(!envelope.is_local(step.after.world.cluster()));
         self.process_clocks.insert(envelope.from, now);
         if let Some(cost) = self.cost_for_message_mut(&envelope.message, step) {
-            cost.messages += u64::from(hops);
+            cost.messages += u64::from(network_hops);
         }
-        now + hops
+        now + network_hops
     }
 
     /// Returns the cost that `message`, which `step` sent, counts toward.

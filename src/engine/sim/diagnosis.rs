@@ -78,30 +78,33 @@ impl WaitForReply {
     /// Messages in flight are ignored, so this is meant for a cluster that has stalled.
     pub fn find(world: &World) -> Option<Self> {
         let client_waits = world.cluster().clients().flat_map(|client| {
-            let newest = world.client(client).and_then(|process| process.state.pending.last());
-            newest.into_iter().flat_map(move |&command| follow_client(world, client, command))
+            let newest_command =
+                world.client(client).and_then(|process| process.state.pending.last());
+            newest_command
+                .into_iter()
+                .flat_map(move |&command| root_waits_of_client(world, client, command))
         });
         // Prefer the most advanced replica. A lagging replica may have a wait that ends sooner, but
         // once it has caught up, it will be held up like the others.
         client_waits
             .min_by_key(|(slot_out, wait)| (Reverse(*slot_out), wait.ended_by()))
             .map(|(_, wait)| wait)
-            .or_else(|| quickest_of(follow_leaders_and_replicas(world)))
+            .or_else(|| quickest_of(root_waits_of_leaders_and_replicas(world)))
     }
 
     /// Like [`Self::find`], but also detects [`WaitCause::Reproposing`], for a timed run.
-    pub(super) fn find_timed(world: &World) -> Option<Self> {
+    pub(super) fn find_in_timed_run(world: &World) -> Option<Self> {
         let mut wait = Self::find(world)?;
         if wait.needs_intervention() {
             return Some(wait);
         }
         if let AwaitedReply::Votes(PValue { ballot, slot, .. }) = wait.awaited {
-            let earlier = world
+            let earlier_commanders = world
                 .leader_state(ballot.leader)
                 .commanders
                 .keys()
                 .filter(|pvalue| pvalue.ballot == ballot && pvalue.slot < slot);
-            if let count @ 1.. = earlier.count() {
+            if let count @ 1.. = earlier_commanders.count() {
                 wait.cause = WaitCause::Reproposing(count);
             }
         }
@@ -112,9 +115,9 @@ impl WaitForReply {
     pub(super) fn quickest_to_end(world: &World) -> Option<Self> {
         let client_waits = pending_commands(world)
             .into_iter()
-            .flat_map(|(command, client)| follow_client(world, client, command))
+            .flat_map(|(command, client)| root_waits_of_client(world, client, command))
             .map(|(_, wait)| wait);
-        quickest_of(client_waits.chain(follow_leaders_and_replicas(world)))
+        quickest_of(client_waits.chain(root_waits_of_leaders_and_replicas(world)))
     }
 
     /// Returns `true` if no retransmission or timeout will end this wait, so the user has to step
@@ -157,7 +160,7 @@ fn pending_commands(world: &World) -> Vec<(CommandId, ClientId)> {
 /// Follows the wait for `command` through each replica that `client` can reach, most advanced
 /// first. Returns pairs of that replica's `slot_out` and the wait at the end of its chain. The slot
 /// is `None` if no replica is reachable.
-pub(super) fn follow_client(
+pub(super) fn root_waits_of_client(
     world: &World,
     client: ClientId,
     command: CommandId,
@@ -179,7 +182,7 @@ pub(super) fn follow_client(
         } else if is_performed || !replica.proposals.contains_key(&replica.slot_out) {
             wait(WaitCause::Delayed(Action::Resubmit(client, command)))
         } else {
-            follow_replica(world, replica)
+            root_wait_of_replica(world, replica)
         }
     };
     replicas.into_iter().map(|replica| (Some(replica.slot_out), wait_via(replica))).collect()
@@ -190,7 +193,7 @@ pub(super) fn follow_client(
 ///
 /// A leader's wait for acceptors that a reconfiguration has replaced counts only if a replica
 /// depends on it. Those acceptors have no slot left to decide, and may be gone for good.
-fn follow_leaders_and_replicas(world: &World) -> impl Iterator<Item = WaitForReply> {
+fn root_waits_of_leaders_and_replicas(world: &World) -> impl Iterator<Item = WaitForReply> {
     let current = world.current_configuration();
     let leader_waits = world
         .leaders()
@@ -202,32 +205,32 @@ fn follow_leaders_and_replicas(world: &World) -> impl Iterator<Item = WaitForRep
                 .commanders
                 .iter()
                 .filter(move |(_, commander)| commander.configuration >= current)
-                .filter_map(|(&pvalue, _)| follow_commander(world, leader, pvalue));
+                .filter_map(|(&pvalue, _)| wait_of_commander(world, leader, pvalue));
             let scout = leader.scouts.get(&leader.ballot_num);
             let promises = scout
                 .filter(|scout| scout.configuration >= current)
-                .and_then(|_| follow_scout(world, leader));
+                .and_then(|_| wait_of_scout(world, leader));
             votes.chain(promises)
         });
-    let waiting =
+    let waiting_replicas =
         world.replicas().iter().filter(|process| process.up && process.state.awaits_decision());
-    leader_waits.chain(waiting.map(|process| follow_replica(world, &process.state)))
+    leader_waits.chain(waiting_replicas.map(|process| root_wait_of_replica(world, &process.state)))
 }
 
 /// Follows the wait of `replica` for the decision of its `slot_out`.
-fn follow_replica(world: &World, replica: &Replica) -> WaitForReply {
+fn root_wait_of_replica(world: &World, replica: &Replica) -> WaitForReply {
     let slot = replica.slot_out;
     let wait = |cause| WaitForReply::new(replica.id, AwaitedReply::Decision(slot), cause);
     let resend = wait(WaitCause::Delayed(Action::Resend(replica.id.into())));
-    let informed = processes_that_know_decision(world, slot);
-    if informed.iter().any(|&id| world.can_reach(replica.id, id)) {
+    let decision_holders = processes_that_know_decision(world, slot);
+    if decision_holders.iter().any(|&id| world.can_reach(replica.id, id)) {
         return resend;
     }
     let (mut reachable, unreachable): (Vec<_>, Vec<_>) =
         world.cluster().leaders().partition(|&leader| world.can_reach(replica.id, leader));
-    let is_collected = |&leader: &LeaderId| slot < world.leader_state(leader).gc_slot;
-    if !replica.proposals.contains_key(&slot) || reachable.iter().any(is_collected) {
-        return wait(WaitCause::Unreachable(informed));
+    let has_collected_slot = |&leader: &LeaderId| slot < world.leader_state(leader).gc_slot;
+    if !replica.proposals.contains_key(&slot) || reachable.iter().any(has_collected_slot) {
+        return wait(WaitCause::Unreachable(decision_holders));
     }
     let configuration = replica.configuration_of(world.context(), slot).unwrap_or_default();
     let can_decide = |leader| world.can_reach_quorum_of(leader, configuration, Phase::Two);
@@ -235,13 +238,13 @@ fn follow_replica(world: &World, replica: &Replica) -> WaitForReply {
     let wait_via = |&id: &LeaderId| {
         let leader = world.leader_state(id);
         if !leader.is_active_or_campaigning() {
-            let will_time_out = world.replying_rival(id).is_none();
+            let will_time_out = world.rival_replying_to_pings(id).is_none();
             return will_time_out.then(|| wait(WaitCause::NoLeader(id)));
         }
         if leader.needs_proposal_for(world.context(), slot) {
             return Some(resend.clone());
         }
-        follow_leader(world, leader, slot).or_else(|| Some(wait(WaitCause::Abandoned(id))))
+        wait_of_leader(world, leader, slot).or_else(|| Some(wait(WaitCause::Abandoned(id))))
     };
     let unreachable = unreachable.into_iter().map(ProcessId::from).collect();
     quickest_of(reachable.iter().filter_map(wait_via))
@@ -263,24 +266,24 @@ fn processes_that_know_decision(world: &World, slot: Slot) -> Vec<ProcessId> {
 }
 
 /// Follows the commander for `slot`, or else the scout that must finish before phase 2 can start.
-fn follow_leader(world: &World, leader: &Leader, slot: Slot) -> Option<WaitForReply> {
+fn wait_of_leader(world: &World, leader: &Leader, slot: Slot) -> Option<WaitForReply> {
     if !leader.active || leader.phase2_configuration(world.context(), slot).is_none() {
-        return follow_scout(world, leader);
+        return wait_of_scout(world, leader);
     }
     leader
         .commanders
         .range(PValue::range_for_slot(slot))
-        .find_map(|(&pvalue, _)| follow_commander(world, leader, pvalue))
+        .find_map(|(&pvalue, _)| wait_of_commander(world, leader, pvalue))
 }
 
-fn follow_scout(world: &World, leader: &Leader) -> Option<WaitForReply> {
+fn wait_of_scout(world: &World, leader: &Leader) -> Option<WaitForReply> {
     let quorum = leader.scouts.get(&leader.ballot_num)?.quorum(world.context());
     let cause = cause_of_missing_replies(world, leader.id, quorum);
     Some(WaitForReply::new(leader.id, AwaitedReply::Promises(leader.ballot_num), cause))
 }
 
 /// Returns `None` for the commander of an earlier ballot, on which nothing depends.
-fn follow_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<WaitForReply> {
+fn wait_of_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<WaitForReply> {
     let quorum = leader.commanders.get(&pvalue)?.quorum(world.context());
     let cause = cause_of_missing_replies(world, leader.id, quorum);
     (pvalue.ballot == leader.ballot_num)

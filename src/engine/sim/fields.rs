@@ -67,13 +67,13 @@ impl FieldReader {
             request: Box::new(FieldValue::PValue(*pvalue)),
             waitfor: commander.waitfor.iter().collect(),
         });
-        let rival = state.preempted_by.map_or(text(&"none"), |by| text(&by));
+        let preempted_by = state.preempted_by.map_or(text(&"none"), |ballot| text(&ballot));
         let mut fields = vec![
             (ProcessField::Active, text(&state.active)),
             (ProcessField::BallotNum, FieldValue::Ballot(Some(state.ballot_num))),
-            (ProcessField::Ran, text(&state.has_scouted)),
-            (ProcessField::Rival, rival),
-            (ProcessField::Proposals, self.slots(&state.proposals)),
+            (ProcessField::HasScouted, text(&state.has_scouted)),
+            (ProcessField::PreemptedBy, preempted_by),
+            (ProcessField::Proposals, self.list_by_slot(&state.proposals)),
             (ProcessField::Scouts, self.list(scouts)),
             (ProcessField::Commanders, self.list(commanders)),
         ];
@@ -100,8 +100,8 @@ impl FieldReader {
             (ProcessField::SlotIn, text(&state.slot_in)),
             (ProcessField::SlotOut, text(&state.slot_out)),
             (ProcessField::Requests, self.list(requests)),
-            (ProcessField::Proposals, self.slots(&state.proposals)),
-            (ProcessField::Decisions, self.slots(&state.decisions)),
+            (ProcessField::Proposals, self.list_by_slot(&state.proposals)),
+            (ProcessField::Decisions, self.list_by_slot(&state.decisions)),
             (ProcessField::Log, self.list(log)),
             (ProcessField::App, self.list(pairs)),
         ]
@@ -119,7 +119,7 @@ impl FieldReader {
         ]
     }
 
-    fn slots(self, commands: &SharedMap<Slot, CommandId>) -> FieldValue {
+    fn list_by_slot(self, commands: &SharedMap<Slot, CommandId>) -> FieldValue {
         self.list(commands.iter().map(|(slot, command)| FieldValue::InSlot(*slot, *command)))
     }
 
@@ -168,9 +168,11 @@ pub enum ProcessField {
     /// A leader's or an acceptor's ballot.
     BallotNum,
     /// Whether a leader has run for office, by spawning a scout.
-    Ran,
+    #[strum(serialize = "ran")]
+    HasScouted,
     /// The ballot that preempted a leader.
-    Rival,
+    #[strum(serialize = "rival")]
+    PreemptedBy,
     /// A leader's running scouts.
     Scouts,
     /// A leader's running commanders.

@@ -26,7 +26,7 @@ pub struct History {
     /// The acceptors that have accepted each pvalue.
     votes: SharedMap<PValue, AcceptorSet>,
     /// The number of commanders spawned for each pvalue.
-    commanders: SharedMap<PValue, u32>,
+    commander_counts: SharedMap<PValue, u32>,
     /// The number of scouts spawned for each ballot.
     scout_counts: SharedMap<Ballot, u32>,
     /// The contents of all `decision` messages sent.
@@ -107,7 +107,7 @@ impl History {
                 self.has_discarded_pvalues = true;
             }
             (_, HandlerBranch::Commander(CommanderBranch::Spawn { pvalue })) => {
-                *self.commanders.entry(pvalue).or_default() += 1;
+                *self.commander_counts.entry(pvalue).or_default() += 1;
             }
             (_, HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot })) => {
                 *self.scout_counts.entry(ballot).or_default() += 1;
@@ -198,7 +198,9 @@ impl History {
         &self,
         slot: Slot,
     ) -> impl Iterator<Item = (&PValue, u32)> {
-        self.commanders.range(PValue::range_for_slot(slot)).map(|(pvalue, count)| (pvalue, *count))
+        self.commander_counts
+            .range(PValue::range_for_slot(slot))
+            .map(|(pvalue, count)| (pvalue, *count))
     }
 
     /// Returns the pvalues of `slot` for which commanders were spawned, in ballot order.
@@ -261,17 +263,18 @@ impl History {
         let (first, last) = slots.into_inner();
         let pvalues = *PValue::range_for_slot(first).start()..=*PValue::range_for_slot(last).end();
         let decisions = (first, CommandId::MIN)..=(last, CommandId::MAX);
-        let commanded = self.commanders.range(pvalues.clone()).map(|(pvalue, _)| pvalue.slot);
+        let with_commander =
+            self.commander_counts.range(pvalues.clone()).map(|(pvalue, _)| pvalue.slot);
         let voted = self.votes.range(pvalues).map(|(pvalue, _)| pvalue.slot);
         let decided = self.decided_commands.range(decisions).map(|(slot, _)| *slot);
-        commanded.chain(voted).chain(decided).collect()
+        with_commander.chain(voted).chain(decided).collect()
     }
 
     /// Returns the highest of [`Self::used_slots`], in logarithmic time.
     pub fn last_slot(&self) -> Option<Slot> {
-        let commanded = self.commanders.last_key_value().map(|(pvalue, _)| pvalue.slot);
+        let with_commander = self.commander_counts.last_key_value().map(|(pvalue, _)| pvalue.slot);
         let decided = self.decided_commands.last().map(|(slot, _)| *slot);
-        commanded.max(self.last_voted_slot()).max(decided)
+        with_commander.max(self.last_voted_slot()).max(decided)
     }
 
     /// Returns the highest slot in which an acceptor has voted.
@@ -285,17 +288,22 @@ impl History {
         &'a self,
         earlier: &'a Self,
     ) -> impl Iterator<Item = Slot> {
-        let commanded = self.commanders.keys_changed_since(&earlier.commanders);
+        let with_commander = self.commander_counts.keys_changed_since(&earlier.commander_counts);
         let voted = self.votes.keys_changed_since(&earlier.votes);
         let decided =
             self.decided_commands.difference(&earlier.decided_commands).map(|(slot, _)| *slot);
-        let extended = self.last_proposed_slots.keys_changed_since(&earlier.last_proposed_slots);
-        let configured = extended.flat_map(|configuration| {
+        let extended_configurations =
+            self.last_proposed_slots.keys_changed_since(&earlier.last_proposed_slots);
+        let newly_assigned_slots = extended_configurations.flat_map(|configuration| {
             let previous_last = earlier.last_proposed_slots.get(configuration);
             let first = previous_last.map_or(configuration.first_slot(), |slot| slot.next());
             self.used_slots_in(first..=self.last_proposed_slots[configuration])
         });
-        commanded.chain(voted).map(|pvalue| pvalue.slot).chain(decided).chain(configured)
+        with_commander
+            .chain(voted)
+            .map(|pvalue| pvalue.slot)
+            .chain(decided)
+            .chain(newly_assigned_slots)
     }
 
     /// Returns the pvalues that `acceptor` has accepted for the first time since `earlier`.

@@ -71,7 +71,7 @@ impl Network {
     }
 
     /// Returns the distinct messages sent by `from`, in sorted order.
-    pub fn sent_by(&self, from: ProcessId) -> impl Iterator<Item = &Envelope> {
+    pub fn messages_from(&self, from: ProcessId) -> impl Iterator<Item = &Envelope> {
         let lowest_id = ClientId(0).into();
         self.iter_starting_at_link(from, lowest_id)
             .take_while(move |envelope| envelope.from == from)

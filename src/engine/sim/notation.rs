@@ -87,7 +87,7 @@ impl Notation {
         let kind = message.kind();
         let mut arguments = self.arguments(message, max_pvalues);
         match (self.detail, message) {
-            (Detail::Exact, _) => arguments.extend(implied_arguments(message)),
+            (Detail::Exact, _) => arguments.extend(exact_only_arguments(message)),
             (Detail::Minimal, Message::P2a { pvalue }) => {
                 return format!("{kind}{}", self.pvalue(*pvalue));
             }
@@ -243,7 +243,7 @@ impl Notation {
 
 /// Returns the arguments that only [`Detail::Exact`] writes: the ballot that a rejection replies
 /// to, and a configuration other than the first.
-fn implied_arguments(message: &Message) -> Vec<String> {
+fn exact_only_arguments(message: &Message) -> Vec<String> {
     let mut arguments = Vec::new();
     if let Some(requested) = message.request_ballot()
         && Some(requested) != message.ballot()

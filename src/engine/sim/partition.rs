@@ -76,11 +76,13 @@ impl Partition {
 
     /// Returns `true` unless the link from `from` to `to` is cut.
     pub fn connects(&self, from: ProcessId, to: ProcessId) -> bool {
-        let hosts = |process: ProcessId| {
+        let possible_hosts = |process: ProcessId| {
             let machines = [process.into(), Machine::Server(ServerId(process.index()))];
             machines.into_iter().filter(move |machine| machine.hosts(process))
         };
-        !hosts(from).cartesian_product(hosts(to)).any(|link| self.cut_links.contains(&link))
+        !possible_hosts(from)
+            .cartesian_product(possible_hosts(to))
+            .any(|link| self.cut_links.contains(&link))
     }
 
     /// Carries this partition over to `cluster`. Each machine there is cut off in the same way as
@@ -185,8 +187,8 @@ fn links_between(
     senders: &BTreeSet<Machine>,
     receivers: &BTreeSet<Machine>,
 ) -> impl Iterator<Item = (Machine, Machine)> {
-    let from = |&sender| receivers.iter().map(move |&receiver| (sender, receiver));
-    senders.iter().flat_map(from)
+    let links_from = |&sender| receivers.iter().map(move |&receiver| (sender, receiver));
+    senders.iter().flat_map(links_from)
 }
 
 impl fmt::Display for Partition {
@@ -226,10 +228,10 @@ mod tests {
     fn cut_links_that_form_groups_are_shown_as_one_partition() {
         assert_eq!(cut("L0 | A0").union(&cut("L0 | A1")).two_way_cuts().len(), 1);
         assert_eq!(cut("R0 | R1 | C0").to_string(), "C0 | R0 | R1");
-        let island = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));
-        assert_eq!(island.two_way_cuts().len(), 2);
-        assert!(!island.connects(process("A2"), process("L1")));
-        assert!(island.connects(process("A1"), process("L1")));
+        let overlapping_cuts = cut("R0 L0 A0 | R1 L1 A1 A2").union(&cut("L1 | A2"));
+        assert_eq!(overlapping_cuts.two_way_cuts().len(), 2);
+        assert!(!overlapping_cuts.connects(process("A2"), process("L1")));
+        assert!(overlapping_cuts.connects(process("A1"), process("L1")));
     }
 
     fn process(name: &str) -> ProcessId {

@@ -407,8 +407,8 @@ pub trait PredicateArg: FromStr + fmt::Display {
     }
 }
 
-macro_rules! arguments {
-    ($($type:ty: $expected:literal $(, names $machine:expr)?;)+) => {
+macro_rules! impl_predicate_args {
+    ($($type:ty: $expected:literal $(, named_machine: $machine:expr)?;)+) => {
         $(impl PredicateArg for $type {
             const EXPECTED: &'static str = $expected;
 
@@ -420,13 +420,13 @@ macro_rules! arguments {
     };
 }
 
-arguments! {
-    LeaderId: "a leader such as \"L0\"", names |process| (*process).into();
-    ReplicaId: "a replica such as \"R0\"", names |process| (*process).into();
-    AcceptorId: "an acceptor such as \"A0\"", names |process| (*process).into();
-    ProcessId: "a process such as \"A0\" or \"L0\"", names |process| (*process).into();
-    Machine: "a process such as \"A0\" or \"L0\"", names |machine| *machine;
-    Ballot: "a ballot such as \"0.0\"", names |ballot| ballot.leader.into();
+impl_predicate_args! {
+    LeaderId: "a leader such as \"L0\"", named_machine: |process| (*process).into();
+    ReplicaId: "a replica such as \"R0\"", named_machine: |process| (*process).into();
+    AcceptorId: "an acceptor such as \"A0\"", named_machine: |process| (*process).into();
+    ProcessId: "a process such as \"A0\" or \"L0\"", named_machine: |process| (*process).into();
+    Machine: "a process such as \"A0\" or \"L0\"", named_machine: |machine| *machine;
+    Ballot: "a ballot such as \"0.0\"", named_machine: |ballot| ballot.leader.into();
     BallotNum: "a ballot such as \"0.0\", or \"0\" for none yet";
     MessageKind: "a kind of message such as \"p1a\"";
     MessagePattern: "a message such as \"p1a\" or \"p1a(0.0)\"";

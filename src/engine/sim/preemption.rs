@@ -74,10 +74,10 @@ pub(crate) fn pick_rival(world: &World, target: LeaderId) -> Result<LeaderId, Ca
         let configuration = world.leader_state(rival).latest_configuration();
         world.can_reach_quorum_of(rival, configuration, Phase::One)
     });
-    let ahead = world
+    let rival_already_ahead = world
         .current_leader_among(rivals.iter().copied())
         .filter(|rival| rival.ballot_num > ballot);
-    let rival = ahead.map(|rival| rival.id).or(rivals.first().copied());
+    let rival = rival_already_ahead.map(|rival| rival.id).or(rivals.first().copied());
     rival.ok_or(CannotPreempt::NoQuorum(target))
 }
 
@@ -105,8 +105,8 @@ impl TakeoverGoal {
     /// round.
     fn rival_election_action(&self, rival: &Leader) -> Action {
         let seqnum = self.ballot.seqnum.min(MAX_ROUND);
-        let is_unopposed = rival.is_scouting() && rival.preempted_by.is_none();
-        if is_unopposed && rival.ballot_num.seqnum.saturating_add(1) < seqnum {
+        let is_scouting_unrejected = rival.is_scouting() && rival.preempted_by.is_none();
+        if is_scouting_unrejected && rival.ballot_num.seqnum.saturating_add(1) < seqnum {
             let leader = rival.id;
             return Action::StartElectionWith(Ballot { seqnum, leader });
         }
@@ -166,23 +166,23 @@ impl TakeoverGoal {
             Action::Deliver(_) => 1,
             _ => 2,
         });
-        step.or_else(|| self.next_action_giving_target_work(world))
+        step.or_else(|| self.next_action_toward_rejected_p2a(world))
     }
 
     /// Returns the first step on the shortest way to a p2a of the target that will be rejected.
-    fn next_action_giving_target_work(&self, world: &World) -> Option<Action> {
-        let mut work: Vec<&Envelope> = world
+    fn next_action_toward_rejected_p2a(&self, world: &World) -> Option<Action> {
+        let mut requests_and_proposals: Vec<&Envelope> = world
             .deliverable_messages()
-            .filter(|envelope| self.may_give_target_work(envelope))
+            .filter(|envelope| self.may_lead_target_to_p2a(envelope))
             .collect();
-        work.sort_by_key(|envelope| envelope.to != self.target.into());
-        let deliveries = work.into_iter().cloned().map(Action::Deliver);
+        requests_and_proposals.sort_by_key(|envelope| envelope.to != self.target.into());
+        let deliveries = requests_and_proposals.into_iter().cloned().map(Action::Deliver);
         let request =
             next_client_request(world).map(|request| Action::Submit(request.client, request.op));
         deliveries.chain(request).find(|action| self.leads_to_rejected_p2a(world, action))
     }
 
-    fn may_give_target_work(&self, envelope: &Envelope) -> bool {
+    fn may_lead_target_to_p2a(&self, envelope: &Envelope) -> bool {
         let is_request = matches!(envelope.message, Message::Request { .. });
         let is_proposal = matches!(envelope.message, Message::Propose { .. });
         is_request || is_proposal && envelope.to == self.target.into()
@@ -200,7 +200,7 @@ impl TakeoverGoal {
                         && world.promised_ballot(acceptor) > Some(self.ballot)
                 }
                 _ => {
-                    self.may_give_target_work(envelope)
+                    self.may_lead_target_to_p2a(envelope)
                         && self.leads_to_rejected_p2a(&world, &Action::Deliver(envelope.clone()))
                 }
             }

@@ -47,7 +47,7 @@ impl<R: Clone> Process<R> {
         self.run(|role, output| {
             role.handle_with_bugs(ctx, from, message, output);
             if ctx.options.local == LocalDelivery::Instant {
-                deliver_local_messages(role, ctx, output);
+                deliver_leader_internal_messages(role, ctx, output);
             }
         })
     }
@@ -65,7 +65,7 @@ impl<R: Clone> Process<R> {
 
 /// Lets a leader handle the `adopted` and `preempted` messages of its own scouts and commanders at
 /// once, in order.
-fn deliver_local_messages<R: Injectable>(
+fn deliver_leader_internal_messages<R: Injectable>(
     role: &mut R,
     ctx: &ProtocolContext,
     output: &mut HandlerOutput,

@@ -82,7 +82,7 @@ pub enum SetupError {
     #[error(transparent)]
     Reconfiguration(#[from] InvalidReconfiguration),
     /// A process or server is not part of the cluster.
-    #[error("there is no {machine}: this cluster has {}", members_like(*.machine, *.cluster))]
+    #[error("there is no {machine}: this cluster has {}", describe_machines_of_same_kind(*.machine, *.cluster))]
     NoSuchMachine {
         /// The unknown process or server.
         machine: Machine,
@@ -148,7 +148,7 @@ pub enum InvalidReconfiguration {
 }
 
 /// Names the members of `cluster` that are of the same kind as `example`: `A0 to A2`.
-fn members_like(example: Machine, cluster: Cluster) -> String {
+fn describe_machines_of_same_kind(example: Machine, cluster: Cluster) -> String {
     let members: Vec<Machine> = match example {
         Machine::Server(_) => cluster.colocated_servers().map(Machine::Server).collect(),
         Machine::Process(example) => cluster

@@ -6,31 +6,31 @@
 //! [`WaitForReply`] or replace a missing leader. Nothing here restarts a machine or heals the
 //! network.
 
-use super::diagnosis::follow_client;
+use super::diagnosis::root_waits_of_client;
 use super::{Action, ClientRequest, WaitCause, WaitForReply, World};
 use crate::engine::protocol::{ClientId, Leader, LeaderId, P2aRule, Phase};
 
 /// Returns the action that keeps the cluster going, assuming that no message is deliverable.
 ///
-/// `pinger` is the leader that has just sent a ping, if any. The result is `None` if there is
+/// The result is `None` if there is
 /// nothing left to do, or if every wait [needs intervention](WaitForReply::needs_intervention).
 pub(crate) fn recovery_action(
     world: &World,
     submission_mode: CommandSubmissionMode,
-    pinger: Option<LeaderId>,
+    leader_that_just_pinged: Option<LeaderId>,
 ) -> Option<Action> {
-    if let Some(action) = missed_p1a_action(world) {
+    if let Some(action) = resend_of_missed_p1a(world) {
         return Some(action);
     }
-    let timer = match WaitForReply::quickest_to_end(world).map(|wait| wait.cause) {
+    let retry_or_election = match WaitForReply::quickest_to_end(world).map(|wait| wait.cause) {
         Some(WaitCause::Delayed(retry)) => Some(retry),
         Some(WaitCause::NoLeader(leader)) => {
-            Some(next_action_toward_election(world, leader, pinger))
+            Some(next_action_toward_election(world, leader, leader_that_just_pinged))
         }
-        _ => takeover_action(world, pinger),
+        _ => takeover_action(world, leader_that_just_pinged),
     };
-    if timer.is_some() {
-        return timer;
+    if retry_or_election.is_some() {
+        return retry_or_election;
     }
     if submission_mode == CommandSubmissionMode::Manual {
         return None;
@@ -40,13 +40,16 @@ pub(crate) fn recovery_action(
 }
 
 /// Returns the next step toward an election, if no leader that can reach a quorum is leading.
-pub(crate) fn takeover_action(world: &World, pinger: Option<LeaderId>) -> Option<Action> {
+pub(crate) fn takeover_action(
+    world: &World,
+    leader_that_just_pinged: Option<LeaderId>,
+) -> Option<Action> {
     let candidate = next_candidate(world)?;
-    Some(next_action_toward_election(world, candidate, pinger))
+    Some(next_action_toward_election(world, candidate, leader_that_just_pinged))
 }
 
 /// Repeats the p1a of an active leader for an acceptor that would keep rejecting its p2a messages.
-fn missed_p1a_action(world: &World) -> Option<Action> {
+fn resend_of_missed_p1a(world: &World) -> Option<Action> {
     let context = world.context();
     if context.options.p2a == P2aRule::AtLeast {
         return None;
@@ -60,10 +63,10 @@ fn missed_p1a_action(world: &World) -> Option<Action> {
         let mut acceptors = leader
             .active_configurations()
             .flat_map(|configuration| context.acceptors_of(configuration).iter());
-        let behind = acceptors.find(|&id| {
+        let lagging_acceptor = acceptors.find(|&id| {
             world.can_reach(leader.id, id) && world.promised_ballot(id) < Some(leader.ballot_num)
         })?;
-        Some(Action::ResendP1a(leader.id, behind))
+        Some(Action::ResendP1a(leader.id, lagging_acceptor))
     })
 }
 
@@ -71,29 +74,29 @@ fn missed_p1a_action(world: &World) -> Option<Action> {
 /// if a leader that reaches a quorum is already active or in phase 1.
 fn next_candidate(world: &World) -> Option<LeaderId> {
     let configuration = world.current_configuration();
-    let able: Vec<LeaderId> = world
+    let reaching_quorum: Vec<LeaderId> = world
         .cluster()
         .leaders()
         .filter(|&leader| world.can_reach_quorum_of(leader, configuration, Phase::One))
         .collect();
-    let has_leader = world.current_leader_among(able.iter().copied()).is_some();
+    let has_leader = world.current_leader_among(reaching_quorum.iter().copied()).is_some();
     if has_leader {
         return None;
     }
-    able.into_iter().find(|&leader| world.replying_rival(leader).is_none())
+    reaching_quorum.into_iter().find(|&leader| world.rival_replying_to_pings(leader).is_none())
 }
 
 /// Returns `true` if `client` is ready for a new command. It submits one at a time, but gives up on
 /// a command whose response was lost and won't be sent again.
 fn can_submit(world: &World, client: ClientId) -> bool {
-    let is_abandoned = |&command| {
-        follow_client(world, client, command)
+    let is_response_lost_for_good = |&command| {
+        root_waits_of_client(world, client, command)
             .into_iter()
             .any(|(_, wait)| matches!(wait.cause, WaitCause::AlreadyResponded(_)))
     };
-    world
-        .client(client)
-        .is_some_and(|process| process.up && process.state.pending.iter().all(is_abandoned))
+    world.client(client).is_some_and(|process| {
+        process.up && process.state.pending.iter().all(is_response_lost_for_good)
+    })
 }
 
 pub(crate) fn is_before_first_election(world: &World) -> bool {
@@ -105,12 +108,12 @@ pub(crate) fn is_before_first_election(world: &World) -> bool {
 fn next_action_toward_election(
     world: &World,
     candidate: LeaderId,
-    pinger: Option<LeaderId>,
+    leader_that_just_pinged: Option<LeaderId>,
 ) -> Action {
     if ElectionReason::find(world, candidate).is_some() {
         return Action::StartElection(candidate);
     }
-    if pinger != Some(candidate) {
+    if leader_that_just_pinged != Some(candidate) {
         return Action::Ping(candidate);
     }
     Action::Timeout(candidate)

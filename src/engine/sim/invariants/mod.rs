@@ -10,7 +10,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use state_check::{InvariantCheck, InvariantScope, Transition, Violations};
+use state_check::{IncrementalCheck, InvariantCheck, InvariantScope, ViolationsByScope};
 pub(crate) use state_check::{violates_agreement, violates_agreement_in};
 use step_check::{PrecedingWrites, check_step};
 
@@ -159,17 +159,17 @@ pub struct Monitor {
     history: History,
     preceding_writes: PrecedingWrites,
     /// The violations of state invariants in the current state.
-    state_violations: Violations,
+    state_violations: ViolationsByScope,
     /// Those of `state_violations` that began with the last step.
-    newly_violated: Vec<Violation>,
+    new_state_violations: Vec<Violation>,
     /// The violations of step invariants by the last step.
     step_violations: Vec<Violation>,
     ever_violated_invariants: BTreeSet<Invariant>,
     first_violated_invariant: Option<Invariant>,
     newly_chosen_pvalue: Option<PValue>,
     has_deviated: bool,
-    elections_in_a_row: usize,
-    /// The leader that started the last of the `elections_in_a_row`.
+    elections_without_progress: usize,
+    /// The leader that started the last of the `elections_without_progress`.
     last_candidate: Option<ProcessId>,
 }
 
@@ -179,14 +179,14 @@ impl Monitor {
         let mut monitor = Self {
             history: History::new(world),
             preceding_writes: PrecedingWrites::default(),
-            state_violations: Violations::default(),
-            newly_violated: Vec::new(),
+            state_violations: ViolationsByScope::default(),
+            new_state_violations: Vec::new(),
             step_violations: Vec::new(),
             ever_violated_invariants: BTreeSet::new(),
             first_violated_invariant: None,
             newly_chosen_pvalue: None,
-            has_deviated: world.start_deviates(),
-            elections_in_a_row: 0,
+            has_deviated: world.start_deviates_from_correct_paxos(),
+            elections_without_progress: 0,
             last_candidate: None,
         };
         monitor.recheck_all_invariants(world);
@@ -236,7 +236,7 @@ impl Monitor {
     /// A violation of [`Invariant::OneCommandChosen`] comes first, since others often follow from
     /// it.
     pub fn new_violations(&self) -> Vec<Violation> {
-        let mut violations = self.first_violation_per_invariant(self.newly_violated.iter());
+        let mut violations = self.first_violation_per_invariant(self.new_state_violations.iter());
         violations.sort_by_key(|violation| violation.invariant() != Invariant::OneCommandChosen);
         violations
     }
@@ -270,16 +270,16 @@ impl Monitor {
         let violated = self.step_violations.iter().map(Violation::invariant);
         self.ever_violated_invariants.extend(violated);
 
-        self.newly_violated.clear();
+        self.new_state_violations.clear();
         if matches!(action, Action::SetOption(_)) || !self.step_violations.is_empty() {
             self.recheck_all_invariants(after);
         } else {
-            let transition = Transition {
+            let check = IncrementalCheck {
                 before: InvariantCheck::new(before, &old_history),
                 after: InvariantCheck::new(after, &self.history),
                 events,
             };
-            let scopes = transition.scopes_to_recheck(&self.state_violations);
+            let scopes = check.scopes_to_recheck(&self.state_violations);
             self.check_scopes(after, scopes);
         }
         if self.first_violated_invariant.is_none()
@@ -292,24 +292,24 @@ impl Monitor {
     /// Returns the number of elections since a command was last chosen, or since the last crash,
     /// partition, restart, heal or change of an option. Consecutive elections of one leader count
     /// as one.
-    pub fn elections_in_a_row(&self) -> usize {
-        self.elections_in_a_row
+    pub fn elections_without_progress(&self) -> usize {
+        self.elections_without_progress
     }
 
     fn count_election(&mut self, action: &Action, events: &[Event]) {
         use ActionKind::{Crash, Heal, Option, Partition, Restart};
-        let changes_conditions =
-            matches!(action.kind(), Crash | Restart | Partition | Heal | Option);
-        if changes_conditions || self.newly_chosen_pvalue.is_some() {
-            (self.elections_in_a_row, self.last_candidate) = (0, None);
+        let resets_count = matches!(action.kind(), Crash | Restart | Partition | Heal | Option);
+        if resets_count || self.newly_chosen_pvalue.is_some() {
+            (self.elections_without_progress, self.last_candidate) = (0, None);
         }
-        let (count, last_candidate) = (self.elections_in_a_row, self.last_candidate);
+        let (count, last_candidate) = (self.elections_without_progress, self.last_candidate);
         for event in events {
             if let Event::Executed { process, branch } = event
                 && let HandlerBranch::Leader(LeaderBranch::SpawnScout { .. }) = branch
                 && last_candidate != Some(*process)
             {
-                (self.elections_in_a_row, self.last_candidate) = (count + 1, Some(*process));
+                (self.elections_without_progress, self.last_candidate) =
+                    (count + 1, Some(*process));
             }
         }
     }
@@ -334,7 +334,7 @@ impl Monitor {
                 let is_ongoing =
                     earlier.into_iter().flatten().any(|old| old.invariant() == invariant);
                 if !is_ongoing {
-                    self.newly_violated.push(violation.clone());
+                    self.new_state_violations.push(violation.clone());
                     self.ever_violated_invariants.insert(invariant);
                 }
             }

@@ -2,7 +2,7 @@
 //!
 //! Each invariant is a method that returns `None` if it holds in one [`InvariantScope`], and
 //! otherwise a [`Violation`]. If you add one, or make one depend on more of the state, make sure
-//! that [`Transition::scopes_to_recheck`] selects its scope whenever a step could affect it.
+//! that [`IncrementalCheck::scopes_to_recheck`] selects its scope whenever a step could affect it.
 
 use std::collections::BTreeSet;
 use std::iter::zip;
@@ -27,7 +27,7 @@ pub(super) enum InvariantScope {
 }
 
 /// The violations in one state, at most one per invariant and scope. No list is empty.
-pub(super) type Violations = SharedMap<InvariantScope, Vec<Violation>>;
+pub(super) type ViolationsByScope = SharedMap<InvariantScope, Vec<Violation>>;
 
 /// Returns `true` if [`violates_agreement_in`] holds for any slot.
 pub(crate) fn violates_agreement(world: &World, history: &History) -> bool {
@@ -79,7 +79,7 @@ impl<'a> InvariantCheck<'a> {
                 self.check_leader(leader, leader.scouts.keys(), leader.commanders.keys())
             }
             InvariantScope::Acceptor(id) => {
-                let replies = self.world.network().sent_by(id.into());
+                let replies = self.world.network().messages_from(id.into());
                 self.check_acceptor(id, self.history.votes_of(id), replies)
             }
             InvariantScope::Slot(slot) => self.check_slot(slot),
@@ -116,12 +116,12 @@ impl<'a> InvariantCheck<'a> {
         votes: impl Iterator<Item = &'b PValue>,
         replies: impl Iterator<Item = &'b Envelope>,
     ) -> Vec<Violation> {
-        let (mut false_p1b, mut false_p2b) = (None, None);
+        let (mut p1b_violation, mut p2b_violation) = (None, None);
         for Envelope { message, .. } in replies {
-            false_p1b = false_p1b.or_else(|| self.check_p1b_is_truthful(id, message));
-            false_p2b = false_p2b.or_else(|| self.check_p2b_is_truthful(id, message));
+            p1b_violation = p1b_violation.or_else(|| self.check_p1b_is_truthful(id, message));
+            p2b_violation = p2b_violation.or_else(|| self.check_p2b_is_truthful(id, message));
         }
-        flatten_violations([self.check_accepted_is_kept(id, votes), false_p1b, false_p2b])
+        flatten_violations([self.check_accepted_is_kept(id, votes), p1b_violation, p2b_violation])
     }
 
     fn check_slot(&self, slot: Slot) -> Vec<Violation> {
@@ -158,11 +158,11 @@ impl<'a> InvariantCheck<'a> {
             self.world.replicas().iter().filter_map(|replica| {
                 Some((replica.state.id, *replica.state.decisions.get(&slot)?))
             });
-        let (first, known) = decisions.next()?;
-        let (second, other) = decisions.find(|(_, command)| *command != known)?;
+        let (first, first_command) = decisions.next()?;
+        let (second, second_command) = decisions.find(|(_, command)| *command != first_command)?;
         Some(Violation::Conflict(CommandConflict {
             slot,
-            commands: [known, other],
+            commands: [first_command, second_command],
             kind: ConflictKind::Learned([first, second]),
         }))
     }
@@ -267,7 +267,7 @@ impl<'a> InvariantCheck<'a> {
         let command = self
             .history
             .decided_commands_in_slot(slot)
-            .find(|decided| chosen.iter().all(|(known, _)| known != decided))?;
+            .find(|decided| chosen.iter().all(|(command, _)| command != decided))?;
         Some(Violation::DecidedButNotChosen { slot, command })
     }
 
@@ -328,11 +328,12 @@ impl<'a> InvariantCheck<'a> {
 
     fn check_leader_has_majority(&self, leader: &Leader) -> Option<Violation> {
         let ballot = leader.ballot_num;
-        let is_at_or_above = |acceptor| self.world.promised_ballot(acceptor) >= Some(ballot);
+        let has_promised_ballot_or_higher =
+            |acceptor| self.world.promised_ballot(acceptor) >= Some(ballot);
         let quorum = leader
             .active_configurations()
             .map(|configuration| self.world.context().quorum(Phase::One, configuration))
-            .map(|quorum| quorum.with_replies_where(is_at_or_above))
+            .map(|quorum| quorum.with_replies_where(has_promised_ballot_or_higher))
             .find(|quorum| !quorum.is_reached())?;
         Some(Violation::ActiveWithoutQuorum {
             leader: leader.id,
@@ -358,10 +359,10 @@ impl<'a> InvariantCheck<'a> {
         // Dueling leaders can use thousands of ballots, too many to compare in pairs. Whatever is
         // overridden at all is also overridden by `highest` or by `runner_up`.
         let highest = proposals().last()?;
-        let runner_up =
+        let highest_dissenting =
             proposals().filter(|proposal| proposal.command != highest.command).last()?;
         let lower = proposals().find(|lower| {
-            (overrides(&highest, lower) || overrides(&runner_up, lower))
+            (overrides(&highest, lower) || overrides(&highest_dissenting, lower))
                 && self.could_be_chosen(lower)
         })?;
         let higher = proposals().find(|higher| overrides(higher, &lower))?;
@@ -425,15 +426,18 @@ fn contains_or_supersedes_vote(reported: &SharedSet<PValue>, vote: &PValue) -> b
 ///
 /// The step must change no option, and must have passed [`super::step_check`]. Ballots then only
 /// grow, and a new vote can't contradict an earlier promise.
-pub(super) struct Transition<'a> {
+pub(super) struct IncrementalCheck<'a> {
     pub(super) before: InvariantCheck<'a>,
     pub(super) after: InvariantCheck<'a>,
     pub(super) events: &'a [Event],
 }
 
-impl Transition<'_> {
+impl IncrementalCheck<'_> {
     /// Returns the scopes whose violations may differ from `violations`, those before the step.
-    pub(super) fn scopes_to_recheck(&self, violations: &Violations) -> BTreeSet<InvariantScope> {
+    pub(super) fn scopes_to_recheck(
+        &self,
+        violations: &ViolationsByScope,
+    ) -> BTreeSet<InvariantScope> {
         let (before, after) = (self.before.world, self.after.world);
         let slots = self.after.history.slots_changed_since(self.before.history);
         let mut scopes: BTreeSet<_> = slots.map(InvariantScope::Slot).collect();
@@ -484,9 +488,9 @@ impl Transition<'_> {
 
     fn is_safe_replica_change(&self, old: &Replica, new: &Replica) -> bool {
         let mut changed_slots = new.decisions.keys_changed_since(&old.decisions);
-        let extends_old =
+        let keeps_performed_slots =
             new.slot_out >= old.slot_out && changed_slots.all(|slot| *slot >= old.slot_out);
-        extends_old && self.after.check_newly_performed_slots(new, old).is_empty()
+        keeps_performed_slots && self.after.check_newly_performed_slots(new, old).is_empty()
     }
 
     fn is_safe_leader_change(&self, old: &Leader, new: &Leader) -> bool {
@@ -496,8 +500,8 @@ impl Transition<'_> {
     }
 
     fn is_safe_acceptor_change(&self, id: AcceptorId, old: &Acceptor, new: &Acceptor) -> bool {
-        let cast = self.after.history.new_votes_of(id, self.before.history);
-        let votes = cast.chain(old.accepted.difference(&new.accepted));
+        let new_votes = self.after.history.new_votes_of(id, self.before.history);
+        let votes = new_votes.chain(old.accepted.difference(&new.accepted));
         let sent = self.events.iter().filter_map(Event::sent_message);
         let replies = sent.filter(|envelope| envelope.from == id.into());
         new.gc_slot >= old.gc_slot && self.after.check_acceptor(id, votes, replies).is_empty()

@@ -12,7 +12,7 @@ use crate::engine::sim::{Event, World};
 pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec<Violation> {
     let mut violations = Vec::new();
     for (old, new) in before.replicas().iter().zip(after.replicas()) {
-        violations.extend(check_slot_out_grows(&old.state, &new.state, after.context()));
+        violations.extend(check_slot_out_never_decreases(&old.state, &new.state, after.context()));
         violations.extend(check_within_window(&old.state, &new.state, after.context()));
     }
     for (old, new) in before.leaders().iter().zip(after.leaders()) {
@@ -21,7 +21,7 @@ pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec
             violations.push(Violation::BallotDecreased { leader, from, to });
         }
         let gc_slots = [old.state.gc_slot, new.state.gc_slot];
-        violations.extend(check_collected_is_performed(leader.into(), gc_slots, after));
+        violations.extend(check_only_performed_slots_collected(leader.into(), gc_slots, after));
     }
     let acceptors = before.acceptors().iter().zip(after.acceptors());
     for (acceptor, (old, new)) in after.cluster().acceptors().zip(acceptors) {
@@ -30,13 +30,17 @@ pub(super) fn check_step(before: &World, after: &World, events: &[Event]) -> Vec
             violations.push(Violation::PromiseDecreased { acceptor, from, to });
         }
         let gc_slots = [old.state.gc_slot, new.state.gc_slot];
-        violations.extend(check_collected_is_performed(acceptor.into(), gc_slots, after));
+        violations.extend(check_only_performed_slots_collected(acceptor.into(), gc_slots, after));
     }
     violations.extend(events.iter().filter_map(|event| check_accepts_only_promised(event, after)));
     violations
 }
 
-fn check_slot_out_grows(old: &Replica, new: &Replica, ctx: &ProtocolContext) -> Option<Violation> {
+fn check_slot_out_never_decreases(
+    old: &Replica,
+    new: &Replica,
+    ctx: &ProtocolContext,
+) -> Option<Violation> {
     // A replica without stable storage may start over: it learns the decisions again.
     if new.slot_out >= old.slot_out || !ctx.options.survives_crash(StableField::ReplicaSlotOut) {
         return None;
@@ -53,7 +57,7 @@ fn check_within_window(old: &Replica, new: &Replica, ctx: &ProtocolContext) -> O
     Some(Violation::OutsideWindow { replica: id, slot: Slot(slot_in.0 - 1), slot_out })
 }
 
-fn check_collected_is_performed(
+fn check_only_performed_slots_collected(
     process: ProcessId,
     [old_gc_slot, gc_slot]: [Slot; 2],
     after: &World,
@@ -106,7 +110,7 @@ impl PrecedingWrites {
                 None
             }
             ClientBranch::Response { command, first: true } => {
-                check_response(after, client, command, *self.0.get(&command)?)
+                check_read_is_fresh(after, client, command, *self.0.get(&command)?)
             }
             ClientBranch::Request { .. } | ClientBranch::Response { .. } => None,
         }
@@ -139,7 +143,7 @@ fn written_key(context: &ProtocolContext, command: CommandId) -> Option<&String>
 
 /// Checks the result of `read`. It is stale if the key had that value before `write`, but at no
 /// point since.
-fn check_response(
+fn check_read_is_fresh(
     world: &World,
     client: ClientId,
     read: CommandId,

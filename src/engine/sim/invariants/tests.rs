@@ -88,9 +88,13 @@ impl IncorrectStep {
             Invariant::LeaderHasMajority => leader.ballot_num = higher,
             Invariant::BallotsUsedOnce => leader.ballot_num.leader = LeaderId(1),
             Invariant::NoBallotAhead => {
-                let mut ahead = leader.clone();
-                ahead.start_phase1(&self.after.context, higher, &mut HandlerOutput::default());
-                leader.scouts = ahead.scouts;
+                let mut future_leader = leader.clone();
+                future_leader.start_phase1(
+                    &self.after.context,
+                    higher,
+                    &mut HandlerOutput::default(),
+                );
+                leader.scouts = future_leader.scouts;
             }
             Invariant::CollectedIsPerformed => acceptor.gc_slot = Slot(3),
             Invariant::ReadsAreFresh => self.receive_response(OpResult::Absent),

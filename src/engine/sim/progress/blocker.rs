@@ -5,7 +5,7 @@
 
 use itertools::{Itertools, iproduct};
 
-use super::possibilities::Possibilities;
+use super::possibilities::PossibleFutures;
 use crate::engine::protocol::{
     AcceptorId, Bug, Leader, LeaderId, OnLowerP2b, PValue, Phase, Quorum, Replica, ReplicaId, Slot,
 };
@@ -46,38 +46,37 @@ pub enum NewCommandBlocker {
 
 impl NewCommandBlocker {
     /// Returns `None` if every leader that may end up in charge can get a new command decided.
-    pub(super) fn find(possibilities: &Possibilities<'_>) -> Option<Self> {
-        let loss = possibilities.loss_percent();
+    pub(super) fn find(futures: &PossibleFutures<'_>) -> Option<Self> {
+        let loss = futures.loss_percent();
         if loss == 100 {
             return Some(Self::Loss(100));
         }
-        let (able, blocked): (Vec<_>, Vec<_>) = possibilities
+        let (unblocked, blocked): (Vec<_>, Vec<_>) = futures
             .running_leaders()
-            .map(|leader| match check_leader(possibilities, leader) {
+            .map(|leader| match check_leader(futures, leader) {
                 Ok(()) => Ok(leader),
                 Err(blocker) => Err((leader, blocker)),
             })
             .partition_result();
-        if able.is_empty() {
+        if unblocked.is_empty() {
             let least_blocked = blocked.into_iter().rev().max_by_key(|(leader, blocker)| {
                 let ballot = leader.is_active_or_campaigning().then_some(leader.ballot_num);
-                (blocker.requirements_met(), ballot)
+                (blocker.closeness_to_deciding(), ballot)
             });
             return Some(least_blocked.map_or(Self::NoLeader, |(_, blocker)| blocker));
         }
-        let held_back = iproduct!(&able, &blocked)
-            .filter(|(leader, (rival, _))| possibilities.world.can_reach(leader.id, rival.id))
+        let held_back = iproduct!(&unblocked, &blocked)
+            .filter(|(leader, (rival, _))| futures.world.can_reach(leader.id, rival.id))
             .max_by_key(|(_, (rival, _))| rival.is_active_or_campaigning())
             .map(|(leader, (rival, why))| Self::HeldBack(leader.id, rival.id, why.clone().into()));
-        let rivals = iproduct!(&able, possibilities.running_leaders())
+        let rivals = iproduct!(&unblocked, futures.running_leaders())
             .find(|(leader, rival)| {
-                possibilities.shares_acceptor(leader, rival)
-                    && !possibilities.defers_to(rival, leader.id)
+                futures.can_be_preempted_by(leader, rival) && !futures.defers_to(rival, leader.id)
             })
             .map(|(leader, rival)| Self::Rivals(leader.id, rival.id));
-        let is_settled = || able.iter().any(|leader| possibilities.stays_in_charge(leader));
-        let risk = held_back.or(rivals).filter(|_| !is_settled());
-        risk.or(lacks_rule_for_progress(possibilities.world).then_some(Self::RuleOff))
+        let has_stable_leader = || unblocked.iter().any(|leader| futures.stays_in_charge(leader));
+        let risk = held_back.or(rivals).filter(|_| !has_stable_leader());
+        risk.or(is_liveness_rule_disabled(futures.world).then_some(Self::RuleOff))
             .or((loss > 0).then_some(Self::Loss(loss)))
     }
 
@@ -102,8 +101,8 @@ impl NewCommandBlocker {
         }
     }
 
-    /// Ranks blockers by how close the cluster comes to deciding. Higher is closer.
-    const fn requirements_met(&self) -> u8 {
+    /// Ranks a blocker higher the more of a new command's requirements are met.
+    const fn closeness_to_deciding(&self) -> u8 {
         match self {
             Self::Loss(_) | Self::NoLeader => 0,
             Self::NoQuorum(_, Phase::Two, _) => 1,
@@ -119,7 +118,7 @@ impl NewCommandBlocker {
     }
 }
 
-fn lacks_rule_for_progress(world: &World) -> bool {
+fn is_liveness_rule_disabled(world: &World) -> bool {
     let options = &world.context().options;
     let is_liveness_bug = |bug: &Bug| bug.violated_invariants().is_empty();
     // With `NoTiebreak`, every ballot names `L0`, so a preempted leader may ping the wrong rival.
@@ -129,21 +128,18 @@ fn lacks_rule_for_progress(world: &World) -> bool {
 }
 
 /// Checks that `leader` could get a new command decided if it were in charge.
-fn check_leader(
-    possibilities: &Possibilities<'_>,
-    leader: &Leader,
-) -> Result<(), NewCommandBlocker> {
-    let world = possibilities.world;
-    for &configuration in &possibilities.configurations {
+fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), NewCommandBlocker> {
+    let world = futures.world;
+    for &configuration in &futures.configurations {
         let [promises, votes] = [Phase::One, Phase::Two]
-            .map(|phase| world.reachable_quorum(leader.id, configuration, phase));
+            .map(|phase| world.tally_reachable_acceptors(leader.id, configuration, phase));
         if !votes.is_reached() {
             return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::Two, votes));
         }
         // Phase 1 may need more acceptors than phase 2 (flexible quorums). A leader that is already
         // active can do without them, as long as nothing preempts it.
         let is_adopted = leader.active_configurations().contains(&configuration);
-        if !(promises.is_reached() || is_adopted && possibilities.stays_in_charge(leader)) {
+        if !(promises.is_reached() || is_adopted && futures.stays_in_charge(leader)) {
             return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::One, promises));
         }
     }
@@ -154,9 +150,9 @@ fn check_leader(
         .map(|replica| check_replica(world, world.replica_state(replica)))
         .find_or_first(Result::is_ok)
         .unwrap_or(Err(NewCommandBlocker::NoReplica(leader.id)))?;
-    possibilities
-        .open_proposals(leader)
-        .try_for_each(|pvalue| check_proposal(possibilities, leader, pvalue))
+    futures
+        .undecided_proposals(leader)
+        .try_for_each(|pvalue| check_proposal(futures, leader, pvalue))
 }
 
 /// Checks that `replica` can catch up with the log, and reaches a client.
@@ -167,9 +163,11 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlock
     let leader_gc_slots = world.leaders().iter().map(|leader| leader.state.gc_slot);
     let acceptor_gc_slots = world.acceptors().iter().map(|acceptor| acceptor.state.gc_slot);
     let first_slot = world.current_configuration().first_slot();
-    let first_repeatable = leader_gc_slots.chain(acceptor_gc_slots).fold(first_slot, Slot::max);
+    let first_slot_leaders_can_repeat =
+        leader_gc_slots.chain(acceptor_gc_slots).fold(first_slot, Slot::max);
     let can_catch_up = world.replicas().iter().any(|peer| {
-        peer.state.slot_out >= first_repeatable && world.can_reach(replica.id, peer.state.id)
+        peer.state.slot_out >= first_slot_leaders_can_repeat
+            && world.can_reach(replica.id, peer.state.id)
     });
     if !can_catch_up {
         return Err(NewCommandBlocker::ReplicaBehind(replica.id));
@@ -182,34 +180,34 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlock
 
 /// Checks that `leader` can get the slot of `pvalue`, one of its proposals, decided.
 fn check_proposal(
-    possibilities: &Possibilities<'_>,
+    futures: &PossibleFutures<'_>,
     leader: &Leader,
     pvalue: PValue,
 ) -> Result<(), NewCommandBlocker> {
-    let world = possibilities.world;
+    let world = futures.world;
     let (context, slot) = (world.context(), pvalue.slot);
     let Some(configuration) = leader.phase2_configuration(context, slot) else {
         return Ok(());
     };
     if leader.active
         && !leader.commanders.contains_key(&pvalue)
-        && !possibilities.has_internal_message(leader)
+        && !futures.has_adopted_or_preempted_in_flight(leader)
     {
         return Err(NewCommandBlocker::Abandoned(leader.id, slot));
     }
     if !context.options.has_bug(Bug::KeepFirstAccepted) {
         return Ok(());
     }
-    let quorum = world.reachable_quorum(leader.id, configuration, Phase::Two);
+    let quorum = world.tally_reachable_acceptors(leader.id, configuration, Phase::Two);
     let votes_of =
         |acceptor| world.acceptor_state(acceptor).accepted.range(PValue::range_for_slot(slot));
     // A leader that has yet to be elected will propose what `pmax` finds.
-    let reported = quorum.replies().iter().flat_map(votes_of).max_by_key(|vote| vote.ballot);
-    let command = reported.filter(|_| !leader.active).unwrap_or(&pvalue).command;
-    let refusing =
+    let highest_vote = quorum.replies().iter().flat_map(votes_of).max_by_key(|vote| vote.ballot);
+    let command = highest_vote.filter(|_| !leader.active).unwrap_or(&pvalue).command;
+    let refusing_acceptors =
         quorum.replies().filter(|acceptor| votes_of(acceptor).any(|vote| vote.command != command));
-    match refusing.iter().next() {
-        Some(acceptor) if quorum.replies().count() - refusing.count() < quorum.size() => {
+    match refusing_acceptors.iter().next() {
+        Some(acceptor) if quorum.replies().count() - refusing_acceptors.count() < quorum.size() => {
             Err(NewCommandBlocker::VoteRefused(acceptor, slot))
         }
         Some(_) | None => Ok(()),

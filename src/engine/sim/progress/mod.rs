@@ -6,7 +6,7 @@
 //! - "Can decide" requires that every race ends well: [`NewCommandBlocker::find`] assumes the
 //!   worst, and must find nothing.
 //! - "Stuck" requires that no race lets a new command be decided:
-//!   [`Possibilities::may_decide_new_command`] assumes the best, and must see no way. A stuck
+//!   [`PossibleFutures::may_decide_new_command`] assumes the best, and must see no way. A stuck
 //!   cluster may still finish an *open* slot, which has a proposal or a vote but no decision.
 //!
 //! In between, the verdict only names the risk.
@@ -24,7 +24,7 @@ mod blocker;
 mod possibilities;
 
 pub use blocker::NewCommandBlocker;
-use possibilities::Possibilities;
+use possibilities::PossibleFutures;
 
 use super::{Action, Clock, OptionChange, SetChange, State};
 use crate::engine::protocol::{Bug, Slot};
@@ -46,16 +46,16 @@ impl Progress {
     /// Returns the verdict on `state`. Without a `clock`, a leader never suspects a rival that
     /// replies to its pings.
     pub fn of(state: &State, clock: Option<&Clock>) -> Self {
-        let possibilities = Possibilities::new(state, clock);
+        let futures = PossibleFutures::new(state, clock);
         // In an ordinary takeover, each leader starts at most one election.
-        let elections = state.monitor.elections_in_a_row();
+        let elections = state.monitor.elections_without_progress();
         let is_duel = elections > state.world.leaders().len();
-        match (NewCommandBlocker::find(&possibilities), possibilities.first_open_slot()) {
+        match (NewCommandBlocker::find(&futures), futures.first_open_slot()) {
             (None, _) => Self::CanDecide,
             (Some(NewCommandBlocker::Rivals(..)), Some(slot)) if is_duel => {
                 Self::Duel(elections, slot)
             }
-            (Some(blocker), _) if possibilities.may_decide_new_command() => Self::AtRisk(blocker),
+            (Some(blocker), _) if futures.may_decide_new_command() => Self::AtRisk(blocker),
             (Some(blocker), _) => Self::Stuck(blocker),
         }
     }
@@ -63,7 +63,7 @@ impl Progress {
     /// Returns `true` if a leader may still decide a slot for which a process holds a proposal or a
     /// vote. That can happen even in a cluster that is stuck.
     pub fn may_finish_open_slot(state: &State, clock: Option<&Clock>) -> bool {
-        Possibilities::new(state, clock).may_finish_open_slot()
+        PossibleFutures::new(state, clock).may_finish_open_slot()
     }
 
     /// Returns the blocker if it is more than a matter of luck: a missing quorum, for example, but
@@ -136,6 +136,6 @@ fn is_unblocked_after(state: &State, clock: Option<&Clock>, actions: &[Action]) 
             return false;
         }
     }
-    let blocker = NewCommandBlocker::find(&Possibilities::new(&state, clock));
+    let blocker = NewCommandBlocker::find(&PossibleFutures::new(&state, clock));
     blocker.is_none_or(|blocker| blocker.is_matter_of_luck())
 }

@@ -12,7 +12,7 @@ use crate::engine::protocol::{
 use crate::engine::sim::{Clock, Envelope, History, State, World};
 
 /// Queries about the possible futures of one state. Only timed mode has a `clock`.
-pub(super) struct Possibilities<'a> {
+pub(super) struct PossibleFutures<'a> {
     pub(super) world: &'a World,
     history: &'a History,
     clock: Option<&'a Clock>,
@@ -22,17 +22,18 @@ pub(super) struct Possibilities<'a> {
     pub(super) configurations: Vec<Configuration>,
 }
 
-impl<'a> Possibilities<'a> {
+impl<'a> PossibleFutures<'a> {
     pub(super) fn new(state: &'a State, clock: Option<&'a Clock>) -> Self {
         let (world, history) = (&state.world, state.history());
         let (context, replica) = (world.context(), world.most_advanced_replica());
         let mut configurations = world.configurations_in_use();
         for slot in history.used_slots_in(replica.slot_out..=Slot(u32::MAX)) {
             let decided = history.decided_commands_in_slot(slot);
-            let new =
+            let first_decided_here =
                 decided.filter(|&command| replica.earlier_slot_deciding(slot, command).is_none());
             configurations.extend(
-                new.filter_map(|command| context.configuration_installed_by(slot, command)),
+                first_decided_here
+                    .filter_map(|command| context.configuration_installed_by(slot, command)),
             );
         }
         Self { world, history, clock, slot_out: replica.slot_out, configurations }
@@ -47,7 +48,7 @@ impl<'a> Possibilities<'a> {
     }
 
     /// Returns the proposals of `leader` for slots that have not been decided.
-    pub(super) fn open_proposals(&self, leader: &Leader) -> impl Iterator<Item = PValue> {
+    pub(super) fn undecided_proposals(&self, leader: &Leader) -> impl Iterator<Item = PValue> {
         let ballot = leader.ballot_num;
         leader
             .proposals
@@ -59,13 +60,13 @@ impl<'a> Possibilities<'a> {
     /// Returns the first slot that a running leader has a proposal for, and that is not decided.
     pub(super) fn first_open_slot(&self) -> Option<Slot> {
         self.running_leaders()
-            .filter_map(|leader| self.open_proposals(leader).next())
+            .filter_map(|leader| self.undecided_proposals(leader).next())
             .map(|pvalue| pvalue.slot)
             .min()
     }
 
     /// Returns `true` if an `adopted` or a `preempted` is on its way to `leader`.
-    pub(super) fn has_internal_message(&self, leader: &Leader) -> bool {
+    pub(super) fn has_adopted_or_preempted_in_flight(&self, leader: &Leader) -> bool {
         self.world
             .network()
             .find_on_link(leader.id, leader.id, Message::is_leader_internal)
@@ -88,18 +89,18 @@ impl<'a> Possibilities<'a> {
 }
 
 // Who will be in charge.
-impl Possibilities<'_> {
+impl PossibleFutures<'_> {
     /// Returns `true` if `leader` is active or in phase 1, and nothing will preempt it.
     pub(super) fn stays_in_charge(&self, leader: &Leader) -> bool {
         let is_threat =
-            |rival| self.shares_acceptor(leader, rival) && self.may_start_election(rival);
+            |rival| self.can_be_preempted_by(leader, rival) && self.may_start_election(rival);
         leader.is_active_or_campaigning()
-            && self.preemptors(leader).next().is_none()
+            && self.potential_preemptors(leader).next().is_none()
             && !self.running_leaders().any(is_threat)
     }
 
     /// Returns `true` if the p1a of `rival` can get to an acceptor that `leader` hears from.
-    pub(super) fn shares_acceptor(&self, leader: &Leader, rival: &Leader) -> bool {
+    pub(super) fn can_be_preempted_by(&self, leader: &Leader, rival: &Leader) -> bool {
         let hears_rival =
             |acceptor: AcceptorId| self.world.can_send(rival.id.into(), acceptor.into());
         rival.id != leader.id && self.acceptors_heard_by(leader).any(hears_rival)
@@ -109,26 +110,29 @@ impl Possibilities<'_> {
     pub(super) fn defers_to(&self, leader: &Leader, rival: LeaderId) -> bool {
         self.world.context().options.on_preempted == OnPreempted::Wait
             && self.world.can_reach(leader.id, rival)
-            && self.clock.is_none_or(|clock| clock.waits_for_pongs(leader.id, rival, self.world))
+            && self
+                .clock
+                .is_none_or(|clock| clock.waits_long_enough_for_pongs(leader.id, rival, self.world))
     }
 
     /// Returns `true` if `leader` may start an election, even if no other leader starts one first.
     fn may_start_election(&self, leader: &Leader) -> bool {
         let keeps_trusting = |rival| {
             !self.world.leader_state(rival).is_idle()
-                && self
-                    .clock
-                    .is_none_or(|clock| !clock.may_miss_pongs(leader.id, rival, self.world))
+                && self.clock.is_none_or(|clock| {
+                    !clock.may_time_out_despite_pongs(leader.id, rival, self.world)
+                })
         };
         let leads_or_trusts_rival = leader.is_active_or_campaigning()
-            || self.world.replying_rival(leader.id).is_some_and(keeps_trusting);
-        let is_deferred_to = |rival| self.defers_to(leader, rival) && keeps_trusting(rival);
-        let may_be_preempted = !leader.is_idle() || self.has_internal_message(leader);
-        !leads_or_trusts_rival || may_be_preempted && !self.preemptors(leader).all(is_deferred_to)
+            || self.world.rival_replying_to_pings(leader.id).is_some_and(keeps_trusting);
+        let would_wait_for = |rival| self.defers_to(leader, rival) && keeps_trusting(rival);
+        let may_be_preempted = !leader.is_idle() || self.has_adopted_or_preempted_in_flight(leader);
+        !leads_or_trusts_rival
+            || may_be_preempted && !self.potential_preemptors(leader).all(would_wait_for)
     }
 
     /// Returns the owners of the existing ballots that may preempt `leader`.
-    fn preemptors(&self, leader: &Leader) -> impl Iterator<Item = LeaderId> {
+    fn potential_preemptors(&self, leader: &Leader) -> impl Iterator<Item = LeaderId> {
         let acceptors = || self.acceptors_heard_by(leader);
         let promised = acceptors().filter_map(|acceptor| self.world.promised_ballot(acceptor));
         let messages =
@@ -140,7 +144,7 @@ impl Possibilities<'_> {
             .filter_map(|envelope| envelope.message.ballot());
         let rival_ballots = self
             .running_leaders()
-            .filter(|rival| !rival.is_idle() && self.shares_acceptor(leader, rival))
+            .filter(|rival| !rival.is_idle() && self.can_be_preempted_by(leader, rival))
             .map(|rival| rival.ballot_num);
         let known_preemption = leader.preempted_by.filter(|_| !leader.active);
         chain!(promised, in_flight, rival_ballots)
@@ -158,7 +162,7 @@ impl Possibilities<'_> {
 }
 
 // What can still be decided.
-impl<'a> Possibilities<'a> {
+impl<'a> PossibleFutures<'a> {
     /// Returns `false` if no order of messages and timers leads to the decision of a command that
     /// is submitted from now on.
     pub(super) fn may_decide_new_command(&self) -> bool {
@@ -175,7 +179,7 @@ impl<'a> Possibilities<'a> {
 
     pub(super) fn may_finish_open_slot(&self) -> bool {
         let may_finish = |leader| {
-            self.may_lead(leader) && self.may_get_open_slot(leader)
+            self.may_lead(leader) && self.may_propose_in_open_slot(leader)
                 || self.finishable_pvalues(leader).next().is_some()
         };
         self.loss_percent() < 100 && self.running_leaders().any(may_finish)
@@ -186,30 +190,32 @@ impl<'a> Possibilities<'a> {
         leader.commanders.iter().filter_map(|(pvalue, commander)| {
             let quorum = commander.quorum(self.world.context());
             let may_finish = self.is_open(pvalue.slot)
-                && self.may_complete(leader, quorum, pvalue.ballot, Some(pvalue.slot));
+                && self.may_reach_quorum(leader, quorum, pvalue.ballot, Some(pvalue.slot));
             may_finish.then_some(pvalue)
         })
     }
 
     /// Returns `true` if `leader` has a proposal for an open slot, or may get one from a replica or
     /// in a promise.
-    fn may_get_open_slot(&self, leader: &Leader) -> bool {
-        let heard = self
+    fn may_propose_in_open_slot(&self, leader: &Leader) -> bool {
+        let reachable_replicas = self
             .world
             .replicas()
             .iter()
             .map(|process| &process.state)
             .filter(|replica| self.world.can_reach(replica.id, leader.id));
-        let mut slots = heard.flat_map(|replica| replica.proposals.keys().copied()).collect_vec();
+        let mut slots =
+            reachable_replicas.flat_map(|replica| replica.proposals.keys().copied()).collect_vec();
         if !(leader.active && self.stays_in_charge(leader)) {
             slots.extend(self.history.used_slots_in(self.slot_out..=Slot(u32::MAX)));
         }
-        self.open_proposals(leader).next().is_some() || slots.iter().any(|slot| self.is_open(*slot))
+        self.undecided_proposals(leader).next().is_some()
+            || slots.iter().any(|slot| self.is_open(*slot))
     }
 
     /// Returns `true` if a thread of `leader` may reach `quorum` in `ballot`: the commander for
     /// `slot`, or the scout if `slot` is `None`.
-    fn may_complete(
+    fn may_reach_quorum(
         &self,
         leader: &Leader,
         quorum: Quorum,
@@ -243,16 +249,16 @@ impl<'a> Possibilities<'a> {
         }
         let scout = leader.scouts.get(&ballot);
         leader.active
-            || self.has_internal_message(leader)
+            || self.has_adopted_or_preempted_in_flight(leader)
             || scout.is_some_and(|scout| {
-                self.may_complete(leader, scout.quorum(world.context()), ballot, None)
+                self.may_reach_quorum(leader, scout.quorum(world.context()), ballot, None)
             })
             || reaches_quorum(Phase::One) && (scout.is_some() || self.may_start_election(leader))
     }
 
     /// Returns `true` if a new command may get to `leader`, from a replica or in a promise.
     fn may_get_new_command(&self, leader: &Leader) -> bool {
-        if self.hears_from_client(leader) {
+        if self.has_path_from_client(leader) {
             return true;
         }
         if leader.active && leader.scouts.is_empty() && self.stays_in_charge(leader) {
@@ -261,15 +267,15 @@ impl<'a> Possibilities<'a> {
         // Phase 1 can report a command that a rival has proposed. That rival may in turn have
         // learned the command in its own phase 1, from a third leader.
         let rivals_of = |leader| {
-            self.running_leaders().filter(move |rival| self.shares_acceptor(leader, rival))
+            self.running_leaders().filter(move |rival| self.can_be_preempted_by(leader, rival))
         };
         let mut sources = rivals_of(leader).flat_map(|rival| chain([rival], rivals_of(rival)));
-        sources.any(|source| self.hears_from_client(source))
+        sources.any(|source| self.has_path_from_client(source))
     }
 
     /// Returns `true` if a request can get from a client to a replica, and its proposal to
     /// `leader`.
-    fn hears_from_client(&self, leader: &Leader) -> bool {
+    fn has_path_from_client(&self, leader: &Leader) -> bool {
         let world = self.world;
         let hears_client = |replica: ProcessId| {
             world

@@ -28,7 +28,7 @@ pub struct Clock {
     step_count: u64,
     settings: Arc<TimingSettings>,
     /// The leaders that have yet to start their initial election, as in Figure 7.
-    starting_leaders: OrdSet<LeaderId>,
+    leaders_before_first_election: OrdSet<LeaderId>,
     /// A `p1a` to repeat at once, because the last step told a leader that an acceptor missed it.
     p1a_resend: Option<Action>,
     arrivals: ArrivalQueue,
@@ -49,7 +49,7 @@ impl Clock {
         let mut clock = Self {
             now: Duration::ZERO,
             step_count: 0,
-            starting_leaders: OrdSet::new(),
+            leaders_before_first_election: OrdSet::new(),
             p1a_resend: None,
             arrivals: ArrivalQueue::new(settings.seed, world.cluster()),
             detectors: FailureDetectors::default(),
@@ -57,9 +57,9 @@ impl Clock {
             metrics: Metrics::new(world),
             settings: Arc::new(settings),
         };
-        clock.mark_changes_since(&TimingSettings::default());
+        clock.record_settings_changed_since(&TimingSettings::default());
         if is_before_first_election(world) {
-            clock.starting_leaders = world.cluster().leaders().collect();
+            clock.leaders_before_first_election = world.cluster().leaders().collect();
         }
         for envelope in world.network().all_copies() {
             clock.transmit(envelope, Duration::ZERO, world);
@@ -98,11 +98,11 @@ impl Clock {
             }
         }
         clock.settings = Arc::new(settings);
-        clock.mark_changes_since(old);
+        clock.record_settings_changed_since(old);
         Ok(clock)
     }
 
-    fn mark_changes_since(&mut self, earlier: &TimingSettings) {
+    fn record_settings_changed_since(&mut self, earlier: &TimingSettings) {
         for change in self.settings.changes_since(earlier) {
             let mark = TimeAxisMark::Setting(change);
             self.metrics.record_mark(self.now, mark);
@@ -155,7 +155,7 @@ impl Clock {
         if !self.is_stalled(now) {
             return None;
         }
-        WaitForReply::find_timed(world)
+        WaitForReply::find_in_timed_run(world)
     }
 
     /// Returns the time at which the first copy of `envelope` arrives or is dropped, or `None` if
@@ -170,19 +170,19 @@ impl Clock {
     }
 
     /// Returns `true` if `leader`, once preempted, waits long enough for the pongs of `rival`.
-    pub(in crate::engine::sim) fn waits_for_pongs(
+    pub(in crate::engine::sim) fn waits_long_enough_for_pongs(
         &self,
         leader: LeaderId,
         rival: LeaderId,
         world: &World,
     ) -> bool {
-        let silence =
+        let longest_silence =
             self.longest_round_trip(leader, rival, world).max(self.settings.ping_interval);
-        self.settings.back_off != BackOff::AtOnce && self.settings.timeout > silence
+        self.settings.back_off != BackOff::AtOnce && self.settings.timeout > longest_silence
     }
 
     /// Returns `true` if `leader` may time out although `rival` replies to its pings from now on.
-    pub(in crate::engine::sim) fn may_miss_pongs(
+    pub(in crate::engine::sim) fn may_time_out_despite_pongs(
         &self,
         leader: LeaderId,
         rival: LeaderId,
@@ -191,16 +191,17 @@ impl Clock {
         let detector = self.failure_detector_of_leader(leader);
         let time_left =
             detector.map_or(self.settings.timeout, |detector| detector.time_left(self.now));
-        let silence = self.settings.ping_interval + self.longest_round_trip(leader, rival, world);
-        self.starting_leaders.contains(&leader)
+        let longest_silence =
+            self.settings.ping_interval + self.longest_round_trip(leader, rival, world);
+        self.leaders_before_first_election.contains(&leader)
             || self.settings.loss_percent > 0
-            || time_left <= silence
+            || time_left <= longest_silence
     }
 
     fn longest_round_trip(&self, leader: LeaderId, rival: LeaderId, world: &World) -> Duration {
         let delay = self.settings.delay * (100 + u32::from(self.settings.jitter_percent)) / 100;
         if world.is_slow(leader.into()) || world.is_slow(rival.into()) {
-            return 2 * delay * TimingSettings::SLOWDOWN;
+            return 2 * delay * TimingSettings::SLOW_MACHINE_DELAY_FACTOR;
         }
         2 * delay
     }
@@ -229,7 +230,7 @@ impl Clock {
 
     /// Returns a startup election, or the next command of a client with no outstanding request.
     fn immediate_action(&self, world: &World) -> Option<Action> {
-        if let Some(&leader) = self.starting_leaders.get_min() {
+        if let Some(&leader) = self.leaders_before_first_election.get_min() {
             return Some(Action::StartElection(leader));
         }
         let is_ready = |process| world.is_up(process) && !self.retransmissions.is_waiting(process);
@@ -320,7 +321,7 @@ impl Clock {
         };
         self.detectors.sync_with_leader_state(leader, self.now, world);
         if !world.is_up(process) || world.leader_state(leader).has_scouted {
-            self.starting_leaders.remove(&leader);
+            self.leaders_before_first_election.remove(&leader);
         }
     }
 }
@@ -336,8 +337,8 @@ fn reaction_to_missed_p1a(action: &Action, world: &World) -> Option<Action> {
     else {
         return None;
     };
-    let is_behind = world.leader_state(leader).active && ballot_num < Some(pvalue.ballot);
-    is_behind.then_some(Action::ResendP1a(leader, acceptor))
+    let should_resend = world.leader_state(leader).active && ballot_num < Some(pvalue.ballot);
+    should_resend.then_some(Action::ResendP1a(leader, acceptor))
 }
 
 /// Returns `true` if an acceptor adopts a ballot or accepts a pvalue. A rejection writes nothing.

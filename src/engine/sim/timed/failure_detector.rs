@@ -45,7 +45,7 @@ impl FailureDetector {
 /// A passive leader's record of its pings and their pongs.
 #[derive(Clone, Copy, Debug)]
 struct RivalWatch {
-    rival: Option<Ballot>,
+    rival_ballot: Option<Ballot>,
     unanswered_pings: u32,
     /// The time of the last pong, or the time monitoring began if there has been none.
     last_heard: Duration,
@@ -58,15 +58,15 @@ pub(super) struct FailureDetectors {
     /// Has an entry for each leader that is up and not leading.
     watches: OrdMap<LeaderId, RivalWatch>,
     /// The timeouts that AIMD has changed.
-    timeouts: OrdMap<LeaderId, Duration>,
+    adapted_timeouts: OrdMap<LeaderId, Duration>,
     /// The highest slot that a commander has decided. A new leader repeats phase 2 for the slots
     /// up to here, and those repeats must not shorten its timeout.
-    last_chosen: Option<Slot>,
+    highest_decided_slot: Option<Slot>,
 }
 
 impl FailureDetectors {
     fn timeout_of(&self, leader: LeaderId, settings: &TimingSettings) -> Duration {
-        self.timeouts.get(&leader).copied().unwrap_or(settings.timeout)
+        self.adapted_timeouts.get(&leader).copied().unwrap_or(settings.timeout)
     }
 
     pub(super) fn get(
@@ -75,12 +75,12 @@ impl FailureDetectors {
         settings: &TimingSettings,
     ) -> Option<FailureDetector> {
         let watch = self.watches.get(&leader)?;
-        let timeout = match (settings.back_off, watch.rival) {
+        let timeout = match (settings.back_off, watch.rival_ballot) {
             (BackOff::AtOnce, Some(_)) => Duration::ZERO,
             _ => self.timeout_of(leader, settings),
         };
         Some(FailureDetector {
-            rival: watch.rival.map(|ballot| ballot.leader),
+            rival: watch.rival_ballot.map(|ballot| ballot.leader),
             unanswered_pings: watch.unanswered_pings,
             timeout,
             deadline: watch.last_heard + timeout,
@@ -93,7 +93,7 @@ impl FailureDetectors {
         world: &World,
         settings: &TimingSettings,
     ) -> Option<(Duration, Action)> {
-        let events = self.watches.iter().filter_map(|(&leader, watch)| {
+        let due_actions = self.watches.iter().filter_map(|(&leader, watch)| {
             let deadline = self.get(leader, settings)?.deadline;
             let monitored = world.leader_state(leader).monitored_ballots(world.context());
             if monitored.is_empty() {
@@ -106,7 +106,7 @@ impl FailureDetectors {
             }
             Some((deadline, Action::Timeout(leader)))
         });
-        events.min_by_key(|(time, _)| *time)
+        due_actions.min_by_key(|(time, _)| *time)
     }
 
     /// Starts, retargets or stops the failure detector of `leader` to match its state.
@@ -117,14 +117,14 @@ impl FailureDetectors {
         world: &World,
     ) {
         let state = world.leader_state(leader);
-        let watched = self.watches.get(&leader).map(|watch| watch.rival);
+        let watched = self.watches.get(&leader).map(|watch| watch.rival_ballot);
         if !world.is_up(leader.into()) || state.is_active_or_campaigning() {
             if watched.is_some() {
                 self.watches.remove(&leader);
             }
         } else if watched != Some(state.preempted_by) {
             let watch = RivalWatch {
-                rival: state.preempted_by,
+                rival_ballot: state.preempted_by,
                 unanswered_pings: 0,
                 last_heard: now,
                 last_ping: None,
@@ -136,7 +136,7 @@ impl FailureDetectors {
     /// Clears the volatile state of a leader that crashes or restarts.
     pub(super) fn reset(&mut self, leader: LeaderId) {
         self.watches.remove(&leader);
-        self.timeouts.remove(&leader);
+        self.adapted_timeouts.remove(&leader);
     }
 
     pub(super) fn observe_ping_sent(&mut self, leader: LeaderId, now: Duration) {
@@ -155,7 +155,7 @@ impl FailureDetectors {
         now: Duration,
         settings: &TimingSettings,
     ) {
-        let is_aimd = settings.back_off == BackOff::Adaptive;
+        let is_adaptive = settings.back_off == BackOff::Adaptive;
         let timeout = self.timeout_of(leader, settings);
         match *branch {
             HandlerBranch::Leader(LeaderBranch::PongReceived { ballot, rival })
@@ -167,18 +167,18 @@ impl FailureDetectors {
                 }
             }
             HandlerBranch::Leader(LeaderBranch::Preempted { .. })
-                if is_aimd && !self.is_watching_rival(leader) =>
+                if is_adaptive && !self.is_watching_rival(leader) =>
             {
                 let limit = settings.timeout * MAX_AIMD_FACTOR;
-                self.timeouts.insert(leader, limit.min(timeout * 2));
+                self.adapted_timeouts.insert(leader, limit.min(timeout * 2));
             }
             HandlerBranch::Commander(CommanderBranch::P2bQuorum { pvalue })
-                if Some(pvalue.slot) > self.last_chosen =>
+                if Some(pvalue.slot) > self.highest_decided_slot =>
             {
-                self.last_chosen = Some(pvalue.slot);
+                self.highest_decided_slot = Some(pvalue.slot);
                 if timeout > settings.timeout {
                     let shorter = timeout.saturating_sub(AIMD_DECREASE);
-                    self.timeouts.insert(leader, shorter.max(settings.timeout));
+                    self.adapted_timeouts.insert(leader, shorter.max(settings.timeout));
                 }
             }
             _ => {}
@@ -186,6 +186,6 @@ impl FailureDetectors {
     }
 
     fn is_watching_rival(&self, leader: LeaderId) -> bool {
-        self.watches.get(&leader).is_some_and(|watch| watch.rival.is_some())
+        self.watches.get(&leader).is_some_and(|watch| watch.rival_ballot.is_some())
     }
 }

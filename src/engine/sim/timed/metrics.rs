@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use imbl::OrdMap;
 
-use super::queues::{Processors, has_cost};
+use super::queues::{Processors, takes_service_time};
 use super::settings::TimingSetting;
 use crate::engine::protocol::{
     Ballot, ClientBranch, Cluster, CommandId, HandlerBranch, LeaderBranch, ProcessId,
@@ -159,7 +159,7 @@ pub struct Metrics {
     now: Duration,
     cluster: Cluster,
     /// The submission time of each command that is not yet complete.
-    submitted: OrdMap<CommandId, Duration>,
+    submission_times: OrdMap<CommandId, Duration>,
     /// The latency of each completed command, keyed by completion time and then by order of
     /// completion. It is `None` for a command that was submitted before the clock started.
     completions: OrdMap<(Duration, usize), Option<Duration>>,
@@ -180,7 +180,7 @@ impl Metrics {
     /// Returns how long `command` has been waiting, or `None` if it is complete or was submitted
     /// before the clock started.
     pub fn pending_command_age(&self, command: CommandId, now: Duration) -> Option<Duration> {
-        Some(now.saturating_sub(*self.submitted.get(&command)?))
+        Some(now.saturating_sub(*self.submission_times.get(&command)?))
     }
 
     /// Returns the height of the bar that stands for `interval` in a plot of `quantity`.
@@ -289,7 +289,7 @@ impl Metrics {
         let mut metrics = Self {
             now: Duration::ZERO,
             cluster: world.cluster(),
-            submitted: OrdMap::new(),
+            submission_times: OrdMap::new(),
             completions: OrdMap::new(),
             messages: 0,
             slot_out: world.most_advanced_replica().slot_out.0,
@@ -319,7 +319,7 @@ impl Metrics {
         for event in events {
             match event {
                 Event::Sent(envelope) | Event::Lost(envelope) => {
-                    self.messages += u64::from(has_cost(envelope, self.cluster));
+                    self.messages += u64::from(takes_service_time(envelope, self.cluster));
                 }
                 Event::Executed { branch, .. } => self.observe_branch(action, branch),
             }
@@ -331,11 +331,11 @@ impl Metrics {
             HandlerBranch::Client(ClientBranch::Request { command })
                 if matches!(action, Action::Submit(..)) =>
             {
-                self.submitted.insert(command, self.now);
+                self.submission_times.insert(command, self.now);
             }
             HandlerBranch::Client(ClientBranch::Response { command, first: true }) => {
                 let latency = self.pending_command_age(command, self.now);
-                self.submitted.remove(&command);
+                self.submission_times.remove(&command);
                 self.completions.insert((self.now, self.completions.len()), latency);
             }
             HandlerBranch::Leader(LeaderBranch::SpawnScout { ballot }) => {

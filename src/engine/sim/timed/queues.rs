@@ -58,7 +58,7 @@ impl ArrivalQueue {
         now: Duration,
         settings: &TimingSettings,
     ) -> Duration {
-        if !has_cost(envelope, self.cluster) {
+        if !takes_service_time(envelope, self.cluster) {
             return now;
         }
         let sender = Machine::hosting(envelope.from, self.cluster);
@@ -80,7 +80,7 @@ impl ArrivalQueue {
             (self.sample_delay(envelope, settings, world), is_lost)
         };
         let arrival = Arrival { envelope: envelope.clone(), is_lost };
-        let inbox = self.inboxes.entry(self.queue_of(envelope)).or_default();
+        let inbox = self.inboxes.entry(self.inbox_key(envelope)).or_default();
         inbox.insert((departure + delay, self.sent_count), Arc::new(arrival));
         self.sent_count += 1;
     }
@@ -96,7 +96,7 @@ impl ArrivalQueue {
         let extra = Duration::from_millis(self.rng.next_below(spread + 1) as u64);
         let delay = (settings.delay.saturating_sub(jitter) + extra).max(MIN_DELAY);
         if world.is_slow(envelope.from) || world.is_slow(envelope.to) {
-            return delay * TimingSettings::SLOWDOWN;
+            return delay * TimingSettings::SLOW_MACHINE_DELAY_FACTOR;
         }
         delay
     }
@@ -109,7 +109,7 @@ impl ArrivalQueue {
         settings: &TimingSettings,
     ) {
         self.remove(envelope);
-        if let Some(receiver) = self.queue_of(envelope) {
+        if let Some(receiver) = self.inbox_key(envelope) {
             self.processors.occupy(receiver, now, settings.service_time);
         }
     }
@@ -117,18 +117,18 @@ impl ArrivalQueue {
     /// Removes the earliest copy of `envelope`.
     pub(super) fn remove(&mut self, envelope: &Envelope) {
         if let Some(key) = self.key_of_earliest_copy(envelope) {
-            let queue = self.queue_of(envelope);
-            self.inboxes[&queue].remove(&key);
+            let inbox_key = self.inbox_key(envelope);
+            self.inboxes[&inbox_key].remove(&key);
         }
     }
 
     /// Ends the work of `machine`, and forgets the messages that were lost inside it.
     pub(super) fn observe_crash(&mut self, machine: Machine, now: Duration, world: &World) {
         self.processors.abort(machine, now);
-        for (queue, inbox) in &self.inboxes.clone() {
+        for (inbox_key, inbox) in &self.inboxes.clone() {
             for (key, arrival) in inbox {
                 if !world.network().contains(&arrival.envelope) {
-                    self.inboxes[queue].remove(key);
+                    self.inboxes[inbox_key].remove(key);
                 }
             }
         }
@@ -139,7 +139,7 @@ impl ArrivalQueue {
     }
 
     fn key_of_earliest_copy(&self, envelope: &Envelope) -> Option<(Duration, u64)> {
-        let inbox = self.inboxes.get(&self.queue_of(envelope))?;
+        let inbox = self.inboxes.get(&self.inbox_key(envelope))?;
         let (key, _) = inbox.iter().find(|(_, arrival)| arrival.envelope == *envelope)?;
         Some(*key)
     }
@@ -147,14 +147,14 @@ impl ArrivalQueue {
     /// Returns the next delivery or loss, which is due once the message has arrived and its
     /// receiver is idle. A message is not delivered while its receiver is down or its link is cut.
     pub(super) fn next_delivery_or_drop(&self, world: &World) -> Option<(Duration, Action)> {
-        let heads = self.inboxes.iter().filter_map(|(queue, inbox)| {
+        let next_per_inbox = self.inboxes.iter().filter_map(|(inbox_key, inbox)| {
             let (&(time, order), arrival) = inbox
                 .iter()
                 .find(|(_, arrival)| arrival.is_lost || !world.is_held(&arrival.envelope))?;
-            let idle_at = queue.map_or(time, |machine| self.processors.busy_until(machine));
+            let idle_at = inbox_key.map_or(time, |machine| self.processors.busy_until(machine));
             Some(((time.max(idle_at), order), arrival))
         });
-        let ((time, _), arrival) = heads.min_by_key(|(key, _)| *key)?;
+        let ((time, _), arrival) = next_per_inbox.min_by_key(|(key, _)| *key)?;
         let envelope = arrival.envelope.clone();
         if arrival.is_lost {
             return Some((time, Action::Drop(envelope)));
@@ -163,8 +163,9 @@ impl ArrivalQueue {
     }
 
     /// Returns the machine in whose queue `envelope` waits, if any.
-    fn queue_of(&self, envelope: &Envelope) -> Option<Machine> {
-        has_cost(envelope, self.cluster).then(|| Machine::hosting(envelope.to, self.cluster))
+    fn inbox_key(&self, envelope: &Envelope) -> Option<Machine> {
+        takes_service_time(envelope, self.cluster)
+            .then(|| Machine::hosting(envelope.to, self.cluster))
     }
 }
 
@@ -173,7 +174,7 @@ impl ArrivalQueue {
 /// Pings and pongs skip the queues, as if they had a thread of their own. Otherwise a new leader
 /// that is busy repeating phase 2 for a long log would reply too late and be replaced, and so would
 /// its successor.
-pub(super) fn has_cost(envelope: &Envelope, cluster: Cluster) -> bool {
+pub(super) fn takes_service_time(envelope: &Envelope, cluster: Cluster) -> bool {
     let is_heartbeat = matches!(envelope.message, Message::Ping { .. } | Message::Pong { .. });
     !is_heartbeat && !envelope.is_local(cluster)
 }
@@ -183,7 +184,7 @@ pub(super) fn has_cost(envelope: &Envelope, cluster: Cluster) -> bool {
 struct Processor {
     busy_until: Duration,
     /// The total service time, including the part that lies in the future.
-    work: Duration,
+    total_service_time: Duration,
 }
 
 /// The processor of each machine.
@@ -195,13 +196,14 @@ impl Processors {
     fn occupy(&mut self, machine: Machine, now: Duration, service_time: Duration) -> Duration {
         let processor = self.0.entry(machine).or_default();
         processor.busy_until = processor.busy_until.max(now) + service_time;
-        processor.work += service_time;
+        processor.total_service_time += service_time;
         processor.busy_until
     }
 
     /// Discards the unfinished work of a machine that crashes.
     fn abort(&mut self, machine: Machine, now: Duration) {
-        let processor = Processor { busy_until: now, work: self.busy_time(machine, now) };
+        let processor =
+            Processor { busy_until: now, total_service_time: self.busy_time(machine, now) };
         self.0.insert(machine, processor);
     }
 
@@ -211,8 +213,8 @@ impl Processors {
 
     /// Returns how long `machine` has been busy in all, up to `now`.
     pub(super) fn busy_time(&self, machine: Machine, now: Duration) -> Duration {
-        let Processor { busy_until, work } = self.get(machine);
-        work.saturating_sub(busy_until.saturating_sub(now))
+        let Processor { busy_until, total_service_time } = self.get(machine);
+        total_service_time.saturating_sub(busy_until.saturating_sub(now))
     }
 
     fn get(&self, machine: Machine) -> Processor {

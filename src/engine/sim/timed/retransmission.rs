@@ -21,7 +21,7 @@ const MAX_RETRIES: u32 = 3;
 struct Timer {
     /// The oldest reply that the process is waiting for. The timer restarts when this changes.
     awaited: AwaitedReply,
-    started: Duration,
+    started_at: Duration,
     retries: u32,
 }
 
@@ -30,8 +30,8 @@ impl Timer {
     /// retransmits well before the replicas and clients that are waiting for it.
     fn deadline(self, interval: Duration) -> Duration {
         match self.awaited {
-            AwaitedReply::Response(_) | AwaitedReply::Decision(_) => self.started + interval,
-            AwaitedReply::Promises(_) | AwaitedReply::Votes(_) => self.started + interval / 4,
+            AwaitedReply::Response(_) | AwaitedReply::Decision(_) => self.started_at + interval,
+            AwaitedReply::Promises(_) | AwaitedReply::Votes(_) => self.started_at + interval / 4,
         }
     }
 
@@ -52,7 +52,7 @@ impl Timer {
 pub(super) struct RetransmissionTimers {
     timers: OrdMap<ProcessId, Timer>,
     /// The commands that their clients no longer wait for.
-    abandoned: OrdSet<CommandId>,
+    abandoned_commands: OrdSet<CommandId>,
 }
 
 impl RetransmissionTimers {
@@ -70,14 +70,14 @@ impl RetransmissionTimers {
         let Some(timer) = self.timers.get_mut(&process) else {
             return;
         };
-        timer.started = now;
+        timer.started_at = now;
         timer.retries += 1;
         // In Figure 1 a replica responds only once, so retrying may be futile.
         if let AwaitedReply::Response(command) = timer.awaited
             && timer.retries >= MAX_RETRIES
             && world.context().options.duplicate_request == OnDuplicateRequest::Propose
         {
-            self.abandoned.insert(command);
+            self.abandoned_commands.insert(command);
         }
     }
 
@@ -95,7 +95,7 @@ impl RetransmissionTimers {
         let Some(awaited) = awaited else {
             return self.cancel(process);
         };
-        let timer = Timer { awaited, started: now, retries: 0 };
+        let timer = Timer { awaited, started_at: now, retries: 0 };
         self.timers.insert(process, timer);
     }
 
@@ -125,7 +125,7 @@ impl RetransmissionTimers {
                     .pending
                     .iter()
                     .copied()
-                    .find(|command| !self.abandoned.contains(command));
+                    .find(|command| !self.abandoned_commands.contains(command));
                 oldest.map(AwaitedReply::Response)
             }
             ProcessId::Replica(replica) => {

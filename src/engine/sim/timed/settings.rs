@@ -174,7 +174,7 @@ pub enum InvalidTiming {
 
 impl TimingSettings {
     /// The factor by which a slow machine multiplies the delay.
-    pub const SLOWDOWN: u32 = 10;
+    pub const SLOW_MACHINE_DELAY_FACTOR: u32 = 10;
 
     /// Returns every setting.
     pub const fn all(&self) -> [TimingSetting; 9] {

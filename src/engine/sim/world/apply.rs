@@ -183,13 +183,13 @@ impl World {
         if !self.is_machine_up(machine) {
             return Err(NotEnabled::AlreadyDown(machine));
         }
-        self.reset_machine(machine, false);
+        self.erase_volatile_state(machine, false);
         Ok(Vec::new())
     }
 
     fn restart(&mut self, machine: Machine) -> ApplyResult {
         self.require_whole_machine(machine)?;
-        self.reset_machine(machine, true);
+        self.erase_volatile_state(machine, true);
         Ok(match machine.processes().last() {
             Some(ProcessId::Leader(leader)) if self.context.options.start == LeaderStart::Run => {
                 self.run_for_office(leader)
@@ -206,16 +206,16 @@ impl World {
     }
 
     /// Clears the memory of `machine`, which is then up or down. Messages within it are lost.
-    fn reset_machine(&mut self, machine: Machine, is_up: bool) {
+    fn erase_volatile_state(&mut self, machine: Machine, is_up_afterward: bool) {
         let cluster = self.cluster();
         self.network.retain(|envelope| !(envelope.is_local(cluster) && machine.hosts(envelope.to)));
         for process in machine.processes() {
             let (ctx, index) = (&self.context, usize::from(process.index()));
             match process {
-                ProcessId::Client(_) => self.clients[index].reset(ctx, is_up),
-                ProcessId::Replica(_) => self.replicas[index].reset(ctx, is_up),
-                ProcessId::Leader(_) => self.leaders[index].reset(ctx, is_up),
-                ProcessId::Acceptor(_) => self.acceptors[index].reset(ctx, is_up),
+                ProcessId::Client(_) => self.clients[index].reset(ctx, is_up_afterward),
+                ProcessId::Replica(_) => self.replicas[index].reset(ctx, is_up_afterward),
+                ProcessId::Leader(_) => self.leaders[index].reset(ctx, is_up_afterward),
+                ProcessId::Acceptor(_) => self.acceptors[index].reset(ctx, is_up_afterward),
             }
         }
     }
@@ -230,7 +230,7 @@ impl World {
 
     fn slow_down(&mut self, machine: Machine) -> ApplyResult {
         self.require_whole_machine(machine)?;
-        if !self.slow.insert(machine) {
+        if !self.slow_machines.insert(machine) {
             return Err(NotEnabled::AlreadySlow(machine));
         }
         Ok(Vec::new())
@@ -241,7 +241,7 @@ impl World {
             return Err(NotEnabled::NothingToHeal);
         }
         self.partition = None;
-        self.slow.clear();
+        self.slow_machines.clear();
         Ok(Vec::new())
     }
 
@@ -381,7 +381,7 @@ impl World {
             command: self.find_or_add_command(&proposal.command)?,
             configuration: Configuration::Initial,
         };
-        self.record_unchecked_proposal(proposal.slot);
+        self.keep_new_configurations_after(proposal.slot);
         // A leader ignores which replica a proposal comes from.
         Ok(self.receive(ReplicaId(0).into(), proposal.leader.into(), &message))
     }
@@ -419,23 +419,23 @@ impl World {
 impl World {
     /// Returns `true` if this initial world differs from that of correct Paxos. With the option
     /// `start: run`, the leaders start elections before the first step, and a bug can affect those.
-    pub(crate) fn start_deviates(&self) -> bool {
+    pub(crate) fn start_deviates_from_correct_paxos(&self) -> bool {
         let options = self.with_correct_paxos_options().context.options.clone();
-        let correct = Self::new(&Setup::new(self.cluster(), options));
-        !correct.is_ok_and(|correct| correct.processes().eq(self.processes()))
+        let correct_world = Self::new(&Setup::new(self.cluster(), options));
+        !correct_world.is_ok_and(|correct_world| correct_world.processes().eq(self.processes()))
     }
 
     /// Returns `true` if correct Paxos would not have produced `events` and `after` from this
     /// world and `action`. A bug that is enabled but has no effect is not a deviation.
     pub(crate) fn step_deviates(&self, action: &Action, events: &[Event], after: &Self) -> bool {
-        if self.context.is_correct_paxos() && action.tolerated_substitute().is_none() {
+        if self.context.is_correct_paxos() && action.substitute_if_outside_fault_model().is_none() {
             return false;
         }
-        let mut correct = self.with_correct_paxos_options();
-        let Ok(correct_events) = correct.apply(&action.to_tolerated()) else {
+        let mut correct_world = self.with_correct_paxos_options();
+        let Ok(correct_events) = correct_world.apply(&action.to_tolerated()) else {
             return false;
         };
-        correct_events != events || !correct.processes().eq(after.processes())
+        correct_events != events || !correct_world.processes().eq(after.processes())
     }
 
     /// Returns a copy with no bugs, the required fields in stable storage, and intersecting

@@ -34,14 +34,14 @@ pub struct World {
     pub(crate) acceptors: Vec<Process<Acceptor>>,
     pub(crate) network: Network,
     pub(crate) partition: Option<Partition>,
-    slow: BTreeSet<Machine>,
+    slow_machines: BTreeSet<Machine>,
     /// The requests that the model checker and random runs may submit, in this order.
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) requests_issued: usize,
     /// The last slot that may have been proposed without regard to the current window: directly to
     /// a leader, or before the window was changed. A new configuration must start after it.
-    last_unchecked_slot: Option<Slot>,
+    last_slot_barred_to_new_configurations: Option<Slot>,
 }
 
 impl World {
@@ -64,10 +64,10 @@ impl World {
             context: Arc::new(context),
             network: Network::default(),
             partition: None,
-            slow: BTreeSet::new(),
+            slow_machines: BTreeSet::new(),
             workload: Arc::new(setup.workload.clone()),
             requests_issued: 0,
-            last_unchecked_slot: None,
+            last_slot_barred_to_new_configurations: None,
         };
         for request in &setup.workload {
             world.check_exists(request.client)?;
@@ -183,12 +183,12 @@ impl World {
 
     /// Returns `true` if `process` runs on a slow machine.
     pub fn is_slow(&self, process: ProcessId) -> bool {
-        self.slow.iter().any(|machine| machine.hosts(process))
+        self.slow_machines.iter().any(|machine| machine.hosts(process))
     }
 
     /// Returns `true` if a link is cut or a machine is slow.
     pub fn has_network_fault(&self) -> bool {
-        self.partition.is_some() || !self.slow.is_empty()
+        self.partition.is_some() || !self.slow_machines.is_empty()
     }
 
     /// Returns the first request of the workload that has not been submitted.
@@ -270,7 +270,7 @@ impl World {
     }
 
     /// Returns a leader that `leader` monitors, and that replies to its pings.
-    pub(crate) fn replying_rival(&self, leader: LeaderId) -> Option<LeaderId> {
+    pub(crate) fn rival_replying_to_pings(&self, leader: LeaderId) -> Option<LeaderId> {
         let monitored = self.leader_state(leader).monitored_ballots(self.context());
         monitored
             .into_iter()
@@ -285,12 +285,12 @@ impl World {
         configuration: Configuration,
         phase: Phase,
     ) -> bool {
-        self.reachable_quorum(leader, configuration, phase).is_reached()
+        self.tally_reachable_acceptors(leader, configuration, phase).is_reached()
     }
 
     /// Returns the quorum that `leader` needs for `phase`, with a reply from every member that it
     /// reaches.
-    pub(crate) fn reachable_quorum(
+    pub(crate) fn tally_reachable_acceptors(
         &self,
         leader: LeaderId,
         configuration: Configuration,

@@ -88,15 +88,15 @@ impl World {
     pub fn suggested_reconfiguration(&self, change: MembershipChange) -> Option<Op> {
         let latest = self.installed_configurations().pop().unwrap_or_default();
         let old = self.context().acceptors_of(latest);
-        let mut outsiders: Vec<AcceptorId> = self.cluster().acceptors().collect();
-        outsiders.retain(|&id| !old.contains(id) && self.is_up(id.into()));
-        outsiders.sort_by_key(|&id| self.acceptor_status(id) == AcceptorStatus::Retired);
+        let mut non_members: Vec<AcceptorId> = self.cluster().acceptors().collect();
+        non_members.retain(|&id| !old.contains(id) && self.is_up(id.into()));
+        non_members.sort_by_key(|&id| self.acceptor_status(id) == AcceptorStatus::Retired);
         // Crashed members sort first, so they are the first to be replaced or removed.
         let mut members: Vec<AcceptorId> = old.iter().collect();
         members.sort_by_key(|&id| self.is_up(id.into()));
         match change {
-            MembershipChange::Replace => members[0] = *outsiders.first()?,
-            MembershipChange::Grow => members.extend(outsiders),
+            MembershipChange::Replace => members[0] = *non_members.first()?,
+            MembershipChange::Grow => members.extend(non_members),
             MembershipChange::Shrink => members = members.split_off((members.len() - 1).min(2)),
         }
         let new: BTreeSet<AcceptorId> = members.into_iter().collect();
@@ -137,7 +137,7 @@ impl World {
         if actual != expected && options.phase1_quorum.or(options.phase2_quorum).is_some() {
             return Err(InvalidReconfiguration::WrongSize { expected, actual });
         }
-        match self.last_unchecked_slot {
+        match self.last_slot_barred_to_new_configurations {
             Some(slot) if slot >= self.end_of_window() => {
                 Err(InvalidReconfiguration::SlotInUse(slot))
             }
@@ -146,8 +146,9 @@ impl World {
     }
 
     /// Records that `slot` may have been proposed without regard to the current window.
-    pub(super) fn record_unchecked_proposal(&mut self, slot: Slot) {
-        self.last_unchecked_slot = self.last_unchecked_slot.max(Some(slot));
+    pub(super) fn keep_new_configurations_after(&mut self, slot: Slot) {
+        self.last_slot_barred_to_new_configurations =
+            self.last_slot_barred_to_new_configurations.max(Some(slot));
     }
 
     /// Checks that the window may change, and records how far the old one has let replicas propose.
@@ -156,7 +157,7 @@ impl World {
             return Err(NotEnabled::WindowIsFixed);
         }
         if !self.context.commands.is_empty() {
-            self.record_unchecked_proposal(Slot(self.end_of_window().0 - 1));
+            self.keep_new_configurations_after(Slot(self.end_of_window().0 - 1));
         }
         Ok(())
     }
