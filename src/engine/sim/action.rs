@@ -41,8 +41,8 @@ pub enum Action {
     Wipe(Machine),
     /// The network is partitioned. This replaces any earlier partition.
     Partition(Partition),
-    /// Messages to and from a machine become slow. In timed mode they take longer. In a run without
-    /// a clock, they are delivered last by default.
+    /// Messages to and from a machine become slow. In timed mode (with a virtual clock) they take
+    /// longer. Outside timed mode, they are delivered last by default.
     Slow(Machine),
     /// All cut links are restored, and no machine is slow anymore.
     Heal,
@@ -64,7 +64,8 @@ pub enum Action {
 /// the metrics and the diagrams. That code need not change for a new action that fits a class.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ActionClass<'a> {
-    /// A process starts an exchange, such as a command or an election.
+    /// A process acts without having received a message: it submits a command or starts an
+    /// election, for example.
     NewExchange(ProcessId),
     /// A process repeats requests that have not been answered.
     Retransmission(ProcessId),
@@ -72,7 +73,7 @@ pub enum ActionClass<'a> {
     Ping(LeaderId),
     /// A message leaves the network, and its receiver handles it.
     Delivery(&'a Envelope),
-    /// A message leaves the network unseen.
+    /// A message is dropped.
     Loss(&'a Envelope),
     /// The network gains a copy of a message.
     Duplication(&'a Envelope),
@@ -158,11 +159,11 @@ impl Action {
         }
     }
 
-    /// If this action is outside the assumptions of Paxos, returns the closest action within them:
-    /// a restart instead of a wipe.
+    /// If this action is a fault that Paxos does not tolerate, returns the closest tolerated
+    /// action: a restart instead of a wipe.
     ///
-    /// The model checker calls a state unreachable only if the run has kept to those assumptions.
-    /// Its reasoning (see `checker`) has to cover every action for which this returns `None`.
+    /// The model checker's proofs that a state is unreachable assume Paxos's fault model. They must
+    /// hold for every action for which this returns `None`.
     pub(crate) const fn substitute_if_outside_fault_model(&self) -> Option<Self> {
         match self {
             Self::Wipe(machine) => Some(Self::Restart(*machine)),
@@ -188,7 +189,7 @@ impl Action {
         }
     }
 
-    /// Returns this action if Paxos tolerates it, and otherwise its substitute.
+    /// Returns this action, except that a wipe, which Paxos does not tolerate, becomes a restart.
     #[must_use]
     pub(crate) fn to_tolerated(&self) -> Self {
         self.substitute_if_outside_fault_model().unwrap_or_else(|| self.clone())

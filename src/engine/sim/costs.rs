@@ -1,8 +1,8 @@
 //! The cost of each command and election, in messages and one-way message delays.
 //!
 //! Delays are counted with logical clocks. A message arrives one time unit after it is sent, and
-//! advances its receiver's clock to that time. An action that no message causes, such as a request,
-//! happens at the latest time of any process.
+//! advances its receiver's clock to that time. Any action other than a delivery, such as submitting
+//! a command, happens at the highest time on any clock.
 
 use std::sync::Arc;
 
@@ -20,13 +20,13 @@ use crate::engine::protocol::{
 /// The cost of one command or election.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct MessageCost {
-    /// Number of messages sent for it, not counting those within a server. Repeating phase 2 for a
-    /// slot that was chosen in an earlier ballot counts toward the election.
+    /// The number of messages sent between machines. Repeating phase 2 for a slot that was chosen
+    /// in an earlier ballot counts toward the election.
     pub messages: u64,
     /// Message delays from the client's first request to the first response, or from the `p1a` to
     /// the ballot's adoption. `None` until then.
     pub message_delays: Option<u32>,
-    /// How many of a command's `message_delays` its proposal spent waiting for an election.
+    /// How many of a command's message delays its proposal spent waiting for an election.
     pub election_delays: u32,
     started_at: Option<u32>,
     /// The time at which the command's proposal first reached a leader.
@@ -34,7 +34,7 @@ pub struct MessageCost {
 }
 
 impl MessageCost {
-    /// A retry doesn't restart the clock: the client has been waiting since its first request.
+    /// Ignores a retry: the client has been waiting since its first request.
     fn record_start_time(&mut self, now: u32) {
         self.started_at.get_or_insert(now);
     }
@@ -109,7 +109,7 @@ impl RunCosts {
         now + network_hops
     }
 
-    /// Returns the cost that `message`, which `step` sent, counts toward.
+    /// Returns the cost of the command or election for which `step` sent `message`.
     fn cost_for_message_mut(&mut self, message: &Message, step: &Step) -> Option<&mut MessageCost> {
         // A decision belongs to the commander whose p2b was just delivered.
         let cause = match (message, step.action.envelope()) {

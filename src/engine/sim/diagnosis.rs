@@ -1,10 +1,11 @@
 //! Explains a stall: finds out who is waiting for which reply, and why it has not arrived.
 //!
-//! A client waits for a replica, a replica for a leader, and a leader for its acceptors. The
-//! `follow_*` functions walk down that chain. They stop at a process that a retransmission or an
-//! election will help, or whose reply can't arrive. Unlike any process, they see the whole cluster.
+//! A client waits for a replica, a replica for a leader, and a leader for its acceptors. The *root
+//! wait* is where that chain ends: at a process that needs a retransmission or an election, or
+//! whose reply can't arrive. Unlike a process, this module sees the whole cluster.
 //!
-//! The result is shown to the user. In a run without a clock, it also picks the next timer to fire.
+//! The root wait is shown to the user. Outside timed mode, it also determines which timer fires
+//! next.
 
 use std::cmp::Reverse;
 
@@ -14,7 +15,7 @@ use crate::engine::protocol::{
     Quorum, Replica, Slot,
 };
 
-/// The last process in a chain of waiting processes, and the reply that it lacks.
+/// A root wait: the last process in a chain of waiting processes, and the reply that it lacks.
 ///
 /// This concerns work that is already under way. What would stop a command that nobody has
 /// submitted yet is a [`NewCommandBlocker`](super::NewCommandBlocker).
@@ -44,9 +45,9 @@ pub enum AwaitedReply {
 /// The reason why an [`AwaitedReply`] has not arrived.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum WaitCause {
-    /// A message is still on its way, or it was lost and this retransmission replaces it.
+    /// A message is still on its way, or was lost. The action retransmits it.
     Delayed(Action),
-    /// No leader is doing the work, but this one will time out and take over.
+    /// This leader is passive, but will time out and take over.
     NoLeader(LeaderId),
     /// The leader is still repeating phase 2 for this many earlier slots. Only in timed mode.
     Reproposing(usize),
@@ -56,7 +57,7 @@ pub enum WaitCause {
     /// This leader's commander has exited without a decision, although the leader is still active.
     /// This happens only with a bug, or with the option `lower_p2b: exit`.
     Abandoned(LeaderId),
-    /// This replica has performed the command, and as in Figure 1 it responds only once.
+    /// This replica has performed the command, and won't respond again (the paper's Figure 1).
     AlreadyResponded(ProcessId),
 }
 
@@ -65,7 +66,8 @@ pub enum WaitCause {
 enum EndedBy {
     Retransmission,
     Election,
-    /// A client retries last, because Figure 1 gives the same command another slot each time.
+    /// A client retries last, because the replica of the paper's Figure 1 uses up a slot for each
+    /// retry.
     ClientRetry,
     /// No timer helps. The user has to step in, for example by restarting a machine.
     Intervention,
@@ -92,7 +94,7 @@ impl WaitForReply {
             .or_else(|| quickest_of(root_waits_of_leaders_and_replicas(world)))
     }
 
-    /// Like [`Self::find`], but also detects [`WaitCause::Reproposing`], for a timed run.
+    /// Like [`Self::find`], but also detects [`WaitCause::Reproposing`].
     pub(super) fn find_in_timed_run(world: &World) -> Option<Self> {
         let mut wait = Self::find(world)?;
         if wait.needs_intervention() {
@@ -157,9 +159,9 @@ fn pending_commands(world: &World) -> Vec<(CommandId, ClientId)> {
     commands
 }
 
-/// Follows the wait for `command` through each replica that `client` can reach, most advanced
-/// first. Returns pairs of that replica's `slot_out` and the wait at the end of its chain. The slot
-/// is `None` if no replica is reachable.
+/// Returns a pair for each replica that `client` can reach, most advanced first: the replica's
+/// `slot_out`, and the root wait that holds up `command` there. If no replica is reachable, returns
+/// one pair without a slot.
 pub(super) fn root_waits_of_client(
     world: &World,
     client: ClientId,
@@ -188,11 +190,11 @@ pub(super) fn root_waits_of_client(
     replicas.into_iter().map(|replica| (Some(replica.slot_out), wait_via(replica))).collect()
 }
 
-/// Follows the waits of replicas, and of leaders in their current ballot, whether or not a client
-/// depends on them.
+/// Returns the root waits of replicas, and of leaders in their current ballot, whether or not a
+/// client depends on them.
 ///
-/// A leader's wait for acceptors that a reconfiguration has replaced counts only if a replica
-/// depends on it. Those acceptors have no slot left to decide, and may be gone for good.
+/// After a reconfiguration, a leader may still wait for the old acceptors. That wait counts only if
+/// it holds up a replica. Those acceptors have no slot left to decide, and may be gone for good.
 fn root_waits_of_leaders_and_replicas(world: &World) -> impl Iterator<Item = WaitForReply> {
     let current = world.current_configuration();
     let leader_waits = world
@@ -217,7 +219,7 @@ fn root_waits_of_leaders_and_replicas(world: &World) -> impl Iterator<Item = Wai
     leader_waits.chain(waiting_replicas.map(|process| root_wait_of_replica(world, &process.state)))
 }
 
-/// Follows the wait of `replica` for the decision of its `slot_out`.
+/// Returns the root wait that keeps `replica` from learning the decision for its `slot_out`.
 fn root_wait_of_replica(world: &World, replica: &Replica) -> WaitForReply {
     let slot = replica.slot_out;
     let wait = |cause| WaitForReply::new(replica.id, AwaitedReply::Decision(slot), cause);
@@ -265,7 +267,7 @@ fn processes_that_know_decision(world: &World, slot: Slot) -> Vec<ProcessId> {
         .collect()
 }
 
-/// Follows the commander for `slot`, or else the scout that must finish before phase 2 can start.
+/// Returns the wait of the commander for `slot` or, if phase 2 can't start yet, of the scout.
 fn wait_of_leader(world: &World, leader: &Leader, slot: Slot) -> Option<WaitForReply> {
     if !leader.active || leader.phase2_configuration(world.context(), slot).is_none() {
         return wait_of_scout(world, leader);
@@ -293,8 +295,9 @@ fn wait_of_commander(world: &World, leader: &Leader, pvalue: PValue) -> Option<W
 fn cause_of_missing_replies(world: &World, leader: LeaderId, quorum: Quorum) -> WaitCause {
     let waitfor = quorum.waitfor();
     let unreachable = waitfor.filter(|acceptor| !world.can_reach(leader, acceptor));
-    // A bug that was just enabled may have lowered the quorum to the replies already counted. The
-    // leader still needs one more reply, because only then does it check the quorum again.
+    // A bug that was just enabled may have shrunk the quorum so far that the replies already
+    // received suffice. The leader still needs one more reply, because only then does it check the
+    // quorum again.
     let can_get_reply = unreachable != waitfor;
     if can_get_reply && quorum.waiting_for(unreachable).is_reached() {
         return WaitCause::Delayed(Action::Resend(leader.into()));

@@ -167,7 +167,7 @@ pub enum ProcessField {
     Active,
     /// A leader's or an acceptor's ballot.
     BallotNum,
-    /// Whether a leader has run for office, by spawning a scout.
+    /// Whether a leader has started an election.
     #[strum(serialize = "ran")]
     HasScouted,
     /// The ballot that preempted a leader.
@@ -197,7 +197,8 @@ impl ProcessField {
             .is_some_and(|field| world.context().options.survives_crash(field))
     }
 
-    /// Returns where `process` stores this field, or `None` if a crash always loses it.
+    /// Returns the part of stable storage that can hold this field of `process`, or `None` if a
+    /// crash always loses the field.
     pub const fn stable_field(self, process: ProcessId) -> Option<StableField> {
         use ProcessId::{Acceptor, Leader, Replica};
         Some(match (process, self) {
@@ -231,7 +232,7 @@ pub enum FieldValue {
     Response(CommandId, OpResult),
     /// A key of a replica's state, with its value.
     KeyValue(String, String),
-    /// The elements of a sequence, a set or a map, in ascending order.
+    /// The elements of a sequence, a set or a map, in the collection's own order.
     List {
         /// The number of elements before the first of `entries`.
         omitted: usize,
@@ -255,7 +256,7 @@ impl FieldValue {
 }
 
 impl Notation {
-    /// Returns `value`, such as `[⟨0.1, 1, A⟩]`, or `0.1 {A0, A1}` for a scout.
+    /// Returns `value` as text, such as `[⟨0.1, 1, A⟩]`, or `0.1 {A0, A1}` for a scout.
     pub fn value(self, value: &FieldValue) -> String {
         match value {
             FieldValue::Ballot(ballot) => BallotNum(*ballot).to_string(),

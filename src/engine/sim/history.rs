@@ -33,9 +33,10 @@ pub struct History {
     decided_commands: SharedSet<(Slot, CommandId)>,
     /// The acceptors that have replied to the `p1a` of each ballot with a promise.
     promises: SharedMap<Ballot, AcceptorSet>,
-    /// The highest slot ever proposed for each configuration.
+    /// For each configuration, the highest slot in any `propose` message that named it.
     last_proposed_slots: SharedMap<Configuration, Slot>,
-    /// Whether state reduction has ever made an acceptor discard a pvalue.
+    /// Whether an acceptor has ever discarded a pvalue to keep only the highest of its slot (the
+    /// paper's state reduction).
     has_discarded_pvalues: bool,
     /// The number of messages sent, indexed by kind.
     sent_counts: [u64; MessageKind::ALL.len()],
@@ -116,8 +117,8 @@ impl History {
         }
     }
 
-    /// Returns the part of the history that the goal of a search can depend on. The model checker
-    /// hashes it to recognize the states that it has already visited.
+    /// Returns the part of the history that a predicate can test. The model checker hashes it to
+    /// recognize the states that it has already visited.
     pub(crate) fn state_dedup_key(&self, include_message_counts: bool) -> impl Hash {
         (&self.votes, &self.decided_commands, include_message_counts.then_some(&self.sent_counts))
     }
@@ -208,8 +209,9 @@ impl History {
         self.commander_counts_in_slot(slot).map(|(pvalue, _)| *pvalue)
     }
 
-    /// Returns the configurations to which replicas have assigned `slot`, by proposing in it or in
-    /// a later slot. Invariant D10 says that there is at most one.
+    /// Returns the configurations to which replicas have assigned `slot`. A configuration covers
+    /// the slots from its first to the highest that was proposed for it. Invariant D10 allows only
+    /// one configuration per slot.
     pub(crate) fn configurations_for_slot(
         &self,
         slot: Slot,
@@ -238,8 +240,8 @@ impl History {
         self.decided_commands.range(commands).map(|(_, command)| *command)
     }
 
-    /// Returns the acceptors that have replied to the `p1a` of `ballot` with a promise. One of them
-    /// may have adopted the ballot earlier, from a `p2a`.
+    /// Returns the acceptors that have replied to the `p1a` of `ballot` with a promise. This
+    /// includes an acceptor that had already adopted the ballot from a `p2a`.
     pub fn acceptors_that_promised(&self, ballot: Ballot) -> AcceptorSet {
         self.promises.get(&ballot).copied().unwrap_or_default()
     }

@@ -1,5 +1,6 @@
 //! Machines: the units that crash, restart and are partitioned. A machine runs either one process
-//! or, in a colocated cluster, the three processes of a *server*.
+//! or, if the cluster is *colocated*, a replica, a leader and an acceptor. A machine with all three
+//! is a *server*.
 
 use std::fmt;
 use std::str::FromStr;

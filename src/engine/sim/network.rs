@@ -87,7 +87,7 @@ impl Network {
             .take_while(move |envelope| envelope.from == from && envelope.to == to)
     }
 
-    /// Returns the first message from `from` to `to` that `matches`.
+    /// Returns the first message from `from` to `to` for which `matches` returns `true`.
     pub(crate) fn find_on_link(
         &self,
         from: impl Into<ProcessId>,

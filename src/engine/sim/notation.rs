@@ -36,7 +36,8 @@ impl Detail {
 pub struct Notation {
     /// How much to write.
     pub detail: Detail,
-    /// Whether the names of commands are [marked](Self::COMMAND_MARKS).
+    /// Whether commands' names get invisible [marks](Self::COMMAND_MARKS), by which the screen
+    /// colors them.
     pub marks_commands: bool,
 }
 
@@ -101,7 +102,7 @@ impl Notation {
     }
 
     /// Like [`Self::message`], but shortens each pvalue of a `p1b` to its command: `p1b(0.1,…A)`.
-    /// If there are more than two, it only counts them.
+    /// Three or more pvalues are only counted.
     pub fn message_with_short_pvalues(self, message: &Message) -> String {
         match message {
             Message::P1b { accepted, gc_slot, .. } if (1..=2).contains(&accepted.len()) => {
@@ -115,8 +116,9 @@ impl Notation {
         }
     }
 
-    /// Returns one text for a bundle: `message`, and the corresponding messages for `other_slots`.
-    /// For example, `p2a(0.1) slots 1–3, 5`, or `p2a(0.1,1–3,5)` with [`Detail::Minimal`].
+    /// Returns one text for a bundle, a group of similar messages for different slots: `message`
+    /// and its counterparts in `other_slots`. For example, `p2a(0.1) slots 1–3, 5`, or
+    /// `p2a(0.1,1–3,5)` with [`Detail::Minimal`].
     pub fn bundle(self, message: &Message, other_slots: &[Slot]) -> String {
         let mut slots = other_slots.to_vec();
         slots.extend(message.slot());
@@ -270,7 +272,7 @@ impl fmt::Display for Message {
 
 // The names of processes, ballots and slots.
 //
-// Parsing is the exact inverse of `Display`: no leading zeros, signs or other case.
+// Parsing is the exact inverse of `Display`: `A01`, `A+1` and `a1` are rejected.
 
 /// The error returned when text is not a valid process or ballot name.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]

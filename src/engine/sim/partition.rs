@@ -85,8 +85,8 @@ impl Partition {
             .any(|link| self.cut_links.contains(&link))
     }
 
-    /// Carries this partition over to `cluster`. Each machine there is cut off in the same way as
-    /// `counterpart(machine)` is here. Returns `None` if no cut link remains.
+    /// Returns the corresponding partition of another `cluster`. `counterpart` maps each machine of
+    /// `cluster` to the machine whose cut links it inherits. Returns `None` if no cut link remains.
     pub(crate) fn extended_to(
         &self,
         cluster: Cluster,
@@ -114,8 +114,8 @@ impl Partition {
         all
     }
 
-    /// Returns the groups, largest first, or no groups if one grouping can't describe the cut
-    /// links.
+    /// Returns the groups, largest first. The result is empty if a link is cut in only one
+    /// direction, or if the cuts need several groupings.
     pub fn groups_by_size(&self) -> PartitionGroups {
         let ([groups], []) = (&self.two_way_cuts()[..], &self.one_way_cuts()[..]) else {
             return Vec::new();
@@ -141,7 +141,8 @@ impl Partition {
 
     /// Returns groupings that together cover the links that are cut in both directions.
     ///
-    /// Usually there is one. Links that were cut one at a time may need several, chosen greedily.
+    /// One grouping is usually enough. Links that were cut one at a time may need several, chosen
+    /// greedily.
     pub(crate) fn two_way_cuts(&self) -> Vec<PartitionGroups> {
         let mut links = self.cut_links.clone();
         links.retain(|&(from, to)| self.cut_links.contains(&(to, from)));
@@ -192,7 +193,8 @@ fn links_between(
 }
 
 impl fmt::Display for Partition {
-    /// Formats the cuts as in the action language, separated by commas: `A0 L0 | A1 A2, A1 > L1`.
+    /// Formats the cuts as the `partition` action writes them, separated by commas:
+    /// `A0 L0 | A1 A2, A1 > L1`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (two_way, one_way) = (self.two_way_cuts(), self.one_way_cuts());
         let two_way = two_way.iter().map(|groups| format_groups(groups, " | "));

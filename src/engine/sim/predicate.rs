@@ -195,7 +195,8 @@ impl Predicate {
         self.check_names(world)
     }
 
-    /// Returns the first slot in which this predicate asks for a proposal, a vote or a decision.
+    /// Returns the first slot named by a `Chosen`, `Decided`, `Accepted` or `Proposal`, ignoring
+    /// those inside a `Not`.
     pub fn slot(&self) -> Option<Slot> {
         match self {
             Self::Chosen(Pattern::Exact(slot), _)
@@ -219,7 +220,7 @@ pub type LastVotes<B> = BTreeMap<AcceptorId, Option<(B, CommandName)>>;
 /// The votes that an exam question asks about, with the ballots as the question writes them.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum AskedVotes {
-    /// The ballots are whole numbers without owners, as in Lamport's Paxos.
+    /// The ballots are whole numbers that name no leader, as in Lamport's Paxos.
     Whole(LastVotes<u32>),
     /// The ballots are those of the paper: `round.leader`.
     Dotted(LastVotes<Ballot>),
@@ -231,18 +232,19 @@ pub struct HighestPValues {
     /// The ballot and command of each acceptor's highest pvalue for the first slot, or `None` if it
     /// should have no pvalue there. An acceptor that is left out is unconstrained.
     ///
-    /// Commands are compared by name. A command that doesn't exist yet may get a different index in
-    /// its id when the run creates it.
+    /// Commands are compared by name, not by id. The goal may name a command that doesn't exist
+    /// yet, and the run may then create it with another id.
     pub by_acceptor: BTreeMap<AcceptorId, Option<(Ballot, CommandId)>>,
 }
 
 impl HighestPValues {
-    /// Returns `true` if the acceptors of `world` are in this state.
+    /// Returns `true` if the acceptors of `world` hold these votes.
     pub fn holds_in(&self, world: &World) -> bool {
         self.holds_where(world, |_| true)
     }
 
-    /// Like [`Self::holds_in`], but only for the acceptors whose wanted ballot `is_checked`.
+    /// Like [`Self::holds_in`], but skips an acceptor if `is_checked` rejects the ballot that it
+    /// should hold.
     pub(crate) fn holds_where(
         &self,
         world: &World,
@@ -263,7 +265,7 @@ impl HighestPValues {
         Some((highest.ballot, highest.command))
     }
 
-    /// Returns the votes that this state consists of, in order. `slot` is the first slot.
+    /// Returns the wanted votes, in order. Pass the first slot of the log as `slot`.
     pub(crate) fn votes(&self, slot: Slot) -> Vec<(PValue, AcceptorId)> {
         let votes = self.by_acceptor.iter().filter_map(|(&acceptor, &wanted)| {
             let (ballot, command) = wanted?;
@@ -273,7 +275,8 @@ impl HighestPValues {
         votes.sorted().collect()
     }
 
-    /// Returns a vote that a whole `quorum` of the acceptors should hold. `slot` is the first slot.
+    /// Returns a vote that a whole `quorum` of the acceptors should hold. `slot` is as in
+    /// [`Self::votes`].
     pub(crate) fn vote_shared_by(&self, quorum: Quorum, slot: Slot) -> Option<PValue> {
         self.votes(slot)
             .into_iter()

@@ -30,14 +30,14 @@ pub enum CannotPreempt {
     BrokenProtocol(Ballot),
 }
 
-/// Returns the actions by which a rival gets a ballot above that of `target` adopted by a quorum.
+/// Returns the actions by which a rival completes phase 1 with a higher ballot than `target` has.
 ///
 /// A rival that is already scouting with a higher ballot continues that election. Once the rival is
-/// active, the plan takes the shortest way to an acceptor's rejection of `target`. If `target` has
-/// nothing to send, a client first submits a command.
+/// active, the plan makes an acceptor reject `target` as soon as possible. If `target` has nothing
+/// to send, a client first submits a command.
 ///
-/// If no acceptor can reject `target`, it still believes that it is active when the plan ends. In
-/// that case the plan is empty if a rival has already taken over.
+/// If no acceptor can reject `target`, the target still believes that it is active when the plan
+/// ends. In that case the plan is empty if a rival has already taken over.
 ///
 /// # Errors
 ///
@@ -100,9 +100,9 @@ impl TakeoverGoal {
         Some(step.unwrap_or_else(|| self.rival_election_action(rival)))
     }
 
-    /// Returns the rival's next election. A rival normally learns from a rejection which round it
-    /// has to beat. Without a rejection, it skips to the target's round instead of trying every
-    /// round.
+    /// Returns the rival's next election. A rival normally learns from a rejection which round
+    /// (`seqnum`) it has to beat. Without a rejection, the rival skips to the target's round
+    /// instead of trying every round.
     fn rival_election_action(&self, rival: &Leader) -> Action {
         let seqnum = self.ballot.seqnum.min(MAX_ROUND);
         let is_scouting_unrejected = rival.is_scouting() && rival.preempted_by.is_none();
@@ -160,7 +160,7 @@ impl TakeoverGoal {
                 let request = self.target_request_awaiting_reply(world, acceptor)?;
                 Some(next_round_trip_action(world, self.target, acceptor, &request))
             });
-        // A reply comes before a request, and a request in flight before a retransmission.
+        // Prefer to deliver a reply, then to deliver a request, and only then to retransmit.
         let step = steps.min_by_key(|step| match step {
             Action::Deliver(envelope) if envelope.to == self.target.into() => 0,
             Action::Deliver(_) => 1,
@@ -169,7 +169,8 @@ impl TakeoverGoal {
         step.or_else(|| self.next_action_toward_rejected_p2a(world))
     }
 
-    /// Returns the first step on the shortest way to a p2a of the target that will be rejected.
+    /// Returns the next step that brings the target a proposal, so that it sends a `p2a` and is
+    /// rejected.
     fn next_action_toward_rejected_p2a(&self, world: &World) -> Option<Action> {
         let mut requests_and_proposals: Vec<&Envelope> = world
             .deliverable_messages()
@@ -230,9 +231,9 @@ impl TakeoverGoal {
     }
 }
 
-/// Returns the next step that gets `leader` a current reply from `acceptor` to `request`.
+/// Returns the next step of a round trip: `leader` sends `request`, and `acceptor` replies.
 ///
-/// A reply that was sent before the acceptor's latest promise is left in flight.
+/// A reply that was sent before the acceptor's latest promise is outdated, and is left in flight.
 fn next_round_trip_action(
     world: &World,
     leader: LeaderId,

@@ -52,8 +52,9 @@ impl<R: Clone> Process<R> {
         })
     }
 
-    /// Erases all that is not in stable storage, and sets `up`. A restart erases too: the process
-    /// may not have crashed first, or the set of stable fields may have shrunk since it did.
+    /// Erases all that is not in stable storage, and sets `up`. A restart needs this too: a running
+    /// process can be restarted, and a field can be taken out of stable storage while the process
+    /// is down.
     pub(super) fn reset(&mut self, ctx: &ProtocolContext, is_up: bool)
     where
         R: Injectable,
@@ -109,7 +110,7 @@ pub enum Event {
     Executed {
         /// The process.
         process: ProcessId,
-        /// The branch, with the values that its guard tested.
+        /// Which case of the handler's pseudocode ran, with the values that its condition tested.
         branch: HandlerBranch,
     },
     /// A process sent a message, which is now in flight.
@@ -119,7 +120,7 @@ pub enum Event {
 }
 
 impl Event {
-    /// Returns the handler branch, if this event is one.
+    /// Returns the branch of an `Executed` event.
     pub const fn handler_branch(&self) -> Option<&HandlerBranch> {
         match self {
             Self::Executed { branch, .. } => Some(branch),
@@ -127,7 +128,7 @@ impl Event {
         }
     }
 
-    /// Returns the message, if this event is the sending of one, even of one that was lost.
+    /// Returns the message of a `Sent` or a `Lost` event.
     pub(crate) const fn sent_message(&self) -> Option<&Envelope> {
         match self {
             Self::Sent(envelope) | Self::Lost(envelope) => Some(envelope),
@@ -135,7 +136,7 @@ impl Event {
         }
     }
 
-    /// Returns the message, if this event has put one in flight.
+    /// Returns the message of a `Sent` event.
     pub(crate) const fn message_in_flight(&self) -> Option<&Envelope> {
         match self {
             Self::Sent(envelope) => Some(envelope),

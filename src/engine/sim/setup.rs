@@ -57,7 +57,8 @@ pub struct DirectProposal {
 pub enum CommandArgument {
     /// A new command with this operation.
     New(Op),
-    /// The command with this name. If there is none, `put k1 <name>` is created under that name.
+    /// The command with this name. If no command has the name, `put k1 <name>` is created under
+    /// that name.
     Named(CommandName),
 }
 
@@ -75,7 +76,8 @@ pub enum SetupError {
         /// The number requested.
         count: u8,
     },
-    /// A colocated cluster, whose roles share servers, has standby acceptors.
+    /// A colocated cluster, whose roles share servers, has standby acceptors (spares for a
+    /// reconfiguration).
     #[error("a cluster of servers can't have standby acceptors")]
     StandbyOnServers,
     /// A reconfiguration in the workload is invalid.

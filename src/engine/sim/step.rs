@@ -83,8 +83,7 @@ impl State {
         violates_agreement(&self.world, self.history())
     }
 
-    /// Replaces the workload, the requests that the model checker may still submit, with
-    /// `requests`.
+    /// Sets the workload: the requests that the model checker may still submit.
     #[must_use]
     pub fn with_workload(mut self, requests: Vec<ClientRequest>) -> Self {
         (self.world.workload, self.world.requests_issued) = (Arc::new(requests), 0);
@@ -107,8 +106,8 @@ impl Step {
         Some((from, envelope.message.ballot()))
     }
 
-    /// Returns the step that correct Paxos would take from the same state, or `None` if it is no
-    /// different or the action is not enabled there.
+    /// Returns the step that correct Paxos would take from the same state, or `None` if that step
+    /// is the same as this one, or is impossible.
     pub fn replay_without_bugs(&self) -> Option<Self> {
         let (world, action) = (&self.before.world, &self.action);
         if !world.step_deviates(action, &self.events, &self.after.world) {
@@ -144,7 +143,8 @@ impl Step {
         })
     }
 
-    /// Returns `true` if a leader reacts to its preemption with another election, as in Figure 7.
+    /// Returns `true` if a leader reacts to its preemption with another election, as in the paper's
+    /// Figure 7.
     pub fn retries_at_once(&self) -> bool {
         matches!(self.action, Action::Deliver(_)) && self.started_election_ballot().is_some()
     }

@@ -1,10 +1,10 @@
-//! Picks the next action of a run without a clock when no message is deliverable: a retransmission,
-//! a step toward an election, or a new command.
+//! Picks the next action when no message is deliverable: a retransmission, a step toward an
+//! election, or a new command. Timed mode, in which a virtual clock picks the actions, doesn't use
+//! these rules.
 //!
-//! In timed mode, timers cause retransmissions and elections whether they help or not. Without a
-//! clock, each futile retry would cost the user key presses. So a timer fires only if it can end a
-//! [`WaitForReply`] or replace a missing leader. Nothing here restarts a machine or heals the
-//! network.
+//! A clock's timers fire whether they help or not. When the user steps through a run, each futile
+//! retry would cost key presses. So here a timer fires only if it can end a [`WaitForReply`] or
+//! replace a missing leader. Nothing here restarts a machine or heals the network.
 
 use super::diagnosis::root_waits_of_client;
 use super::{Action, ClientRequest, WaitCause, WaitForReply, World};
@@ -12,8 +12,8 @@ use crate::engine::protocol::{ClientId, Leader, LeaderId, P2aRule, Phase};
 
 /// Returns the action that keeps the cluster going, assuming that no message is deliverable.
 ///
-/// The result is `None` if there is
-/// nothing left to do, or if every wait [needs intervention](WaitForReply::needs_intervention).
+/// Returns `None` if there is nothing left to do, or if every wait
+/// [needs intervention](WaitForReply::needs_intervention).
 pub(crate) fn recovery_action(
     world: &World,
     submission_mode: CommandSubmissionMode,
@@ -39,7 +39,7 @@ pub(crate) fn recovery_action(
     Some(Action::Submit(client, world.next_op()))
 }
 
-/// Returns the next step toward an election, if no leader that can reach a quorum is leading.
+/// Returns the next step toward an election, or `None` if there is no [`next_candidate`].
 pub(crate) fn takeover_action(
     world: &World,
     leader_that_just_pinged: Option<LeaderId>,
@@ -48,14 +48,15 @@ pub(crate) fn takeover_action(
     Some(next_action_toward_election(world, candidate, leader_that_just_pinged))
 }
 
-/// Repeats the p1a of an active leader for an acceptor that would keep rejecting its p2a messages.
+/// Returns the action that repeats an active leader's `p1a` for an acceptor that missed it. Under
+/// [`P2aRule::Equal`], that acceptor would reject every `p2a` of the ballot.
 fn resend_of_missed_p1a(world: &World) -> Option<Action> {
     let context = world.context();
     if context.options.p2a == P2aRule::AtLeast {
         return None;
     }
     let leaders = world.leaders().iter().map(|process| &process.state);
-    // A leader without proposals may still have reached phase 2, if it has garbage collected them.
+    // A leader that has reached phase 2 has proposals, unless it has garbage collected them all.
     let has_collected = |leader: &Leader| leader.gc_slot > context.options.first_slot;
     let mut in_phase2 =
         leaders.filter(|leader| !leader.proposals.is_empty() || has_collected(leader));
@@ -122,9 +123,9 @@ fn next_action_toward_election(
 /// The reason why a leader starts an election without first pinging a rival and timing out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ElectionReason {
-    /// No leader has run for office yet.
+    /// No leader has started an election yet.
     First,
-    /// The leader is idle, and there is no other.
+    /// The cluster's only leader is neither active nor in phase 1.
     OnlyLeader,
 }
 
@@ -143,15 +144,15 @@ impl ElectionReason {
 /// Whether clients submit new commands automatically when the cluster is idle.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum CommandSubmissionMode {
-    /// A client submits the next command whenever none is waiting.
+    /// A client submits a new command once it is no longer waiting for a response.
     Continuous,
     /// Only the caller submits commands.
     Manual,
 }
 
-/// Returns the next automatically generated request: `put k1 v1`, `put k1 v2` and so on, from
-/// the clients in turn. A client that is waiting for a response is skipped unless all are, and
-/// `None` means that no client is up.
+/// Returns the next automatically generated request: `put k1 v1`, `put k1 v2` and so on, from the
+/// clients in turn. Prefers a client that is not waiting for a response. Returns `None` if no
+/// client is up.
 pub fn next_client_request(world: &World) -> Option<ClientRequest> {
     let running = clients_in_turn_order(world).filter(|&client| world.is_up(client.into()));
     let client = running.min_by_key(|&client| !can_submit(world, client))?;

@@ -66,7 +66,7 @@ pub enum Violation {
     UnreportedVote { acceptor: AcceptorId, vote: PValue },
     /// A `p2b` reports a vote that was never cast.
     InventedVote { acceptor: AcceptorId, pvalue: PValue },
-    /// Too few acceptors are at or above the ballot of an active leader.
+    /// Too few acceptors have promised an active leader's ballot or a higher one.
     ActiveWithoutQuorum { leader: LeaderId, ballot: Ballot, promises: usize, needed: usize },
     /// A step lowered a leader's `ballot_num`.
     BallotDecreased { leader: LeaderId, from: Ballot, to: Ballot },
@@ -76,11 +76,12 @@ pub enum Violation {
     ReusedBallot(Ballot),
     /// A scout or commander has a ballot above its leader's.
     BallotAhead { leader: LeaderId, ahead: Ballot, ballot_num: Ballot },
-    /// A command was proposed while another can be chosen in a lower ballot.
+    /// A command was proposed although a different command is or can still be chosen in a lower
+    /// ballot.
     UnsafeProposal { lower: PValue, higher: PValue },
     /// Replicas have assigned a slot to different configurations.
     TwoConfigurations { slot: Slot, configurations: [Configuration; 2] },
-    /// A process has collected a slot that no majority of the replicas has performed.
+    /// A process has garbage collected a slot that no majority of the replicas has performed.
     CollectedTooEarly { process: ProcessId, slot: Slot },
     /// A client's `read` returned a value from before `write`, which had already completed.
     StaleRead { client: ClientId, read: CommandId, result: OpResult, write: CommandId },
@@ -128,7 +129,7 @@ pub struct CommandConflict {
     pub slot: Slot,
     /// The commands.
     pub commands: [CommandId; 2],
-    /// Whether the commands are both chosen, decided or learned.
+    /// Whether both commands are chosen, both decided, or both learned.
     pub kind: ConflictKind,
 }
 
@@ -199,7 +200,8 @@ impl Monitor {
         &self.history
     }
 
-    /// Returns the vote of the last step if it made its command chosen for the first time.
+    /// Returns the pvalue that was accepted in the last step, if that vote completed the first
+    /// quorum for its command and slot.
     pub fn newly_chosen_pvalue(&self) -> Option<PValue> {
         self.newly_chosen_pvalue
     }
@@ -218,8 +220,9 @@ impl Monitor {
     /// Returns the invariant that the run violated first, which is the likely cause of later
     /// violations.
     ///
-    /// If an option changes while all invariants hold, the next violation counts as the first.
-    /// Until that violation, this returns one of the invariants that were violated earlier.
+    /// Changing an option while all invariants hold resets this, because the user may be trying
+    /// another bug. Until the next violation, the result is then any invariant that was violated
+    /// earlier.
     pub fn first_violated_invariant(&self) -> Option<Invariant> {
         let earlier = self.ever_violated_invariants.first().copied();
         self.first_violated_invariant.or(earlier)
@@ -346,7 +349,7 @@ impl Monitor {
         }
     }
 
-    /// Returns the first violation of each invariant, preferring those of the last step.
+    /// Returns the first violation of each invariant, preferring `step_violations`.
     fn first_violation_per_invariant<'a>(
         &'a self,
         state_violations: impl Iterator<Item = &'a Violation>,

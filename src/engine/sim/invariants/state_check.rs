@@ -1,8 +1,9 @@
 //! Checks the invariants that constrain a single state.
 //!
 //! Each invariant is a method that returns `None` if it holds in one [`InvariantScope`], and
-//! otherwise a [`Violation`]. If you add one, or make one depend on more of the state, make sure
-//! that [`IncrementalCheck::scopes_to_recheck`] selects its scope whenever a step could affect it.
+//! otherwise a [`Violation`]. If you add an invariant, or make one depend on more of the state,
+//! make sure that [`IncrementalCheck::scopes_to_recheck`] selects its scope whenever a step could
+//! affect it.
 
 use std::collections::BTreeSet;
 use std::iter::zip;
@@ -198,8 +199,8 @@ impl<'a> InvariantCheck<'a> {
     }
 
     /// Invariant A3 says that votes are kept, but section 4 of the paper weakens it: a vote may be
-    /// garbage collected, and with state reduction a pvalue with a higher ballot may take its
-    /// place.
+    /// garbage collected, and an acceptor may keep only its highest pvalue for each slot (state
+    /// reduction).
     fn check_accepted_is_kept<'b>(
         &self,
         acceptor: AcceptorId,
@@ -356,8 +357,8 @@ impl<'a> InvariantCheck<'a> {
         let overrides = |higher: &PValue, lower: &PValue| {
             higher.ballot > lower.ballot && higher.command != lower.command
         };
-        // Dueling leaders can use thousands of ballots, too many to compare in pairs. Whatever is
-        // overridden at all is also overridden by `highest` or by `runner_up`.
+        // Dueling leaders can use thousands of ballots, too many to compare in pairs. It is enough
+        // to compare each proposal with two: the highest, and the highest with a different command.
         let highest = proposals().last()?;
         let highest_dissenting =
             proposals().filter(|proposal| proposal.command != highest.command).last()?;
@@ -419,10 +420,10 @@ fn contains_or_supersedes_vote(reported: &SharedSet<PValue>, vote: &PValue) -> b
 
 /// Narrows down what has to be rechecked after a step, so that the cost doesn't grow with the run.
 ///
-/// A slot is rechecked if the step changed it. A process is rechecked in full if it had a
-/// violation, or if the part that the step changed has one. The changes come from comparing the two
-/// states instead of trusting the handlers, which may be buggy. Comparing is cheap, because it
-/// skips the memory that both states share.
+/// A slot is rechecked if the step changed it. For a process, only the changed part is checked at
+/// first. The whole process is rechecked if that finds a violation, or if the process already had
+/// one. Changes are found by comparing the two states, not by trusting the handlers, which may be
+/// buggy. Comparing is cheap, because it skips the memory that both states share.
 ///
 /// The step must change no option, and must have passed [`super::step_check`]. Ballots then only
 /// grow, and a new vote can't contradict an earlier promise.
@@ -433,7 +434,7 @@ pub(super) struct IncrementalCheck<'a> {
 }
 
 impl IncrementalCheck<'_> {
-    /// Returns the scopes whose violations may differ from `violations`, those before the step.
+    /// Returns the scopes in which the step may have changed the earlier `violations`.
     pub(super) fn scopes_to_recheck(
         &self,
         violations: &ViolationsByScope,
@@ -477,7 +478,7 @@ impl IncrementalCheck<'_> {
     }
 
     /// Returns `true` if the step may end a violation in a slot that it didn't change. An
-    /// acceptor's higher `ballot_num` can end an `UnsafeProposal`, and a new command a
+    /// acceptor's higher `ballot_num` can end an `UnsafeProposal`, and a new command can end a
     /// `DecidedButNotRequested`.
     fn may_end_violations(&self) -> bool {
         let (before, after) = (self.before.world, self.after.world);

@@ -141,8 +141,8 @@ fn written_key(context: &ProtocolContext, command: CommandId) -> Option<&String>
     }
 }
 
-/// Checks the result of `read`. It is stale if the key had that value before `write`, but at no
-/// point since.
+/// Checks the result of `read`. The result is stale if the key had that value only before `write`,
+/// which completed before `read` was submitted.
 fn check_read_is_fresh(
     world: &World,
     client: ClientId,

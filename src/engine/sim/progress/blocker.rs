@@ -21,13 +21,13 @@ pub enum NewCommandBlocker {
     Loss(u8),
     /// Every leader is down.
     NoLeader,
-    /// This leader can't complete this phase. The quorum's replies are the acceptors that it
-    /// reaches.
+    /// This leader can't complete this phase. The third field counts each acceptor that the leader
+    /// can reach as if it had replied.
     NoQuorum(LeaderId, Phase, Quorum),
-    /// This leader has its quorums, but reaches no replica.
+    /// This leader reaches enough acceptors, but no replica.
     NoReplica(LeaderId),
-    /// This replica has missed the decisions of slots that were garbage collected or belong to an
-    /// earlier configuration, and it reaches no replica that has them.
+    /// This replica lacks old decisions, and reaches no replica that has them. Their slots were
+    /// garbage collected or belong to an earlier configuration.
     ReplicaBehind(ReplicaId),
     /// This replica could get a command decided, but reaches no client.
     NoClient(ReplicaId),
@@ -137,7 +137,7 @@ fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), Ne
             return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::Two, votes));
         }
         // Phase 1 may need more acceptors than phase 2 (flexible quorums). A leader that is already
-        // active can do without them, as long as nothing preempts it.
+        // active needs no phase 1 quorum, as long as nothing preempts it.
         let is_adopted = leader.active_configurations().contains(&configuration);
         if !(promises.is_reached() || is_adopted && futures.stays_in_charge(leader)) {
             return Err(NewCommandBlocker::NoQuorum(leader.id, Phase::One, promises));
@@ -157,9 +157,9 @@ fn check_leader(futures: &PossibleFutures<'_>, leader: &Leader) -> Result<(), Ne
 
 /// Checks that `replica` can catch up with the log, and reaches a client.
 fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlocker> {
-    // No leader repeats phase 2 for a slot that was garbage collected, and retired acceptors may be
-    // gone for good. So assume that the decisions of such slots must come from a replica, which may
-    // be `replica` itself.
+    // No leader repeats phase 2 for a slot that was garbage collected, and the acceptors of an
+    // earlier configuration may be gone for good. So assume that the decisions of those slots must
+    // come from a replica. `peer` may be `replica` itself.
     let leader_gc_slots = world.leaders().iter().map(|leader| leader.state.gc_slot);
     let acceptor_gc_slots = world.acceptors().iter().map(|acceptor| acceptor.state.gc_slot);
     let first_slot = world.current_configuration().first_slot();
@@ -178,7 +178,7 @@ fn check_replica(world: &World, replica: &Replica) -> Result<(), NewCommandBlock
     Ok(())
 }
 
-/// Checks that `leader` can get the slot of `pvalue`, one of its proposals, decided.
+/// Checks that `leader` can get a decision for the slot of its proposal `pvalue`.
 fn check_proposal(
     futures: &PossibleFutures<'_>,
     leader: &Leader,
@@ -189,6 +189,8 @@ fn check_proposal(
     let Some(configuration) = leader.phase2_configuration(context, slot) else {
         return Ok(());
     };
+    // A missing commander doesn't matter if the leader is about to handle an `adopted`, which
+    // spawns commanders, or a `preempted`, which may end its ballot.
     if leader.active
         && !leader.commanders.contains_key(&pvalue)
         && !futures.has_adopted_or_preempted_in_flight(leader)

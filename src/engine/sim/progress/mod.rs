@@ -4,21 +4,22 @@
 //! and nothing is repaired. Progress is judged by two rules, not by a trial run:
 //!
 //! - "Can decide" requires that every race ends well: [`NewCommandBlocker::find`] assumes the
-//!   worst, and must find nothing.
+//!   worst, and must find no blocker.
 //! - "Stuck" requires that no race lets a new command be decided:
-//!   [`PossibleFutures::may_decide_new_command`] assumes the best, and must see no way. A stuck
-//!   cluster may still finish an *open* slot, which has a proposal or a vote but no decision.
+//!   [`PossibleFutures::may_decide_new_command`] assumes the best, and must still return `false`. A
+//!   stuck cluster may still finish an *open* slot, which has a proposal or a vote but no decision.
 //!
-//! In between, the verdict only names the risk.
+//! If neither rule applies, the verdict only names the risk.
 //!
-//! The screen's header and the explanation of a stall both follow this verdict. So does the Space
-//! key, which stops firing timers in a stuck cluster once no open slot can be finished. The
-//! [`Clock`] of timed mode ignores the verdict, so the tests check the verdict against timed runs.
+//! The screen's header and the explanation of a stall both use this verdict. So does the Space key,
+//! which takes the next step: in a stuck cluster, it fires timers only while an open slot can be
+//! finished. The [`Clock`] of timed mode ignores the verdict, so tests can use timed runs as an
+//! independent check.
 //!
 //! The reason for a verdict is a [`NewCommandBlocker`], which concerns a command that nobody has
 //! submitted yet. A [`WaitForReply`](super::WaitForReply) concerns work that is already under way.
-//! It picks the next timer in a run without a clock, and is shown as the reason for a stall only if
-//! there is no [structural blocker](Progress::structural_blocker).
+//! The wait is shown as the reason for a stall only if there is no
+//! [structural blocker](Progress::structural_blocker).
 
 mod blocker;
 mod possibilities;
@@ -89,7 +90,7 @@ impl Progress {
 pub enum Repair {
     /// Any one of these is enough.
     AnyOf(Vec<Action>),
-    /// These are enough together, and none of them can be left out.
+    /// These are enough together, and each is necessary.
     AllOf(Vec<Action>),
 }
 

@@ -18,7 +18,8 @@ pub(super) struct PossibleFutures<'a> {
     clock: Option<&'a Clock>,
     /// The first slot that no replica has performed.
     slot_out: Slot,
-    /// The configuration (set of acceptors) of `slot_out`, and the later ones that are decided.
+    /// The configuration (set of acceptors) of `slot_out`, and those of the reconfigurations
+    /// decided from that slot on.
     pub(super) configurations: Vec<Configuration>,
 }
 
@@ -47,7 +48,6 @@ impl<'a> PossibleFutures<'a> {
         self.world.leaders().iter().filter(|process| process.up).map(|process| &*process.state)
     }
 
-    /// Returns the proposals of `leader` for slots that have not been decided.
     pub(super) fn undecided_proposals(&self, leader: &Leader) -> impl Iterator<Item = PValue> {
         let ballot = leader.ballot_num;
         leader
@@ -57,7 +57,7 @@ impl<'a> PossibleFutures<'a> {
             .filter(|pvalue| self.is_open(pvalue.slot))
     }
 
-    /// Returns the first slot that a running leader has a proposal for, and that is not decided.
+    /// Returns the first open slot for which a running leader has a proposal.
     pub(super) fn first_open_slot(&self) -> Option<Slot> {
         self.running_leaders()
             .filter_map(|leader| self.undecided_proposals(leader).next())
@@ -65,7 +65,6 @@ impl<'a> PossibleFutures<'a> {
             .min()
     }
 
-    /// Returns `true` if an `adopted` or a `preempted` is on its way to `leader`.
     pub(super) fn has_adopted_or_preempted_in_flight(&self, leader: &Leader) -> bool {
         self.world
             .network()
@@ -115,7 +114,8 @@ impl PossibleFutures<'_> {
                 .is_none_or(|clock| clock.waits_long_enough_for_pongs(leader.id, rival, self.world))
     }
 
-    /// Returns `true` if `leader` may start an election, even if no other leader starts one first.
+    /// Returns `true` if `leader` may start an election without being provoked by a rival's future
+    /// election.
     fn may_start_election(&self, leader: &Leader) -> bool {
         let keeps_trusting = |rival| {
             !self.world.leader_state(rival).is_idle()
@@ -185,7 +185,7 @@ impl<'a> PossibleFutures<'a> {
         self.loss_percent() < 100 && self.running_leaders().any(may_finish)
     }
 
-    /// Returns the pvalues for open slots whose commanders at `leader` may reach their quorums.
+    /// Returns the pvalue of each commander of `leader` that may still decide an open slot.
     fn finishable_pvalues(&self, leader: &'a Leader) -> impl Iterator<Item = &'a PValue> {
         leader.commanders.iter().filter_map(|(pvalue, commander)| {
             let quorum = commander.quorum(self.world.context());
@@ -196,7 +196,7 @@ impl<'a> PossibleFutures<'a> {
     }
 
     /// Returns `true` if `leader` has a proposal for an open slot, or may get one from a replica or
-    /// in a promise.
+    /// in a `p1b`.
     fn may_propose_in_open_slot(&self, leader: &Leader) -> bool {
         let reachable_replicas = self
             .world
@@ -256,7 +256,7 @@ impl<'a> PossibleFutures<'a> {
             || reaches_quorum(Phase::One) && (scout.is_some() || self.may_start_election(leader))
     }
 
-    /// Returns `true` if a new command may get to `leader`, from a replica or in a promise.
+    /// Returns `true` if a new command may get to `leader`, from a replica or in a `p1b`.
     fn may_get_new_command(&self, leader: &Leader) -> bool {
         if self.has_path_from_client(leader) {
             return true;
@@ -273,8 +273,8 @@ impl<'a> PossibleFutures<'a> {
         sources.any(|source| self.has_path_from_client(source))
     }
 
-    /// Returns `true` if a request can get from a client to a replica, and its proposal to
-    /// `leader`.
+    /// Returns `true` if a request can get from a client to a replica, and the replica's proposal
+    /// can get to `leader`.
     fn has_path_from_client(&self, leader: &Leader) -> bool {
         let world = self.world;
         let hears_client = |replica: ProcessId| {

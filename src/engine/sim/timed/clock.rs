@@ -20,16 +20,17 @@ use crate::engine::sim::{
 
 /// The virtual time, timers and metrics that belong to one state of a run.
 ///
-/// A clock is a function of its settings and of the timed steps that it has observed, whether it
-/// scheduled them or not. Cloning it takes constant time, so every state can keep its own.
+/// A clock depends only on its settings and on the steps that it has observed, including steps that
+/// it didn't schedule. Cloning it takes constant time, so every state can keep its own.
 #[derive(Clone, Debug)]
 pub struct Clock {
     now: Duration,
     step_count: u64,
     settings: Arc<TimingSettings>,
-    /// The leaders that have yet to start their initial election, as in Figure 7.
+    /// The leaders that have yet to start their initial election, as in the paper's Figure 7.
     leaders_before_first_election: OrdSet<LeaderId>,
-    /// A `p1a` to repeat at once, because the last step told a leader that an acceptor missed it.
+    /// Set if the last step told a leader that an acceptor missed its `p1a`. The resend is due at
+    /// once.
     p1a_resend: Option<Action>,
     arrivals: ArrivalQueue,
     detectors: FailureDetectors,
@@ -71,8 +72,8 @@ impl Clock {
     }
 
     /// Returns this clock with other settings. Messages in flight keep their arrival times. A new
-    /// back-off policy or base timeout restarts the countdowns. The metrics are kept, and record
-    /// the change for the plot's time axis.
+    /// back-off policy or base timeout restarts the failure detectors. The metrics are kept, and
+    /// record the change for the plot's time axis.
     ///
     /// # Errors
     ///
@@ -136,8 +137,8 @@ impl Clock {
         self.metrics.measure(interval, &self.arrivals.processors)
     }
 
-    /// Returns `true` if commands have stopped completing at `now`: none has completed for twice
-    /// the usual latency or, before the first completion, for a retransmission interval.
+    /// Returns `true` if, at `now`, no command has completed for twice the usual latency. Until a
+    /// latency is known, the threshold is one retransmission interval.
     pub fn is_stalled(&self, now: Duration) -> bool {
         let interval = self.settings.retransmission_interval();
         let threshold = match self.metrics.usual_latency() {
@@ -169,7 +170,8 @@ impl Clock {
         self.detectors.get(leader, &self.settings)
     }
 
-    /// Returns `true` if `leader`, once preempted, waits long enough for the pongs of `rival`.
+    /// Returns `true` if `leader`, once preempted, has a timeout longer than the silence between
+    /// the pongs of `rival`.
     pub(in crate::engine::sim) fn waits_long_enough_for_pongs(
         &self,
         leader: LeaderId,
@@ -326,8 +328,8 @@ impl Clock {
     }
 }
 
-/// If `action` delivers a `p2b` whose acceptor has a lower ballot than the `p2a`, returns the
-/// action by which the leader, if active, repeats its `p1a` for that acceptor.
+/// Returns a resend of the `p1a` if `action` shows an active leader that an acceptor missed it. The
+/// sign is a `p2b` with a lower ballot than the leader's `p2a`.
 fn reaction_to_missed_p1a(action: &Action, world: &World) -> Option<Action> {
     let Action::Deliver(Envelope {
         from: ProcessId::Acceptor(acceptor),

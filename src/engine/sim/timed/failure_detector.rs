@@ -16,7 +16,7 @@ use crate::engine::protocol::{
 use crate::engine::sim::{Action, World};
 
 /// The additive decrease of an AIMD timeout, per command chosen. It must be small compared with a
-/// round trip, or one command undoes a doubling.
+/// round trip. Otherwise a single command would undo a doubling.
 const AIMD_DECREASE: Duration = Duration::from_millis(10);
 
 /// The limit of an AIMD timeout, as a multiple of the base timeout.
@@ -25,13 +25,14 @@ const MAX_AIMD_FACTOR: u32 = 64;
 /// The failure detector of a passive leader.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct FailureDetector {
-    /// The leader that it pings, or `None` if it knows no rival and pings all its peers.
+    /// The leader that is pinged. `None` if no rival is known, so that all other leaders are
+    /// pinged.
     pub rival: Option<LeaderId>,
     /// Number of pings sent since the last pong.
     pub unanswered_pings: u32,
-    /// The full length of the countdown.
+    /// How long the leader waits for a pong, in all.
     pub timeout: Duration,
-    /// The time at which it starts an election, unless a pong arrives first.
+    /// The time at which the leader starts an election, unless a pong arrives first.
     pub deadline: Duration,
 }
 
@@ -146,8 +147,8 @@ impl FailureDetectors {
         }
     }
 
-    /// Records a handler branch that `leader` executed. Call this before
-    /// [`Self::sync_with_leader_state`].
+    /// Reacts if `branch` shows that `leader` got a pong, was preempted or decided a slot. Call
+    /// this before [`Self::sync_with_leader_state`].
     pub(super) fn observe_branch(
         &mut self,
         leader: LeaderId,

@@ -35,7 +35,7 @@ pub enum TimeAxisMark {
     Slowdown(Machine),
     /// The network was healed.
     NetworkRepair,
-    /// A setting took this value.
+    /// A timing setting took this value.
     Setting(TimingSetting),
     /// An option of the protocol changed.
     Option(OptionChange),
@@ -54,8 +54,8 @@ pub enum PlotQuantity {
 
 /// The measurements for one interval of a timed run.
 ///
-/// A command is complete when its client receives the first response. The measurements that are per
-/// command are `None` if no command completed.
+/// A command is complete when its client receives the first response. The latency and the
+/// `*_per_command` fields are `None` if no command completed.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Measurements {
     /// The number of commands that completed.
@@ -70,7 +70,8 @@ pub struct Measurements {
     pub elections: u32,
     /// The messages sent per command, except for pings, pongs and messages within a machine.
     pub messages_per_command: Option<f64>,
-    /// The slots used per command. It exceeds 1 if replicas propose a command for different slots.
+    /// The slots used per command. It exceeds 1 if replicas propose the same command for several
+    /// slots.
     pub slots_per_command: Option<f64>,
     /// The utilization of the busiest replica, from 0 to 1.
     pub replica_utilization: f64,
@@ -165,7 +166,7 @@ pub struct Metrics {
     completions: OrdMap<(Duration, usize), Option<Duration>>,
     messages: u64,
     slot_out: u32,
-    /// The totals of the steps before each of these times.
+    /// For each checkpoint's time, the totals of all earlier steps.
     checkpoints: OrdMap<Duration, Totals>,
     /// Keyed by time, then by the order of occurrence.
     marks: OrdMap<(Duration, usize), TimeAxisMark>,
@@ -185,9 +186,9 @@ impl Metrics {
 
     /// Returns the height of the bar that stands for `interval` in a plot of `quantity`.
     ///
-    /// Throughput is averaged over the whole seconds that begin in `interval`. If none does, the
-    /// second that contains `interval` is used. Nothing is smoothed, so zero means that no command
-    /// completed.
+    /// Throughput is averaged over the whole seconds that begin in `interval`. If no second begins
+    /// there, the second that contains `interval` is used. Nothing is smoothed, so zero means that
+    /// no command completed.
     pub fn bar_height(&self, quantity: PlotQuantity, interval: Range<Duration>) -> f64 {
         match quantity {
             PlotQuantity::Throughput => {

@@ -5,8 +5,8 @@
 //! caller may take that action or any other one, so faults can be injected at any moment.
 //!
 //! A message costs its sender and its receiver a fixed *service time*, and each machine does one
-//! thing at a time, so queues form at a busy one. An acceptor also waits for its disk before it
-//! replies.
+//! thing at a time, so messages queue up at a busy machine. An acceptor also waits for its disk
+//! before it replies.
 
 mod clock;
 mod failure_detector;

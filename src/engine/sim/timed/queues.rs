@@ -28,7 +28,7 @@ type Inbox = OrdMap<(Duration, u64), Arc<Arrival>>;
 /// The arrival time of each copy of each message in flight.
 #[derive(Clone, Debug)]
 pub(super) struct ArrivalQueue {
-    /// The messages for each machine. Those that take no service time are under `None`.
+    /// The messages for each machine. The key `None` holds the messages that take no service time.
     inboxes: OrdMap<Option<Machine>, Inbox>,
     pub(super) processors: Processors,
     cluster: Cluster,
@@ -51,7 +51,8 @@ impl ArrivalQueue {
         self.rng = Rng::new(seed);
     }
 
-    /// Adds `envelope` to its sender's work, and returns the time at which it is ready to leave.
+    /// Keeps the sender's processor busy with `envelope`, and returns the time at which the message
+    /// can leave.
     pub(super) fn occupy_sender(
         &mut self,
         envelope: &Envelope,
@@ -65,7 +66,8 @@ impl ArrivalQueue {
         self.processors.occupy(sender, now, settings.service_time)
     }
 
-    /// Picks the network delay and loss of a message. Local messages arrive immediately.
+    /// Picks at random when a message arrives, and whether it is lost. Messages within a machine
+    /// arrive immediately.
     pub(super) fn transmit(
         &mut self,
         envelope: &Envelope,
@@ -101,7 +103,7 @@ impl ArrivalQueue {
         delay
     }
 
-    /// Removes the earliest copy of `envelope`, and occupies its receiver.
+    /// Removes the earliest copy of `envelope`, and keeps its receiver's processor busy.
     pub(super) fn receive(
         &mut self,
         envelope: &Envelope,
@@ -122,7 +124,8 @@ impl ArrivalQueue {
         }
     }
 
-    /// Ends the work of `machine`, and forgets the messages that were lost inside it.
+    /// Frees the processor of `machine`, and forgets the machine's messages to itself, which are
+    /// lost.
     pub(super) fn observe_crash(&mut self, machine: Machine, now: Duration, world: &World) {
         self.processors.abort(machine, now);
         for (inbox_key, inbox) in &self.inboxes.clone() {
@@ -162,14 +165,14 @@ impl ArrivalQueue {
         Some((time, Action::Deliver(envelope)))
     }
 
-    /// Returns the machine in whose queue `envelope` waits, if any.
+    /// Returns the receiving machine, or `None` if `envelope` takes no service time.
     fn inbox_key(&self, envelope: &Envelope) -> Option<Machine> {
         takes_service_time(envelope, self.cluster)
             .then(|| Machine::hosting(envelope.to, self.cluster))
     }
 }
 
-/// Returns `true` if `envelope` takes service time, and counts as a message in the metrics.
+/// Returns `true` if `envelope` occupies processors. The metrics count only these messages.
 ///
 /// Pings and pongs skip the queues, as if they had a thread of their own. Otherwise a new leader
 /// that is busy repeating phase 2 for a long log would reply too late and be replaced, and so would
@@ -183,7 +186,7 @@ pub(super) fn takes_service_time(envelope: &Envelope, cluster: Cluster) -> bool 
 #[derive(Clone, Copy, Debug, Default)]
 struct Processor {
     busy_until: Duration,
-    /// The total service time, including the part that lies in the future.
+    /// Includes the work that is queued but not yet done.
     total_service_time: Duration,
 }
 

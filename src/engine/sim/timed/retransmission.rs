@@ -4,8 +4,10 @@
 //! making an overload worse:
 //!
 //! - A timer fires only when its machine is idle.
-//! - The interval grows with the delays of the network, the disks and the processors.
-//! - With [`OnDuplicateRequest::Answer`], a client's retry does not use up another slot.
+//! - The interval between retransmissions is scaled to the delays of the network, the disks and the
+//!   processors.
+//! - With [`OnDuplicateRequest::Answer`], a replica doesn't use up another slot for a client's
+//!   retry.
 
 use std::time::Duration;
 
@@ -36,7 +38,7 @@ impl Timer {
     }
 
     /// Returns the action that `process` takes when this timer fires. A leader retransmits for all
-    /// its scouts and commanders, so one that never finishes can't hold up the others.
+    /// its scouts and commanders, so a thread that never finishes can't hold up the others.
     fn action(self, process: ProcessId) -> Action {
         match (process, self.awaited) {
             (ProcessId::Client(client), AwaitedReply::Response(command)) => {
@@ -72,7 +74,7 @@ impl RetransmissionTimers {
         };
         timer.started_at = now;
         timer.retries += 1;
-        // In Figure 1 a replica responds only once, so retrying may be futile.
+        // In the paper's Figure 1, a replica responds only once, so retrying may be futile.
         if let AwaitedReply::Response(command) = timer.awaited
             && timer.retries >= MAX_RETRIES
             && world.context().options.duplicate_request == OnDuplicateRequest::Propose

@@ -25,11 +25,11 @@ const MAX_DURATION: Duration = Duration::from_secs(60);
 pub enum BackOff {
     /// Retry immediately, as in Figure 7.
     AtOnce,
-    /// Retry once the rival has been silent for the base timeout.
+    /// Retry once the preempting leader has been silent for [`TimingSettings::timeout`].
     #[default]
     Fixed,
-    /// Like `Fixed`, but each preemption doubles the timeout, and each command that the leader
-    /// gets chosen takes 10 ms off it, down to the base timeout (AIMD).
+    /// Like `Fixed`, but each preemption doubles the timeout. Each new slot that the leader decides
+    /// shortens it by 10 ms, down to the base timeout.
     Adaptive,
 }
 
@@ -57,8 +57,8 @@ pub struct TimingSettings {
     pub loss_percent: u8,
     /// The time that a machine takes to receive or to send one message.
     pub service_time: Duration,
-    /// The time from an acceptor's change of state until it is on disk and the reply may leave.
-    /// Writes overlap with each other and with other work.
+    /// The time that an acceptor takes to write to its disk before it replies. Writes overlap with
+    /// each other and with other work.
     pub disk_delay: Duration,
     /// The interval between a passive leader's pings.
     pub ping_interval: Duration,
@@ -246,9 +246,9 @@ impl TimingSettings {
     /// Returns how long a client or a replica waits before it retransmits: 20 message delays, or
     /// longer if disks or processors are slow.
     ///
-    /// The result is at least 400 service times. Receiving a retry and responding takes two, so the
-    /// retries of 99 clients, the most that a cluster can have, take under half of a replica's
-    /// time.
+    /// The result is at least 400 service times, so that retries can't overload a replica. Each
+    /// retry costs it two service times (to receive and to respond), and there are at most 99
+    /// clients.
     pub(crate) fn retransmission_interval(&self) -> Duration {
         self.delay.max(self.disk_delay).max(self.service_time * 20) * 20
     }

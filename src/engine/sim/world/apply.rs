@@ -52,6 +52,7 @@ impl World {
     fn submit_new_command(&mut self, client: ClientId, op: &Op) -> ApplyResult {
         self.require_up(client.into())?;
         self.require_valid_new_command(op)?;
+        // The workload is the list of requests that the model checker may submit, in order.
         if let Some(next) = self.next_workload_request()
             && next.client == client
             && next.op == *op
@@ -94,6 +95,8 @@ impl World {
         Ok(self.run_for_office(leader))
     }
 
+    /// Starts an election. The call goes through `interceptors`, the module that injects bugs,
+    /// because the bug `NoTiebreak` changes the ballot.
     pub(super) fn run_for_office(&mut self, leader: LeaderId) -> Vec<Event> {
         let output = self.leaders[usize::from(leader)]
             .run(|leader, output| interceptors::run_for_office(leader, &self.context, output));
@@ -205,7 +208,7 @@ impl World {
         self.restart(machine)
     }
 
-    /// Clears the memory of `machine`, which is then up or down. Messages within it are lost.
+    /// Erases all that `machine` doesn't keep in stable storage, including its messages to itself.
     fn erase_volatile_state(&mut self, machine: Machine, is_up_afterward: bool) {
         let cluster = self.cluster();
         self.network.retain(|envelope| !(envelope.is_local(cluster) && machine.hosts(envelope.to)));
@@ -301,11 +304,10 @@ impl World {
     }
 
     /// Sends the messages in `output`, which a handler of `process` has produced. Returns the
-    /// events: the handler's branches, and then the messages.
+    /// events: the branches that the handler took, and then the messages.
     ///
-    /// A message to a machine that is down, or over a cut link, is lost. Crashes and partitions
-    /// lose no other message between machines: a message that is already in flight only has to
-    /// wait.
+    /// A message is lost if its receiver is down or its link is cut at the time of sending. Once a
+    /// message between machines is in flight, a crash or a partition only delays it.
     pub(super) fn send(&mut self, process: ProcessId, output: HandlerOutput) -> Vec<Event> {
         let executed = |branch| Event::Executed { process, branch };
         let mut events: Vec<_> = output.branches.into_iter().map(executed).collect();
@@ -321,7 +323,8 @@ impl World {
         events
     }
 
-    /// Checks that `machine` exists and is not just one process of a server.
+    /// Checks that `machine` exists and can fail on its own: `A0` can't if it runs on the server
+    /// `S0`.
     fn require_whole_machine(&self, machine: Machine) -> Result<(), NotEnabled> {
         self.check_exists(machine)?;
         if let Machine::Process(process) = machine
@@ -343,10 +346,11 @@ impl World {
 // They stand in for steps that the protocol could take on its own, such as failed elections or a
 // replica's `propose`, so they preserve the invariants.
 
-/// The highest round that can be picked. It leaves room for all later elections of a run.
+/// The highest round (a ballot's `seqnum`) that can be picked. It leaves room for all later
+/// elections of a run.
 pub(crate) const MAX_ROUND: u32 = 1_000_000;
 
-/// The number of empty slots that a direct proposal may leave. It is limited because replicas send
+/// The number of empty slots that a direct proposal may skip. It is limited because replicas send
 /// `learn` messages for every empty slot.
 const MAX_SLOT_GAP: u32 = 100;
 
@@ -354,6 +358,7 @@ impl World {
     fn start_election_with_ballot(&mut self, picked: Ballot) -> ApplyResult {
         self.require_up(picked.leader.into())?;
         let leader = self.leader_state(picked.leader);
+        // This differs from `picked` only with the bug `NoTiebreak`.
         let ballot = self.context.effective_ballot(picked);
         // Invariant D7: a leader's ballots increase.
         if leader.has_scouted && ballot <= leader.ballot_num {
@@ -381,6 +386,7 @@ impl World {
             command: self.find_or_add_command(&proposal.command)?,
             configuration: Configuration::Initial,
         };
+        // Unlike a replica's proposal, this one may lie beyond the window.
         self.keep_new_configurations_after(proposal.slot);
         // A leader ignores which replica a proposal comes from.
         Ok(self.receive(ReplicaId(0).into(), proposal.leader.into(), &message))
@@ -395,7 +401,7 @@ impl World {
         Ok(())
     }
 
-    /// Returns the id of `command`, registering it as the first client's if it is new.
+    /// Returns the id of `command`. A new command is registered, and belongs to the first client.
     fn find_or_add_command(&mut self, command: &CommandArgument) -> Result<CommandId, NotEnabled> {
         match *command {
             CommandArgument::New(ref op) => {
@@ -425,8 +431,9 @@ impl World {
         !correct_world.is_ok_and(|correct_world| correct_world.processes().eq(self.processes()))
     }
 
-    /// Returns `true` if correct Paxos would not have produced `events` and `after` from this
-    /// world and `action`. A bug that is enabled but has no effect is not a deviation.
+    /// Returns `true` if correct Paxos would not have produced `events` and `after` from this world
+    /// and `action`. A bug that is enabled but has no effect is not a deviation. A disk wipe is
+    /// outside Paxos's fault model, so it is compared with a plain restart.
     pub(crate) fn step_deviates(&self, action: &Action, events: &[Event], after: &Self) -> bool {
         if self.context.is_correct_paxos() && action.substitute_if_outside_fault_model().is_none() {
             return false;
@@ -438,7 +445,7 @@ impl World {
         correct_events != events || !correct_world.processes().eq(after.processes())
     }
 
-    /// Returns a copy with no bugs, the required fields in stable storage, and intersecting
+    /// Returns a copy with no bugs, stable storage for all that safety requires, and intersecting
     /// quorums.
     pub(crate) fn with_correct_paxos_options(&self) -> Self {
         let mut world = self.clone();

@@ -14,9 +14,10 @@ impl World {
 
     /// Returns the actions of `kind` that [`World::apply`] accepts, in a fixed order.
     ///
-    /// Actions whose arguments are open-ended are left out: partitions, option changes, picked
-    /// ballots and proposals, and all requests but [`Self::next_workload_request`]. So are disk
-    /// wipes, which Paxos does not tolerate, and the actions that only affect timing.
+    /// Leaves out the actions with open-ended arguments: partitions, option changes, elections with
+    /// a given ballot, direct proposals, and all requests but [`Self::next_workload_request`]. Also
+    /// leaves out `Wipe`, which Paxos does not tolerate, and `Slow` and `Wait`, which only affect
+    /// timing.
     pub fn enabled_actions_of_kind(&self, kind: ActionKind) -> Vec<Action> {
         let cluster = self.cluster();
         let in_flight = || self.network.messages_with_copy_counts().map(|(envelope, _)| envelope);
@@ -143,8 +144,8 @@ pub enum NotEnabled {
     /// A reconfiguration command names an impossible configuration.
     #[error(transparent)]
     InvalidReconfiguration(#[from] InvalidReconfiguration),
-    /// The window can't change after a reconfiguration is requested, or replicas could disagree on
-    /// the configuration of a slot.
+    /// The window can't change after a reconfiguration is requested. Otherwise replicas could
+    /// disagree on the configuration of a slot.
     #[error(
         "the window can't change once a reconfiguration has been requested: it determines \
          where a new configuration takes effect"
@@ -172,7 +173,8 @@ pub enum NotEnabled {
     /// The ballot's round exceeds this limit.
     #[error("the round of a ballot can be at most {0}")]
     RoundTooHigh(u32),
-    /// A direct proposal is before the first slot, or far beyond the end of the log.
+    /// The slot of an [`Action::Propose`] is before the first slot, or far beyond the end of the
+    /// log.
     #[error("can't propose for slot {slot}: expected a slot from {first} to {last}")]
     SlotOutOfRange {
         /// The slot that was asked for.
@@ -182,7 +184,7 @@ pub enum NotEnabled {
         /// The highest valid slot.
         last: Slot,
     },
-    /// A direct proposal is combined with a reconfiguration, but only a replica knows which
+    /// An [`Action::Propose`] is combined with a reconfiguration, but only a replica knows which
     /// configuration decides a slot.
     #[error(
         "in a run with a reconfiguration, proposals must come from a replica; use `submit` instead"

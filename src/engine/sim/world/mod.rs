@@ -39,8 +39,9 @@ pub struct World {
     pub(crate) workload: Arc<Vec<ClientRequest>>,
     /// The number of requests of `workload` that have been submitted.
     pub(crate) requests_issued: usize,
-    /// The last slot that may have been proposed without regard to the current window: directly to
-    /// a leader, or before the window was changed. A new configuration must start after it.
+    /// A new configuration must start after this slot, which may have a proposal even if it lies
+    /// beyond the window: [`Action::Propose`](super::Action::Propose) ignores the window, and the
+    /// window can shrink.
     last_slot_barred_to_new_configurations: Option<Slot>,
 }
 
@@ -236,7 +237,8 @@ fn start_processes<T>(states: impl Iterator<Item = T>) -> Vec<Process<T>> {
 
 // Who leads, and who can reach whom despite the current crashes and partition.
 impl World {
-    /// Returns the leader with the highest ballot among those that are active or campaigning.
+    /// Returns the leader with the highest ballot among those that are active, or in phase 1 and
+    /// not preempted.
     pub(crate) fn current_leader(&self) -> Option<&Leader> {
         self.current_leader_among(self.cluster().leaders())
     }
@@ -288,8 +290,8 @@ impl World {
         self.tally_reachable_acceptors(leader, configuration, phase).is_reached()
     }
 
-    /// Returns the quorum that `leader` needs for `phase`, with a reply from every member that it
-    /// reaches.
+    /// Returns the count toward the quorum of `phase` if every acceptor that `leader` reaches were
+    /// to reply.
     pub(crate) fn tally_reachable_acceptors(
         &self,
         leader: LeaderId,

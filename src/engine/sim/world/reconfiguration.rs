@@ -21,8 +21,8 @@ pub enum AcceptorStatus {
     Member,
     /// It has never been a member, or belongs to a configuration that has yet to take over.
     Standby,
-    /// All slots of its configurations are decided. It can be shut down once enough replicas know
-    /// those decisions.
+    /// It is a former member, and all the slots for which it was needed are decided. It can be shut
+    /// down once enough replicas know those decisions.
     Retired,
 }
 
@@ -34,7 +34,7 @@ pub enum MembershipChange {
     Replace,
     /// Adds every running acceptor that is not a member.
     Grow,
-    /// Removes two members, preferably crashed ones, but never the last.
+    /// Removes two members, preferably crashed ones, but leaves at least one.
     Shrink,
 }
 
@@ -145,13 +145,15 @@ impl World {
         }
     }
 
-    /// Records that `slot` may have been proposed without regard to the current window.
+    /// Makes a reconfiguration invalid if it could take effect at or before `slot`, which may
+    /// already have a proposal.
     pub(super) fn keep_new_configurations_after(&mut self, slot: Slot) {
         self.last_slot_barred_to_new_configurations =
             self.last_slot_barred_to_new_configurations.max(Some(slot));
     }
 
-    /// Checks that the window may change, and records how far the old one has let replicas propose.
+    /// Checks that the window may change, and records how far the old window has let replicas
+    /// propose.
     pub(super) fn prepare_window_change(&mut self) -> Result<(), NotEnabled> {
         if self.context.has_reconfiguration() {
             return Err(NotEnabled::WindowIsFixed);
@@ -162,7 +164,7 @@ impl World {
         Ok(())
     }
 
-    /// Returns the first slot that no replica may propose for. A reconfiguration that is requested
+    /// Returns the first slot beyond every replica's `WINDOW`. A reconfiguration that is requested
     /// now takes effect there at the earliest.
     fn end_of_window(&self) -> Slot {
         let slot_out = self.most_advanced_replica().slot_out;
