@@ -43,9 +43,9 @@ pub(super) fn action_label(view: &ViewOptions, world: &World, action: &Action) -
             format!("{client} resubmits {}", view.command_name(*command))
         }
         Action::StartElection(leader) => format!("{leader} starts an election"),
-        Action::StartElectionWith(picked) => {
-            let ballot = world.context().effective_ballot(*picked);
-            format!("{} starts an election with ballot {ballot}", picked.leader)
+        Action::StartElectionWith(requested) => {
+            let ballot = world.context().effective_ballot(*requested);
+            format!("{} starts an election with ballot {ballot}", requested.leader)
         }
         Action::Propose(proposal) => {
             format!("{} gets a proposal for slot {}", proposal.leader, proposal.slot)

@@ -5,7 +5,7 @@
 //! ┏ Leader L0 ━━━━━━ ACTIVE ┓
 //! ┃ active: true            ┃
 //! ┃ ballot_num: 0.0         ┃  <- a VisibleField
-//! ┗━━━ slot 2 ○ ○ ○ 2 to go ┛  <- the Tally: subject, replies, progress
+//! ┗━━━ slot 2 ○ ○ ○ 2 to go ┛  <- the Tally: heading, replies, remaining count
 //! ```
 //!
 //! Wordings are versions of one text, longest first. The screen uses the first that fits.
@@ -13,7 +13,7 @@
 use std::fmt;
 
 use super::phrases::join_with_and;
-use super::roles::leader::beaten_vote;
+use super::roles::leader::highest_competing_vote;
 use super::{HideableConcept, ViewOptions};
 use crate::engine::protocol::{
     AcceptorId, HandlerBranch, Leader, LeaderBranch, MessageKind, PValue, PhaseRequest, ProcessId,
@@ -33,7 +33,7 @@ pub struct Tally {
     /// The reply of each acceptor that was asked.
     pub replies: Vec<(AcceptorId, ReplyStatus)>,
     /// The quorum size, or `None` if it could give away a bug that the student is meant to find.
-    pub needed: Option<usize>,
+    pub quorum_size: Option<usize>,
     /// Whether the last step changed one of the replies.
     pub has_changed: bool,
 }
@@ -52,15 +52,16 @@ pub enum ReplyStatus {
 impl Tally {
     /// Returns the tally that `leader` shows in `state`, or `None` if it is counting nothing.
     ///
-    /// If `last_step` delivered a reply, this is the tally of that reply, even if it is now
-    /// complete. Otherwise it is the tally of the election, or of the first slot that awaits votes.
+    /// If `last_step` delivered a reply, this is the tally that counts the reply, even if its
+    /// quorum is now reached. Otherwise it is the tally of the election, or of the first slot that
+    /// awaits votes.
     pub fn new(
         view: &ViewOptions,
         state: &State,
         last_step: Option<&Step>,
         leader: &Leader,
     ) -> Option<Self> {
-        let updated = last_step.and_then(|step| Self::updated_by(view, step, leader));
+        let updated = last_step.and_then(|step| Self::after_reply(view, step, leader));
         if updated.is_some() {
             return updated;
         }
@@ -87,16 +88,16 @@ impl Tally {
         if self.replies.iter().any(|(_, reply)| *reply == ReplyStatus::Rejected) {
             return None;
         }
-        let (counted, needed) = (self.counted(), self.needed?);
-        Some(if counted < needed {
-            format!("{} to go", needed - counted)
+        let (counted, quorum_size) = (self.counted(), self.quorum_size?);
+        Some(if counted < quorum_size {
+            format!("{} to go", quorum_size - counted)
         } else {
             "✓ enough".to_owned()
         })
     }
 
     /// Returns the tally to which `step` delivered a reply, including that reply.
-    fn updated_by(view: &ViewOptions, step: &Step, leader: &Leader) -> Option<Self> {
+    fn after_reply(view: &ViewOptions, step: &Step, leader: &Leader) -> Option<Self> {
         let Action::Deliver(Envelope { from, to, message }) = &step.action else {
             return None;
         };
@@ -108,15 +109,15 @@ impl Tally {
         }
         let before = step.before.world.leader_state(leader.id);
         let before = Self::of_request(view, &step.before, before, request)?;
-        let running = Self::of_request(view, &step.after, leader, request);
-        let mut tally = running.clone().unwrap_or_else(|| before.clone());
+        let still_counting = Self::of_request(view, &step.after, leader, request);
+        let mut tally = still_counting.clone().unwrap_or_else(|| before.clone());
         let (_, reply) =
             tally.replies.iter_mut().find(|(acceptor, _)| *from == (*acceptor).into())?;
-        // A scout or commander that has exited no longer has a count, so its last reply is added
-        // here. If it still runs, its own count is kept, because a bug may have miscounted.
+        // If the reply ended the scout or commander, `tally` predates the reply, so add it here.
+        // Otherwise show the leader's own count, even if a bug has made it wrong.
         if message.is_rejection() {
             *reply = ReplyStatus::Rejected;
-        } else if running.is_none() {
+        } else if still_counting.is_none() {
             *reply = ReplyStatus::Counted;
         }
         tally.has_changed = tally.replies != before.replies;
@@ -144,25 +145,25 @@ impl Tally {
                     && !view.hidden_messages.contains(&MessageKind::P2b) =>
             {
                 let commander = leader.commanders.get(&pvalue)?;
-                (commander.quorum(context), vote_subjects(state, leader, pvalue))
+                (commander.quorum(context), vote_tally_headings(state, leader, pvalue))
             }
             PhaseRequest::P1a(_) | PhaseRequest::P2a(_) => return None,
         };
         Some(Self {
             subjects,
             replies: replies_in(quorum),
-            needed: (!view.hides_bug(context)).then(|| quorum.size()),
+            quorum_size: (!view.hides_bug(context)).then(|| quorum.size()),
             has_changed: false,
         })
     }
 }
 
 /// Returns the [`Tally::subjects`] of the votes for `pvalue`.
-fn vote_subjects(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> {
+fn vote_tally_headings(state: &State, leader: &Leader, pvalue: PValue) -> Vec<String> {
     let PValue { slot, ballot, .. } = pvalue;
 
-    // "Again" keeps a chosen slot from looking undecided when a new leader repeats phase 2. The
-    // leader knows that it is repeating the command, because phase 1 reported it.
+    // When a new leader repeats phase 2 for a chosen slot, an empty tally would make the slot look
+    // undecided. The heading therefore says "again".
     let is_repeated = state.history().is_reproposal(pvalue);
     let wordings = if ballot != leader.ballot_num {
         [format!("slot {slot} votes in {ballot}"), format!("slot {slot} in {ballot}")]
@@ -226,12 +227,12 @@ pub fn process_status_wordings(
         Some(ProcessRef::Leader(leader)) if leader.state.is_scouting() && shows_reports => {
             let scout = leader.state.scouts.get(&leader.state.ballot_num);
             scout.and_then(|scout| {
-                reported_votes(view, &scout.pvalues.iter().copied().collect::<Vec<_>>())
+                reported_vote_wordings(view, &scout.pvalues.iter().copied().collect::<Vec<_>>())
             })
         }
         Some(ProcessRef::Leader(leader)) if leader.state.active && shows_reports => last_step
             .filter(|step| step.action.envelope().is_some_and(|envelope| envelope.to == process))
-            .and_then(|step| reason_for_pmax(view, step)),
+            .and_then(|step| pmax_wordings(view, step)),
         Some(ProcessRef::Leader(leader)) if shows_status => {
             leader.state.preempted_by.map(|ballot| vec![format!("preempted by {ballot}")])
         }
@@ -239,7 +240,7 @@ pub fn process_status_wordings(
             Some(vec![format!("waiting for slot {}", replica.state.slot_out)])
         }
         Some(ProcessRef::Acceptor(_)) => {
-            last_step.and_then(|step| forgotten_votes(view, step, process))
+            last_step.and_then(|step| forgotten_vote_wordings(view, step, process))
         }
         Some(_) | None => None,
     };
@@ -247,7 +248,11 @@ pub fn process_status_wordings(
 }
 
 /// Returns wordings such as `✗ lost 2 votes` if a restart in `step` erased an acceptor's votes.
-fn forgotten_votes(view: &ViewOptions, step: &Step, process: ProcessId) -> Option<Vec<String>> {
+fn forgotten_vote_wordings(
+    view: &ViewOptions,
+    step: &Step,
+    process: ProcessId,
+) -> Option<Vec<String>> {
     let (ProcessId::Acceptor(id), ActionClass::Restart(_)) = (process, step.action.class()) else {
         return None;
     };
@@ -263,7 +268,7 @@ fn forgotten_votes(view: &ViewOptions, step: &Step, process: ProcessId) -> Optio
 }
 
 /// Returns wordings of the `pvalues` that phase 1 reported, provided that they are all in one slot.
-fn reported_votes(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<String>> {
+fn reported_vote_wordings(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<String>> {
     let (lowest, highest) = (pvalues.first()?, pvalues.last()?);
     if lowest.slot != highest.slot {
         return None;
@@ -274,28 +279,32 @@ fn reported_votes(view: &ViewOptions, pvalues: &[PValue]) -> Option<Vec<String>>
 }
 
 /// If `step` applies pmax, returns wordings of the reports that determined the result.
-fn reason_for_pmax(view: &ViewOptions, step: &Step) -> Option<Vec<String>> {
-    let highest: Vec<_> = step
+fn pmax_wordings(view: &ViewOptions, step: &Step) -> Option<Vec<String>> {
+    let pmax_winners: Vec<_> = step
         .handler_branches()
         .filter_map(|branch| match branch {
             HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) => Some(*accepted),
             _ => None,
         })
         .collect();
-    let beaten = beaten_report(view, step, &highest).unwrap_or_default();
-    Some([beaten, reported_votes(view, &highest)?].concat())
+    let comparisons = vote_comparison_wordings(view, step, &pmax_winners).unwrap_or_default();
+    Some([comparisons, reported_vote_wordings(view, &pmax_winners)?].concat())
 }
 
-/// Returns `⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩` if pmax has picked the `highest` pvalue of the only slot
-/// over reports of other commands.
-fn beaten_report(view: &ViewOptions, step: &Step, highest: &[PValue]) -> Option<Vec<String>> {
-    let [winner] = highest else {
+/// Returns `⟨0.1, 0, A⟩ beats ⟨0.0, 0, B⟩` if phase 1 reported just one slot, with votes for
+/// different commands.
+fn vote_comparison_wordings(
+    view: &ViewOptions,
+    step: &Step,
+    pmax_winners: &[PValue],
+) -> Option<Vec<String>> {
+    let [winner] = pmax_winners else {
         return None;
     };
-    let beaten = &beaten_vote(step, *winner)?;
+    let loser = &highest_competing_vote(step, *winner)?;
     let wordings = [Detail::Full, Detail::Compact].map(|detail| {
-        let [winner, beaten] = [winner, beaten].map(|pvalue| view.notation(detail).pvalue(*pvalue));
-        format!("{winner} beats {beaten}")
+        let [winner, loser] = [winner, loser].map(|pvalue| view.notation(detail).pvalue(*pvalue));
+        format!("{winner} beats {loser}")
     });
     Some(wordings.into())
 }
@@ -322,7 +331,7 @@ pub struct VisibleField {
 }
 
 impl VisibleField {
-    /// Returns the index of the last of the values that the last step added or changed.
+    /// Returns the highest index in `values` of an entry that was just added or changed.
     pub fn last_changed_value(&self) -> Option<usize> {
         self.values.iter().rposition(|(_, is_new)| *is_new)
     }

@@ -33,9 +33,9 @@ pub(super) fn describe_wait(world: &World, wait: &WaitForReply) -> String {
 }
 
 fn describe_awaited(world: &World, wait: &WaitForReply) -> String {
-    // The leader is found by the waiter's id, because with a bug its ballot may name another.
+    // Not `ballot.leader`: with the bug `NoTiebreak`, every ballot has the id of `L0`.
     let leader = || world.leader_state(LeaderId(wait.waiter.index()));
-    let missing =
+    let format_missing =
         |quorum: Quorum, noun: &str| match (quorum.replies().count(), quorum.missing().max(1)) {
             (0, count) => format_count(count, noun, &format!("{noun}s")),
             (_, count) => format_n_more(count, noun),
@@ -45,13 +45,16 @@ fn describe_awaited(world: &World, wait: &WaitForReply) -> String {
         AwaitedReply::Decision(slot) => format!("slot {slot}'s decision"),
         AwaitedReply::Promises(ballot) => {
             let scout = &leader().scouts[&ballot];
-            format!("{} for ballot {ballot}", missing(scout.quorum(world.context()), "promise"))
+            format!(
+                "{} for ballot {ballot}",
+                format_missing(scout.quorum(world.context()), "promise")
+            )
         }
         AwaitedReply::Votes(pvalue) => {
             let commander = &leader().commanders[&pvalue];
             format!(
                 "{} for slot {}",
-                missing(commander.quorum(world.context()), "vote"),
+                format_missing(commander.quorum(world.context()), "vote"),
                 pvalue.slot
             )
         }
@@ -66,9 +69,9 @@ pub(super) fn describe_unreachable(
 ) -> String {
     let mut by_fault: BTreeMap<_, Vec<ProcessId>> = BTreeMap::new();
     for &peer in peers {
-        let links =
+        let [can_send, can_hear] =
             [(waiter, peer), (peer, waiter)].map(|(from, to)| world.are_connected(from, to));
-        let links_if_up = world.is_up(peer).then_some(links);
+        let links_if_up = world.is_up(peer).then_some([can_send, can_hear]);
         by_fault.entry(links_if_up).or_default().push(peer);
     }
     if by_fault.is_empty() {
@@ -137,15 +140,16 @@ pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
         _ => None,
     });
     // This checks the replicas and not the history, because a decision may be sent and then lost.
-    let is_decided = |pvalue: &PValue| {
+    let is_known_to_a_replica = |pvalue: &PValue| {
         step.after.world.replicas().iter().any(|node| {
             node.state.slot_out > pvalue.slot || node.state.decisions.contains_key(&pvalue.slot)
         })
     };
     let repeated = spawned.filter(|pvalue| history.is_reproposal(*pvalue));
-    let pvalue = repeated.min_by_key(is_decided)?;
+    // Prefers a slot whose decision no replica knows.
+    let pvalue = repeated.min_by_key(is_known_to_a_replica)?;
     let (leader, slot) = (pvalue.ballot.leader, pvalue.slot);
-    if is_decided(&pvalue) {
+    if is_known_to_a_replica(&pvalue) {
         return Some(format!(
             "Slot {slot} is decided already, but {leader} repeats phase 2 for every slot."
         ));
@@ -154,8 +158,7 @@ pub fn reproposal_note(view: &ViewOptions, step: &Step) -> Option<String> {
     Some(format!("{name} is chosen, but no replica knows that yet. {leader} proposes it again."))
 }
 
-/// Returns a note if a running replica has missed a decision without knowing it, and only the next
-/// decision will show it the gap.
+/// Returns a note if a running replica has missed a decision, and won't notice until the next one.
 pub fn lagging_replica_note(world: &World) -> Option<String> {
     if world.deliverable_messages().next().is_some() {
         return None;
@@ -165,13 +168,13 @@ pub fn lagging_replica_note(world: &World) -> Option<String> {
         let has_incoming_message = world.network().all_copies().any(|envelope| envelope.to == id);
         world.can_reach(leader, id) && !has_incoming_message
     };
-    let end = world.most_advanced_replica().slot_out;
+    let highest_slot_out = world.most_advanced_replica().slot_out;
     let lagging = world
         .replicas()
         .iter()
         .filter(|node| node.up)
         .map(|node| &node.state)
-        .filter(|replica| replica.slot_out < end && !replica.awaits_decision())
+        .filter(|replica| replica.slot_out < highest_slot_out && !replica.awaits_decision())
         .find(|replica| is_reachable_and_idle(replica.id.into()))?;
     Some(format!(
         "{} has missed slot {}'s decision. Only a later command will reveal that.",

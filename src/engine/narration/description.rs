@@ -13,9 +13,9 @@ pub(super) fn describe_reply_to_learn(
     view: &ViewOptions,
     id: ProcessId,
     slot: Slot,
-    known: Option<CommandId>,
+    decision: Option<CommandId>,
 ) -> StepDescription {
-    let Some(command) = known else {
+    let Some(command) = decision else {
         return StepDescription {
             text: format!("{id} has no decision for slot {slot} and does not reply."),
             summary: format!("{id} has no decision to send"),

@@ -1,4 +1,4 @@
-//! Narration of faults, timers and option changes.
+//! Narration of what the environment does to the processes: faults, timers and option changes.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ use crate::engine::sim::{
 use crate::engine::wording::format_count;
 
 /// Describes a step whose narration only names its action, as in `A0 crashes.`
-pub(super) fn describe_with_action_label(
+pub(super) fn describe_action_only(
     view: &ViewOptions,
     step: &Step,
     summary: String,
@@ -35,15 +35,15 @@ pub(super) fn describe_message_fault(
     view: &ViewOptions,
     step: &Step,
     envelope: &Envelope,
-    verb: &str,
+    participle: &str,
 ) -> StepDescription {
     let Envelope { from, to, message } = envelope;
     let kind = message.kind();
     let summary = first_fitting_summary([
-        format!("{kind} from {from} to {to} is {verb}"),
-        format!("{kind} to {to} is {verb}"),
+        format!("{kind} from {from} to {to} is {participle}"),
+        format!("{kind} to {to} is {participle}"),
     ]);
-    describe_with_action_label(view, step, summary)
+    describe_action_only(view, step, summary)
 }
 
 pub(super) fn describe_partition(
@@ -51,8 +51,8 @@ pub(super) fn describe_partition(
     step: &Step,
     partition: &Partition,
 ) -> StepDescription {
-    let listing = format!("Partition: {partition}");
-    let unspecific = "The network is partitioned".to_owned();
+    let all_groups = format!("Partition: {partition}");
+    let fallback = "The network is partitioned".to_owned();
     let summary = match &partition.groups_by_size()[..] {
         [larger, smaller] => {
             let cut_off = format!("{} cut off", machines_with_is_or_are(smaller));
@@ -60,18 +60,18 @@ pub(super) fn describe_partition(
             let covers_cluster = partition_covers_cluster(&step.after.world, partition);
             first_fitting_summary([
                 in_full,
-                if covers_cluster { cut_off } else { listing },
-                unspecific,
+                if covers_cluster { cut_off } else { all_groups },
+                fallback,
             ])
         }
-        _ => first_fitting_summary([listing, unspecific]),
+        _ => first_fitting_summary([all_groups, fallback]),
     };
     let earlier = step.before.world.partition();
     if earlier.is_some_and(|earlier| !partition.cuts_all_links_of(earlier)) {
         let text = format!("This partition replaces the earlier one: {partition}.");
         return StepDescription { text, summary };
     }
-    describe_with_action_label(view, step, summary)
+    describe_action_only(view, step, summary)
 }
 
 /// Returns `true` if every process but the clients is on a side of `partition`.
@@ -91,9 +91,9 @@ pub(super) fn describe_option_change(
     // A lesson may inject a bug for the student to find. That step still appears in the list of
     // events, so its summary must not name the bug.
     if !view.shows_concept(HideableConcept::Rules) {
-        return describe_with_action_label(view, step, "The rules change".to_owned());
+        return describe_action_only(view, step, "The rules change".to_owned());
     }
-    let description = describe_with_action_label(view, step, summarize_option_change(change));
+    let description = describe_action_only(view, step, summarize_option_change(change));
     match change {
         OptionChange::Bugs(SetChange::Add(bug)) if !bug.volatile_fields().is_empty() => {
             description.with_sentence("Crash one to see the effect.")
@@ -129,7 +129,7 @@ pub fn summarize_option_change(change: OptionChange) -> String {
 }
 
 pub(super) fn describe_crash(view: &ViewOptions, step: &Step, machine: Machine) -> StepDescription {
-    describe_with_action_label(view, step, format!("{machine} crashes"))
+    describe_action_only(view, step, format!("{machine} crashes"))
 }
 
 pub(super) fn describe_restart(
@@ -167,8 +167,8 @@ fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> 
     let fields = machine.processes().flat_map(required_stable_fields);
     let (kept, lost): (Vec<StableField>, Vec<StableField>) =
         fields.partition(|field| context.options.survives_crash(**field));
-    // "A0 crashes and restarts" already has its "and".
-    let and = if step.before.world.is_machine_up(machine) { ". It" } else { " and" };
+    // Avoids "A0 crashes and restarts and recovers".
+    let connector = if step.before.world.is_machine_up(machine) { ". It" } else { " and" };
     match machine {
         Machine::Process(ProcessId::Client(_)) => String::new(),
         Machine::Process(ProcessId::Acceptor(_)) if kept.is_empty() => {
@@ -180,9 +180,9 @@ fn recovered_state_clause(view: &ViewOptions, step: &Step, machine: Machine) -> 
         }
         _ if !lost.is_empty() => ", but has lost state that was not on disk".to_owned(),
         Machine::Process(ProcessId::Leader(_)) => {
-            format!("{and} recovers its ballot_num from disk")
+            format!("{connector} recovers its ballot_num from disk")
         }
-        _ => format!("{and} recovers its state from disk"),
+        _ => format!("{connector} recovers its state from disk"),
     }
 }
 
@@ -229,7 +229,7 @@ pub(super) fn describe_resend(
         };
     }
     if let ProcessId::Replica(_) = process {
-        return describe_catch_up(process, &sent);
+        return describe_replica_resend(process, &sent);
     }
     let count = format_count(sent.len(), "message", "messages");
     let summary = format!("{process} resends {count}");
@@ -237,8 +237,8 @@ pub(super) fn describe_resend(
     let Ok(message) = sent.iter().map(|envelope| &envelope.message).all_equal_value() else {
         return StepDescription { text: with_count, summary };
     };
-    let group = format_count(sent.len(), "node", "nodes");
-    let receivers = view.process_list(sent.iter().map(|envelope| envelope.to), &group);
+    let node_count = format_count(sent.len(), "node", "nodes");
+    let receivers = view.process_list(sent.iter().map(|envelope| envelope.to), &node_count);
     let label = view.message_notation(message);
     let text = first_fitting_narration([
         format!("The timer at {process} fires. It resends {label} to {receivers}."),
@@ -248,7 +248,7 @@ pub(super) fn describe_resend(
 }
 
 /// Describes the timer of a replica, which repeats its proposals and asks for missing decisions.
-fn describe_catch_up(replica: ProcessId, sent: &[&Envelope]) -> StepDescription {
+fn describe_replica_resend(replica: ProcessId, sent: &[&Envelope]) -> StepDescription {
     let slots: BTreeSet<Slot> =
         sent.iter().filter_map(|envelope| envelope.message.slot()).collect();
     let missing = match slots.len() {

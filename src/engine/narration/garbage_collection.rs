@@ -2,7 +2,7 @@
 
 use super::ViewOptions;
 use super::description::{StepDescription, join_effect_and_cause};
-use super::listing::{Trace, header, line, listing};
+use super::listing::{PseudocodeTrace, header, line, listing};
 use super::phrases::spell_count_with_noun;
 use crate::engine::protocol::{
     AcceptorId, CollectionBranch, HandlerBranch, Leader, LeaderId, ProcessId, ReplicaId, Slot,
@@ -11,7 +11,7 @@ use crate::engine::sim::{Event, ProcessRef, Step};
 
 /// Adds garbage collection to the `description` that a role gave of `step`. If the step is only
 /// about collection, such as the delivery of `collect`, the description is replaced.
-pub(super) fn revise_description(
+pub(super) fn add_to_description(
     view: &ViewOptions,
     step: &Step,
     description: StepDescription,
@@ -38,7 +38,7 @@ pub(super) fn revise_description(
     description.with_sentence(&format!("It skips slots below {gc_slot}."))
 }
 
-/// Returns `None` for a branch of a handler that is never the main event of its step.
+/// Describes a step that is only about collection. Returns `None` if `branch` is a side effect.
 fn describe_branch(
     view: &ViewOptions,
     step: &Step,
@@ -47,10 +47,10 @@ fn describe_branch(
 ) -> Option<StepDescription> {
     Some(match (branch, process) {
         (CollectionBranch::ProgressReceived { from }, ProcessId::Leader(id)) => {
-            describe_progress(view, step, id, from)
+            describe_progress_message(view, step, id, from)
         }
         (CollectionBranch::CollectReceived { gc_slot }, ProcessId::Acceptor(id)) => {
-            describe_collect(step, id, gc_slot)
+            describe_collect_message(step, id, gc_slot)
         }
         (CollectionBranch::ProposalIgnored { slot, command }, id) => StepDescription {
             text: join_effect_and_cause(
@@ -63,7 +63,7 @@ fn describe_branch(
     })
 }
 
-fn describe_progress(
+fn describe_progress_message(
     view: &ViewOptions,
     step: &Step,
     id: LeaderId,
@@ -80,7 +80,7 @@ fn describe_progress(
         return StepDescription { text, summary: format!("{id} collects slots below {gc_slot}") };
     }
     let slot_out = reported_slot_out(after, from);
-    let notes = format!("{id} notes that {from} has reached slot {slot_out}");
+    let opening = format!("{id} notes that {from} has reached slot {slot_out}");
     let text = if slot_out > gc_slot {
         let behind = step
             .after
@@ -89,9 +89,9 @@ fn describe_progress(
             .replicas()
             .filter(|&replica| reported_slot_out(after, replica) < slot_out);
         let behind = view.process_list(behind, "the others");
-        format!("{notes}, and waits to hear from {behind}.")
+        format!("{opening}, and waits to hear from {behind}.")
     } else {
-        format!("{notes}. It has nothing new to collect.")
+        format!("{opening}. It has nothing new to collect.")
     };
     StepDescription { text, summary: format!("{id} notes the progress of {from}") }
 }
@@ -100,7 +100,7 @@ fn reported_slot_out(leader: &Leader, replica: ReplicaId) -> Slot {
     leader.slot_outs.get(&replica).copied().unwrap_or_default()
 }
 
-fn describe_collect(step: &Step, id: AcceptorId, gc_slot: Slot) -> StepDescription {
+fn describe_collect_message(step: &Step, id: AcceptorId, gc_slot: Slot) -> StepDescription {
     let [before, after] = [&step.before, &step.after].map(|state| state.world.acceptor_state(id));
     if before.gc_slot >= gc_slot {
         return StepDescription {
@@ -136,7 +136,7 @@ listing!(
 
 /// Records the lines of pseudocode that `branch` ran. `before` is the process before the step.
 pub(super) fn trace_branch(
-    trace: &mut Trace<'_>,
+    trace: &mut PseudocodeTrace<'_>,
     before: ProcessRef<'_>,
     branch: CollectionBranch,
 ) {
@@ -148,7 +148,7 @@ pub(super) fn trace_branch(
             trace.record_with_values(&SEND_PROGRESS, format!("slot_out = {slot_out}"));
         }
         (CollectionBranch::ProgressReceived { from }, ProcessRef::Leader(leader)) => {
-            trace_progress(trace, &leader.state, from);
+            trace_progress_message(trace, &leader.state, from);
         }
         (CollectionBranch::CollectSent, _) => trace.record_lines(&[&SEND_COLLECT]),
         (CollectionBranch::LeaderCollects, ProcessRef::Leader(leader)) => {
@@ -173,7 +173,7 @@ pub(super) fn trace_branch(
     }
 }
 
-fn trace_progress(trace: &mut Trace<'_>, before: &Leader, from: ReplicaId) {
+fn trace_progress_message(trace: &mut PseudocodeTrace<'_>, before: &Leader, from: ReplicaId) {
     let slot_outs = &trace.step.after.world.leader_state(before.id).slot_outs;
     let cluster = trace.context.cluster;
     let reached = cluster.majority_slot_out(slot_outs.values().copied());

@@ -21,7 +21,7 @@ pub struct VoteGrid {
     pub slot: Slot,
     /// The acceptor of each column.
     pub acceptors: Vec<AcceptorId>,
-    /// Whether to say that nothing is chosen.
+    /// Whether the grid is captioned "not chosen".
     pub says_not_chosen: bool,
     /// One row per pvalue that has a vote, highest ballot first.
     pub rows: Vec<PValueVoteRow>,
@@ -36,9 +36,9 @@ pub struct PValueVoteRow {
     pub label: String,
     /// Whether each acceptor has accepted it, indexed by acceptor.
     pub accepted_by: Vec<bool>,
-    /// Whether each acceptor has promised a higher ballot. All `false` if the view hides promises.
+    /// Whether each acceptor has promised a higher ballot. All `false` if the view hides that.
     pub ruled_out_by: Vec<bool>,
-    /// Whether a quorum has accepted it, and the view shows that.
+    /// Whether a quorum has accepted the pvalue. Always `false` if the view hides what is chosen.
     pub is_chosen: bool,
 }
 
@@ -51,12 +51,13 @@ impl VoteGrid {
         let shows_promises = view.shows_concept(HideableConcept::Promises);
         let row_of = |pvalue: PValue| {
             let voters = history.voters(&pvalue);
-            let rules_out = |&id| shows_promises && world.promised_ballot(id) > Some(pvalue.ballot);
+            let has_promised_higher =
+                |&id| shows_promises && world.promised_ballot(id) > Some(pvalue.ballot);
             PValueVoteRow {
                 pvalue,
                 label: format!("{} {}", pvalue.ballot, view.command_name(pvalue.command)),
                 accepted_by: acceptors.iter().map(|&id| voters.contains(id)).collect(),
-                ruled_out_by: acceptors.iter().map(rules_out).collect(),
+                ruled_out_by: acceptors.iter().map(has_promised_higher).collect(),
                 is_chosen: shows_chosen && history.is_pvalue_chosen(&pvalue),
             }
         };
@@ -94,7 +95,7 @@ pub enum LogCell {
     Decided(CommandId),
     /// It performed this command, but then lost its `slot_out` in a crash, so it will do so again.
     Repeated(CommandId),
-    /// It has performed this command, here or, if it was decided twice, in an earlier slot.
+    /// It has performed this command. A command that was decided twice ran only in its first slot.
     Performed(CommandId),
 }
 

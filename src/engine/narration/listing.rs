@@ -13,7 +13,7 @@ use crate::engine::wording::comma_separated;
 /// The pseudocode of one role or timer.
 #[derive(Debug)]
 pub struct Listing {
-    /// The heading on the page with all the pseudocode, which omits listings without a title.
+    /// The heading on the page that shows all pseudocode, or `None` to leave the listing off it.
     pub title: Option<&'static str>,
     /// The lines, indented by two spaces per level.
     pub lines: &'static [&'static CodeLine],
@@ -44,7 +44,7 @@ impl CodeLine {
         self.text.trim_start()
     }
 
-    pub(super) const fn with_variant_text(
+    pub(super) const fn with_text_if(
         mut self,
         applies: OptionsPredicate,
         text: &'static str,
@@ -109,27 +109,27 @@ pub(super) enum BallotOperator {
 /// Each condition is evaluated as the listing states it, on the process's real values. If a bug
 /// bypasses a condition, the trace therefore shows a false condition whose body ran.
 #[derive(Clone)]
-pub(super) struct Trace<'a> {
+pub(super) struct PseudocodeTrace<'a> {
     pub(super) view: &'a ViewOptions,
     pub(super) step: &'a Step,
     pub(super) context: &'a ProtocolContext,
     executions: Vec<(&'static CodeLine, Option<ValueAnnotation>)>,
 }
 
-impl<'a> Trace<'a> {
+impl<'a> PseudocodeTrace<'a> {
     pub(super) fn new(view: &'a ViewOptions, step: &'a Step) -> Self {
         Self { view, step, context: step.before.world.context(), executions: Vec::new() }
     }
 
     /// Returns the acceptor's ballot in the delivered `p1b` or `p2b`, which the listings call `b'`.
-    pub(super) fn reply_ballot(&self) -> Option<Ballot> {
+    pub(super) fn ballot_num_in_reply(&self) -> Option<Ballot> {
         let (_, ballot) = self.step.delivered_reply()?;
         ballot
     }
 
     /// Annotates each line on which this trace differs from `correct`, the trace of the same step
-    /// without bugs. A bug then shows even if it bypasses no condition.
-    pub(super) fn compare_with(&mut self, correct: &Trace<'_>) {
+    /// without bugs. This exposes a bug that only skips a line or changes a value.
+    pub(super) fn annotate_differences_from(&mut self, correct: &PseudocodeTrace<'_>) {
         let mut notes = Vec::new();
         for (line, annotation) in &correct.executions {
             if self.first_execution_index(line).is_none() {
@@ -203,7 +203,7 @@ impl<'a> Trace<'a> {
     }
 
     /// Returns `slot 1: A` or `slot 1: none`.
-    pub(super) fn slot_entry(&self, slot: Slot, command: Option<CommandId>) -> String {
+    pub(super) fn format_slot_entry(&self, slot: Slot, command: Option<CommandId>) -> String {
         match command {
             Some(command) => format!("slot {slot}: {}", self.view.command_name(command)),
             None => format!("slot {slot}: none"),

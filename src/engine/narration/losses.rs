@@ -9,19 +9,18 @@ use super::phrases::join_with_and;
 use crate::engine::sim::{ActionClass, Envelope, Machine, Step};
 use crate::engine::wording::format_count;
 
-/// Returns a note if the last step restarts a machine that missed messages, heals a partition that
-/// lost some, or is the first step of the run to lose one.
+/// Returns a note on lost messages after a restart, after a heal, and at the run's first loss.
 ///
 /// `steps` is the run so far, newest step first.
 pub fn loss_note<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String> {
     let last = steps.next()?;
     match last.action.class() {
-        ActionClass::Restart(machine) => missed_while_down(machine, steps),
-        ActionClass::NetworkRepair => lost_in_partition(steps),
+        ActionClass::Restart(machine) => missed_while_down_note(machine, steps),
+        ActionClass::NetworkRepair => lost_in_partition_note(steps),
         ActionClass::NewExchange(_)
         | ActionClass::Retransmission(_)
         | ActionClass::Ping(_)
-        | ActionClass::Delivery(_) => first_loss(last, steps),
+        | ActionClass::Delivery(_) => first_loss_note(last, steps),
         ActionClass::Loss(_)
         | ActionClass::Duplication(_)
         | ActionClass::Crash(_)
@@ -31,7 +30,7 @@ pub fn loss_note<'a>(mut steps: impl Iterator<Item = &'a Step>) -> Option<String
     }
 }
 
-fn first_loss<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> Option<String> {
+fn first_loss_note<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> Option<String> {
     let Envelope { to, message, .. } = last.lost_messages().next()?;
     if earlier.any(|step| step.lost_messages().next().is_some()) {
         return None;
@@ -48,7 +47,7 @@ fn first_loss<'a>(last: &Step, mut earlier: impl Iterator<Item = &'a Step>) -> O
     Some(loss)
 }
 
-fn missed_while_down<'a>(
+fn missed_while_down_note<'a>(
     machine: Machine,
     earlier: impl Iterator<Item = &'a Step>,
 ) -> Option<String> {
@@ -71,7 +70,7 @@ fn missed_while_down<'a>(
     Some(format!("While it was down, {machine} missed {missed}."))
 }
 
-fn lost_in_partition<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option<String> {
+fn lost_in_partition_note<'a>(earlier: impl Iterator<Item = &'a Step>) -> Option<String> {
     let partitioned = earlier.take_while(|step| step.after.world.partition().is_some());
     let lost_on_cut_links = |step: &Step| {
         let is_cut =

@@ -12,7 +12,7 @@ use crate::engine::sim::{Action, Envelope, Step};
 pub enum Milestone {
     /// An invariant became violated.
     Violation,
-    /// This leader gave up on the others, and started an election.
+    /// This leader timed out waiting for a reply to its pings, and started an election.
     Timeout(LeaderId),
     /// This process resent messages that got no reply, or asked for decisions that it had missed.
     Retransmission(ProcessId),
@@ -20,7 +20,7 @@ pub enum Milestone {
     Elected(Ballot),
     /// The leader of this ballot learned of a higher one, and gave up its own.
     Preempted(Ballot),
-    /// An acceptor refused a p1a or p2a with this ballot, which its leader had not given up.
+    /// An acceptor refused a p1a or p2a with this ballot, while the ballot's leader still used it.
     Rejection(AcceptorId, Ballot),
     /// A command was decided for a slot, for the first time.
     Decision(Slot, CommandId),
@@ -76,7 +76,7 @@ impl Milestone {
         if after.active && !before.active {
             return Some(Self::Elected(after.ballot_num));
         }
-        // A leader that retries at once has no `preempted_by`, but its ballot has changed.
+        // If a preempted leader starts a new election at once, only its `ballot_num` shows that.
         let has_given_up = after.preempted_by.is_some() || after.ballot_num != before.ballot_num;
         (before.preempted_by.is_none() && has_given_up)
             .then_some(Self::Preempted(before.ballot_num))

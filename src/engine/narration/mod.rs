@@ -1,5 +1,5 @@
-//! Describes a run in text: the narration, the contents of each process's box, the log and vote
-//! grids, and the pseudocode.
+//! Describes a run in text: what each step does, each process's variables and status, grids of the
+//! replicas' logs and of the acceptors' votes, and the pseudocode.
 //!
 //! - A step's *narration* says what happened: `A0 accepts ⟨0.0, 1, A⟩.`
 //! - Its *summary* is a few words for the list of events: `L0 decides A for slot 1`.
@@ -14,7 +14,7 @@ mod actions;
 mod box_contents;
 mod cluster_notes;
 mod description;
-mod environment;
+mod environment; // Faults, timers and option changes.
 mod garbage_collection;
 mod grids;
 mod listing;

@@ -101,36 +101,37 @@ impl ViewOptions {
     /// Returns what `message` reports: `⟨0.0, 1, A⟩`, `12 pvalues` if there are more than
     /// `max_listed` items, or `⟨0.0, 2, B⟩ and gc_slot 2`. Returns `None` unless it is a `p1b` that
     /// reports something.
-    pub(super) fn p1b_report(&self, message: &Message, max_listed: usize) -> Option<String> {
+    pub(super) fn format_p1b_report(&self, message: &Message, max_listed: usize) -> Option<String> {
         let Message::P1b { accepted, gc_slot, .. } = message else {
             return None;
         };
-        let collected = (*gc_slot > Slot(0)).then(|| format!("gc_slot {gc_slot}"));
-        let room = max_listed.saturating_sub(collected.iter().len());
+        let gc_slot_text = (*gc_slot > Slot(0)).then(|| format!("gc_slot {gc_slot}"));
+        let room = max_listed.saturating_sub(gc_slot_text.iter().len());
         let mut items = if accepted.len() > room {
             vec![format_count(accepted.len(), "pvalue", "pvalues")]
         } else {
             accepted.iter().map(|&pvalue| self.pvalue_notation(pvalue)).collect()
         };
-        items.extend(collected);
+        items.extend(gc_slot_text);
         (!items.is_empty()).then(|| join_with_and(items))
     }
 
     /// Returns versions of `proposals` from longest to shortest: `A for slot 1 and B for slot 2`,
-    /// `⟨1, A⟩ and ⟨2, B⟩`, and `2 commands up to slot 2`. A single proposal has only the first.
-    pub(super) fn proposal_wordings(
+    /// `⟨1, A⟩ and ⟨2, B⟩`, and `2 commands up to slot 2`. A single proposal has only the first
+    /// form.
+    pub(super) fn proposal_lists_longest_first(
         &self,
         proposals: &[(Slot, CommandId)],
     ) -> impl Iterator<Item = String> + use<> {
         let notation = self.notation(Detail::Full);
-        let pair = |&(slot, command)| format!("{} for slot {slot}", self.command_name(command));
-        let tuple = |&(slot, command): &(Slot, _)| {
+        let in_words = |&(slot, command)| format!("{} for slot {slot}", self.command_name(command));
+        let as_tuple = |&(slot, command): &(Slot, _)| {
             notation.tuple(&[slot.to_string(), self.command_name(command)])
         };
-        let mut wordings = vec![join_with_and(proposals.iter().map(pair))];
+        let mut wordings = vec![join_with_and(proposals.iter().map(in_words))];
         if let [_, .., (last_slot, _)] = proposals {
             let count = proposals.len();
-            wordings.push(join_with_and(proposals.iter().map(tuple)));
+            wordings.push(join_with_and(proposals.iter().map(as_tuple)));
             wordings.push(format!("{count} commands up to slot {last_slot}"));
         }
         wordings.into_iter()

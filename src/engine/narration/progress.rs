@@ -18,8 +18,8 @@ use crate::engine::wording::format_count;
 pub fn progress_wordings(world: &World, progress: &Progress) -> [String; 2] {
     let (verdict, cause) = match progress {
         Progress::CanDecide => return ["can decide"; 2].map(String::from),
-        Progress::Duel(count, slot) => {
-            ("duel", format!("{count} elections, slot {slot} undecided"))
+        Progress::Duel(elections, slot) => {
+            ("duel", format!("{elections} elections, slot {slot} undecided"))
         }
         Progress::AtRisk(blocker) if blocker.stalled_slot().is_some() => {
             ("stalled", summarize_blocker(world, blocker))
@@ -110,10 +110,10 @@ fn describe_missing_quorum(
         Phase::One => format_count(quorum.size(), "promise", "promises"),
         Phase::Two => format_count(quorum.size(), "acceptor", "acceptors"),
     };
-    let silent = quorum.waitfor().iter().map_into().collect_vec();
+    let unreachable = quorum.waitfor().iter().map_into().collect_vec();
     format!(
         "{leader} needs {replies}, but {}.",
-        describe_unreachable(world, leader.into(), &silent)
+        describe_unreachable(world, leader.into(), &unreachable)
     )
 }
 
@@ -142,10 +142,9 @@ fn verb_and_object(repair: &Action) -> Option<(&'static str, String)> {
     })
 }
 
-/// Explains why a run without a clock has no next step, or returns `None` if its work is done.
+/// Explains why an untimed run has no next step. Returns `None` if no process is waiting.
 ///
-/// A fault that blocks the whole cluster comes first. Without one, this says what a single process
-/// is waiting for.
+/// Names the fault that blocks the whole cluster, or else what one process is waiting for.
 pub fn untimed_stall_reason(state: &State) -> Option<String> {
     let world = &state.world;
     Some(match Progress::of(state, None).structural_blocker() {
@@ -154,7 +153,7 @@ pub fn untimed_stall_reason(state: &State) -> Option<String> {
     })
 }
 
-/// Explains why a run with a clock completes no commands at `now`, even if the stall is temporary.
+/// Explains why a timed run completes no commands at `now`, even if the stall is temporary.
 pub fn timed_stall_reason(state: &State, clock: &Clock, now: Duration) -> Option<String> {
     let world = &state.world;
     if !clock.is_stalled(now) {

@@ -7,7 +7,7 @@ use itertools::Itertools;
 
 use super::garbage_collection;
 pub use super::listing::{CodeLine, Listing, ValueAnnotation};
-use super::listing::{Trace, header, line};
+use super::listing::{PseudocodeTrace, header, line};
 use super::roles::replica::caches_results;
 use super::roles::{acceptor, client, commander, leader, replica, scout};
 use super::view_options::ViewOptions;
@@ -70,7 +70,7 @@ static CLIENT_TIMER: Listing = Listing {
         &header("client, when its timer fires:"),
         &line("  for c without a response: resend request(c)"),
         &header("replica, on request(c) that it has performed:"),
-        &line("  resend result[c] to the client").with_variant_text(
+        &line("  resend result[c] to the client").with_text_if(
             |options| !caches_results(options),
             "  propose it again, as the paper does",
         ),
@@ -96,7 +96,7 @@ static LEADER_TIMER: Listing = Listing {
         &header("leader, when its timer fires:"),
         &line("  each scout: resend p1a to all in waitfor"),
         &line("  each commander: resend p2a to all in waitfor"),
-        &line("    (a p2b with a lower ballot doesn't end it)").with_variant_text(
+        &line("    (a p2b with a lower ballot doesn't end it)").with_text_if(
             |options| options.lower_p2b == OnLowerP2b::Exit,
             "    (in the paper, any rejection ends it)",
         ),
@@ -124,7 +124,7 @@ static ELECTION_TIMEOUT: Listing = Listing {
 };
 
 /// A loop over slots is annotated for this many iterations. An election may cover thousands.
-const MAX_ITERATIONS: usize = 8;
+const MAX_ANNOTATED_ITERATIONS: usize = 8;
 
 /// A line of a handler that runs in a step.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -142,7 +142,7 @@ pub struct ExecutedLine {
 /// What a step does with a line of its handler.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LineStatus {
-    /// The line ran. If it is a condition with its body on the lines below, it was tested.
+    /// The line ran. For an `if` whose body is on later lines, the condition may have been false.
     Ran,
     /// The line has the form `if condition: body`, and the condition was false.
     OnlyTested,
@@ -156,7 +156,7 @@ pub enum LineStatus {
 /// each listing, in the order in which the listings ran. If a bug changed the step, the lines also
 /// say what correct Paxos would have done.
 pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    let mut lines = whole_handlers(view, step);
+    let mut lines = lines_of_entered_handlers(view, step);
     lines.retain(|line| line.status != LineStatus::Skipped || !line.annotations.is_empty());
     lines
 }
@@ -164,12 +164,12 @@ pub fn executed_lines(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
 /// Like [`executed_lines`], but includes the lines that each handler skipped, and annotates the
 /// first line with the delivered message.
 pub fn executed_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    annotate_with_message(view, step, whole_handlers(view, step))
+    annotate_with_message(view, step, lines_of_entered_handlers(view, step))
 }
 
 /// Returns the first handler that `step` is going to run, without revealing which lines will run.
 pub fn upcoming_handler(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
-    let lines = whole_handlers(view, step);
+    let lines = lines_of_entered_handlers(view, step);
     let first = lines.chunk_by(|_, next| !next.is_header).next();
     let pending = first.into_iter().flatten().map(|line| ExecutedLine {
         status: LineStatus::Pending,
@@ -194,18 +194,18 @@ fn annotate_with_message(
 }
 
 /// Returns every line of the handlers that `step` entered, including the lines that it skipped.
-fn whole_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
+fn lines_of_entered_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
     let context = step.before.world.context();
-    let actual = trace_step(view, step);
-    let mut trace = actual.clone();
-    // `replay_without_bugs` also repairs quorums that don't intersect. The differences that this
-    // causes must not be annotated as the work of a bug.
+    let actual_trace = trace_step(view, step);
+    let mut trace_with_bug_notes = actual_trace.clone();
+    // `replay_without_bugs` also replaces quorums that don't intersect. With such quorums, the
+    // replay may differ although no bug is to blame.
     let can_blame_bug = context.quorums_intersect() && !view.hides_bug(context);
-    let correct = step.replay_without_bugs().filter(|_| can_blame_bug);
-    if let Some(correct) = &correct {
-        trace.compare_with(&trace_step(view, correct));
+    let bug_free_step = step.replay_without_bugs().filter(|_| can_blame_bug);
+    if let Some(bug_free_step) = &bug_free_step {
+        trace_with_bug_notes.annotate_differences_from(&trace_step(view, bug_free_step));
     }
-    let first_execution = |line: &&CodeLine| trace.first_execution_index(line);
+    let first_execution = |line: &&CodeLine| trace_with_bug_notes.first_execution_index(line);
     let mut listings = LISTINGS;
     listings.sort_by_key(|listing| listing.lines.iter().filter_map(first_execution).min());
     let handlers = listings
@@ -214,12 +214,15 @@ fn whole_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
         .filter(|handler| handler.iter().any(|line| first_execution(line).is_some()));
     let handler_lines = handlers.flatten().map(|line| {
         let has_inline_body = line.text(&context.options).contains(": ");
-        let outcomes = actual.distinct_annotations(line).into_iter().map(|values| values.holds);
-        let is_false = outcomes.dedup().eq([Some(false)]);
-        let status = match actual.first_execution_index(line) {
+        let outcomes =
+            actual_trace.distinct_annotations(line).into_iter().map(|values| values.holds);
+        let was_always_false = outcomes.dedup().eq([Some(false)]);
+        let status = match actual_trace.first_execution_index(line) {
             None => LineStatus::Skipped,
             // A bug may run the body although the condition is false.
-            Some(_) if has_inline_body && is_false && correct.is_none() => LineStatus::OnlyTested,
+            Some(_) if has_inline_body && was_always_false && bug_free_step.is_none() => {
+                LineStatus::OnlyTested
+            }
             Some(_) => LineStatus::Ran,
         };
         (line, status)
@@ -232,14 +235,14 @@ fn whole_handlers(view: &ViewOptions, step: &Step) -> Vec<ExecutedLine> {
             text: line.text(&context.options),
             is_header: line.is_header,
             status,
-            annotations: trace.distinct_annotations(line),
+            annotations: trace_with_bug_notes.distinct_annotations(line),
         })
         .collect()
 }
 
-/// Traces the branches that ran in `step`, at most [`MAX_ITERATIONS`] of each kind.
-fn trace_step<'a>(view: &'a ViewOptions, step: &'a Step) -> Trace<'a> {
-    let mut trace = Trace::new(view, step);
+/// Traces the branches that ran in `step`, at most [`MAX_ANNOTATED_ITERATIONS`] of each kind.
+fn trace_step<'a>(view: &'a ViewOptions, step: &'a Step) -> PseudocodeTrace<'a> {
+    let mut trace = PseudocodeTrace::new(view, step);
     let mut counts = BTreeMap::new();
     for event in &step.events {
         let Event::Executed { process, branch } = *event else {
@@ -247,7 +250,7 @@ fn trace_step<'a>(view: &'a ViewOptions, step: &'a Step) -> Trace<'a> {
         };
         let count = counts.entry(branch.qualified_name()).or_insert(0);
         *count += 1;
-        if *count <= MAX_ITERATIONS
+        if *count <= MAX_ANNOTATED_ITERATIONS
             && let Some(before) = step.before.world.process(process)
         {
             trace_branch(&mut trace, before, branch);
@@ -257,7 +260,7 @@ fn trace_step<'a>(view: &'a ViewOptions, step: &'a Step) -> Trace<'a> {
 }
 
 /// Traces `branch`, given the state that its process had `before` the step.
-fn trace_branch(trace: &mut Trace<'_>, before: ProcessRef<'_>, branch: HandlerBranch) {
+fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: ProcessRef<'_>, branch: HandlerBranch) {
     match (branch, before) {
         (HandlerBranch::Client(branch), _) => client::trace_branch(trace, branch),
         (HandlerBranch::Replica(branch), ProcessRef::Replica(before)) => {

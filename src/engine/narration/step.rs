@@ -1,8 +1,8 @@
 //! Narration of steps, in the present tense.
 //!
 //! Each role's module turns a step into a [`StepDescription`], which holds its narration and a
-//! short summary. Node names, ballots and commands are always separate words, so that the screen
-//! can color them. No sentence begins with the article "A", which is also a command's name.
+//! short summary. The screen colors whole words, so node names, ballots and commands are always
+//! separate words. No sentence begins with the article "A", which is also a command's name.
 
 use super::actions::action_label;
 use super::description::{SUMMARY_WIDTH, StepDescription};
@@ -15,26 +15,26 @@ use crate::engine::wording::truncate;
 
 /// Returns what happens in `step`, most important fact first.
 ///
-/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). The
-/// exception is the first step that an injected bug changes: there it goes on to say what correct
-/// Paxos would have done, unless the view hides [`HideableConcept::Rules`].
+/// The text is never empty and nearly always fits [`NARRATION_WIDTH`](super::NARRATION_WIDTH). It
+/// is longer at the first step that an injected bug changes, where it adds what correct Paxos would
+/// have done. A view can hide that addition.
 pub fn narrate_step(view: &ViewOptions, step: &Step) -> String {
-    let actual = describe_step(view, step).text;
+    let narration = describe_step(view, step).text;
     if !view.shows_concept(HideableConcept::Rules)
         || step.before.monitor.has_deviated()
         || environment::resets_diskless_replica(step)
     {
-        return actual;
+        return narration;
     }
     let Some(correct_step) = step.replay_without_bugs() else {
-        return actual;
+        return narration;
     };
-    let correct = describe_step(view, &correct_step).text;
-    if correct == actual {
-        return actual;
+    let bug_free_narration = describe_step(view, &correct_step).text;
+    if bug_free_narration == narration {
+        return narration;
     }
-    let difference = without_common_leading_sentences(&correct, &actual);
-    format!("{actual} In correct Paxos: {difference}")
+    let difference = without_common_leading_sentences(&bug_free_narration, &narration);
+    format!("{narration} In correct Paxos: {difference}")
 }
 
 /// Returns `text` without the leading sentences that it shares with `other`.
@@ -75,11 +75,11 @@ pub fn preview_action_narration(view: &ViewOptions, state: &State, action: &Acti
 }
 
 fn describe_step(view: &ViewOptions, step: &Step) -> StepDescription {
-    let description = describe_without_collection(view, step);
-    garbage_collection::revise_description(view, step, description)
+    let description = describe_without_garbage_collection(view, step);
+    garbage_collection::add_to_description(view, step, description)
 }
 
-fn describe_without_collection(view: &ViewOptions, step: &Step) -> StepDescription {
+fn describe_without_garbage_collection(view: &ViewOptions, step: &Step) -> StepDescription {
     match &step.action {
         Action::Submit(id, _) | Action::Resubmit(id, _) => {
             client::describe_client_step(view, step, *id)
@@ -113,7 +113,7 @@ fn describe_without_collection(view: &ViewOptions, step: &Step) -> StepDescripti
         Action::Partition(partition) => environment::describe_partition(view, step, partition),
         Action::Slow(_) | Action::Heal | Action::Wait => {
             let summary = action_label(view, &step.before.world, &step.action);
-            environment::describe_with_action_label(view, step, summary)
+            environment::describe_action_only(view, step, summary)
         }
         Action::SetOption(change) => environment::describe_option_change(view, step, *change),
     }

@@ -45,18 +45,18 @@ impl ViewOptions {
         }
     }
 
-    /// Returns this view with [`Self::marks_commands`] set, for text that will be colored.
+    /// Returns this view with [`Self::marks_commands`] set.
     #[must_use]
     pub fn marking_commands(&self) -> Self {
         Self { marks_commands: true, ..self.clone() }
     }
 
-    /// Returns a formatter that marks the commands if this view does.
+    /// Returns a formatter that colors commands' names if this view does.
     pub fn notation(&self, detail: Detail) -> Notation {
         Notation { detail, marks_commands: self.marks_commands }
     }
 
-    /// Returns the name of `command`, marked if this view marks commands.
+    /// Returns the name of `command`, with its invisible color marks if this view uses them.
     pub fn command_name(&self, command: CommandId) -> String {
         self.notation(Detail::Full).command(command)
     }
@@ -80,9 +80,9 @@ impl ViewOptions {
             return false;
         }
         // A leader's status and proposals make little sense without `active`.
-        let implies_active = self.shows_concept(HideableConcept::Status)
+        let needs_active_field = self.shows_concept(HideableConcept::Status)
             || self.shows_field(process, ProcessField::Proposals);
-        self.shows_field(process, field) || (field == ProcessField::Active && implies_active)
+        self.shows_field(process, field) || (field == ProcessField::Active && needs_active_field)
     }
 
     /// Returns `true` if `process` is displayed. A replica, leader or acceptor is displayed only if
@@ -106,7 +106,7 @@ impl ViewOptions {
     }
 
     /// Returns `true` if a bug is enabled that the student is meant to find. The narration must
-    /// then make the same claims under every bug, since an omitted claim would give the bug away.
+    /// then be equally cautious under every bug, or its wording would reveal which bug is on.
     pub fn hides_bug(&self, context: &ProtocolContext) -> bool {
         !self.shows_concept(HideableConcept::Rules) && !context.is_correct_paxos()
     }
@@ -117,7 +117,7 @@ impl ViewOptions {
             return false;
         }
         let options = &context.options;
-        let relied_on = [
+        let required_invariants = [
             Invariant::BallotNeverDecreases,
             Invariant::AcceptsOnlyPromised,
             Invariant::BallotsUsedOnce,
@@ -126,7 +126,7 @@ impl ViewOptions {
             .bugs
             .iter()
             .flat_map(|bug| bug.violated_invariants())
-            .any(|invariant| relied_on.contains(invariant));
+            .any(|invariant| required_invariants.contains(invariant));
         let has_disk = options.survives_crash(StableField::AcceptorBallotNum)
             && options.survives_crash(StableField::AcceptorAccepted);
         has_disk && !has_bug
@@ -154,7 +154,7 @@ impl ViewOptions {
     pub fn reveal_field(&mut self, process: ProcessId, field: ProcessField) {
         let is_missing = self.shows_process(process) && !self.shows_field(process, field);
         if is_missing && let Some(group) = ProcessGroup::of_process(process) {
-            self.share_fields_within(group);
+            self.extend_visible_fields_to_group(group);
             self.visible.insert(ViewItem::GroupField(group, field));
         }
     }
@@ -164,11 +164,11 @@ impl ViewOptions {
         if !self.shows_process(process)
             && let Some(group) = ProcessGroup::of_process(process)
         {
-            self.share_fields_within(group);
+            self.extend_visible_fields_to_group(group);
         }
     }
 
-    fn share_fields_within(&mut self, group: ProcessGroup) {
+    fn extend_visible_fields_to_group(&mut self, group: ProcessGroup) {
         for item in self.visible.clone() {
             if let ViewItem::Field(peer, field) = item
                 && ProcessGroup::of_process(peer) == Some(group)
@@ -204,13 +204,16 @@ pub enum HideableConcept {
     /// The status line of each process.
     Status,
     /// Which rules of the protocol are turned off, for example by an injected bug.
+    #[strum(serialize = "rules")]
     Rules,
     /// The clients.
     Clients,
     /// What the sandbox shows beyond the lecture slides: further state, which fields are on disk,
     /// notes on the cluster, and violations of invariants other than agreement.
+    #[strum(serialize = "details")]
     Details,
-    /// In the grid of votes, the votes that a promise has ruled out. Hidden by default.
+    /// In the grid of votes, which acceptors have promised a higher ballot. Hidden by default.
+    #[strum(serialize = "promises")]
     Promises,
 }
 
@@ -220,7 +223,7 @@ impl HideableConcept {
         [Self::Chosen, Self::Status, Self::Rules, Self::Clients, Self::Details];
 }
 
-/// All processes of a role that is drawn as boxes: every role except the clients.
+/// All processes of one role. Clients have no group, because none of their fields is displayed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum ProcessGroup {
@@ -277,7 +280,7 @@ pub enum ViewItem {
 
 impl ViewItem {
     /// The items that are displayed only if a page lists them.
-    const OPTIONAL: [Self; 3] = [
+    const HIDDEN_BY_DEFAULT: [Self; 3] = [
         Self::Concept(HideableConcept::Promises),
         Self::GroupField(ProcessGroup::Replicas, ProcessField::SlotIn),
         Self::GroupField(ProcessGroup::Replicas, ProcessField::SlotOut),
@@ -286,7 +289,7 @@ impl ViewItem {
     /// Returns every item that exists in `cluster`.
     pub(crate) fn all_in_cluster(cluster: Cluster) -> impl Iterator<Item = Self> {
         let per_process = cluster.processes().flat_map(Self::fields_of_process);
-        Self::default_view_items().chain(Self::OPTIONAL).chain(per_process)
+        Self::default_view_items().chain(Self::HIDDEN_BY_DEFAULT).chain(per_process)
     }
 
     /// Returns one item for each field of `process`.
@@ -318,7 +321,7 @@ impl FromStr for ViewItem {
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let process = text.split_once('.').and_then(|(owner, _)| owner.parse::<ProcessId>().ok());
         Self::default_view_items()
-            .chain(Self::OPTIONAL)
+            .chain(Self::HIDDEN_BY_DEFAULT)
             .chain(process.into_iter().flat_map(Self::fields_of_process))
             .find(|item| item.to_string() == text)
             .ok_or(ParseNameError { example: "chosen" })

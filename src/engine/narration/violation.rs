@@ -30,7 +30,7 @@ impl SafetyStatus {
             Violation::Conflict(conflict) => Some(*conflict),
             _ => None,
         });
-        // If two commands are chosen, that is reported, since it is why the replicas disagree.
+        // A conflict between replicas ranks last: if two commands are chosen, that is its cause.
         let is_between_replicas =
             |conflict: &CommandConflict| matches!(conflict.kind, ConflictKind::Learned(_));
         if let Some(conflict) = conflicts.min_by_key(is_between_replicas) {
@@ -79,7 +79,7 @@ impl SafetyStatus {
 #[expect(clippy::too_many_lines, reason = "one exhaustive table")]
 pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violation) -> String {
     let name = |command| view.command_name(command);
-    let triple = |pvalue| view.pvalue_notation(pvalue);
+    let pvalue_text = |pvalue| view.pvalue_notation(pvalue);
     match *violation {
         Violation::Conflict(conflict) => describe_conflict(view, conflict),
         Violation::MissingDecision { replica, slot } => {
@@ -104,17 +104,17 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
         Violation::VoteInOtherBallot { acceptor, vote, ballot_num } => {
             format!(
                 "{acceptor} has accepted {} although its ballot_num is {}.",
-                triple(vote),
+                pvalue_text(vote),
                 format_ballot_num(ballot_num)
             )
         }
         Violation::LostVote { acceptor, vote } => {
-            format!("{acceptor} has forgotten that it accepted {}.", triple(vote))
+            format!("{acceptor} has forgotten that it accepted {}.", pvalue_text(vote))
         }
         Violation::TwoVotesInBallot(votes) => {
             format!(
                 "Both {} have been accepted, in the same ballot.",
-                join_with_and(votes.map(triple))
+                join_with_and(votes.map(pvalue_text))
             )
         }
         Violation::VoteAgainstChosen { chosen, vote, voters } => {
@@ -123,12 +123,12 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             format!("{chosen} is chosen for slot {}, but {voters} accepted {other}.", vote.slot)
         }
         Violation::RepeatedCommander(pvalue) => {
-            format!("Two commanders have been started for {}.", triple(pvalue))
+            format!("Two commanders have been started for {}.", pvalue_text(pvalue))
         }
         Violation::TwoProposalsInBallot(proposals) => {
             format!(
                 "Both {} have been proposed, in the same ballot.",
-                join_with_and(proposals.map(triple))
+                join_with_and(proposals.map(pvalue_text))
             )
         }
         Violation::ProposalAgainstChosen { chosen, proposal } => {
@@ -153,10 +153,10 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             )
         }
         Violation::InventedReport { acceptor, pvalue } => {
-            format!("{acceptor} reports {} in a p1b, but never accepted it.", triple(pvalue))
+            format!("{acceptor} reports {} in a p1b, but never accepted it.", pvalue_text(pvalue))
         }
         Violation::UnreportedVote { acceptor, vote } => {
-            let vote = triple(vote);
+            let vote = pvalue_text(vote);
             if world.context().options.garbage_collection {
                 return format!(
                     "{acceptor}'s p1b neither reports {vote} nor says that it was collected."
@@ -165,7 +165,7 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             format!("{acceptor} has sent a p1b that leaves out its vote for {vote}.")
         }
         Violation::InventedVote { acceptor, pvalue } => {
-            format!("{acceptor} says that it accepted {}, but it never did.", triple(pvalue))
+            format!("{acceptor} says that it accepted {}, but it never did.", pvalue_text(pvalue))
         }
         Violation::ActiveWithoutQuorum { leader, ballot, promises, needed } => {
             format!(
@@ -189,7 +189,8 @@ pub fn describe_violation(view: &ViewOptions, world: &World, violation: &Violati
             )
         }
         Violation::UnsafeProposal { lower, higher } => {
-            let (leader, [lower, higher]) = (higher.ballot.leader, [lower, higher].map(triple));
+            let (leader, [lower, higher]) =
+                (higher.ballot.leader, [lower, higher].map(pvalue_text));
             format!("{leader} proposes {higher}, but {lower} is chosen or still can be.")
         }
         Violation::StaleRead { client, read, ref result, write } => {
@@ -219,8 +220,8 @@ fn describe_wrong_log(
     performed: &[CommandId],
     expected: &[CommandId],
 ) -> String {
-    let first_missing = |from: &[CommandId], among: &[CommandId]| {
-        let missing = from.iter().find(|command| !among.contains(command))?;
+    let first_only_in = |log: &[CommandId], other_log: &[CommandId]| {
+        let missing = log.iter().find(|command| !other_log.contains(command))?;
         Some(view.command_name(*missing))
     };
     let state = world.replica_state(replica);
@@ -229,12 +230,12 @@ fn describe_wrong_log(
     if !passed_slots.all(|slot| state.decisions.contains_key(&slot)) {
         return format!("{replica} has forgotten decisions that it has performed.");
     }
-    if let Some(name) = first_missing(performed, expected) {
+    if let Some(name) = first_only_in(performed, expected) {
         return format!(
             "{replica} has forgotten its position in the log, and will perform {name} again."
         );
     }
-    if let Some(name) = first_missing(expected, performed) {
+    if let Some(name) = first_only_in(expected, performed) {
         return format!("{replica} has lost the effect of {name}, but has moved past its slot.");
     }
     let [performed, expected] = [performed, expected]

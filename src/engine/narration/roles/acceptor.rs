@@ -4,7 +4,7 @@ use crate::engine::narration::ViewOptions;
 use crate::engine::narration::description::{
     StepDescription, first_fitting_narration, first_fitting_summary, join_effect_and_cause,
 };
-use crate::engine::narration::listing::{BallotOperator, Trace, header, line, listing};
+use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::format_ballot_num;
 use crate::engine::narration::view_options::HideableConcept;
 use crate::engine::protocol::{
@@ -18,21 +18,21 @@ pub(crate) fn describe_acceptor_step(
     step: &Step,
     id: AcceptorId,
 ) -> StepDescription {
-    let acceptor = AcceptorStepNarrator { view, step, id };
+    let narrator = AcceptorStepNarrator { view, step, id };
     let Some(&HandlerBranch::Acceptor(branch)) = step.handler_branches().next() else {
         return StepDescription::for_ignored_message(id);
     };
     let ballot_num = step.before.world.promised_ballot(id);
     match branch {
-        AcceptorBranch::P1aAdopt { ballot } => acceptor.describe_ballot_adoption(ballot),
+        AcceptorBranch::P1aAdopt { ballot } => narrator.describe_ballot_adoption(ballot),
         AcceptorBranch::P1aReject { ballot } if ballot_num == Some(ballot) => {
-            acceptor.describe_repeated_promise(ballot)
+            narrator.describe_repeated_promise(ballot)
         }
-        AcceptorBranch::P1aReject { ballot } => acceptor.describe_p1a_rejection(ballot, ballot_num),
+        AcceptorBranch::P1aReject { ballot } => narrator.describe_p1a_rejection(ballot, ballot_num),
         AcceptorBranch::P2aAccept { pvalue } => {
-            acceptor.append_discarded_pvalue(acceptor.describe_accept(pvalue))
+            narrator.append_discarded_pvalue(narrator.describe_accept(pvalue))
         }
-        AcceptorBranch::P2aReject { pvalue } => acceptor.describe_p2a_rejection(pvalue, ballot_num),
+        AcceptorBranch::P2aReject { pvalue } => narrator.describe_p2a_rejection(pvalue, ballot_num),
         AcceptorBranch::PValueDiscarded { .. } => unreachable!("a discard follows an accept"),
     }
 }
@@ -48,7 +48,8 @@ impl AcceptorStepNarrator<'_> {
     fn describe_ballot_adoption(self, ballot: Ballot) -> StepDescription {
         let Self { view, id, .. } = self;
         let reply = self.step.sent_messages().next();
-        let reported = reply.and_then(|reply| view.p1b_report(&reply.message, 2));
+        let max_listed = 2;
+        let reported = reply.and_then(|reply| view.format_p1b_report(&reply.message, max_listed));
         let context = self.step.after.world.context();
         let may_claim_promise_holds = view.may_claim_promises_hold(context);
         StepDescription {
@@ -93,10 +94,10 @@ impl AcceptorStepNarrator<'_> {
     fn describe_p2a_rejection(self, pvalue: PValue, ballot_num: Option<Ballot>) -> StepDescription {
         let Self { view, id, .. } = self;
         let cause = self.rejection_reason_clause(pvalue.ballot, ballot_num);
-        let triple = view.pvalue_notation(pvalue);
+        let pvalue_text = view.pvalue_notation(pvalue);
         StepDescription {
-            text: join_effect_and_cause(&format!("{id} rejects p2a({triple})"), &cause),
-            summary: format!("{id} rejects {triple}"),
+            text: join_effect_and_cause(&format!("{id} rejects p2a({pvalue_text})"), &cause),
+            summary: format!("{id} rejects {pvalue_text}"),
         }
     }
 
@@ -109,17 +110,17 @@ impl AcceptorStepNarrator<'_> {
         }
         let before = step.before.world.acceptor_state(id);
         let after = step.after.world.acceptor_state(id);
-        let triple = view.pvalue_notation(pvalue);
+        let pvalue_text = view.pvalue_notation(pvalue);
         let text = if before.accepted.contains(&pvalue) {
-            format!("{id} has already accepted {triple} and sends another p2b.")
+            format!("{id} has already accepted {pvalue_text} and sends another p2b.")
         } else if pvalue.slot < after.gc_slot {
-            format!("{id} votes for {triple} but does not keep it: the slot is collected.")
+            format!("{id} votes for {pvalue_text} but does not keep it: the slot is collected.")
         } else if after.ballot_num != before.ballot_num {
-            format!("{id} adopts ballot {} and accepts {triple}.", pvalue.ballot)
+            format!("{id} adopts ballot {} and accepts {pvalue_text}.", pvalue.ballot)
         } else {
-            format!("{id} accepts {triple}.")
+            format!("{id} accepts {pvalue_text}.")
         };
-        StepDescription { text, summary: format!("{id} accepts {triple}") }
+        StepDescription { text, summary: format!("{id} accepts {pvalue_text}") }
     }
 
     /// Adds the pvalue that state reduction (section 4.1) discards, if the narration has room.
@@ -142,13 +143,13 @@ impl AcceptorStepNarrator<'_> {
         let Self { view, step, id } = self;
         let slot = pvalue.slot;
         let command = view.command_name(pvalue.command);
-        let triple = view.pvalue_notation(pvalue);
+        let pvalue_text = view.pvalue_notation(pvalue);
         let quorum = step.after.history().quorum_for_slot(slot).noun();
         let chosen = format!("{command} is chosen for slot {slot}");
         StepDescription {
             text: first_fitting_narration([
-                format!("{id} accepts {triple}, completing a {quorum}: {chosen}."),
-                format!("{id} accepts {triple}, so {chosen}."),
+                format!("{id} accepts {pvalue_text}, completing a {quorum}: {chosen}."),
+                format!("{id} accepts {pvalue_text}, so {chosen}."),
             ]),
             summary: first_fitting_summary([
                 format!("{id} accepts, so {command} is chosen"),
@@ -165,7 +166,7 @@ listing!(
     P1A_CHECK = line("  if b > ballot_num: ballot_num := b"),
     SEND_P1B = line("  send p1b(ballot_num, accepted, to b)"),
     ON_P2A = header("on p2a(b, s, c):"),
-    P2A_CHECK = line("  if b = ballot_num: accepted += (b, s, c)").with_variant_text(
+    P2A_CHECK = line("  if b = ballot_num: accepted += (b, s, c)").with_text_if(
         |options| options.p2a == P2aRule::AtLeast,
         "  if b >= ballot_num: adopt b; accepted += (b, s, c)",
     ),
@@ -180,13 +181,17 @@ listing!(
 );
 
 /// Records the lines of pseudocode that `branch` ran. `before` is the acceptor before the step.
-pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Acceptor, branch: AcceptorBranch) {
+pub(crate) fn trace_branch(
+    trace: &mut PseudocodeTrace<'_>,
+    before: &Acceptor,
+    branch: AcceptorBranch,
+) {
     let ballot_num = before.ballot_num;
     match branch {
         AcceptorBranch::P1aAdopt { ballot } | AcceptorBranch::P1aReject { ballot } => {
             trace.record_lines(&[&ON_P1A]);
             trace.record_ballot_comparison(&P1A_CHECK, ballot, BallotOperator::Greater, ballot_num);
-            trace.record_with_values(&SEND_P1B, reply_values(trace));
+            trace.record_with_values(&SEND_P1B, format_sent_reply(trace));
         }
         AcceptorBranch::P2aAccept { pvalue } | AcceptorBranch::P2aReject { pvalue } => {
             let operator = match trace.context.options.p2a {
@@ -195,14 +200,14 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Acceptor, branch: Acc
             };
             trace.record_lines(&[&ON_P2A]);
             trace.record_ballot_comparison(&P2A_CHECK, pvalue.ballot, operator, ballot_num);
-            trace.record_with_values(&SEND_P2B, reply_values(trace));
+            trace.record_with_values(&SEND_P2B, format_sent_reply(trace));
         }
         AcceptorBranch::PValueDiscarded { .. } => trace.record_lines(&[&DISCARD_PVALUES]),
     }
 }
 
 /// Returns what the acceptor's reply says: `0.1, 2 pvalues` for a `p1b`, and `0.1` for a `p2b`.
-fn reply_values(trace: &Trace<'_>) -> String {
+fn format_sent_reply(trace: &PseudocodeTrace<'_>) -> String {
     let reply = trace.step.sent_messages().next().map(|sent| &sent.message);
     let ballot_num = format_ballot_num(reply.and_then(Message::ballot));
     let Some(Message::P1b { accepted, gc_slot, .. }) = reply else {

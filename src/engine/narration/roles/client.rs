@@ -2,7 +2,7 @@
 
 use crate::engine::narration::ViewOptions;
 use crate::engine::narration::description::StepDescription;
-use crate::engine::narration::listing::{Trace, header, line, listing};
+use crate::engine::narration::listing::{PseudocodeTrace, header, line, listing};
 use crate::engine::protocol::{ClientBranch, ClientId, CommandId, HandlerBranch, Message};
 use crate::engine::sim::{Action, Detail, Step};
 
@@ -86,7 +86,7 @@ listing!(
 );
 
 /// Records the lines of pseudocode that `branch` ran.
-pub(crate) fn trace_branch(trace: &mut Trace<'_>, branch: ClientBranch) {
+pub(crate) fn trace_branch(trace: &mut PseudocodeTrace<'_>, branch: ClientBranch) {
     match branch {
         ClientBranch::Request { .. } => trace.record_lines(&[&SUBMIT, &SEND_REQUEST]),
         ClientBranch::Response { command, first } => {

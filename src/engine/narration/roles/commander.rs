@@ -4,12 +4,12 @@ use super::leader::{LeaderStepNarrator, verb_and_reply_count};
 use crate::engine::narration::description::{
     StepDescription, first_fitting_summary, join_effect_and_cause,
 };
-use crate::engine::narration::listing::{BallotOperator, Trace, header, line, listing};
+use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{format_n_more, spell_number};
 use crate::engine::protocol::{Ballot, CommanderBranch, Leader, OnLowerP2b, PValue, Phase, Quorum};
 
 impl LeaderStepNarrator<'_> {
-    /// Describes a commander's step, or returns `None` if another branch of the step describes it.
+    /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
     pub(super) fn describe_commander_branch(
         self,
         branch: CommanderBranch,
@@ -41,12 +41,8 @@ impl LeaderStepNarrator<'_> {
                 }
             }
             CommanderBranch::P2bWithoutCommander { pvalue } => {
-                let has_majority = self.before.decisions.contains_key(&pvalue.slot);
-                self.describe_late_reply(
-                    &self.view.pvalue_notation(pvalue),
-                    has_majority,
-                    Phase::Two,
-                )
+                let has_quorum = self.before.decisions.contains_key(&pvalue.slot);
+                self.describe_late_reply(&self.view.pvalue_notation(pvalue), has_quorum, Phase::Two)
             }
         })
     }
@@ -56,12 +52,12 @@ impl LeaderStepNarrator<'_> {
         let voters = self.step.after.history().voters(&pvalue);
         let (verb, vote_count) = verb_and_reply_count(quorum, voters, "vote");
         let name = view.command_name(pvalue.command);
-        let triple = view.pvalue_notation(pvalue);
+        let pvalue_text = view.pvalue_notation(pvalue);
         let missing = quorum.missing();
         let more = spell_number(missing);
         let needs = format!("{id} needs {}", format_n_more(missing, "vote"));
         StepDescription {
-            text: format!("{id} {verb} {vote_count} for {triple} and needs {more} more."),
+            text: format!("{id} {verb} {vote_count} for {pvalue_text} and needs {more} more."),
             summary: first_fitting_summary([format!("{needs} for {name}"), needs]),
         }
     }
@@ -72,10 +68,10 @@ impl LeaderStepNarrator<'_> {
         let (verb, vote_count) = verb_and_reply_count(quorum, voters, "vote");
         let slot = pvalue.slot;
         let name = view.command_name(pvalue.command);
-        let triple = view.pvalue_notation(pvalue);
+        let pvalue_text = view.pvalue_notation(pvalue);
         StepDescription {
             text: format!(
-                "{id} {verb} {vote_count} for {triple} and sends decision({slot}, {name})."
+                "{id} {verb} {vote_count} for {pvalue_text} and sends decision({slot}, {name})."
             ),
             summary: format!("{id} decides {name} for slot {slot}"),
         }
@@ -91,10 +87,10 @@ impl LeaderStepNarrator<'_> {
 
     fn describe_commander_exit(self, pvalue: PValue, cause: &str) -> StepDescription {
         let Self { view, id, .. } = self;
-        let triple = view.pvalue_notation(pvalue);
+        let pvalue_text = view.pvalue_notation(pvalue);
         StepDescription {
-            text: join_effect_and_cause(&format!("{id} gives up on {triple}"), cause),
-            summary: format!("{id} abandons {triple}"),
+            text: join_effect_and_cause(&format!("{id} gives up on {pvalue_text}"), cause),
+            summary: format!("{id} abandons {pvalue_text}"),
         }
     }
 }
@@ -107,48 +103,65 @@ listing!(
     ON_P2B = header("on p2b(b', s, to b) from a:"),
     VOTE_CHECK = line("  if b' = b:"),
     COUNT_VOTE = line("    waitfor -= a"),
-    QUORUM_CHECK = line("    if |waitfor| < n/2:").with_variant_text(
-        |options| options.phase2_quorum.is_some(),
-        "    if n - |waitfor| >= quorum:",
-    ),
+    QUORUM_CHECK =
+        line("    if |waitfor| < n/2:").with_text_if(
+            |options| options.phase2_quorum.is_some(),
+            "    if n - |waitfor| >= quorum:",
+        ),
     SEND_DECISION = line("      send decision(s, c) to all replicas; exit"),
     HIGHER_CHECK = line("  else if b' > b:"),
     SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),
-    LOWER_P2B = line("  else: ignore it (the paper exits here)").with_variant_text(
+    LOWER_P2B = line("  else: ignore it (the paper exits here)").with_text_if(
         |options| options.lower_p2b == OnLowerP2b::Exit,
         "  else: send preempted(b') to leader; exit",
     ),
 );
 
 /// Records the lines of pseudocode that `branch` ran. `before` is the leader before the step.
-pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: CommanderBranch) {
-    let reply = trace.reply_ballot();
-    let label = |pvalue| trace.view.pvalue_notation(pvalue);
+pub(crate) fn trace_branch(
+    trace: &mut PseudocodeTrace<'_>,
+    before: &Leader,
+    branch: CommanderBranch,
+) {
+    let acceptor_ballot = trace.ballot_num_in_reply();
+    let format_pvalue = |pvalue| trace.view.pvalue_notation(pvalue);
     match branch {
-        CommanderBranch::Spawn { pvalue } => trace.record_with_values(&SEND_P2A, label(pvalue)),
+        CommanderBranch::Spawn { pvalue } => {
+            trace.record_with_values(&SEND_P2A, format_pvalue(pvalue));
+        }
         CommanderBranch::P2bCounted { pvalue, waitfor } => {
             let (ballot, configuration) = (pvalue.ballot, before.commanders[&pvalue].configuration);
             let quorum = trace.context.quorum(Phase::Two, configuration);
             trace.record_lines(&[&ON_P2B, &COUNT_VOTE]);
-            trace.record_ballot_comparison(&VOTE_CHECK, reply, BallotOperator::Equal, ballot);
+            trace.record_ballot_comparison(
+                &VOTE_CHECK,
+                acceptor_ballot,
+                BallotOperator::Equal,
+                ballot,
+            );
             trace.record_quorum_condition(&QUORUM_CHECK, quorum.waiting_for(waitfor));
         }
         CommanderBranch::P2bQuorum { .. } => trace.record_lines(&[&SEND_DECISION]),
         CommanderBranch::P2bPreempted { pvalue } => {
             trace.record_lines(&[&ON_P2B, &SEND_PREEMPTED]);
-            trace_rejection_checks(trace, reply, pvalue.ballot);
+            trace_rejection_checks(trace, acceptor_ballot, pvalue.ballot);
         }
         CommanderBranch::P2bLower { pvalue } => {
             trace.record_lines(&[&ON_P2B, &LOWER_P2B]);
-            trace_rejection_checks(trace, reply, pvalue.ballot);
+            trace_rejection_checks(trace, acceptor_ballot, pvalue.ballot);
         }
         CommanderBranch::P2bWithoutCommander { pvalue } => {
-            trace.record_with_values(&ON_P2B, format!("no commander for {}", label(pvalue)));
+            trace
+                .record_with_values(&ON_P2B, format!("no commander for {}", format_pvalue(pvalue)));
         }
     }
 }
 
-fn trace_rejection_checks(trace: &mut Trace<'_>, ballot_num: Option<Ballot>, ballot: Ballot) {
+fn trace_rejection_checks(
+    trace: &mut PseudocodeTrace<'_>,
+    ballot_num: Option<Ballot>,
+    ballot: Ballot,
+) {
     trace.record_ballot_comparison(&VOTE_CHECK, ballot_num, BallotOperator::Equal, ballot);
     trace.record_ballot_comparison(&HIGHER_CHECK, ballot_num, BallotOperator::Greater, ballot);
 }

@@ -14,7 +14,7 @@ use crate::engine::narration::ViewOptions;
 use crate::engine::narration::description::{
     StepDescription, describe_reply_to_learn, first_fitting_narration, join_effect_and_cause,
 };
-use crate::engine::narration::listing::{BallotOperator, Trace, header, line, listing};
+use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{
     MAX_LISTED, format_ballot_num, join_with_and, monitored_leader_names, spell_count_with_noun,
 };
@@ -31,11 +31,12 @@ pub(crate) fn describe_leader_step(
     step: &Step,
     id: LeaderId,
 ) -> StepDescription {
-    let leader = LeaderStepNarrator { view, step, id, before: step.before.world.leader_state(id) };
-    let description = main_branch(step, leader.before).and_then(|branch| match branch {
-        HandlerBranch::Leader(branch) => leader.describe_leader_branch(branch),
-        HandlerBranch::Scout(branch) => leader.describe_scout_branch(branch),
-        HandlerBranch::Commander(branch) => leader.describe_commander_branch(branch),
+    let narrator =
+        LeaderStepNarrator { view, step, id, before: step.before.world.leader_state(id) };
+    let description = main_branch(step, narrator.before).and_then(|branch| match branch {
+        HandlerBranch::Leader(branch) => narrator.describe_leader_branch(branch),
+        HandlerBranch::Scout(branch) => narrator.describe_scout_branch(branch),
+        HandlerBranch::Commander(branch) => narrator.describe_commander_branch(branch),
         HandlerBranch::Client(_)
         | HandlerBranch::Replica(_)
         | HandlerBranch::Acceptor(_)
@@ -53,13 +54,13 @@ pub(super) struct LeaderStepNarrator<'a> {
 }
 
 impl<'a> LeaderStepNarrator<'a> {
-    /// Describes a leader's step, or returns `None` if another branch of the step describes it.
+    /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
     fn describe_leader_branch(self, branch: LeaderBranch) -> Option<StepDescription> {
         let is_timeout = matches!(self.step.action, Action::Timeout(_));
         Some(match branch {
             LeaderBranch::SpawnScout { ballot } if is_timeout => self.describe_timeout(ballot),
             LeaderBranch::SpawnScout { ballot } => self.describe_election_start(ballot),
-            LeaderBranch::Adopted { ballot } => match self.newly_scouted_configuration() {
+            LeaderBranch::Adopted { ballot } => match self.configuration_of_new_scout() {
                 Some(next) => self.describe_adoption_and_next_scout(ballot, next),
                 None => self.describe_becoming_active(ballot),
             },
@@ -121,7 +122,7 @@ impl<'a> LeaderStepNarrator<'a> {
 
     /// Names the acceptors to which the leader sends a message in this step: `all acceptors`,
     /// `A0, A1 and A3`, or `5 acceptors`.
-    fn recipient_acceptors(self) -> String {
+    fn format_recipient_acceptors(self) -> String {
         let acceptors: BTreeSet<ProcessId> = self
             .step
             .sent_messages()
@@ -148,7 +149,7 @@ impl<'a> LeaderStepNarrator<'a> {
     pub(super) fn describe_late_reply(
         self,
         subject: &str,
-        has_majority: bool,
+        has_quorum: bool,
         phase: Phase,
     ) -> StepDescription {
         let id = self.id;
@@ -160,7 +161,7 @@ impl<'a> LeaderStepNarrator<'a> {
         let reply = if is_rejection { "rejection" } else { noun };
         let quorum = self.step.before.world.current_quorum(phase).noun();
         StepDescription {
-            text: if has_majority {
+            text: if has_quorum {
                 format!("{id} already has a {quorum}, so this {reply} changes nothing.")
             } else {
                 format!("{id} no longer counts {noun}s for {subject}, so this changes nothing.")
@@ -193,7 +194,7 @@ impl<'a> LeaderStepNarrator<'a> {
         StepDescription {
             text: format!(
                 "{id} starts an election by sending p1a({ballot}) to {}.",
-                self.recipient_acceptors()
+                self.format_recipient_acceptors()
             ),
             summary: format!("{id} starts an election with {ballot}"),
         }
@@ -216,7 +217,7 @@ impl<'a> LeaderStepNarrator<'a> {
         StepDescription {
             text: format!(
                 "{id} starts phase 2 by sending p2a({pvalue}) to {}.",
-                self.recipient_acceptors()
+                self.format_recipient_acceptors()
             ),
             summary: format!("{id} starts phase 2 for slot {slot}"),
         }
@@ -243,7 +244,7 @@ impl<'a> LeaderStepNarrator<'a> {
 
     fn describe_preemption(self, by: Ballot) -> StepDescription {
         let Self { view, step, id, .. } = self;
-        if is_known_preemption(self.before, by) {
+        if is_already_preempted(self.before, by) {
             return self.describe_ignored_reply("it is already preempted");
         }
         let description = StepDescription {
@@ -294,15 +295,15 @@ impl<'a> LeaderStepNarrator<'a> {
     }
 }
 
-/// Returns the verb and the object of `L0 has two votes`. The verb is `counts` if a bug makes the
-/// leader count more replies than there are acceptors in `actual`, which really replied.
+/// Returns the verb and the object of `L0 has two votes`. The verb is `counts` if a bug has made
+/// the leader count more replies than there are `actual_repliers`.
 pub(super) fn verb_and_reply_count(
     quorum: Quorum,
-    actual: AcceptorSet,
+    actual_repliers: AcceptorSet,
     noun: &str,
 ) -> (&'static str, String) {
     let counted = quorum.replies().count();
-    let is_overcount = counted > actual.count();
+    let is_overcount = counted > actual_repliers.count();
     let verb = if is_overcount { "counts" } else { "has" };
     (verb, spell_count_with_noun(counted, noun))
 }
@@ -311,9 +312,9 @@ pub(super) fn verb_and_reply_count(
 #[derive(Clone, Copy)]
 struct ForcedProposal {
     /// The reported pvalue with the highest ballot in its slot.
-    accepted: PValue,
+    highest_vote: PValue,
     /// The leader's own proposal for that slot.
-    own: Option<CommandId>,
+    own_command: Option<CommandId>,
 }
 
 /// What a leader proposes in the step in which its ballot is adopted, in the order of the slots.
@@ -331,40 +332,43 @@ impl Takeover {
                 HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) => {
                     proposals.push((pvalue.slot, pvalue.command));
                 }
-                // With a bug, the leader may pick the wrong pvalue, so no pick is called forced.
+                // A buggy leader may pick the wrong pvalue, so "must propose" could be false.
                 HandlerBranch::Leader(LeaderBranch::Pmax { accepted, own })
                     if step.after.world.context().is_correct_paxos() =>
                 {
-                    forced.push(ForcedProposal { accepted, own });
+                    forced.push(ForcedProposal { highest_vote: accepted, own_command: own });
                 }
                 _ => {}
             }
         }
         // A slot whose configuration has not adopted the ballot gets no commander yet.
         let slots: BTreeSet<Slot> = proposals.iter().map(|&(slot, _)| slot).collect();
-        forced.retain(|proposal| slots.contains(&proposal.accepted.slot));
+        forced.retain(|proposal| slots.contains(&proposal.highest_vote.slot));
         Self { proposals, forced }
     }
 
     /// Returns the forced proposals that the leader didn't have already.
-    fn new_to_leader(&self) -> impl Iterator<Item = ForcedProposal> + Clone {
+    fn forced_and_new_to_leader(&self) -> impl Iterator<Item = ForcedProposal> + Clone {
         self.forced
             .iter()
             .copied()
-            .filter(|proposal| proposal.own != Some(proposal.accepted.command))
+            .filter(|proposal| proposal.own_command != Some(proposal.highest_vote.command))
     }
 
     /// Returns the forced proposal that the narration singles out: the last one that replaces the
     /// leader's own proposal, or else the only one that is new to the leader.
-    fn most_notable(&self) -> Option<ForcedProposal> {
-        let replacement = self.new_to_leader().filter(|proposal| proposal.own.is_some()).last();
-        replacement.or_else(|| self.new_to_leader().exactly_one().ok())
+    fn proposal_to_narrate(&self) -> Option<ForcedProposal> {
+        let replacement = self
+            .forced_and_new_to_leader()
+            .filter(|proposal| proposal.own_command.is_some())
+            .last();
+        replacement.or_else(|| self.forced_and_new_to_leader().exactly_one().ok())
     }
 
     fn forced_slots_and_commands(&self) -> Vec<(Slot, CommandId)> {
         self.forced
             .iter()
-            .map(|proposal| (proposal.accepted.slot, proposal.accepted.command))
+            .map(|proposal| (proposal.highest_vote.slot, proposal.highest_vote.command))
             .collect()
     }
 }
@@ -372,8 +376,8 @@ impl Takeover {
 /// If `step` is a takeover of several slots, returns the details that its narration omits:
 /// `Slots 1 and 3 are free. In slot 4, B (1.1) beats C (0.0).`
 ///
-/// The note may be cut to one row. The list of other proposals comes last, because the screen also
-/// shows it among the leader's variables.
+/// The screen may cut off the end of the note. "L0 must also propose ..." therefore comes last,
+/// since the leader's `proposals` are on screen anyway.
 pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
     let takeover = Takeover::of(step);
     let ProcessId::Leader(id) = step.action.envelope()?.to else {
@@ -387,31 +391,34 @@ pub fn takeover_note(view: &ViewOptions, step: &Step) -> Option<String> {
 
     // After a reconfiguration, an unreported slot need not be free: its acceptors may not have been
     // asked yet.
-    let free = describe_free_slots(&takeover, first_slot..=last_slot)
+    let free_slots_sentence = describe_free_slots(&takeover, first_slot..=last_slot)
         .filter(|_| !world.context().has_reconfiguration());
-    let vote =
+    let format_vote =
         |pvalue: PValue| format!("{} ({})", view.command_name(pvalue.command), pvalue.ballot);
-    let choices = takeover.forced.iter().filter_map(|proposal| {
-        let (winner, loser) =
-            (vote(proposal.accepted), vote(beaten_vote(step, proposal.accepted)?));
-        let slot = proposal.accepted.slot;
+    let comparisons = takeover.forced.iter().filter_map(|proposal| {
+        let (winner, loser) = (
+            format_vote(proposal.highest_vote),
+            format_vote(highest_competing_vote(step, proposal.highest_vote)?),
+        );
+        let slot = proposal.highest_vote.slot;
         Some(format!("In slot {slot}, {winner} beats {loser}."))
     });
-    let sentences = chain(free, choices.take(MAX_LISTED)).collect_vec();
-    let Some(notable) = takeover.most_notable().filter(|_| takeover.forced.len() > 1) else {
+    let sentences = chain(free_slots_sentence, comparisons.take(MAX_LISTED)).collect_vec();
+    let Some(narrated) = takeover.proposal_to_narrate().filter(|_| takeover.forced.len() > 1)
+    else {
         return (!sentences.is_empty()).then(|| sentences.join(" "));
     };
     let mut others = takeover.forced_slots_and_commands();
-    others.retain(|(slot, _)| *slot != notable.accepted.slot);
+    others.retain(|(slot, _)| *slot != narrated.highest_vote.slot);
     let note = |list| chain(&sentences, [&format!("{id} must also propose {list}.")]).join(" ");
-    let notes = view.proposal_wordings(&others).map(note);
+    let notes = view.proposal_lists_longest_first(&others).map(note);
     Some(first_fitting_narration(notes))
 }
 
 /// Names the free `slots`: those for which phase 1 has reported no vote.
 fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Option<String> {
     let reported: BTreeSet<_> =
-        takeover.forced.iter().map(|proposal| proposal.accepted.slot).collect();
+        takeover.forced.iter().map(|proposal| proposal.highest_vote.slot).collect();
     let slots = (slots.start().0..=slots.end().0).map(Slot);
     let free = slots.filter(|slot| !reported.contains(slot));
     Some(match &free.take(MAX_LISTED + 1).collect_vec()[..] {
@@ -422,9 +429,9 @@ fn describe_free_slots(takeover: &Takeover, slots: RangeInclusive<Slot>) -> Opti
     })
 }
 
-/// Returns the highest vote for another command in the slot of `winner`, among those that are
-/// reported to the leader whose phase 1 ends in `step`.
-pub(crate) fn beaten_vote(step: &Step, winner: PValue) -> Option<PValue> {
+/// Returns the highest reported vote with the slot of `winner` but another command. `step` is the
+/// step that completes the leader's phase 1.
+pub(crate) fn highest_competing_vote(step: &Step, winner: PValue) -> Option<PValue> {
     let envelope = step.action.envelope()?;
     let ProcessRef::Leader(leader) = step.before.world.process(envelope.to)? else {
         return None;
@@ -447,8 +454,8 @@ const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
 impl LeaderStepNarrator<'_> {
     fn describe_becoming_active(self, ballot: Ballot) -> StepDescription {
         let takeover = Takeover::of(self.step);
-        let text = match takeover.most_notable() {
-            Some(notable) => self.narrate_one_forced_proposal(ballot, notable),
+        let text = match takeover.proposal_to_narrate() {
+            Some(proposal) => self.narrate_one_forced_proposal(ballot, proposal),
             None if takeover.forced.is_empty() => {
                 self.narrate_own_proposals(ballot, &takeover.proposals)
             }
@@ -460,9 +467,9 @@ impl LeaderStepNarrator<'_> {
     /// Says that `ballot` is adopted, followed by the sentence `outcome`.
     fn adopted_ballot_text(self, ballot: Ballot, outcome: &str) -> String {
         let after = &self.step.after;
-        let scouted = self.before.scouts.get(&ballot).map(|scout| scout.configuration);
-        let reported = self.delivered_message().and_then(Message::configuration);
-        let configuration = reported.or(scouted).unwrap_or_default();
+        let of_scout = self.before.scouts.get(&ballot).map(|scout| scout.configuration);
+        let of_message = self.delivered_message().and_then(Message::configuration);
+        let configuration = of_message.or(of_scout).unwrap_or_default();
         let quorum = after
             .world
             .context()
@@ -483,10 +490,10 @@ impl LeaderStepNarrator<'_> {
             return self.adopted_ballot_text(ballot, &format!("{id} is now active."));
         }
         let sentence = |list| self.adopted_ballot_text(ballot, &format!("{id} proposes {list}."));
-        first_fitting_narration(self.view.proposal_wordings(proposals).map(sentence))
+        first_fitting_narration(self.view.proposal_lists_longest_first(proposals).map(sentence))
     }
 
-    /// Narrates a takeover in which phase 1 forces several new commands, or only the leader's own.
+    /// Narrates all forced proposals together, for a takeover in which no single one stands out.
     fn narrate_forced_proposals(self, takeover: &Takeover) -> String {
         let Self { view, id, .. } = self;
         if let [(_, command)] = takeover.proposals[..] {
@@ -495,11 +502,11 @@ impl LeaderStepNarrator<'_> {
                 "{id} wins. Phase 1 reported {name}, which {id} already meant to propose."
             );
         }
-        let (verb, reason) = match takeover.new_to_leader().next() {
+        let (verb, reason) = match takeover.forced_and_new_to_leader().next() {
             Some(_) => ("It must propose", ", as reported".to_owned()),
             None => ("Phase 1 reported", format!(", as {id} wanted")),
         };
-        let wordings = view.proposal_wordings(&takeover.forced_slots_and_commands());
+        let wordings = view.proposal_lists_longest_first(&takeover.forced_slots_and_commands());
         let sentences = wordings
             .flat_map(|list| [&reason, ""].map(|end| format!("{id} wins. {verb} {list}{end}.")));
         first_fitting_narration(sentences)
@@ -508,16 +515,18 @@ impl LeaderStepNarrator<'_> {
     /// Narrates one forced proposal of a takeover, and says which reported vote forces it.
     fn narrate_one_forced_proposal(self, ballot: Ballot, proposal: ForcedProposal) -> String {
         let Self { view, id, .. } = self;
-        let ForcedProposal { accepted, own } = proposal;
+        let ForcedProposal { highest_vote, own_command } = proposal;
         let must_propose =
-            format!("{id} wins. It must propose {}", view.command_name(accepted.command));
-        let pvalue = view.pvalue_notation(accepted);
-        if beaten_vote(self.step, accepted).is_some() {
+            format!("{id} wins. It must propose {}", view.command_name(highest_vote.command));
+        let pvalue = view.pvalue_notation(highest_vote);
+        if highest_competing_vote(self.step, highest_vote).is_some() {
             return format!("{must_propose}: the highest vote reported is {pvalue}.");
         }
-        let not_own = own.map_or(String::new(), |own| format!(", not {}", view.command_name(own)));
+        let not_own = own_command.map_or(String::new(), |own_command| {
+            format!(", not {}", view.command_name(own_command))
+        });
         let reporter = self
-            .reporter_of(ballot, accepted)
+            .reporter_of(ballot, highest_vote)
             .map_or("an acceptor".to_owned(), |id| id.to_string());
         first_fitting_narration([
             format!("{must_propose}{not_own}, because {reporter} reported {pvalue}."),
@@ -530,8 +539,8 @@ impl LeaderStepNarrator<'_> {
     /// the step doesn't show which one did.
     ///
     /// A scout doesn't record who reported what, and a voter may have lost its disk or voted after
-    /// it promised. So an acceptor that promised in an earlier step is named only if no other
-    /// acceptor that the scout had counted has voted for `pvalue`.
+    /// it promised. So the sender of an earlier `p1b` is named only if it is the sole voter for
+    /// `pvalue` among the acceptors that the scout had counted.
     fn reporter_of(self, ballot: Ballot, pvalue: PValue) -> Option<AcceptorId> {
         let scout = self.before.scouts.get(&ballot)?;
         let counted = scout.quorum(self.context()).replies();
@@ -549,7 +558,7 @@ impl LeaderStepNarrator<'_> {
 // Narration of the steps in which a leader learns of a configuration or waits for one.
 impl LeaderStepNarrator<'_> {
     /// Returns the new configuration for which the leader starts phase 1 in this step, if any.
-    fn newly_scouted_configuration(self) -> Option<Configuration> {
+    fn configuration_of_new_scout(self) -> Option<Configuration> {
         self.step.handler_branches().find_map(|branch| match *branch {
             HandlerBranch::Leader(LeaderBranch::ScoutConfiguration { configuration, .. }) => {
                 Some(configuration)
@@ -616,8 +625,8 @@ impl LeaderStepNarrator<'_> {
 
 /// Returns the branch of `step` with the highest precedence. `before` is the leader's old state.
 ///
-/// Two branches tie only if they are iterations of one loop, so reordering the lines of a handler
-/// can't change the narration.
+/// Branches of equal precedence come only from one loop, such as a loop over slots. The result
+/// therefore doesn't depend on the order of a handler's statements.
 fn main_branch(step: &Step, before: &Leader) -> Option<HandlerBranch> {
     step.handler_branches()
         .copied()
@@ -625,7 +634,7 @@ fn main_branch(step: &Step, before: &Leader) -> Option<HandlerBranch> {
 }
 
 /// Returns `true` if `leader` has already been preempted by the ballot `by` or a higher one.
-fn is_known_preemption(leader: &Leader, by: Ballot) -> bool {
+fn is_already_preempted(leader: &Leader, by: Ballot) -> bool {
     !leader.active && leader.preempted_by >= Some(by)
 }
 
@@ -633,9 +642,9 @@ fn is_known_preemption(leader: &Leader, by: Ballot) -> bool {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum NarrationPrecedence {
     /// Part of another branch's work, or an `adopted` or `preempted` that says nothing new.
-    Detail,
+    Minor,
     /// The direct response to the step's input.
-    Response,
+    Ordinary,
     /// A proposal has to wait until its slot's configuration adopts the ballot.
     Deferral,
     /// The leader starts phase 1, or starts phase 2 for a proposal that had to wait.
@@ -652,24 +661,24 @@ impl NarrationPrecedence {
             | HandlerBranch::Scout(ScoutBranch::P1bQuorum)
             | HandlerBranch::Commander(
                 CommanderBranch::Spawn { .. } | CommanderBranch::P2bQuorum { .. },
-            ) => Self::Detail,
-            _ => Self::Response,
+            ) => Self::Minor,
+            _ => Self::Ordinary,
         }
     }
 
     fn of_leader_branch(branch: LeaderBranch, before: &Leader) -> Self {
         match branch {
-            LeaderBranch::Preempted { by } if is_known_preemption(before, by) => Self::Detail,
+            LeaderBranch::Preempted { by } if is_already_preempted(before, by) => Self::Minor,
             LeaderBranch::Pmax { .. }
             | LeaderBranch::AdoptedStale { .. }
-            | LeaderBranch::PreemptedStale { .. } => Self::Detail,
+            | LeaderBranch::PreemptedStale { .. } => Self::Minor,
             LeaderBranch::ProposeNew { .. }
             | LeaderBranch::ProposeSlotTaken { .. }
             | LeaderBranch::PingSent { .. }
             | LeaderBranch::Learn { .. }
             | LeaderBranch::PingIgnored
             | LeaderBranch::PingAnswered
-            | LeaderBranch::PongReceived { .. } => Self::Response,
+            | LeaderBranch::PongReceived { .. } => Self::Ordinary,
             LeaderBranch::ProposalDeferred { .. } => Self::Deferral,
             LeaderBranch::SpawnScout { .. }
             | LeaderBranch::ScoutConfiguration { .. }
@@ -700,7 +709,7 @@ listing!(
     ON_PREEMPTED = header("on preempted(b):"),
     PREEMPTED_CHECK = line("  if b > ballot_num:"),
     DEACTIVATE = line("    active := false"),
-    MONITOR_RIVAL = line("    rival := b; ping it until it times out").with_variant_text(
+    MONITOR_RIVAL = line("    rival := b; ping it until it times out").with_text_if(
         |options| options.on_preempted == OnPreempted::Rescout,
         "    start an election at once",
     ),
@@ -721,7 +730,7 @@ listing!(
 );
 
 /// Records the lines of pseudocode that `branch` ran. `before` is the leader before the step.
-pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: LeaderBranch) {
+pub(crate) fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: &Leader, branch: LeaderBranch) {
     match branch {
         LeaderBranch::SpawnScout { ballot } => {
             let values = match ballot.seqnum {
@@ -765,7 +774,11 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: Leade
             trace.record_with_values(&MONITOR_RIVAL, format!("rival = {rival}"));
         }
         LeaderBranch::Learn { slot, known } => {
-            trace.record_condition(&ON_LEARN, known.is_some(), trace.slot_entry(slot, known));
+            trace.record_condition(
+                &ON_LEARN,
+                known.is_some(),
+                trace.format_slot_entry(slot, known),
+            );
         }
         LeaderBranch::PingIgnored => trace.record_lines(&[&ON_PING]),
         LeaderBranch::PingAnswered => trace.record_lines(&[&ON_PING, &SEND_PONG]),
@@ -777,37 +790,43 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: Leade
         LeaderBranch::ProposalDeferred { .. } => {
             trace.record_lines(&[&UNADOPTED_CHECK, &DEFER_PROPOSAL]);
         }
-        // The commander's listing shows what happens.
+        // This starts a commander, whose own branch records the lines.
         LeaderBranch::ProposalResumed { .. } => {}
     }
 }
 
-fn trace_propose_check(trace: &mut Trace<'_>, before: &Leader, slot: Slot) {
+fn trace_propose_check(trace: &mut PseudocodeTrace<'_>, before: &Leader, slot: Slot) {
     let proposal = before.proposals.get(&slot).copied();
-    let entry = trace.slot_entry(slot, proposal);
+    let entry = trace.format_slot_entry(slot, proposal);
     trace.record_lines(&[&ON_PROPOSE]);
     trace.record_condition(&SLOT_FREE_CHECK, proposal.is_none(), entry);
 }
 
-fn trace_adopted_check(trace: &mut Trace<'_>, before: &Leader, ballot: Ballot) {
+fn trace_adopted_check(trace: &mut PseudocodeTrace<'_>, before: &Leader, ballot: Ballot) {
     let ballot_num = before.ballot_num;
     trace.record_lines(&[&ON_ADOPTED]);
     trace.record_ballot_comparison(&ADOPTED_CHECK, ballot, BallotOperator::Equal, ballot_num);
 }
 
-fn trace_preempted_check(trace: &mut Trace<'_>, before: &Leader, by: Option<Ballot>) {
+fn trace_preempted_check(trace: &mut PseudocodeTrace<'_>, before: &Leader, by: Option<Ballot>) {
     let ballot_num = before.ballot_num;
     trace.record_lines(&[&ON_PREEMPTED]);
     trace.record_ballot_comparison(&PREEMPTED_CHECK, by, BallotOperator::Greater, ballot_num);
 }
 
-fn trace_pmax(trace: &mut Trace<'_>, accepted: PValue, own: Option<CommandId>) {
-    let PValue { slot, ballot, .. } = accepted;
-    let name = trace.view.command_name(accepted.command);
-    let values = match own {
+fn trace_pmax(
+    trace: &mut PseudocodeTrace<'_>,
+    highest_vote: PValue,
+    own_command: Option<CommandId>,
+) {
+    let PValue { slot, ballot, .. } = highest_vote;
+    let name = trace.view.command_name(highest_vote.command);
+    let values = match own_command {
         None => format!("slot {slot} := {name} from {ballot}"),
-        Some(own) if own == accepted.command => format!("slot {slot}: {name} from {ballot}"),
-        Some(_) => format!("{} → {name} from {ballot}", trace.slot_entry(slot, own)),
+        Some(own_command) if own_command == highest_vote.command => {
+            format!("slot {slot}: {name} from {ballot}")
+        }
+        Some(_) => format!("{} → {name} from {ballot}", trace.format_slot_entry(slot, own_command)),
     };
     trace.record_with_values(&PMAX, values);
 }

@@ -5,7 +5,7 @@ use crate::engine::narration::description::{
     StepDescription, describe_reply_to_learn, first_fitting_narration, first_fitting_summary,
     join_effect_and_cause,
 };
-use crate::engine::narration::listing::{Trace, header, line, listing};
+use crate::engine::narration::listing::{PseudocodeTrace, header, line, listing};
 use crate::engine::protocol::{
     CommandId, Configuration, HandlerBranch, OnDuplicateRequest, ProtocolOptions, Replica,
     ReplicaBranch, ReplicaId, Slot,
@@ -18,7 +18,7 @@ pub(crate) fn describe_replica_step(
     step: &Step,
     id: ReplicaId,
 ) -> StepDescription {
-    let replica = ReplicaStepNarrator::new(view, step, id);
+    let narrator = ReplicaStepNarrator::new(view, step, id);
     let branches = || {
         step.handler_branches().filter_map(|branch| match *branch {
             HandlerBranch::Replica(branch) => Some(branch),
@@ -29,7 +29,7 @@ pub(crate) fn describe_replica_step(
     let reconfigurations =
         branches().filter(|branch| matches!(branch, ReplicaBranch::Reconfigure { .. }));
     let description =
-        reconfigurations.chain(branches()).find_map(|branch| replica.describe_branch(branch));
+        reconfigurations.chain(branches()).find_map(|branch| narrator.describe_branch(branch));
     description.unwrap_or_else(|| StepDescription::for_ignored_message(id))
 }
 
@@ -61,7 +61,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         Self { view, step, id, proposed, performed, after: step.after.world.replica_state(id) }
     }
 
-    /// Describes a replica's step, or returns `None` if another branch of the step describes it.
+    /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
     fn describe_branch(&self, branch: ReplicaBranch) -> Option<StepDescription> {
         Some(match branch {
             ReplicaBranch::RequestAlreadyQueued { command } if self.proposed.is_empty() => {
@@ -75,7 +75,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             }
             ReplicaBranch::LocalRead { command } => self.describe_local_read(command)?,
             ReplicaBranch::Propose { .. } => self.describe_proposals(),
-            ReplicaBranch::WindowFull { command } => self.describe_queued_request(command),
+            ReplicaBranch::WindowFull { command } => self.describe_full_window(command),
             ReplicaBranch::DecisionNew { slot, command } => {
                 self.append_new_proposals(self.describe_new_decision(slot, command))
             }
@@ -97,12 +97,18 @@ impl<'a> ReplicaStepNarrator<'a> {
         })
     }
 
-    fn describe_repeated_request(&self, command: CommandId, state: &str) -> StepDescription {
+    fn describe_repeated_request(
+        &self,
+        command: CommandId,
+        queued_or_proposed: &str,
+    ) -> StepDescription {
         let id = self.id;
         let name = self.view.command_name(command);
         StepDescription {
-            text: format!("{id} ignores the request because {name} is already {state}."),
-            summary: format!("{id} has already {state} {name}"),
+            text: format!(
+                "{id} ignores the request because {name} is already {queued_or_proposed}."
+            ),
+            summary: format!("{id} has already {queued_or_proposed} {name}"),
         }
     }
 
@@ -136,9 +142,9 @@ impl<'a> ReplicaStepNarrator<'a> {
         let id = self.id;
         let name = self.view.command_name(command);
         let members = self.step.after.world.context().acceptors_of(configuration);
-        let take = if members.count() == 1 { "takes" } else { "take" };
+        let verb = if members.count() == 1 { "takes" } else { "take" };
         let members = self.view.acceptor_list(members.iter());
-        let handover = format!("{members} {take} over at slot {first_slot}");
+        let handover = format!("{members} {verb} over at slot {first_slot}");
         Some(StepDescription {
             text: format!("{id} performs reconfiguration {name}: {handover}."),
             summary: format!("{id} reconfigures at slot {first_slot}"),
@@ -147,7 +153,7 @@ impl<'a> ReplicaStepNarrator<'a> {
 
     fn describe_proposals(&self) -> StepDescription {
         let id = self.id;
-        let lists = || self.view.proposal_wordings(&self.proposed);
+        let lists = || self.view.proposal_lists_longest_first(&self.proposed);
         let count = format_count(self.proposed.len(), "command", "commands");
         let summaries = lists().chain([count]);
         StepDescription {
@@ -156,7 +162,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         }
     }
 
-    fn describe_queued_request(&self, command: CommandId) -> StepDescription {
+    fn describe_full_window(&self, command: CommandId) -> StepDescription {
         let (id, slot_out) = (self.id, self.after.slot_out);
         let name = self.view.command_name(command);
         let decision = format!("the decision for slot {slot_out}");
@@ -199,7 +205,7 @@ impl<'a> ReplicaStepNarrator<'a> {
         StepDescription { text, summary }
     }
 
-    /// If the replica skipped the slot `skipped` as a duplicate, returns the original's slot.
+    /// If the replica skipped this slot as a duplicate, returns the earlier slot with its command.
     fn earlier_slot_of_duplicate(&self, skipped: Slot) -> Option<Slot> {
         self.step.handler_branches().find_map(|branch| match *branch {
             HandlerBranch::Replica(ReplicaBranch::SkipDuplicate { slot, command })
@@ -260,7 +266,7 @@ impl<'a> ReplicaStepNarrator<'a> {
             return description;
         }
         let StepDescription { text, summary } = description;
-        let lists = self.view.proposal_wordings(&self.proposed);
+        let lists = self.view.proposal_lists_longest_first(&self.proposed);
         let texts = lists.map(|list| format!("{text} It also proposes {list}."));
         let text = first_fitting_narration(texts);
         StepDescription { text, summary }
@@ -272,15 +278,15 @@ listing!(
     Some("Replica (we add learn and cached responses)"),
     ON_REQUEST = header("on request(c):"),
     REQUEST_CHECK = line("  if c not in requests: requests += c")
-        .with_variant_text(caches_results, "  if c was performed: resend its response; return",),
+        .with_text_if(caches_results, "  if c was performed: resend its response; return",),
     QUEUE_REQUEST = line("  propose()")
-        .with_variant_text(caches_results, "  if c is not pending: requests += c; propose()",),
+        .with_text_if(caches_results, "  if c is not pending: requests += c; propose()",),
     ON_DECISION = header("on decision(s, c):"),
     DECISION_CHECK = line("  if s not in decisions: decisions[s] := c"),
     PERFORM_LOOP = line("  while slot_out in decisions:"),
     DISPLACED_CHECK = line("    if proposals[slot_out] is another command:"),
     REQUEUE = line("      requests += that command")
-        .with_variant_text(caches_results, "      requests += that command, unless decided"),
+        .with_text_if(caches_results, "      requests += that command, unless decided"),
     CALL_PERFORM = line("    perform(decisions[slot_out])"),
     CALL_PROPOSE = line("  propose()"),
     PERFORM = header("perform(c):"),
@@ -315,18 +321,22 @@ pub(crate) fn caches_results(options: &ProtocolOptions) -> bool {
 }
 
 /// Records the lines of pseudocode that `branch` ran. `before` is the replica before the step.
-pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: ReplicaBranch) {
+pub(crate) fn trace_branch(
+    trace: &mut PseudocodeTrace<'_>,
+    before: &Replica,
+    branch: ReplicaBranch,
+) {
     let after = trace.step.after.world.replica_state(before.id);
     let view = trace.view;
     let name = |command| view.command_name(command);
     match branch {
         ReplicaBranch::RequestQueued { command } => {
-            trace_request_to_queue(trace, command, true);
+            trace_request_checks(trace, command, true);
             trace.record_lines(&[&PROPOSE, &WINDOW_CHECK]);
         }
         ReplicaBranch::RequestAlreadyQueued { command }
         | ReplicaBranch::RequestAlreadyProposed { command } => {
-            trace_request_to_queue(trace, command, false);
+            trace_request_checks(trace, command, false);
         }
         ReplicaBranch::RequestAlreadyPerformed { command } => {
             let values = format!("{} was performed", name(command));
@@ -339,8 +349,8 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
         }
         ReplicaBranch::Propose { slot, command } => {
             trace.record_lines(&[&PROPOSE, &WINDOW_CHECK, &SEND_PROPOSAL, &NEXT_SLOT_IN]);
-            trace_skipped_slot(trace, before, after);
-            trace.record_condition(&UNDECIDED_CHECK, true, trace.slot_entry(slot, None));
+            trace_slot_passed_over(trace, before, after);
+            trace.record_condition(&UNDECIDED_CHECK, true, trace.format_slot_entry(slot, None));
             trace.record_with_values(&ASSIGN_SLOT, format!("slot {slot} := {}", name(command)));
         }
         ReplicaBranch::WindowFull { .. } => {
@@ -349,7 +359,7 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
             let values = format!("{slot_in} is not below {slot_out} + {window}");
             trace.record_lines(&[&PROPOSE]);
             trace.record_condition(&WINDOW_CHECK, false, values);
-            trace_skipped_slot(trace, before, after);
+            trace_slot_passed_over(trace, before, after);
         }
         ReplicaBranch::DecisionNew { slot, command } => {
             let values = format!("slot {slot} := {}", name(command));
@@ -359,7 +369,7 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
         ReplicaBranch::DecisionKnown { slot, .. } => {
             let known = before.decisions.get(&slot).copied();
             trace_decision(trace, before);
-            trace.record_condition(&DECISION_CHECK, false, trace.slot_entry(slot, known));
+            trace.record_condition(&DECISION_CHECK, false, trace.format_slot_entry(slot, known));
         }
         ReplicaBranch::ProposalDisplaced { slot, proposed } => {
             trace.record_lines(&[&PERFORM_LOOP, &REQUEUE]);
@@ -379,12 +389,16 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Replica, branch: Repl
             trace.record_with_values(&NEW_CONFIGURATION, format!("slot {slot}: {acceptors}"));
         }
         ReplicaBranch::Learn { slot, known } => {
-            trace.record_condition(&ON_LEARN, known.is_some(), trace.slot_entry(slot, known));
+            trace.record_condition(
+                &ON_LEARN,
+                known.is_some(),
+                trace.format_slot_entry(slot, known),
+            );
         }
     }
 }
 
-fn trace_request_to_queue(trace: &mut Trace<'_>, command: CommandId, is_new: bool) {
+fn trace_request_checks(trace: &mut PseudocodeTrace<'_>, command: CommandId, is_new: bool) {
     let name = trace.view.command_name(command);
     trace.record_lines(&[&ON_REQUEST]);
     if caches_results(&trace.context.options) {
@@ -398,26 +412,26 @@ fn trace_request_to_queue(trace: &mut Trace<'_>, command: CommandId, is_new: boo
     }
 }
 
-fn trace_decision(trace: &mut Trace<'_>, before: &Replica) {
+fn trace_decision(trace: &mut PseudocodeTrace<'_>, before: &Replica) {
     trace.record_lines(&[&ON_DECISION, &CALL_PROPOSE]);
     let slot = before.slot_out;
     if trace.step.after.world.replica_state(before.id).slot_out == slot {
-        trace.record_condition(&PERFORM_LOOP, false, trace.slot_entry(slot, None));
+        trace.record_condition(&PERFORM_LOOP, false, trace.format_slot_entry(slot, None));
     }
 }
 
 /// Records the first slot that `propose()` passes over because it is decided, if there is one.
-fn trace_skipped_slot(trace: &mut Trace<'_>, before: &Replica, after: &Replica) {
+fn trace_slot_passed_over(trace: &mut PseudocodeTrace<'_>, before: &Replica, after: &Replica) {
     let mut passed = (before.slot_in.0..after.slot_in.0).map(Slot);
     if let Some(slot) = passed.find(|slot| after.decisions.contains_key(slot)) {
         let decided = after.decisions.get(&slot).copied();
-        trace.record_condition(&UNDECIDED_CHECK, false, trace.slot_entry(slot, decided));
+        trace.record_condition(&UNDECIDED_CHECK, false, trace.format_slot_entry(slot, decided));
         trace.record_lines(&[&NEXT_SLOT_IN]);
     }
 }
 
 fn trace_displaced_check(
-    trace: &mut Trace<'_>,
+    trace: &mut PseudocodeTrace<'_>,
     slot: Slot,
     proposed: CommandId,
     decided: CommandId,
@@ -426,22 +440,33 @@ fn trace_displaced_check(
     trace.record_condition(&DISPLACED_CHECK, true, format!("slot {slot}: {proposed} ≠ {decided}"));
 }
 
-fn trace_perform_call(trace: &mut Trace<'_>, before: &Replica, slot: Slot, command: CommandId) {
-    trace.record_condition(&PERFORM_LOOP, true, trace.slot_entry(slot, Some(command)));
+fn trace_perform_call(
+    trace: &mut PseudocodeTrace<'_>,
+    before: &Replica,
+    slot: Slot,
+    command: CommandId,
+) {
+    trace.record_condition(&PERFORM_LOOP, true, trace.format_slot_entry(slot, Some(command)));
     let proposed = before.proposals.get(&slot).copied();
     let after = trace.step.after.world.replica_state(before.id);
     match proposed.filter(|&proposed| proposed != command) {
-        None => trace.record_condition(&DISPLACED_CHECK, false, trace.slot_entry(slot, proposed)),
+        None => {
+            trace.record_condition(
+                &DISPLACED_CHECK,
+                false,
+                trace.format_slot_entry(slot, proposed),
+            );
+        }
         // The displaced command is decided in another slot, so the replica doesn't queue it again.
         // The step then has no `ProposalDisplaced` branch, so the check is recorded here.
-        Some(lost)
+        Some(displaced)
             if caches_results(&trace.context.options)
-                && after.decisions.first_slot_of(lost).is_some() =>
+                && after.decisions.first_slot_of(displaced).is_some() =>
         {
-            trace_displaced_check(trace, slot, lost, command);
+            trace_displaced_check(trace, slot, displaced, command);
             trace.record_with_values(
                 &REQUEUE,
-                format!("{} is decided", trace.view.command_name(lost)),
+                format!("{} is decided", trace.view.command_name(displaced)),
             );
         }
         Some(_) => trace.record_lines(&[&DISPLACED_CHECK]),

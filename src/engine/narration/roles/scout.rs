@@ -4,13 +4,13 @@ use super::leader::{LeaderStepNarrator, verb_and_reply_count};
 use crate::engine::narration::description::{
     StepDescription, first_fitting_narration, join_effect_and_cause,
 };
-use crate::engine::narration::listing::{BallotOperator, Trace, header, line, listing};
+use crate::engine::narration::listing::{BallotOperator, PseudocodeTrace, header, line, listing};
 use crate::engine::narration::phrases::{format_n_more, spell_number};
 use crate::engine::protocol::{AcceptorId, Ballot, Leader, Message, Phase, Quorum, ScoutBranch};
 use crate::engine::wording::format_count;
 
 impl LeaderStepNarrator<'_> {
-    /// Describes a scout's step, or returns `None` if another branch of the step describes it.
+    /// Describes the step in which a handler took `branch`. Returns `None` for a minor branch.
     pub(super) fn describe_scout_branch(self, branch: ScoutBranch) -> Option<StepDescription> {
         let (from, ballot_num) = self.step.delivered_reply()?;
         Some(match branch {
@@ -23,8 +23,8 @@ impl LeaderStepNarrator<'_> {
                 let scout = self.before.scouts.get(&ballot)?;
                 let quorum = scout.quorum(self.context()).waiting_for(waitfor);
                 if quorum.is_reached() {
-                    // Reached only with the option `local stepped`, which makes `adopted` a step of
-                    // its own. Otherwise the leader's `Adopted` branch describes this step.
+                    // Usually the leader handles `adopted` in this same step, and that is narrated
+                    // instead. With the option `local stepped`, it does so in a later step.
                     self.describe_last_promise(ballot, quorum)
                 } else if waitfor == scout.waitfor {
                     self.describe_duplicate_reply(from, "promise")
@@ -37,8 +37,8 @@ impl LeaderStepNarrator<'_> {
                 self.describe_scout_exit(ballot, from, ballot_num?)
             }
             ScoutBranch::P1bWithoutScout { ballot } => {
-                let has_majority = self.before.active && self.before.ballot_num == ballot;
-                self.describe_late_reply(&format!("ballot {ballot}"), has_majority, Phase::One)
+                let has_quorum = self.before.active && self.before.ballot_num == ballot;
+                self.describe_late_reply(&format!("ballot {ballot}"), has_quorum, Phase::One)
             }
         })
     }
@@ -66,11 +66,11 @@ impl LeaderStepNarrator<'_> {
         let more = spell_number(missing);
         let progress = format!("{id} {verb} {promise_count} and needs {more} more.");
         let with_report = |max_listed| {
-            let report = view.p1b_report(self.delivered_message()?, max_listed)?;
+            let report = view.format_p1b_report(self.delivered_message()?, max_listed)?;
             Some(format!("{progress} {from} reports {report}."))
         };
         let text = match [2, 0].map(with_report) {
-            [Some(listed), Some(counted)] => first_fitting_narration([listed, counted]),
+            [Some(with_list), Some(with_count)] => first_fitting_narration([with_list, with_count]),
             _ => format!("{id} {verb} {promise_count} for ballot {ballot} and needs {more} more."),
         };
         StepDescription {
@@ -79,11 +79,16 @@ impl LeaderStepNarrator<'_> {
         }
     }
 
-    fn describe_scout_exit(self, ballot: Ballot, from: AcceptorId, by: Ballot) -> StepDescription {
+    fn describe_scout_exit(
+        self,
+        ballot: Ballot,
+        from: AcceptorId,
+        higher: Ballot,
+    ) -> StepDescription {
         let id = self.id;
         let effect = format!("{id} gives up on ballot {ballot}");
         StepDescription {
-            text: join_effect_and_cause(&effect, &format!("{from} has adopted {by}")),
+            text: join_effect_and_cause(&effect, &format!("{from} has adopted {higher}")),
             summary: format!("{id} abandons ballot {ballot}"),
         }
     }
@@ -95,24 +100,30 @@ listing!(
     ON_P1B = header("on p1b(b', r, to b) from a:"),
     PROMISE_CHECK = line("  if b' = b:"),
     COUNT_PROMISE = line("    pvalues += r; waitfor -= a"),
-    QUORUM_CHECK = line("    if |waitfor| < n/2:").with_variant_text(
-        |options| options.phase1_quorum.is_some(),
-        "    if n - |waitfor| >= quorum:",
-    ),
+    QUORUM_CHECK =
+        line("    if |waitfor| < n/2:").with_text_if(
+            |options| options.phase1_quorum.is_some(),
+            "    if n - |waitfor| >= quorum:",
+        ),
     SEND_ADOPTED = line("      send adopted(b, pvalues) to leader; exit"),
     HIGHER_CHECK = line("  else if b' > b:"),
     SEND_PREEMPTED = line("    send preempted(b') to leader; exit"),
 );
 
 /// Records the lines of pseudocode that `branch` ran. `before` is the leader before the step.
-pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: ScoutBranch) {
-    let reply = trace.reply_ballot();
+pub(crate) fn trace_branch(trace: &mut PseudocodeTrace<'_>, before: &Leader, branch: ScoutBranch) {
+    let acceptor_ballot = trace.ballot_num_in_reply();
     match branch {
         ScoutBranch::P1bCounted { ballot, waitfor } => {
             let configuration = before.scouts[&ballot].configuration;
             let quorum = trace.context.quorum(Phase::One, configuration);
             trace.record_lines(&[&ON_P1B, &COUNT_PROMISE]);
-            trace.record_ballot_comparison(&PROMISE_CHECK, reply, BallotOperator::Equal, ballot);
+            trace.record_ballot_comparison(
+                &PROMISE_CHECK,
+                acceptor_ballot,
+                BallotOperator::Equal,
+                ballot,
+            );
             trace.record_quorum_condition(&QUORUM_CHECK, quorum.waiting_for(waitfor));
         }
         ScoutBranch::P1bQuorum => {
@@ -128,8 +139,18 @@ pub(crate) fn trace_branch(trace: &mut Trace<'_>, before: &Leader, branch: Scout
         }
         ScoutBranch::P1bPreempted { ballot } => {
             trace.record_lines(&[&ON_P1B, &SEND_PREEMPTED]);
-            trace.record_ballot_comparison(&PROMISE_CHECK, reply, BallotOperator::Equal, ballot);
-            trace.record_ballot_comparison(&HIGHER_CHECK, reply, BallotOperator::Greater, ballot);
+            trace.record_ballot_comparison(
+                &PROMISE_CHECK,
+                acceptor_ballot,
+                BallotOperator::Equal,
+                ballot,
+            );
+            trace.record_ballot_comparison(
+                &HIGHER_CHECK,
+                acceptor_ballot,
+                BallotOperator::Greater,
+                ballot,
+            );
         }
         ScoutBranch::P1bWithoutScout { ballot } => {
             trace.record_with_values(&ON_P1B, format!("no scout for {ballot}"));
