@@ -36,17 +36,17 @@ impl SearchNode {
     }
 }
 
-/// A resumable search that finds a shortest schedule to a goal, or shows that there is none.
+/// A resumable search that finds a shortest run to a goal, or shows that there is none.
 ///
-/// The caller runs it in slices with [`Self::advance`], so a user interface can stay responsive
-/// without threads.
+/// The caller runs it a little at a time with [`Self::advance`], so a user interface can stay
+/// responsive without threads.
 #[derive(Debug)]
 pub struct BreadthFirstSearch {
     query: Query,
     /// Kinds of message that are never delivered.
     blocked_kinds: BTreeSet<MessageKind>,
-    /// Whether the goal mentions messages. If it does not, leaving a message in flight is
-    /// equivalent to dropping it or to a delivery without effect, so both are pruned.
+    /// Whether the goal mentions messages. If not, the search skips drops and deliveries that have
+    /// no effect, since leaving the message in flight is equivalent.
     goal_observes_network: bool,
     /// Whether the goal counts sent messages, which makes the counts part of a state's identity.
     goal_counts_messages: bool,
@@ -89,19 +89,19 @@ impl BreadthFirstSearch {
         search
     }
 
-    /// Restricts the search to schedules that deliver no message of the given `kinds`.
+    /// Restricts the search to runs that deliver no message of the given `kinds`.
     #[must_use]
     pub fn with_blocked_message_kinds(mut self, kinds: BTreeSet<MessageKind>) -> Self {
         self.blocked_kinds = kinds;
         self
     }
 
-    /// Runs the search for at most `steps` units of work.
+    /// Runs the search for at most `work_units`.
     ///
     /// One unit tries one action or moves on to the next state. Returns the outcome once
     /// the search has ended, or `None` if it needs to be advanced again.
-    pub fn advance(&mut self, steps: usize) -> Option<&SearchOutcome> {
-        for _ in 0..steps {
+    pub fn advance(&mut self, work_units: usize) -> Option<&SearchOutcome> {
+        for _ in 0..work_units {
             if self.outcome.is_some() {
                 break;
             }
@@ -197,7 +197,7 @@ impl BreadthFirstSearch {
             return None;
         }
         if self.query.goal.holds_in(&next.state) {
-            let mut actions = self.schedule_to_current();
+            let mut actions = self.actions_to_current_node();
             actions.push(action);
             return Some(SearchOutcome::Found { actions });
         }
@@ -212,9 +212,9 @@ impl BreadthFirstSearch {
     /// Returns `true` if delivering `envelope` now is certain to lead to a visited state.
     ///
     /// Suppose that `path` ends with deliveries to other processes, and `envelope` was in flight
-    /// before them. Delivering it before them gives the same state as delivering it after them. If
-    /// it also sorts before the first of them, the search has already tried that order, because it
-    /// tries deliveries in sorted order. This is the sleep set method of partial-order reduction.
+    /// before them. Those deliveries commute with that of `envelope`. The search tries deliveries
+    /// in sorted order, so if `envelope` sorts before the earliest of them, it has already been
+    /// tried in that position. This is the sleep set method of partial-order reduction.
     fn was_tried_in_other_order(&self, envelope: &Envelope) -> bool {
         for ((_, before), (id, _)) in self.path.iter().zip(&self.path[1..]).rev() {
             let Action::Deliver(delivered) = self.tree.incoming_action(*id) else {
@@ -260,7 +260,7 @@ impl BreadthFirstSearch {
         FixedState::default().hash_one((processes, environment, history, node.budget))
     }
 
-    fn schedule_to_current(&self) -> Vec<Action> {
+    fn actions_to_current_node(&self) -> Vec<Action> {
         self.path[1..].iter().map(|(id, _)| self.tree.incoming_action(*id).clone()).collect()
     }
 }

@@ -25,7 +25,7 @@ mod verdict_text;
 pub use ballot_search::{BallotSearch, SortedRun};
 pub use bfs::BreadthFirstSearch;
 pub use query::{Budget, Goal, Query, SearchOutcome};
-pub use reach_question::{Numbering, ReachQuestion};
+pub use reach_question::{BallotNumbering, ReachQuestion};
 pub use reachability_check::{NextProposal, Outage, ReachabilityCheck, Verdict};
 pub use reason::{BallotRange, Reason};
 pub use summary::{BallotSummary, ProposalOrigin, summarize_ballots};

@@ -15,7 +15,7 @@ pub enum Goal {
     Predicate(Predicate),
     /// A state in which two different commands are chosen or decided for one slot.
     AgreementViolated,
-    /// A state in which some acceptors have given pvalues as their highest for the first slot.
+    /// A state in which each listed acceptor has the specified highest pvalue for the first slot.
     HighestPValues(HighestPValues),
 }
 
@@ -33,12 +33,12 @@ impl Goal {
         }
     }
 
-    /// If the goal is that a command is chosen for a slot, returns that command if no replica will
-    /// ever propose it there.
+    /// Returns the command of a goal such as "A is chosen for slot 2" if the goal is unreachable
+    /// because no replica will propose that command again.
     ///
-    /// That is so if every replica has performed the command and replies to a repeated request from
-    /// its cached results, and no earlier proposal is left. A [`BallotSearch`](super::BallotSearch)
-    /// would overlook this, because it hands commands directly to the leaders.
+    /// Every replica must have performed the command and cached its result, and no proposal of it
+    /// for that slot may be left. A [`BallotSearch`](super::BallotSearch) would overlook this,
+    /// because it hands commands directly to the leaders.
     pub fn performed_command(&self, start: &State) -> Option<CommandId> {
         let Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(name))) = *self
         else {
@@ -46,34 +46,35 @@ impl Goal {
         };
         let (world, context) = (&start.world, start.world.context());
         let command = context.command_named(name)?;
-        let is_done = |replica: &Replica| {
+        let is_done_with_command = |replica: &Replica| {
             replica.results.contains_key(&command)
                 && !replica.requests.contains(&command)
                 && !replica.proposals.values().any(|&proposed| proposed == command)
         };
-        let is_performed = context.is_correct_paxos()
+        let no_replica_will_propose = context.is_correct_paxos()
             && context.options.duplicate_request == OnDuplicateRequest::Answer
-            && world.replicas().iter().all(|replica| is_done(&replica.state));
-        (is_performed && !is_proposed(start, slot, name)).then_some(command)
+            && world.replicas().iter().all(|replica| is_done_with_command(&replica.state));
+        (no_replica_will_propose && !can_propose_without_replicas(start, slot, name))
+            .then_some(command)
     }
 
     /// Returns `true` if the goal needs a command that has yet to be proposed, and no replica can
     /// reach a leader. A [`BallotSearch`](super::BallotSearch) would overlook this too.
-    pub(super) fn lacks_replica(&self, start: &State) -> bool {
+    pub(super) fn needs_undeliverable_proposal(&self, start: &State) -> bool {
         let world = &start.world;
         if world.cluster().leaders().any(|leader| world.hears_a_replica(leader)) {
             return false;
         }
         match self {
             Self::Predicate(Predicate::Chosen(Pattern::Exact(slot), Pattern::Exact(command))) => {
-                !is_proposed(start, *slot, *command)
+                !can_propose_without_replicas(start, *slot, *command)
             }
             Self::HighestPValues(wanted) => {
                 let slot = world.context().options.first_slot;
                 wanted
                     .commands()
                     .into_iter()
-                    .any(|command| !is_proposed(start, slot, command.name()))
+                    .any(|command| !can_propose_without_replicas(start, slot, command.name()))
             }
             Self::Predicate(_) | Self::AgreementViolated => false,
         }
@@ -81,7 +82,7 @@ impl Goal {
 
     /// Returns `true` if the goal needs a new vote, and a crash or a partition blocks the `p2a`.
     /// This assumes correct Paxos, in which only the leader of a ballot sends its messages.
-    pub(super) fn lacks_p2a(&self, start: &State) -> bool {
+    pub(super) fn needs_undeliverable_p2a(&self, start: &State) -> bool {
         let (Self::HighestPValues(wanted), world) = (self, &start.world) else {
             return false;
         };
@@ -116,7 +117,7 @@ impl Goal {
 
 /// Returns `true` if a leader may propose the command called `name` for `slot` without hearing from
 /// a replica again.
-fn is_proposed(state: &State, slot: Slot, name: CommandName) -> bool {
+fn can_propose_without_replicas(state: &State, slot: Slot, name: CommandName) -> bool {
     let Some(command) = state.world.context().command_named(name) else {
         return false;
     };

@@ -3,10 +3,10 @@
 //!
 //! A question writes its ballots either *dotted*, as PMMC's `round.leader`, or as whole numbers
 //! without an owner, as in Lamport's Paxos. A question in whole numbers is decided from a *fresh
-//! start*: a new cluster instead of the user's current run. Its [`Numbering`] leaves no ballot
-//! between `n` and `n + 1`. Unless a bug is on, that cluster has only one leader. That loses no
-//! run, because a leader that restarts can do whatever several can: see change 3 in the
-//! documentation of `ballot_search`.
+//! start*: a new cluster instead of the user's current run. Its [`BallotNumbering`] leaves no
+//! ballot between `n` and `n + 1`. Unless a bug is on, the new cluster has only one leader. One is
+//! enough: by restarting between ballots, a leader can do whatever several can, as `ballot_search`
+//! shows.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -27,15 +27,15 @@ const MAX_LEADERS: u8 = 9;
 /// Maps whole numbers to ballots, as Lamport does: among `k` leaders, ballot `n` is round `n / k`
 /// of leader `n mod k`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Numbering {
+pub struct BallotNumbering {
     leaders: u32,
 }
 
-impl Numbering {
+impl BallotNumbering {
     /// Ballot `n` is round `n`, which only one leader uses.
-    const BY_ROUND: Self = Self::among(1);
+    const BY_ROUND: Self = Self::for_leader_count(1);
 
-    pub(super) const fn among(leaders: u8) -> Self {
+    pub(super) const fn for_leader_count(leaders: u8) -> Self {
         Self { leaders: leaders as u32 }
     }
 
@@ -56,11 +56,11 @@ pub struct ReachQuestion {
     /// The cluster in which to decide the question, or `None` if it is about the current run.
     pub fresh_start: Option<Setup>,
     /// How the question's whole numbers map to the ballots of `wanted`, or `None` if it is dotted.
-    pub numbering: Option<Numbering>,
+    pub numbering: Option<BallotNumbering>,
 }
 
 impl ReachQuestion {
-    /// Returns the question whether `world` can reach `votes`. An unknown name is a new command.
+    /// Asks whether `world` can reach `votes`. Commands that `world` doesn't know are created.
     pub fn new(votes: &AskedVotes, world: &World) -> Self {
         match votes {
             AskedVotes::Whole(votes) => Self::with_whole_number_ballots(votes, world),
@@ -86,15 +86,15 @@ impl ReachQuestion {
     /// Returns a question about a fresh start with the acceptors, quorums and bugs of `world`.
     fn with_whole_number_ballots(votes: &LastVotes<u32>, world: &World) -> Self {
         let start = State::new(&fresh_setup(world, 1));
-        let is_correct = start.is_ok_and(|start| BallotSearch::can_rule_out(&start));
+        let is_correct_paxos = start.is_ok_and(|start| BallotSearch::can_rule_out(&start));
         // With a bug, one leader is not enough: many bugs show only when leaders compete, and the
         // search no longer restarts a leader to let it act like another.
-        let leaders = if is_correct { 1 } else { competing_leader_count(votes) };
+        let leaders = if is_correct_paxos { 1 } else { competing_leader_count(votes) };
         // This bug drops the leader's id from ballots, so only their rounds can tell them apart.
         let numbering = if world.context().options.has_bug(Bug::NoTiebreak) {
-            Numbering::BY_ROUND
+            BallotNumbering::BY_ROUND
         } else {
-            Numbering::among(leaders)
+            BallotNumbering::for_leader_count(leaders)
         };
         let to_dotted = |(number, name)| (numbering.ballot(number), name);
         let votes = votes.iter().map(|(&id, vote)| (id, vote.map(to_dotted)));
@@ -105,7 +105,7 @@ impl ReachQuestion {
     fn from_fresh_start(
         votes: &LastVotes<Ballot>,
         setup: Setup,
-        numbering: Option<Numbering>,
+        numbering: Option<BallotNumbering>,
     ) -> Self {
         let context = ProtocolContext::new(setup.cluster, setup.options.clone());
         Self { wanted: with_command_ids(votes, context), fresh_start: Some(setup), numbering }
@@ -139,7 +139,7 @@ impl ReachQuestion {
         setup.cluster.leaders = Cluster::default().leaders.max(commands.len() as u8);
         let actions = build_run_from_summaries(&World::new(&setup).ok()?, &summaries, &wanted)?;
         let question =
-            Self { wanted, fresh_start: Some(setup), numbering: Some(Numbering::BY_ROUND) };
+            Self { wanted, fresh_start: Some(setup), numbering: Some(BallotNumbering::BY_ROUND) };
         Some((question, actions))
     }
 }
@@ -159,15 +159,15 @@ impl fmt::Display for ReachQuestion {
 }
 
 /// Returns `ballot` as a whole number if there is a `numbering`, and otherwise as `round.leader`.
-pub(super) fn format_ballot(ballot: Ballot, numbering: Option<Numbering>) -> String {
+pub(super) fn format_ballot(ballot: Ballot, numbering: Option<BallotNumbering>) -> String {
     numbering.map_or(ballot.to_string(), |numbering| numbering.number(ballot).to_string())
 }
 
-/// Returns the fewest leaders, at least two, for which no leader owns ballots of `votes` with
-/// different commands. Falls back to two if [`MAX_LEADERS`] are not enough.
+/// Returns how many leaders it takes, at least two, so that each proposes only one of the commands
+/// in `votes`. Falls back to two if [`MAX_LEADERS`] are not enough.
 fn competing_leader_count(votes: &LastVotes<u32>) -> u8 {
     let separates_commands = |&count: &u8| {
-        let leader_of = |number| Numbering::among(count).ballot(number).leader;
+        let leader_of = |number| BallotNumbering::for_leader_count(count).ballot(number).leader;
         let ballots = votes.values().flatten().unique_by(|(number, _)| number);
         let proposals = ballots.map(|&(number, name)| (leader_of(number), name));
         proposals.unique().map(|(leader, _)| leader).all_unique()
@@ -192,13 +192,16 @@ fn fresh_setup(world: &World, leaders: u8) -> Setup {
     Setup::new(cluster, options)
 }
 
-/// Looks up the commands of `votes`, and adds the new ones to `scratch`. They are added from the
-/// lowest ballot up, so that their names can't affect the order of a search.
-fn with_command_ids(votes: &LastVotes<Ballot>, mut scratch: ProtocolContext) -> HighestPValues {
+/// Looks up the commands of `votes`, and adds the new ones to `scratch_context`. They are added
+/// starting from the lowest ballot up, so that their names can't affect the order of a search.
+fn with_command_ids(
+    votes: &LastVotes<Ballot>,
+    mut scratch_context: ProtocolContext,
+) -> HighestPValues {
     let mut by_acceptor = BTreeMap::new();
     let by_ballot = votes.iter().sorted_by_key(|(_, vote)| vote.map(|(ballot, _)| ballot));
     for (&acceptor, vote) in by_ballot {
-        let pvalue = vote.map(|(ballot, name)| (ballot, scratch.find_or_add_command(name)));
+        let pvalue = vote.map(|(ballot, name)| (ballot, scratch_context.find_or_add_command(name)));
         by_acceptor.insert(acceptor, pvalue);
     }
     HighestPValues { by_acceptor }

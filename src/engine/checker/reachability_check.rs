@@ -12,8 +12,8 @@ use super::query::{Budget, Goal, Query, SearchOutcome};
 use super::reason::Reason;
 use super::run_builder::build_run;
 
-/// The units of work after which a [`BallotSearch`] gives up. They take a few seconds.
-const MAX_STEPS: usize = 440_000;
+/// The amount of work after which a [`BallotSearch`] gives up: a few seconds' worth.
+const MAX_WORK_UNITS: usize = 440_000;
 /// The number of states after which a breadth-first search gives up.
 const MAX_STATES: usize = 40_000;
 
@@ -30,7 +30,7 @@ pub enum Verdict {
     No(Option<Reason>),
     /// No run reaches the goal as long as all these outages last.
     NotWhile(Vec<Outage>),
-    /// Inconclusive: the run found hands a proposal to this leader, which no replica can reach.
+    /// Inconclusive: the search found a run, but no replica can send this leader its proposal.
     NeedsReplica(LeaderId),
     /// The search saw this many states, but not all.
     Inconclusive(usize),
@@ -60,7 +60,7 @@ enum Stage {
     /// The fallback where [`BallotSearch`] does not apply. Its budget is too small to prove a "no".
     BreadthFirst(Box<BreadthFirstSearch>),
     /// The goal can't be reached as things are. This stage finds out which outages are to blame.
-    Blame(Box<Blame>),
+    DiagnosingOutages(Box<OutageDiagnosis>),
 }
 
 impl ReachabilityCheck {
@@ -69,15 +69,18 @@ impl ReachabilityCheck {
         Self { start: start.clone(), goal: goal.clone(), stage: first_stage(start, goal) }
     }
 
-    /// Works for about `steps` [units](BallotSearch::advance), and returns the verdict once known.
-    pub fn advance(&mut self, steps: usize) -> Option<Verdict> {
+    /// Does about that many [`work_units`](BallotSearch::advance). Returns the verdict once known.
+    pub fn advance(&mut self, work_units: usize) -> Option<Verdict> {
         let outcome = match &mut self.stage {
             Stage::Done(verdict) => return Some(verdict.clone()),
-            Stage::Blame(blame) => return blame.advance(&self.goal, steps),
-            Stage::BreadthFirst(search) => search.advance(steps)?.clone(),
-            Stage::ByBallot(search) => match search.advance(steps)? {
+            Stage::DiagnosingOutages(diagnosis) => {
+                return diagnosis.advance(&self.goal, work_units);
+            }
+            Stage::BreadthFirst(search) => search.advance(work_units)?.clone(),
+            Stage::ByBallot(search) => match search.advance(work_units)? {
                 SearchOutcome::Exhausted => {
-                    self.stage = Stage::Blame(Box::new(Blame::new(&self.start)));
+                    self.stage =
+                        Stage::DiagnosingOutages(Box::new(OutageDiagnosis::new(&self.start)));
                     return None;
                 }
                 outcome => outcome,
@@ -86,8 +89,8 @@ impl ReachabilityCheck {
         let SearchOutcome::Found { actions } = outcome else {
             return Some(Verdict::Inconclusive(self.state_count()));
         };
-        let cut_off = leader_without_replica(&self.start, &actions);
-        Some(cut_off.map_or(Verdict::Yes(actions), Verdict::NeedsReplica))
+        let unreachable_leader = leader_without_replica(&self.start, &actions);
+        Some(unreachable_leader.map_or(Verdict::Yes(actions), Verdict::NeedsReplica))
     }
 
     /// Returns the number of states that the current search has seen, or 0 if none is running.
@@ -96,7 +99,9 @@ impl ReachabilityCheck {
             Stage::Done(_) => 0,
             Stage::ByBallot(search) => search.state_count(),
             Stage::BreadthFirst(search) => search.state_count(),
-            Stage::Blame(blame) => blame.search.as_ref().map_or(0, BallotSearch::state_count),
+            Stage::DiagnosingOutages(diagnosis) => {
+                diagnosis.search.as_ref().map_or(0, BallotSearch::state_count)
+            }
         }
     }
 
@@ -118,20 +123,21 @@ fn first_stage(start: &State, goal: &Goal) -> Stage {
         return Stage::Done(Verdict::No(Some(reason)));
     }
     if is_blocked_by_outages(start, goal) {
-        return Stage::Blame(Box::new(Blame::new(start)));
+        return Stage::DiagnosingOutages(Box::new(OutageDiagnosis::new(start)));
     }
     if let Some(actions) = directly_built_run(start, goal) {
         return Stage::Done(Verdict::Yes(actions));
     }
-    match BallotSearch::new(start, goal, MAX_STEPS) {
+    match BallotSearch::new(start, goal, MAX_WORK_UNITS) {
         Some(search) => Stage::ByBallot(Box::new(search)),
-        None => Stage::BreadthFirst(Box::new(bounded_search(start, goal))),
+        None => Stage::BreadthFirst(Box::new(fallback_search(start, goal))),
     }
 }
 
 /// Returns `true` if it takes no search to see that the outages rule `goal` out.
 fn is_blocked_by_outages(start: &State, goal: &Goal) -> bool {
-    goal.lacks_replica(start) || (BallotSearch::can_rule_out(start) && goal.lacks_p2a(start))
+    goal.needs_undeliverable_proposal(start)
+        || (BallotSearch::can_rule_out(start) && goal.needs_undeliverable_p2a(start))
 }
 
 fn directly_built_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
@@ -142,7 +148,7 @@ fn directly_built_run(start: &State, goal: &Goal) -> Option<Vec<Action>> {
         .filter(|actions| leader_without_replica(start, actions).is_none())
 }
 
-fn bounded_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
+fn fallback_search(start: &State, goal: &Goal) -> BreadthFirstSearch {
     let workload = Vec::from_iter(next_client_request(&start.world));
     let query = Query {
         goal: goal.clone(),
@@ -167,48 +173,56 @@ fn leader_without_replica(start: &State, actions: &[Action]) -> Option<LeaderId>
 /// Finds the outages that keep the goal out of reach. It repairs one at a time, and blames an
 /// outage if the goal might be reachable without it.
 ///
-/// Each repair comes before the first step of the search. A later repair would allow no other runs:
-/// it only loses messages that could as well stay in flight.
+/// Each repair comes before the first step of the search. Repairing later would reach no other
+/// states: it would only lose some messages, and the search can already leave those undelivered.
 #[derive(Debug)]
-struct Blame {
-    /// The start, without the outages that have made no difference. The goal is ruled out here.
+struct OutageDiagnosis {
+    /// The start, after repairing the outages found to be irrelevant. It still can't reach the
+    /// goal.
     state: State,
-    blamed: Vec<Outage>,
-    untried: Vec<Outage>,
-    /// The search from `state` with the last of `untried` repaired.
+    blocking_outages: Vec<Outage>,
+    untested_outages: Vec<Outage>,
+    /// The search from `state` with the last of `untested_outages` repaired.
     search: Option<BallotSearch>,
 }
 
-impl Blame {
+impl OutageDiagnosis {
     fn new(start: &State) -> Self {
         let crashes = start.world.crashed_machines().map(Outage::Crash);
         let partition = start.world.partition().map(|_| Outage::Partition);
         Self {
             state: start.clone(),
-            blamed: Vec::new(),
-            untried: crashes.chain(partition).collect(),
+            blocking_outages: Vec::new(),
+            untested_outages: crashes.chain(partition).collect(),
             search: None,
         }
     }
 
-    fn advance(&mut self, goal: &Goal, steps: usize) -> Option<Verdict> {
-        let Some(&outage) = self.untried.last() else {
+    fn advance(&mut self, goal: &Goal, work_units: usize) -> Option<Verdict> {
+        let Some(&outage) = self.untested_outages.last() else {
             return Some(self.verdict());
         };
         let repaired = after_repair(&self.state, outage);
-        match self.search_from(&repaired, goal, steps)? {
+        match self.search_from(&repaired, goal, work_units)? {
             SearchOutcome::Exhausted => self.state = repaired,
-            SearchOutcome::Found { .. } => self.blamed.push(outage),
+            SearchOutcome::Found { .. } => self.blocking_outages.push(outage),
             // The remaining searches would take as long, so all remaining outages are blamed. The
             // verdict stays true if it lists too many.
-            SearchOutcome::LimitReached => self.blamed.extend(self.untried.drain(..).rev()),
+            SearchOutcome::LimitReached => {
+                self.blocking_outages.extend(self.untested_outages.drain(..).rev());
+            }
         }
-        self.untried.pop();
+        self.untested_outages.pop();
         self.search = None;
         None
     }
 
-    fn search_from(&mut self, state: &State, goal: &Goal, steps: usize) -> Option<SearchOutcome> {
+    fn search_from(
+        &mut self,
+        state: &State,
+        goal: &Goal,
+        work_units: usize,
+    ) -> Option<SearchOutcome> {
         if self.search.is_none() {
             if is_blocked_by_outages(state, goal) {
                 return Some(SearchOutcome::Exhausted);
@@ -216,19 +230,19 @@ impl Blame {
             if let Some(actions) = directly_built_run(state, goal) {
                 return Some(SearchOutcome::Found { actions });
             }
-            self.search = BallotSearch::new(state, goal, MAX_STEPS);
+            self.search = BallotSearch::new(state, goal, MAX_WORK_UNITS);
         }
         match &mut self.search {
-            Some(search) => search.advance(steps),
+            Some(search) => search.advance(work_units),
             None => Some(SearchOutcome::LimitReached),
         }
     }
 
     fn verdict(&self) -> Verdict {
-        if self.blamed.is_empty() {
+        if self.blocking_outages.is_empty() {
             return Verdict::No(None);
         }
-        Verdict::NotWhile(self.blamed.iter().rev().copied().collect())
+        Verdict::NotWhile(self.blocking_outages.iter().rev().copied().collect())
     }
 }
 
@@ -247,7 +261,8 @@ fn after_repair(state: &State, outage: Outage) -> State {
 pub struct NextProposal {
     /// The acceptors from which the leader is assumed to get its quorum.
     pub quorum: Quorum,
-    /// The leader must propose the command of the first entry with an acceptor that it hears from.
+    /// In order of priority: if the leader hears from any of these acceptors, it must propose this
+    /// command.
     pub cases: Vec<(AcceptorSet, CommandId)>,
     /// The command that it must propose if no case applies, or `None` if it may then propose any.
     pub otherwise: Option<CommandId>,
@@ -262,36 +277,37 @@ impl NextProposal {
         let (Goal::HighestPValues(wanted), world) = (goal, &start.world) else {
             return None;
         };
-        let phase1 = world.context().quorum(Phase::One, Configuration::Initial);
-        let named = phase1.members().filter(|acceptor| wanted.by_acceptor.contains_key(&acceptor));
-        let applies = named.count() >= phase1.size()
-            && named.iter().all(|acceptor| world.is_up(acceptor.into()))
+        let phase1_quorum = world.context().quorum(Phase::One, Configuration::Initial);
+        let named_acceptors =
+            phase1_quorum.members().filter(|acceptor| wanted.by_acceptor.contains_key(&acceptor));
+        let applies = named_acceptors.count() >= phase1_quorum.size()
+            && named_acceptors.iter().all(|acceptor| world.is_up(acceptor.into()))
             && world.partition().is_none()
             && BallotSearch::can_rule_out(start);
         if !applies {
             return None;
         }
         let slot = world.context().options.first_slot;
-        // A chosen command binds every higher ballot, even one that hears from the other acceptors.
+        // A chosen command binds every higher ballot, even one that hears from unnamed acceptors.
         if let Some(chosen) = wanted.vote_shared_by(start.history().quorum_for_slot(slot), slot)
             && world.context().quorums_intersect()
         {
             return Some(Self {
-                quorum: phase1,
+                quorum: phase1_quorum,
                 cases: Vec::new(),
                 otherwise: Some(chosen.command),
             });
         }
-        let quorum = Quorum::new(named, phase1.size());
+        let quorum = Quorum::new(named_acceptors, phase1_quorum.size());
         let votes = wanted.votes(slot);
-        // A vote is the highest of a quorum if that quorum can miss all the higher ones.
+        // A quorum can leave out `f` acceptors, so its highest vote is among the top `f + 1`.
         let highest = votes.iter().rev().take(quorum.spare() + 1);
         let mut cases = Vec::new();
         for (command, votes) in &highest.chunk_by(|(pvalue, _)| pvalue.command) {
             cases.push((votes.map(|&(_, acceptor)| acceptor).collect(), command));
         }
-        let every_quorum_has_voted = votes.len() > quorum.spare();
-        let otherwise = cases.pop_if(|_| every_quorum_has_voted).map(|(_, command)| command);
+        let every_quorum_has_a_voter = votes.len() > quorum.spare();
+        let otherwise = cases.pop_if(|_| every_quorum_has_a_voter).map(|(_, command)| command);
         Some(Self { quorum, cases, otherwise })
     }
 }

@@ -1,28 +1,30 @@
 //! Short reasons why the acceptors can't get into a given state. Finding one takes no search.
 //!
-//! The *question* is the goal: it *asks for* a highest vote, or for no vote, at some acceptors. The
+//! The goal, or *question*, *asks for* a highest vote, or for no vote, at some acceptors. The
 //! reasons are about the first slot, and about the votes cast so far together with those asked for.
-//! They hold where [`BallotSearch::can_rule_out`] does, and don't depend on crashes or partitions.
-//! Finding no reason proves nothing.
+//! They assume correct Paxos (see [`BallotSearch::can_rule_out`]), and don't depend on
+//! crashes or partitions. Finding no reason proves nothing.
 //!
 //! # Why the votes in a range of ballots rule out other commands
 //!
 //! Let `f` be the number of acceptors that a phase 1 quorum can miss. A leader takes its command
 //! from the highest vote that its quorum reports. That vote's leader did the same, and so on, back
-//! to a leader that heard of no vote. Call these ballots the *chain* of the last one.
+//! to a leader that heard of no vote. A vote's *chain* is its own ballot and the ballots that its
+//! command came through.
 //!
 //! Now take a [`BallotRange`], and a vote above the range for a command that no ballot in the range
-//! has. That vote's chain has no ballot in the range. Say that its lowest ballot above the range
-//! *brings in* the command: that ballot's quorum reported no vote in or above the range.
+//! has. That vote's chain has no ballot in the range. Say that the chain's lowest ballot above the
+//! range *brings in* the command: that ballot's quorum reported no vote in or above the range.
 //!
-//! - That quorum missed every acceptor that voted in the range, so at most `f` did.
+//! - That quorum missed every acceptor that voted in the range, so at most `f` voted there.
 //! - Let `k` different commands be brought in, the last in ballot `b`. Each of the other `k − 1` is
-//!   some acceptor's highest vote below `b`: the vote that is asked for, or the one that is
-//!   reported where its chain crosses `b`. The quorum of `b` missed these acceptors, and the `m`
-//!   whose last vote is in the range. They are all different, so `m + k − 1 ≤ f`.
+//!   some acceptor's highest vote below `b`: either the vote that is asked for, or else the last
+//!   vote below `b` in that vote's chain. The quorum of `b` missed these acceptors, and also the
+//!   `m` acceptors whose last vote is in the range. No acceptor is counted twice, so
+//!   `m + k − 1 ≤ f`.
 //! - The same argument for an empty range below all ballots gives `k − 1 ≤ f`.
 //! - If the range has `u` *open* ballots, which can still get any command, these can bring in `u`
-//!   of the commands early. With `k > u`, `b` is above the range all the same, and the bound holds.
+//!   of the commands early. With `k > u`, `b` is still above the range, and the bound holds.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -51,10 +53,10 @@ pub enum Reason {
     AlreadyProposed {
         /// The command that its leader has sent in a `p2a`.
         proposed: CommandId,
-        /// The pvalue that no acceptor can get.
+        /// The pvalue that no acceptor can accept.
         asked: PValue,
     },
-    /// An acceptor is asked to have no vote, or a lower one than it has.
+    /// An acceptor has already voted, but the question gives it a lower vote or none.
     AlreadyVoted {
         /// The acceptor.
         acceptor: AcceptorId,
@@ -67,7 +69,7 @@ pub enum Reason {
         acceptor: AcceptorId,
         /// Its `ballot_num`, which is above the ballot of `asked`.
         adopted: Ballot,
-        /// The pvalue that it can't get.
+        /// The pvalue that it can't accept.
         asked: PValue,
     },
     /// The leader of this pvalue has left its ballot, or skipped it, without proposing anything.
@@ -76,7 +78,7 @@ pub enum Reason {
     NoMoreP2a {
         /// The acceptor.
         acceptor: AcceptorId,
-        /// The pvalue that it can't get.
+        /// The pvalue that it can't accept.
         asked: PValue,
     },
     /// A command is chosen in a lower ballot than that of `asked`, which has another command.
@@ -85,7 +87,7 @@ pub enum Reason {
         chosen: PValue,
         /// The acceptors that vote for it. They are a phase 2 quorum.
         voters: AcceptorSet,
-        /// The pvalue that no acceptor can get.
+        /// The pvalue that no acceptor can accept.
         asked: PValue,
     },
     /// Every phase 1 quorum includes an acceptor that voted in a range of ballots, none of which
@@ -93,7 +95,7 @@ pub enum Reason {
     EveryQuorumReports {
         /// The range, which is below the ballot of `asked`.
         range: BallotRange,
-        /// The pvalue that no acceptor can get.
+        /// The pvalue that no acceptor can accept.
         asked: PValue,
     },
     /// These commands are all asked for. To bring in the last one, a phase 1 quorum would have to
@@ -112,7 +114,7 @@ pub enum Reason {
     NoQuorumLeft {
         /// The acceptors that adopted a higher ballot without first promising this one.
         refusers: AcceptorSet,
-        /// The pvalue that no acceptor can get.
+        /// The pvalue that no acceptor can accept.
         asked: PValue,
     },
     /// The leader has started the ballot of `asked` with another proposal. Only a reported vote for
@@ -120,7 +122,7 @@ pub enum Reason {
     OwnProposal {
         /// The leader's proposal.
         proposal: CommandId,
-        /// The pvalue that no acceptor can get.
+        /// The pvalue that no acceptor can accept.
         asked: PValue,
     },
 }
@@ -148,19 +150,19 @@ impl Reason {
         if !BallotSearch::can_rule_out(start) {
             return None;
         }
-        let question = Question::new(start, wanted);
+        let finder = ReasonFinder::new(start, wanted);
         let rules = [
-            Question::standby,
-            Question::two_commands,
-            Question::already_voted,
-            Question::too_late_to_vote,
-            Question::chosen,
-            Question::every_quorum_reports,
-            Question::too_many_commands,
-            Question::too_few_acceptors,
-            Question::phase1_fails,
+            ReasonFinder::standby_acceptor,
+            ReasonFinder::two_commands,
+            ReasonFinder::already_voted,
+            ReasonFinder::too_late_to_vote,
+            ReasonFinder::chosen,
+            ReasonFinder::every_quorum_reports,
+            ReasonFinder::too_many_commands,
+            ReasonFinder::too_few_acceptors,
+            ReasonFinder::phase1_fails,
         ];
-        rules.into_iter().find_map(|rule| rule(&question))
+        rules.into_iter().find_map(|rule| rule(&finder))
     }
 
     /// Returns `true` if the reason could stop being true once an acceptor's disk is wiped.
@@ -185,43 +187,43 @@ impl Reason {
 }
 
 /// A question, and what is true of the first slot at the end of any run that reaches its state.
-struct Question<'a> {
+struct ReasonFinder<'a> {
     start: &'a State,
     wanted: &'a HighestPValues,
     slot: Slot,
-    phase1: Quorum,
-    /// The votes that are asked for, by ballot.
-    asked: Vec<(PValue, AcceptorId)>,
+    phase1_quorum: Quorum,
+    /// The votes that are asked for, sorted by ballot.
+    asked_votes: Vec<(PValue, AcceptorId)>,
     /// The command of each ballot that is asked for, or has had a commander.
     commands: BTreeMap<Ballot, CommandId>,
     /// The acceptors that are asked to vote in each ballot, or have done so.
     voters: BTreeMap<Ballot, AcceptorSet>,
 }
 
-impl<'a> Question<'a> {
+impl<'a> ReasonFinder<'a> {
     fn new(start: &'a State, wanted: &'a HighestPValues) -> Self {
         let (context, history) = (start.world.context(), start.history());
         let slot = context.options.first_slot;
-        let mut question = Self {
+        let mut finder = Self {
             start,
             wanted,
             slot,
-            phase1: context.quorum(Phase::One, Configuration::Initial),
-            asked: wanted.votes(slot),
+            phase1_quorum: context.quorum(Phase::One, Configuration::Initial),
+            asked_votes: wanted.votes(slot),
             commands: BTreeMap::new(),
             voters: BTreeMap::new(),
         };
         for pvalue in history.proposals_in_slot(slot) {
-            question.commands.insert(pvalue.ballot, pvalue.command);
+            finder.commands.insert(pvalue.ballot, pvalue.command);
         }
         for (pvalue, voters) in history.votes_in_slot(slot) {
-            question.voters.insert(pvalue.ballot, voters);
+            finder.voters.insert(pvalue.ballot, voters);
         }
-        for &(pvalue, acceptor) in &question.asked {
-            question.commands.insert(pvalue.ballot, pvalue.command);
-            question.voters.entry(pvalue.ballot).or_default().insert(acceptor);
+        for &(pvalue, acceptor) in &finder.asked_votes {
+            finder.commands.insert(pvalue.ballot, pvalue.command);
+            finder.voters.entry(pvalue.ballot).or_default().insert(acceptor);
         }
-        question
+        finder
     }
 
     const fn world(&self) -> &World {
@@ -230,27 +232,27 @@ impl<'a> Question<'a> {
 
     /// Returns `true` if no phase 1 quorum can miss `count` acceptors.
     const fn is_too_many_to_miss(&self, count: usize) -> bool {
-        count > self.phase1.spare()
+        count > self.phase1_quorum.spare()
     }
 
-    fn standby(&self) -> Option<Reason> {
-        let standby = self
-            .asked
+    fn standby_acceptor(&self) -> Option<Reason> {
+        let standby_acceptor = self
+            .asked_votes
             .iter()
             .map(|&(_, acceptor)| acceptor)
-            .find(|&acceptor| !self.phase1.members().contains(acceptor))?;
-        Some(Reason::Standby(standby))
+            .find(|&acceptor| !self.phase1_quorum.members().contains(acceptor))?;
+        Some(Reason::Standby(standby_acceptor))
     }
 
     fn two_commands(&self) -> Option<Reason> {
-        let mut pairs = self.asked.iter().map(|&(pvalue, _)| pvalue).dedup().tuple_windows();
+        let mut pairs = self.asked_votes.iter().map(|&(pvalue, _)| pvalue).dedup().tuple_windows();
         let (one, other) = pairs.find(|(one, other)| one.ballot == other.ballot)?;
         Some(Reason::TwoCommands([one, other]))
     }
 }
 
 // The reasons that come from the run so far.
-impl Question<'_> {
+impl ReasonFinder<'_> {
     fn already_voted(&self) -> Option<Reason> {
         self.wanted.by_acceptor.iter().find_map(|(&acceptor, wanted)| {
             let (ballot, _) = HighestPValues::of_acceptor(self.world(), acceptor)?;
@@ -260,14 +262,16 @@ impl Question<'_> {
     }
 
     fn too_late_to_vote(&self) -> Option<Reason> {
-        self.asked.iter().find_map(|&(asked, acceptor)| self.obstacle_to_vote(acceptor, asked))
+        self.asked_votes
+            .iter()
+            .find_map(|&(asked, acceptor)| self.obstacle_to_vote(acceptor, asked))
     }
 
     fn obstacle_to_vote(&self, acceptor: AcceptorId, asked: PValue) -> Option<Reason> {
         if self.start.history().voters(&asked).contains(acceptor) {
             return None;
         }
-        let proposed = self.proposed_in(asked.ballot);
+        let proposed = self.command_proposed_in(asked.ballot);
         if let Some(proposed) = proposed.filter(|&proposed| proposed != asked.command) {
             return Some(Reason::AlreadyProposed { proposed, asked });
         }
@@ -283,10 +287,10 @@ impl Question<'_> {
 
     fn phase1_fails(&self) -> Option<Reason> {
         let mut unproposed = self
-            .asked
+            .asked_votes
             .iter()
             .map(|&(pvalue, _)| pvalue)
-            .filter(|pvalue| self.proposed_in(pvalue.ballot).is_none());
+            .filter(|pvalue| self.command_proposed_in(pvalue.ballot).is_none());
         unproposed.find_map(|asked| self.obstacle_to_proposal(asked))
     }
 
@@ -300,8 +304,9 @@ impl Question<'_> {
         // Before its first election, a leader is not bound to its proposal: it could restart to
         // forget the proposal, and still use `ballot_num`.
         let is_in_ballot = leader.has_scouted && leader.ballot_num == asked.ballot;
-        let is_bound = is_in_ballot && proposal != asked.command && !self.may_be_reported(asked);
-        is_bound.then_some(Reason::OwnProposal { proposal, asked })
+        let must_keep_proposal =
+            is_in_ballot && proposal != asked.command && !self.may_be_reported(asked);
+        must_keep_proposal.then_some(Reason::OwnProposal { proposal, asked })
     }
 
     /// Returns `true` if a ballot below that of `asked` can have a vote for its command.
@@ -310,7 +315,7 @@ impl Question<'_> {
             || self.open_ballots_between(None, asked.ballot).next().is_some()
     }
 
-    fn proposed_in(&self, ballot: Ballot) -> Option<CommandId> {
+    fn command_proposed_in(&self, ballot: Ballot) -> Option<CommandId> {
         self.start
             .history()
             .proposals_in_slot(self.slot)
@@ -340,7 +345,7 @@ impl Question<'_> {
     /// Returns the acceptors that have not promised `ballot`, and never will.
     fn refusers_of(&self, ballot: Ballot) -> AcceptorSet {
         let promised = self.start.history().acceptors_that_promised(ballot);
-        self.phase1.members().filter(|acceptor| {
+        self.phase1_quorum.members().filter(|acceptor| {
             self.world().promised_ballot(acceptor) > Some(ballot) && !promised.contains(acceptor)
         })
     }
@@ -352,7 +357,7 @@ impl Question<'_> {
         low: Option<Ballot>,
         high: Ballot,
     ) -> impl Iterator<Item = Ballot> {
-        let is_unknown = |ballot: &Ballot| !self.commands.contains_key(ballot);
+        let has_no_known_command = |ballot: &Ballot| !self.commands.contains_key(ballot);
         let is_between = move |&ballot: &Ballot| low < Some(ballot) && ballot < high;
         let is_open = |&ballot: &Ballot| {
             self.leader_may_use(ballot)
@@ -367,19 +372,18 @@ impl Question<'_> {
                 .map(move |seqnum| Ballot { seqnum, leader })
                 .skip_while(move |&ballot| ballot >= high)
                 .take_while(move |ballot| *ballot > current && is_between(ballot))
-                .filter(is_unknown)
+                .filter(has_no_known_command)
                 .take_while(is_open);
-            later.chain(
-                Some(current)
-                    .filter(|ballot| is_between(ballot) && is_unknown(ballot) && is_open(ballot)),
-            )
+            later.chain(Some(current).filter(|ballot| {
+                is_between(ballot) && has_no_known_command(ballot) && is_open(ballot)
+            }))
         };
         self.world().cluster().leaders().flat_map(ballots_of)
     }
 }
 
 // The reasons that come from the argument at the top of this file.
-impl Question<'_> {
+impl ReasonFinder<'_> {
     fn chosen(&self) -> Option<Reason> {
         let context = self.world().context();
         if !context.quorums_intersect() {
@@ -389,17 +393,18 @@ impl Question<'_> {
         let is_quorum = |voters| phase2.with_replies(voters).is_reached();
         let mut quorums = self.voters.iter().filter(|&(_, &voters)| is_quorum(voters));
         quorums.find_map(|(&ballot, &voters)| {
-            let asked = self.asked_beyond(&self.ballot_range(ballot..=ballot)).next()?;
+            let asked =
+                self.conflicting_pvalues_above(&self.ballot_range(ballot..=ballot)).next()?;
             let chosen = PValue { slot: self.slot, ballot, command: self.commands[&ballot] };
             Some(Reason::Chosen { chosen, voters, asked })
         })
     }
 
     fn every_quorum_reports(&self) -> Option<Reason> {
-        self.ranges().find_map(|ballots| {
+        self.candidate_ranges().find_map(|ballots| {
             let has_open_ballot = self.open_ballots_in(&ballots).next().is_some();
             let range = self.ballot_range(ballots);
-            let asked = self.asked_beyond(&range).next()?;
+            let asked = self.conflicting_pvalues_above(&range).next()?;
             let is_reported = !has_open_ballot && self.is_too_many_to_miss(range.voters.count());
             is_reported.then_some(Reason::EveryQuorumReports { range, asked })
         })
@@ -411,19 +416,22 @@ impl Question<'_> {
     }
 
     fn too_few_acceptors(&self) -> Option<Reason> {
-        self.ranges().find_map(|ballots| {
+        self.candidate_ranges().find_map(|ballots| {
             let last_votes =
-                self.asked.iter().filter(|(pvalue, _)| ballots.contains(&pvalue.ballot));
+                self.asked_votes.iter().filter(|(pvalue, _)| ballots.contains(&pvalue.ballot));
             let range = BallotRange {
                 voters: last_votes.map(|&(_, acceptor)| acceptor).collect(),
                 ..self.ballot_range(ballots)
             };
-            let later: BTreeSet<_> =
-                self.asked_beyond(&range).map(|pvalue| pvalue.command).collect();
+            let later_commands: BTreeSet<_> =
+                self.conflicting_pvalues_above(&range).map(|pvalue| pvalue.command).collect();
             let open_ballots: BTreeSet<_> =
-                self.open_ballots_in(&range.ballots).take(later.len()).collect();
-            let commands =
-                self.too_many_to_bring_in(later, range.voters.count(), open_ballots.len())?;
+                self.open_ballots_in(&range.ballots).take(later_commands.len()).collect();
+            let commands = self.too_many_to_bring_in(
+                later_commands,
+                range.voters.count(),
+                open_ballots.len(),
+            )?;
             Some(Reason::TooFewAcceptors { range, open_ballots, commands })
         })
     }
@@ -442,16 +450,16 @@ impl Question<'_> {
     }
 
     /// Returns the pvalues that are asked for above `range`, with commands that are not in it.
-    fn asked_beyond(&self, range: &BallotRange) -> impl Iterator<Item = PValue> {
-        self.asked.iter().map(|&(pvalue, _)| pvalue).filter(|pvalue| {
+    fn conflicting_pvalues_above(&self, range: &BallotRange) -> impl Iterator<Item = PValue> {
+        self.asked_votes.iter().map(|&(pvalue, _)| pvalue).filter(|pvalue| {
             pvalue.ballot > *range.ballots.end() && !range.commands.contains(&pvalue.command)
         })
     }
 
     /// Returns the ranges that begin and end at a ballot with a vote, shortest first. Each acceptor
     /// has only one last vote, so a range has at most as many voted ballots as there are acceptors.
-    fn ranges(&self) -> impl Iterator<Item = RangeInclusive<Ballot>> {
-        (0..self.phase1.members().count()).flat_map(|distance| {
+    fn candidate_ranges(&self) -> impl Iterator<Item = RangeInclusive<Ballot>> {
+        (0..self.phase1_quorum.members().count()).flat_map(|distance| {
             let ends = self.voters.keys().zip(self.voters.keys().skip(distance));
             ends.map(|(&first, &last)| first..=last)
         })

@@ -1,7 +1,7 @@
 //! Builds a run that gets the acceptors into a given state, without searching orders of messages.
 //!
 //! It first finds an *outline*, which says for each ballot whom its leader hears from, what it
-//! proposes, and who votes. The outline is then played on the simulator, and counts only if that
+//! proposes, and who votes. The outline is then played on the simulator, and is discarded unless it
 //! reaches the wanted state. A mistake here can therefore miss a run, but never return a wrong one.
 //! If a machine is down or an election is halfway done, there may be no result.
 
@@ -24,7 +24,7 @@ const MAX_PARTIAL_OUTLINES: usize = 40_000;
 /// Returns a run from `start` to the state `wanted`, with as few ballots as it can find, and then
 /// as few restarts. `None` does not mean that there is no such run.
 pub(super) fn build_run(start: &World, wanted: &HighestPValues) -> Option<Vec<Action>> {
-    play(start, &OutlineSearch::new(start, wanted).cheapest_outline()?, wanted)
+    play_outline(start, &OutlineSearch::new(start, wanted).cheapest_outline()?, wanted)
 }
 
 /// Returns a run from `start` in which each ballot has the promises and the votes that its
@@ -41,17 +41,21 @@ pub(super) fn build_run_from_summaries(
         ballots.push(BallotOutline {
             pvalue: summary.pvalue,
             source: CommandSource::Own,
-            missed: members.filter(|acceptor| !heard.contains(acceptor)),
+            excluded_acceptors: members.filter(|acceptor| !heard.contains(acceptor)),
             voters: summary.voters,
         });
     }
-    play(start, &ballots, wanted)
+    play_outline(start, &ballots, wanted)
 }
 
-fn play(start: &World, ballots: &[BallotOutline], wanted: &HighestPValues) -> Option<Vec<Action>> {
+fn play_outline(
+    start: &World,
+    ballots: &[BallotOutline],
+    wanted: &HighestPValues,
+) -> Option<Vec<Action>> {
     let mut builder = RunBuilder { world: start.clone(), actions: Vec::new() };
     for ballot in ballots {
-        builder.play(ballot);
+        builder.play_ballot(ballot);
     }
     wanted.holds_in(&builder.world).then_some(builder.actions)
 }
@@ -62,7 +66,7 @@ struct BallotOutline {
     pvalue: PValue,
     source: CommandSource,
     /// The acceptors that the leader must not hear from, because they would report another command.
-    missed: AcceptorSet,
+    excluded_acceptors: AcceptorSet,
     voters: AcceptorSet,
 }
 
@@ -79,11 +83,11 @@ enum CommandSource {
 
 /// The state that earlier ballots leave behind, as far as it affects later ones.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
-struct Carryover {
-    /// The acceptors whose vote can be the highest of a quorum, from the highest vote down.
+struct StateBetweenBallots {
+    /// The votes that some phase 1 quorum would report as its highest, highest first.
     reports: Vec<(AcceptorId, CommandId)>,
     /// The proposal of each leader that has one. It is empty once every quorum reports a vote,
-    /// because own proposals then no longer matter.
+    /// because a reported command then overrides every leader's own.
     proposals: BTreeMap<LeaderId, CommandId>,
 }
 
@@ -92,16 +96,16 @@ struct Carryover {
 struct PartialOutline {
     /// The number of ballots used that the wanted state does not name. This cost comes first,
     /// because an exam question usually allows only the ballots that it names.
-    extra_ballots: usize,
+    unnamed_ballot_count: usize,
     restarts: usize,
     ballots_left: usize,
-    carryover: Carryover,
+    state: StateBetweenBallots,
     ballots: Vec<BallotOutline>,
 }
 
 struct OutlineSearch<'a> {
     start: &'a World,
-    phase1: Quorum,
+    phase1_quorum: Quorum,
     /// The wanted votes that have yet to be cast, sorted by ballot.
     wanted_votes: Vec<(PValue, AcceptorId)>,
 }
@@ -114,7 +118,7 @@ impl<'a> OutlineSearch<'a> {
         });
         Self {
             start,
-            phase1: start.context().quorum(Phase::One, Configuration::Initial),
+            phase1_quorum: start.context().quorum(Phase::One, Configuration::Initial),
             wanted_votes,
         }
     }
@@ -123,19 +127,19 @@ impl<'a> OutlineSearch<'a> {
     fn cheapest_outline(&self) -> Option<Vec<BallotOutline>> {
         let ballots = self.useful_ballots();
         let mut queue = BTreeSet::from([PartialOutline {
-            extra_ballots: 0,
+            unnamed_ballot_count: 0,
             restarts: 0,
             ballots_left: ballots.len(),
-            carryover: self.carryover_at_start(),
+            state: self.start_state(),
             ballots: Vec::new(),
         }]);
-        let mut extended = BTreeSet::new();
-        while extended.len() + queue.len() < MAX_PARTIAL_OUTLINES {
+        let mut visited = BTreeSet::new();
+        while visited.len() + queue.len() < MAX_PARTIAL_OUTLINES {
             let mut outline = queue.pop_first()?;
             let Some(&ballot) = ballots.get(ballots.len() - outline.ballots_left) else {
                 return Some(outline.ballots);
             };
-            if extended.insert((ballot, outline.carryover.clone())) {
+            if visited.insert((ballot, outline.state.clone())) {
                 outline.ballots_left -= 1;
                 queue.extend(self.extensions(outline, ballot));
             }
@@ -169,16 +173,16 @@ impl<'a> OutlineSearch<'a> {
         ballots.into_iter().collect()
     }
 
-    fn carryover_at_start(&self) -> Carryover {
+    fn start_state(&self) -> StateBetweenBallots {
         let slot = self.start.context().options.first_slot;
-        let votes = self.phase1.members().iter().filter_map(|acceptor| {
+        let votes = self.phase1_quorum.members().iter().filter_map(|acceptor| {
             let (ballot, command) = HighestPValues::of_acceptor(self.start, acceptor)?;
             Some((Reverse(ballot), (acceptor, command)))
         });
         let leaders = self.start.leaders().iter().map(|leader| &leader.state);
         let proposals =
             leaders.filter_map(|leader| Some((leader.id, *leader.proposals.get(&slot)?)));
-        self.trim_carryover(Carryover {
+        self.without_irrelevant_parts(StateBetweenBallots {
             reports: votes.sorted().map(|(_, report)| report).collect(),
             proposals: proposals.collect(),
         })
@@ -186,35 +190,37 @@ impl<'a> OutlineSearch<'a> {
 
     /// Drops what can't affect a later ballot. A quorum misses at most `spare()` acceptors, so it
     /// always hears one of the highest `spare() + 1` reports.
-    fn trim_carryover(&self, mut carryover: Carryover) -> Carryover {
+    fn without_irrelevant_parts(&self, mut state: StateBetweenBallots) -> StateBetweenBallots {
         // With this bug, leaders ignore the reports. An instructor can use it to show a state that
         // correct Paxos can't reach.
         if self.start.context().options.has_bug(Bug::IgnorePvalues) {
-            carryover.reports.clear();
+            state.reports.clear();
         }
-        if carryover.reports.len() > self.phase1.spare() {
-            carryover.reports.truncate(self.phase1.spare() + 1);
-            carryover.proposals.clear();
+        if state.reports.len() > self.phase1_quorum.spare() {
+            state.reports.truncate(self.phase1_quorum.spare() + 1);
+            state.proposals.clear();
         }
-        carryover
+        state
     }
 
-    /// Returns `outline` with each of the things that can usefully happen in `ballot`.
+    /// Returns a copy of `outline` for each useful way to use or skip `ballot`.
     fn extensions(&self, outline: PartialOutline, ballot: Ballot) -> Vec<PartialOutline> {
-        let upcoming = &self.wanted_votes
+        let remaining_votes = &self.wanted_votes
             [self.wanted_votes.partition_point(|(vote, _)| vote.ballot < ballot)..];
-        if let Some(&(pvalue, _)) = upcoming.first().filter(|(vote, _)| vote.ballot == ballot) {
-            let in_ballot = upcoming.iter().take_while(|(vote, _)| *vote == pvalue);
+        if let Some(&(pvalue, _)) =
+            remaining_votes.first().filter(|(vote, _)| vote.ballot == ballot)
+        {
+            let in_ballot = remaining_votes.iter().take_while(|(vote, _)| *vote == pvalue);
             let voters = in_ballot.map(|&(_, acceptor)| acceptor).collect();
             return Vec::from_iter(self.with_ballot(outline, pvalue, voters));
         }
-        // No vote is wanted in this ballot, so it is only useful for keeping a command among the
-        // reports. A later vote must supersede the vote cast here, so the voter is the next
+        // The wanted state has no vote in this ballot. A vote here only serves to pass a command on
+        // to a later leader, and must not remain its acceptor's highest. So the voter is the next
         // acceptor that has to vote for that command anyway.
         let mut extensions = Vec::new();
-        for &(later, acceptor) in upcoming.iter().unique_by(|(vote, _)| vote.command) {
+        for &(later, acceptor) in remaining_votes.iter().unique_by(|(vote, _)| vote.command) {
             let mut next = outline.clone();
-            next.extra_ballots += 1;
+            next.unnamed_ballot_count += 1;
             let pvalue = PValue { ballot, ..later };
             extensions.extend(self.with_ballot(next, pvalue, AcceptorSet::from_iter([acceptor])));
         }
@@ -229,24 +235,24 @@ impl<'a> OutlineSearch<'a> {
         pvalue: PValue,
         voters: AcceptorSet,
     ) -> Option<PartialOutline> {
-        let (mut carryover, command) = (outline.carryover, pvalue.command);
-        let others = carryover.reports.iter().take_while(|(_, reported)| *reported != command);
-        let missed: AcceptorSet = others.map(|&(acceptor, _)| acceptor).collect();
-        if missed.count() > self.phase1.spare() {
+        let (mut state, command) = (outline.state, pvalue.command);
+        let others = state.reports.iter().take_while(|(_, reported)| *reported != command);
+        let excluded_acceptors: AcceptorSet = others.map(|&(acceptor, _)| acceptor).collect();
+        if excluded_acceptors.count() > self.phase1_quorum.spare() {
             return None;
         }
-        let earlier_proposal = carryover.proposals.insert(pvalue.ballot.leader, command);
-        let source = match carryover.reports.get(missed.count()) {
+        let earlier_proposal = state.proposals.insert(pvalue.ballot.leader, command);
+        let source = match state.reports.get(excluded_acceptors.count()) {
             Some(&(reporter, _)) => CommandSource::Report(reporter),
             None if earlier_proposal.is_none_or(|earlier| earlier == command) => CommandSource::Own,
             None => CommandSource::OwnAfterRestart,
         };
-        carryover.reports.retain(|&(acceptor, _)| !voters.contains(acceptor));
+        state.reports.retain(|&(acceptor, _)| !voters.contains(acceptor));
         let newest = voters.iter().map(|acceptor| (acceptor, command));
-        carryover.reports = newest.chain(carryover.reports).collect();
-        outline.carryover = self.trim_carryover(carryover);
+        state.reports = newest.chain(state.reports).collect();
+        outline.state = self.without_irrelevant_parts(state);
         outline.restarts += usize::from(source == CommandSource::OwnAfterRestart);
-        outline.ballots.push(BallotOutline { pvalue, source, missed, voters });
+        outline.ballots.push(BallotOutline { pvalue, source, excluded_acceptors, voters });
         Some(outline)
     }
 }
@@ -259,23 +265,23 @@ fn previous_ballot(ballot: Ballot, leader_count: u8) -> Option<Ballot> {
     Some(Ballot { seqnum, leader })
 }
 
-/// Plays an outline on the simulator, and records the actions. It skips those that are not enabled,
-/// which the run has often taken already.
+/// Plays an outline on the simulator, and records the actions. It skips an action that is not
+/// enabled, such as a delivery that has already happened.
 struct RunBuilder {
     world: World,
     actions: Vec<Action>,
 }
 
 impl RunBuilder {
-    fn play(&mut self, outline: &BallotOutline) {
+    fn play_ballot(&mut self, outline: &BallotOutline) {
         let ballot = outline.pvalue.ballot;
         if outline.source == CommandSource::OwnAfterRestart {
             let machine = Machine::hosting(ballot.leader.into(), self.world.cluster());
-            self.apply(Action::Restart(machine));
+            self.apply_if_enabled(Action::Restart(machine));
         }
         self.start_election(ballot);
         self.complete_phase1(outline);
-        self.hand_over_proposal(outline.pvalue);
+        self.propose_directly(outline.pvalue);
         for voter in outline.voters.iter() {
             let needs_p1a = self.world.context().options.p2a == P2aRule::Equal;
             if needs_p1a && self.world.promised_ballot(voter) < Some(ballot) {
@@ -294,9 +300,9 @@ impl RunBuilder {
         let mut trial = self.world.clone();
         _ = trial.apply(&election);
         if trial.leader_state(ballot.leader).ballot_num == ballot {
-            self.apply(election);
+            self.apply_if_enabled(election);
         } else {
-            self.apply(Action::StartElectionWith(ballot));
+            self.apply_if_enabled(Action::StartElectionWith(ballot));
         }
     }
 
@@ -309,7 +315,8 @@ impl RunBuilder {
         // The voters come early, because they have to adopt the ballot anyway.
         let members = self.world.context().acceptors_of(Configuration::Initial);
         let acceptors = reporter.into_iter().chain(outline.voters.iter()).chain(members.iter());
-        for acceptor in acceptors.filter(|&acceptor| !outline.missed.contains(acceptor)) {
+        for acceptor in acceptors.filter(|&acceptor| !outline.excluded_acceptors.contains(acceptor))
+        {
             if self.leader_of(ballot).is_scouting() {
                 self.deliver(ballot.leader, acceptor, MessageKind::P1a, ballot);
                 self.deliver(acceptor, ballot.leader, MessageKind::P1b, ballot);
@@ -318,10 +325,10 @@ impl RunBuilder {
         self.deliver(ballot.leader, ballot.leader, MessageKind::Adopted, ballot);
     }
 
-    fn hand_over_proposal(&mut self, pvalue: PValue) {
+    fn propose_directly(&mut self, pvalue: PValue) {
         let leader = self.leader_of(pvalue.ballot);
         if !leader.proposals.contains_key(&pvalue.slot) {
-            self.apply(Action::Propose(DirectProposal {
+            self.apply_if_enabled(Action::Propose(DirectProposal {
                 leader: leader.id,
                 slot: pvalue.slot,
                 command: CommandArgument::Named(pvalue.command.name()),
@@ -344,11 +351,11 @@ impl RunBuilder {
                 && message.slot().is_none_or(|slot| slot == first_slot)
         });
         if let Some(envelope) = envelope.cloned() {
-            self.apply(Action::Deliver(envelope));
+            self.apply_if_enabled(Action::Deliver(envelope));
         }
     }
 
-    fn apply(&mut self, action: Action) {
+    fn apply_if_enabled(&mut self, action: Action) {
         if self.world.apply(&action).is_ok() {
             self.actions.push(action);
         }

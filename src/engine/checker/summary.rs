@@ -14,7 +14,7 @@ use crate::engine::sim::{Action, Event, Machine, World};
 pub struct BallotSummary {
     /// The ballot and its command.
     pub pvalue: PValue,
-    /// How the leader came to propose it, or `None` if it did so before these steps.
+    /// How the leader got its command, or `None` if it proposed before these steps.
     pub origin: Option<ProposalOrigin>,
     /// The acceptors that vote for it in these steps.
     pub voters: AcceptorSet,
@@ -27,7 +27,7 @@ pub struct BallotSummary {
 pub struct ProposalOrigin {
     /// The earlier proposal that the leader loses in a restart.
     pub forgotten: Option<CommandId>,
-    /// The acceptors whose promises the scout counts. It is empty if these steps add none.
+    /// The acceptors whose promises the scout counts. Empty if no promise arrives in these steps.
     pub heard: AcceptorSet,
     /// The ballot of the highest vote that they report.
     pub reported: Option<Ballot>,
@@ -37,38 +37,38 @@ pub struct ProposalOrigin {
 /// first slot, from the lowest up. With a bug or a reconfiguration, only the votes are reliable.
 pub fn summarize_ballots(start: &World, actions: &[Action]) -> Vec<BallotSummary> {
     let mut world = start.clone();
-    let mut recorder = Recorder::default();
+    let mut summarizer = Summarizer::default();
     for (step, action) in actions.iter().enumerate() {
         if let Action::Restart(machine) = *action {
-            recorder.record_restart(&world, machine);
+            summarizer.record_restart(&world, machine);
         }
         for event in world.apply(action).unwrap_or_default() {
             if let Event::Executed { process, branch } = event {
-                recorder.record_branch(&world, step, process, branch);
+                summarizer.record_branch(&world, step, process, branch);
             }
         }
     }
-    recorder.ballots.into_values().collect()
+    summarizer.ballots.into_values().collect()
 }
 
 #[derive(Default)]
-struct Recorder {
+struct Summarizer {
     /// The proposal that each leader has lost since it last proposed.
-    forgotten: BTreeMap<LeaderId, CommandId>,
+    lost_proposals: BTreeMap<LeaderId, CommandId>,
     /// What has happened so far in each ballot whose leader has yet to propose.
-    elections: BTreeMap<Ballot, ProposalOrigin>,
-    proposals: BTreeMap<PValue, ProposalOrigin>,
+    origins_in_progress: BTreeMap<Ballot, ProposalOrigin>,
+    finished_origins: BTreeMap<PValue, ProposalOrigin>,
     ballots: BTreeMap<PValue, BallotSummary>,
 }
 
-impl Recorder {
+impl Summarizer {
     fn record_restart(&mut self, before: &World, machine: Machine) {
         let slot = before.context().options.first_slot;
         for leader in before.cluster().leaders() {
             if Machine::hosting(leader.into(), before.cluster()) == machine
                 && let Some(&command) = before.leader_state(leader).proposals.get(&slot)
             {
-                self.forgotten.insert(leader, command);
+                self.lost_proposals.insert(leader, command);
             }
         }
     }
@@ -83,27 +83,27 @@ impl Recorder {
         let slot = after.context().options.first_slot;
         if let HandlerBranch::Scout(ScoutBranch::P1bCounted { ballot, waitfor }) = branch {
             let members = after.context().acceptors_of(Configuration::Initial);
-            self.elections.entry(ballot).or_default().heard =
+            self.origins_in_progress.entry(ballot).or_default().heard =
                 members.filter(|acceptor| !waitfor.contains(acceptor));
         } else if let HandlerBranch::Leader(LeaderBranch::Pmax { accepted, .. }) = branch
             && let ProcessId::Leader(leader) = process
             && accepted.slot == slot
         {
             let ballot = after.leader_state(leader).ballot_num;
-            self.elections.entry(ballot).or_default().reported = Some(accepted.ballot);
+            self.origins_in_progress.entry(ballot).or_default().reported = Some(accepted.ballot);
         } else if let HandlerBranch::Commander(CommanderBranch::Spawn { pvalue }) = branch
             && pvalue.slot == slot
         {
-            let mut origin = self.elections.remove(&pvalue.ballot).unwrap_or_default();
-            origin.forgotten = self.forgotten.remove(&pvalue.ballot.leader);
-            self.proposals.insert(pvalue, origin);
+            let mut origin = self.origins_in_progress.remove(&pvalue.ballot).unwrap_or_default();
+            origin.forgotten = self.lost_proposals.remove(&pvalue.ballot.leader);
+            self.finished_origins.insert(pvalue, origin);
         } else if let HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) = branch
             && let ProcessId::Acceptor(acceptor) = process
             && pvalue.slot == slot
         {
             let summary = self.ballots.entry(pvalue).or_insert(BallotSummary {
                 pvalue,
-                origin: self.proposals.get(&pvalue).copied(),
+                origin: self.finished_origins.get(&pvalue).copied(),
                 voters: AcceptorSet::default(),
                 last_step: step,
             });

@@ -9,7 +9,7 @@ use itertools::{Itertools, chain};
 
 use super::ballot_search::BallotSearch;
 use super::query::{Goal, SearchState};
-use super::reach_question::{Numbering, ReachQuestion, format_ballot};
+use super::reach_question::{BallotNumbering, ReachQuestion, format_ballot};
 use super::reachability_check::{NextProposal, Outage, Verdict};
 use super::reason::{BallotRange, Reason};
 use super::summary::{BallotSummary, summarize_ballots};
@@ -41,7 +41,7 @@ pub struct VerdictWriter<'a> {
 pub struct VerdictText {
     /// The verdict with its reason or its qualifications.
     pub summary: String,
-    /// For a "Yes", one line per ballot of the run, with the index of the step that completes it.
+    /// For a "Yes", one line per ballot of the run, with the step index of the ballot's last vote.
     pub ballot_lines: Vec<(usize, String)>,
     /// For a question about votes, a sentence on what is chosen after the run. A second sentence
     /// says what a higher ballot then proposes, if the votes in the question determine that.
@@ -56,11 +56,11 @@ impl VerdictWriter<'_> {
                 let yes = format!("Yes, that is already the case{}.", self.bug_clause());
                 chain([yes], self.conclusions(actions)).join(" ")
             }
-            Verdict::Yes(actions) => return self.yes(actions),
-            Verdict::No(reason) => self.no(reason.as_ref()),
-            Verdict::NotWhile(outages) => self.not_while(outages),
-            Verdict::NeedsReplica(leader) => Self::needs_replica(*leader),
-            Verdict::Inconclusive(state_count) => self.inconclusive(*state_count),
+            Verdict::Yes(actions) => return self.write_yes(actions),
+            Verdict::No(reason) => self.write_no(reason.as_ref()),
+            Verdict::NotWhile(outages) => self.write_no_during_outages(outages),
+            Verdict::NeedsReplica(leader) => Self::write_needs_replica(*leader),
+            Verdict::Inconclusive(state_count) => self.write_inconclusive(*state_count),
         };
         VerdictText { summary, ..VerdictText::default() }
     }
@@ -77,7 +77,7 @@ impl VerdictWriter<'_> {
         for action in actions {
             _ = end.apply(action);
         }
-        chain([self.what_is_chosen(wanted, &end.history)], self.next_proposal()).collect()
+        chain([self.what_is_chosen(wanted, &end.history)], self.next_proposal_sentence()).collect()
     }
 
     /// Says what is chosen at the `end` of a run, and whether the `wanted` votes alone prove it.
@@ -95,7 +95,7 @@ impl VerdictWriter<'_> {
         }
         let commands = match (&chosen[..], wanted.vote_shared_by(quorum, slot)) {
             ([only], Some(vote)) if *only == vote.command.name() => {
-                let (quorum, ballot) = (quorum.noun(), self.ballot(vote.ballot));
+                let (quorum, ballot) = (quorum.noun(), self.ballot_text(vote.ballot));
                 return format!(
                     "{only} is chosen, because a {quorum} voted for it in ballot {ballot}."
                 );
@@ -114,14 +114,14 @@ impl VerdictWriter<'_> {
 
     /// Returns the sentence that says what the next leader proposes, or `None` if the question
     /// leaves that open.
-    fn next_proposal(&self) -> Option<String> {
+    fn next_proposal_sentence(&self) -> Option<String> {
         let next = NextProposal::after(self.start, self.goal)?;
         let mut cases = next.cases.iter().map(|&(acceptors, command)| {
             let acceptors = join_with_or(acceptors.iter());
             format!("{command} if it hears from {acceptors}")
         });
         let (cases, quorum) = (cases.join(", otherwise "), self.quorum_noun());
-        let covers_every_quorum = next.quorum == self.phase1();
+        let covers_every_quorum = next.quorum == self.phase1_quorum();
         let rule = match (next.cases.is_empty(), next.otherwise) {
             (true, None) => "may propose any command".to_owned(),
             (true, Some(only)) if covers_every_quorum => {
@@ -138,14 +138,14 @@ impl VerdictWriter<'_> {
         Some(format!("A higher ballot that hears only from {named} {rule}."))
     }
 
-    fn yes(&self, actions: &[Action]) -> VerdictText {
+    fn write_yes(&self, actions: &[Action]) -> VerdictText {
         let steps = format_count(actions.len(), "step", "steps") + self.bug_clause();
         let mut ballot_lines = Vec::new();
         let mut summary = match self.goal {
             // The clause lists the acceptors' votes, which is too long to repeat.
             Goal::HighestPValues(_) => {
                 let ballots = summarize_ballots(&self.start.world, actions);
-                // With a bug, a leader may break the rules that the lines take for granted.
+                // A line says what a leader "must propose", which may be false with a bug.
                 if BallotSearch::can_rule_out(self.start) {
                     let line =
                         |ballot: &BallotSummary| (ballot.last_step, self.ballot_line(ballot));
@@ -159,14 +159,15 @@ impl VerdictWriter<'_> {
             }
         };
         if ballot_lines.is_empty() {
-            summary += &self.notes_on_shortcuts(actions);
+            summary += &self.notes_on_artificial_steps(actions);
         }
         VerdictText { summary, ballot_lines, conclusions: self.conclusions(actions) }
     }
 
     /// Returns `1.0: L0 hears from A0 and A1, proposes A; A0 votes.`
     fn ballot_line(&self, summary: &BallotSummary) -> String {
-        let (ballot, leader) = (self.ballot(summary.pvalue.ballot), summary.pvalue.ballot.leader);
+        let (ballot, leader) =
+            (self.ballot_text(summary.pvalue.ballot), summary.pvalue.ballot.leader);
         let command = summary.pvalue.command;
         let verb = if summary.voters.count() == 1 { "votes" } else { "vote" };
         let votes = format!("{} {verb}", join_with_and(summary.voters.iter()));
@@ -181,7 +182,9 @@ impl VerdictWriter<'_> {
             clauses.push(format!("hears from {}", join_with_and(origin.heard.iter())));
         }
         clauses.push(match origin.reported {
-            Some(reported) => format!("must propose {command} (from {})", self.ballot(reported)),
+            Some(reported) => {
+                format!("must propose {command} (from {})", self.ballot_text(reported))
+            }
             None => format!("proposes {command}"),
         });
         format!("{ballot}: {leader} {}; {votes}.", clauses.join(", "))
@@ -197,40 +200,44 @@ impl VerdictWriter<'_> {
             1 => "ballot",
             _ => "ballots",
         };
-        let unnamed = self.ballots(used.difference(&named).copied());
+        let unnamed = self.ballot_list(used.difference(&named).copied());
         let note = format!(" This run also uses {noun} {unnamed}, which you didn't name.");
         let cluster = self.start.world.cluster();
-        let numbering = self.numbering().unwrap_or(Numbering::among(cluster.leaders));
+        let numbering =
+            self.numbering().unwrap_or(BallotNumbering::for_leader_count(cluster.leaders));
         let numbers = named.iter().map(|&ballot| numbering.number(ballot)).collect_vec();
         let lowest = numbers.first().copied().unwrap_or_default();
         let consecutive = (lowest..).take(numbers.len()).collect_vec();
-        // Renumbering ballots 1 and 5 as 1 and 2 leaves no room for others between them. That
-        // doesn't help if the run uses a lower ballot, or if an election may have used the numbers.
+        // If the question names ballots 1 and 5, asking about 1 and 2 instead excludes the ballots
+        // in between. That advice is useless if the run needs a ballot below 1, or if an earlier
+        // election may already have used 2.
         let has_had_election =
             self.start.world.leaders().iter().any(|leader| leader.state.has_scouted);
         if consecutive == numbers || used.first() < named.first() || has_had_election {
             return note;
         }
-        let ballots = self.ballots(consecutive.into_iter().map(|number| numbering.ballot(number)));
+        let ballots =
+            self.ballot_list(consecutive.into_iter().map(|number| numbering.ballot(number)));
         format!(
             "{note} If yours are the only ballots, ask again with them renumbered as {ballots}."
         )
     }
 
-    /// For a question in whole numbers, says which `round.leader` each ballot is in the run.
+    /// If the question's ballots are whole numbers, says which `round.leader` each one stands for.
     fn note_on_numbering(&self) -> String {
         if self.numbering().is_none() {
             return String::new();
         }
         let named: BTreeSet<_> = self.goal.named_ballots().collect();
-        let describe =
-            |ballot: Ballot| format!("{} is {}'s {ballot}", self.ballot(ballot), ballot.leader);
+        let describe = |ballot: Ballot| {
+            format!("{} is {}'s {ballot}", self.ballot_text(ballot), ballot.leader)
+        };
         let ballots = join_with_and(named.into_iter().map(describe));
         format!(" In the picture, ballot {ballots}.")
     }
 
     /// Explains the steps that may look artificial: restarts, and proposals without a replica.
-    fn notes_on_shortcuts(&self, actions: &[Action]) -> String {
+    fn notes_on_artificial_steps(&self, actions: &[Action]) -> String {
         let restarted: BTreeSet<_> = actions
             .iter()
             .filter_map(|action| match action {
@@ -239,7 +246,7 @@ impl VerdictWriter<'_> {
             })
             .collect();
         let mut notes = String::new();
-        // With a bug, the restart may be what triggers it, and not a way to erase a proposal.
+        // With a bug on, a restart may instead be there to trigger the bug.
         if !restarted.is_empty() && BallotSearch::can_rule_out(self.start) {
             let machines = join_with_and(restarted);
             notes += &format!(" This run restarts {machines} to erase an earlier proposal.");
@@ -253,18 +260,18 @@ impl VerdictWriter<'_> {
 
 // The verdicts other than "Yes".
 impl VerdictWriter<'_> {
-    fn no(&self, reason: Option<&Reason>) -> String {
+    fn write_no(&self, reason: Option<&Reason>) -> String {
         let Some(reason) = reason else {
             return format!("No. {}", self.what_was_ruled_out());
         };
-        let because = self.reason(reason);
+        let because = self.explain_reason(reason);
         if reason.relies_on_disks() {
             return format!("No. {because} {NO_WIPED_DISK}");
         }
         format!("No. {because}")
     }
 
-    fn not_while(&self, outages: &[Outage]) -> String {
+    fn write_no_during_outages(&self, outages: &[Outage]) -> String {
         let mut down = Vec::new();
         let mut conditions = Vec::new();
         for outage in outages {
@@ -284,7 +291,7 @@ impl VerdictWriter<'_> {
     fn what_was_ruled_out(&self) -> String {
         let first_slot = Pattern::Exact(self.start.world.context().options.first_slot);
         let state = format!("a state in which {}", self.clause);
-        // A reconfiguration can't affect the first slot.
+        // A reconfiguration can't affect the first slot, so only other goals assume there is none.
         let (result, assumption) = match self.goal {
             Goal::HighestPValues(_) => ("these highest pvalues", NO_WIPED_DISK),
             Goal::Predicate(Predicate::Chosen(slot, _)) if *slot == first_slot => {
@@ -294,19 +301,20 @@ impl VerdictWriter<'_> {
                 (state.as_str(), "This assumes that no disk is wiped and no acceptor is replaced.")
             }
         };
-        let is_fresh = self.question.is_some_and(|question| question.fresh_start.is_some());
-        let leads = if is_fresh { "leads" } else { "leads from here" };
+        let starts_from_new_cluster =
+            self.question.is_some_and(|question| question.fresh_start.is_some());
+        let leads = if starts_from_new_cluster { "leads" } else { "leads from here" };
         format!("No order of messages and elections {leads} to {result}. {assumption}")
     }
 
-    fn needs_replica(leader: LeaderId) -> String {
+    fn write_needs_replica(leader: LeaderId) -> String {
         format!(
             "Inconclusive. The search found a run, but it needs a replica to send {leader} a \
              proposal, and no running replica can reach {leader}."
         )
     }
 
-    fn inconclusive(&self, state_count: usize) -> String {
+    fn write_inconclusive(&self, state_count: usize) -> String {
         let states = format_count(state_count, "state", "states");
         let reason = if BallotSearch::can_rule_out(self.start) {
             "There are too many states to try them all."
@@ -322,7 +330,7 @@ impl VerdictWriter<'_> {
 
 // The reasons for a "No".
 impl VerdictWriter<'_> {
-    fn reason(&self, reason: &Reason) -> String {
+    fn explain_reason(&self, reason: &Reason) -> String {
         match *reason {
             Reason::Performed(command) => format!(
                 "Every replica has performed {command}, and answers a repeated request from its results."
@@ -332,7 +340,7 @@ impl VerdictWriter<'_> {
             }
             Reason::TwoCommands([one, other]) => format!(
                 "A ballot has only one command, so ballot {} can't have both {} and {}.",
-                self.ballot(one.ballot),
+                self.ballot_text(one.ballot),
                 one.command,
                 other.command
             ),
@@ -348,21 +356,23 @@ impl VerdictWriter<'_> {
                 "{acceptor} has already adopted ballot {adopted}, so it refuses to vote in {}.",
                 asked.ballot
             ),
-            Reason::Abandoned(asked) => self.abandoned(asked),
+            Reason::Abandoned(asked) => self.explain_abandoned_ballot(asked),
             Reason::NoMoreP2a { acceptor, asked } => format!(
                 "{} has stopped sending its p2a for slot {} in ballot {}, and no copy is on its \
                  way to {acceptor}, so {acceptor} can't vote in that ballot.",
                 asked.ballot.leader, asked.slot, asked.ballot
             ),
-            Reason::Chosen { chosen, voters, asked } => self.chosen(chosen, voters, asked),
+            Reason::Chosen { chosen, voters, asked } => self.explain_chosen(chosen, voters, asked),
             Reason::EveryQuorumReports { ref range, asked } => {
-                self.every_quorum_reports(range, asked)
+                self.explain_every_quorum_reports(range, asked)
             }
-            Reason::TooManyCommands(ref commands) => self.too_many_commands(commands),
+            Reason::TooManyCommands(ref commands) => self.explain_too_many_commands(commands),
             Reason::TooFewAcceptors { ref range, ref open_ballots, ref commands } => {
-                self.too_few_acceptors(range, open_ballots, commands)
+                self.explain_too_few_acceptors(range, open_ballots, commands)
             }
-            Reason::NoQuorumLeft { refusers, asked } => self.no_quorum_left(refusers, asked),
+            Reason::NoQuorumLeft { refusers, asked } => {
+                self.explain_no_quorum_left(refusers, asked)
+            }
             Reason::OwnProposal { proposal, asked } => format!(
                 "{} has already started ballot {} with {proposal} as its proposal. In PMMC, a leader keeps \
                  its proposal unless an acceptor reports a vote, and no lower ballot can have a \
@@ -374,19 +384,19 @@ impl VerdictWriter<'_> {
         }
     }
 
-    fn chosen(&self, chosen: PValue, voters: AcceptorSet, asked: PValue) -> String {
+    fn explain_chosen(&self, chosen: PValue, voters: AcceptorSet, asked: PValue) -> String {
         let (command, quorum) = (chosen.command, self.quorum_noun());
         let (all, any) = (join_with_and(voters.iter()), join_with_or(voters.iter()));
         format!(
             "{command} is chosen in ballot {} by {all}. Every {quorum} includes {any}, so ballot \
              {} must propose {command}, not {}.",
-            self.ballot(chosen.ballot),
-            self.ballot(asked.ballot),
+            self.ballot_text(chosen.ballot),
+            self.ballot_text(asked.ballot),
             asked.command
         )
     }
 
-    fn abandoned(&self, PValue { ballot, slot, .. }: PValue) -> String {
+    fn explain_abandoned_ballot(&self, PValue { ballot, slot, .. }: PValue) -> String {
         let current = self.start.world.leader_state(ballot.leader).ballot_num;
         let has_left = if current == ballot {
             format!("is no longer running ballot {ballot}")
@@ -400,46 +410,47 @@ impl VerdictWriter<'_> {
         )
     }
 
-    fn every_quorum_reports(&self, range: &BallotRange, asked: PValue) -> String {
+    fn explain_every_quorum_reports(&self, range: &BallotRange, asked: PValue) -> String {
         let (quorum, voters) = (self.quorum_noun(), join_with_or(range.voters.iter()));
         let (ballot, commands) = (self.some_ballot_in(range), &range.commands);
         let (commands, other) = (join_with_or(commands), asked.command);
         let which = if range.voters.count() == 1 { "which" } else { "each of which" };
-        let no_gap = if range.ballots.start() == range.ballots.end() {
+        let range_sentence = if range.ballots.start() == range.ballots.end() {
             String::new()
         } else {
             format!(" No ballot in that range can have {other}.")
         };
         format!(
-            "Every {quorum} includes {voters}, {which} voted for {commands} in {ballot}.{no_gap} \
-             {COPIES_HIGHEST_VOTE}, so ballot {} must propose {commands}, not {other}.",
-            self.ballot(asked.ballot)
+            "Every {quorum} includes {voters}, {which} voted for {commands} in {ballot}.\
+             {range_sentence} {COPIES_HIGHEST_VOTE}, so ballot {} must propose {commands}, \
+             not {other}.",
+            self.ballot_text(asked.ballot)
         )
     }
 
-    fn too_many_commands(&self, commands: &BTreeSet<CommandId>) -> String {
+    fn explain_too_many_commands(&self, commands: &BTreeSet<CommandId>) -> String {
         format!(
             "{COPIES_HIGHEST_VOTE}, so {} were each introduced in a ballot whose leader heard of \
              no vote. {}",
             join_with_and(commands),
-            self.last_command_lacks_quorum(commands.len() - 1, AcceptorSet::default())
+            self.explain_last_command_lacks_quorum(commands.len() - 1, AcceptorSet::default())
         )
     }
 
-    fn too_few_acceptors(
+    fn explain_too_few_acceptors(
         &self,
         range: &BallotRange,
         open_ballots: &BTreeSet<Ballot>,
         commands: &BTreeSet<CommandId>,
     ) -> String {
         let (all, any) = (join_with_and(commands), join_with_or(commands));
-        let [first, last] = self.ends_of(range);
-        let room = match open_ballots.len() {
+        let [first, last] = self.first_and_last_ballot(range);
+        let range_sentence = match open_ballots.len() {
             0 if first == last => format!("That ballot can't also have {any}."),
             0 => format!("No ballot in that range can have {any}."),
             _ => format!(
                 "In that range, only {} can have {any}, and a ballot has only one command.",
-                self.ballots(open_ballots.iter().copied())
+                self.ballot_list(open_ballots.iter().copied())
             ),
         };
         let introduced = if open_ballots.is_empty() {
@@ -449,44 +460,50 @@ impl VerdictWriter<'_> {
         };
         let each = if range.voters.count() == 1 { "" } else { " each" };
         format!(
-            "{}{each} last voted in {}. {room} {COPIES_HIGHEST_VOTE}, so {introduced} in a ballot \
-             above {last}, whose leader heard of no vote in ballot {first} or higher. {}",
+            "{}{each} last voted in {}. {range_sentence} {COPIES_HIGHEST_VOTE}, so {introduced} \
+             in a ballot above {last}, whose leader heard of no vote in ballot {first} \
+             or higher. {}",
             join_with_and(range.voters.iter()),
             self.some_ballot_in(range),
-            self.last_command_lacks_quorum(commands.len() - 1, range.voters)
+            self.explain_last_command_lacks_quorum(commands.len() - 1, range.voters)
         )
     }
 
     /// Returns the last sentences of a proof that there are too many commands: the highest ballot
     /// that introduces a command has no quorum. Its leader can't have heard from `voters`, nor from
-    /// one more acceptor for each of the `other_count` other commands.
-    fn last_command_lacks_quorum(&self, other_count: usize, voters: AcceptorSet) -> String {
+    /// one more acceptor for each of the `other_command_count` other commands.
+    fn explain_last_command_lacks_quorum(
+        &self,
+        other_command_count: usize,
+        voters: AcceptorSet,
+    ) -> String {
         let more = if voters.count() == 0 { "" } else { " more" };
-        let holders = match other_count {
+        let holders = match other_command_count {
             1 => {
                 format!("the other command to survive, one{more} acceptor must hold a vote for it")
             }
             _ => format!(
-                "the other commands to survive, {other_count}{more} acceptors must hold votes for them"
+                "the other commands to survive, {other_command_count}{more} acceptors must hold \
+                 votes for them"
             ),
         };
-        let missed = match (other_count, voters.count()) {
+        let missed = match (other_command_count, voters.count()) {
             (1, 0) => "that acceptor".to_owned(),
             (_, 0) => "those acceptors".to_owned(),
             (1, _) => format!("that acceptor, or from {}", join_with_or(voters.iter())),
             (_, _) => format!("those acceptors, or from {}", join_with_or(voters.iter())),
         };
-        let total = self.phase1().members().count();
+        let total = self.phase1_quorum().members().count();
         format!(
             "Call the highest such ballot N. For {holders} from a ballot below N. The leader of N \
              heard of none of these votes, so it got no promise from {missed}. That leaves {} of \
              the {total} acceptors, which is not a {}.",
-            total - voters.count() - other_count,
+            total - voters.count() - other_command_count,
             self.quorum_noun()
         )
     }
 
-    fn no_quorum_left(&self, refusers: AcceptorSet, asked: PValue) -> String {
+    fn explain_no_quorum_left(&self, refusers: AcceptorSet, asked: PValue) -> String {
         let verb = if refusers.count() == 1 { "has" } else { "have" };
         format!(
             "{} {verb} promised a higher ballot without promising {ballot} first, so {ballot} \
@@ -497,36 +514,37 @@ impl VerdictWriter<'_> {
         )
     }
 
-    fn phase1(&self) -> Quorum {
+    fn phase1_quorum(&self) -> Quorum {
         let context = self.start.world.context();
         context.quorum(Phase::One, Configuration::Initial)
     }
 
     fn quorum_noun(&self) -> &'static str {
-        if self.phase1().is_majority() { "majority" } else { "phase 1 quorum" }
+        if self.phase1_quorum().is_majority() { "majority" } else { "phase 1 quorum" }
     }
 
-    fn numbering(&self) -> Option<Numbering> {
+    fn numbering(&self) -> Option<BallotNumbering> {
         self.question?.numbering
     }
 
-    /// Returns `ballot` as the question writes it. Reasons such as `AlreadyVoted` print their
-    /// ballots directly: they are about earlier steps, and a question in whole numbers has none.
-    fn ballot(&self, ballot: Ballot) -> String {
+    /// Returns `ballot` as the question writes it. Reasons about past steps, such as
+    /// `AlreadyVoted`, don't need this: a question with whole-number ballots starts from a new
+    /// cluster.
+    fn ballot_text(&self, ballot: Ballot) -> String {
         format_ballot(ballot, self.numbering())
     }
 
-    fn ballots(&self, ballots: impl Iterator<Item = Ballot>) -> String {
-        join_with_and(ballots.map(|ballot| self.ballot(ballot)))
+    fn ballot_list(&self, ballots: impl Iterator<Item = Ballot>) -> String {
+        join_with_and(ballots.map(|ballot| self.ballot_text(ballot)))
     }
 
-    fn ends_of(&self, range: &BallotRange) -> [String; 2] {
-        [range.ballots.start(), range.ballots.end()].map(|&ballot| self.ballot(ballot))
+    fn first_and_last_ballot(&self, range: &BallotRange) -> [String; 2] {
+        [range.ballots.start(), range.ballots.end()].map(|&ballot| self.ballot_text(ballot))
     }
 
     /// Returns `ballot 0.0` or `some ballot from 0.0 to 1.0`.
     fn some_ballot_in(&self, range: &BallotRange) -> String {
-        match self.ends_of(range) {
+        match self.first_and_last_ballot(range) {
             [first, last] if first == last => format!("ballot {first}"),
             [first, last] => format!("some ballot from {first} to {last}"),
         }

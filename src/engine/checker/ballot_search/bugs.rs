@@ -2,30 +2,30 @@
 //!
 //! Under any bug, the search tries a few elections and delayed messages. It also tries restarts if
 //! a field is missing from stable storage. With a bug on, it never calls a goal unreachable, so a
-//! wrong entry here can only make it miss a run.
+//! mistake in this file can only make it miss a run.
 
 use crate::engine::protocol::{Bug, ProtocolOptions};
 
 /// Something that the search tries only if a bug needs it, because it multiplies the states.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum CostlyFeature {
+pub(super) enum OptionalSearchFeature {
     /// One reply is delivered twice.
     DuplicateReply,
     /// Two slots are searched together.
     SecondSlot,
 }
 
-impl CostlyFeature {
+impl OptionalSearchFeature {
     /// Returns `true` if one of the enabled bugs needs this.
     pub(super) fn is_needed(self, options: &ProtocolOptions) -> bool {
         options.bugs.iter().any(|&bug| feature_needed_by(bug) == Some(self))
     }
 }
 
-const fn feature_needed_by(bug: Bug) -> Option<CostlyFeature> {
+const fn feature_needed_by(bug: Bug) -> Option<OptionalSearchFeature> {
     match bug {
-        Bug::CountDuplicates => Some(CostlyFeature::DuplicateReply),
-        Bug::NewestLog => Some(CostlyFeature::SecondSlot),
+        Bug::CountDuplicates => Some(OptionalSearchFeature::DuplicateReply),
+        Bug::NewestLog => Some(OptionalSearchFeature::SecondSlot),
         Bug::Amnesia
         | Bug::ForgetAccepted
         | Bug::ForgetBallot

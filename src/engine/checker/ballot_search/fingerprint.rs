@@ -7,17 +7,18 @@
 //! - **The turns that are over**: their messages, scouts and commanders, and who voted in them.
 //!   What remains of them is the acceptors' pvalues, and which commands were chosen and decided.
 //! - **All but the highest pvalue of a set**, since `pmax` ignores the others. A leader with a bug
-//!   may read them, so they are left out only in [`Mode::Exhaustive`].
-//! - **The numbers of ballots**, except those whose turns are still to come. Handlers only compare
-//!   ballots, so their order is enough.
+//!   may read them, so they are left out only in [`ProposalMode::Exhaustive`].
+//! - **The exact values of ballots**, except those whose turns are still to come. Handlers only
+//!   compare ballots, so their order is enough.
 //! - **The proposals of a leader whose turn is over**, if it restarts before its next election.
 //! - **The order in which commands were created.** It breaks a tie between two pvalues of one
 //!   ballot, which only a bug can produce.
 //! - **The names of the acceptors**, unless the goal or a partition tells them apart.
 //!
-//! That leaves finitely many fingerprints. If two runs have the same fingerprint, the run in the
-//! lower ballot's turn can do all that the other can, and may have more unused ballots ahead of it.
-//! The tests audit this claim. Only the 64-bit hash is stored, as in the breadth-first search.
+//! That leaves finitely many fingerprints. If two runs have the same fingerprint, the run whose
+//! turn has the lower ballot can do all that the other can, since it has at least as many unused
+//! ballots ahead of it. The tests audit this claim. Only the 64-bit hash is stored, as in the
+//! breadth-first search.
 
 use std::hash::{BuildHasher, Hash, Hasher};
 
@@ -29,7 +30,7 @@ use crate::engine::protocol::{
     Slot,
 };
 
-use super::sorted_run::{Mode, SortedRun};
+use super::sorted_run::{ProposalMode, SortedRun};
 
 impl SortedRun {
     /// Returns a hash of everything that the run's future depends on, except whose turn it is.
@@ -46,50 +47,50 @@ impl SortedRun {
 
     fn hash_search_position(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         hasher.add((self.pass().mode, self.budget, self.late_messages_left));
-        hasher.add((self.is_turn_running, canonical.live_ballot(self.turn())));
+        hasher.add((self.is_turn_running, canonical.ballot_if_live(self.turn())));
         hasher.add(self.world().context().commands.len());
-        for ballot in self.scope.goal.named_ballots() {
-            hasher.add(canonical.live_ballot(Some(ballot)));
+        for ballot in self.pass_context.goal.named_ballots() {
+            hasher.add(canonical.ballot_if_live(Some(ballot)));
         }
     }
 
     fn hash_acceptors(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         let world = self.world();
         for (id, acceptor) in world.cluster().acceptors().zip(world.acceptors()) {
-            let wanted = match &self.scope.goal {
+            let wanted = match &self.pass_context.goal {
                 Goal::HighestPValues(wanted) => wanted.by_acceptor.get(&id),
                 Goal::Predicate(_) | Goal::AgreementViolated => None,
             };
             let identity = (wanted, world.partition().map(|_| id));
-            let ballot = canonical.live_ballot(acceptor.state.ballot_num);
+            let ballot = canonical.ballot_if_live(acceptor.state.ballot_num);
             let accepted = canonical.pvalues(&acceptor.state.accepted);
-            hasher.add_about(id, (identity, acceptor.up, ballot, accepted));
+            hasher.add_for_acceptor(id, (identity, acceptor.up, ballot, accepted));
         }
     }
 
     fn hash_leaders(&self, canonical: &Canonicalizer<'_>, hasher: &mut SymmetricHasher) {
         for process in self.world().leaders() {
             let leader = &process.state;
-            let ballot = canonical.live_ballot(leader.has_scouted.then_some(leader.ballot_num));
+            let ballot = canonical.ballot_if_live(leader.has_scouted.then_some(leader.ballot_num));
             hasher.add(("leader", process.up, ballot.map(|ballot| (ballot, leader.active))));
             // In an exhaustive pass, a leader whose turn is over restarts before it acts again.
-            if ballot.is_some() || self.pass().mode != Mode::Exhaustive {
+            if ballot.is_some() || self.pass().mode != ProposalMode::Exhaustive {
                 for (&slot, &command) in &leader.proposals {
                     hasher.add(("proposal", canonical.slot(slot), canonical.command(command)));
                 }
             }
             for (&ballot, scout) in
-                leader.scouts.iter().filter(|(ballot, _)| self.is_live(**ballot))
+                leader.scouts.iter().filter(|(ballot, _)| self.is_ballot_live(**ballot))
             {
-                let name = ("scout", leader.id, canonical.ballot(ballot));
-                hasher.add((name, canonical.pvalues(&scout.pvalues)));
-                hasher.add_about_each(scout.waitfor, name);
+                let key = ("scout", leader.id, canonical.ballot(ballot));
+                hasher.add((key, canonical.pvalues(&scout.pvalues)));
+                hasher.add_for_acceptors(scout.waitfor, key);
             }
             for (pvalue, commander) in &leader.commanders {
-                if self.is_live(pvalue.ballot) {
-                    let name = ("commander", leader.id, canonical.pvalue(pvalue));
-                    hasher.add(name);
-                    hasher.add_about_each(commander.waitfor, name);
+                if self.is_ballot_live(pvalue.ballot) {
+                    let key = ("commander", leader.id, canonical.pvalue(pvalue));
+                    hasher.add(key);
+                    hasher.add_for_acceptors(commander.waitfor, key);
                 }
             }
         }
@@ -99,8 +100,8 @@ impl SortedRun {
         let history = &self.state.history;
         for &slot in &self.pass().slots {
             for (pvalue, voters) in history.votes_in_slot(slot) {
-                if self.is_live(pvalue.ballot) {
-                    hasher.add_about_each(voters, ("vote", canonical.pvalue(pvalue)));
+                if self.is_ballot_live(pvalue.ballot) {
+                    hasher.add_for_acceptors(voters, ("vote", canonical.pvalue(pvalue)));
                 }
             }
             for (command, _) in history.chosen_commands_in_slot(slot) {
@@ -118,14 +119,14 @@ impl SortedRun {
             let content = (
                 (message.kind(), copies),
                 message.request_ballot().map(|ballot| canonical.ballot(ballot)),
-                canonical.live_ballot(message.ballot()),
+                canonical.ballot_if_live(message.ballot()),
                 message.slot().map(|slot| canonical.slot(slot)),
                 message.command().map(|command| canonical.command(command)),
                 reported_pvalues(message).map(|pvalues| canonical.pvalues(pvalues)),
             );
             match (envelope.from, envelope.to) {
                 (ProcessId::Acceptor(id), leader) | (leader, ProcessId::Acceptor(id)) => {
-                    hasher.add_about(id, ("message", leader, content));
+                    hasher.add_for_acceptor(id, ("message", leader, content));
                 }
                 link => hasher.add(("message", link, content)),
             }
@@ -138,7 +139,7 @@ impl SortedRun {
         set: &'a SharedSet<PValue>,
     ) -> impl Iterator<Item = &'a PValue> + use<'a> {
         // An exhaustive pass has only one slot, so the last pvalue is the one that `pmax` picks.
-        let is_exhaustive = self.pass().mode == Mode::Exhaustive;
+        let is_exhaustive = self.pass().mode == ProposalMode::Exhaustive;
         let count = if is_exhaustive { 1 } else { set.len() };
         set.iter().rev().take(count)
     }
@@ -154,8 +155,8 @@ const fn reported_pvalues(message: &Message) -> Option<&SharedSet<PValue>> {
 /// As much of a ballot as can still make a difference.
 #[derive(Clone, Copy, Hash)]
 enum CanonicalBallot {
-    /// The ballot's turn is over, and usable pvalues have this many distinct lower ballots.
-    Rank(usize),
+    /// The ballot's turn is over, so only its position in [`Canonicalizer::ballots`] matters.
+    PastWithRank(usize),
     /// It is the ballot's turn.
     Current,
     /// The ballot's turn is still to come, or a message may still be delivered after its turn.
@@ -174,11 +175,11 @@ impl<'a> Canonicalizer<'a> {
         let world = run.world();
         let accepted = world.acceptors().iter().map(|acceptor| &acceptor.state.accepted);
         let scouts = world.leaders().iter().flat_map(|leader| &leader.state.scouts);
-        let live_scouts = scouts.filter(|(ballot, _)| run.is_live(**ballot));
-        let collected = live_scouts.map(|(_, scout)| &scout.pvalues);
-        let reported =
+        let live_scouts = scouts.filter(|(ballot, _)| run.is_ballot_live(**ballot));
+        let in_scouts = live_scouts.map(|(_, scout)| &scout.pvalues);
+        let in_messages =
             run.live_messages().filter_map(|(envelope, _)| reported_pvalues(&envelope.message));
-        let sets = accepted.chain(collected).chain(reported);
+        let sets = accepted.chain(in_scouts).chain(in_messages);
         let pvalues = sets.flat_map(|set| run.usable_pvalues(set));
         let mut ballots: Vec<Ballot> = pvalues.map(|pvalue| pvalue.ballot).collect();
         ballots.sort_unstable();
@@ -187,19 +188,19 @@ impl<'a> Canonicalizer<'a> {
     }
 
     fn ballot(&self, ballot: Ballot) -> CanonicalBallot {
-        if !self.run.is_live(ballot) {
-            CanonicalBallot::Rank(self.ballots.partition_point(|&other| other < ballot))
-        } else if self.run.is_current(ballot) && self.run.late_messages_left == 0 {
+        if !self.run.is_ballot_live(ballot) {
+            CanonicalBallot::PastWithRank(self.ballots.partition_point(|&other| other < ballot))
+        } else if self.run.is_turn_of(ballot) && self.run.late_messages_left == 0 {
             CanonicalBallot::Current
         } else {
             CanonicalBallot::Exact(ballot)
         }
     }
 
-    /// Reduces a `ballot_num`, to `None` if it is no longer live. Every message that can still
-    /// arrive then has a higher ballot, just as if `ballot_num` were `None`.
-    fn live_ballot(&self, ballot: Option<Ballot>) -> Option<CanonicalBallot> {
-        ballot.filter(|&ballot| self.run.is_live(ballot)).map(|ballot| self.ballot(ballot))
+    /// Like [`Self::ballot`], but returns `None` for a `ballot_num` that is no longer live. Every
+    /// message that can still arrive then has a higher ballot, just as if `ballot_num` were `None`.
+    fn ballot_if_live(&self, ballot: Option<Ballot>) -> Option<CanonicalBallot> {
+        ballot.filter(|&ballot| self.run.is_ballot_live(ballot)).map(|ballot| self.ballot(ballot))
     }
 
     // Slots are hashed by position, and the command that was already chosen is hashed as `None`.
@@ -209,7 +210,7 @@ impl<'a> Canonicalizer<'a> {
     }
 
     fn command(&self, command: CommandId) -> Option<CommandName> {
-        (Some(command) != self.run.scope.chosen_at_start).then_some(command.name())
+        (Some(command) != self.run.pass_context.chosen_at_start).then_some(command.name())
     }
 
     fn pvalue(&self, pvalue: &PValue) -> impl Hash + Copy + use<> {
@@ -228,26 +229,26 @@ impl<'a> Canonicalizer<'a> {
 
 /// A hasher whose result does not change if two acceptors trade places.
 struct SymmetricHasher {
-    general: FoldHasher<'static>,
+    shared: FoldHasher<'static>,
     by_acceptor: Vec<FoldHasher<'static>>,
 }
 
 impl SymmetricHasher {
     fn new(acceptors: usize) -> Self {
-        Self { general: new_hasher(), by_acceptor: vec![new_hasher(); acceptors] }
+        Self { shared: new_hasher(), by_acceptor: vec![new_hasher(); acceptors] }
     }
 
     fn add(&mut self, value: impl Hash) {
-        value.hash(&mut self.general);
+        value.hash(&mut self.shared);
     }
 
-    fn add_about(&mut self, acceptor: AcceptorId, value: impl Hash) {
+    fn add_for_acceptor(&mut self, acceptor: AcceptorId, value: impl Hash) {
         value.hash(&mut self.by_acceptor[usize::from(acceptor)]);
     }
 
-    fn add_about_each(&mut self, acceptors: AcceptorSet, value: impl Hash) {
+    fn add_for_acceptors(&mut self, acceptors: AcceptorSet, value: impl Hash) {
         for acceptor in acceptors.iter() {
-            self.add_about(acceptor, &value);
+            self.add_for_acceptor(acceptor, &value);
         }
     }
 
@@ -255,7 +256,7 @@ impl SymmetricHasher {
         let mut acceptors: Vec<u64> = self.by_acceptor.iter().map(Hasher::finish).collect();
         acceptors.sort_unstable();
         self.add(acceptors);
-        self.general.finish()
+        self.shared.finish()
     }
 }
 

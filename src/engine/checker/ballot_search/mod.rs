@@ -11,35 +11,36 @@
 //! # Why sorting loses nothing
 //!
 //! Take any run of correct Paxos that reaches the goal. It may lose, duplicate and resend messages,
-//! restart machines, and submit new commands. After each of these changes, it is still a run, and
-//! it still reaches the goal:
+//! restart machines, and submit new commands. Make the following changes in order. Each leaves a
+//! valid run that still reaches the goal:
 //!
 //! 1. **Delete the other slots.** No handler lets one slot affect another.
 //! 2. **Delete the replicas, and hand each leader its proposal once it is active.** A passive
 //!    leader only stores a proposal, and uses it later if phase 1 reports no pvalue.
-//! 3. **Restart a leader before each new election, and let it pick the ballot that it used.** It
+//! 3. **Restart a leader before each new election, and let it pick the same ballot as before.** It
 //!    forgets its proposal, but change 2 hands it back. A ballot now depends on the earlier ones
 //!    only through the acceptors. The restart also ends the leader's scouts and commanders, and
-//!    drops the local messages of a colocated server. All of these belong to its lower ballots,
-//!    so change 3 goes together with change 5, which lets those ballots finish first.
-//! 4. **Delete the rejections and the crashes.** They change no acceptor. They stop a leader, which
-//!    may as well take no more steps, and they affect its next ballot, which it now picks. A
-//!    message that a crash lost now stays in flight, and need not be delivered.
+//!    drops the local messages of a colocated server. All of these belong to its lower ballots, so
+//!    change 3 goes together with change 5, which lets those ballots finish first.
+//! 4. **Delete the rejections and the crashes.** They change no acceptor. They can stop a leader,
+//!    but the leader can simply take no more steps. They also affect its next ballot, but by change
+//!    3 it picks that ballot freely. A message that a crash lost now stays in flight, and need not
+//!    be delivered.
 //! 5. **Sort the steps by ballot.** An acceptor's `ballot_num` never decreases (invariant A1), so
 //!    each acceptor already takes its steps in that order. A reply matters only to the scout or
 //!    commander of its own ballot. Every acceptor therefore casts the same votes as before.
 //! 6. **Deliver each reply right after its request.** To keep a scout's quorum the same, move its
 //!    other `p1a` messages to after that quorum is complete, or delete them if it never is.
 //! 7. **Once a leader is active, let every acceptor that it can reach adopt its ballot.** An extra
-//!    promise shuts out only lower ballots, whose turns are over, and the other acceptors could
-//!    not have voted. If the `p1a` is lost, [`Action::ResendP1a`] repeats it. The sender is taken
-//!    to be the ballot's owner, since no other leader uses that ballot.
+//!    promise shuts out only lower ballots, whose turns are over, and the unreachable acceptors
+//!    could not have voted. If the `p1a` is lost, [`Action::ResendP1a`] repeats it. The sender is
+//!    taken to be the ballot's owner, since no other leader uses that ballot.
 //! 8. **Delete the duplicates, and resend only once, at the start.** Of the copies of a request,
 //!    keep the first that is not rejected, and its reply. A later copy changes no acceptor, and
 //!    tells the leader nothing new. The only messages that are still lost go to a machine that is
 //!    down or over a cut link, and so would every copy of them. So only those lost before the start
-//!    need resending. Scouts and commanders wait for ever fewer acceptors, so resending at once
-//!    brings back all that resending later could.
+//!    need resending. A `waitfor` set only shrinks, so resending at once brings back all that
+//!    resending later could.
 //!
 //! Changes 2 and 3 leave alone the elections that began before the start. Such a ballot gets its
 //! turn with the leader, scouts, commanders and messages that the start has. A proposal that the
@@ -54,7 +55,7 @@
 //!
 //! # Where the argument does not apply
 //!
-//! - With any bug, or with a required field missing from stable storage. Many break change 5.
+//! - With any bug, or with a required field missing from stable storage. Many bugs break change 5.
 //! - After an initial state or a step that differs from correct Paxos, even if the bug has since
 //!   been turned off. Two leaders may then share a ballot.
 //! - With garbage collection, now or earlier, which breaks change 1.
@@ -80,16 +81,16 @@ use crate::engine::sim::{Action, ActionKind, Pattern, Predicate, State, World};
 
 use super::query::{Budget, Goal, SearchOutcome};
 
-use bugs::CostlyFeature;
+use bugs::OptionalSearchFeature;
 pub use sorted_run::SortedRun;
-use sorted_run::{Mode, Pass};
+use sorted_run::{Pass, ProposalMode};
 
-/// The number of elections in a pass that is not exhaustive. Some bugs need three to show.
+/// The number of elections in a pass that is not exhaustive. Some bugs take three to expose.
 const MAX_ELECTIONS: u8 = 3;
 /// The most messages that may be delivered after their turn, in a pass that is not exhaustive.
 const MAX_LATE_MESSAGES: u8 = 2;
-/// After finding a run that restarts a leader, the search spends this much on finding one without.
-const MAX_STEPS_TO_AVOID_RESTART: usize = 50_000;
+/// If the run found restarts a leader, this much more work goes into finding a run that doesn't.
+const MAX_WORK_TO_AVOID_RESTART: usize = 50_000;
 
 /// A resumable breadth-first search over sorted runs.
 ///
@@ -106,32 +107,32 @@ pub struct BallotSearch {
     /// For each fingerprint, the lowest ballot in whose turn it has been seen.
     visited: FxHashMap<u64, Option<Ballot>>,
     /// The best run so far.
-    found: Option<Vec<Action>>,
+    best_run: Option<Vec<Action>>,
     /// Whether finding no run proves that there is none.
-    is_complete: bool,
-    steps_left: usize,
+    covers_every_run: bool,
+    work_units_left: usize,
 }
 
 impl BallotSearch {
-    /// Creates a search that gives up after `max_steps` [units of work](Self::advance).
+    /// Creates a search that gives up after `max_work_units` (see [`Self::advance`]).
     ///
     /// Returns `None` if the run has a reconfiguration, or if `goal` is a predicate other than
     /// `Active`, or `Chosen` with a slot and a command.
-    pub fn new(start: &State, goal: &Goal, max_steps: usize) -> Option<Self> {
+    pub fn new(start: &State, goal: &Goal, max_work_units: usize) -> Option<Self> {
         if start.world.context().has_reconfiguration() {
             return None;
         }
         let slot_groups = slot_groups(start, goal)?;
-        let is_complete = Self::can_rule_out(start);
+        let covers_every_run = Self::can_rule_out(start);
         let mut passes = VecDeque::new();
         if start.world.context().options.bugs.is_empty() {
             passes.extend(slot_groups.iter().cloned().map(Pass::exhaustive));
         }
-        if !is_complete {
+        if !covers_every_run {
             passes.extend(bounded_passes(&start.world, &slot_groups));
         }
-        let found = goal.is_reached_in(start).then(Vec::new);
-        if found.is_some() {
+        let best_run = goal.is_reached_in(start).then(Vec::new);
+        if best_run.is_some() {
             passes.clear();
         }
         Some(Self {
@@ -140,9 +141,9 @@ impl BallotSearch {
             passes,
             queue: VecDeque::new(),
             visited: FxHashMap::default(),
-            found,
-            is_complete,
-            steps_left: max_steps,
+            best_run,
+            covers_every_run,
+            work_units_left: max_work_units,
         })
     }
 
@@ -167,18 +168,18 @@ impl BallotSearch {
         Some(SortedRun::new(&self.start, &self.goal, pass))
     }
 
-    /// Runs the search for about `steps` units of work. In a small cluster, trying one extension of
-    /// a run costs one unit.
+    /// Runs the search for about `work_units`. In a small cluster, trying one extension of a run
+    /// costs one unit.
     ///
     /// Returns the outcome once the search has ended, or `None` if it needs to be advanced again.
-    pub fn advance(&mut self, steps: usize) -> Option<SearchOutcome> {
-        let pause_at = self.steps_left.saturating_sub(steps);
-        while self.steps_left > pause_at {
+    pub fn advance(&mut self, work_units: usize) -> Option<SearchOutcome> {
+        let pause_at = self.work_units_left.saturating_sub(work_units);
+        while self.work_units_left > pause_at {
             let Some(runs) = self.next_runs() else {
                 return Some(self.outcome());
             };
             for run in runs {
-                self.steps_left = self.steps_left.saturating_sub(run.cost());
+                self.work_units_left = self.work_units_left.saturating_sub(run.cost());
                 if !run.reaches_goal() {
                     self.enqueue_if_new(run);
                 } else if self.record_found_run(&run) {
@@ -186,10 +187,10 @@ impl BallotSearch {
                 }
             }
         }
-        if self.steps_left > 0 {
+        if self.work_units_left > 0 {
             return None;
         }
-        self.is_complete = false;
+        self.covers_every_run = false;
         Some(self.outcome())
     }
 
@@ -199,9 +200,9 @@ impl BallotSearch {
     }
 
     fn outcome(&self) -> SearchOutcome {
-        match self.found.clone() {
+        match self.best_run.clone() {
             Some(actions) => SearchOutcome::Found { actions },
-            None if self.is_complete => SearchOutcome::Exhausted,
+            None if self.covers_every_run => SearchOutcome::Exhausted,
             None => SearchOutcome::LimitReached,
         }
     }
@@ -214,7 +215,7 @@ impl BallotSearch {
             return Some(vec![root]);
         };
         let extensions = run.extensions();
-        self.is_complete &= extensions.is_ok();
+        self.covers_every_run &= extensions.is_ok();
         Some(extensions.unwrap_or_default())
     }
 
@@ -233,8 +234,8 @@ impl BallotSearch {
     /// If the run hands a leader a command directly, or restarts a leader to erase its proposal, a
     /// few more passes look for a more natural run.
     fn record_found_run(&mut self, run: &SortedRun) -> bool {
-        self.is_complete = false;
-        let Some(actions) = run.needed_actions(&self.start) else {
+        self.covers_every_run = false;
+        let Some(actions) = run.minimal_actions_from(&self.start) else {
             return false;
         };
         let pass = run.pass();
@@ -245,17 +246,18 @@ impl BallotSearch {
             ..pass.clone()
         };
         let has_action = |kind| actions.iter().any(|action| action.kind() == kind);
-        let restarts_to_forget = pass.mode == Mode::Exhaustive && has_action(ActionKind::Restart);
+        let restarts_to_forget =
+            pass.mode == ProposalMode::Exhaustive && has_action(ActionKind::Restart);
         self.queue.clear();
         self.passes.clear();
         if restarts_to_forget || has_action(ActionKind::Propose) {
-            self.passes.push_back(pass_with_mode(Mode::ThroughReplicas));
+            self.passes.push_back(pass_with_mode(ProposalMode::ThroughReplicas));
         }
         if restarts_to_forget {
-            self.passes.push_back(pass_with_mode(Mode::Bounded));
-            self.steps_left = self.steps_left.min(MAX_STEPS_TO_AVOID_RESTART);
+            self.passes.push_back(pass_with_mode(ProposalMode::KeepProposals));
+            self.work_units_left = self.work_units_left.min(MAX_WORK_TO_AVOID_RESTART);
         }
-        self.found = Some(actions);
+        self.best_run = Some(actions);
         true
     }
 }
@@ -279,8 +281,9 @@ fn slot_groups(start: &State, goal: &Goal) -> Option<Vec<Vec<Slot>>> {
             let last_used = proposed.copied().max().max(start.history().last_slot());
             // All unused slots behave alike, so searching one is enough.
             let unused = last_used.map_or(options.first_slot, Slot::next);
-            let width = 1 + u32::from(CostlyFeature::SecondSlot.is_needed(options));
-            let group = |first| (first..first + width).map(Slot).collect();
+            let slots_per_group =
+                1 + u32::from(OptionalSearchFeature::SecondSlot.is_needed(options));
+            let group = |first| (first..first + slots_per_group).map(Slot).collect();
             Some((options.first_slot.0..=unused.0).map(group).collect())
         }
     }
@@ -295,14 +298,14 @@ fn bounded_passes(world: &World, slot_groups: &[Vec<Slot>]) -> Vec<Pass> {
         let restarts = 1 + world.crashed_machines().count();
         budget = budget.with_limit(ActionKind::Restart, u8::try_from(restarts).ok());
     }
-    if CostlyFeature::DuplicateReply.is_needed(options) {
+    if OptionalSearchFeature::DuplicateReply.is_needed(options) {
         budget = budget.with_limit(ActionKind::Duplicate, Some(1));
     }
     let mut passes = Vec::new();
     for elections in 0..=MAX_ELECTIONS {
         for late_messages in 0..=MAX_LATE_MESSAGES {
             passes.extend(slot_groups.iter().map(|slots| Pass {
-                mode: Mode::Bounded,
+                mode: ProposalMode::KeepProposals,
                 slots: slots.clone(),
                 budget: budget.with_limit(ActionKind::Elect, Some(elections)),
                 late_messages,

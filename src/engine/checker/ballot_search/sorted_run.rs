@@ -1,8 +1,9 @@
 //! A run that is sorted by ballot, and the moves that extend it.
 //!
 //! The ballots take turns, in increasing order. A *move* is a few actions that the search takes
-//! together, such as the delivery of a request and of its reply. "Change 3" and the like refer to
-//! the numbered argument in the [parent module](super), which shows that these moves are enough.
+//! together, such as the delivery of a request and of its reply. The [parent module](super) shows
+//! that these moves are enough: it turns any run into a sorted one by eight changes, cited here as
+//! "change 3" and so on.
 
 use std::iter::successors;
 use std::rc::Rc;
@@ -19,12 +20,12 @@ use crate::engine::sim::{
 
 /// How leaders get and forget their proposals in a [`Pass`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(super) enum Mode {
+pub(super) enum ProposalMode {
     /// A leader restarts before each election, and is handed a command once it is active (changes 2
     /// and 3). Only this mode can prove a goal unreachable.
     Exhaustive,
     /// A leader keeps its proposals, and may be handed a command at any time in its turn.
-    Bounded,
+    KeepProposals,
     /// A leader keeps its proposals, and gets only those that replicas really send.
     ThroughReplicas,
 }
@@ -32,19 +33,19 @@ pub(super) enum Mode {
 /// The limits of one pass. A search makes several passes, with different slots or limits.
 #[derive(Clone, Debug)]
 pub(super) struct Pass {
-    pub(super) mode: Mode,
+    pub(super) mode: ProposalMode,
     /// The slots that are searched. All others are removed from the state.
     pub(super) slots: Vec<Slot>,
-    /// The elections, restarts and duplicates that a run may have.
+    /// How many elections, restarts and duplicates a run may have.
     pub(super) budget: Budget,
-    /// The number of messages that may be delivered after their turn.
+    /// The number of messages that may be delivered after their ballot's turn.
     pub(super) late_messages: u8,
 }
 
 impl Pass {
     pub(super) fn exhaustive(slots: Vec<Slot>) -> Self {
         Self {
-            mode: Mode::Exhaustive,
+            mode: ProposalMode::Exhaustive,
             slots,
             budget: Budget::default().with_limit(ActionKind::Elect, None),
             late_messages: 0,
@@ -54,7 +55,7 @@ impl Pass {
 
 /// What all runs of a pass have in common.
 #[derive(Debug)]
-pub(super) struct PassScope {
+pub(super) struct PassContext {
     pub(super) pass: Pass,
     pub(super) goal: Goal,
     /// The state that the search begins in, with only the slots of the pass.
@@ -63,7 +64,7 @@ pub(super) struct PassScope {
     pub(super) chosen_at_start: Option<CommandId>,
 }
 
-impl PassScope {
+impl PassContext {
     fn is_goal(&self, state: &SearchState) -> bool {
         if self.goal != Goal::AgreementViolated {
             return self.goal.holds_in(state);
@@ -77,23 +78,23 @@ impl PassScope {
 
 /// The actions of a run, as a linked list, so that runs share their common beginning.
 #[derive(Debug)]
-struct Path {
+struct ActionList {
     last: Action,
-    earlier: Option<Rc<Path>>,
+    earlier: Option<Rc<ActionList>>,
 }
 
 /// A run in which the ballots take turns, in increasing order: a node of a
 /// [`BallotSearch`](super::BallotSearch).
 #[derive(Clone, Debug)]
 pub struct SortedRun {
-    pub(super) scope: Rc<PassScope>,
+    pub(super) pass_context: Rc<PassContext>,
     pub(super) state: SearchState,
     pub(super) budget: Budget,
     pub(super) late_messages_left: u8,
     turn: Option<Ballot>,
     /// `false` between one turn and the next.
     pub(super) is_turn_running: bool,
-    path: Option<Rc<Path>>,
+    path: Option<Rc<ActionList>>,
 }
 
 impl SortedRun {
@@ -108,7 +109,7 @@ impl SortedRun {
         let mut run = Self {
             budget: pass.budget,
             late_messages_left: pass.late_messages,
-            scope: Rc::new(PassScope {
+            pass_context: Rc::new(PassContext {
                 pass,
                 goal: goal.clone(),
                 start: state.clone(),
@@ -138,7 +139,7 @@ impl SortedRun {
 
     /// Returns `true` if the run ends in a goal state.
     pub fn reaches_goal(&self) -> bool {
-        self.scope.is_goal(&self.state)
+        self.pass_context.is_goal(&self.state)
     }
 
     /// Returns the runs that are one move longer.
@@ -150,20 +151,20 @@ impl SortedRun {
     pub fn extensions(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
         if self.is_turn_running {
-            runs.extend(self.exchanges());
-            runs.extend(self.direct_proposals()?);
-            runs.extend(self.elections()?);
+            runs.extend(self.runs_after_round_trip());
+            runs.extend(self.runs_after_direct_proposal()?);
+            runs.extend(self.runs_after_election()?);
             runs.push(self.after_turn());
         } else {
-            runs.extend(self.next_turns()?);
+            runs.extend(self.runs_starting_next_turn()?);
         }
         if self.budget.allows(ActionKind::Restart) {
             for restart in self.world().enabled_actions_of_kind(ActionKind::Restart) {
-                runs.extend(self.if_changed(self.after(restart)?));
+                runs.extend(self.unless_no_op(self.after(restart)?));
             }
         }
-        runs.retain(|run| !run.has_missed_goal());
-        if self.pass().mode == Mode::Exhaustive {
+        runs.retain(|run| !run.can_no_longer_reach_goal());
+        if self.pass().mode == ProposalMode::Exhaustive {
             for run in &mut runs {
                 run.collect_remaining_promises();
             }
@@ -171,8 +172,8 @@ impl SortedRun {
         Ok(runs)
     }
 
-    /// Begins the turn of the next ballot that is already in use, or of a new one below it.
-    fn next_turns(&self) -> Result<Vec<Self>, NotEnabled> {
+    /// Returns the runs that begin a turn: of the next ballot in use, or of a lower, unused ballot.
+    fn runs_starting_next_turn(&self) -> Result<Vec<Self>, NotEnabled> {
         let begin = |ballot| Self { turn: Some(ballot), is_turn_running: true, ..self.clone() };
         let in_use = self.next_ballot_in_use();
         let mut runs = Vec::from_iter(in_use.map(begin));
@@ -186,8 +187,8 @@ impl SortedRun {
         ballots.retain(|&ballot| in_use.is_none_or(|in_use| ballot < in_use));
         ballots.sort_unstable();
         for ballot in ballots {
-            let elections = begin(ballot).elections()?;
-            let is_one_leader_enough = !elections.is_empty() && self.are_leaders_alike();
+            let elections = begin(ballot).runs_after_election()?;
+            let is_one_leader_enough = !elections.is_empty() && self.are_leaders_interchangeable();
             runs.extend(elections);
             if is_one_leader_enough {
                 break;
@@ -197,10 +198,10 @@ impl SortedRun {
     }
 
     /// Returns `true` if it makes no difference which leader runs a new turn (change 3).
-    fn are_leaders_alike(&self) -> bool {
-        self.pass().mode == Mode::Exhaustive
+    fn are_leaders_interchangeable(&self) -> bool {
+        self.pass().mode == ProposalMode::Exhaustive
             && self.world().partition().is_none()
-            && !matches!(self.scope.goal, Goal::Predicate(Predicate::Active(_)))
+            && !matches!(self.pass_context.goal, Goal::Predicate(Predicate::Active(_)))
     }
 
     /// Returns the lowest ballot above the latest turn that the state or the goal mentions.
@@ -215,7 +216,7 @@ impl SortedRun {
         of_leaders
             .chain(of_acceptors)
             .chain(of_messages)
-            .chain(self.scope.goal.named_ballots())
+            .chain(self.pass_context.goal.named_ballots())
             .filter(|&ballot| Some(ballot) > self.turn)
             .min()
     }
@@ -231,46 +232,46 @@ impl SortedRun {
     }
 
     /// Returns one run for each leader that can start an election with the turn's ballot.
-    fn elections(&self) -> Result<Vec<Self>, NotEnabled> {
+    fn runs_after_election(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
         let Some(ballot) = self.turn.filter(|_| self.budget.allows(ActionKind::Elect)) else {
             return Ok(runs);
         };
         for leader in self.running_leaders() {
-            let own = Ballot { leader: leader.id, ..ballot };
-            let may_use_ballot = self.world().context().effective_ballot(own) == ballot;
+            let own_ballot = Ballot { leader: leader.id, ..ballot };
+            let may_use_ballot = self.world().context().effective_ballot(own_ballot) == ballot;
             if may_use_ballot && !(leader.has_scouted && leader.ballot_num >= ballot) {
-                runs.push(self.after_election(leader, own)?);
+                runs.push(self.after_election(leader, own_ballot)?);
             }
         }
         Ok(runs)
     }
 
     fn after_election(&self, leader: &Leader, ballot: Ballot) -> Result<Self, NotEnabled> {
-        let mut ready = self.clone();
-        if self.pass().mode == Mode::Exhaustive && !leader.proposals.is_empty() {
+        let mut before_election = self.clone();
+        if self.pass().mode == ProposalMode::Exhaustive && !leader.proposals.is_empty() {
             let machine = Machine::hosting(leader.id.into(), self.world().cluster());
-            ready.apply(Action::Restart(machine))?;
+            before_election.apply(Action::Restart(machine))?;
         }
-        // With the option `start: run`, the restart has already begun an election.
-        if ready.leads_turn(leader.id) {
-            return Ok(ready);
+        // If leaders are set to scout at startup, the restart has already begun an election.
+        if before_election.owns_current_turn(leader.id) {
+            return Ok(before_election);
         }
-        let next = ready.after(Action::StartElection(leader.id))?;
-        if next.leads_turn(leader.id) {
+        let next = before_election.after(Action::StartElection(leader.id))?;
+        if next.owns_current_turn(leader.id) {
             return Ok(next);
         }
-        ready.after(Action::StartElectionWith(ballot))
+        before_election.after(Action::StartElectionWith(ballot))
     }
 
     /// Returns one run for each command that the turn's leader can be handed (change 2).
-    fn direct_proposals(&self) -> Result<Vec<Self>, NotEnabled> {
+    fn runs_after_direct_proposal(&self) -> Result<Vec<Self>, NotEnabled> {
         let mut runs = Vec::new();
-        for leader in self.running_leaders().filter(|leader| self.leads_turn(leader.id)) {
+        for leader in self.running_leaders().filter(|leader| self.owns_current_turn(leader.id)) {
             let is_open_to_proposal = |slot: &&Slot| match self.pass().mode {
-                Mode::Exhaustive => leader.active && !leader.proposals.contains_key(*slot),
-                Mode::Bounded => true,
-                Mode::ThroughReplicas => false,
+                ProposalMode::Exhaustive => leader.active && !leader.proposals.contains_key(*slot),
+                ProposalMode::KeepProposals => true,
+                ProposalMode::ThroughReplicas => false,
             };
             for &slot in self.pass().slots.iter().filter(is_open_to_proposal) {
                 for command in self.commands_to_propose() {
@@ -279,7 +280,7 @@ impl SortedRun {
                         slot,
                         command: CommandArgument::Named(command),
                     }))?;
-                    runs.extend(self.if_changed(next));
+                    runs.extend(self.unless_no_op(next));
                 }
             }
         }
@@ -289,44 +290,49 @@ impl SortedRun {
     /// Returns the commands that the goal is about. Handlers only pass commands on, so a run with
     /// any other command also works with one of these in its place.
     fn commands_to_propose(&self) -> Vec<CommandName> {
-        match &self.scope.goal {
+        match &self.pass_context.goal {
             Goal::Predicate(Predicate::Chosen(_, Pattern::Exact(name))) => vec![*name],
             Goal::Predicate(_) => Vec::new(),
             Goal::HighestPValues(wanted) => {
                 // Without a bug, a ballot has only one command, so the goal may dictate it.
-                let turn = self.turn.filter(|_| self.pass().mode == Mode::Exhaustive);
+                let turn = self.turn.filter(|_| self.pass().mode == ProposalMode::Exhaustive);
                 let named = turn.and_then(|turn| wanted.command_in(turn));
                 let commands = named.map_or_else(|| wanted.commands(), |command| [command].into());
                 commands.into_iter().map(CommandId::name).collect()
             }
             Goal::AgreementViolated => {
-                // Two new commands are enough, and it makes no difference which comes first.
-                let at_start = self.scope.start.world.context();
+                // Two new commands are enough to disagree. They are interchangeable, so the second
+                // is offered only once the first is in use.
+                let at_start = self.pass_context.start.world.context();
                 let created = self.world().context().commands.len() - at_start.commands.len();
                 at_start.unused_names().take(2).take(created + 1).collect()
             }
         }
     }
 
-    /// Returns the runs that deliver one due message and its reply (changes 5 and 6).
-    fn exchanges(&self) -> Vec<Self> {
+    /// Returns the runs that deliver one request and its reply (changes 5 and 6).
+    fn runs_after_round_trip(&self) -> Vec<Self> {
         let mut runs = Vec::new();
-        for (envelope, _) in self.live_messages().filter(|(envelope, _)| self.is_due(envelope)) {
-            runs.extend(self.after_exchange(envelope, false));
+        for (envelope, _) in
+            self.live_messages().filter(|(envelope, _)| self.has_turn_come(envelope))
+        {
+            runs.extend(self.after_round_trip(envelope, false));
             let is_p2a = matches!(envelope.message, Message::P2a { .. });
             if is_p2a && self.budget.allows(ActionKind::Duplicate) {
-                runs.extend(self.after_exchange(envelope, true));
+                runs.extend(self.after_round_trip(envelope, true));
             }
         }
         runs
     }
 
     /// Delivers `first` and the replies that it causes, such as `p1a`, `p1b` and `adopted`.
-    fn after_exchange(&self, first: &Envelope, duplicates_reply: bool) -> Option<Self> {
+    fn after_round_trip(&self, first: &Envelope, duplicates_reply: bool) -> Option<Self> {
         let mut next = self.clone();
         let mut events = next.apply(Action::Deliver(first.clone())).ok()?;
         let is_reply = |sent: &&Envelope| {
-            matches!(sent.to, ProcessId::Leader(_)) && self.may_deliver(sent) && self.is_due(sent)
+            matches!(sent.to, ProcessId::Leader(_))
+                && self.may_deliver(sent)
+                && self.has_turn_come(sent)
         };
         while let Some(reply) = events.iter().filter_map(Event::message_in_flight).find(is_reply) {
             if duplicates_reply {
@@ -336,15 +342,15 @@ impl SortedRun {
             events = next.apply(Action::Deliver(reply.clone())).ok()?;
         }
         let ballot = first.message.request_ballot();
-        if ballot.is_some_and(|ballot| !self.is_current(ballot)) {
+        if ballot.is_some_and(|ballot| !self.is_turn_of(ballot)) {
             next.late_messages_left -= 1;
         }
-        self.if_changed(next)
+        self.unless_no_op(next)
     }
 
     /// Once the leader of the turn is active, lets every acceptor adopt its ballot (change 7).
     fn collect_remaining_promises(&mut self) {
-        let is_leading = |leader: &&Leader| leader.active && self.leads_turn(leader.id);
+        let is_leading = |leader: &&Leader| leader.active && self.owns_current_turn(leader.id);
         let leading = self.running_leaders().find(is_leading);
         let Some(ballot) = leading.map(|leader| leader.ballot_num) else {
             return;
@@ -363,16 +369,16 @@ impl SortedRun {
             if !self.world().network().contains(&p1a) {
                 _ = self.apply(Action::ResendP1a(ballot.leader, acceptor));
             }
-            if let Some(next) = self.after_exchange(&p1a, false) {
+            if let Some(next) = self.after_round_trip(&p1a, false) {
                 *self = next;
             }
         }
     }
 
     /// Returns `true` if `envelope` does not have to wait for a later turn.
-    fn is_due(&self, envelope: &Envelope) -> bool {
+    fn has_turn_come(&self, envelope: &Envelope) -> bool {
         match (&envelope.message, envelope.to) {
-            (Message::Propose { .. }, ProcessId::Leader(leader)) => self.leads_turn(leader),
+            (Message::Propose { .. }, ProcessId::Leader(leader)) => self.owns_current_turn(leader),
             (message, _) => message.request_ballot() <= self.turn,
         }
     }
@@ -386,7 +392,7 @@ impl SortedRun {
     }
 
     fn may_deliver(&self, Envelope { message, .. }: &Envelope) -> bool {
-        let uses_replicas = self.pass().mode == Mode::ThroughReplicas;
+        let uses_replicas = self.pass().mode == ProposalMode::ThroughReplicas;
         match message {
             Message::Request { .. } => uses_replicas,
             Message::Propose { slot, .. } => uses_replicas && self.pass().slots.contains(slot),
@@ -396,7 +402,7 @@ impl SortedRun {
             | Message::Adopted { .. }
             | Message::P2a { .. }
             | Message::P2b { .. } => {
-                message.request_ballot().is_some_and(|ballot| self.is_live(ballot))
+                message.request_ballot().is_some_and(|ballot| self.is_ballot_live(ballot))
             }
             Message::Preempted { .. }
             | Message::Decision { .. }
@@ -410,31 +416,31 @@ impl SortedRun {
     }
 
     /// Returns `true` if an acceptor's highest pvalue is wrong, and no later vote can set it right.
-    fn has_missed_goal(&self) -> bool {
-        let Goal::HighestPValues(wanted) = &self.scope.goal else {
+    fn can_no_longer_reach_goal(&self) -> bool {
+        let Goal::HighestPValues(wanted) = &self.pass_context.goal else {
             return false;
         };
-        let is_settled = |ballot: Option<Ballot>| match ballot {
-            Some(ballot) => !self.is_live(ballot),
+        let is_too_late_to_change = |ballot: Option<Ballot>| match ballot {
+            Some(ballot) => !self.is_ballot_live(ballot),
             // The goal wants no vote here, and only a bug can take a vote away.
-            None => self.pass().mode == Mode::Exhaustive,
+            None => self.pass().mode == ProposalMode::Exhaustive,
         };
-        !wanted.holds_where(self.world(), is_settled)
+        !wanted.holds_where(self.world(), is_too_late_to_change)
     }
 
     /// Returns `true` if the turn of `ballot` is running.
-    pub(super) fn is_current(&self, ballot: Ballot) -> bool {
+    pub(super) fn is_turn_of(&self, ballot: Ballot) -> bool {
         self.is_turn_running && Some(ballot) == self.turn
     }
 
     /// Returns `true` if a message of `ballot` may still be delivered.
-    pub(super) fn is_live(&self, ballot: Ballot) -> bool {
-        Some(ballot) > self.turn || self.is_current(ballot) || self.late_messages_left > 0
+    pub(super) fn is_ballot_live(&self, ballot: Ballot) -> bool {
+        Some(ballot) > self.turn || self.is_turn_of(ballot) || self.late_messages_left > 0
     }
 
-    fn leads_turn(&self, leader: LeaderId) -> bool {
+    fn owns_current_turn(&self, leader: LeaderId) -> bool {
         let leader = self.world().leader_state(leader);
-        leader.has_scouted && self.is_current(leader.ballot_num)
+        leader.has_scouted && self.is_turn_of(leader.ballot_num)
     }
 
     fn running_leaders(&self) -> impl Iterator<Item = &Leader> {
@@ -442,7 +448,7 @@ impl SortedRun {
     }
 
     pub(super) fn pass(&self) -> &Pass {
-        &self.scope.pass
+        &self.pass_context.pass
     }
 
     pub(super) const fn world(&self) -> &World {
@@ -458,7 +464,7 @@ impl SortedRun {
     fn apply(&mut self, action: Action) -> Result<Vec<Event>, NotEnabled> {
         let events = self.state.apply(&action)?;
         self.budget = self.budget.after_spending(action.kind());
-        self.path = Some(Rc::new(Path { last: action, earlier: self.path.take() }));
+        self.path = Some(Rc::new(ActionList { last: action, earlier: self.path.take() }));
         Ok(events)
     }
 
@@ -470,17 +476,17 @@ impl SortedRun {
 
     /// Returns `next`, or `None` if the move to it changed no leader or acceptor. Such a move only
     /// uses up messages or budget.
-    fn if_changed(&self, next: Self) -> Option<Self> {
+    fn unless_no_op(&self, next: Self) -> Option<Self> {
         let (before, after) = (self.world(), next.world());
         (before.acceptors != after.acceptors || before.leaders != after.leaders).then_some(next)
     }
 
     /// Returns the run's necessary actions, adapted to `start`, which still has all its slots.
     /// Returns `None` if they don't reach the goal from there.
-    pub(super) fn needed_actions(&self, start: &State) -> Option<Vec<Action>> {
+    pub(super) fn minimal_actions_from(&self, start: &State) -> Option<Vec<Action>> {
         let mut state = SearchState::from(start);
         let mut actions = Vec::new();
-        for action in self.shrink() {
+        for action in self.without_needless_actions() {
             let action = match action {
                 Action::Deliver(sent) => Action::Deliver(self.with_all_slots(sent, &state.world)?),
                 other => other.clone(),
@@ -488,18 +494,18 @@ impl SortedRun {
             state.apply(&action).ok()?;
             actions.push(action);
         }
-        self.scope.goal.holds_in(&state).then_some(actions)
+        self.pass_context.goal.holds_in(&state).then_some(actions)
     }
 
     /// Returns the actions of the run, minus those that are not needed to reach the goal.
-    fn shrink(&self) -> Vec<&Action> {
+    fn without_needless_actions(&self) -> Vec<&Action> {
         let path = successors(self.path.as_deref(), |path| path.earlier.as_deref());
         let mut actions: Vec<&Action> = path.map(|path| &path.last).collect();
         actions.reverse();
         let is_needless = |actions: &[&Action], index: usize| {
-            let mut state = self.scope.start.clone();
+            let mut state = self.pass_context.start.clone();
             let mut others = actions[..index].iter().chain(&actions[index + 1..]);
-            others.all(|action| state.apply(action).is_ok()) && self.scope.is_goal(&state)
+            others.all(|action| state.apply(action).is_ok()) && self.pass_context.is_goal(&state)
         };
         // Removing a step can make an earlier or a later one needless.
         let mut length = usize::MAX;
@@ -514,11 +520,11 @@ impl SortedRun {
         actions
     }
 
-    /// Returns the message in `world` that equals `part` once the other slots are removed from it.
-    fn with_all_slots(&self, part: &Envelope, world: &World) -> Option<Envelope> {
-        let has_part =
-            |whole: &&Envelope| envelope_with_only_slots(whole, &self.pass().slots) == *part;
-        world.network().messages_on_link(part.from, part.to).find(has_part).cloned()
+    /// Returns the message in `world` that equals `trimmed` once the other slots are removed.
+    fn with_all_slots(&self, trimmed: &Envelope, world: &World) -> Option<Envelope> {
+        let matches_trimmed =
+            |whole: &&Envelope| envelope_with_only_slots(whole, &self.pass().slots) == *trimmed;
+        world.network().messages_on_link(trimmed.from, trimmed.to).find(matches_trimmed).cloned()
     }
 }
 
