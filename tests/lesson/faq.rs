@@ -1,4 +1,5 @@
-//! The FAQ's format and contents. Its claims that something cannot happen are checked by search.
+//! Tests of the FAQ, a lesson with one page per entry. If an entry claims that something cannot
+//! happen, the model checker searches for it. A frame is what is shown between two key presses.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +12,7 @@ use crate::engine::checker::stateright_model::parse_budget;
 use crate::rounds;
 
 /// An outcome that an FAQ entry says can no longer happen after its example run.
-struct RuledOut {
+struct ImpossibleOutcome {
     title: &'static str,
     /// The outcome, as a predicate to search for.
     goal: &'static str,
@@ -19,29 +20,34 @@ struct RuledOut {
     budget: &'static str,
 }
 
-const RULED_OUT: [RuledOut; 11] = [
-    ruled_out("When is a command chosen?", "Chosen(1, B)", "elect=1"),
-    ruled_out("Why not use the most reported command?", "Chosen(1, A)", ""),
-    ruled_out("Why is Paxos safe?", "Chosen(1, B)", "elect=1"),
-    ruled_out("Why does pmax pick the highest ballot?", "Chosen(1, A)", "elect=1"),
-    ruled_out("Can an acceptor accept two commands?", "Chosen(1, A)", "drop=1"),
-    ruled_out("Can two leaders be active at once?", "Chosen(1, A)", "drop=1"),
-    ruled_out("Why not wait for all the acceptors?", "Chosen(1, _)", "elect=2"),
-    ruled_out("Why is the number of acceptors odd?", "Chosen(1, _)", "elect=2"),
-    ruled_out("Can a quorum be smaller than a majority?", "Chosen(1, B)", ""),
-    ruled_out("What if the leader crashes?", "Chosen(1, B)", "elect=1"),
-    ruled_out("Must an acceptor keep every pvalue?", "Chosen(1, B)", "elect=1"),
+const IMPOSSIBLE_OUTCOMES: [ImpossibleOutcome; 11] = [
+    impossible("When is a command chosen?", "Chosen(1, B)", "elect=1"),
+    impossible("Why not use the most reported command?", "Chosen(1, A)", ""),
+    impossible("Why is Paxos safe?", "Chosen(1, B)", "elect=1"),
+    impossible("Why does pmax pick the highest ballot?", "Chosen(1, A)", "elect=1"),
+    impossible("Can an acceptor accept two commands?", "Chosen(1, A)", "drop=1"),
+    impossible("Can two leaders be active at once?", "Chosen(1, A)", "drop=1"),
+    impossible("Why not wait for all the acceptors?", "Chosen(1, _)", "elect=2"),
+    impossible("Why is the number of acceptors odd?", "Chosen(1, _)", "elect=2"),
+    impossible("Can a quorum be smaller than a majority?", "Chosen(1, B)", ""),
+    impossible("What if the leader crashes?", "Chosen(1, B)", "elect=1"),
+    impossible("Must an acceptor keep every pvalue?", "Chosen(1, B)", "elect=1"),
 ];
 
-const fn ruled_out(title: &'static str, goal: &'static str, budget: &'static str) -> RuledOut {
-    RuledOut { title, goal, budget }
+const fn impossible(
+    title: &'static str,
+    goal: &'static str,
+    budget: &'static str,
+) -> ImpossibleOutcome {
+    ImpossibleOutcome { title, goal, budget }
 }
 
-/// The longest searches are cut short; a release build and `ROUNDS=100` raise the limit.
+/// Each search stops at a limit on states, so this is not a proof. The limit is higher in a release
+/// build, and the environment variable `ROUNDS` multiplies it.
 #[test]
 fn outcomes_described_as_impossible_are_not_reached() {
     let frames = lesson_frames(&lesson("faq")).unwrap();
-    for RuledOut { title, goal, budget } in RULED_OUT {
+    for ImpossibleOutcome { title, goal, budget } in IMPOSSIBLE_OUTCOMES {
         let last_frame = frames.iter().rfind(|frame| frame.page_spec().title.as_str() == title);
         let start = last_frame.expect(title).run.state();
         let query = Query {
@@ -49,8 +55,8 @@ fn outcomes_described_as_impossible_are_not_reached() {
             max_states: Some(rounds(10_000) as usize),
             goal: Goal::Predicate(parse_ron("", goal).unwrap()),
         };
-        let outcome = BreadthFirstSearch::new(start, query).run_to_completion();
-        assert!(!matches!(outcome, SearchOutcome::Found { .. }), "{title}: {outcome:?}");
+        let result = BreadthFirstSearch::new(start, query).run_to_completion();
+        assert!(!matches!(result, SearchOutcome::Found { .. }), "{title}: {result:?}");
     }
 }
 
@@ -73,7 +79,7 @@ fn entries_have_distinct_titles_and_their_runs_have_assertions() {
         let title = &page.title;
         assert!(titles.insert(title.as_str()), "{title} appears twice");
         assert!(
-            super::actions_of(page).is_empty() || !page.expect.is_empty(),
+            super::main_actions_of(page).is_empty() || !page.expect.is_empty(),
             "{title} asserts nothing"
         );
     }
@@ -84,11 +90,11 @@ fn page_on_its_own_shows_the_same_runs_as_in_its_lesson() {
     let content = |frame: &LessonFrame| (frame.text.clone(), frame.run.action_lines_after_step(0));
     for lesson in [lesson("faq"), lesson("preemption")] {
         let frames = lesson_frames(&lesson).unwrap();
-        for page in frames.chunk_by(|frame, next| frame.page == next.page) {
+        for page_frames in frames.chunk_by(|frame, next| frame.page == next.page) {
             // Within its lesson, an FAQ entry begins with an extra frame that shows only its title.
-            let title_frames = usize::from(page[0].page_spec().is_faq_entry());
-            let expected: Vec<_> = page[title_frames..].iter().map(content).collect();
-            let alone = frames_for_page(&lesson, page[0].page).unwrap();
+            let title_frame_count = usize::from(page_frames[0].page_spec().is_faq_entry());
+            let expected: Vec<_> = page_frames[title_frame_count..].iter().map(content).collect();
+            let alone = frames_for_page(&lesson, page_frames[0].page).unwrap();
             assert_eq!(alone.iter().map(content).collect::<Vec<_>>(), expected);
         }
     }

@@ -10,7 +10,7 @@ use crate::common::screen::lesson;
 /// Every entry that has a run, with the bugs that break the rules it demonstrates. The list is
 /// empty if the entry only defines terms, or if no bug breaks its rule.
 #[rustfmt::skip]
-const MATCHING_BUGS: &[(&str, &[Bug])] = &[
+const BUGS_BY_ENTRY: &[(&str, &[Bug])] = &[
     ("What does each role do?", &[]),
     ("Why have replicas as well as acceptors?", &[]),
     ("What are scouts and commanders?", &[]),
@@ -87,25 +87,25 @@ const MATCHING_BUGS: &[(&str, &[Bug])] = &[
 ];
 
 #[test]
-fn every_entry_with_a_run_names_its_matching_bugs() {
+fn every_entry_with_a_run_is_listed_with_its_bugs() {
     let faq = lesson("faq");
-    let has_run = |page: &&Page| page.is_faq_entry() && has_assertions(page);
-    let entries = faq.pages.iter().filter(has_run);
+    let entries = faq.pages.iter().filter(|page| page.is_faq_entry() && has_example_run(page));
     let titles: Vec<&str> = entries.map(|page| page.title.as_str()).collect();
-    let listed: Vec<&str> = MATCHING_BUGS.iter().map(|(title, _)| *title).collect();
-    assert_eq!(titles, listed);
+    let listed_titles: Vec<&str> = BUGS_BY_ENTRY.iter().map(|(title, _)| *title).collect();
+    assert_eq!(titles, listed_titles);
 }
 
-fn has_assertions(page: &Page) -> bool {
+/// An entry with a run has assertions (`expect`), or plays the run in several parts (`stages`).
+fn has_example_run(page: &Page) -> bool {
     let has_stages = matches!(&page.kind, PageKind::Demo { stages, .. } if !stages.is_empty());
     has_stages || !page.expect.is_empty()
 }
 
 #[test]
-fn matching_bug_makes_an_assertion_of_the_entry_fail() {
+fn each_listed_bug_makes_an_assertion_of_its_entry_fail() {
     let faq = lesson("faq");
     let mut undetected_bugs = Vec::new();
-    for (title, bugs) in MATCHING_BUGS {
+    for (title, bugs) in BUGS_BY_ENTRY {
         let page = faq.pages.iter().find(|page| page.title.as_str() == *title);
         let page = page.expect(title);
         assert!(!fails_an_assertion(&faq, page.clone()), "{title}");
@@ -134,11 +134,11 @@ fn with_bug_toggled(page: &Page, bug: Bug) -> Page {
 
 /// Returns `true` if an assertion of `page` is false.
 ///
-/// A bug may also make an action impossible, which stops validation before any assertion is
-/// checked. That doesn't count, so the page is tried again without its last stage.
+/// A bug may make an action in a late stage of the run impossible. Validation then checks no
+/// assertion, not even those of earlier stages. Stages are therefore removed from the end until an
+/// assertion fails or no stage is left.
 fn fails_an_assertion(faq: &Lesson, mut page: Page) -> bool {
-    // A clone of `faq` would be slow: each error would parse its source again to find a line
-    // number.
+    // Cloning `faq` would keep its long source, which each error parses again for a line number.
     let mut lesson = Lesson::default();
     lesson.cluster = faq.cluster;
     lesson.setup.clone_from(&faq.setup);
@@ -146,7 +146,8 @@ fn fails_an_assertion(faq: &Lesson, mut page: Page) -> bool {
     lesson.pages = vec![faq.pages[0].clone(), page.clone()];
     let errors = validate_lesson(&lesson).err().unwrap_or_default();
     let errors: String = errors.iter().map(ToString::to_string).collect();
-    if errors.contains(", but it is ") || errors.contains(" in flight: ") {
+    let has_false_assertion = errors.contains(", but it is ") || errors.contains(" in flight: ");
+    if has_false_assertion {
         return true;
     }
     let PageKind::Demo { stages, .. } = &mut page.kind else {

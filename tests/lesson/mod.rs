@@ -12,7 +12,7 @@ mod validate;
 
 use paxoscope::engine::syntax::{LessonText, Page, PageKind};
 
-const TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
+const LESSON_TEMPLATE: &str = include_str!("../../assets/lesson-template.ron");
 
 /// A task that can't be won: only one promise can reach L1, so it never becomes active.
 const IMPOSSIBLE_TASK: &str = r#"
@@ -32,12 +32,12 @@ const IMPOSSIBLE_TASK: &str = r#"
 "#;
 
 /// Returns a lesson file with a minimal header, followed by `fields`.
-fn lesson(fields: &str) -> String {
+fn lesson_source(fields: &str) -> String {
     format!("Lesson(format: 1, id: \"x\", title: \"X\", about: \"x\", {fields})")
 }
 
 /// Returns the actions of `page`, except those of its setup and stages.
-fn actions_of(page: &Page) -> &[LessonText] {
+fn main_actions_of(page: &Page) -> &[LessonText] {
     match &page.kind {
         PageKind::Text => &[],
         PageKind::Demo { actions, .. } | PageKind::Walkthrough { actions, .. } => actions,

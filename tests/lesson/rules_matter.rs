@@ -8,28 +8,29 @@ use paxoscope::lesson::{lesson_frames, validate_lesson};
 
 use crate::common::screen::lesson;
 
-/// Plays the page of lesson `id` that has `title`, with `option` set before its first step. Asserts
-/// that an entry of the page's `expect` list then fails, with `outcome` as the actual value.
+/// In lesson `id`, plays the page called `title` after `option_change`, such as `bugs +no_dedup`.
+/// Asserts that one of the page's assertions then fails, because it finds the value `outcome`.
 #[track_caller]
-fn assert_changes_outcome(id: &str, title: &str, option: &str, outcome: &str) {
-    let mut changed = Lesson::clone(&lesson(id));
-    let index = changed.pages.iter().position(|page| page.title.as_str() == title);
-    changed.pages.truncate(index.expect("no page has this title") + 1);
-    for page in &mut changed.pages {
-        // Timed simulations are slow, and run in their own clusters, which `option` doesn't affect.
+fn assert_changes_outcome(id: &str, title: &str, option_change: &str, outcome: &str) {
+    let mut changed_lesson = Lesson::clone(&lesson(id));
+    let index = changed_lesson.pages.iter().position(|page| page.title.as_str() == title);
+    changed_lesson.pages.truncate(index.expect("no page has this title") + 1);
+    for page in &mut changed_lesson.pages {
+        // Skip the slow simulations on a virtual clock. They have their own options anyway.
         page.timed = None;
     }
-    let action = ron::from_str(&format!(r#""option {option}""#)).unwrap();
-    changed.pages.last_mut().unwrap().setup.push(action);
+    let action = ron::from_str(&format!(r#""option {option_change}""#)).unwrap();
+    changed_lesson.pages.last_mut().unwrap().setup.push(action);
 
-    let errors = validate_lesson(&changed).expect_err("the page ends as it does with the rule");
+    let errors =
+        validate_lesson(&changed_lesson).expect_err("the page ends as it does with the rule");
     let errors: Vec<String> = errors.iter().map(ToString::to_string).collect();
-    let is_outcome = |error: &String| error.contains(&format!("but it is {outcome}"));
-    assert!(errors.iter().any(is_outcome), "{}", errors.join("\n"));
+    let mentions_outcome = |error: &String| error.contains(&format!("but it is {outcome}"));
+    assert!(errors.iter().any(mentions_outcome), "{}", errors.join("\n"));
 }
 
 #[test]
-fn reported_command_replaces_one_that_the_leader_wanted() {
+fn command_reported_in_a_p1b_replaces_the_leaders_own_proposal() {
     for (id, title, outcome) in [
         ("introduction", "A new leader asks first", "[(1, Bob)]"),
         ("preemption", "The next leader finds A", "[(1, B)]"),
@@ -48,7 +49,7 @@ fn reported_command_replaces_one_that_the_leader_wanted() {
 }
 
 #[test]
-fn highest_of_two_conflicting_reports_wins() {
+fn higher_ballot_wins_if_two_p1bs_report_different_commands() {
     for option in ["bugs +pmax_lowest", "bugs +pmax_first"] {
         assert_changes_outcome("slides", "Acceptors: invariants", option, "[(0, B)]");
         assert_changes_outcome("preemption", "Conflicting pvalues", option, "[(1, A)]");
@@ -101,7 +102,7 @@ fn acceptor_recovers_only_what_is_in_stable_storage() {
     for (title, option, outcome) in [
         ("Crash and recovery", "bugs +forget_accepted", "[]"),
         ("Crash and recovery", "bugs +forget_ballot", "0"),
-        // These two pages show the failure, so the option restores the rule.
+        // These two pages break the rule on purpose, so here the option restores it.
         ("Losing a vote", "stable +acceptor.accepted", "[(0.0, 1, A)]"),
         ("A leader forgets its ballot", "stable +leader.ballot_num", "1.0"),
     ] {
@@ -147,7 +148,7 @@ fn page_ends_differently_without_its_rule() {
     }
 }
 
-/// Returns the run at the start of the page of lesson `id` that has `title`.
+/// Returns the run with which the page called `title` starts, in lesson `id`.
 fn run_at_start_of_page(id: &str, title: &str) -> RunTree {
     lesson_frames(&lesson(id))
         .unwrap()
@@ -158,7 +159,7 @@ fn run_at_start_of_page(id: &str, title: &str) -> RunTree {
 }
 
 #[test]
-fn ignoring_a_reported_command_is_unsafe_even_if_it_is_not_chosen_yet() {
+fn ignoring_a_command_in_a_p1b_is_unsafe_even_if_it_is_not_chosen_yet() {
     let mut run = run_at_start_of_page("preemption", "Conflicting pvalues");
     assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 0);
     run.apply_line("option bugs +prefer_own_proposal; deliver A0>L0 p1b; deliver A2>L0 p1b")
@@ -167,8 +168,10 @@ fn ignoring_a_reported_command_is_unsafe_even_if_it_is_not_chosen_yet() {
     assert_eq!(run.history().chosen_commands_in_slot(Slot(1)).count(), 2);
 }
 
+/// On this page, acceptors vote without raising `ballot_num`, so A1 can vote for B and then for A
+/// in a lower ballot. With state reduction, the second vote overwrites the first.
 #[test]
-fn vote_need_not_raise_ballot_num_if_no_lower_vote_replaces_it() {
+fn late_vote_in_a_lower_ballot_erases_nothing_without_state_reduction() {
     let mut run = run_at_start_of_page("common-bugs", "Make A1 lose its vote for B");
     run.apply_line("option state_reduction false").unwrap();
     run.apply_line("deliver L1>A1 p2a; deliver L0>A1 p2a; phase1 L0 A1").unwrap();

@@ -1,10 +1,11 @@
-//! Demo pages with `stages`: further text and actions under the same title, one key press each.
+//! A lesson page of kind `Demo` can have `stages`, which continue it with more text and actions.
+//! Each stage is one frame, so it takes one key press.
 
 use std::sync::Arc;
 
 use paxoscope::lesson::{lesson_frames, parse_and_validate};
 
-use super::lesson;
+use super::lesson_source;
 
 const PAGES: &str = r#"pages: [
     Page(title: "One", say: "a", kind: Demo(actions: ["elect L0"], stages: [
@@ -16,13 +17,13 @@ const PAGES: &str = r#"pages: [
 ]"#;
 
 fn first_error(pages: &str) -> String {
-    let errors = parse_and_validate("x.ron", &lesson(pages)).unwrap_err();
+    let errors = parse_and_validate("x.ron", &lesson_source(pages)).unwrap_err();
     errors[0].to_string()
 }
 
 #[test]
 fn each_stage_is_one_frame_that_continues_the_run() {
-    let (parsed, _) = parse_and_validate("x.ron", &lesson(PAGES)).unwrap();
+    let (parsed, _) = parse_and_validate("x.ron", &lesson_source(PAGES)).unwrap();
     let frames = lesson_frames(&Arc::new(parsed)).unwrap();
     let frames: Vec<_> = frames
         .iter()

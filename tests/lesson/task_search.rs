@@ -1,5 +1,6 @@
-//! In a lesson's task, a search suggests the next step and detects dead ends, from which the goal
-//! is unreachable. It must try the actions that the task allows, and no others.
+//! In a lesson's task, a student steers a run to a goal. A search suggests the next step, and
+//! detects dead ends: states from which the goal is unreachable. The search must try the actions
+//! that the task allows, and no others.
 
 use std::sync::Arc;
 
@@ -7,7 +8,7 @@ use paxoscope::engine::syntax::{Lesson, format_action, parse_action};
 use paxoscope::engine::timeline::RunTree;
 use paxoscope::lesson::{FrameKind, Task, lesson_frames};
 
-use super::lesson;
+use super::lesson_source;
 
 const PROVEN_DEAD_END_MESSAGE: &str = "No order of deliveries can reach the goal from here.";
 
@@ -17,11 +18,11 @@ struct Attempt {
 }
 
 impl Attempt {
-    /// Starts the task with the given `fields` after `setup`, and takes the student's `steps`.
-    fn new(setup: &str, fields: &str, steps: &[&str]) -> Self {
-        let text = lesson(&format!(
+    /// Applies the actions in `setup`, starts `Task(task_fields)`, and takes the student's `steps`.
+    fn new(setup: &str, task_fields: &str, steps: &[&str]) -> Self {
+        let text = lesson_source(&format!(
             r#"cluster: (acceptors: 1, leaders: 2, replicas: 1, clients: 1), setup: ["{setup}"],
-            pages: [Page(title: "T", say: "S", kind: Task({fields}, hints: ["H"], after: "A"))]"#
+            pages: [Page(title: "T", say: "S", kind: Task({task_fields}, hints: ["H"], after: "A"))]"#
         ));
         let lesson = Arc::new(Lesson::parse("test", &text).unwrap());
         let frame = lesson_frames(&lesson).unwrap().remove(0);
@@ -41,7 +42,7 @@ impl Attempt {
         self.task.dead_end_reason(&self.run, &outcome)
     }
 
-    fn hint(&self) -> Option<String> {
+    fn suggested_action(&self) -> Option<String> {
         let action = self.task.suggest_action(&self.run)?;
         Some(format_action(&action, self.run.world()))
     }
@@ -53,7 +54,7 @@ fn search_tries_a_request_even_if_the_setup_issued_an_identical_one() {
         solution: ["submit C0 put k v"]"#;
     let attempt = Attempt::new("submit C0 put k v", task, &["drop C0>R0 request(A)"]);
     assert_eq!(attempt.dead_end_reason(), None);
-    assert_eq!(attempt.hint().as_deref(), Some("submit C0 put k v"));
+    assert_eq!(attempt.suggested_action().as_deref(), Some("submit C0 put k v"));
 }
 
 #[test]
@@ -63,7 +64,7 @@ fn search_tries_a_request_as_often_as_the_solution_repeats_it() {
     let steps = ["submit C0 put k v", "drop C0>R0 request(A)"];
     let attempt = Attempt::new("elect L0", task, &steps);
     assert_eq!(attempt.dead_end_reason(), None);
-    assert_eq!(attempt.hint().as_deref(), Some("submit C0 put k v"));
+    assert_eq!(attempt.suggested_action().as_deref(), Some("submit C0 put k v"));
 }
 
 #[test]
@@ -72,7 +73,7 @@ fn search_tries_the_timeout_of_an_idle_leader() {
         solution: ["timeout L1", "deliver L1>A0 p1a", "deliver A0>L1 p1b"]"#;
     let attempt = Attempt::new("elect L0", task, &["deliver L0>A0 p1a"]);
     assert_eq!(attempt.dead_end_reason(), None);
-    assert_eq!(attempt.hint().as_deref(), Some("timeout L1"));
+    assert_eq!(attempt.suggested_action().as_deref(), Some("timeout L1"));
 }
 
 #[test]
@@ -89,11 +90,11 @@ fn crash_is_no_dead_end_if_the_task_allows_restarts() {
         solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
     let attempt = Attempt::new("elect L0", task, &["crash A0"]);
     assert_eq!(attempt.dead_end_reason(), None);
-    assert_eq!(attempt.hint().as_deref(), Some("restart A0"));
+    assert_eq!(attempt.suggested_action().as_deref(), Some("restart A0"));
 }
 
 #[test]
-fn delivery_limit_is_exact_when_other_actions_are_allowed() {
+fn wasted_delivery_is_a_dead_end_even_if_drops_are_unlimited() {
     let task = r#"goal: Active("L0"), allow: [deliver, drop], limits: {deliver: 2},
         solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
     let setup = "elect L0; submit C0 put k v";
@@ -110,11 +111,11 @@ fn partition_is_no_dead_end_if_the_task_allows_healing() {
         solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b"]"#;
     let attempt = Attempt::new("elect L0", task, &["partition L0 | A0"]);
     assert_eq!(attempt.dead_end_reason(), None);
-    assert_eq!(attempt.hint().as_deref(), Some("heal"));
+    assert_eq!(attempt.suggested_action().as_deref(), Some("heal"));
 }
 
 #[test]
-fn failed_search_is_no_dead_end_if_the_solution_needs_an_action_it_never_tries() {
+fn no_dead_end_is_reported_if_the_solution_needs_an_action_that_the_search_never_tries() {
     let task = r#"goal: InFlight("p2a"), allow: [deliver, propose],
         solution: ["deliver L0>A0 p1a", "deliver A0>L0 p1b", "propose L0 1 put k v"]"#;
     let attempt = Attempt::new("elect L0", task, &["deliver L0>A0 p1a"]);

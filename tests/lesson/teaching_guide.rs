@@ -1,10 +1,11 @@
-//! The tables in `docs/teaching.md` match the built-in lessons.
+//! The tables in `docs/teaching.md` match the built-in lessons. There is one table per track, which
+//! is a group of lessons such as the main course.
 
 use paxoscope::engine::syntax::{Lesson, LessonTrack};
 use paxoscope::lesson::built_in_lessons;
 
 /// Returns a lesson's table row: title, minutes, summary and new terms.
-fn row(lesson: &Lesson) -> String {
+fn table_row(lesson: &Lesson) -> String {
     let terms: Vec<&str> = lesson.new_terms.iter().map(|term| term.as_str()).collect();
     format!(
         "| `{}` {} | {} | {} | {} |\n",
@@ -29,7 +30,7 @@ fn guide_lists_every_track() {
     for track in
         [LessonTrack::Course, LessonTrack::Intro, LessonTrack::Implement, LessonTrack::Further]
     {
-        let table: String = lessons_in_track(track).map(row).collect();
+        let table: String = lessons_in_track(track).map(table_row).collect();
         assert!(guide.contains(&table), "docs/teaching.md should have this table:\n\n{table}");
     }
     let minutes: u16 = lessons_in_track(LessonTrack::Course).map(|lesson| lesson.minutes).sum();

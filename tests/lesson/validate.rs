@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use paxoscope::engine::syntax::{FileError, Lesson, LessonText, TextPosition};
 use paxoscope::lesson::parse_and_validate;
 
-use super::{IMPOSSIBLE_TASK, TEMPLATE, actions_of, lesson};
+use super::{IMPOSSIBLE_TASK, LESSON_TEMPLATE, lesson_source, main_actions_of};
 
-/// Returns the RON examples in the authoring guide: a scenario, a lesson, and then single pages.
+/// Returns the RON examples in the authoring guide, in order: a scenario (a file of actions), a
+/// whole lesson, and then single pages.
 fn examples_in_guide() -> impl Iterator<Item = &'static str> {
     include_str!("../../docs/writing-lessons.md")
         .split("```ron\n")
@@ -15,38 +16,37 @@ fn examples_in_guide() -> impl Iterator<Item = &'static str> {
         .map(|after| after.split("```").next().unwrap())
 }
 
-/// Returns the guide's lesson with all of its single pages appended.
+/// Returns the guide's example lesson, with the guide's example pages appended.
 fn lesson_from_guide() -> String {
     let mut examples = examples_in_guide().skip(1);
-    let whole = examples.next().unwrap().trim_end().strip_suffix("],\n)").unwrap();
-    format!("{whole}{}],\n)", examples.collect::<String>())
+    let unclosed_lesson = examples.next().unwrap().trim_end().strip_suffix("],\n)").unwrap();
+    format!("{unclosed_lesson}{}],\n)", examples.collect::<String>())
 }
 
 const FILE: &str = "mine.ron";
 
 #[track_caller]
-fn errors(text: &str) -> Vec<FileError> {
+fn validation_errors(text: &str) -> Vec<FileError> {
     parse_and_validate(FILE, text).map(|(lesson, _)| panic!("{} passed", lesson.id)).unwrap_err()
 }
 
 #[track_caller]
 fn error_text(text: &str) -> String {
-    errors(text).iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
+    validation_errors(text).iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")
 }
 
 fn actions_and_assertions(lesson: &Lesson) -> BTreeSet<&str> {
     let mut lines: Vec<&LessonText> = lesson.setup.iter().collect();
     for page in &lesson.pages {
-        lines.extend(page.setup.iter().chain(actions_of(page)).chain(&page.expect));
+        lines.extend(page.setup.iter().chain(main_actions_of(page)).chain(&page.expect));
     }
     lines.into_iter().map(LessonText::as_str).collect()
 }
 
-/// Asserts that `text` is invalid, that its first error is at byte `offset`, and returns that
-/// error.
+/// Returns the first error in `text`, after asserting that it is at byte `offset`.
 #[track_caller]
 fn assert_error_at(text: &str, offset: usize) -> String {
-    let error = errors(text).remove(0);
+    let error = validation_errors(text).remove(0);
     let expected = TextPosition::from_byte_offset(text, offset);
     assert_eq!(error.position, Some(expected), "{error}");
     error.to_string()
@@ -54,7 +54,7 @@ fn assert_error_at(text: &str, offset: usize) -> String {
 
 #[test]
 fn corrupted_assertion_or_action_is_reported_at_its_position() {
-    for text in [TEMPLATE, &lesson_from_guide()] {
+    for text in [LESSON_TEMPLATE, &lesson_from_guide()] {
         let lesson = Lesson::parse(FILE, text).unwrap();
         let lines = actions_and_assertions(&lesson);
         assert!(lines.len() > 10);
@@ -71,14 +71,15 @@ fn corrupted_assertion_or_action_is_reported_at_its_position() {
 #[test]
 fn invalid_field_is_reported_at_its_position() {
     // Each case is a lesson in which `^` marks the position of the error.
-    let page = |fields: &str| lesson(&format!("pages: [(title: \"A\"), (title: \"B\", {fields})]"));
+    let page =
+        |fields: &str| lesson_source(&format!("pages: [(title: \"A\"), (title: \"B\", {fields})]"));
     let task = |fields: &str| {
         page(&format!(r#"kind: Task(allow: [elect], solution: ["elect L0"], {fields})"#))
     };
-    for (marked, expected) in [
-        (lesson("pages: ^[]"), "has 0 pages"),
-        (lesson("cluster: ^(acceptors: 0), options: (), pages: []"), "one acceptor"),
-        (lesson("cluster: (), options: ^(first_slot: 4000000000), pages: []"), "first_slot"),
+    for (source_with_caret, expected) in [
+        (lesson_source("pages: ^[]"), "has 0 pages"),
+        (lesson_source("cluster: ^(acceptors: 0), options: (), pages: []"), "one acceptor"),
+        (lesson_source("cluster: (), options: ^(first_slot: 4000000000), pages: []"), "first_slot"),
         (page(r#"shows: [^"L5.active"]"#), "no such process"),
         (page(r#"start: ^SameAs("C")"#), "page 2 (B): `SameAs`"),
         (page("start: ^NewRun(cluster: (acceptors: 0))"), "one acceptor"),
@@ -106,14 +107,18 @@ fn invalid_field_is_reported_at_its_position() {
             "may allow only",
         ),
     ] {
-        let found = assert_error_at(&marked.replace('^', ""), marked.find('^').unwrap());
-        assert!(found.contains(expected), "{marked}: {found}");
+        let message = assert_error_at(
+            &source_with_caret.replace('^', ""),
+            source_with_caret.find('^').unwrap(),
+        );
+        assert!(message.contains(expected), "{source_with_caret}: {message}");
     }
 }
 
+/// By giving `ends`, a condition that ends the task instead, an author declares `goal` impossible.
 #[test]
-fn impossible_task_must_be_provably_unreachable() {
-    parse_and_validate(FILE, &lesson(IMPOSSIBLE_TASK)).unwrap();
+fn goal_declared_impossible_must_be_provably_unreachable() {
+    parse_and_validate(FILE, &lesson_source(IMPOSSIBLE_TASK)).unwrap();
     for (old, new, expected) in [
         (
             "goal: Active(\"L1\")",
@@ -127,15 +132,15 @@ fn impossible_task_must_be_provably_unreachable() {
             "is not met when the solution ends",
         ),
     ] {
-        let found = error_text(&lesson(IMPOSSIBLE_TASK).replacen(old, new, 1));
-        assert!(found.contains(expected), "{new}: {found}");
+        let message = error_text(&lesson_source(IMPOSSIBLE_TASK).replacen(old, new, 1));
+        assert!(message.contains(expected), "{new}: {message}");
     }
 }
 
 #[track_caller]
-fn error_text_after_edit(old: &str, new: &str) -> String {
-    assert!(TEMPLATE.contains(old), "{old}");
-    error_text(&TEMPLATE.replacen(old, new, 1))
+fn error_text_after_editing_template(old: &str, new: &str) -> String {
+    assert!(LESSON_TEMPLATE.contains(old), "{old}");
+    error_text(&LESSON_TEMPLATE.replacen(old, new, 1))
 }
 
 #[test]
@@ -168,9 +173,9 @@ fn errors_state_the_expected_input() {
         ("first_slot: 1", "first_slot: 4000000000", "first_slot must be at most 1000000000"),
         ("\"A leader runs for office\"", "\"A \\u{1b}[2Jleader\"", "control character"),
     ] {
-        let found = error_text_after_edit(old, new);
-        assert!(found.contains(expected), "{new}: {found}");
-        assert!(!found.contains('\u{1b}'));
+        let message = error_text_after_editing_template(old, new);
+        assert!(message.contains(expected), "{new}: {message}");
+        assert!(!message.contains('\u{1b}'));
     }
 }
 
@@ -180,11 +185,11 @@ fn page_can_start_only_from_an_earlier_page() {
         Page(title: "Down", say: "It fails.", kind: Demo(actions: ["crash L0"])),
         Page(title: "Up", start: SameAs("Down"), say: "It runs.", expect: ["L0.up: true"]),
     ]"#;
-    parse_and_validate(FILE, &lesson(pages)).unwrap();
+    parse_and_validate(FILE, &lesson_source(pages)).unwrap();
     for name in ["Dawn", "Up"] {
         let wrong = pages.replacen("SameAs(\"Down\")", &format!("SameAs(\"{name}\")"), 1);
-        let found = error_text(&lesson(&wrong));
-        assert!(found.contains("`SameAs` needs the title of an earlier page"), "{found}");
+        let message = error_text(&lesson_source(&wrong));
+        assert!(message.contains("`SameAs` needs the title of an earlier page"), "{message}");
     }
 }
 
@@ -202,7 +207,7 @@ fn scenario_in_the_authoring_guide_is_the_tested_five_acceptor_example() {
 }
 
 #[test]
-fn mistake_in_a_timetable_is_reported_at_its_position() {
+fn mistake_in_a_timed_simulation_is_reported_at_its_position() {
     for (part, expected) in [
         (r#"timetable: ["at 2s"], expect: [^"commands: 50 to 60"]"#, "but it is 2.0"),
         (r#"timetable: ["at 2s"], expect: [^"election: 2"]"#, "did you mean `elections`?"),
@@ -210,9 +215,13 @@ fn mistake_in_a_timetable_is_reported_at_its_position() {
         (r#"timetable: ["at 2s"], expect: [^"L1.active: false"]"#, "but it is true"),
         (r#"timetable: ["at 1s", ^"at 2s: crash L5"]"#, "a line that works is"),
     ] {
-        let marked =
-            lesson(&format!(r#"pages: [(title: "A", timed: (parts: [(say: "x", {part})]))]"#));
-        let error = assert_error_at(&marked.replace('^', ""), marked.find('^').unwrap());
+        let source_with_caret = lesson_source(&format!(
+            r#"pages: [(title: "A", timed: (parts: [(say: "x", {part})]))]"#
+        ));
+        let error = assert_error_at(
+            &source_with_caret.replace('^', ""),
+            source_with_caret.find('^').unwrap(),
+        );
         assert!(error.contains(expected), "{error}");
     }
 }
