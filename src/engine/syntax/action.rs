@@ -1,7 +1,7 @@
 //! Parses and formats single actions, such as `elect L0` or `deliver L0>A1 p1a`.
 //!
-//! Verbs, operations, message kinds and node names are case-insensitive. Keys, values and the names
-//! of commands are not.
+//! An action's first word is its *verb*. Verbs, operations such as `Put`, message kinds and node
+//! names are case-insensitive. Keys, values and the names of commands are not.
 
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -9,8 +9,8 @@ use std::num::NonZeroU32;
 
 use itertools::Itertools;
 
-use super::error::{ActionError, format_or_list, quote_user_input};
-use super::lexer::{Lexer, parse_id, words};
+use super::error::{ActionError, format_alternatives, quote_user_input};
+use super::lexer::{Lexer, parse_node_id, split_into_words};
 use super::message_description::{format_envelope, parse_in_flight_envelope};
 use crate::engine::protocol::{
     AcceptorId, Ballot, Bug, ClientId, CommandName, LeaderId, OPERATION_NAMES, Op, ProcessId,
@@ -59,15 +59,15 @@ pub fn format_action(action: &Action, world: &World) -> String {
     }
 }
 
-/// Parses exactly one action, resolving message descriptions against the network of `world`.
+/// Parses exactly one action. Messages are looked up in the network of `world`.
 ///
 /// This does not check that the action is enabled. For user input, prefer
 /// [`parse_actions`](super::parse_actions), which makes that check and accepts several actions.
 ///
 /// # Errors
 ///
-/// Returns an [`ActionError`] if `text` is malformed, or if it describes a message and matches
-/// either none or several of those in flight.
+/// Returns an [`ActionError`] if `text` is malformed, or if a message that it names doesn't match
+/// exactly one message in flight.
 pub fn parse_action(text: &str, world: &World) -> Result<Action, ActionError> {
     let mut lexer = Lexer::new(text)?;
     let kind = parse_action_kind(&mut lexer, world)?;
@@ -81,8 +81,8 @@ fn parse_action_kind(lexer: &mut Lexer<'_>, world: &World) -> Result<ActionKind,
     if is_operation_name(lexer.peek()) {
         return Ok(ActionKind::Submit);
     }
-    let verb = lexer.require_next_token("an action, such as `elect L0` or `Put k1 v1`")?;
-    // The key hints on screen say "cut" and "isolate", so users may type those for `partition`.
+    let verb = lexer.expect_token("an action, such as `elect L0` or `Put k1 v1`")?;
+    // The screen says "cut" and "isolate", so users may type those words for `partition`.
     if matches!(verb.to_ascii_lowercase().as_str(), "cut" | "isolate") {
         let (from, to) = if world.cluster().is_colocated { ("S0", "S1") } else { ("L0", "A0") };
         return Err(ActionError::new(format!(
@@ -101,11 +101,11 @@ fn parse_arguments(
     world: &World,
 ) -> Result<Action, ActionError> {
     Ok(match kind {
-        ActionKind::Submit => parse_request_arguments(lexer, world)?,
+        ActionKind::Submit => parse_submit_arguments(lexer, world)?,
         ActionKind::Elect => parse_election(lexer)?,
         ActionKind::Propose => Action::Propose(parse_proposal_arguments(lexer)?),
-        ActionKind::Ping => Action::Ping(lexer.expect_id(EXPECTED_LEADER)?),
-        ActionKind::Timeout => Action::Timeout(lexer.expect_id(EXPECTED_LEADER)?),
+        ActionKind::Ping => Action::Ping(lexer.expect_node_id(EXPECTED_LEADER)?),
+        ActionKind::Timeout => Action::Timeout(lexer.expect_node_id(EXPECTED_LEADER)?),
         ActionKind::Deliver => Action::Deliver(parse_in_flight_envelope(lexer, world)?),
         ActionKind::Drop => Action::Drop(parse_in_flight_envelope(lexer, world)?),
         ActionKind::Duplicate => Action::Duplicate(parse_in_flight_envelope(lexer, world)?),
@@ -121,16 +121,16 @@ fn parse_arguments(
     })
 }
 
-/// Parses `L1`, `L1 5.1` or `L1 5`.
+/// Parses a leader and an optional ballot or round: `L1`, `L1 5.1` or `L1 5`.
 fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
-    let leader: LeaderId = lexer.expect_id(EXPECTED_LEADER)?;
+    let leader: LeaderId = lexer.expect_node_id(EXPECTED_LEADER)?;
     if lexer.is_at_end() {
         return Ok(Action::StartElection(leader));
     }
     let token = lexer.take_while(|_| true);
-    let number = words(token).join(".");
-    let from_round = number.parse().map(|seqnum| Ballot { seqnum, leader });
-    let Ok(ballot) = from_round.or_else(|_| number.parse()) else {
+    let ballot_text = split_into_words(token).join(".");
+    let from_round = ballot_text.parse().map(|seqnum| Ballot { seqnum, leader });
+    let Ok(ballot) = from_round.or_else(|_| ballot_text.parse()) else {
         let example = Ballot { seqnum: 5, leader };
         return Err(ActionError::unexpected(token, &format!("a ballot, such as `{example}`")));
     };
@@ -143,20 +143,20 @@ fn parse_election(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
     Ok(Action::StartElectionWith(ballot))
 }
 
-/// Parses `R0` or `L0 A2`.
+/// Parses the process that resends, as in `R0`, or `L0 A2` for only L0's `p1a` to A2.
 fn parse_resend(lexer: &mut Lexer<'_>) -> Result<Action, ActionError> {
-    Ok(match lexer.expect_id("a process, such as `L0`")? {
+    Ok(match lexer.expect_node_id("a process, such as `L0`")? {
         ProcessId::Leader(leader) if !lexer.is_at_end() => {
-            Action::ResendP1a(leader, lexer.expect_id("an acceptor, such as `A2`")?)
+            Action::ResendP1a(leader, lexer.expect_node_id("an acceptor, such as `A2`")?)
         }
         process => Action::Resend(process),
     })
 }
 
-/// Parses `C0 put k1 v1` or `C0 A`. The client may be omitted.
-fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Action, ActionError> {
-    let client = match parse_id::<ProcessId>(lexer.peek()) {
-        Some(_) => lexer.expect_id(EXPECTED_CLIENT)?,
+/// Parses `C0 put k1 v1`, or `C0 A` to resubmit command A. The client may be omitted.
+fn parse_submit_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Action, ActionError> {
+    let client = match parse_node_id::<ProcessId>(lexer.peek()) {
+        Some(_) => lexer.expect_node_id(EXPECTED_CLIENT)?,
         None => default_client(world),
     };
     let name = match parse_command_argument(lexer)? {
@@ -171,7 +171,7 @@ fn parse_request_arguments(lexer: &mut Lexer<'_>, world: &World) -> Result<Actio
     Ok(Action::Resubmit(client, command))
 }
 
-/// Returns the first client that is up, or else `C0`, whose request then fails with an explanation.
+/// Returns the first client that is up. If none is, returns `C0`, and applying the action fails.
 fn default_client(world: &World) -> ClientId {
     world.cluster().clients().find(|&client| world.is_up(client.into())).unwrap_or_default()
 }
@@ -179,7 +179,7 @@ fn default_client(world: &World) -> ClientId {
 /// Parses an entry of a scenario's `workload`, such as `C0 put k1 v1`.
 pub(super) fn parse_workload_request(text: &str) -> Result<ClientRequest, ActionError> {
     let mut lexer = Lexer::new(text)?;
-    let client = lexer.expect_id(EXPECTED_CLIENT)?;
+    let client = lexer.expect_node_id(EXPECTED_CLIENT)?;
     let op = parse_op(&mut lexer)?;
     lexer.expect_end()?;
     Ok(ClientRequest { client, op })
@@ -187,7 +187,7 @@ pub(super) fn parse_workload_request(text: &str) -> Result<ClientRequest, Action
 
 /// Parses `L0 1 put k1 v1` or `L1 1 A`.
 fn parse_proposal_arguments(lexer: &mut Lexer<'_>) -> Result<DirectProposal, ActionError> {
-    let leader: LeaderId = lexer.expect_id(EXPECTED_LEADER)?;
+    let leader: LeaderId = lexer.expect_node_id(EXPECTED_LEADER)?;
     let token = lexer.next_token();
     // A lone number, as in `propose L0 42`, is rejected: it could be a slot or a command's name.
     let (Ok(slot), false) = (token.parse::<Slot>(), lexer.is_at_end()) else {
@@ -213,7 +213,7 @@ pub(super) fn parse_command_name(word: &str) -> Result<CommandName, ActionError>
 }
 
 /// Fails if `name` is new, but differs from an existing command's name only in case: `a` and `A`.
-pub(super) fn check_case_of_name(
+pub(super) fn reject_miscapitalized_command(
     name: CommandName,
     context: &ProtocolContext,
 ) -> Result<(), ActionError> {
@@ -236,8 +236,8 @@ fn is_operation_name(token: &str) -> bool {
 }
 
 fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
-    let name = lexer.require_next_token("an operation, such as `Put k1 v1`")?;
-    let mut argument = |expected| Ok(lexer.require_next_token(expected)?.to_owned());
+    let name = lexer.expect_token("an operation, such as `Put k1 v1`")?;
+    let mut argument = |expected| Ok(lexer.expect_token(expected)?.to_owned());
     Ok(match name.to_ascii_lowercase().as_str() {
         "put" => Op::Put {
             key: argument("a key, as in `Put k1 v1`")?,
@@ -259,9 +259,9 @@ fn parse_op(lexer: &mut Lexer<'_>) -> Result<Op, ActionError> {
 /// Parses the rest of the line as one or more acceptors.
 fn parse_acceptors(lexer: &mut Lexer<'_>) -> Result<BTreeSet<AcceptorId>, ActionError> {
     const EXPECTED: &str = "the acceptors of the new configuration, as in `reconfigure A0 A1 A3`";
-    let mut acceptors = BTreeSet::from([lexer.expect_id(EXPECTED)?]);
+    let mut acceptors = BTreeSet::from([lexer.expect_node_id(EXPECTED)?]);
     while !lexer.is_at_end() {
-        acceptors.insert(lexer.expect_id(EXPECTED)?);
+        acceptors.insert(lexer.expect_node_id(EXPECTED)?);
     }
     Ok(acceptors)
 }
@@ -273,10 +273,10 @@ fn parse_server_or_process(token: &str, world: &World) -> Result<Machine, Action
         let leader = world.current_leader().ok_or_else(|| ActionError::new(message))?;
         return Ok(Machine::hosting(leader.id.into(), world.cluster()));
     }
-    if let Some(server) = parse_id(token) {
+    if let Some(server) = parse_node_id(token) {
         return Ok(Machine::Server(server));
     }
-    match parse_id::<ProcessId>(token) {
+    match parse_node_id::<ProcessId>(token) {
         Some(process) => Ok(process.into()),
         None if world.cluster().is_colocated => {
             Err(ActionError::unexpected(token, "a server, such as `S0`"))
@@ -287,16 +287,16 @@ fn parse_server_or_process(token: &str, world: &World) -> Result<Machine, Action
 
 /// Parses one or more comma-separated cuts, such as `L0 | A0, L1 > A2`.
 fn parse_partition(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
-    let mut partition = parse_partition_groups(lexer, world)?;
+    let mut partition = parse_cut(lexer, world)?;
     while lexer.eat(",") {
-        partition = partition.union(&parse_partition_groups(lexer, world)?);
+        partition = partition.union(&parse_cut(lexer, world)?);
     }
     Ok(partition)
 }
 
 /// Parses groups separated by `|`, or senders and receivers separated by `>`. A single group is cut
 /// off from the rest of the cluster.
-fn parse_partition_groups(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
+fn parse_cut(lexer: &mut Lexer<'_>, world: &World) -> Result<Partition, ActionError> {
     let mut seen = BTreeSet::new();
     let first = parse_partition_group(lexer, world, &mut seen)?;
     if lexer.eat(">") {
@@ -344,8 +344,7 @@ fn parse_partition_group(
 fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionError> {
     let changeable = ProtocolOption::ALL.iter().filter(|option| !option.is_fixed);
     let names = changeable.map(|option| option.name);
-    let name =
-        lexer.require_next_token(&format!("an option: {}", format_or_list(names.clone())))?;
+    let name = lexer.expect_token(&format!("an option: {}", format_alternatives(names.clone())))?;
     let Some(option) = ProtocolOption::ALL.iter().find(|option| option.name == name) else {
         return Err(ActionError::unknown_name("option", name, names));
     };
@@ -355,20 +354,22 @@ fn parse_option_change(lexer: &mut Lexer<'_>) -> Result<OptionChange, ActionErro
             "`{fixed}` cannot change during a run; set it in the scenario's `options`"
         ))),
         "window" => parse_window(lexer, &expected).map(OptionChange::Window),
-        "stable" => parse_set_change(lexer, &expected, StableField::ALL).map(OptionChange::Stable),
-        "bugs" => parse_set_change(lexer, &expected, Bug::ALL).map(OptionChange::Bugs),
+        "stable" => {
+            parse_addition_or_removal(lexer, &expected, StableField::ALL).map(OptionChange::Stable)
+        }
+        "bugs" => parse_addition_or_removal(lexer, &expected, Bug::ALL).map(OptionChange::Bugs),
         _ => parse_one_of(lexer, &expected, option.values()).map(OptionChange::Select),
     }
 }
 
 fn parse_window(lexer: &mut Lexer<'_>, expected: &str) -> Result<u32, ActionError> {
-    let token = lexer.require_next_token(expected)?;
+    let token = lexer.expect_token(expected)?;
     token.parse().map(NonZeroU32::get).map_err(|_| {
         ActionError::unexpected(token, &format!("a whole number from 1 to {}", u32::MAX))
     })
 }
 
-fn parse_set_change<T: Copy + Display>(
+fn parse_addition_or_removal<T: Copy + Display>(
     lexer: &mut Lexer<'_>,
     expected: &str,
     elements: &[T],
@@ -383,7 +384,7 @@ fn parse_one_of<T: Display>(
     expected: &str,
     values: impl Iterator<Item = T>,
 ) -> Result<T, ActionError> {
-    let token = lexer.require_next_token(expected)?;
+    let token = lexer.expect_token(expected)?;
     let mut names = Vec::new();
     for value in values {
         let name = value.to_string();

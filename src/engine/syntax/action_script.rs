@@ -1,12 +1,12 @@
 //! Parses input that stands for several actions: `;`-separated statements, `deliver all`, and the
-//! round trips `phase1` and `phase2`.
+//! shorthands `phase1` and `phase2`. [`format_steps`] writes such input.
 //!
 //! The meaning of a statement depends on the ones before it, so each action is tried on a copy of
-//! the world as soon as it is parsed.
+//! the world (the processes and the network) as soon as it is parsed.
 
-use super::action::{EXPECTED_LEADER, check_case_of_name, format_action, parse_action};
+use super::action::{EXPECTED_LEADER, format_action, parse_action, reject_miscapitalized_command};
 use super::error::{ActionError, quote_user_input};
-use super::lexer::{Lexer, parse_process};
+use super::lexer::{Lexer, parse_existing_node};
 use crate::engine::protocol::{AcceptorId, LeaderId, Message, ProcessId, Slot};
 use crate::engine::sim::{Action, Envelope, Event, Step, World};
 
@@ -54,22 +54,22 @@ pub fn parse_typed_actions(text: &str, world: &World) -> Result<Vec<Action>, Act
     let mut world = world.clone();
     for action in &actions {
         if let Some(name) = action.proposed_name() {
-            check_case_of_name(name, world.context())?;
+            reject_miscapitalized_command(name, world.context())?;
         }
         world.apply(action).map_err(ActionError::new)?;
     }
     Ok(actions)
 }
 
-/// Selects the requests that a `phase1` or `phase2` statement delivers.
+/// Selects the requests (`p1a` or `p2a`) that a `phase1` or `phase2` statement delivers.
 #[derive(Clone, Copy)]
-enum PhaseRoundTrip {
+enum PhaseFilter {
     Phase1,
     /// `None` stands for all slots.
     Phase2(Option<Slot>),
 }
 
-impl PhaseRoundTrip {
+impl PhaseFilter {
     fn matches_request(self, message: &Message) -> bool {
         match (self, message) {
             (Self::Phase1, Message::P1a { .. }) => true,
@@ -108,16 +108,16 @@ impl DryRun {
                 self.deliver_until_quiescent()
             }
             "phase1" => {
-                let leader = parse_process(lexer.next_token(), &self.world, EXPECTED_LEADER)?;
-                self.deliver_requests_and_replies(PhaseRoundTrip::Phase1, leader, &mut lexer)
+                let leader = parse_existing_node(lexer.next_token(), &self.world, EXPECTED_LEADER)?;
+                self.deliver_requests_and_replies(PhaseFilter::Phase1, leader, &mut lexer)
             }
             "phase2" => {
-                let leader = parse_process(lexer.next_token(), &self.world, EXPECTED_LEADER)?;
+                let leader = parse_existing_node(lexer.next_token(), &self.world, EXPECTED_LEADER)?;
                 let slot = lexer.peek().parse().ok();
                 if slot.is_some() {
                     lexer.next_token();
                 }
-                self.deliver_requests_and_replies(PhaseRoundTrip::Phase2(slot), leader, &mut lexer)
+                self.deliver_requests_and_replies(PhaseFilter::Phase2(slot), leader, &mut lexer)
             }
             _ => {
                 let action = parse_action(statement, &self.world)?;
@@ -133,18 +133,18 @@ impl DryRun {
         Ok(events)
     }
 
-    /// Delivers in rounds: first everything that is deliverable now, then the replies, and so on.
+    /// Delivers in batches: first everything that is deliverable now, then the replies, and so on.
     fn deliver_until_quiescent(&mut self) -> Result<(), ActionError> {
         if self.world.deliverable_messages().next().is_none() {
             return Err(ActionError::new("no message can be delivered"));
         }
-        let max_len = self.actions.len() + MAX_DELIVER_ALL_STEPS;
-        while self.actions.len() <= max_len {
-            let round: Vec<Envelope> = self.world.deliverable_messages().cloned().collect();
-            if round.is_empty() {
+        let max_action_count = self.actions.len() + MAX_DELIVER_ALL_STEPS;
+        while self.actions.len() <= max_action_count {
+            let batch: Vec<Envelope> = self.world.deliverable_messages().cloned().collect();
+            if batch.is_empty() {
                 return Ok(());
             }
-            for envelope in round {
+            for envelope in batch {
                 self.apply(Action::Deliver(envelope))?;
             }
         }
@@ -155,17 +155,17 @@ impl DryRun {
     /// Delivers the requests of `leader` to each acceptor that `lexer` yields, then their replies.
     fn deliver_requests_and_replies(
         &mut self,
-        round_trip: PhaseRoundTrip,
+        phase: PhaseFilter,
         leader: LeaderId,
         lexer: &mut Lexer<'_>,
     ) -> Result<(), ActionError> {
         let mut replies = Vec::new();
         loop {
             let token = lexer.next_token();
-            let acceptor = parse_process(token, &self.world, "an acceptor, such as `A0`")?;
-            let requests = self.highest_ballot_requests(round_trip, leader, acceptor);
+            let acceptor = parse_existing_node(token, &self.world, "an acceptor, such as `A0`")?;
+            let requests = self.highest_ballot_requests(phase, leader, acceptor);
             if requests.is_empty() {
-                let message = round_trip.describe_missing_request(leader, acceptor);
+                let message = phase.describe_missing_request(leader, acceptor);
                 return Err(ActionError::new(message));
             }
             for request in requests {
@@ -188,7 +188,7 @@ impl DryRun {
     /// Returns the matching in-flight requests that carry the highest ballot.
     fn highest_ballot_requests(
         &self,
-        round_trip: PhaseRoundTrip,
+        phase: PhaseFilter,
         leader: LeaderId,
         acceptor: AcceptorId,
     ) -> Vec<Envelope> {
@@ -196,7 +196,7 @@ impl DryRun {
             .world
             .network()
             .messages_on_link(leader.into(), acceptor.into())
-            .filter(|envelope| round_trip.matches_request(&envelope.message))
+            .filter(|envelope| phase.matches_request(&envelope.message))
             .cloned()
             .collect();
         let ballot = |envelope: &Envelope| envelope.message.request_ballot();
@@ -206,16 +206,16 @@ impl DryRun {
     }
 }
 
-/// Returns lines of the action language that reproduce `steps`, which must be consecutive.
+/// Returns input for [`parse_actions`] that reproduces `steps`. The steps must be consecutive.
 ///
-/// A line such as `phase1 L0 A0 A1` stands for several steps if it ends in the same state, even
-/// though it may deliver their messages in another order.
+/// Several steps become one line, such as `phase1 L0 A0 A1`, if that line leads to the same state.
+/// The line may deliver the messages in another order.
 pub fn format_steps(mut steps: &[&Step]) -> Vec<String> {
     let mut lines = Vec::new();
     while let Some(first) = steps.first() {
         let longest = shorthand_candidates(steps)
             .into_iter()
-            .filter_map(|line| Some((steps_replaced_by(&line, steps)?, line)))
+            .filter_map(|line| Some((count_steps_replaced_by(&line, steps)?, line)))
             .max_by_key(|(count, _)| *count);
         let single = || (1, format_action(&first.action, &first.before.world));
         let (count, line) = longest.unwrap_or_else(single);
@@ -263,14 +263,14 @@ fn delivered_request(step: &Step) -> Option<(&'static str, LeaderId, AcceptorId)
 }
 
 /// Returns how many of `steps` can be written as `line`, or `None` if that is fewer than two.
-fn steps_replaced_by(line: &str, steps: &[&Step]) -> Option<usize> {
+fn count_steps_replaced_by(line: &str, steps: &[&Step]) -> Option<usize> {
     let mut world = steps[0].before.world.clone();
     let actions = parse_actions(line, &world).ok()?;
     let last = steps.get(actions.len() - 1).filter(|_| actions.len() > 1)?;
     for action in &actions {
         world.apply(action).ok()?;
     }
-    // The lines become a lesson page, which describes its last step. `line` may therefore reorder
-    // the other steps, but not the last.
+    // The lines are used in generated lessons, where each page narrates its last step. `line` may
+    // therefore reorder the other steps, but not the last.
     (actions.last() == Some(&last.action) && world == last.after.world).then_some(actions.len())
 }

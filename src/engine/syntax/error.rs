@@ -1,4 +1,4 @@
-//! Errors in typed actions and in files, and "did you mean" suggestions.
+//! Errors in files and in the actions that users type, and "did you mean" suggestions.
 //!
 //! Each error says where the problem is, what was found and what was expected.
 
@@ -14,7 +14,7 @@ const MAX_MESSAGE_WIDTH: usize = 500;
 /// Longer quotations are truncated, so that the rest of the message stays visible.
 const MAX_QUOTE_WIDTH: usize = 40;
 
-/// An error in a line of the action language.
+/// An error in the text of an action, such as `deliver L0>A1 p1a`.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("{message}")]
 pub struct ActionError {
@@ -38,7 +38,7 @@ impl ActionError {
         Self::new(format!("expected {expected}, but found {found}"))
     }
 
-    /// Says that `typed` is not among `names`. `kind` is a noun for them, such as "action".
+    /// Says that `typed` is not among `names`. `kind` says what they name, such as "action".
     pub(super) fn unknown_name<'a>(
         kind: &str,
         typed: &str,
@@ -147,7 +147,7 @@ pub fn escape_unprintable(text: &str) -> String {
 }
 
 /// Formats `names` as `` `a`, `b` or `c` ``.
-pub(super) fn format_or_list<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
+pub(super) fn format_alternatives<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     let quoted: Vec<String> = names.into_iter().map(|name| format!("`{name}`")).collect();
     match quoted.as_slice() {
         [] => "nothing".to_owned(),
@@ -156,12 +156,13 @@ pub(super) fn format_or_list<'a>(names: impl IntoIterator<Item = &'a str>) -> St
     }
 }
 
-/// Returns the end of an "unknown name" message: the closest of `names`, or else all of them.
+/// Returns the end of an "unknown name" message: "; did you mean …?" if one of `names` is close to
+/// `typed`, or else a list of all `names`.
 pub fn suggestion_suffix<'a>(typed: &str, names: impl IntoIterator<Item = &'a str>) -> String {
     let names: Vec<&str> = names.into_iter().collect();
     match did_you_mean(typed, names.iter().copied()) {
         Some(closest) => format!("; did you mean `{closest}`?"),
-        None => format!(": expected {}", format_or_list(names)),
+        None => format!(": expected {}", format_alternatives(names)),
     }
 }
 

@@ -10,15 +10,16 @@ use serde::Deserialize;
 use super::error::{FileError, did_you_mean};
 use super::page::{LessonText, Page, PageStart, QuestionSpec};
 use super::ron_file::{
-    FieldError, FieldPath, FormatVersion, PathSegment, lesson_format, parse_ron, root_struct_name,
+    FieldError, FieldPath, FormatVersion, PathSegment, deserialize_lesson_version, parse_ron,
+    root_struct_name,
 };
-use super::scenario::check_setup;
+use super::scenario::check_cluster_setup;
 use crate::engine::narration::{ViewItem, ViewOptions};
 use crate::engine::protocol::{Cluster, CommandName, MessageKind, ProtocolOptions};
 use crate::engine::sim::Setup;
 use crate::engine::wording::truncate;
 
-/// Large enough for a lesson that was generated from the longest possible run.
+/// Large enough even if the longest possible run is converted into a lesson.
 const MAX_FILE_BYTES: usize = 4 << 20;
 const MAX_PAGES: usize = 200;
 /// Students answer with the keys 1 to 9, and the right answer takes one of them.
@@ -29,13 +30,13 @@ const MAX_QUOTED_TITLE_WIDTH: usize = 60;
 
 /// A parsed lesson file.
 ///
-/// Its actions are still text, because they can only be resolved against the state in which they
-/// run. The `lesson` module does that.
+/// Its actions are still text, because the meaning of `deliver L0>A1` depends on the messages in
+/// flight. The crate's top-level `lesson` module parses and runs them.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
     /// The version of the file format.
-    #[serde(deserialize_with = "lesson_format")]
+    #[serde(deserialize_with = "deserialize_lesson_version")]
     pub format: FormatVersion<1>,
     /// The name of the file, for error messages.
     #[serde(skip)]
@@ -43,8 +44,8 @@ pub struct Lesson {
     /// The contents of the file, for [locating](Self::to_file_error) errors.
     #[serde(skip)]
     source: Arc<str>,
-    /// The lesson's identity, such as `log-gaps`. Progress is saved under it, and it names the
-    /// lesson on the command line.
+    /// A name such as `log-gaps`, which identifies the lesson on the command line and in saved
+    /// progress.
     pub id: String,
     /// The name shown on screen.
     pub title: LessonText,
@@ -63,7 +64,7 @@ pub struct Lesson {
     /// commands are named with letters.
     #[serde(default)]
     pub names: Vec<CommandName>,
-    /// The processes, fields and concepts to display, or `None` for all of them.
+    /// What to display, such as `leaders.active` or `chosen`. `None` means the default view.
     pub shows: Option<Vec<ViewItem>>,
     /// The kinds of message to hide.
     #[serde(default)]
@@ -74,7 +75,7 @@ pub struct Lesson {
     /// The initial protocol options.
     #[serde(default)]
     pub options: ProtocolOptions,
-    /// Actions applied silently before the first page.
+    /// Actions that prepare the state in which the first page starts.
     #[serde(default)]
     pub setup: Vec<LessonText>,
     /// The pages, in order.
@@ -108,7 +109,7 @@ pub enum LessonTrack {
     Lecture,
     /// The introduction for beginners.
     Intro,
-    /// The main course, in the notation of the slides.
+    /// The main course, which uses the same notation as the built-in lecture slides.
     Course,
     /// Lessons for implementers.
     Implement,
@@ -166,7 +167,7 @@ impl Lesson {
     }
 
     fn check_structure(&self) -> Result<(), FieldError> {
-        check_setup(&self.cluster_setup())?;
+        check_cluster_setup(&self.cluster_setup())?;
         if !is_valid_lesson_id(&self.id) {
             return Err(FieldPath::ROOT.join_field("id").error(format!(
                 "invalid id: expected up to {MAX_ID_LEN} lowercase letters, digits and hyphens, \
@@ -238,12 +239,12 @@ impl Lesson {
         self.shown_pages().map(|(number, _)| number).find(|other| *other > number)
     }
 
-    /// Returns `number` if that page is shown. For a hidden page, returns the next one that is
-    /// shown, or else the last one. Returns `None` if the lesson has no such page.
+    /// Returns `number` if that page is shown. For a hidden page, returns the next shown page, or
+    /// else the last shown page. Returns `None` if the lesson has no such page.
     pub fn shown_page_near(&self, number: usize) -> Option<usize> {
-        let index = number.checked_sub(1).filter(|index| *index < self.pages.len())?;
+        let previous = number.checked_sub(1).filter(|previous| *previous < self.pages.len())?;
         let last = || self.shown_pages().last().map(|(number, _)| number);
-        self.page_after(index).or_else(last)
+        self.page_after(previous).or_else(last)
     }
 
     /// Returns the pages on which a student is graded, each with its number (from 1): the questions
@@ -257,7 +258,7 @@ impl Lesson {
 
     /// Returns the index of the *parent* of page `index`, which supplies its starting state.
     ///
-    /// Returns `None` if the page starts a run, or names a page that does not precede it.
+    /// Returns `None` if the page starts a run, or if its `SameAs` names no earlier page.
     pub fn parent_page_index(&self, index: usize) -> Option<usize> {
         match &self.pages.get(index)?.start {
             PageStart::Previous => index.checked_sub(1),

@@ -6,9 +6,9 @@ use super::error::{ActionError, quote_user_input};
 use crate::engine::protocol::ServerId;
 use crate::engine::sim::{Machine, World};
 
-/// Parses the name of a node, such as `L0` or `l0`. Where a leader or an acceptor is expected, the
-/// server `S1` stands for its own `L1` or `A1`.
-pub(super) fn parse_id<T: FromStr>(token: &str) -> Option<T> {
+/// Parses the name of a node (a process or a server), such as `L0` or `l0`. Server `S1` hosts `L1`
+/// and `A1`, so `S1` is also accepted if `T` is the id of a leader or an acceptor.
+pub(super) fn parse_node_id<T: FromStr>(token: &str) -> Option<T> {
     let name = token.to_ascii_uppercase();
     name.parse().ok().or_else(|| {
         let ServerId(index) = name.parse().ok()?;
@@ -18,11 +18,16 @@ pub(super) fn parse_id<T: FromStr>(token: &str) -> Option<T> {
 }
 
 /// Parses the name of a process or server that exists in `world`.
-pub(super) fn parse_process<T>(token: &str, world: &World, expected: &str) -> Result<T, ActionError>
+pub(super) fn parse_existing_node<T>(
+    token: &str,
+    world: &World,
+    expected: &str,
+) -> Result<T, ActionError>
 where
     T: FromStr + Copy + Into<Machine>,
 {
-    let process: T = parse_id(token).ok_or_else(|| ActionError::unexpected(token, expected))?;
+    let process: T =
+        parse_node_id(token).ok_or_else(|| ActionError::unexpected(token, expected))?;
     world.check_exists(process).map_err(ActionError::new)?;
     Ok(process)
 }
@@ -32,7 +37,7 @@ pub(super) const CLOSING_BRACKETS: [char; 7] = [')', ']', '}', '>', '⟩', '〉'
 
 /// Splits `text` at whitespace, at brackets and quotes of any kind, and at punctuation such as `,`
 /// and `=`.
-pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn split_into_words(text: &str) -> impl Iterator<Item = &str> {
     let is_separator = |char: char| {
         char.is_whitespace()
             || OPENING_BRACKETS.contains(&char)
@@ -81,7 +86,7 @@ impl<'a> Lexer<'a> {
     }
 
     /// Consumes the next token, or reports that `expected` is missing.
-    pub(super) fn require_next_token(&mut self, expected: &str) -> Result<&'a str, ActionError> {
+    pub(super) fn expect_token(&mut self, expected: &str) -> Result<&'a str, ActionError> {
         let token = self.next_token();
         if token.is_empty() {
             return Err(ActionError::unexpected(token, expected));
@@ -90,9 +95,9 @@ impl<'a> Lexer<'a> {
     }
 
     /// Consumes the name of a node. Does not check that the cluster has that node.
-    pub(super) fn expect_id<T: FromStr>(&mut self, expected: &str) -> Result<T, ActionError> {
+    pub(super) fn expect_node_id<T: FromStr>(&mut self, expected: &str) -> Result<T, ActionError> {
         let token = self.next_token();
-        parse_id(token).ok_or_else(|| ActionError::unexpected(token, expected))
+        parse_node_id(token).ok_or_else(|| ActionError::unexpected(token, expected))
     }
 
     /// Consumes `text` if it comes next, and returns whether it did.

@@ -4,7 +4,7 @@
 //! must appear literally, and an unclosed delimiter should be an error instead of text on a slide.
 
 const LIST_MARKER: &str = "- ";
-/// The characters that a backslash makes literal, except in code.
+/// The characters that can be escaped with a backslash, except between backticks.
 const ESCAPABLE: [char; 5] = ['\\', '*', '`', '-', ' '];
 
 /// A run of text in a single style.

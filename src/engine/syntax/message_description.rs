@@ -4,14 +4,14 @@
 use itertools::Itertools;
 
 use super::error::{ActionError, quote_user_input};
-use super::lexer::{Lexer, parse_process};
+use super::lexer::{Lexer, parse_existing_node};
 use crate::engine::protocol::{Message, MessageKind, ProcessId, Slot};
 use crate::engine::sim::{BallotNum, Envelope, Machine, World, message_tokens};
 
 /// Maximum number of candidate messages listed in an error.
 const MAX_LISTED_MESSAGES: usize = 6;
 
-/// Formats a message as the action language writes it, without its sender and receiver.
+/// Formats a message as it is typed in an action, such as `p1a(0.0)`, without sender or receiver.
 ///
 /// A `p2b` does not normally show its command. If that would make two messages on the same link
 /// look identical, the command is added: `p2b(0.0, 1, for A)`.
@@ -60,7 +60,7 @@ pub(super) fn parse_in_flight_envelope(
     let description = lexer.take_while(|_| true);
 
     let in_flight =
-        links(from, to).flat_map(|(from, to)| world.network().messages_on_link(from, to));
+        links_between(from, to).flat_map(|(from, to)| world.network().messages_on_link(from, to));
     let candidates = matching_envelopes(in_flight, description)?;
     let Some(&first) = candidates.first() else {
         return Err(not_in_flight_error(world, from, to, description));
@@ -80,8 +80,9 @@ pub(super) fn parse_in_flight_envelope(
     Err(ActionError::new(message))
 }
 
-/// Returns every pair of a process on `from` and a process on `to`.
-fn links(from: Machine, to: Machine) -> impl Iterator<Item = (ProcessId, ProcessId)> {
+/// Returns every pair of a process on `from` and a process on `to`. A machine is a single process,
+/// or a server with several.
+fn links_between(from: Machine, to: Machine) -> impl Iterator<Item = (ProcessId, ProcessId)> {
     from.processes().flat_map(move |sender| to.processes().map(move |receiver| (sender, receiver)))
 }
 
@@ -94,7 +95,7 @@ fn parse_sender_or_receiver(
     if token.is_empty() {
         return Err(ActionError::unexpected(lexer.rest(), expected));
     }
-    parse_process(token, world, expected)
+    parse_existing_node(token, world, expected)
 }
 
 /// Returns the messages that equal `description`, or if there are none, those that start with it.
@@ -111,15 +112,16 @@ fn matching_envelopes<'a>(
             return Err(ActionError::unknown_name("message", kind, kinds));
         }
     }
-    // If an acceptor has adopted no ballot yet, the screen shows `none` in its reply, whereas the
-    // text that is compared below has `0`.
+    // The screen shows the initial `ballot_num` as `none`, so users may type that. In the formatted
+    // messages that are compared below, it is `0`.
     if let Some(ballot) = typed.get_mut(1).filter(|field| *field == "none") {
         *ballot = BallotNum(None).to_string();
     }
     let mut exact_matches = Vec::new();
     let mut prefix_matches = Vec::new();
-    // After an election, a link can hold a message for each of a thousand slots. A slot is always
-    // one of the first two fields, and comparing it is much cheaper than formatting the message.
+    // After an election, a link can hold a message for each of a thousand slots. Formatting them
+    // all is slow, so skip those with the wrong slot. If the user typed a slot, it is one of the
+    // two fields after the message's kind.
     let typed_slots = typed
         .get(1..3)
         .map(|fields| fields.iter().filter_map(|field| field.parse().ok()).collect::<Vec<Slot>>());
@@ -132,7 +134,7 @@ fn matching_envelopes<'a>(
         let long_form = tokenize(&format_message_unambiguously(envelope));
         if long_form == typed || tokenize(&envelope.message.to_string()) == typed {
             exact_matches.push(envelope);
-        } else if abbreviates(&typed, &long_form) {
+        } else if is_abbreviation_of(&typed, &long_form) {
             prefix_matches.push(envelope);
         }
     }
@@ -144,7 +146,7 @@ fn matching_envelopes<'a>(
 
 /// Returns `true` if `fields` begin with `typed`. A round alone matches a ballot: `5` matches
 /// `5.1`.
-fn abbreviates(typed: &[String], fields: &[String]) -> bool {
+fn is_abbreviation_of(typed: &[String], fields: &[String]) -> bool {
     typed.len() <= fields.len()
         && typed
             .iter()
@@ -163,17 +165,17 @@ fn not_in_flight_error(
         "" => "message".to_owned(),
         text => quote_user_input(text),
     };
-    let related: Vec<String> = world
+    let similar_messages: Vec<String> = world
         .network()
         .messages_with_copy_counts()
         .filter(|(envelope, _)| from.hosts(envelope.from) || to.hosts(envelope.to))
         .map(|(envelope, _)| format_envelope(envelope, world))
         .collect();
     let mut message = format!("no {wanted} is in flight from {from} to {to}");
-    if !links(from, to).any(|(from, to)| world.can_send(from, to)) {
+    if !links_between(from, to).any(|(from, to)| world.can_send(from, to)) {
         message.push_str(": one that is sent to a node that is down, or over a cut link, is lost");
-    } else if !related.is_empty() {
-        message.push_str(&format!("; try {}", format_quoted_list(&related)));
+    } else if !similar_messages.is_empty() {
+        message.push_str(&format!("; try {}", format_quoted_list(&similar_messages)));
     }
     ActionError::new(message)
 }

@@ -1,4 +1,5 @@
-//! Parses `reach`, which asks the model checker whether the acceptors can end up with given votes.
+//! Parses `reach`, which asks the model checker whether the acceptors can end up with the votes
+//! that the user lists.
 //!
 //! - With *dotted* ballots, `round.leader`, the question is about the current run:
 //!   `reach A0 1.0 A, A1 2.1 B, A2 none`.
@@ -10,15 +11,15 @@ use std::{fmt, mem};
 
 use itertools::Itertools;
 
-use super::action::{check_case_of_name, parse_command_name};
+use super::action::{parse_command_name, reject_miscapitalized_command};
 use super::error::ActionError;
-use super::lexer::{CLOSING_BRACKETS, OPENING_BRACKETS, parse_id, words};
+use super::lexer::{CLOSING_BRACKETS, OPENING_BRACKETS, parse_node_id, split_into_words};
 use crate::engine::protocol::{AcceptorId, Ballot, Cluster, CommandName, LeaderId, Slot};
 use crate::engine::sim::{AskedVotes, LastVotes, MAX_ROUND, State, World};
 use crate::engine::wording::comma_separated;
 
 /// The ways to say that an acceptor has not voted.
-const NO_VOTE: [&str; 8] = ["none", "nothing", "null", "nil", "-", "—", "⊥", "∅"];
+const NO_VOTE_WORDS: [&str; 8] = ["none", "nothing", "null", "nil", "-", "—", "⊥", "∅"];
 
 /// Words that only connect the parts of a question: `A0 has accepted (3, red) and A1 nothing`.
 const FILLERS: [&str; 3] = ["accepted", "and", "has"];
@@ -28,15 +29,15 @@ const EXPECTED_ACCEPTOR: &str = "an acceptor named A0, A1 and so on";
 const HOW_TO_START_AFRESH: &str =
     "To ask about a fresh start, write the ballots as whole numbers, or open a new sandbox.";
 
-/// A ballot as it was typed.
+/// A ballot as the user wrote it.
 #[derive(Clone, Copy, Debug)]
-enum TypedBallot {
+enum WrittenBallot {
     Whole(u32),
     Dotted(Ballot),
 }
 
-/// A word, or the parts between a pair of brackets.
-enum Part<'a> {
+/// A part of the query: a word, or several parts between a pair of brackets.
+enum TokenTree<'a> {
     Word(&'a str),
     Tuple(Vec<Self>),
 }
@@ -49,20 +50,19 @@ enum Part<'a> {
 /// Returns an [`ActionError`] with advice if `text`:
 /// - is malformed, mixes whole and dotted ballots, or lists an acceptor twice;
 /// - names a slot other than the first, or an acceptor that doesn't exist;
-/// - has dotted ballots and a likely typo: `a` for the command `A` or, in a run that already has
-///   votes, a ballot whose leader doesn't exist.
+/// - has dotted ballots and a likely typo, such as `a` for the command `A`.
 pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError> {
     let world = &state.world;
     let first_slot = world.context().options.first_slot;
-    let votes = parse_votes(text, first_slot).map_err(|error| with_example(&error, world))?;
-    check_acceptors(&votes, world)?;
+    let votes = parse_votes(text, first_slot).map_err(|error| with_usage_example(&error, world))?;
+    check_acceptors_exist(&votes, world)?;
     let (mut whole, mut dotted) = (LastVotes::new(), LastVotes::new());
     for (&acceptor, &vote) in &votes {
         match vote {
-            Some((TypedBallot::Whole(number), name)) => {
+            Some((WrittenBallot::Whole(number), name)) => {
                 whole.insert(acceptor, Some((number, name)));
             }
-            Some((TypedBallot::Dotted(ballot), name)) => {
+            Some((WrittenBallot::Dotted(ballot), name)) => {
                 dotted.insert(acceptor, Some((ballot, name)));
             }
             None => {
@@ -72,7 +72,7 @@ pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError>
         }
     }
     if dotted.len() == votes.len() {
-        check_fits_run(&dotted, state)
+        reject_likely_typos(&dotted, state)
             .map_err(|error| ActionError::new(format!("{error}. {HOW_TO_START_AFRESH}")))?;
         return Ok(AskedVotes::Dotted(dotted));
     }
@@ -81,11 +81,11 @@ pub fn parse_reach(text: &str, state: &State) -> Result<AskedVotes, ActionError>
     }
     let problem = "the question mixes two kinds of ballot. Write all of them as whole numbers to ask \
         about a fresh start, or all of them as round.leader to ask about this run";
-    Err(with_example(&ActionError::new(problem), world))
+    Err(with_usage_example(&ActionError::new(problem), world))
 }
 
 /// Fails if a ballot or a command in `votes` looks like a typo, given the run that led to `state`.
-fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), ActionError> {
+fn reject_likely_typos(votes: &LastVotes<Ballot>, state: &State) -> Result<(), ActionError> {
     let has_votes = state.history().last_voted_slot().is_some();
     let mut context = state.world.context().clone();
     for &(ballot, name) in votes.values().flatten() {
@@ -94,13 +94,14 @@ fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), Action
         if has_votes {
             state.world.check_exists(ballot.leader).map_err(ActionError::new)?;
         }
+        // With the injected bug `NoTiebreak`, all leaders share the ballots of L0.
         let effective = context.effective_ballot(ballot);
         if effective != ballot && state.history().scout_count_for_ballot(ballot) == 0 {
             return Err(ActionError::new(format!(
                 "with this bug, there is no ballot {ballot}: every leader uses {effective}"
             )));
         }
-        check_case_of_name(name, &context)?;
+        reject_miscapitalized_command(name, &context)?;
         context.find_or_add_command(name);
     }
     Ok(())
@@ -108,8 +109,8 @@ fn check_fits_run(votes: &LastVotes<Ballot>, state: &State) -> Result<(), Action
 
 /// Returns `true` if `text` begins with `reach` and an acceptor, or with an acceptor and its vote.
 pub fn resembles_reach(text: &str) -> bool {
-    let is_vote = |word| is_no_vote(word) || parse_ballot(word).is_ok();
-    words(text).next_tuple().is_some_and(|(first, second)| {
+    let is_vote = |word| means_no_vote(word) || parse_ballot(word).is_ok();
+    split_into_words(text).next_tuple().is_some_and(|(first, second)| {
         first.eq_ignore_ascii_case("reach") && is_acceptor(second)
             || is_acceptor(first) && is_vote(second)
     })
@@ -125,7 +126,7 @@ pub fn reach_example(cluster: Cluster) -> String {
     format!("reach {}", comma_separated(parts))
 }
 
-fn with_example(error: &ActionError, world: &World) -> ActionError {
+fn with_usage_example(error: &ActionError, world: &World) -> ActionError {
     let acceptors = (0..world.cluster().acceptors).map(AcceptorId);
     let votes = ["1 v1", "5 v2"].into_iter().chain(std::iter::repeat("none"));
     let example = comma_separated(acceptors.zip(votes).map(|(id, vote)| format!("{id} {vote}")));
@@ -135,7 +136,7 @@ fn with_example(error: &ActionError, world: &World) -> ActionError {
     ))
 }
 
-impl fmt::Display for TypedBallot {
+impl fmt::Display for WrittenBallot {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Whole(number) => number.fmt(f),
@@ -144,7 +145,7 @@ impl fmt::Display for TypedBallot {
     }
 }
 
-impl fmt::Display for Part<'_> {
+impl fmt::Display for TokenTree<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Word(word) => f.write_str(word),
@@ -153,57 +154,57 @@ impl fmt::Display for Part<'_> {
     }
 }
 
-impl Part<'_> {
+impl TokenTree<'_> {
     fn as_acceptor(&self) -> Option<AcceptorId> {
         match self {
-            Self::Word(word) => parse_id(word),
+            Self::Word(word) => parse_node_id(word),
             Self::Tuple(_) => None,
         }
     }
 
-    fn to_ballot(&self) -> Result<TypedBallot, ActionError> {
+    fn to_ballot(&self) -> Result<WrittenBallot, ActionError> {
         match self {
             Self::Word(word) => parse_ballot(word),
             Self::Tuple(pair) => parse_ballot_pair(pair),
         }
     }
 
-    fn is_no_vote(&self) -> bool {
-        matches!(self, Self::Word(word) if is_no_vote(word))
+    fn means_no_vote(&self) -> bool {
+        matches!(self, Self::Word(word) if means_no_vote(word))
     }
 }
 
 fn is_acceptor(word: &str) -> bool {
-    parse_id::<AcceptorId>(word).is_some()
+    parse_node_id::<AcceptorId>(word).is_some()
 }
 
-fn is_no_vote(word: &str) -> bool {
-    NO_VOTE.contains(&word.to_lowercase().as_str())
+fn means_no_vote(word: &str) -> bool {
+    NO_VOTE_WORDS.contains(&word.to_lowercase().as_str())
 }
 
 fn words_without_fillers(text: &str) -> impl Iterator<Item = &str> {
-    words(text).filter(|word| !FILLERS.contains(&word.to_lowercase().as_str()))
+    split_into_words(text).filter(|word| !FILLERS.contains(&word.to_lowercase().as_str()))
 }
 
 /// Splits `text` into words and tuples. Brackets are ignored if they hold a single part, as in
 /// `(5)`, or include an acceptor, as in `(A0, 5, v1)`. Empty brackets mean `none`.
-fn parse_parts(text: &str) -> Result<Vec<Part<'_>>, ActionError> {
+fn parse_token_trees(text: &str) -> Result<Vec<TokenTree<'_>>, ActionError> {
     const MAX_DEPTH: usize = 5;
     let unbalanced = || ActionError::new("the brackets don't match");
     let is_bracket = |char| OPENING_BRACKETS.contains(&char) || CLOSING_BRACKETS.contains(&char);
     let (mut parts, mut enclosing) = (Vec::new(), Vec::new());
     for piece in text.split_inclusive(is_bracket) {
-        parts.extend(words_without_fillers(piece).map(Part::Word));
+        parts.extend(words_without_fillers(piece).map(TokenTree::Word));
         if piece.ends_with(OPENING_BRACKETS) {
             enclosing.push(mem::take(&mut parts));
         } else if piece.ends_with(CLOSING_BRACKETS) {
             let inner = mem::replace(&mut parts, enclosing.pop().ok_or_else(unbalanced)?);
             if inner.is_empty() {
-                parts.push(Part::Word("none"));
+                parts.push(TokenTree::Word("none"));
             } else if inner.len() == 1 || inner.iter().any(|part| part.as_acceptor().is_some()) {
                 parts.extend(inner);
             } else {
-                parts.push(Part::Tuple(inner));
+                parts.push(TokenTree::Tuple(inner));
             }
         }
         if enclosing.len() > MAX_DEPTH {
@@ -216,7 +217,7 @@ fn parse_parts(text: &str) -> Result<Vec<Part<'_>>, ActionError> {
     Ok(parts)
 }
 
-fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, ActionError> {
+fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<WrittenBallot>, ActionError> {
     // An acceptor must follow each `;`. Otherwise `A0 1; heal` would be read as a vote for "heal".
     let mut first_words =
         text.split(';').filter_map(|statement| words_without_fillers(statement).next());
@@ -224,11 +225,12 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
         return Err(ActionError::unexpected(word, EXPECTED_ACCEPTOR));
     }
     let text = text.trim_end_matches(['.', '?']);
-    // Arrows, as in `A0 -> (1, v1)`, are dropped. The empty vote `<-, ->` contains no arrow.
+    // Arrows, as in `A0 -> (1, v1)`, are dropped. First split the `->` that ends the empty vote
+    // `<-, ->`, so that it is not taken for an arrow.
     let text = text.replace(", ->", ",->").replace(",->", ",- >");
     let text = text.replace("->", " ").replace("=>", " ").replace('→', " ");
-    let parts = parse_parts(&text)?;
-    check_no_node_as_command(&parts)?;
+    let parts = parse_token_trees(&text)?;
+    reject_command_named_like_acceptor(&parts)?;
     let mut parts = parts.into_iter().peekable();
     let mut votes = BTreeMap::new();
     while let Some(acceptor) = parts.next().and_then(|part| part.as_acceptor()) {
@@ -247,9 +249,9 @@ fn parse_votes(text: &str, first_slot: Slot) -> Result<LastVotes<TypedBallot>, A
     Ok(votes)
 }
 
-/// Fails if a command is named like an acceptor, as in `A0 (1, a1)`. Such a name follows a ballot,
-/// and has no vote after it.
-fn check_no_node_as_command(parts: &[Part<'_>]) -> Result<(), ActionError> {
+/// Fails if a command is named like an acceptor, as in `A0 (1, a1)`. `a1` counts as a command there
+/// because it follows a ballot, and no vote follows it.
+fn reject_command_named_like_acceptor(parts: &[TokenTree<'_>]) -> Result<(), ActionError> {
     let entries = parts.chunk_by(|_, next| next.as_acceptor().is_none());
     for pair in entries.tuple_windows() {
         if let ([.., before], [name]) = pair
@@ -264,15 +266,15 @@ fn check_no_node_as_command(parts: &[Part<'_>]) -> Result<(), ActionError> {
 }
 
 fn parse_vote(
-    fields: &[Part<'_>],
+    fields: &[TokenTree<'_>],
     first_slot: Slot,
-) -> Result<Option<(TypedBallot, CommandName)>, ActionError> {
-    use Part::{Tuple, Word};
+) -> Result<Option<(WrittenBallot, CommandName)>, ActionError> {
+    use TokenTree::{Tuple, Word};
     let (ballot, name) = match fields {
         [] => return Err(ActionError::unexpected("", "a ballot or `none`")),
         [Tuple(fields)] => return parse_vote(fields, first_slot),
-        _ if fields.iter().all(Part::is_no_vote) => return Ok(None),
-        [Word("0" | "-1"), value] if value.is_no_vote() => return Ok(None),
+        _ if fields.iter().all(TokenTree::means_no_vote) => return Ok(None),
+        [Word("0" | "-1"), value] if value.means_no_vote() => return Ok(None),
         [ballot, Word(name)] => (ballot, *name),
         [ballot, Word(slot), Word(name)] if slot.parse() == Ok(first_slot) => (ballot, *name),
         [_, Word(slot), Word(_)] if slot.parse::<Slot>().is_ok() => {
@@ -287,11 +289,11 @@ fn parse_vote(
     Ok(Some((ballot.to_ballot()?, parse_command_name(name)?)))
 }
 
-/// Parses the paper's `(1, 0)`, or `(1, L0)`.
-fn parse_ballot_pair(pair: &[Part<'_>]) -> Result<TypedBallot, ActionError> {
-    if let [Part::Word(round), Part::Word(leader)] = pair
+/// Parses a ballot that is written as a round and a leader: `(1, 0)` or `(1, L0)`.
+fn parse_ballot_pair(pair: &[TokenTree<'_>]) -> Result<WrittenBallot, ActionError> {
+    if let [TokenTree::Word(round), TokenTree::Word(leader)] = pair
         && let Ok(seqnum) = round.parse()
-        && let Some(leader) = leader.parse().map(LeaderId).ok().or(parse_id(leader))
+        && let Some(leader) = leader.parse().map(LeaderId).ok().or(parse_node_id(leader))
     {
         return parse_ballot(&Ballot { seqnum, leader }.to_string());
     }
@@ -300,10 +302,10 @@ fn parse_ballot_pair(pair: &[Part<'_>]) -> Result<TypedBallot, ActionError> {
     Err(ActionError::unexpected(&found, expected))
 }
 
-fn parse_ballot(word: &str) -> Result<TypedBallot, ActionError> {
-    let (typed, round, leader) = match (word.parse::<Ballot>(), word.parse()) {
-        (Ok(ballot), _) => (TypedBallot::Dotted(ballot), ballot.seqnum, ballot.leader.0),
-        (_, Ok(number)) => (TypedBallot::Whole(number), number, 0),
+fn parse_ballot(word: &str) -> Result<WrittenBallot, ActionError> {
+    let (ballot, round, leader) = match (word.parse::<Ballot>(), word.parse()) {
+        (Ok(ballot), _) => (WrittenBallot::Dotted(ballot), ballot.seqnum, ballot.leader.0),
+        (_, Ok(number)) => (WrittenBallot::Whole(number), number, 0),
         (Err(_), Err(_)) => return Err(ActionError::unexpected(word, "a ballot or `none`")),
     };
     let last_leader = Cluster::MAX_PER_ROLE - 1;
@@ -313,11 +315,14 @@ fn parse_ballot(word: &str) -> Result<TypedBallot, ActionError> {
              L{last_leader}"
         )));
     }
-    Ok(typed)
+    Ok(ballot)
 }
 
 /// Fails if `votes` names an acceptor that `world` lacks, and suggests renumbering from A0.
-fn check_acceptors(votes: &LastVotes<TypedBallot>, world: &World) -> Result<(), ActionError> {
+fn check_acceptors_exist(
+    votes: &LastVotes<WrittenBallot>,
+    world: &World,
+) -> Result<(), ActionError> {
     let Err(error) = votes.keys().try_for_each(|&acceptor| world.check_exists(acceptor)) else {
         return Ok(());
     };

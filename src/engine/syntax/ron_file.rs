@@ -100,11 +100,12 @@ fn strip_bom(text: &str) -> &str {
     text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
-/// The version of the scenario format in which crashes and partitions only delayed messages. No
-/// other kind of file has an older version.
+/// The version of the scenario format in which crashes and partitions only delayed messages. Other
+/// kinds of file are still at version 1.
 const FORMAT_WITHOUT_LOSS: u32 = 1;
 
-/// The `format` field of a file. It is written as `SUPPORTED`, and any other version is rejected.
+/// The `format` field of a file. It serializes as the number `SUPPORTED`, and reading any other
+/// number fails.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct FormatVersion<const SUPPORTED: u32>;
 
@@ -135,7 +136,7 @@ impl<'de, const SUPPORTED: u32> Deserialize<'de> for FormatVersion<SUPPORTED> {
 
 /// Reads the `format` of a lesson, with advice for an author who copied `format: 2` from a
 /// scenario.
-pub(super) fn lesson_format<'de, D: Deserializer<'de>>(
+pub(super) fn deserialize_lesson_version<'de, D: Deserializer<'de>>(
     input: D,
 ) -> Result<FormatVersion<1>, D::Error> {
     match u32::deserialize(input)? {
@@ -193,8 +194,8 @@ impl FieldPath {
     pub fn position_in(&self, text: &str) -> Option<TextPosition> {
         (0..=self.0.len()).rev().find_map(|len| {
             let seed = StopAtPathVisitor(&self.0[..len]);
-            let stop = ron_options().from_str_seed(strip_bom(text), seed).err()?;
-            Some(stop.span.end.into())
+            let error_at_value = ron_options().from_str_seed(strip_bom(text), seed).err()?;
+            Some(error_at_value.span.end.into())
         })
     }
 }

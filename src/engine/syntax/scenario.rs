@@ -1,6 +1,7 @@
 //! The file format of a *scenario*: a cluster, its options and a list of actions.
 //!
-//! A saved run is a scenario too, with its branches and with what it takes to resume it.
+//! A saved run is a scenario too. If the user went back and took other steps, the file holds a
+//! tree: the *main run*, numbered 0, and its *branches*, numbered from 1.
 
 use std::str::FromStr;
 use std::sync::Arc;
@@ -22,8 +23,8 @@ use crate::engine::sim::{ClientRequest, Setup, TimingSetting, World};
 
 /// A parsed scenario file.
 ///
-/// Its actions are still text, because they can only be resolved against the state in which they
-/// run. The `timeline` module does that. Fields with default values are not written.
+/// Its actions are still text, because the meaning of `deliver L0>A1` depends on the messages in
+/// flight. The `timeline` module parses and runs them. Fields with default values are not written.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Scenario {
@@ -42,19 +43,18 @@ pub struct Scenario {
     /// The requests that searches and random runs may submit, such as `C0 put k1 v1`.
     #[serde(default, skip_serializing_if = "is_default")]
     pub workload: Vec<String>,
-    /// Names for the Paxos commands that an action creates without naming them, in order of
-    /// creation. Once these are used up, commands are named with letters.
+    /// Names for new Paxos commands, in order of creation, unless an action gives its own name.
+    /// Once these are used up, commands are named with letters.
     #[serde(default, skip_serializing_if = "is_default")]
     pub names: Vec<CommandName>,
     /// The texts that are attached to steps, in the order in which they were written.
     #[serde(default, skip_serializing_if = "is_default")]
     pub captions: Vec<Caption>,
     /// The step that was on screen when the run was saved.
-    #[serde(default, skip_serializing_if = "is_default")]
+    #[serde(rename = "at", default, skip_serializing_if = "is_default")]
     pub at: Option<RunPosition>,
-    /// The settings of the virtual clock at the step [`Self::at`], such as `delay=100`. An empty
-    /// list turns the clock off. With `None`, the timestamps in the actions decide whether it is
-    /// on.
+    /// The settings of the virtual clock at the saved position, such as `delay=100`. An empty list
+    /// turns the clock off. With `None`, timestamps in the actions decide whether the clock is on.
     #[serde(default, skip_serializing_if = "is_default")]
     pub timing: Option<Vec<String>>,
     /// Present in a run that was saved automatically.
@@ -62,14 +62,13 @@ pub struct Scenario {
     pub autosave: Option<Box<Autosave>>,
 
     // The long lists come last, so that `parse_head` can stop here.
-    /// The actions of the main run, which is run 0. `Arc` saves copying each line on every
-    /// autosave.
+    /// The actions of the main run. `Arc` avoids copying each line on every autosave.
     #[serde(default, skip_serializing_if = "is_default")]
     pub actions: Vec<Arc<str>>,
     /// Lines such as `at 5s: crash leader`, played after `actions`. The clock runs between them.
     #[serde(default, skip_serializing_if = "is_default")]
     pub timetable: Vec<TimedLine>,
-    /// The other runs of a saved tree, numbered from 1.
+    /// The runs that fork from the main run or from one another.
     #[serde(default, skip_serializing_if = "is_default")]
     pub branches: Vec<Branch>,
     /// The first step of each *intervention*: something that the user did to the run, such as a
@@ -78,24 +77,24 @@ pub struct Scenario {
     pub interventions: Vec<RunPosition>,
 }
 
-/// The data for showing a run in the list of saved runs without replaying it, and for resuming it.
+/// What an automatic save adds: a summary for the list of saved runs, and state to resume from.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Autosave {
     /// The time of the save, in seconds since the Unix epoch.
     pub time: u64,
-    /// A summary of the step at [`Scenario::at`], or an empty string in the initial state.
+    /// A summary of the step at the saved position, or an empty string in the initial state.
     pub last_step: String,
     /// The number of steps in all branches.
     pub steps: usize,
     /// The first step of the most recently undone intervention, in the main run.
     #[serde(skip_serializing_if = "is_default")]
     pub undone_step: Option<u32>,
-    /// Whether [`Scenario::names`] skips a name, because a replay in a smaller cluster left out
-    /// that command. Resetting the run then discards the list.
-    #[serde(skip_serializing_if = "is_default")]
+    /// Whether [`Scenario::names`] has a gap, as in A and C, because the run was replayed in a
+    /// smaller cluster, which left out B. Resetting the run then discards the names.
+    #[serde(rename = "skips_names", skip_serializing_if = "is_default")]
     pub skips_names: bool,
-    /// `None` if the run began in the sandbox, and is therefore not an experiment.
+    /// `None` if the run began in the sandbox, the app's mode for free play.
     #[serde(skip_serializing_if = "is_default")]
     pub experiment: Option<SavedExperiment>,
 }
@@ -129,12 +128,12 @@ pub struct SavedFrame {
     pub page: String,
     /// The number of the step that the frame shows.
     pub step: u32,
-    /// The number of the page's first step in the experiment's run, which a replay in another
-    /// cluster can shift. `None` means the same number as in the lesson.
-    #[serde(default)]
+    /// The number of the page's first step. It can differ from the number in the lesson if the
+    /// experiment was replayed in another cluster. `None` means that it is the same.
+    #[serde(rename = "first_step", default)]
     pub first_step: Option<u32>,
-    /// Whether the experiment has switched from the page's layout to the sandbox's.
-    #[serde(default, skip_serializing_if = "is_default")]
+    /// Whether the experiment is now drawn like the sandbox, and no longer like the lesson's page.
+    #[serde(rename = "has_left_picture", default, skip_serializing_if = "is_default")]
     pub has_left_picture: bool,
 }
 
@@ -143,8 +142,10 @@ pub struct SavedFrame {
 #[serde(deny_unknown_fields)]
 pub struct Branch {
     /// The number of the parent run.
+    #[serde(rename = "run")]
     pub run: usize,
     /// The last step shared with the parent, counted from the start of the main run.
+    #[serde(rename = "after")]
     pub after: u32,
     /// A one-line name, or an empty string.
     #[serde(default)]
@@ -196,7 +197,7 @@ impl Scenario {
         let mut scenario: Self = parse_ron(file, text)?;
         scenario
             .setup()
-            .and_then(|setup| check_setup(&setup))
+            .and_then(|setup| check_cluster_setup(&setup))
             .map_err(|error| error.to_file_error(file, text))?;
         scenario.sanitize_texts();
         Ok(scenario)
@@ -276,7 +277,7 @@ fn parse_workload(lines: &[String]) -> Result<Vec<ClientRequest>, FieldError> {
 /// Checks that a run can start from `setup`. An error names the field of the file that is to blame.
 ///
 /// The options are blamed for an error only if the setup is valid with the default options.
-pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
+pub(super) fn check_cluster_setup(setup: &Setup) -> Result<(), FieldError> {
     if let Some(name) = setup.names.iter().duplicates().next() {
         let message = format!("`{name}` is listed twice, but each command needs a name of its own");
         return Err(FieldPath::ROOT.join_field("names").error(message));
@@ -296,7 +297,8 @@ pub(super) fn check_setup(setup: &Setup) -> Result<(), FieldError> {
 //
 // Missing fields take their default values, and fields with default values are not written.
 
-/// A cluster size as a file gives it. Counts that are `None` take their default values.
+/// The `cluster` field as it is written in a file. Counts that are `None` take their default
+/// values.
 #[derive(Default, Deserialize)]
 #[serde(rename = "Cluster", deny_unknown_fields, default)]
 struct ClusterSpec {
@@ -305,7 +307,7 @@ struct ClusterSpec {
     leaders: Option<u8>,
     replicas: Option<u8>,
     clients: Option<u8>,
-    /// The number of servers in a colocated cluster. Only `clients` can be given with it.
+    /// The number of servers that each run all three roles. Excludes all fields but `clients`.
     servers: Option<u8>,
 }
 
@@ -392,7 +394,7 @@ fn format_changed_options(options: &ProtocolOptions) -> ron::Result<Box<RawValue
     Ok(RawValue::from_boxed_ron(format!("({})", changed.join(", ")).into())?)
 }
 
-// A line with a virtual time: a step of a saved timed run, or an event of a timetable.
+// A line with a virtual time: in `actions` if the run was saved with a clock, or in `timetable`.
 //
 // ```text
 // at 93ms: deliver L0>A1 p1a(0.0)
