@@ -1,7 +1,7 @@
 //! Checks the assertions in a lesson page's `expect` list against the page's run.
 //!
-//! There are three forms: `A0.ballot_num: 0.1`, `slot 1.chosen: A` and `in flight: A0>L0 p1b`.
-//! After an interval of a timed simulation, an assertion can also give a range for a measurement:
+//! There are three forms: `A0.ballot_num: 0.1`, `slot 1.chosen: A` and `in flight: A0>L0 p1b`. In a
+//! timed simulation (one on a virtual clock), an assertion can also give a range for a measurement:
 //! `elections: 0 to 2`.
 
 use std::collections::BTreeSet;
@@ -63,8 +63,7 @@ pub(super) fn check_assertion(assertion: &str, run: &RunTree) -> Result<(), Asse
     })
 }
 
-/// Checks `assertion` against `measurements` if it names one, and otherwise against the state of
-/// `run`.
+/// Like [`check_assertion`], but `assertion` may also be about one of the `measurements`.
 pub(super) fn check_timed_assertion(
     assertion: &str,
     measurements: &Measurements,
@@ -75,7 +74,7 @@ pub(super) fn check_timed_assertion(
     if subject.contains('.') || subject == "in flight" {
         return check_assertion(assertion, run);
     }
-    let Some(Measurement { value: actual, .. }) = asserted_measurement(assertion, measurements)
+    let Some(Measurement { value: actual, .. }) = measurement_named_in(assertion, measurements)
     else {
         let names: Vec<_> = measurements
             .to_list()
@@ -100,7 +99,7 @@ pub(super) fn check_timed_assertion(
 }
 
 /// Returns the measurement that `assertion` names, if any.
-pub(super) fn asserted_measurement(
+pub(super) fn measurement_named_in(
     assertion: &str,
     measurements: &Measurements,
 ) -> Option<Measurement> {

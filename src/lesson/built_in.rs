@@ -32,7 +32,7 @@ macro_rules! lessons {
 ///
 /// # Panics
 ///
-/// Panics if one of them has a syntax error, which is a bug in Paxoscope.
+/// Panics if a lesson has a syntax error, which is a bug in Paxoscope.
 pub fn built_in_lessons() -> &'static [Arc<Lesson>] {
     static LESSONS: LazyLock<Vec<Arc<Lesson>>> = LazyLock::new(|| {
         let parse = |source: &BuiltInLessonSource| {
@@ -96,8 +96,8 @@ pub struct LinkedCodeLine {
     pub page: Option<(&'static Arc<Lesson>, usize)>,
 }
 
-/// Returns the pseudocode of every role as it reads under `options`, including lines that never run
-/// under them. If no page explains a line, it links to the same page as the line above.
+/// Returns the pseudocode of every role. `options` affect the wording of lines, but remove none. A
+/// line that no page explains links to the same page as the line above it.
 pub fn pseudocode_with_lesson_links(options: &ProtocolOptions) -> Vec<LinkedCodeLine> {
     let mut lines = Vec::new();
     for listing in LISTINGS {
@@ -113,7 +113,8 @@ pub fn pseudocode_with_lesson_links(options: &ProtocolOptions) -> Vec<LinkedCode
 }
 
 fn page_that_explains(listing: &Listing, line: &CodeLine) -> Option<(&'static Arc<Lesson>, usize)> {
-    let explains = |page: &Page| page.explains.iter().any(|name| name.matches(listing, line));
+    let explains =
+        |page: &Page| page.explained_code_lines.iter().any(|name| name.matches(listing, line));
     built_in_lessons().iter().find_map(|lesson| {
         let index = lesson.pages.iter().position(explains)?;
         Some((lesson, index + 1))

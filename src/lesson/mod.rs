@@ -4,8 +4,8 @@
 //! multiple-choice question or set a [`Task`].
 //!
 //! [`lesson_frames`] runs a parsed [`Lesson`](crate::engine::syntax::Lesson) on the simulator and
-//! returns one [`LessonFrame`] per key press, so every state that a lesson shows is reachable.
-//! [`validate_lesson`] also checks the lesson's assertions and tasks.
+//! returns one [`LessonFrame`] per key press. Every state that a lesson shows thus comes from a
+//! real run. [`validate_lesson`] also checks the lesson's assertions and tasks.
 //!
 //! This module performs no I/O.
 

@@ -22,9 +22,9 @@ const HEADER: &str = "\
 // To take them one key press at a time instead, change `Demo` to `Walkthrough`.
 ";
 
-/// The `shows` list of every page. It omits the replicas, because on an 80x24 screen they would cut
-/// off the acceptors' `accepted`.
-const SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "leaders.proposals",
+/// The start of every page's `shows`, the list of what it displays. Replicas are added only where
+/// needed, because on an 80x24 screen they cut off the acceptors' `accepted`.
+const ALWAYS_SHOWN_ITEMS: &str = r#""leaders.active", "leaders.ballot_num", "leaders.proposals",
         "acceptors.ballot_num", "acceptors.accepted", "acceptors.gc_slot", "rules""#;
 /// Added to `shows` unless the caption asks a question, whose answer these could give away.
 const SPOILER_ITEMS: &str = r#""chosen", "status""#;
@@ -50,9 +50,9 @@ pub struct Recording<'a> {
 impl Recording<'_> {
     /// Returns the text of a lesson file.
     ///
-    /// It covers the captions of all branches, or else the milestones and the end of the current
-    /// branch. Timing is not kept. With hundreds of captions, or dozens late in a very long run,
-    /// the lesson is too large to be valid.
+    /// Pages are made for the captions of all branches. Without captions, they are made for the
+    /// milestones and the last step of the current branch. Timestamps are dropped. With hundreds of
+    /// captions, or dozens late in a very long run, the lesson exceeds the size limits.
     pub fn to_lesson_source(&self) -> String {
         let (id, title) = (self.id, strip_markdown(self.title));
         let mut text =
@@ -61,19 +61,19 @@ impl Recording<'_> {
         if !self.run.setup().names.is_empty() {
             text += &format!("    names: {:?},\n", self.run.setup().names);
         }
-        text += &format!("    shows: [{SHOWN_ITEMS}, {SPOILER_ITEMS}],\n    pages: [\n");
+        text += &format!("    shows: [{ALWAYS_SHOWN_ITEMS}, {SPOILER_ITEMS}],\n    pages: [\n");
         let mut titles = BTreeSet::new();
-        let mut previous = Vec::new();
-        for node in self.page_ends() {
+        let mut previous_steps = Vec::new();
+        for node in self.page_end_nodes() {
             let steps = self.run.steps_to_node(node);
-            text += &self.pages_source(node, &steps, &previous, &mut titles);
-            previous = steps;
+            text += &self.format_pages_ending_at(node, &steps, &previous_steps, &mut titles);
+            previous_steps = steps;
         }
         text + "    ],\n)\n"
     }
 
-    /// Returns the nodes at which the pages end, in order.
-    fn page_ends(&self) -> Vec<NodeId> {
+    /// Returns the nodes of the run's tree at which the pages end, in order.
+    fn page_end_nodes(&self) -> Vec<NodeId> {
         let captioned: Vec<_> = self.run.captioned_nodes().collect();
         if !captioned.is_empty() {
             return captioned;
@@ -86,7 +86,7 @@ impl Recording<'_> {
             .collect();
         milestones.reverse();
         if milestones.len() > MAX_MILESTONES {
-            // In a series of decisions, the first one stands for all.
+            // Of consecutive decisions, keep only the first.
             let is_decision = |milestone| matches!(milestone, Milestone::Decision(..));
             milestones.dedup_by(|(_, next), (_, first)| is_decision(*next) && is_decision(*first));
             milestones.truncate(MAX_MILESTONES);
@@ -97,58 +97,59 @@ impl Recording<'_> {
         nodes
     }
 
-    /// Returns the RON for the page that ends at `node`. If its caption asks a question, the page
-    /// hides its last step and what is chosen, and a second page may follow to reveal them.
+    /// Returns the RON for one or two pages that end at `node`. If the node's caption asks a
+    /// question, the first page hides the last step and what is chosen, and a second page may
+    /// reveal them.
     ///
-    /// `steps` lead from the initial state to `node`, and `previous` to the end of the previous
-    /// page.
-    fn pages_source(
+    /// `steps` lead from the initial state to `node`. `previous_steps` lead to the end of the
+    /// previous page.
+    fn format_pages_ending_at(
         &self,
         node: NodeId,
         steps: &[&Step],
-        previous: &[&Step],
+        previous_steps: &[&Step],
         titles: &mut BTreeSet<String>,
     ) -> String {
-        let last = steps.last().copied();
+        let last_step = steps.last().copied();
         let caption = self.run.caption_at_node(node);
-        // Without a caption the text can be empty, because a page describes its last step anyway.
+        // The text may be empty, because the app adds its own narration of a page's last step.
         let say = caption.unwrap_or_default();
         let mut page = |name: &str, say: &str, more_fields: Vec<String>| {
             let say = escape_markdown(say);
             let title = unique_title(&strip_markdown(name), titles);
             let fields = [format!("title: {title:?}"), format!("say: {say:?}")];
-            page_source(fields.into_iter().chain(more_fields))
+            format_page_struct(fields.into_iter().chain(more_fields))
         };
 
-        let shows_replicas = last.is_some_and(involves_replica);
-        let mut items = vec![SHOWN_ITEMS];
+        let shows_replicas = last_step.is_some_and(involves_replica);
+        let mut items = vec![ALWAYS_SHOWN_ITEMS];
         items.extend(shows_replicas.then_some(REPLICA_ITEMS));
         let items = items.join(", ");
         let shows_override = shows_replicas.then(|| format!("shows: [{items}, {SPOILER_ITEMS}]"));
 
-        let actions = self.action_fields(steps, previous);
+        let actions = self.action_fields(steps, previous_steps);
         let Some(question) = caption.and_then(first_question) else {
             let fields = shows_override.into_iter().chain(actions);
-            return page(&Self::page_title(last), say, fields.collect());
+            return page(&Self::page_title(last_step), say, fields.collect());
         };
         let question = truncate(question, MAX_QUESTION_TITLE_WIDTH);
         let fields = [format!("shows: [{items}]"), "hides_last_step: true".to_owned()];
         let question_page = page(&question, say, chain(fields, actions).collect());
         // Unless the next caption answers the question, add a page that reveals what was hidden.
-        let unanswered = last.filter(|_| !self.is_answered_by_next_step(node));
-        let Some(step) = unanswered else {
+        let step_to_reveal = last_step.filter(|_| !self.is_answered_by_next_caption(node));
+        let Some(step) = step_to_reveal else {
             return question_page;
         };
-        // This is a separate page, not an entry in the `stages` of the `Demo`, so that the author
-        // can change `Demo` to `Walkthrough`, which has no `stages`.
+        // A `Demo` page could reveal this in one of its `stages`. But `HEADER` invites the author
+        // to change `Demo` to `Walkthrough`, which has no `stages`, so use a separate page.
         let fields = shows_override.into_iter().collect();
         let narration = narrate_step(&ViewOptions::default(), step);
         let revealed = chain([narration], Self::describe_chosen(step)).join(" ");
-        question_page + &page(&Self::page_title(last), &revealed, fields)
+        question_page + &page(&Self::page_title(last_step), &revealed, fields)
     }
 
-    /// Returns `true` if the caption after that of `node` is one step later, and asks nothing.
-    fn is_answered_by_next_step(&self, node: NodeId) -> bool {
+    /// Returns `true` if the next caption comes one step after `node`, and contains no question.
+    fn is_answered_by_next_caption(&self, node: NodeId) -> bool {
         let next = self.run.captioned_nodes().skip_while(|&other| other != node).nth(1);
         next.filter(|&next| self.run.step_number_of(next) == self.run.step_number_of(node) + 1)
             .and_then(|next| self.run.caption_at_node(next))
@@ -169,32 +170,32 @@ impl Recording<'_> {
         })
     }
 
-    /// Returns the `start` and `kind` fields that lead from the end of `previous` to the end of
-    /// `steps`.
-    fn action_fields(&self, steps: &[&Step], previous: &[&Step]) -> Vec<String> {
+    /// Returns the page's `start` and `kind` fields, which get the run from the end of
+    /// `previous_steps` to the end of `steps`.
+    fn action_fields(&self, steps: &[&Step], previous_steps: &[&Step]) -> Vec<String> {
         let shared = steps
             .iter()
-            .zip(previous)
+            .zip(previous_steps)
             .take_while(|(step, other)| step.action == other.action)
             .count();
         let mut fields = Vec::new();
-        if shared < previous.len() {
+        if shared < previous_steps.len() {
             // The page is on another branch than the previous page, so a new run replays the shared
             // steps.
             let cluster = format_cluster_and_options(self.run.setup());
-            let setup = action_list(&steps[..shared]);
+            let setup = format_action_list(&steps[..shared]);
             fields.push(format!("start: NewRun({cluster}, setup: {setup})"));
         }
         if shared < steps.len() {
-            let actions = action_list(&steps[shared..]);
+            let actions = format_action_list(&steps[shared..]);
             fields.push(format!("kind: Demo(actions: {actions})"));
         }
         fields
     }
 
     /// Names a page after its last step.
-    fn page_title(last: Option<&Step>) -> String {
-        match last.map(|step| (step, Milestone::of(step))) {
+    fn page_title(last_step: Option<&Step>) -> String {
+        match last_step.map(|step| (step, Milestone::of(step))) {
             Some((_, Some(milestone))) => milestone.describe(&ViewOptions::default()),
             Some((step, None)) => summarize_step(&ViewOptions::default(), step),
             None => "The start".to_owned(),
@@ -202,7 +203,7 @@ impl Recording<'_> {
     }
 }
 
-fn page_source(fields: impl Iterator<Item = String>) -> String {
+fn format_page_struct(fields: impl Iterator<Item = String>) -> String {
     let lines: String = fields.map(|field| format!("            {field},\n")).collect();
     format!("        Page(\n{lines}        ),\n")
 }
@@ -230,7 +231,7 @@ fn involves_replica(step: &Step) -> bool {
     is_request || step.before.world.replicas() != step.after.world.replicas()
 }
 
-fn action_list(steps: &[&Step]) -> String {
+fn format_action_list(steps: &[&Step]) -> String {
     let lines: String = format_steps(steps)
         .into_iter()
         .map(|line| format!("                {line:?},\n"))

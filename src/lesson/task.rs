@@ -14,13 +14,13 @@ use crate::engine::sim::{Action, ActionKind, ClientRequest, Step};
 use crate::engine::syntax::{LessonText, TaskSpec};
 use crate::engine::timeline::{NodeId, RunTree};
 
-/// The limit passed to [`BreadthFirstSearch::advance`] while the student waits for a suggestion.
-const MAX_HINT_SEARCH_STEPS: usize = 180_000;
+/// Keeps the search for a suggestion short, because the student waits for it.
+const MAX_SUGGESTION_SEARCH_STEPS: usize = 180_000;
 
 /// An exercise in which the student steers a run to a goal state.
 ///
-/// A task holds no progress of its own. Its methods take the student's `run`, which must continue
-/// the run that the lesson showed when it set the task.
+/// A task holds no progress of its own. Its methods take the student's `run`, which must pass
+/// through the state in which the task began.
 #[derive(Clone, Debug)]
 pub struct Task {
     /// The author's solution.
@@ -39,12 +39,12 @@ impl Task {
         compiled: &CompiledPage,
         hidden_messages: BTreeSet<MessageKind>,
     ) -> Self {
-        let first_step = compiled.start.step_number() as usize;
+        let steps_before_task = compiled.after_setup.step_number() as usize;
         Self {
             spec: Box::new(spec.clone()),
-            solution: compiled.end.actions().split_off(first_step),
+            solution: compiled.after_actions.actions().split_off(steps_before_task),
             hints: spec.hints.iter().map(LessonText::to_string).collect(),
-            start: compiled.start.current_node_id(),
+            start: compiled.after_setup.current_node_id(),
             hidden_messages,
         }
     }
@@ -61,7 +61,8 @@ impl Task {
         earlier.chain([run.state()]).any(|state| self.spec.end_condition().holds(state))
     }
 
-    /// Checks that the task permits `actions` as the next steps. Each counts toward the limits.
+    /// Checks that the task permits `actions` as the next steps. If it limits how often a kind of
+    /// action is used, earlier entries of `actions` count too.
     ///
     /// # Errors
     ///
@@ -71,17 +72,17 @@ impl Task {
         run: &RunTree,
         actions: impl IntoIterator<Item = &'a Action>,
     ) -> Result<(), ActionNotAllowed> {
-        let mut used = self.used_kinds(run);
+        let mut kinds_so_far = self.action_kinds_so_far(run);
         for action in actions {
-            self.spec.check_allowed(action, &used)?;
-            used.push(action.kind());
+            self.spec.check_allowed(action, &kinds_so_far)?;
+            kinds_so_far.push(action.kind());
         }
         Ok(())
     }
 
     /// Returns the number of deliveries left and the limit, or `None` if there is no limit.
     pub fn deliveries_left_and_limit(&self, run: &RunTree) -> Option<(usize, usize)> {
-        let left = self.spec.uses_left(ActionKind::Deliver, &self.used_kinds(run));
+        let left = self.spec.uses_left(ActionKind::Deliver, &self.action_kinds_so_far(run));
         left.zip(self.spec.limit(ActionKind::Deliver))
     }
 
@@ -94,14 +95,14 @@ impl Task {
             let limit = self.search_limit_for_kind(kind, run);
             budget = budget.with_limit(kind, limit.and_then(|times| times.try_into().ok()));
         }
-        let start = run.state().clone().with_workload(self.unissued_solution_requests(run));
+        let start = run.state().clone().with_workload(self.unsubmitted_solution_requests(run));
         new_goal_search(&start, self.spec.end_condition(), budget)
             .with_blocked_message_kinds(self.hidden_messages.clone())
     }
 
     /// Explains why the goal is no longer reachable, or returns `None` if it may still be.
     ///
-    /// If the search was inconclusive, only the author's `dead_ends` count.
+    /// If `outcome` is inconclusive, this detects only the dead ends that the author has listed.
     pub fn dead_end_reason(&self, run: &RunTree, outcome: &SearchOutcome) -> Option<String> {
         if matches!(outcome, SearchOutcome::Found { .. }) {
             return None;
@@ -111,7 +112,7 @@ impl Task {
         {
             return Some(dead_end.say.to_string());
         }
-        if *outcome != SearchOutcome::Exhausted || !self.is_solution_searchable() {
+        if *outcome != SearchOutcome::Exhausted || !self.can_search_try_authors_solution() {
             return None;
         }
         let reason = match self.deliveries_left_and_limit(run) {
@@ -135,19 +136,19 @@ impl Task {
         if taken.eq(self.solution.iter().take(steps.len())) {
             return self.solution.get(steps.len()).cloned();
         }
-        match self.new_solution_search(run).advance(MAX_HINT_SEARCH_STEPS)? {
+        match self.new_solution_search(run).advance(MAX_SUGGESTION_SEARCH_STEPS)? {
             SearchOutcome::Found { actions } => actions.first().cloned(),
             SearchOutcome::Exhausted | SearchOutcome::LimitReached => None,
         }
     }
 
     /// Returns the kind of each action since the start of the task.
-    fn used_kinds(&self, run: &RunTree) -> Vec<ActionKind> {
+    fn action_kinds_so_far(&self, run: &RunTree) -> Vec<ActionKind> {
         self.steps_in_attempt(run).into_iter().map(|step| step.action.kind()).collect()
     }
 
     /// Returns the client requests of the author's solution that the student has not submitted yet.
-    fn unissued_solution_requests(&self, run: &RunTree) -> Vec<ClientRequest> {
+    fn unsubmitted_solution_requests(&self, run: &RunTree) -> Vec<ClientRequest> {
         let mut left: Vec<&Action> = self.solution.iter().collect();
         for step in self.steps_in_attempt(run) {
             if let Some(index) = left.iter().position(|&action| *action == step.action) {
@@ -167,24 +168,24 @@ impl Task {
             return Some(0);
         }
         let in_solution = self.solution.iter().filter(|action| action.kind() == kind);
-        // Allow one more than the author's solution uses, because recovering from a student's
-        // mistake may take an extra action, such as another election.
-        let estimate = match in_solution.count() {
+        // Allow one more action of this kind than the author's solution uses, because recovering
+        // from a student's mistake may take an extra action, such as another election.
+        let allowance = match in_solution.count() {
             0 => 0,
             count => count + 1,
         };
-        let default = match kind {
-            // These are bounded by the messages in flight, the unsubmitted requests and the network
-            // faults. Other kinds, such as elections, could be repeated forever.
+        let default_limit = match kind {
+            // These kinds need no limit: the search runs out of messages, requests and faults to
+            // heal. Other kinds, such as elections, could be repeated forever.
             ActionKind::Deliver | ActionKind::Drop | ActionKind::Submit | ActionKind::Heal => None,
-            ActionKind::Restart => Some(estimate + run.world().crashed_machines().count()),
-            _ => Some(estimate),
+            ActionKind::Restart => Some(allowance + run.world().crashed_machines().count()),
+            _ => Some(allowance),
         };
-        self.spec.uses_left(kind, &self.used_kinds(run)).or(default)
+        self.spec.uses_left(kind, &self.action_kinds_so_far(run)).or(default_limit)
     }
 
     /// Returns `false` if the solution needs an action that no search tries, such as wiping a disk.
-    fn is_solution_searchable(&self) -> bool {
+    fn can_search_try_authors_solution(&self) -> bool {
         self.solution.iter().map(Action::kind).all(|kind| Budget::SEARCHED_KINDS.contains(&kind))
     }
 

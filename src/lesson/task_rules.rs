@@ -1,5 +1,5 @@
-//! Enforces the rules of a task, in which a student steers a run to a goal with limited actions,
-//! and checks that the author's solution obeys them.
+//! In a task, a student steers a run to a goal, using only the actions that the author allows. This
+//! module enforces those limits, and checks the author's own solution against them.
 //!
 //! Each `path` here is the task's place in the lesson's file, such as `pages[3].kind`, for errors.
 
@@ -15,16 +15,16 @@ pub(super) const MAX_SEARCH_STATES: usize = 200_000;
 /// The reason a task forbids an action.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum ActionNotAllowed {
-    /// The attempt has reached the maximum length.
+    /// The student's attempt has reached the maximum length.
     #[error("a task can take at most {MAX_TASK_STEPS} steps")]
     TooManySteps,
-    /// The action names a ballot, as in `elect L0 5`. The search that tells whether the goal is
-    /// still reachable never tries such actions, so no task allows them.
+    /// The action names a ballot, as in `elect L0 5`. No task allows that, because the search that
+    /// tells whether the goal is still reachable never tries it.
     #[error("a task picks the ballot for you; omit the ballot number")]
-    PickedBallot,
+    ExplicitBallot,
     /// The task permits only these kinds of action.
     #[error("this task allows only {}", format_action_kinds(.0))]
-    NotAmong(Vec<ActionKind>),
+    KindNotAmong(Vec<ActionKind>),
     /// This kind of action has been used as often as the task permits.
     #[error("this task allows `{kind}` only {}", format_repeat_count(*.limit))]
     LimitReached {
@@ -47,10 +47,10 @@ fn format_repeat_count(count: usize) -> String {
 }
 
 impl TaskSpec {
-    /// Returns the condition that completes the task. That is normally its `goal`, but a task whose
-    /// goal is impossible on purpose gives another condition in `ends`.
+    /// Returns the condition that completes the task. That is its `goal`, unless the goal is
+    /// impossible on purpose.
     pub(super) fn end_condition(&self) -> &Predicate {
-        self.ends.as_ref().unwrap_or(&self.goal)
+        self.ends_instead_when.as_ref().unwrap_or(&self.goal)
     }
 
     /// Returns how often `kind` may be used, or `None` if it is unlimited or not allowed at all.
@@ -59,30 +59,29 @@ impl TaskSpec {
         self.allow.contains(&kind).then_some(limit)
     }
 
-    /// Returns how many more times `kind` may be used, if it has a [limit](Self::limit). `used` has
-    /// the kind of each action so far.
-    pub(super) fn uses_left(&self, kind: ActionKind, used: &[ActionKind]) -> Option<usize> {
-        let times_used = used.iter().filter(|&&other| other == kind).count();
+    /// Returns how many more times `kind` may be used, if it has a [limit](Self::limit).
+    pub(super) fn uses_left(&self, kind: ActionKind, kinds_so_far: &[ActionKind]) -> Option<usize> {
+        let times_used = kinds_so_far.iter().filter(|&&other| other == kind).count();
         Some(self.limit(kind)?.saturating_sub(times_used))
     }
 
-    /// Checks that `action` may follow actions of the kinds `used`.
+    /// Checks that `action` is allowed next. `kinds_so_far` has the kind of each earlier action.
     pub(super) fn check_allowed(
         &self,
         action: &Action,
-        used: &[ActionKind],
+        kinds_so_far: &[ActionKind],
     ) -> Result<(), ActionNotAllowed> {
-        if used.len() >= MAX_TASK_STEPS {
+        if kinds_so_far.len() >= MAX_TASK_STEPS {
             return Err(ActionNotAllowed::TooManySteps);
         }
         if matches!(action, Action::StartElectionWith(_)) {
-            return Err(ActionNotAllowed::PickedBallot);
+            return Err(ActionNotAllowed::ExplicitBallot);
         }
         let kind = action.kind();
         if !self.allow.contains(&kind) {
-            return Err(ActionNotAllowed::NotAmong(self.allow.iter().copied().collect()));
+            return Err(ActionNotAllowed::KindNotAmong(self.allow.iter().copied().collect()));
         }
-        match (self.limit(kind), self.uses_left(kind, used)) {
+        match (self.limit(kind), self.uses_left(kind, kinds_so_far)) {
             (Some(limit), Some(0)) => Err(ActionNotAllowed::LimitReached { kind, limit }),
             _ => Ok(()),
         }
@@ -93,8 +92,8 @@ impl TaskSpec {
 ///
 /// # Errors
 ///
-/// Fails unless every action is enabled and permitted, and the goal is first reached by the last
-/// action.
+/// Fails if an action is not enabled or not permitted, if the goal holds before the last action, or
+/// if it doesn't hold afterward.
 pub(super) fn replay_solution(
     path: &FieldPath,
     task: &TaskSpec,
@@ -102,12 +101,12 @@ pub(super) fn replay_solution(
 ) -> Result<RunTree, FieldError> {
     let goal = task.end_condition();
     let goal_error = |problem: &str| {
-        let field = if task.ends.is_some() { "ends" } else { "goal" };
+        let field = if task.has_impossible_goal() { "ends" } else { "goal" };
         let goal = format_predicate(goal);
         path.join_field(field).error(format!("the goal {goal} {problem}"))
     };
     let mut run = start.clone();
-    let mut used = Vec::new();
+    let mut kinds_so_far = Vec::new();
     if goal.holds(run.state()) {
         return Err(goal_error("already holds at the start of the task"));
     }
@@ -124,8 +123,8 @@ pub(super) fn replay_solution(
                      shorten the solution or strengthen the goal"
                 )));
             }
-            task.check_allowed(&action, &used).map_err(|error| step_error(&error))?;
-            used.push(action.kind());
+            task.check_allowed(&action, &kinds_so_far).map_err(|error| step_error(&error))?;
+            kinds_so_far.push(action.kind());
             run.apply(action).map_err(|error| step_error(&error))?;
         }
     }
@@ -142,8 +141,8 @@ fn check_names_exist(path: &FieldPath, task: &TaskSpec, world: &World) -> Result
         predicate.check_names_exist(world).map_err(|error| path.error(error))
     };
     check(path.join_field("goal"), &task.goal)?;
-    if let Some(ends) = &task.ends {
-        check(path.join_field("ends"), ends)?;
+    if let Some(end_condition) = &task.ends_instead_when {
+        check(path.join_field("ends"), end_condition)?;
     }
     for (index, dead_end) in task.dead_ends.iter().enumerate() {
         check(path.join_field("dead_ends").join_index(index).join_field("when"), &dead_end.when)?;

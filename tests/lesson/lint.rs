@@ -1,5 +1,5 @@
-//! Lints for the built-in lessons: long texts, unexplained terms, guessable answers, and tasks that
-//! need no thought or that hide a process. A frame is what a lesson shows between two key presses.
+//! Lints for the built-in lessons: long texts, unexplained terms, guessable answers, tasks that one
+//! repeated key solves, and so on. A frame is what a lesson shows between two key presses.
 
 use std::collections::BTreeSet;
 
@@ -14,8 +14,8 @@ use paxoscope::tui::app::Session;
 use crate::common::screen::{Tui, lesson};
 
 const MAX_WORDS_PER_PAGE: usize = 55;
-/// A page that doesn't draw the cluster has room for more, such as the whole safety proof.
-const MAX_WORDS_WITHOUT_PICTURE: usize = 140;
+/// A page that doesn't draw the cluster has room for more words, such as the whole safety proof.
+const MAX_WORDS_WITHOUT_CLUSTER: usize = 140;
 const MAX_WORDS_PER_SENTENCE: usize = 28;
 const MAX_REPEATED_PRESSES: usize = 30;
 
@@ -46,7 +46,7 @@ fn no_duration_would_be_highlighted_as_a_ballot() {
     }
 }
 
-/// Returns the choices of every question, in teaching order.
+/// Returns the page title and the choices of every question, in teaching order.
 fn questions() -> Vec<(String, Vec<QuizChoice>)> {
     self_study_frames()
         .filter_map(|frame| match &frame.kind {
@@ -58,12 +58,12 @@ fn questions() -> Vec<(String, Vec<QuizChoice>)> {
         .collect()
 }
 
-/// Scores a choice, given its position, all the choices, and the positions of the earlier right
-/// answers.
-type Strategy = fn(usize, &[QuizChoice], &[usize]) -> i64;
+/// Scores one choice. The arguments are its index, all the choices of its question, and the index
+/// of the right answer to each earlier question.
+type GuessingStrategy = fn(usize, &[QuizChoice], &[usize]) -> i64;
 
 /// Ways to pick an answer without knowing any Paxos. Each picks a choice with the highest score.
-const STRATEGIES: [(&str, Strategy); 9] = [
+const GUESSING_STRATEGIES: [(&str, GuessingStrategy); 9] = [
     ("the first", |index, _, _| -(index as i64)),
     ("the second", |index, _, _| i64::from(index == 1)),
     ("the last", |index, _, _| index as i64),
@@ -86,12 +86,12 @@ const STRATEGIES: [(&str, Strategy); 9] = [
 #[test]
 fn no_simple_strategy_finds_the_right_answers() {
     /// About two standard deviations of a random guesser's score.
-    const MARGIN: f64 = 0.1;
+    const MAX_LEAD_OVER_CHANCE: f64 = 0.1;
     let questions = questions();
     let mean = |sum: f64| sum / questions.len() as f64;
     let chance = mean(questions.iter().map(|(_, choices)| 1.0 / choices.len() as f64).sum());
-    let mut winners = Vec::new();
-    for (name, strategy) in STRATEGIES {
+    let mut winning_strategies = Vec::new();
+    for (name, strategy) in GUESSING_STRATEGIES {
         let (mut earlier, mut points) = (Vec::new(), 0.0);
         for (_, choices) in &questions {
             let right = choices.iter().position(|choice| choice.is_correct).unwrap();
@@ -100,11 +100,11 @@ fn no_simple_strategy_finds_the_right_answers() {
             points += f64::from(picks.contains(&right)) / picks.len() as f64;
             earlier.push(right);
         }
-        if mean(points) > chance + MARGIN {
-            winners.push((name, mean(points)));
+        if mean(points) > chance + MAX_LEAD_OVER_CHANCE {
+            winning_strategies.push((name, mean(points)));
         }
     }
-    assert!(winners.is_empty(), "{winners:.2?} beat {chance:.2}");
+    assert!(winning_strategies.is_empty(), "{winning_strategies:.2?} beat {chance:.2}");
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn choices_like_none_of_the_above_are_sometimes_right() {
     let none_choices = choices
         .filter(|choice| choice.text.starts_with("Neither") || choice.text.starts_with("None"));
     let (right, wrong): (Vec<_>, Vec<_>) = none_choices.partition(|choice| choice.is_correct);
-    // By chance, one of four choices is wrong 3 times as often as right. Allow twice that ratio.
+    // A random choice among four is wrong 3 times as often as right. Allow twice that ratio.
     assert!(wrong.len() <= 6 * right.len(), "{} to {}", wrong.len(), right.len());
 }
 
@@ -146,7 +146,8 @@ fn main_course_and_pseudocode_tour_have_an_exercise_every_ten_frames() {
 #[test]
 fn steps_of_the_safety_proof_are_worded_the_same_everywhere() {
     let frames = lesson_frames(&lesson("safety")).unwrap();
-    let all_texts = frames.iter().flat_map(texts).map(|text| strip_markdown(&text)).join("\n");
+    let all_texts =
+        frames.iter().flat_map(student_texts).map(|text| strip_markdown(&text)).join("\n");
     for step in ["Overlap: ", "Promise: ", "pmax: ", "Induction: "] {
         let wordings = all_texts
             .lines()
@@ -179,7 +180,7 @@ fn scouts_and_commanders_are_defined_where_they_first_appear() {
     for term in ["scout", "commander"] {
         let mut texts = self_study_frames().flat_map(|frame| {
             let mut texts = vec![frame.lesson.about.to_string()];
-            texts.extend(self::texts(&frame));
+            texts.extend(student_texts(&frame));
             texts
         });
         let first = texts.find(|text| text.to_lowercase().contains(term)).unwrap();
@@ -190,8 +191,8 @@ fn scouts_and_commanders_are_defined_where_they_first_appear() {
 /// The paper's labels, such as "invariant A5", belong in the speaker notes.
 #[test]
 fn student_texts_do_not_cite_invariants_by_number() {
-    for text in self_study_frames().flat_map(|frame| texts(&frame)) {
-        for (_, rest) in text.match_indices("invariant").map(|(at, _)| text.split_at(at)) {
+    for text in self_study_frames().flat_map(|frame| student_texts(&frame)) {
+        for (_, rest) in text.match_indices("invariant").map(|(start, _)| text.split_at(start)) {
             let next_word = rest.split(' ').nth(1).unwrap_or_default();
             assert!(!next_word.contains(char::is_numeric), "{text}");
         }
@@ -220,12 +221,9 @@ fn lint(lesson: &std::sync::Arc<Lesson>) -> Vec<String> {
         let mut report = |problem: String| {
             problems.push(format!("{} ({}): {problem}", lesson.file, frame.page_spec().title));
         };
-        let max_words = if frame.view.visible.is_empty() {
-            MAX_WORDS_WITHOUT_PICTURE
-        } else {
-            MAX_WORDS_PER_PAGE
-        };
-        for text in texts(frame) {
+        let hides_cluster = frame.view.visible.is_empty();
+        let max_words = if hides_cluster { MAX_WORDS_WITHOUT_CLUSTER } else { MAX_WORDS_PER_PAGE };
+        for text in student_texts(frame) {
             let text = strip_markdown(&text);
             let count = text.split_whitespace().count();
             if count > max_words {
@@ -239,7 +237,7 @@ fn lint(lesson: &std::sync::Arc<Lesson>) -> Vec<String> {
             }
         }
         let is_task_with_reachable_goal = matches!(frame.kind, FrameKind::Task(_))
-            && frame.page_spec().task().is_some_and(|task| task.ends.is_none());
+            && frame.page_spec().task().is_some_and(|task| !task.has_impossible_goal());
         for keys in [&["space"][..], &["down", "space"]]
             .into_iter()
             .filter(|keys| is_task_with_reachable_goal && is_solved_by_repeating(frame, keys))
@@ -254,7 +252,8 @@ fn lint(lesson: &std::sync::Arc<Lesson>) -> Vec<String> {
 fn is_solved_by_repeating(task: &LessonFrame, keys: &[&str]) -> bool {
     let mut session = Session::lesson(&task.lesson).unwrap();
     session.go_to_page(task.page);
-    // `Tui::of` would wait for the search that checks whether the task is still solvable.
+    // Call the app directly. The helpers of `Tui` would wait for the app's background search, which
+    // checks whether the task is still solvable.
     let mut tui = Tui::home(Vec::new());
     _ = tui.app.open(session);
     (0..MAX_REPEATED_PRESSES).any(|_| {
@@ -265,8 +264,8 @@ fn is_solved_by_repeating(task: &LessonFrame, keys: &[&str]) -> bool {
     })
 }
 
-/// Returns the frame's text, its answers and their feedback, its hints and its dead-end messages.
-fn texts(frame: &LessonFrame) -> Vec<String> {
+/// Returns all that a student may read on `frame`, including feedback and hints.
+fn student_texts(frame: &LessonFrame) -> Vec<String> {
     let page = frame.page_spec();
     let mut texts = vec![frame.text.clone()];
     if let FrameKind::Answer(choices) = &frame.kind {

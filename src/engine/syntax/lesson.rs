@@ -94,7 +94,7 @@ fn check_choices(question: &QuestionSpec, path: &FieldPath) -> Result<(), FieldE
         return Err(path.join_field("wrong").error(message));
     }
     let count = question.wrong.len() + 1;
-    if question.position.is_some_and(|position| !(1..=count).contains(&position)) {
+    if question.right_answer_position.is_some_and(|position| !(1..=count).contains(&position)) {
         let message = format!("expected a position from 1 to {count}, the number of answers");
         return Err(path.join_field("position").error(message));
     }

@@ -31,15 +31,15 @@ pub struct Page {
     pub statement: bool,
     /// Speaker notes, which only the lecturer sees.
     pub notes: Option<LessonText>,
-    /// Whether the page is left out. It keeps its number, and its actions still run, so the pages
-    /// that continue from it are not affected.
+    /// Whether the page is skipped, like a hidden slide. It keeps its number, and its actions still
+    /// run, so the pages that continue from it are not affected.
     #[serde(default)]
     pub hidden: bool,
 
     /// The state that the page starts from.
     #[serde(default)]
     pub start: PageStart,
-    /// Actions applied silently before the page is shown.
+    /// Actions that prepare the page's starting state. They take no key presses.
     #[serde(default)]
     pub setup: Vec<LessonText>,
     /// What happens on the page.
@@ -49,8 +49,9 @@ pub struct Page {
     #[serde(default)]
     pub expect: Vec<LessonText>,
     /// A simulation on a virtual clock, which is shown after the rest of the page.
+    #[serde(rename = "timed")]
     pub timed: Option<TimedSpec>,
-    /// Whether Enter lists the pseudocode of all roles on this page.
+    /// Whether pressing Enter on this page opens the pseudocode of all roles.
     #[serde(default)]
     pub lists_pseudocode: bool,
     /// Whether to omit the description and highlighting of the last step, because they would give
@@ -68,12 +69,12 @@ pub struct Page {
 
     /// Lists the page in the FAQ, with its title as the question.
     pub faq: Option<FaqListing>,
-    /// The titles of FAQ entries to list first while this page is shown.
+    /// The titles of the entries that the FAQ lists first if it is opened from this page.
     #[serde(default)]
     pub related_questions: Vec<LessonText>,
     /// The lines of pseudocode that this page explains. On screen, they link to it.
-    #[serde(default)]
-    pub explains: Vec<CodeLineName>,
+    #[serde(rename = "explains", default)]
+    pub explained_code_lines: Vec<CodeLineName>,
 }
 
 impl Page {
@@ -117,8 +118,9 @@ pub enum PageKind {
     },
     /// The text is shown first, and then each key press applies one action.
     Walkthrough {
-        /// A custom hint for the key that applies the first action, such as "deliver the p1a".
-        press: Option<LessonText>,
+        /// The on-screen label of the key that applies the first action, such as "deliver the p1a".
+        #[serde(rename = "press")]
+        first_key_label: Option<LessonText>,
         /// The actions.
         actions: Vec<LessonText>,
         /// The text shown after the last action; by default, the page's text stays.
@@ -136,9 +138,9 @@ pub enum PageKind {
 pub enum PagePanel {
     /// The sequence diagram of the steps after the page's `setup`, and of the messages in flight.
     Sequence,
-    /// The messages and message delays of each command and election.
+    /// How many messages and message delays each command and each election took.
     Costs,
-    /// The handlers that the page's last step ran, or the one that is about to run.
+    /// The pseudocode that the page's last step ran, or that is about to run.
     Code,
     /// The replicas' logs, each as a strip of slots.
     Log(SlotStripSpec),
@@ -162,7 +164,7 @@ pub struct SlotStripSpec {
     pub counters: bool,
     /// Whether to show the slots for which the replica may propose.
     pub window: bool,
-    /// Whether to show which acceptors the replica expects to decide each slot.
+    /// Whether to show each slot's configuration of acceptors, as far as the replica knows it.
     pub acceptors: bool,
 }
 
@@ -186,7 +188,7 @@ pub struct NewRunSpec {
     pub cluster: Cluster,
     /// The initial protocol options.
     pub options: ProtocolOptions,
-    /// Actions applied silently before the run's first page.
+    /// Actions that prepare the run, before the page's own `setup`.
     pub setup: Vec<LessonText>,
 }
 
@@ -204,7 +206,7 @@ pub struct FaqListing {
     pub phrasings: Vec<LessonText>,
 }
 
-/// Names a line of pseudocode by the beginning of its listing's heading and by its own text, as in
+/// Identifies a line of pseudocode by a prefix of the heading above it and the line's text, as in
 /// `("Scout", "if b' = b:")`.
 #[derive(Clone, PartialEq, Eq, Debug, Deserialize)]
 pub struct CodeLineName(String, String);
@@ -250,7 +252,7 @@ pub struct TimedSpec {
     /// The quantity on the plot.
     #[serde(default)]
     pub plot: PlotQuantity,
-    /// The parts, each of which starts where the last one ended.
+    /// The timetable, split into consecutive parts.
     pub parts: Vec<TimedPartSpec>,
     /// A text that follows the last part, and has the screen to itself.
     pub conclusion: Option<LessonText>,
@@ -278,11 +280,12 @@ pub struct QuestionSpec {
     pub ask: LessonText,
     /// The correct answer.
     pub right: ChoiceSpec,
-    /// The other answers, in the order in which they are shown: one to eight.
+    /// One to eight wrong answers, in the order in which they are shown.
     pub wrong: Vec<ChoiceSpec>,
     /// The place of the right answer among all of them, from 1. By default, it is derived from a
     /// hash of `ask`.
-    pub position: Option<usize>,
+    #[serde(rename = "position")]
+    pub right_answer_position: Option<usize>,
     /// Actions that run once the question has been answered.
     #[serde(default)]
     pub actions: Vec<LessonText>,
@@ -304,9 +307,10 @@ pub struct ChoiceSpec {
 pub struct TaskSpec {
     /// The state that the student must reach.
     pub goal: Predicate,
-    /// For a task whose goal is impossible on purpose, the condition that ends it instead.
+    /// Present if `goal` is impossible on purpose. The task then ends when this condition holds.
     /// Validation proves by search that the goal is unreachable.
-    pub ends: Option<Predicate>,
+    #[serde(rename = "ends")]
+    pub ends_instead_when: Option<Predicate>,
     /// The kinds of action that the student may use; by default, only `deliver`.
     #[serde(default = "deliver_only")]
     pub allow: BTreeSet<ActionKind>,
@@ -319,14 +323,21 @@ pub struct TaskSpec {
     /// Hints, revealed one at a time. The last one should nearly give the solution away.
     #[serde(default)]
     pub hints: Vec<LessonText>,
-    /// Actions that solve the task. The goal must first hold after the last one.
+    /// Actions that solve the task. The goal must hold after the last action, and no earlier.
     pub solution: Vec<LessonText>,
     /// The text shown once the task is solved.
     pub after: Option<LessonText>,
-    /// Whether the page ends by replaying, without the injected bug, the first step that broke a
-    /// rule.
+    /// Whether the page ends with a replay: the first step at which an injected bug broke a rule of
+    /// Paxos is taken again, without the bug.
     #[serde(default)]
     pub replay_without_bug: bool,
+}
+
+impl TaskSpec {
+    /// Returns `true` if the author has made the goal impossible on purpose.
+    pub const fn has_impossible_goal(&self) -> bool {
+        self.ends_instead_when.is_some()
+    }
 }
 
 fn deliver_only() -> BTreeSet<ActionKind> {
@@ -358,7 +369,7 @@ impl<'de> Deserialize<'de> for ViewItem {
 
 /// A string from a lesson file: safe to print, and without unclosed Markdown delimiters.
 ///
-/// Lines that are wrapped in the file are joined, leaving one per paragraph or list item.
+/// Lines that are wrapped in the file are joined, leaving one line per paragraph or list item.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct LessonText(String);
 
