@@ -61,7 +61,10 @@ impl Animator {
 
     /// While the message of the last step is still traveling, returns the state before that step,
     /// to be drawn in place of `after`.
-    pub(super) fn before_arrival<'a>(&'a self, after: &SceneInput<'a>) -> Option<SceneInput<'a>> {
+    pub(super) fn scene_input_before_arrival<'a>(
+        &'a self,
+        after: &SceneInput<'a>,
+    ) -> Option<SceneInput<'a>> {
         let animation = self.animation.as_ref().filter(|animation| self.now < animation.arrival)?;
         let elapsed = self.now.saturating_sub(animation.start);
         let duration = animation.arrival.saturating_sub(animation.start);

@@ -22,17 +22,17 @@ pub(super) fn check_available(
         (AppCommand::Blank, _) if !has_open_lesson => {
             Err(InputError::Unsupported(AppCommand::Blank))
         }
-        (_, Err(_)) if works_at_home(command) => Ok(()),
+        (_, Err(_)) if works_on_home_screen(command) => Ok(()),
         (_, Err(no_run)) => Err(no_run),
         // These need two leaders. If a lesson's page has only one, its experiment adds another.
-        (AppCommand::Duel | AppCommand::RivalCommands, Ok(session)) => {
-            session.with_free_play(|play| check_has_target(command, &play.scene_input()))
+        (AppCommand::ToggleDuel | AppCommand::RivalCommands, Ok(session)) => {
+            session.read_as_free_play(|play| check_has_target(command, &play.scene_input()))
         }
         (_, Ok(session)) => check_has_target(command, &session.scene_input()),
     }
 }
 
-const fn works_at_home(command: &AppCommand) -> bool {
+const fn works_on_home_screen(command: &AppCommand) -> bool {
     matches!(
         command,
         AppCommand::Move(_)
@@ -43,7 +43,7 @@ const fn works_at_home(command: &AppCommand) -> bool {
             | AppCommand::OpenSavedRun(_)
             | AppCommand::ReturnToSavedRuns
             | AppCommand::NewSandbox
-            | AppCommand::RestartLesson(_)
+            | AppCommand::OpenLessonAtStart(_)
             | AppCommand::AskToDeleteRun(_)
             | AppCommand::DeleteSavedRun(_)
             | AppCommand::Cancel
@@ -55,8 +55,8 @@ const fn works_at_home(command: &AppCommand) -> bool {
 fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), InputError> {
     let world = input.run.world();
     match command {
-        AppCommand::Open(Menu::Target(targeted)) => match &targeted.targets {
-            Targets::Nodes(targets) if targeted.eligible_nodes(world).is_empty() => {
+        AppCommand::Open(Menu::Target(targeted_command)) => match &targeted_command.targets {
+            Targets::Nodes(targets) if targeted_command.eligible_nodes(world).is_empty() => {
                 Err(InputError::NoTarget(targets.error_if_none))
             }
             Targets::Messages { .. }
@@ -64,7 +64,7 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
             {
                 Err(InputError::NoMessageInFlight)
             }
-            Targets::Nodes(_) | Targets::Messages { .. } | Targets::Side => Ok(()),
+            Targets::Nodes(_) | Targets::Messages { .. } | Targets::PartitionSide => Ok(()),
         },
         AppCommand::Move(Move::Digit(_))
             if !matches!(input.screen, ScreenKind::Page(_))
@@ -72,7 +72,7 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
         {
             Err(InputError::NoMessageInFlight)
         }
-        AppCommand::Duel => Ok(plan_duel_toggle(input.run.state()).map(drop)?),
+        AppCommand::ToggleDuel => Ok(plan_duel_toggle(input.run.state()).map(drop)?),
         AppCommand::RivalCommands => Ok(plan_rival_commands(input.run).map(drop)?),
         AppCommand::Heal if !world.has_network_fault() => Err(InputError::NoLinkIsCut),
         AppCommand::Open(Menu::Submit) if world.cluster().clients == 0 => Err(InputError::NoClient),
@@ -80,20 +80,20 @@ fn check_has_target(command: &AppCommand, input: &SceneInput<'_>) -> Result<(), 
             Err(InputError::NoClientIsUp)
         }
         AppCommand::ReplayWithoutBug if input.view.hides_bug(world.context()) => {
-            Err(InputError::BugIsHidden)
+            Err(InputError::ReplayWouldSpoil)
         }
         AppCommand::ReplayWithoutBug if !world.context().quorums_intersect() => {
-            Err(InputError::UnsafeQuorums)
+            Err(InputError::ReplayNeedsSafeQuorums)
         }
-        AppCommand::ReplayWithoutBug if !has_faulty_step(input.run) => {
-            Err(InputError::NoFaultyStep)
+        AppCommand::ReplayWithoutBug if !deviates_after_correct_start(input.run) => {
+            Err(InputError::NoStepAffectedByBug)
         }
         _ => Ok(()),
     }
 }
 
 /// Returns `true` if `run` began as correct Paxos and a later step deviated from it.
-fn has_faulty_step(run: &RunTree) -> bool {
+fn deviates_after_correct_start(run: &RunTree) -> bool {
     let has_correct_start = run.step_at(1).is_some_and(|step| !step.before.monitor.has_deviated());
     has_correct_start && run.state().monitor.has_deviated()
 }
@@ -114,7 +114,7 @@ pub(super) fn unsafe_setting_to_demonstrate(
 }
 
 /// Returns the bug or unsafe quorums whose counterexample can be opened and is not yet on screen.
-pub(super) fn counterexample_on_offer(workspace: &Workspace) -> Option<UnsafeSetting> {
+pub(super) fn counterexample_to_suggest(workspace: &Workspace) -> Option<UnsafeSetting> {
     let unsafe_setting = unsafe_setting_to_demonstrate(workspace).ok()?;
     let play = workspace.session().ok()?.free_play();
     (!play.is_some_and(|play| play.is_counterexample_of(unsafe_setting))).then_some(unsafe_setting)
@@ -128,7 +128,7 @@ pub(super) fn current_options(
 ) -> Result<OptionsMenuValues, InputError> {
     let session = workspace.session()?;
     if session.has_open_task() {
-        return Err(InputError::RulesAreFixed);
+        return Err(InputError::RulesAreFixedInTask);
     }
-    Ok(session.with_free_play(|play| options::menu_values(play, shows_outcome)))
+    Ok(session.read_as_free_play(|play| options::menu_values(play, shows_outcome)))
 }

@@ -34,7 +34,7 @@ impl HomeItem {
     /// Returns the item's name.
     pub fn label(self, library: &ContentLibrary) -> &'static str {
         match self {
-            Self::Continue if library.latest_lesson().is_none() => "Start here",
+            Self::Continue if library.last_opened_lesson().is_none() => "Start here",
             Self::Continue => "Continue",
             Self::Sandbox => "Sandbox",
             Self::Slides => "Slides",
@@ -145,7 +145,7 @@ impl Home {
             (Move::Digit(digit), _) => opening(HomeItem::with_digit(digit).ok_or(unsupported)?),
             (Move::Reset, item @ HomeItem::Sandbox) => (item, Some(AppCommand::NewSandbox)),
             (Move::Reset, item @ HomeItem::Slides) => {
-                (item, Some(AppCommand::RestartLesson(Arc::clone(library.slides()))))
+                (item, Some(AppCommand::OpenLessonAtStart(Arc::clone(library.slides()))))
             }
             _ => return Err(unsupported),
         };
@@ -155,7 +155,7 @@ impl Home {
 
     /// Selects the item that reopens the lesson or run being closed, so that Space undoes an
     /// accidental `q`.
-    pub(super) fn offer_to_resume(&mut self, is_lesson: bool) {
+    pub(super) fn select_item_that_reopens(&mut self, is_lesson: bool) {
         if self.selected_item != HomeItem::SavedRuns {
             *self = Self::new(if is_lesson { HomeItem::Continue } else { HomeItem::Sandbox });
         }

@@ -211,14 +211,14 @@ impl ContentLibrary {
     }
 
     /// Returns the lesson or lecture that the user had open last.
-    pub(super) fn latest_lesson(&self) -> Option<&Arc<Lesson>> {
+    pub(super) fn last_opened_lesson(&self) -> Option<&Arc<Lesson>> {
         self.lesson_progress.iter().find_map(|progress| self.find_lesson(&progress.lesson))
     }
 
     /// Returns the lesson to continue with: the latest one, if it can be resumed, and otherwise the
     /// next one that isn't done. If all are done, returns the slides.
     pub fn suggested_lesson(&self) -> &Arc<Lesson> {
-        let latest = self.latest_lesson();
+        let latest = self.last_opened_lesson();
         if let Some(lesson) = latest.filter(|lesson| self.resume_page_number(lesson).is_some()) {
             return lesson;
         }

@@ -56,4 +56,4 @@ pub use state::{App, LaunchSettings};
 pub use workspace::Workspace;
 
 /// The units of work that a search does in one tick, which take as long as a redraw or two.
-const STEPS_PER_SLICE: usize = 4_000;
+const SEARCH_STEPS_PER_TIME_SLICE: usize = 4_000;

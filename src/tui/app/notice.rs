@@ -9,7 +9,7 @@ pub(super) struct Notice {
     /// Whether the text says why an input was refused.
     is_rejection: bool,
     /// The number of lines that have been scrolled out of view.
-    hidden_lines: usize,
+    lines_scrolled: usize,
     /// Whether the last redraw had no room for the end of the text.
     is_cut_off: bool,
 }
@@ -35,7 +35,7 @@ impl Notice {
     /// stays.
     pub(super) fn scrolled_text(&self) -> Option<String> {
         let lines: Vec<_> = self.text()?.lines().collect();
-        let first = self.hidden_lines.min(lines.len().saturating_sub(1));
+        let first = self.lines_scrolled.min(lines.len().saturating_sub(1));
         Some(lines[first..].join("\n"))
     }
 
@@ -46,12 +46,12 @@ impl Notice {
     /// Scrolls by a line if `key` is ↑ or ↓ and the text doesn't fit. Returns whether it used
     /// `key`.
     pub(super) fn scroll(&mut self, key: Key) -> bool {
-        if self.text.is_none() || !self.is_cut_off && self.hidden_lines == 0 {
+        if self.text.is_none() || !self.is_cut_off && self.lines_scrolled == 0 {
             return false;
         }
-        self.hidden_lines = match key {
-            Key::Up => self.hidden_lines.saturating_sub(1),
-            Key::Down => self.hidden_lines + usize::from(self.is_cut_off),
+        self.lines_scrolled = match key {
+            Key::Up => self.lines_scrolled.saturating_sub(1),
+            Key::Down => self.lines_scrolled + usize::from(self.is_cut_off),
             _ => return false,
         };
         true

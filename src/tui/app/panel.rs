@@ -105,7 +105,7 @@ impl PanelState {
         Self { fit, ..self }
     }
 
-    pub(super) const fn set_fit(&mut self, fit: PanelFit, scroll: isize) {
+    pub(super) const fn set_fit_and_scroll(&mut self, fit: PanelFit, scroll: isize) {
         (self.fit, self.scroll) = (fit, scroll);
     }
 

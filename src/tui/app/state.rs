@@ -103,7 +103,7 @@ impl App {
         if is_ignored || self.overlay().is_none() && self.notice.scroll(key) {
             return Vec::new();
         }
-        self.handle_input(|app| match app.read_key(key)? {
+        self.handle_input(|app| match app.command_for_key(key)? {
             Some(command) => app.update(command),
             None => Ok(FollowUp::Nothing),
         })
@@ -111,7 +111,7 @@ impl App {
 
     /// Returns the app command that `key` is bound to. An open overlay gets the key instead, and
     /// yields an app command only if the key completes it.
-    fn read_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
+    fn command_for_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         let Some(overlay) = self.overlay() else {
             let has_run = self.session().is_some();
             let command =
@@ -195,12 +195,12 @@ impl App {
         self.is_screen_blanked = false;
         self.animator.stop();
         let before = self.session().map(StepAndFrame::of);
-        let verdict_before = self.verdict_at_start();
+        let verdict_before = self.checker_verdict_if_at_start();
 
         let result = handler(self);
 
         // If the model checker found this run, show its verdict again on returning to the start.
-        if let Some(verdict) = self.verdict_at_start()
+        if let Some(verdict) = self.checker_verdict_if_at_start()
             && Some(&verdict) != verdict_before.as_ref()
         {
             self.notify(verdict);
@@ -271,7 +271,7 @@ impl App {
             Preempt(leader) => {
                 workspace.change_run_or_fork(|play| interventions::preempt(play, leader))?;
             }
-            Duel => return workspace.change_run_or_fork(interventions::toggle_duel),
+            ToggleDuel => return workspace.change_run_or_fork(interventions::toggle_duel),
             RivalCommands => {
                 return workspace.change_run_or_fork(interventions::start_rival_commands);
             }
@@ -279,7 +279,7 @@ impl App {
                 workspace.change_run_or_fork(|play| interventions::isolate(play, &side))?;
             }
             ApplyOptions(values) => return self.apply_options(&values),
-            Caption(text) => workspace.change_run_or_fork(|play| {
+            SetCaption(text) => workspace.change_run_or_fork(|play| {
                 play.set_caption(&text);
                 Ok(())
             })?,
@@ -295,7 +295,7 @@ impl App {
             ReplayWithoutBug => open::replay_without_bug(workspace)?,
             OpenLesson(lesson) => return open::resumed_lesson(workspace, &lesson, Workspace::push),
             NextLesson(next) => return open::resumed_lesson(workspace, &next, Workspace::replace),
-            RestartLesson(lesson) => return open::lesson_at_start(workspace, &lesson),
+            OpenLessonAtStart(lesson) => return open::lesson_at_start(workspace, &lesson),
             OpenFaqEntry(lesson, page) => workspace.push(Session::faq_entry(&lesson, page)?),
             StartOver => workspace.session_mut()?.start_lesson_over(),
 
@@ -311,7 +311,7 @@ impl App {
             AskToStartOver => self.overlays.open(start_over_picker()),
             AskToDeleteRun(stem) => self.ask_to_delete_run(&stem),
             ReturnToSavedRuns => self.return_to_saved_runs()?,
-            Reach(question) => return self.ask_reach_question(&question),
+            AskReachQuestion(question) => return self.ask_reach_question(&question),
             Search(goal) => self.overlays.open(menus::search_overlay(goal, workspace.session()?)?),
 
             NextPanel => self.panel.cycle_tab(Next),
@@ -348,8 +348,8 @@ impl App {
         match session.command_for_move(movement, has_session_below)? {
             Some(command) => self.update(command),
             None => {
-                let animates = !self.settings.no_animation;
-                Ok(self.workspace.session_mut()?.handle_move(movement, animates)?.into())
+                let animates_plots = !self.settings.no_animation;
+                Ok(self.workspace.session_mut()?.handle_move(movement, animates_plots)?.into())
             }
         }
     }
@@ -380,10 +380,10 @@ impl App {
             history,
         )?;
         self.overlays.open(overlay);
-        if let Menu::Target(targeted) = menu
-            && let Targets::Messages { .. } = targeted.targets
+        if let Menu::Target(targeted_command) = menu
+            && let Targets::Messages { .. } = targeted_command.targets
         {
-            self.workspace.session_mut()?.set_choosing_messages(true);
+            self.workspace.session_mut()?.set_choosing_messages_by_hand(true);
         }
         Ok(())
     }
@@ -409,7 +409,7 @@ impl App {
     /// Calls `close`, which ends one or all sessions, and also closes the panel and the overlay.
     fn close_sessions(&mut self, close: fn(&mut Workspace)) {
         if let Some(bottom) = self.workspace.sessions().first() {
-            self.home.offer_to_resume(bottom.guide().is_some());
+            self.home.select_item_that_reopens(bottom.guide().is_some());
         }
         close(&mut self.workspace);
         self.panel.reset_size_and_scroll();
@@ -422,19 +422,24 @@ impl App {
     /// Opens `session` in place of any that are open.
     #[must_use]
     pub fn open(&mut self, session: Session) -> Vec<Effect> {
-        self.handle_input(|app| Ok(app.open_alone(session)))
+        self.handle_input(|app| Ok(app.close_all_and_open(session)))
     }
 
     /// Opens `text`, the saved run `file_stem`, in response to [`Effect::OpenSavedRun`].
     ///
-    /// `is_ours` means that no other window can write the file. Changes are saved to a copy if it
+    /// `has_exclusive_access` means that no other window can write the file. Changes are saved to a copy if it
     /// is `false`, or if the run can be loaded only in part.
     #[must_use]
-    pub fn open_saved_run(&mut self, file_stem: &str, text: &str, is_ours: bool) -> Vec<Effect> {
+    pub fn open_saved_run(
+        &mut self,
+        file_stem: &str,
+        text: &str,
+        has_exclusive_access: bool,
+    ) -> Vec<Effect> {
         self.handle_input(|app| {
-            let (session, error) = app.workspace.load_run(file_stem, text, is_ours)?;
+            let (session, error) = app.workspace.load_run(file_stem, text, has_exclusive_access)?;
             let reminder = session.free_play().and_then(unsafe_settings_reminder);
-            app.open_alone(session);
+            app.close_all_and_open(session);
             Ok(error.map(|error| error.to_string()).or(reminder).into())
         })
     }
@@ -448,11 +453,11 @@ impl App {
         }
         self.handle_input(|app| {
             let session = app.workspace.load_lesson(name, text)?;
-            Ok(app.open_alone(session))
+            Ok(app.close_all_and_open(session))
         })
     }
 
-    fn open_alone(&mut self, session: Session) -> FollowUp {
+    fn close_all_and_open(&mut self, session: Session) -> FollowUp {
         let notice = session.outdated_work_notice();
         self.close_sessions(Workspace::close_all);
         self.workspace.push(session);
@@ -555,7 +560,7 @@ impl App {
         if error.as_deref() == self.save_error() {
             return false;
         }
-        if let Some(notice) = self.save_status.change_to(error) {
+        if let Some(notice) = self.save_status.update_error(error) {
             self.notify(notice);
         }
         true
@@ -563,7 +568,7 @@ impl App {
 
     /// Sets [`Self::save_error`] without a notice, for a caller that tells the user by other means.
     pub fn set_save_error(&mut self, error: Option<String>) {
-        self.save_status.change_to(error);
+        self.save_status.update_error(error);
     }
 
     /// Shows `text`, such as the result of an [`Effect`], until the next key press.
@@ -588,7 +593,7 @@ impl App {
 
     /// Records how the panel fit in the last redraw, and its `scroll` as clamped to its contents.
     pub const fn set_panel_fit(&mut self, fit: PanelFit, scroll: isize) {
-        self.panel.set_fit(fit, scroll);
+        self.panel.set_fit_and_scroll(fit, scroll);
     }
 
     /// Records whether the last redraw cut off the end of the notice, in which case ↓ scrolls it.
@@ -684,7 +689,7 @@ impl App {
     /// receiver, returns the scene before that step.
     pub fn scene_to_draw(&self) -> Option<Scene<'_>> {
         let after = self.scene_input()?;
-        let input = self.animator.before_arrival(&after).unwrap_or(after);
+        let input = self.animator.scene_input_before_arrival(&after).unwrap_or(after);
         Some(Scene::of(&input))
     }
 
@@ -756,15 +761,15 @@ impl App {
     /// Returns `true` if the screen is changing without input, so that [`Self::tick`] must be
     /// called for every redraw.
     pub fn needs_frequent_ticks(&self) -> bool {
-        let is_busy = match self.overlay() {
+        let changes_without_input = match self.overlay() {
             Some(overlay) => matches!(overlay, Overlay::Search(_)),
-            None => self.session().is_some_and(Session::is_busy),
+            None => self.session().is_some_and(Session::changes_without_input),
         };
-        is_busy || self.animator.is_running()
+        changes_without_input || self.animator.is_running()
     }
 
-    fn verdict_at_start(&self) -> Option<String> {
-        self.session()?.free_play()?.verdict_at_start().map(str::to_owned)
+    fn checker_verdict_if_at_start(&self) -> Option<String> {
+        self.session()?.free_play()?.checker_verdict_if_at_start().map(str::to_owned)
     }
 
     fn is_timed(&self) -> bool {

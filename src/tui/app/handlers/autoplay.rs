@@ -9,7 +9,7 @@ use crate::tui::app::workspace::Workspace;
 
 /// Starts or pauses autoplay. In a lesson, it plays on a copy of the page's run.
 pub(crate) fn toggle(workspace: &mut Workspace) -> Result<(), InputError> {
-    workspace.session_mut()?.set_choosing_messages(false);
+    workspace.session_mut()?.set_choosing_messages_by_hand(false);
     workspace.change_run_or_fork(|play| {
         play.toggle_autoplay();
         Ok(())

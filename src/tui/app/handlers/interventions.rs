@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use crate::engine::protocol::LeaderId;
 use crate::engine::sim::{Action, Envelope, Machine, plan_preemption};
 use crate::engine::timeline::Plan;
-use crate::tui::app::availability::counterexample_on_offer;
+use crate::tui::app::availability::counterexample_to_suggest;
 use crate::tui::app::effect::{FollowUp, UpdateResult};
 use crate::tui::app::input::InputError;
 use crate::tui::app::input::targeted_commands::{
@@ -24,13 +24,13 @@ pub(crate) fn deliver(workspace: &mut Workspace, envelope: Envelope) -> Result<(
     let session = workspace.session_mut()?;
     let delivery = Action::Deliver(envelope);
     if session.has_open_task() {
-        return session.play_in_task(vec![delivery]);
+        return session.apply_in_task(vec![delivery]);
     }
     workspace.change_run_or_fork(|play| {
         play.pause();
         play.take_step(&delivery)
     })?;
-    workspace.session_mut()?.set_choosing_messages(true);
+    workspace.session_mut()?.set_choosing_messages_by_hand(true);
     Ok(())
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
         play.reveal_digits();
         Ok(())
     })?;
-    workspace.session_mut()?.set_choosing_messages(true);
+    workspace.session_mut()?.set_choosing_messages_by_hand(true);
     Ok(FollowUp::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
 }
 
@@ -53,13 +53,13 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
 pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateResult {
     let injects_bug = actions.iter().any(|action| action.injected_bug().is_some());
     let session = workspace.session_mut()?;
-    if session.guide().is_some_and(|guide| guide.is_task_move(&actions)) {
-        session.play_in_task(actions)?;
+    if session.guide().is_some_and(|guide| guide.task_allows_together(&actions)) {
+        session.apply_in_task(actions)?;
     } else {
         workspace.change_run_or_fork(|play| play.apply_plan(&Plan::immediate(actions)))?;
     }
     let notice = "Press <kbd>B</kbd> to see a run in which this bug breaks Paxos.";
-    Ok(FollowUp::notice_if(injects_bug && counterexample_on_offer(workspace).is_some(), notice))
+    Ok(FollowUp::notice_if(injects_bug && counterexample_to_suggest(workspace).is_some(), notice))
 }
 
 /// Takes the first step by which a rival takes over from `leader`, and queues the others.

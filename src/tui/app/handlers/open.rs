@@ -34,7 +34,7 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
 
 /// Replaces a run that can't be reset in place with a sandbox that has the same settings.
 pub(crate) fn fresh_run(workspace: &mut Workspace) -> UpdateResult {
-    let fresh = workspace.session()?.with_free_play(|play| {
+    let fresh = workspace.session()?.read_as_free_play(|play| {
         let context = play.run().world().context();
         options::fresh_sandbox(play, Setup::new(context.cluster, context.options.clone()))
     })?;

@@ -32,7 +32,7 @@ pub enum AppCommand {
     /// Let a rival take over from this leader, one step at a time.
     Preempt(LeaderId),
     /// Start or end a duel, in which two leaders keep preempting each other.
-    Duel,
+    ToggleDuel,
     /// Give two leaders different Paxos commands for one slot, and let the second take over.
     RivalCommands,
     /// Cut these machines off from all others except the clients.
@@ -46,7 +46,7 @@ pub enum AppCommand {
     /// Apply the settings of the options menu.
     ApplyOptions(Box<OptionsMenuValues>),
     /// Replace the caption, the user's own text about the current step. An empty text removes it.
-    Caption(String),
+    SetCaption(String),
     /// Name the run, and write it to a file of that name.
     SaveAs {
         /// The name or path, with or without `.ron`.
@@ -75,7 +75,7 @@ pub enum AppCommand {
     /// Open a sandbox at its first step.
     NewSandbox,
     /// Open a lesson at its first page.
-    RestartLesson(Arc<Lesson>),
+    OpenLessonAtStart(Arc<Lesson>),
     /// Open a lesson where the user left off.
     OpenLesson(Arc<Lesson>),
     /// Close the lesson, and open this one.
@@ -95,7 +95,7 @@ pub enum AppCommand {
     /// Delete the saved run with this file stem.
     DeleteSavedRun(String),
     /// Ask the model checker this question, such as `reach A0 0.0 A, A1 0.1 B`.
-    Reach(String),
+    AskReachQuestion(String),
     /// Search for a run that reaches the goal.
     Search(DescribedGoal),
     /// Replay the run with all bugs disabled, from the first step that a bug affected.
@@ -217,25 +217,25 @@ pub(crate) enum Targets {
     Nodes(NodeTargets),
     Messages {
         /// The label of Enter in the prompt.
-        confirmation: &'static str,
-        action: fn(&World, Envelope) -> Result<Action, InterventionError>,
+        enter_label: &'static str,
+        action: fn(&World, Envelope) -> Result<Action, ImpossibleChange>,
     },
     /// Any set of machines, which becomes one side of a partition.
-    Side,
+    PartitionSide,
 }
 
 #[derive(Debug)]
 pub(crate) struct NodeTargets {
     /// Whether the target is a whole server, if a replica, a leader and an acceptor share one.
-    pub(crate) are_whole_machines: bool,
+    pub(crate) affects_whole_server: bool,
     pub(crate) is_eligible: fn(&World, Machine) -> bool,
     pub(crate) error_if_none: &'static str,
-    pub(crate) command: fn(&World, Machine) -> Result<AppCommand, InterventionError>,
+    pub(crate) command_for: fn(&World, Machine) -> Result<AppCommand, ImpossibleChange>,
 }
 
 /// The reason why a fault, a duel or another change to the run is impossible.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum InterventionError {
+pub(crate) enum ImpossibleChange {
     #[error("{0} is not a leader.")]
     NotALeader(Machine),
     #[error("{0} is not down.")]
@@ -247,7 +247,7 @@ pub(crate) enum InterventionError {
     #[error("A partition needs at least one node on each side.")]
     EmptySide,
     #[error("A duel needs a client, a replica, and two leaders that can reach a quorum.")]
-    NoDuel,
+    CannotStartDuel,
     #[error("End the duel first: press <kbd>D</kbd>.")]
     DuelIsOn,
     #[error("Can't set up rival commands: {0}.")]

@@ -1,6 +1,6 @@
 //! The reasons why an input is rejected.
 
-use super::command::{AppCommand, InterventionError};
+use super::command::{AppCommand, ImpossibleChange};
 use super::key::Key;
 use super::keymap::KeyBinding;
 use crate::engine::sim::{CannotPreempt, InvalidTiming, NotEnabled, SetupError};
@@ -22,9 +22,9 @@ pub(crate) enum InputError {
     #[error("To {}, press f for the fault menu, and then {}.", .0.help, .0.key)]
     KeyNeedsFaultMenu(&'static KeyBinding),
     #[error("To undo a step, press ←.")]
-    GuessedUndo,
-    #[error("{} {}", Self::GuessedUndo, Self::KeyNeedsFaultMenu(.0))]
-    GuessedUndoOrFault(&'static KeyBinding),
+    KeyMistakenForUndo,
+    #[error("{} {}", Self::KeyMistakenForUndo, Self::KeyNeedsFaultMenu(.0))]
+    FaultKeyMistakenForUndo(&'static KeyBinding),
     #[error("{} is not available here.", describe_command(.0))]
     Unsupported(AppCommand),
     #[error("That needs a run. Open the sandbox, the slides or a lesson first.")]
@@ -42,9 +42,9 @@ pub(crate) enum InputError {
     #[error("{0}")]
     NoTarget(&'static str),
     #[error(transparent)]
-    Intervention(#[from] InterventionError),
+    ImpossibleChange(#[from] ImpossibleChange),
     #[error("No message is numbered {0}. ↑ and ↓ reach every message.")]
-    NoSuchDigit(char),
+    NoMessageWithDigit(char),
     #[error("This needs a message, not a node. Type its digit, or select it with ↑ and ↓.")]
     NameInsteadOfDigit,
     #[error("No message is in flight.")]
@@ -60,9 +60,9 @@ pub(crate) enum InputError {
     #[error("This is the start of the run.")]
     AtFirstStep,
     #[error("This is the latest step. Press <kbd>></kbd> to go on to the next milestone.")]
-    AtLatestStep,
+    AtLastRecordedStep,
     #[error("This is the latest step, and no other follows on its own.")]
-    AtFinalStep,
+    RunHasEnded,
     #[error("There is no step {step}: this branch ends at step {last}.")]
     NoSuchStep { step: u32, last: u32 },
     #[error("{0}")]
@@ -82,11 +82,11 @@ pub(crate) enum InputError {
     #[error(
         "No bug has affected this run, or one did from the start, so there is no step to replay."
     )]
-    NoFaultyStep,
+    NoStepAffectedByBug,
     #[error(
         "A replay in correct Paxos needs quorums that overlap. Press <kbd>o</kbd> to change them."
     )]
-    UnsafeQuorums,
+    ReplayNeedsSafeQuorums,
     #[error(
         "No bug is on. Press <kbd>!</kbd> to switch one on, and then <kbd>B</kbd> to see what it breaks."
     )]
@@ -98,11 +98,11 @@ pub(crate) enum InputError {
     #[error(
         "This run's reconfiguration names its acceptors, so their number can't change. Go back to before it, or press <kbd>z</kbd> to start over."
     )]
-    AcceptorsAreNamed,
+    ReconfigurationNamesAcceptors,
     #[error(
         "Nothing has changed, because step {number} can't happen in that cluster: {action} Go back to before it, or press <kbd>z</kbd> to start over."
     )]
-    StepDoesNotCarryOver { number: u32, action: String },
+    StepImpossibleInNewCluster { number: u32, action: String },
     #[error("A rival has already taken over.")]
     AlreadyPreempted,
     #[error("{}", format_as_sentence(.0))]
@@ -128,15 +128,15 @@ pub(crate) enum InputError {
     #[error("Pick a message first: type its digit, or select it with the arrows.")]
     NoMessageSelected,
     #[error("The rules are fixed during this task.")]
-    RulesAreFixed,
+    RulesAreFixedInTask,
     #[error("The replay would give away what this page hides.")]
-    BugIsHidden,
+    ReplayWouldSpoil,
     #[error("The model checker could give away the answer. Finish this question or task first.")]
     SearchWouldSpoil,
     #[error("A counterexample could give away an answer here. Try it in the sandbox.")]
     CounterexampleWouldSpoil,
     #[error("{}", format_as_sentence(.0))]
-    NotAllowed(#[from] ActionNotAllowed),
+    NotAllowedInTask(#[from] ActionNotAllowed),
 
     // Files.
     #[error("There are no saved runs yet.")]

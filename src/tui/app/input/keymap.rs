@@ -31,13 +31,13 @@ pub struct KeyBinding {
 
 /// Every key binding, in the order of their groups.
 pub static BINDINGS: LazyLock<Vec<KeyBinding>> = LazyLock::new(|| {
-    let targeted_bindings = TARGETED_COMMANDS.iter().map(|targeted| KeyBinding {
-        key: Key::Char(targeted.key),
-        command: Menu::Target(targeted).into(),
-        scope: targeted.scope,
-        group: targeted.group,
-        label: targeted.label,
-        help: targeted.help,
+    let targeted_bindings = TARGETED_COMMANDS.iter().map(|targeted_command| KeyBinding {
+        key: Key::Char(targeted_command.key),
+        command: Menu::Target(targeted_command).into(),
+        scope: targeted_command.scope,
+        group: targeted_command.group,
+        label: targeted_command.label,
+        help: targeted_command.help,
     });
     targeted_bindings
         .chain(OTHER_BINDINGS.iter().cloned())
@@ -94,7 +94,7 @@ const OTHER_BINDINGS: &[KeyBinding] = {
         bind(Char('h'),     AppCommand::Heal,             Network,  "heal",           "heal all links"),
         bind(Char('s'),     Open(Menu::Submit),           Protocol, "submit",         "submit a command"),
         bind(Char('v'),     AppCommand::RivalCommands,    Leaders,  "rivals",         "rival commands"),
-        bind(Char('D'),     AppCommand::Duel,             Protocol, "duel",           "start or end a duel"),
+        bind(Char('D'),     AppCommand::ToggleDuel,       Protocol, "duel",           "start or end a duel"),
         bind(Char('!'),     Open(Menu::Bugs),             Protocol, "bug",            "toggle a bug"),
         bind(Char('F'),     AppCommand::ReplayWithoutBug, Protocol, "fix",            "replay without bugs"),
         bind(Key::Tab,      AppCommand::NextPanel,        View,     "panels",         "panels"),

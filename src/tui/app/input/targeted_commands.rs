@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 
 use itertools::{Itertools, chain};
 
-use super::command::{AppCommand, InterventionError, NodeTargets, TargetedCommand, Targets};
+use super::command::{AppCommand, ImpossibleChange, NodeTargets, TargetedCommand, Targets};
 use super::key::{KeyGroup, KeyScope};
 use crate::engine::protocol::{
     CommandId, Leader, LeaderId, Message, OnPreempted, Phase, ProcessId, ProtocolOptions, Slot,
@@ -46,10 +46,10 @@ pub(crate) const CRASH: TargetedCommand = TargetedCommand {
     explanation: "The node loses what isn't on disk. New messages to it are lost.",
     question: "Crash which node?",
     targets: Targets::Nodes(NodeTargets {
-        are_whole_machines: true,
+        affects_whole_server: true,
         is_eligible: |world, machine| world.is_machine_up(machine) && !is_client(machine),
         error_if_none: "Every node is already down.",
-        command: |_, machine| Ok(Action::Crash(machine).into()),
+        command_for: |_, machine| Ok(Action::Crash(machine).into()),
     }),
 };
 
@@ -62,12 +62,12 @@ pub(crate) const RESTART: TargetedCommand = TargetedCommand {
     explanation: "A restarted node recovers its state from disk.",
     question: "Restart which node?",
     targets: Targets::Nodes(NodeTargets {
-        are_whole_machines: true,
+        affects_whole_server: true,
         is_eligible: |world, machine| !world.is_machine_up(machine),
         error_if_none: "No node is down.",
-        command: |world, machine| {
+        command_for: |world, machine| {
             if world.is_machine_up(machine) {
-                return Err(InterventionError::NotDown(machine));
+                return Err(ImpossibleChange::NotDown(machine));
             }
             Ok(Action::Restart(machine).into())
         },
@@ -83,10 +83,10 @@ const WIPE: TargetedCommand = TargetedCommand {
     explanation: "The acceptor restarts with an empty disk. Paxos does not tolerate this.",
     question: "Wipe which acceptor's disk?",
     targets: Targets::Nodes(NodeTargets {
-        are_whole_machines: true,
+        affects_whole_server: true,
         is_eligible: |_, machine| machine.hosted_acceptor().is_some(),
         error_if_none: "This cluster has no acceptor.",
-        command: |_, machine| Ok(Action::Wipe(machine).into()),
+        command_for: |_, machine| Ok(Action::Wipe(machine).into()),
     }),
 };
 
@@ -99,12 +99,12 @@ const SLOW: TargetedCommand = TargetedCommand {
     explanation: "The node's messages arrive last. In timed mode they take ten times as long.",
     question: "Slow down which node?",
     targets: Targets::Nodes(NodeTargets {
-        are_whole_machines: true,
+        affects_whole_server: true,
         is_eligible: |world, machine| {
             !is_client(machine) && !machine.processes().any(|id| world.is_slow(id))
         },
         error_if_none: "Every node is already slow.",
-        command: |_, machine| Ok(Action::Slow(machine).into()),
+        command_for: |_, machine| Ok(Action::Slow(machine).into()),
     }),
 };
 
@@ -117,12 +117,12 @@ const RESEND: TargetedCommand = TargetedCommand {
     explanation: "The node sends its unanswered requests again.",
     question: "Which node resends?",
     targets: Targets::Nodes(NodeTargets {
-        are_whole_machines: false,
+        affects_whole_server: false,
         is_eligible: |world, machine| {
             world.is_machine_up(machine) && resend_or_ping(world, machine).is_ok()
         },
         error_if_none: "No node is waiting for a reply.",
-        command: |world, machine| Ok(resend_or_ping(world, machine)?.into()),
+        command_for: |world, machine| Ok(resend_or_ping(world, machine)?.into()),
     }),
 };
 
@@ -135,10 +135,10 @@ pub(crate) const PREEMPT: TargetedCommand = TargetedCommand {
     explanation: "A rival gets a higher ballot adopted. <kbd>Space</kbd> delivers each message.",
     question: "Preempt which leader?",
     targets: Targets::Nodes(NodeTargets {
-        are_whole_machines: false,
+        affects_whole_server: false,
         is_eligible: |world, machine| active_or_scouting_leader(world, machine).is_some(),
         error_if_none: "No leader is active or in phase 1. Press <kbd>e</kbd> to start an election.",
-        command: |_, machine| Ok(AppCommand::Preempt(leader_on(machine)?)),
+        command_for: |_, machine| Ok(AppCommand::Preempt(leader_on(machine)?)),
     }),
 };
 
@@ -151,10 +151,10 @@ pub(crate) const ELECT: TargetedCommand = TargetedCommand {
     explanation: "The leader starts phase 1 with a new ballot.",
     question: "Which leader starts an election?",
     targets: Targets::Nodes(NodeTargets {
-        are_whole_machines: false,
+        affects_whole_server: false,
         is_eligible: |world, machine| world.is_machine_up(machine) && leader_on(machine).is_ok(),
         error_if_none: "No leader is up.",
-        command: |_, machine| Ok(Action::StartElection(leader_on(machine)?).into()),
+        command_for: |_, machine| Ok(Action::StartElection(leader_on(machine)?).into()),
     }),
 };
 
@@ -167,7 +167,7 @@ const DROP: TargetedCommand = TargetedCommand {
     explanation: "The network loses a message.",
     question: "Drop which message?",
     targets: Targets::Messages {
-        confirmation: "drop the selected message",
+        enter_label: "drop the selected message",
         action: |_, envelope| Ok(Action::Drop(envelope)),
     },
 };
@@ -181,7 +181,7 @@ const DUPLICATE: TargetedCommand = TargetedCommand {
     explanation: "The network makes a second copy of a message.",
     question: "Duplicate which message?",
     targets: Targets::Messages {
-        confirmation: "duplicate the selected message",
+        enter_label: "duplicate the selected message",
         action: |_, envelope| Ok(Action::Duplicate(envelope)),
     },
 };
@@ -195,8 +195,10 @@ const CUT_LINK: TargetedCommand = TargetedCommand {
     explanation: "Cuts a message's link, or restores it. The message waits; new ones are lost.",
     question: "Cut or restore which message's link?",
     targets: Targets::Messages {
-        confirmation: "cut or restore its link",
-        action: |world, envelope| toggle_link(world, Partition::new(link_ends(world, &envelope))),
+        enter_label: "cut or restore its link",
+        action: |world, envelope| {
+            action_to_toggle_link(world, Partition::new(link_ends(world, &envelope)))
+        },
     },
 };
 
@@ -207,10 +209,10 @@ const CUT_ONE_WAY: TargetedCommand = TargetedCommand {
     help: "cut a link one way",
     explanation: "Cuts a link only in the direction of a message, or restores that direction.",
     targets: Targets::Messages {
-        confirmation: "cut or restore its link in that direction",
+        enter_label: "cut or restore its link in that direction",
         action: |world, envelope| {
             let [from, to] = link_ends(world, &envelope);
-            toggle_link(world, Partition::one_way(&from, &to))
+            action_to_toggle_link(world, Partition::one_way(&from, &to))
         },
     },
     ..CUT_LINK
@@ -224,7 +226,7 @@ const PARTITION: TargetedCommand = TargetedCommand {
     help: "make a partition",
     explanation: "New messages between the two sides are lost. Those in flight wait until <kbd>h</kbd>.",
     question: "Which nodes are on one side?",
-    targets: Targets::Side,
+    targets: Targets::PartitionSide,
 };
 
 const INSPECT: TargetedCommand = TargetedCommand {
@@ -236,10 +238,10 @@ const INSPECT: TargetedCommand = TargetedCommand {
     explanation: "The State panel shows all variables of the node.",
     question: "Inspect which node?",
     targets: Targets::Nodes(NodeTargets {
-        are_whole_machines: false,
+        affects_whole_server: false,
         is_eligible: |_, _| true,
         error_if_none: "This cluster is empty.",
-        command: |_, machine| {
+        command_for: |_, machine| {
             Ok(machine.processes().next().map_or(AppCommand::Cancel, AppCommand::Inspect))
         },
     }),
@@ -251,8 +253,8 @@ impl TargetedCommand {
         let all_machines = Machine::all(world.cluster());
         let mut nodes: Vec<Machine> = match &self.targets {
             Targets::Messages { .. } => Vec::new(),
-            Targets::Side => all_machines.filter(|machine| !is_client(*machine)).collect(),
-            Targets::Nodes(targets) if targets.are_whole_machines => all_machines.collect(),
+            Targets::PartitionSide => all_machines.filter(|machine| !is_client(*machine)).collect(),
+            Targets::Nodes(targets) if targets.affects_whole_server => all_machines.collect(),
             Targets::Nodes(_) => world.cluster().processes().map(Machine::from).collect(),
         };
         if let Targets::Nodes(targets) = &self.targets {
@@ -273,12 +275,12 @@ impl TargetedCommand {
 pub(crate) fn isolation_action(
     world: &World,
     side: &BTreeSet<Machine>,
-) -> Result<Action, InterventionError> {
+) -> Result<Action, ImpossibleChange> {
     let others = Machine::all(world.cluster())
         .filter(|machine| !side.contains(machine) && !is_client(*machine));
     let links =
-        Partition::new([side.clone(), others.collect()]).ok_or(InterventionError::EmptySide)?;
-    Ok(cut_as_well(world, links))
+        Partition::new([side.clone(), others.collect()]).ok_or(ImpossibleChange::EmptySide)?;
+    Ok(action_to_also_cut(world, links))
 }
 
 /// Returns `true` if preempted leaders retry at once, as in Figure 7 of the PMMC paper.
@@ -290,26 +292,26 @@ pub(crate) fn is_duel_on(world: &World) -> bool {
 ///
 /// Once two leaders have a command to propose, the duel needs no further help: by default, an
 /// election's messages are delivered before the other leader's p2a messages.
-pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, InterventionError> {
+pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> {
     let world = &state.world;
     if is_duel_on(world) {
-        return Ok(Plan::immediate(set_on_preempted(world, OnPreempted::Wait)));
+        return Ok(Plan::immediate(actions_to_set_on_preempted(world, OnPreempted::Wait)));
     }
     let configuration = world.current_configuration();
     let mut contenders = world.cluster().leaders().filter(|&id| {
         world.hears_a_replica(id) && world.can_reach_quorum_of(id, configuration, Phase::One)
     });
-    let (first, second) = contenders.next_tuple().ok_or(InterventionError::NoDuel)?;
-    let mut actions = set_on_preempted(world, OnPreempted::Rescout);
-    let open_proposal = first_open_proposal(state, [first, second]);
-    if let Some((slot, command)) = open_proposal {
+    let (first, second) = contenders.next_tuple().ok_or(ImpossibleChange::CannotStartDuel)?;
+    let mut actions = actions_to_set_on_preempted(world, OnPreempted::Rescout);
+    let unchosen_proposal = first_unchosen_proposal(state, [first, second]);
+    if let Some((slot, command)) = unchosen_proposal {
         let lacks_proposal = |id: &LeaderId| !world.leader_state(*id).proposals.contains_key(&slot);
         for leader in [first, second].into_iter().filter(lacks_proposal) {
             let command = CommandArgument::Named(command.name());
             actions.push(Action::Propose(DirectProposal { leader, slot, command }));
         }
     } else {
-        actions.push(submit_new_command(world).ok_or(InterventionError::NoDuel)?);
+        actions.push(submit_new_command(world).ok_or(ImpossibleChange::CannotStartDuel)?);
     }
     // Proposals reach `first` before `second`, so `first` sends the first p2a. It needs the lower
     // ballot, so that this p2a is rejected.
@@ -320,7 +322,7 @@ pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, InterventionError>
     let mut plan = Plan::immediate(actions);
     // A p2a that is already in flight would be delivered before the new p1a messages, and the slot
     // would be decided. Queue the p1a messages ahead of it.
-    if open_proposal.is_some() {
+    if unchosen_proposal.is_some() {
         plan.queued = p1a_deliveries(world.clone(), &plan.immediate, second);
     }
     Ok(plan)
@@ -341,7 +343,7 @@ fn p1a_deliveries(mut world: World, actions: &[Action], leader: LeaderId) -> Vec
 
 /// Returns the first slot that has a proposal but no chosen command, with that proposal. Only the
 /// proposals of `leaders`, and of the replicas that can reach both of them, count.
-fn first_open_proposal(state: &State, leaders: [LeaderId; 2]) -> Option<(Slot, CommandId)> {
+fn first_unchosen_proposal(state: &State, leaders: [LeaderId; 2]) -> Option<(Slot, CommandId)> {
     let world = &state.world;
     let of_leaders = leaders.map(|id| &world.leader_state(id).proposals);
     let connected_replicas = world
@@ -366,14 +368,14 @@ fn submit_new_command(world: &World) -> Option<Action> {
 }
 
 /// Plans a takeover in which the two leaders want different commands.
-pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, InterventionError> {
+pub(crate) fn plan_rival_commands(run: &RunTree) -> Result<RivalCommands, ImpossibleChange> {
     if is_duel_on(run.world()) {
-        return Err(InterventionError::DuelIsOn);
+        return Err(ImpossibleChange::DuelIsOn);
     }
     Ok(RivalCommands::plan(run)?)
 }
 
-fn set_on_preempted(world: &World, on_preempted: OnPreempted) -> Vec<Action> {
+fn actions_to_set_on_preempted(world: &World, on_preempted: OnPreempted) -> Vec<Action> {
     let old = &world.context().options;
     let new = ProtocolOptions { on_preempted, ..old.clone() };
     OptionChange::between(old, &new).into_iter().map(Action::SetOption).collect()
@@ -384,18 +386,21 @@ fn link_ends(world: &World, envelope: &Envelope) -> [BTreeSet<Machine>; 2] {
 }
 
 /// Returns the action that restores `link` if it is cut, and otherwise cuts it.
-fn toggle_link(world: &World, link: Option<Partition>) -> Result<Action, InterventionError> {
-    let link = link.ok_or(InterventionError::NoLink)?;
+fn action_to_toggle_link(
+    world: &World,
+    link: Option<Partition>,
+) -> Result<Action, ImpossibleChange> {
+    let link = link.ok_or(ImpossibleChange::NoLink)?;
     Ok(match world.partition() {
         Some(cut) if cut.cuts_all_links_of(&link) => {
             cut.difference(&link).map_or(Action::Heal, Action::Partition)
         }
-        Some(_) | None => cut_as_well(world, link),
+        Some(_) | None => action_to_also_cut(world, link),
     })
 }
 
 /// Returns the action that cuts `links` in addition to those that are already cut.
-fn cut_as_well(world: &World, links: Partition) -> Action {
+fn action_to_also_cut(world: &World, links: Partition) -> Action {
     Action::Partition(match world.partition() {
         Some(cut) => links.union(cut),
         None => links,
@@ -404,7 +409,7 @@ fn cut_as_well(world: &World, links: Partition) -> Action {
 
 /// Returns the action by which a process on `machine` repeats its unanswered requests, or pings the
 /// leader that has preempted it.
-fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, InterventionError> {
+fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, ImpossibleChange> {
     let action_of = |process| {
         let is_waiting = match world.process(process)? {
             ProcessRef::Client(client) => !client.state.pending.is_empty(),
@@ -419,7 +424,7 @@ fn resend_or_ping(world: &World, machine: Machine) -> Result<Action, Interventio
         };
         is_waiting.then_some(Action::Resend(process))
     };
-    machine.processes().find_map(action_of).ok_or(InterventionError::NothingToResend(machine))
+    machine.processes().find_map(action_of).ok_or(ImpossibleChange::NothingToResend(machine))
 }
 
 /// Returns the leader on `machine` if it is active or in phase 1.
@@ -428,12 +433,12 @@ fn active_or_scouting_leader(world: &World, machine: Machine) -> Option<&Leader>
     (leader.active || leader.is_scouting()).then_some(leader)
 }
 
-pub(crate) fn leader_on(machine: Machine) -> Result<LeaderId, InterventionError> {
+pub(crate) fn leader_on(machine: Machine) -> Result<LeaderId, ImpossibleChange> {
     let leader = machine.processes().find_map(|process| match process {
         ProcessId::Leader(leader) => Some(leader),
         ProcessId::Client(_) | ProcessId::Replica(_) | ProcessId::Acceptor(_) => None,
     });
-    leader.ok_or(InterventionError::NotALeader(machine))
+    leader.ok_or(ImpossibleChange::NotALeader(machine))
 }
 
 pub(crate) const fn is_client(machine: Machine) -> bool {

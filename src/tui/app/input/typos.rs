@@ -48,7 +48,7 @@ pub(crate) fn explain_unbound_key(key: Key, has_run: bool) -> InputError {
         Key::Char(letter) if letter.is_alphabetic() && !letter.is_ascii() => {
             InputError::UnboundNonLatinLetter(key)
         }
-        Key::Backspace if has_run => InputError::GuessedUndo,
+        Key::Backspace if has_run => InputError::KeyMistakenForUndo,
         _ => InputError::UnboundKey(key),
     }
 }
@@ -70,7 +70,7 @@ pub(crate) fn check_key_scope(
         Ok(())
     } else if binding.key == Key::Char('u') {
         // `u` duplicates a message, but is also a common guess for undo.
-        Err(InputError::GuessedUndoOrFault(binding))
+        Err(InputError::FaultKeyMistakenForUndo(binding))
     } else {
         Err(InputError::KeyNeedsFaultMenu(binding))
     }

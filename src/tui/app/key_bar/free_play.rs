@@ -11,9 +11,9 @@ use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move};
 use crate::tui::app::session::free_play::FreePlay;
 
 pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
-    let mut hints = playback_hints(play);
+    let mut hints = navigation_hints(play);
     hints.push(KeyHint::new(AppCommand::Counterexample));
-    hints.extend(repairs().map(KeyHint::new));
+    hints.extend(repair_commands().map(KeyHint::new));
     if play.is_finished_experiment() && !play.is_playing() {
         // "Leave" comes first, unless the cluster is stuck. Then it follows the repairs, so that a
         // phone's main button is a repair such as "restart".
@@ -26,7 +26,7 @@ pub(super) fn free_play_hints(play: &FreePlay) -> Vec<KeyHint> {
 }
 
 /// Returns the keys that move through the run.
-fn playback_hints(play: &FreePlay) -> Vec<KeyHint> {
+fn navigation_hints(play: &FreePlay) -> Vec<KeyHint> {
     if play.is_playing() {
         let speed = KeyHint::labeled(AppCommand::Faster, "speed").with_keys("+/-");
         return vec![KeyHint::labeled(AppCommand::Autoplay, "pause"), speed];
@@ -53,7 +53,7 @@ fn playback_hints(play: &FreePlay) -> Vec<KeyHint> {
 fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
     let mut hints = Vec::new();
     if is_duel_on(play.run().world()) {
-        hints.push(KeyHint::labeled(AppCommand::Duel, "end duel"));
+        hints.push(KeyHint::labeled(AppCommand::ToggleDuel, "end duel"));
     }
     if play.is_timed() {
         hints.push(KeyHint::labeled(AppCommand::Timed, "untimed"));
@@ -84,6 +84,6 @@ fn other_hints(play: &FreePlay) -> Vec<KeyHint> {
 }
 
 /// Returns the app commands that undo a fault or a bug.
-pub(super) fn repairs() -> [AppCommand; 3] {
+pub(super) fn repair_commands() -> [AppCommand; 3] {
     [Menu::Target(&RESTART).into(), AppCommand::Heal, AppCommand::ReplayWithoutBug]
 }

@@ -10,7 +10,7 @@ use crate::engine::syntax::LessonTrack;
 use crate::lesson::FrameKind;
 use crate::tui::app::input::targeted_commands::{CRASH, PREEMPT, TARGETED_COMMANDS};
 use crate::tui::app::input::{AppCommand, KeyHint, Menu, Move, TargetedCommand, Targets};
-use crate::tui::app::session::guide::{Choice, Ending, Guide};
+use crate::tui::app::session::guide::{AfterLastFrame, ChoiceState, Guide};
 use crate::tui::scene::{SceneInput, displayed_messages};
 
 pub(crate) fn lesson_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
@@ -18,7 +18,7 @@ pub(crate) fn lesson_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     let mut hints = match &frame.kind {
         FrameKind::Task(_) => return task_hints(guide, scene_input),
         FrameKind::Result => return result_hints(guide, scene_input),
-        FrameKind::Question(choices) => question_hints(guide.choice(), choices.len()),
+        FrameKind::Question(choices) => question_hints(guide.choice_state(), choices.len()),
         FrameKind::Answer(choices) => {
             vec![
                 step_hint(guide, scene_input),
@@ -45,10 +45,10 @@ pub(crate) fn lesson_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
 fn step_hint(guide: &Guide, scene_input: &SceneInput<'_>) -> KeyHint {
     let step = |label: &str| KeyHint::labeled(Move::Step, label);
     let Some(next) = guide.next_frame() else {
-        return match guide.ending() {
-            Ending::Stop => step("next").available_if(false),
-            Ending::NextLesson(_) => step("next lesson"),
-            Ending::Close => step("done"),
+        return match guide.after_last_frame() {
+            AfterLastFrame::Stay => step("next").available_if(false),
+            AfterLastFrame::OpenNextLesson(_) => step("next lesson"),
+            AfterLastFrame::CloseSession => step("done"),
         };
     };
     let frame = guide.frame();
@@ -65,16 +65,16 @@ fn back_hint(guide: &Guide) -> KeyHint {
     KeyHint::new(Move::Back).available_if(guide.can_go_back())
 }
 
-fn question_hints(choice: Choice, choice_count: usize) -> Vec<KeyHint> {
-    match choice {
-        Choice::Untouched => vec![
+fn question_hints(choice_state: ChoiceState, choice_count: usize) -> Vec<KeyHint> {
+    match choice_state {
+        ChoiceState::Untouched => vec![
             KeyHint::for_digit_range(choice_count, "answer"),
             KeyHint::labeled(Move::ClickerNext, "show the answer"),
         ],
-        Choice::Highlighted(_) => {
+        ChoiceState::Highlighted(_) => {
             vec![KeyHint::labeled(Move::Step, "answer"), KeyHint::new(Move::Up)]
         }
-        Choice::Picked(_) => vec![
+        ChoiceState::Picked(_) => vec![
             KeyHint::labeled(Move::Step, "the answer"),
             KeyHint::for_digit_range(choice_count, "try again"),
             KeyHint::labeled(Move::Up, "choices"),
@@ -110,8 +110,8 @@ fn task_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     };
     let allowed = TARGETED_COMMANDS
         .iter()
-        .filter(|targeted| is_allowed_in_task(targeted, guide, scene_input));
-    hints.extend(allowed.map(|targeted| KeyHint::new(Menu::Target(targeted))));
+        .filter(|targeted_command| is_allowed_in_task(targeted_command, guide, scene_input));
+    hints.extend(allowed.map(|targeted_command| KeyHint::new(Menu::Target(targeted_command))));
     hints.extend([KeyHint::new(Move::Hint), back_hint(guide)]);
     hints.push(KeyHint::labeled(Move::NextMilestone, "skip").relevant_if(guide.has_next_page()));
     hints.push(KeyHint::new(Move::Reset).available_if(guide.has_steps_in_task()));
@@ -120,24 +120,24 @@ fn task_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     hints
 }
 
-/// Returns `true` if the open task currently allows `targeted` on some target.
+/// Returns `true` if the open task currently allows `targeted_command` on some target.
 fn is_allowed_in_task(
-    targeted: &TargetedCommand,
+    targeted_command: &TargetedCommand,
     guide: &Guide,
     scene_input: &SceneInput<'_>,
 ) -> bool {
     let world = scene_input.run.world();
     let is_allowed = |command| match command {
-        Ok(AppCommand::Apply(actions)) => guide.is_task_move(&actions),
+        Ok(AppCommand::Apply(actions)) => guide.task_allows_together(&actions),
         _ => false,
     };
-    match &targeted.targets {
-        Targets::Nodes(targets) => targeted
+    match &targeted_command.targets {
+        Targets::Nodes(targets) => targeted_command
             .eligible_nodes(world)
             .into_iter()
-            .any(|node| is_allowed((targets.command)(world, node))),
+            .any(|node| is_allowed((targets.command_for)(world, node))),
         Targets::Messages { action, .. } => displayed_messages(scene_input.run, scene_input.view)
             .any(|message| is_allowed(action(world, message.clone()).map(AppCommand::from))),
-        Targets::Side => false,
+        Targets::PartitionSide => false,
     }
 }

@@ -10,10 +10,10 @@
 mod free_play;
 mod lesson;
 
-use free_play::{free_play_hints, repairs};
+use free_play::{free_play_hints, repair_commands};
 use lesson::lesson_hints;
 
-use super::availability::{check_available, counterexample_on_offer};
+use super::availability::{check_available, counterexample_to_suggest};
 use super::input::{AppCommand, KeyAvailability, KeyHint, Menu, Move};
 use super::session::{Mode, Session};
 use super::workspace::Workspace;
@@ -26,16 +26,17 @@ pub(crate) fn session_key_hints(session: &Session, workspace: &Workspace) -> Vec
         Mode::FreePlay(play) => free_play_hints(play),
         Mode::Guided(guide) => lesson_hints(guide, input),
     };
-    if counterexample_on_offer(workspace).is_none() {
+    if counterexample_to_suggest(workspace).is_none() {
         hints.retain(|hint| hint.command != AppCommand::Counterexample);
     }
     let quit = KeyHint::labeled(AppCommand::Quit, quit_label(workspace));
     hints.extend([KeyHint::new(Menu::Help), quit]);
-    let is_next_held = input.next_message().is_some_and(|next| input.run.world().is_held(next));
+    let is_next_undeliverable =
+        input.next_message().is_some_and(|next| input.run.world().is_held(next));
     for hint in &mut hints {
-        let is_blocked = is_next_held && hint.command == Move::Step.into();
+        let is_blocked = is_next_undeliverable && hint.command == Move::Step.into();
         if is_blocked || check_available(workspace, &hint.command).is_err() {
-            hint.availability = availability_without_target(&hint.command);
+            hint.availability = availability_when_unusable(&hint.command);
         }
     }
     hints
@@ -55,8 +56,8 @@ fn quit_label(workspace: &Workspace) -> &'static str {
 
 /// Returns how to show a key that has nothing to act on. "Restart" and the other repairs are the
 /// first to go if room is short. Any other key keeps its place, so that its neighbors don't shift.
-fn availability_without_target(command: &AppCommand) -> KeyAvailability {
-    if repairs().contains(command) {
+fn availability_when_unusable(command: &AppCommand) -> KeyAvailability {
+    if repair_commands().contains(command) {
         KeyAvailability::Irrelevant
     } else {
         KeyAvailability::Unavailable

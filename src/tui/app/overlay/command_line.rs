@@ -147,21 +147,21 @@ impl CommandLine {
     /// Returns the app command that the line stands for.
     fn to_command(&self) -> Result<AppCommand, InputError> {
         match (&self.purpose, self.input.text().trim()) {
-            (LinePurpose::Caption(_), text) => Ok(AppCommand::Caption(text.to_owned())),
+            (LinePurpose::Caption(_), text) => Ok(AppCommand::SetCaption(text.to_owned())),
             (LinePurpose::Actions | LinePurpose::Save(_), "") => Ok(AppCommand::Cancel),
             (LinePurpose::Save(_), name) => Ok(save_as(name)),
             (LinePurpose::Submit(ClientRequest { client, op }), "") => {
                 Ok(Action::Submit(*client, op.clone()).into())
             }
             (LinePurpose::Submit(request), op) => {
-                self.parse_actions(&format!("submit {} {op}", request.client))
+                self.parse_line(&format!("submit {} {op}", request.client))
             }
-            (LinePurpose::Reach(example), "") => self.parse_actions(example),
-            (LinePurpose::Actions | LinePurpose::Reach(_), line) => self.parse_actions(line),
+            (LinePurpose::Reach(example), "") => self.parse_line(example),
+            (LinePurpose::Actions | LinePurpose::Reach(_), line) => self.parse_line(line),
         }
     }
 
-    fn parse_actions(&self, line: &str) -> Result<AppCommand, InputError> {
+    fn parse_line(&self, line: &str) -> Result<AppCommand, InputError> {
         // The documentation writes `:elect L1`, with the key that opens this prompt. Drop the
         // colon.
         let statements = line.split(';').map(|statement| statement.trim_start_matches([':', ' ']));

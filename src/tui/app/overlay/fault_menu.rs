@@ -66,10 +66,12 @@ impl FaultMenu {
 
 const fn explanation_of(command: &AppCommand) -> &'static str {
     match command {
-        AppCommand::Open(Menu::Target(targeted)) => targeted.explanation,
+        AppCommand::Open(Menu::Target(targeted_command)) => targeted_command.explanation,
         AppCommand::Heal => "Restores all links, and makes slow nodes fast again.",
         AppCommand::Open(Menu::Submit) => "A client sends a command to every replica.",
-        AppCommand::Duel => "Preempted leaders retry at once, so they keep preempting each other.",
+        AppCommand::ToggleDuel => {
+            "Preempted leaders retry at once, so they keep preempting each other."
+        }
         AppCommand::RivalCommands => {
             "Two leaders want different commands. The new one must propose the old one's."
         }

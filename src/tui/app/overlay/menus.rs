@@ -18,17 +18,17 @@ use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::{RunHistory, SceneInput};
 
 /// Returns the overlay of `menu`. `shows_outcome` is the current value of that setting, for the
-/// options menu. `history` holds the lines that the command line can recall.
+/// options menu. `command_history` holds the lines that the command line can recall.
 pub(crate) fn overlay_for(
     menu: Menu,
     workspace: &Workspace,
     input_device: InputDevice,
     shows_outcome: bool,
-    history: &[String],
+    command_history: &[String],
 ) -> Result<Overlay, InputError> {
     let (library, unix_time) = (workspace.library(), workspace.unix_time());
     let session = || workspace.session();
-    let line = |purpose| command_line(purpose, workspace, history);
+    let prompt_for = |purpose| command_line(purpose, workspace, command_history);
     Ok(match menu {
         Menu::Help => match input_device {
             InputDevice::Keyboard => HelpScreen::new(HelpPage::Keys).into(),
@@ -47,21 +47,22 @@ pub(crate) fn overlay_for(
             Overlay::Options(Box::new(OptionsMenu::new(values)))
         }
         Menu::Pseudocode => pseudocode_line_picker(session()?.run()).into(),
-        Menu::Target(targeted) => {
-            Overlay::Prompt(Box::new(TargetPrompt::new(targeted, &session()?.scene_input())))
-        }
-        Menu::CommandLine => line(LinePurpose::Actions)?,
+        Menu::Target(targeted_command) => Overlay::Prompt(Box::new(TargetPrompt::new(
+            targeted_command,
+            &session()?.scene_input(),
+        ))),
+        Menu::CommandLine => prompt_for(LinePurpose::Actions)?,
         Menu::Submit => {
             let request = next_client_request(session()?.run().world());
-            line(LinePurpose::Submit(request.ok_or(InputError::NoClientIsUp)?))?
+            prompt_for(LinePurpose::Submit(request.ok_or(InputError::NoClientIsUp)?))?
         }
         Menu::Reach => {
             let example = reach_example(session()?.run().world().cluster());
-            line(LinePurpose::Reach(example))?
+            prompt_for(LinePurpose::Reach(example))?
         }
         Menu::Caption => {
             let caption = session()?.run().caption().unwrap_or_default();
-            line(LinePurpose::Caption(caption.to_owned()))?
+            prompt_for(LinePurpose::Caption(caption.to_owned()))?
         }
         Menu::Save => file_name_prompt("", workspace)?,
     })
@@ -76,17 +77,17 @@ pub(crate) fn file_name_prompt(path: &str, workspace: &Workspace) -> Result<Over
 fn command_line(
     purpose: LinePurpose,
     workspace: &Workspace,
-    history: &[String],
+    command_history: &[String],
 ) -> Result<Overlay, InputError> {
     let state = workspace.session()?.run().state();
-    Ok(CommandLine::new(purpose, state, history).into())
+    Ok(CommandLine::new(purpose, state, command_history).into())
 }
 
 fn bug_overlay(session: &Session) -> Result<Overlay, InputError> {
     let SceneInput { run, view, .. } = session.scene_input();
     // The list says which bug is on, which this task hides from the student.
     if session.has_open_task() && !view.shows_concept(HideableConcept::Rules) {
-        return Err(InputError::RulesAreFixed);
+        return Err(InputError::RulesAreFixedInTask);
     }
     Ok(bug_picker(&run.world().context().options).into())
 }
@@ -96,11 +97,11 @@ pub(crate) fn search_overlay(
     goal: DescribedGoal,
     session: &Session,
 ) -> Result<Overlay, InputError> {
-    let history = RunHistory::new(&session.scene_input());
-    if history.spoiler.is_some() {
+    let run_history = RunHistory::new(&session.scene_input());
+    if run_history.spoiler.is_some() {
         return Err(InputError::SearchWouldSpoil);
     }
-    let search = ReachabilitySearch::new(goal, history.run, history.view.clone())?;
+    let search = ReachabilitySearch::new(goal, run_history.run, run_history.view.clone())?;
     Ok(Overlay::Search(Box::new(search)))
 }
 

@@ -146,9 +146,9 @@ impl Overlay {
 
     /// Inserts pasted `text` into the line that is being typed, if there is one.
     fn paste(&mut self, text: &str) {
-        let after_prompt = text.trim_start().strip_prefix(':').unwrap_or_default();
+        let after_colon = text.trim_start().strip_prefix(':').unwrap_or_default();
         let starts_action =
-            text.starts_with(['\n', '\r']) || after_prompt.starts_with(char::is_alphabetic);
+            text.starts_with(['\n', '\r']) || after_colon.starts_with(char::is_alphabetic);
         let takes_actions = matches!(self, Self::CommandLine(line) if line.takes_actions());
         self.edit_input(|input| {
             // Separate a pasted action from the text before it, and from the next paste.

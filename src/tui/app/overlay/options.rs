@@ -248,7 +248,7 @@ fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
         "A virtual clock picks the steps: messages take time, and leaders time out.",
         |draft, _| draft.is_timed ^= true,
     )];
-    rows.extend(cost_rows(timing));
+    rows.extend(delay_and_loss_rows(timing));
     rows.extend(leader_timer_rows(timing));
     rows.push(OptionRow::new(
         "Seed",
@@ -261,7 +261,7 @@ fn timed_mode_rows(options: &OptionsMenuValues) -> Vec<OptionRow> {
     rows
 }
 
-fn cost_rows(timing: &TimingSettings) -> Vec<OptionRow> {
+fn delay_and_loss_rows(timing: &TimingSettings) -> Vec<OptionRow> {
     vec![
         OptionRow::new(
             "Delay",

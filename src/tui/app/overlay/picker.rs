@@ -1,7 +1,7 @@
 //! A list to pick from. It may have a *filter*: a text field that searches the list as the user
 //! types. In the FAQ, the text in the filter is a question.
 
-use super::ranking::{Document, Match, SECONDARY_WEIGHT, rank};
+use super::ranking::{Document, LOWER_RANK_WEIGHT, Match, rank};
 use super::text_input::TextInput;
 use crate::engine::syntax::escape_markdown;
 use crate::tui::app::cycle::CycleDirection;
@@ -55,7 +55,7 @@ pub struct PickerEntry {
     /// Other ways to ask the question in `label`.
     phrasings: Vec<String>,
     /// Whether the filter ranks the entry below others that match about as well.
-    is_secondary: bool,
+    is_ranked_lower: bool,
     /// Whether the entry is listed only when it matches the filter.
     is_search_only: bool,
     /// The label of the folder that contains the entry.
@@ -116,8 +116,8 @@ impl PickerEntry {
         self
     }
 
-    pub(crate) const fn secondary(mut self) -> Self {
-        self.is_secondary = true;
+    pub(crate) const fn ranked_lower(mut self) -> Self {
+        self.is_ranked_lower = true;
         self
     }
 
@@ -149,8 +149,8 @@ impl PickerEntry {
             (heading, 1.0),
             (&self.detail, 1.0),
         ]);
-        if self.is_secondary {
-            document.weight = SECONDARY_WEIGHT;
+        if self.is_ranked_lower {
+            document.weight = LOWER_RANK_WEIGHT;
         }
         document
     }
@@ -168,7 +168,7 @@ impl Picker {
     }
 
     /// Enables a filter that [takes questions](Self::takes_questions).
-    pub(crate) fn taking_questions(mut self) -> Self {
+    pub(crate) fn with_question_filter(mut self) -> Self {
         self.takes_questions = true;
         self.with_filtering_enabled()
     }

@@ -16,7 +16,7 @@ const LENGTH_PENALTY: f32 = 0.75;
 /// The weight of a word that only begins with the query word, relative to one with the same stem.
 const PREFIX_WEIGHT: f32 = 0.3;
 /// Scales down the score of an entry that should rank below others that match about as well.
-pub(super) const SECONDARY_WEIGHT: f32 = 0.7;
+pub(super) const LOWER_RANK_WEIGHT: f32 = 0.7;
 
 /// Words that say nothing about the subject of a question. `s` and `t` are left from contractions.
 const STOP_WORDS: &str = "a about an and are as at be been by can could did do does for from had \

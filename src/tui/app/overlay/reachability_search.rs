@@ -14,7 +14,7 @@ use crate::engine::protocol::Slot;
 use crate::engine::sim::{Action, Pattern, Predicate, SetupError};
 use crate::engine::timeline::{Plan, RunTree};
 use crate::engine::wording::format_count;
-use crate::tui::app::STEPS_PER_SLICE;
+use crate::tui::app::SEARCH_STEPS_PER_TIME_SLICE;
 use crate::tui::app::input::DescribedGoal;
 
 /// Goals are suggested for this many of the newest commands.
@@ -23,13 +23,13 @@ const MAX_SUGGESTED_COMMANDS: usize = 3;
 /// A search for a run that reaches a goal, from the current state or from a fresh start. It works
 /// on a copy of the run.
 pub struct ReachabilitySearch {
-    question: DescribedGoal,
+    described_goal: DescribedGoal,
     /// The run that the search starts from.
     run: RunTree,
     view: ViewOptions,
     check: ReachabilityCheck,
     /// Whether the run on screen has votes for the first slot, which a fresh start ignores.
-    has_votes: bool,
+    screen_has_votes: bool,
 }
 
 /// The result of a [`ReachabilitySearch`].
@@ -42,11 +42,11 @@ pub(crate) enum SearchResult {
 
 impl ReachabilitySearch {
     pub(crate) fn new(
-        question: DescribedGoal,
+        described_goal: DescribedGoal,
         current: &RunTree,
         view: ViewOptions,
     ) -> Result<Self, SetupError> {
-        let run = match question
+        let run = match described_goal
             .reach_question
             .as_ref()
             .and_then(|question| question.fresh_start.clone())
@@ -56,23 +56,23 @@ impl ReachabilitySearch {
         };
         let first_slot = current.world().context().options.first_slot;
         Ok(Self {
-            check: ReachabilityCheck::new(run.state(), &question.goal),
-            has_votes: current.history().votes_in_slot(first_slot).next().is_some(),
-            question,
+            check: ReachabilityCheck::new(run.state(), &described_goal.goal),
+            screen_has_votes: current.history().votes_in_slot(first_slot).next().is_some(),
+            described_goal,
             run,
             view,
         })
     }
 
     pub(super) fn progress_line(&self) -> String {
-        let goal = &self.question.text;
+        let goal = &self.described_goal.text;
         let states = format_count(self.check.state_count(), "state", "states");
         format!("Can it happen that {goal}? Searching… {states} so far.")
     }
 
     /// Runs the search for one time slice, and returns the result if the search has ended.
     pub(crate) fn run_time_slice(&mut self) -> Option<SearchResult> {
-        let mut verdict = self.check.advance(STEPS_PER_SLICE)?;
+        let mut verdict = self.check.advance(SEARCH_STEPS_PER_TIME_SLICE)?;
         if let Verdict::Yes(actions) = &mut verdict {
             self.substitute_clearer_run(actions);
         }
@@ -90,20 +90,20 @@ impl ReachabilitySearch {
     /// has its own leader. The question and the starting cluster are changed to match.
     fn substitute_clearer_run(&mut self, actions: &mut Vec<Action>) {
         if let Some((reach_question, clearer_actions)) = self
-            .question
+            .described_goal
             .reach_question
             .as_ref()
             .and_then(|question| question.with_leader_per_command(actions))
             && let Some(Ok(run)) = reach_question.fresh_start.clone().map(RunTree::new)
         {
-            self.question = goal_of_reach_question(reach_question);
+            self.described_goal = goal_of_reach_question(reach_question);
             self.run = run;
             *actions = clearer_actions;
         }
     }
 
     fn note_on_fresh_start(&self, verdict: &Verdict) -> String {
-        let reach_question = self.question.reach_question.as_deref();
+        let reach_question = self.described_goal.reach_question.as_deref();
         let Some(reach_question) = reach_question.filter(|question| question.fresh_start.is_some())
         else {
             return String::new();
@@ -117,7 +117,7 @@ impl ReachabilitySearch {
             let last_leader = self.run.world().cluster().leaders - 1;
             note += &format!(" It adds leaders, because the question names L{last_leader}.");
         }
-        if self.has_votes {
+        if self.screen_has_votes {
             note += " It ignores the votes on screen.";
             note += " A question with dotted ballots, such as 1.0, asks about this run.";
         } else if has_whole_number_ballots && matches!(verdict, Verdict::Inconclusive(_)) {
@@ -128,28 +128,28 @@ impl ReachabilitySearch {
 
     fn verdict_writer(&self) -> VerdictWriter<'_> {
         VerdictWriter {
-            goal: &self.question.goal,
-            clause: &self.question.text,
+            goal: &self.described_goal.goal,
+            clause: &self.described_goal.text,
             start: self.run.state(),
-            question: self.question.reach_question.as_deref(),
+            question: self.described_goal.reach_question.as_deref(),
         }
     }
 
     fn result_with_run(&self, actions: Vec<Action>, verdict: VerdictText) -> SearchResult {
-        let goal = &self.question.text;
+        let goal = &self.described_goal.text;
         // The verdict disappears once the user takes a step, so each of its lines is repeated as
         // the caption of the step that it describes.
         let mut plan = Plan::queued(actions);
         plan.captions.extend(verdict.ballot_lines.clone());
         // The boxes show the votes of a `reach` question, and the caption has no room to repeat them.
-        plan.append_to_last_caption(&match self.question.reach_question {
+        plan.append_to_last_caption(&match self.described_goal.reach_question {
             Some(_) => {
                 format!("That is the state you asked about. {}", verdict.conclusions.join(" "))
             }
             None => format!("So it can happen that {goal}."),
         });
         // The title stays on screen during later searches, so it must not read like their verdict.
-        let title = match &self.question.reach_question {
+        let title = match &self.described_goal.reach_question {
             Some(reach_question) => format!("Run to {reach_question}"),
             None => format!("Run in which {goal}"),
         };

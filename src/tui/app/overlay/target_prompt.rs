@@ -17,7 +17,7 @@ use crate::tui::scene::{SceneInput, Selection, displayed_messages, suggested_mes
 
 /// A [`TargetedCommand`] that is waiting for its target. The candidates are fixed when it opens.
 pub struct TargetPrompt {
-    targeted: &'static TargetedCommand,
+    targeted_command: &'static TargetedCommand,
     /// The candidates, if the target is a node or a side.
     nodes: Vec<Machine>,
     /// The candidates with their digits, if the target is a message.
@@ -33,20 +33,23 @@ pub struct TargetPrompt {
 }
 
 impl TargetPrompt {
-    /// Creates a prompt for `targeted`, which must have at least one possible target.
-    pub(crate) fn new(targeted: &'static TargetedCommand, scene_input: &SceneInput<'_>) -> Self {
+    /// Creates a prompt for `targeted_command`, which must have at least one possible target.
+    pub(crate) fn new(
+        targeted_command: &'static TargetedCommand,
+        scene_input: &SceneInput<'_>,
+    ) -> Self {
         let SceneInput { run, view, .. } = *scene_input;
-        let mut nodes = targeted.eligible_nodes(run.world());
+        let mut nodes = targeted_command.eligible_nodes(run.world());
         nodes.sort_by_key(|node| !view.shows_machine(*node));
-        let messages = match targeted.targets {
+        let messages = match targeted_command.targets {
             Targets::Messages { .. } => displayed_messages(run, view).collect(),
-            Targets::Nodes(_) | Targets::Side => Vec::new(),
+            Targets::Nodes(_) | Targets::PartitionSide => Vec::new(),
         };
         let suggested = suggested_message(scene_input);
         let selected = messages.iter().position(|&message| Some(message) == suggested);
         let with_digit = |message: &Envelope| (message.clone(), run.digits().of(message));
         Self {
-            targeted,
+            targeted_command,
             nodes,
             messages: messages.into_iter().map(with_digit).collect(),
             selected: selected.unwrap_or(0),
@@ -64,12 +67,12 @@ impl TargetPrompt {
 
     /// Returns the targets to highlight in the picture of the cluster.
     pub(crate) fn selection(&self, device: InputDevice) -> Selection<'_> {
-        match self.targeted.targets {
+        match self.targeted_command.targets {
             Targets::Messages { .. } => {
                 let (envelope, _) = &self.messages[self.selected];
                 Selection::Message(envelope)
             }
-            Targets::Nodes(_) | Targets::Side => Selection::Machines {
+            Targets::Nodes(_) | Targets::PartitionSide => Selection::Machines {
                 candidates: &self.nodes,
                 selected: match device {
                     InputDevice::Keyboard => self.selected_nodes(),
@@ -100,7 +103,9 @@ impl TargetPrompt {
             Key::Enter => return self.selected_command().map(Some),
             Key::Char(' ' | ',') => {}
             Key::Backspace => _ = self.partial_name.pop(),
-            Key::Char(symbol) if self.nodes.is_empty() => return self.pick_digit(symbol),
+            Key::Char(symbol) if self.nodes.is_empty() => {
+                return self.pick_message_by_digit(symbol);
+            }
             Key::Char(symbol) => return self.type_node_name(symbol),
             _ => return Err(InputError::OverlayIsOpen),
         }
@@ -108,19 +113,19 @@ impl TargetPrompt {
     }
 
     fn selected_command(&self) -> Result<AppCommand, InputError> {
-        match &self.targeted.targets {
+        match &self.targeted_command.targets {
             Targets::Nodes(targets) => {
-                Ok((targets.command)(&self.state.world, self.nodes[self.selected])?)
+                Ok((targets.command_for)(&self.state.world, self.nodes[self.selected])?)
             }
             Targets::Messages { action, .. } => {
                 let (envelope, _) = &self.messages[self.selected];
                 Ok(action(&self.state.world, envelope.clone())?.into())
             }
-            Targets::Side => Ok(AppCommand::Isolate(self.selected_nodes())),
+            Targets::PartitionSide => Ok(AppCommand::Isolate(self.selected_nodes())),
         }
     }
 
-    fn pick_digit(&mut self, symbol: char) -> Result<Option<AppCommand>, InputError> {
+    fn pick_message_by_digit(&mut self, symbol: char) -> Result<Option<AppCommand>, InputError> {
         // If the user types a node's name such as `A1`, its `1` must not pick message 1.
         let follows_letter = self.partial_name.pop().is_some();
         if symbol.is_alphabetic() {
@@ -131,7 +136,7 @@ impl TargetPrompt {
         }
         let pressed = symbol.to_digit(10).map(|digit| digit as u8);
         let found = self.messages.iter().find(|(_, digit)| pressed.is_some() && *digit == pressed);
-        let (envelope, _) = found.ok_or(InputError::NoSuchDigit(symbol))?;
+        let (envelope, _) = found.ok_or(InputError::NoMessageWithDigit(symbol))?;
         self.pick_message(envelope)
     }
 
@@ -139,7 +144,7 @@ impl TargetPrompt {
         &self,
         envelope: &Envelope,
     ) -> Result<Option<AppCommand>, InputError> {
-        let Targets::Messages { action, .. } = self.targeted.targets else {
+        let Targets::Messages { action, .. } = self.targeted_command.targets else {
             return Ok(None);
         };
         Ok(Some(action(&self.state.world, envelope.clone())?.into()))
@@ -151,7 +156,7 @@ impl TargetPrompt {
             return Ok(None);
         }
         if self.partial_name.is_empty() {
-            self.partial_name.extend(self.implied_letter());
+            self.partial_name.extend(self.common_first_letter());
         }
         if self.partial_name.is_empty() || !symbol.is_ascii_digit() {
             self.partial_name.clear();
@@ -169,7 +174,7 @@ impl TargetPrompt {
 
     /// Returns the first letter of the candidates' names if all share it, so that `1` can mean
     /// `A1`.
-    fn implied_letter(&self) -> Option<char> {
+    fn common_first_letter(&self) -> Option<char> {
         let mut letters = self.nodes.iter().map(|node| node.to_string().remove(0));
         let first = letters.next()?;
         letters.all(|letter| letter == first).then_some(first)
@@ -183,19 +188,21 @@ impl TargetPrompt {
         }
     }
 
-    /// Picks `named`, or the server that hosts it, as the target.
-    pub(super) fn pick_node(&mut self, named: Machine) -> Result<Option<AppCommand>, InputError> {
-        let host = match named {
+    /// Picks `node`, or the server that hosts it, as the target.
+    pub(super) fn pick_node(&mut self, node: Machine) -> Result<Option<AppCommand>, InputError> {
+        let whole_machine = match node {
             Machine::Process(process) => Machine::hosting(process, self.state.world.cluster()),
-            Machine::Server(_) => named,
+            Machine::Server(_) => node,
         };
-        match &self.targeted.targets {
+        match &self.targeted_command.targets {
             Targets::Nodes(targets) => {
-                let node = if targets.are_whole_machines { host } else { named };
-                return Ok(Some((targets.command)(&self.state.world, node)?));
+                let target = if targets.affects_whole_server { whole_machine } else { node };
+                return Ok(Some((targets.command_for)(&self.state.world, target)?));
             }
-            Targets::Side if self.side.contains(&host) => _ = self.side.remove(&host),
-            Targets::Side => _ = self.side.insert(host),
+            Targets::PartitionSide if self.side.contains(&whole_machine) => {
+                _ = self.side.remove(&whole_machine);
+            }
+            Targets::PartitionSide => _ = self.side.insert(whole_machine),
             Targets::Messages { .. } => {}
         }
         Ok(None)
@@ -211,13 +218,13 @@ impl TargetPrompt {
         if !self.needs_confirmation(device) {
             return Vec::new();
         }
-        let verb = self.targeted.label;
-        let label = match self.targeted.targets {
+        let verb = self.targeted_command.label;
+        let label = match self.targeted_command.targets {
             Targets::Nodes(_) => {
                 format!("{verb} {}", self.nodes[self.selected])
             }
-            Targets::Messages { confirmation, .. } => confirmation.to_owned(),
-            Targets::Side => format!("isolate {}", join_with_and(self.selected_nodes())),
+            Targets::Messages { enter_label, .. } => enter_label.to_owned(),
+            Targets::PartitionSide => format!("isolate {}", join_with_and(self.selected_nodes())),
         };
         vec![KeyHint::labeled(Move::Confirm, label), KeyHint::new(Move::Up)]
     }
@@ -229,15 +236,17 @@ impl TargetPrompt {
         device: InputDevice,
         has_shared_label: bool,
     ) -> Vec<String> {
-        let how = match (&self.targeted.targets, device) {
+        let how = match (&self.targeted_command.targets, device) {
             (Targets::Nodes(_), InputDevice::Keyboard) => {
                 &format!("Type its name, such as {}.", self.nodes[0])
             }
             (Targets::Nodes(_), InputDevice::Touch) => "Tap its name.",
             (Targets::Messages { .. }, InputDevice::Keyboard) => "Type its digit.",
             (Targets::Messages { .. }, InputDevice::Touch) => "Tap it.",
-            (Targets::Side, InputDevice::Keyboard) => "Type them, such as L0 A0, then Enter.",
-            (Targets::Side, InputDevice::Touch) => "Tap their names.",
+            (Targets::PartitionSide, InputDevice::Keyboard) => {
+                "Type them, such as L0 A0, then Enter."
+            }
+            (Targets::PartitionSide, InputDevice::Touch) => "Tap their names.",
         };
         let note = if has_shared_label && !self.messages.is_empty() {
             " A shared label gives only its oldest."
@@ -245,7 +254,7 @@ impl TargetPrompt {
             ""
         };
         let mut lines =
-            vec![format!("{} {how}{note} {}", self.targeted.question, self.partial_name)];
+            vec![format!("{} {how}{note} {}", self.targeted_command.question, self.partial_name)];
         if self.needs_confirmation(device) {
             lines.push(format!("<kbd>Enter</kbd>: {}", self.describe_selected_command()));
         }
@@ -267,7 +276,7 @@ impl TargetPrompt {
                 let clients = if has_client { "" } else { " Clients reach both sides." };
                 format!("cut {} off from the rest.{clients}", join_with_and(side))
             }
-            Ok(_) => self.targeted.explanation.to_owned(),
+            Ok(_) => self.targeted_command.explanation.to_owned(),
             Err(error) => error.to_string(),
         }
     }

@@ -28,7 +28,7 @@ use crate::engine::timeline::{RunTree, run_from_scenario_until_error, scenario_f
 use crate::lesson::{LessonFrame, LessonProgress, frames_for_page, lesson_frames};
 use crate::tui::scene::SceneInput;
 use free_play::{AutoplaySpeed, FreePlay, experiment, navigation};
-use guide::{Ending, Guide, position_label};
+use guide::{AfterLastFrame, Guide, position_label};
 use selector::{MessageSelector, message_with_digit, neighbor_of_next_message};
 
 /// A run on screen.
@@ -127,7 +127,7 @@ impl Session {
     ///
     /// Returns a [`FileError`] if any page cannot be run.
     pub fn lesson(lesson: &Arc<Lesson>) -> Result<Self, FileError> {
-        Ok(Guide::new(lesson_frames(lesson)?, Ending::Stop).into())
+        Ok(Guide::new(lesson_frames(lesson)?, AfterLastFrame::Stay).into())
     }
 
     /// Resumes `lesson` where the user left off, or at its start if they are done with it.
@@ -162,7 +162,8 @@ impl Session {
         if lesson.exercises().next().is_some() {
             frames.extend(frames.last().map(LessonFrame::result_after));
         }
-        let mut guide = Guide::new(frames, next.map_or(Ending::Stop, Ending::NextLesson));
+        let mut guide =
+            Guide::new(frames, next.map_or(AfterLastFrame::Stay, AfterLastFrame::OpenNextLesson));
         if let Some(progress) = progress {
             guide.restore(progress);
         }
@@ -173,7 +174,7 @@ impl Session {
 
     /// Opens `page` (from 1) of `lesson` as an FAQ entry. Moving past either end closes it.
     pub(super) fn faq_entry(lesson: &Arc<Lesson>, page: usize) -> Result<Self, FileError> {
-        Ok(Guide::new(frames_for_page(lesson, page)?, Ending::Close).into())
+        Ok(Guide::new(frames_for_page(lesson, page)?, AfterLastFrame::CloseSession).into())
     }
 
     /// Returns a new experiment on the page that is on screen, or `None` in free play. If the page
@@ -182,7 +183,7 @@ impl Session {
         let guide = self.guide()?;
         let mut fork = Self::from(experiment::on_page(guide.frame(), guide.run()));
         fork.speed = self.speed;
-        fork.selector.set_choosing(self.selector.is_choosing());
+        fork.selector.set_choosing_by_hand(self.selector.is_choosing_by_hand());
         Some(fork)
     }
 
@@ -219,7 +220,7 @@ impl Session {
 
     /// Calls `read` with the state of free play. In a lesson, `read` gets a temporary experiment,
     /// so that a menu can offer what would be possible after a fork.
-    pub(super) fn with_free_play<T>(&self, read: impl FnOnce(&FreePlay) -> T) -> T {
+    pub(super) fn read_as_free_play<T>(&self, read: impl FnOnce(&FreePlay) -> T) -> T {
         match &self.mode {
             Mode::FreePlay(play) => read(play),
             Mode::Guided(guide) => read(&experiment::on_page(guide.frame(), guide.run())),
@@ -264,10 +265,10 @@ impl Session {
     }
 
     /// Returns `true` if the session changes without input.
-    pub(super) fn is_busy(&self) -> bool {
+    pub(super) fn changes_without_input(&self) -> bool {
         match &self.mode {
             Mode::FreePlay(play) => play.is_playing(),
-            Mode::Guided(guide) => guide.is_busy(),
+            Mode::Guided(guide) => guide.changes_without_input(),
         }
     }
 
@@ -365,11 +366,11 @@ impl Session {
 /// Changing a session.
 impl Session {
     /// Selects a message, or moves through the run or the lesson. Returns a notice, if the move has
-    /// one. If `animates`, a page with a plot draws it bit by bit.
+    /// one. If `animates_plots`, a page with a plot draws it bit by bit.
     pub(super) fn handle_move(
         &mut self,
         movement: Move,
-        animates: bool,
+        animates_plots: bool,
     ) -> Result<Option<String>, InputError> {
         if let Some(direction) = movement.vertical_direction()
             && self.is_interactive()
@@ -379,11 +380,11 @@ impl Session {
         }
         self.selector.deselect();
         if movement.is_forward() || movement == Move::NextMilestone {
-            self.selector.set_choosing(false);
+            self.selector.set_choosing_by_hand(false);
         }
         match &mut self.mode {
             Mode::FreePlay(play) => navigation::handle_move(play, movement),
-            Mode::Guided(guide) => guide.handle_move(movement, animates).map(|()| None),
+            Mode::Guided(guide) => guide.handle_move(movement, animates_plots).map(|()| None),
         }
     }
 
@@ -397,12 +398,12 @@ impl Session {
     }
 
     /// Records whether the user is picking messages by hand. The picture then labels more of them.
-    pub(super) const fn set_choosing_messages(&mut self, is_choosing: bool) {
-        self.selector.set_choosing(is_choosing);
+    pub(super) const fn set_choosing_messages_by_hand(&mut self, is_choosing_by_hand: bool) {
+        self.selector.set_choosing_by_hand(is_choosing_by_hand);
     }
 
     /// Resets the message selector, because the user carries on in a [fork](Self::fork).
-    pub(super) fn stop_choosing_messages(&mut self) {
+    pub(super) fn reset_message_selector(&mut self) {
         self.selector = MessageSelector::default();
     }
 
@@ -419,11 +420,11 @@ impl Session {
     }
 
     /// Applies `actions` as one move in the open task, if there is one and it allows them.
-    pub(super) fn play_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
+    pub(super) fn apply_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
         self.selector.deselect();
         match &mut self.mode {
             Mode::FreePlay(_) => Ok(()),
-            Mode::Guided(guide) => guide.play_in_task(actions),
+            Mode::Guided(guide) => guide.apply_in_task(actions),
         }
     }
 
@@ -454,9 +455,9 @@ impl Session {
     }
 
     /// Adopts the work in this lesson that another Paxoscope window has `saved`.
-    pub(super) fn sync_progress(&mut self, saved: &LessonProgress) {
+    pub(super) fn load_progress_of_other_window(&mut self, saved: &LessonProgress) {
         if let Mode::Guided(guide) = &mut self.mode
-            && guide.sync_progress(saved)
+            && guide.load_progress_of_other_window(saved)
         {
             self.selector.deselect();
         }
@@ -464,7 +465,7 @@ impl Session {
 
     /// Doubles or halves the speed of autoplay.
     pub(super) fn change_speed(&mut self, direction: CycleDirection) {
-        self.speed = self.speed.changed(direction);
+        self.speed = self.speed.doubled_or_halved(direction);
     }
 
     pub(super) fn set_file(&mut self, file: SaveFileKey) {

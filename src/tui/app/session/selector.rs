@@ -7,14 +7,14 @@ use crate::tui::scene::{SceneInput, Selection, displayed_messages, messages_by_b
 
 /// The message that is selected with the arrow keys, and whether the user is choosing messages.
 ///
-/// A selection lasts only until the run changes. `is_choosing` lasts until the user lets the
+/// A selection lasts only until the run changes. `is_choosing_by_hand` lasts until the user lets the
 /// program pick a step again. While it is set, a crowded picture labels the messages that it would
 /// otherwise draw as dots.
 #[derive(Default)]
 pub(crate) struct MessageSelector {
     /// The delivery of the selected message.
     selected: Option<Action>,
-    is_choosing: bool,
+    is_choosing_by_hand: bool,
 }
 
 impl MessageSelector {
@@ -24,19 +24,19 @@ impl MessageSelector {
 
     pub(crate) fn select(&mut self, envelope: Envelope) {
         self.selected = Some(Action::Deliver(envelope));
-        self.is_choosing = true;
+        self.is_choosing_by_hand = true;
     }
 
     pub(crate) fn deselect(&mut self) {
         self.selected = None;
     }
 
-    pub(crate) const fn is_choosing(&self) -> bool {
-        self.is_choosing
+    pub(crate) const fn is_choosing_by_hand(&self) -> bool {
+        self.is_choosing_by_hand
     }
 
-    pub(crate) const fn set_choosing(&mut self, is_choosing: bool) {
-        self.is_choosing = is_choosing;
+    pub(crate) const fn set_choosing_by_hand(&mut self, is_choosing_by_hand: bool) {
+        self.is_choosing_by_hand = is_choosing_by_hand;
     }
 
     /// Returns `input` with the selected message as its next step.
@@ -44,7 +44,7 @@ impl MessageSelector {
         SceneInput {
             next_action: self.selected.as_ref().or(input.next_action),
             selection: self.selected().map(Selection::Message),
-            is_choosing_messages: self.is_choosing,
+            is_choosing_messages: self.is_choosing_by_hand,
             ..*input
         }
     }
@@ -59,7 +59,7 @@ pub(crate) fn message_with_digit(
     displayed_messages(run, view)
         .find(|envelope| run.digits().of(envelope) == Some(digit))
         .cloned()
-        .ok_or(InputError::NoSuchDigit((b'0' + digit).into()))
+        .ok_or(InputError::NoMessageWithDigit((b'0' + digit).into()))
 }
 
 /// Returns the message on screen before or after the one that Space would deliver.

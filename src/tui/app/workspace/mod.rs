@@ -150,7 +150,7 @@ impl Workspace {
             Ok(result)
         })?;
         let has_changed = experiment.revision() != revision_of_page;
-        session.stop_choosing_messages();
+        session.reset_message_selector();
         self.push(experiment);
         if has_changed {
             self.autosaver.mark_unsaved();
@@ -159,12 +159,12 @@ impl Workspace {
     }
 
     /// Loads `text`, the saved run `file_stem`, up to its first error. Changes are saved to the
-    /// same file only if it has no error and `is_ours`, meaning that no other window can write it.
+    /// same file only if it has no error and `has_exclusive_access`, meaning that no other window can write it.
     pub(super) fn load_run(
         &mut self,
         file_stem: &str,
         text: &str,
-        is_ours: bool,
+        has_exclusive_access: bool,
     ) -> Result<(Session, Option<FileError>), FileError> {
         let parsed = Scenario::parse(file_stem, text);
         let scenario = parsed.inspect_err(|_| self.library.mark_unreadable(file_stem))?;
@@ -173,7 +173,7 @@ impl Workspace {
             Some(saved) => resume::restore(title, run, saved, &self.library),
             None => FreePlay::sandbox(title, run),
         });
-        if is_ours && error.is_none() {
+        if has_exclusive_access && error.is_none() {
             session.set_file(SaveFileKey::Run(file_stem.to_owned()));
         }
         Ok((session, error))
@@ -233,7 +233,7 @@ impl Workspace {
             (data, self.sessions.first_mut())
             && session.file() == Some(&data.file_key())
         {
-            session.sync_progress(progress);
+            session.load_progress_of_other_window(progress);
             if is_on_screen {
                 self.mark_saved();
             }

@@ -37,7 +37,7 @@ impl SaveStatus {
 
     /// Records a new `error`, or with `None` that saving works again. Returns what to tell the
     /// user.
-    pub(crate) fn change_to(&mut self, error: Option<String>) -> Option<String> {
+    pub(crate) fn update_error(&mut self, error: Option<String>) -> Option<String> {
         self.error = error;
         match &self.error {
             // Don't replace the warning on screen, which says how to quit anyway.

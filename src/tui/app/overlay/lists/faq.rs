@@ -24,29 +24,29 @@ const SEARCH_GROUP: &str = "Model checker";
 /// Maximum number of slots listed under "Is anything chosen yet?". The newest are kept.
 const MAX_LISTED_SLOTS: usize = 5;
 
-/// Returns the FAQ picker. `scene_input` has the run on screen, if any, and `suggested` holds the
+/// Returns the FAQ picker. `scene_input` has the run on screen, if any, and `related_titles` holds the
 /// titles of the entries to list first for the current lesson page.
 pub(crate) fn faq_picker(
     library: &ContentLibrary,
     scene_input: Option<&SceneInput<'_>>,
-    suggested: &[LessonText],
+    related_titles: &[LessonText],
 ) -> Picker {
     let entries_with_topics = library.all_lessons().flat_map(faq_entries_in_lesson);
     let (related, others): (Vec<_>, Vec<_>) = entries_with_topics
-        .partition(|(_, entry)| suggested.iter().any(|title| title.as_str() == entry.label));
+        .partition(|(_, entry)| related_titles.iter().any(|title| title.as_str() == entry.label));
     let mut entries: Vec<PickerEntry> =
         related.into_iter().map(|(_, entry)| entry.with_group(CURRENT_PAGE_GROUP)).collect();
     // Users ask about Paxos in general more often than about this run, so a search ranks these
     // lower.
     let about_run = scene_input.into_iter().flat_map(current_run_question_entries);
     let searches = scene_input.into_iter().flat_map(reachability_questions);
-    entries.extend(about_run.map(PickerEntry::secondary));
+    entries.extend(about_run.map(PickerEntry::ranked_lower));
     entries.extend(group_into_topic_folders(others));
-    entries.extend(searches.map(PickerEntry::secondary));
-    entries.extend(reference_entries().map(|entry| entry.secondary().search_only()));
+    entries.extend(searches.map(PickerEntry::ranked_lower));
+    entries.extend(reference_entries().map(|entry| entry.ranked_lower().search_only()));
     Picker::new("Type a question, or browse", entries)
         .with_entry_from_filter(reach_entry_from_filter)
-        .taking_questions()
+        .with_question_filter()
 }
 
 /// Returns an entry that passes `text` to the model checker, if it begins like a `reach` question.
@@ -58,7 +58,7 @@ fn reach_entry_from_filter(text: &str) -> Option<PickerEntry> {
     let mut state = words.skip_while(|word| word.eq_ignore_ascii_case("reach"));
     let line = format!("reach {}", state.join(" "));
     let detail = "Enter asks the model checker whether the acceptors can get into this state.";
-    Some(PickerEntry::new(line.clone(), AppCommand::Reach(line)).with_detail(detail))
+    Some(PickerEntry::new(line.clone(), AppCommand::AskReachQuestion(line)).with_detail(detail))
 }
 
 /// Returns the topic and the entry of each page of `lesson` that has an `faq` field.

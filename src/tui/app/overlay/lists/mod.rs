@@ -37,7 +37,7 @@ pub(crate) fn lesson_picker(library: &ContentLibrary) -> Picker {
 
 /// Returns the saved runs in display order. Runs whose steps have captions come first, so that they
 /// don't get lost among the many runs that are saved automatically.
-fn listed_runs(library: &ContentLibrary) -> Vec<&SavedRun> {
+fn saved_runs_in_display_order(library: &ContentLibrary) -> Vec<&SavedRun> {
     let mut runs: Vec<_> = library.saved_runs().iter().collect();
     runs.sort_by_key(|run| run_group(run));
     runs
@@ -52,7 +52,7 @@ fn run_group(run: &SavedRun) -> (u8, &'static str) {
     }
 }
 
-/// Returns a picker of the [`listed_runs`], with their ages as of `unix_time`.
+/// Returns a picker of the [`saved_runs_in_display_order`], with their ages as of `unix_time`.
 pub(crate) fn saved_run_picker(
     library: &ContentLibrary,
     unix_time: u64,
@@ -60,7 +60,7 @@ pub(crate) fn saved_run_picker(
     if library.saved_runs().is_empty() {
         return Err(InputError::NoSavedRuns);
     }
-    let entries = listed_runs(library).into_iter().map(|run| {
+    let entries = saved_runs_in_display_order(library).into_iter().map(|run| {
         let ask = AppCommand::AskToDeleteRun(run.file_stem.clone());
         let delete = KeyHint::shortcut(Key::Delete, "delete", ask);
         let (_rank, heading) = run_group(run);

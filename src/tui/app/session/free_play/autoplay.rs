@@ -49,7 +49,7 @@ pub(crate) struct AutoplaySpeed {
 
 impl AutoplaySpeed {
     /// Returns twice or half the speed, within its limits.
-    pub(crate) fn changed(self, direction: CycleDirection) -> Self {
+    pub(crate) fn doubled_or_halved(self, direction: CycleDirection) -> Self {
         let exponent = (self.exponent + i32::from(direction.sign())).clamp(-3, 4);
         Self { exponent }
     }

@@ -77,7 +77,7 @@ pub(crate) fn replay_without_bug(
     run: &RunTree,
     view: &ViewOptions,
 ) -> Result<FreePlay, InputError> {
-    let replay = BugFreeReplayPlan::new(run).ok_or(InputError::NoFaultyStep)?;
+    let replay = BugFreeReplayPlan::new(run).ok_or(InputError::NoStepAffectedByBug)?;
     let mut plan = Plan::queued(replay.actions);
     plan.append_to_last_caption(&format!(
         "The rule that prevents this failure: {}.",

@@ -4,7 +4,7 @@
 //! that was opened on top of another session, usually a lesson.
 
 use super::FreePlay;
-use super::options::{actions_to_set, protocol_options, reset_notice};
+use super::options::{actions_to_set_options, protocol_options, reset_notice};
 use crate::engine::narration::Milestone;
 use crate::engine::sim::Progress;
 use crate::engine::timeline::{Plan, RunTree};
@@ -31,7 +31,7 @@ pub(crate) fn command_for_move(
         Move::Reset if play.run().is_half_full() => Some(AppCommand::FreshRun),
         // A replay has left out a command, so this run calls its commands A and C, say. All
         // branches share those names, so only a fresh run can use B again.
-        Move::Reset if play.skips_names() => Some(AppCommand::FreshRun),
+        Move::Reset if play.has_gap_in_command_names() => Some(AppCommand::FreshRun),
         _ => None,
     }
 }
@@ -50,15 +50,15 @@ pub(crate) fn handle_move(
             play.undo();
         }
         Move::First => {
-            if let Some(verdict) = play.verdict_at_start() {
+            if let Some(verdict) = play.checker_verdict_if_at_start() {
                 return Ok(Some(verdict.to_owned()));
             }
             check_can_go_back(play)?;
             play.seek(play.first_step());
         }
         Move::Last if play.run().steps_ahead() > 0 => play.navigate(RunTree::jump_to_end),
-        Move::Last if play.next_action().is_some() => return Err(InputError::AtLatestStep),
-        Move::Last => return Err(InputError::AtFinalStep),
+        Move::Last if play.next_action().is_some() => return Err(InputError::AtLastRecordedStep),
+        Move::Last => return Err(InputError::RunHasEnded),
         Move::NextMilestone => return go_to_next_milestone(play),
         Move::PreviousMilestone => return go_to_previous_milestone(play),
         Move::Reset => return reset(play),
@@ -92,7 +92,7 @@ fn reset(play: &mut FreePlay) -> Result<Option<String>, InputError> {
         run.clear_redo();
     });
     play.set_timing(timing, is_timed)?;
-    play.apply_plan(&Plan::immediate(actions_to_set(play, &options)))?;
+    play.apply_plan(&Plan::immediate(actions_to_set_options(play, &options)))?;
     Ok(Some(reset_notice(play, "in the jump list (<kbd>j</kbd>)")))
 }
 
@@ -110,10 +110,10 @@ fn go_to_next_milestone(play: &mut FreePlay) -> Result<Option<String>, InputErro
             return Ok(milestone_notice(play));
         }
         if play.next_action().is_none() {
-            return Ok(Some(play.reason_for_no_step()));
+            return Ok(Some(play.why_no_next_step()));
         }
-        if is_retrying_in_vain(play.run()) {
-            return Err(InputError::NoNextAction(play.reason_for_no_step()));
+        if is_timed_run_stuck_for_good(play.run()) {
+            return Err(InputError::NoNextAction(play.why_no_next_step()));
         }
     }
     Err(InputError::NoMilestone(MAX_STEPS_TO_MILESTONE))
@@ -151,7 +151,7 @@ fn milestone_notice(play: &FreePlay) -> Option<String> {
 
 /// Returns `true` if a timed run is stuck for good. Its timers keep firing, so it would never
 /// run out of steps.
-fn is_retrying_in_vain(run: &RunTree) -> bool {
+fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
     let Some(clock) = run.clock() else {
         return false;
     };

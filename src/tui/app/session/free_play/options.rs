@@ -31,7 +31,7 @@ pub(crate) fn menu_values(play: &FreePlay, shows_outcome: bool) -> OptionsMenuVa
 /// Applies the protocol and timing options. For the cluster and the quorum sizes, see
 /// [`what_if`](super::what_if).
 pub(crate) fn apply(play: &mut FreePlay, values: &OptionsMenuValues) -> Result<(), InputError> {
-    let mut actions = actions_to_set(play, &values.protocol);
+    let mut actions = actions_to_set_options(play, &values.protocol);
     if let Some(change) = values.reconfiguration {
         let world = play.run().world();
         let (Some(request), Some(op)) =
@@ -85,7 +85,7 @@ pub(crate) fn reset_notice(play: &FreePlay, location: &str) -> String {
 }
 
 /// Returns the actions that change the protocol options of `play` to `options`.
-pub(super) fn actions_to_set(play: &FreePlay, options: &ProtocolOptions) -> Vec<Action> {
+pub(super) fn actions_to_set_options(play: &FreePlay, options: &ProtocolOptions) -> Vec<Action> {
     OptionChange::between(protocol_options(play), options)
         .into_iter()
         .map(Action::SetOption)

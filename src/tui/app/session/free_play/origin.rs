@@ -11,7 +11,7 @@ pub(super) enum Origin {
     Sandbox {
         /// Whether the commands' names have a gap, as in A and C, because a replay in another
         /// cluster has left out a command.
-        skips_names: bool,
+        has_gap_in_command_names: bool,
     },
     /// A copy of the run on a lesson's page, made when the user changed that run.
     Page {

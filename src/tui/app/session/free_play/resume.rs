@@ -16,8 +16,8 @@ pub(crate) fn capture(play: &FreePlay) -> Autosave {
     Autosave {
         last_step: last_step.unwrap_or_default(),
         steps: play.run().step_count(),
-        undone_step: play.undone_step(),
-        skips_names: play.skips_names(),
+        undone_step: play.start_of_undone_change(),
+        skips_names: play.has_gap_in_command_names(),
         experiment: play.origin().experiment_start().map(|start| saved_experiment(play, start)),
         ..Autosave::default()
     }
@@ -50,12 +50,13 @@ pub(crate) fn restore(
     library: &ContentLibrary,
 ) -> FreePlay {
     let mut view = ViewOptions::default();
-    let mut origin = Origin::Sandbox { skips_names: saved.skips_names };
+    let mut origin = Origin::Sandbox { has_gap_in_command_names: saved.skips_names };
     if let Some(experiment) = &saved.experiment {
         view.visible = experiment.shows.iter().flat_map(|name| name.parse()).collect();
         view.hidden_messages = experiment.hides.iter().flat_map(|name| name.parse()).collect();
         let start = experiment.start.min(run.branch_length());
-        let page = experiment.origin.as_ref().and_then(|frame| find_page(frame, start, library));
+        let page =
+            experiment.origin.as_ref().and_then(|frame| find_page_origin(frame, start, library));
         origin = page.unwrap_or(Origin::Generated {
             start,
             unsafe_setting: None,
@@ -63,18 +64,18 @@ pub(crate) fn restore(
         });
     }
     let mut play = FreePlay::new(title, run, Visibility::new(view, origin));
-    play.restore_undone_step(saved.undone_step);
+    play.restore_undone_change(saved.undone_step);
     play
 }
 
 /// Finds the page and the [`LessonFrame`] on which a saved experiment began. If an edit to the page
 /// has removed that frame, falls back to the page's last frame.
-fn find_page(saved: &SavedFrame, start: u32, library: &ContentLibrary) -> Option<Origin> {
+fn find_page_origin(saved: &SavedFrame, start: u32, library: &ContentLibrary) -> Option<Origin> {
     let lesson = library.find_lesson(&saved.lesson)?;
     let index = lesson.pages.iter().position(|page| page.title.as_str() == saved.page)?;
     let frames = frames_for_page(lesson, index + 1).ok()?;
-    let is_saved = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
-    let mut frame = Box::new(frames.iter().find(is_saved).or(frames.last())?.clone());
+    let is_at_saved_step = |frame: &&LessonFrame| frame.shown_run().step_number() == saved.step;
+    let mut frame = Box::new(frames.iter().find(is_at_saved_step).or(frames.last())?.clone());
     frame.first_step = saved.first_step.unwrap_or(frame.first_step).clamp(1, start + 1);
     Some(Origin::Page { start, frame, keeps_page_layout: !saved.has_left_picture })
 }

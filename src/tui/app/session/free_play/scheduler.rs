@@ -18,12 +18,12 @@ pub(super) struct Scheduler {
     next_action: Option<Action>,
     due: Option<Duration>,
     /// Where in the run's tree the most recently undone intervention begins.
-    undone_intervention: Option<NodeId>,
+    undone_change: Option<NodeId>,
 }
 
 impl Scheduler {
     pub(super) const fn new(submission_mode: CommandSubmissionMode) -> Self {
-        Self { submission_mode, next_action: None, due: None, undone_intervention: None }
+        Self { submission_mode, next_action: None, due: None, undone_change: None }
     }
 
     /// Returns the action that Space or autoplay takes next.
@@ -47,20 +47,20 @@ impl Scheduler {
         if let Some(node) = run.redo_node()
             && run.is_in_undo_group(node)
         {
-            self.undone_intervention = Some(node);
+            self.undone_change = Some(node);
         }
     }
 
     /// Returns the first step of the intervention that was undone last, if it is on this branch.
-    pub(super) fn undone_step(&self, run: &RunTree) -> Option<u32> {
-        let node = self.undone_intervention?;
+    pub(super) fn start_of_undone_change(&self, run: &RunTree) -> Option<u32> {
+        let node = self.undone_change?;
         let step = run.step_number_of(node);
         (run.node_at_step(step) == Some(node)).then_some(step)
     }
 
-    /// Restores what [`Self::undone_step`] returned.
-    pub(super) fn restore_undone_step(&mut self, run: &RunTree, step: Option<u32>) {
-        self.undone_intervention = step.and_then(|step| run.node_at_step(step));
+    /// Restores what [`Self::start_of_undone_change`] returned.
+    pub(super) fn restore_undone_change(&mut self, run: &RunTree, step: Option<u32>) {
+        self.undone_change = step.and_then(|step| run.node_at_step(step));
     }
 
     /// Picks the next step from the current state of `run`.
@@ -77,7 +77,7 @@ impl Scheduler {
     /// Returns the node of the recorded step to repeat, bypassing an undone intervention.
     fn next_recorded_node(&self, run: &RunTree) -> Option<NodeId> {
         let next = run.redo_node()?;
-        if Some(next) != self.undone_intervention {
+        if Some(next) != self.undone_change {
             return Some(next);
         }
         run.children_of_current_node().filter(|node| !run.is_in_undo_group(*node)).last()

@@ -56,7 +56,10 @@ impl FreePlay {
         Self::new(
             title,
             run,
-            Visibility::new(ViewOptions::default(), Origin::Sandbox { skips_names: false }),
+            Visibility::new(
+                ViewOptions::default(),
+                Origin::Sandbox { has_gap_in_command_names: false },
+            ),
         )
     }
 
@@ -95,8 +98,8 @@ impl FreePlay {
         self.stepper.next_action()
     }
 
-    pub(super) fn undone_step(&self) -> Option<u32> {
-        self.stepper.undone_step()
+    pub(super) fn start_of_undone_change(&self) -> Option<u32> {
+        self.stepper.start_of_undone_change()
     }
 
     pub(super) fn timing(&self) -> &TimingSettings {
@@ -117,8 +120,8 @@ impl FreePlay {
     }
 
     /// Returns `true` if the commands' names have a gap, as in A and C.
-    pub(super) const fn skips_names(&self) -> bool {
-        matches!(self.origin(), Origin::Sandbox { skips_names: true })
+    pub(super) const fn has_gap_in_command_names(&self) -> bool {
+        matches!(self.origin(), Origin::Sandbox { has_gap_in_command_names: true })
     }
 
     pub(crate) const fn is_generated(&self) -> bool {
@@ -131,7 +134,7 @@ impl FreePlay {
 
     /// Returns the model checker's verdict, if it found this run and the user is at the run's
     /// start.
-    pub(crate) fn verdict_at_start(&self) -> Option<&str> {
+    pub(crate) fn checker_verdict_if_at_start(&self) -> Option<&str> {
         self.origin().verdict().filter(|_| self.is_at_experiment_start())
     }
 
@@ -144,7 +147,7 @@ impl FreePlay {
         self.is_experiment() && self.next_action().is_none()
     }
 
-    pub(super) fn reason_for_no_step(&self) -> String {
+    pub(super) fn why_no_next_step(&self) -> String {
         explain_stall(&self.scene_input()).unwrap_or_else(|| "Nothing is left to do.".to_owned())
     }
 
@@ -152,7 +155,7 @@ impl FreePlay {
     pub(super) fn take_next_step(&mut self) -> Result<(), InputError> {
         match self.next_action().cloned() {
             Some(action) => self.take_step(&action),
-            None => Err(InputError::NoNextAction(self.reason_for_no_step())),
+            None => Err(InputError::NoNextAction(self.why_no_next_step())),
         }
     }
 
@@ -192,8 +195,8 @@ impl FreePlay {
         self.after_run_change([]);
     }
 
-    pub(super) fn restore_undone_step(&mut self, step: Option<u32>) {
-        self.stepper.restore_undone_step(step);
+    pub(super) fn restore_undone_change(&mut self, step: Option<u32>) {
+        self.stepper.restore_undone_change(step);
         self.after_run_change([]);
     }
 

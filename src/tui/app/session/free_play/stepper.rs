@@ -60,12 +60,12 @@ impl Stepper {
 
     /// Returns the step at which the user's most recently undone change, such as a crash, begins.
     /// Returns `None` if that change is not on this branch.
-    pub(super) fn undone_step(&self) -> Option<u32> {
-        self.scheduler.undone_step(&self.run)
+    pub(super) fn start_of_undone_change(&self) -> Option<u32> {
+        self.scheduler.start_of_undone_change(&self.run)
     }
 
-    pub(super) fn restore_undone_step(&mut self, step: Option<u32>) {
-        self.scheduler.restore_undone_step(&self.run, step);
+    pub(super) fn restore_undone_change(&mut self, step: Option<u32>) {
+        self.scheduler.restore_undone_change(&self.run, step);
         self.scheduler.pick_next_step(&self.run);
     }
 
@@ -97,8 +97,10 @@ impl Stepper {
         view: &ViewOptions,
     ) -> Result<(), InputError> {
         let step_before = self.run.step_number();
-        let mut result =
-            plan.immediate.iter().try_for_each(|action| self.record_planned(action, now, view));
+        let mut result = plan
+            .immediate
+            .iter()
+            .try_for_each(|action| self.record_action_of_plan(action, now, view));
         self.run.group_steps_since(step_before);
 
         // Steps are queued by taking them and then rewinding. That way they are saved with the run.
@@ -121,16 +123,16 @@ impl Stepper {
     pub(super) fn set_timing(
         &mut self,
         timing: TimingSettings,
-        is_on: bool,
+        is_timed: bool,
     ) -> Result<Plan, InputError> {
-        let active = is_on.then(|| timing.clone());
-        let has_changed = active.as_ref() != self.run.clock().map(Clock::settings);
-        let remaining_steps = if has_changed && self.is_within_queued_steps() {
+        let clock_settings = is_timed.then(|| timing.clone());
+        let has_changed = clock_settings.as_ref() != self.run.clock().map(Clock::settings);
+        let remaining_steps = if has_changed && self.are_all_steps_ahead_queued() {
             Plan::of_steps_ahead(&self.run)
         } else {
             Plan::default()
         };
-        self.run.set_timing(active)?;
+        self.run.set_timing(clock_settings)?;
         self.timing = timing;
         self.scheduler.pick_next_step(&self.run);
         Ok(remaining_steps)
@@ -167,7 +169,7 @@ impl Stepper {
         let after_step = self.run.step_number();
         for (index, action) in plan.queued.iter().enumerate() {
             self.run.clear_redo();
-            self.record_planned(action, now, view)?;
+            self.record_action_of_plan(action, now, view)?;
             self.queued = Some(QueuedSteps { after_step, last_node: self.run.current_node_id() });
             if let Some(caption) = plan.captions.get(&index) {
                 self.set_caption(caption);
@@ -178,7 +180,7 @@ impl Stepper {
 
     /// Applies an `action` of a plan. In timed mode, a delivery waits until its message has
     /// arrived.
-    fn record_planned(
+    fn record_action_of_plan(
         &mut self,
         action: &Action,
         now: Option<Duration>,
@@ -192,7 +194,7 @@ impl Stepper {
     }
 
     /// Returns `true` if all steps ahead of the current one were queued by the latest plan.
-    fn is_within_queued_steps(&self) -> bool {
+    fn are_all_steps_ahead_queued(&self) -> bool {
         self.queued.is_some_and(|queued| {
             queued.after_step <= self.run.step_number() && queued.last_node == self.run.branch_end()
         })

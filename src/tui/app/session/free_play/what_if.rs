@@ -23,7 +23,7 @@ pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<Free
     }
 
     let replay = replay_with(play, values)?;
-    let mut what_if = continue_from(play, &replay);
+    let mut what_if = free_play_on_replay(play, &replay);
     what_if.apply_plan(&replay.plan)?;
     options::apply(&mut what_if, values)?;
     let is_empty_sandbox = play.run().branch_length() == 0 && !play.is_experiment();
@@ -42,7 +42,7 @@ fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, In
     let mut setup = play.run().setup().clone();
     let changes_acceptors = values.cluster.acceptors != setup.cluster.acceptors;
     if changes_acceptors && play.run().world().context().has_reconfiguration() {
-        return Err(InputError::AcceptorsAreNamed);
+        return Err(InputError::ReconfigurationNamesAcceptors);
     }
     setup.cluster = values.cluster;
     setup.options.phase1_quorum = values.protocol.phase1_quorum;
@@ -50,13 +50,13 @@ fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, In
     let replay = Replay::new(play.run(), &setup)?;
 
     // Stopping early for lack of a quorum is a result worth showing. Any other stop is an error.
-    let first_missing = replay.steps_before.len() as u32 + 1;
-    if first_missing <= play.run().step_number()
+    let first_unreplayed_step = replay.steps_before.len() as u32 + 1;
+    if first_unreplayed_step <= play.run().step_number()
         && replay.missing_quorum.is_none()
-        && let Some(step) = play.run().step_at(first_missing)
+        && let Some(step) = play.run().step_at(first_unreplayed_step)
     {
-        return Err(InputError::StepDoesNotCarryOver {
-            number: first_missing,
+        return Err(InputError::StepImpossibleInNewCluster {
+            number: first_unreplayed_step,
             action: describe_action(play.view(), &step.before.world, &step.action),
         });
     }
@@ -64,7 +64,7 @@ fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, In
 }
 
 /// Returns free play on the run of `replay`. It shows what `play` shows, plus the new processes.
-fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
+fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
     let mut origin = play.origin().clone();
     // On a copy of a lesson's run, the user normally can't go back into the page's own steps. The
     // replay may have changed those steps, so allow it here.
@@ -75,8 +75,8 @@ fn continue_from(play: &FreePlay, replay: &Replay) -> FreePlay {
         origin.set_experiment_start(frame.first_step.saturating_sub(1));
     }
     origin.renumber_steps_for(replay);
-    if let Origin::Sandbox { skips_names } = &mut origin {
-        *skips_names |= replay.run.setup().names != play.run().setup().names;
+    if let Origin::Sandbox { has_gap_in_command_names } = &mut origin {
+        *has_gap_in_command_names |= replay.run.setup().names != play.run().setup().names;
     }
 
     let mut visibility = Visibility::new(play.view().clone(), origin);

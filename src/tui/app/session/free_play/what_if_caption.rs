@@ -73,6 +73,7 @@ fn describe_cost_difference(
     }
     let [original, replayed] = &[run_until_idle(original)?, run_until_idle(replayed)?];
     let costs = original.costs().commands;
+    // A command has a count of message delays only once its client has had the response.
     let (&command, _) = costs.iter().rfind(|(_, cost)| cost.message_delays.is_some())?;
     let [before, now] = [original, replayed].map(|run| count_messages(view, run, command));
     let (name, before, now) = (view.command_name(command), before?, now?);
@@ -109,6 +110,7 @@ fn describe_missing_quorum(
     original: &World,
 ) -> String {
     let (leader, count) = (round_trip.ballot.leader, quorum.replies().count());
+    // A leader runs phase 1 once per ballot, and phase 2 once per slot.
     let (phase, replies) = match round_trip.slot {
         None => (Phase::One, format_count(count, "promise", "promises")),
         Some(slot) => {

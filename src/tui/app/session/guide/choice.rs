@@ -31,6 +31,7 @@ pub enum Grade {
     /// A task whose goal is reached.
     Solved,
     /// A finished task whose goal is deliberately unreachable.
+    #[strum(to_string = "done")]
     Done,
 }
 
@@ -38,7 +39,7 @@ pub enum Grade {
 ///
 /// A choice is graded only once it has been picked, or once the frame reveals the answer.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Choice {
+pub(crate) enum ChoiceState {
     Untouched,
     /// Selected with the arrow keys, but not given as the answer.
     Highlighted(usize),
@@ -46,7 +47,7 @@ pub(crate) enum Choice {
     Picked(usize),
 }
 
-impl Choice {
+impl ChoiceState {
     /// Returns the selected choice. If `frame` reveals the answer, the default is the correct
     /// choice.
     pub(super) fn selected(self, frame: &LessonFrame) -> Option<usize> {

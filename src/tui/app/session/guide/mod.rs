@@ -3,7 +3,7 @@
 //!
 //! A lesson is a list of [frames](crate::lesson::LessonFrame), one per key press. The [`Guide`]
 //! knows which frame is on screen. `StudentWork` holds what is saved: the answers and the steps in
-//! tasks. Three other types last only while one frame is on screen: the `Choice` in a question, the
+//! tasks. Three other types last only while one frame is on screen: the `ChoiceState` in a question, the
 //! `OpenTask`, and the `Playback` of a plot.
 
 mod choice;
@@ -13,9 +13,9 @@ mod student_work;
 mod task;
 mod text;
 
-pub(crate) use choice::Choice;
+pub(crate) use choice::ChoiceState;
 pub use choice::{ChoiceRow, Grade};
-pub(crate) use state::Ending;
+pub(crate) use state::AfterLastFrame;
 pub use state::Guide;
 pub use text::TextPanel;
 pub(crate) use text::{page_texts, position_label, text_panel};

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use super::choice::{Choice, quiz_choices, revealed_choice};
+use super::choice::{ChoiceState, quiz_choices, revealed_choice};
 use super::playback::Playback;
 use super::student_work::StudentWork;
 use super::task::OpenTask;
@@ -26,38 +26,38 @@ use crate::tui::scene::{SceneInput, ScreenKind};
 /// only way to change frames, and it resets all three.
 pub struct Guide {
     work: StudentWork,
-    ending: Ending,
+    after_last_frame: AfterLastFrame,
     frame_index: usize,
     /// Whether the student has ever reached the last frame.
     is_finished: bool,
     /// Whether the student jumped to this page from the result. If so, the result comes next.
-    is_revisiting: bool,
-    choice: Choice,
+    came_from_result: bool,
+    choice_state: ChoiceState,
     task: Option<OpenTask>,
     playback: Option<Playback>,
 }
 
 /// What follows the last frame.
-pub(crate) enum Ending {
+pub(crate) enum AfterLastFrame {
     /// Nothing.
-    Stop,
+    Stay,
     /// Space opens this lesson.
-    NextLesson(Arc<Lesson>),
+    OpenNextLesson(Arc<Lesson>),
     /// The session closes. Going back from the first frame closes it too.
-    Close,
+    CloseSession,
 }
 
 /// What is on screen.
 impl Guide {
     /// Creates a guide at the first of `frames`, of which there is at least one.
-    pub(crate) fn new(frames: Vec<LessonFrame>, ending: Ending) -> Self {
+    pub(crate) fn new(frames: Vec<LessonFrame>, after_last_frame: AfterLastFrame) -> Self {
         let mut guide = Self {
             work: StudentWork::new(frames),
-            ending,
+            after_last_frame,
             frame_index: 0,
             is_finished: false,
-            is_revisiting: false,
-            choice: Choice::Untouched,
+            came_from_result: false,
+            choice_state: ChoiceState::Untouched,
             task: None,
             playback: None,
         };
@@ -84,8 +84,8 @@ impl Guide {
         &self.work
     }
 
-    pub(crate) const fn ending(&self) -> &Ending {
-        &self.ending
+    pub(crate) const fn after_last_frame(&self) -> &AfterLastFrame {
+        &self.after_last_frame
     }
 
     /// Returns the run to show. In a task, it includes the student's steps.
@@ -99,7 +99,7 @@ impl Guide {
     pub(crate) fn scene_input(&self) -> SceneInput<'_> {
         let frame = self.frame();
         let screen = match &self.task {
-            Some(task) => ScreenKind::Task { frame, has_had_help: task.has_had_help() },
+            Some(task) => ScreenKind::Task { frame, has_had_help: task.shows_hint_or_mistake() },
             None => ScreenKind::Page(frame),
         };
         SceneInput {
@@ -122,7 +122,7 @@ impl Guide {
     }
 
     /// Returns `true` if the screen changes without input.
-    pub(crate) fn is_busy(&self) -> bool {
+    pub(crate) fn changes_without_input(&self) -> bool {
         self.playback.is_some() || self.task.as_ref().is_some_and(OpenTask::is_searching)
     }
 
@@ -181,7 +181,7 @@ impl Guide {
         let end = self.work.page_frame_range(self.frame_index).end;
         let result = self.result_index();
         match result.filter(|index| *index > self.frame_index) {
-            Some(result) if self.is_revisiting => result,
+            Some(result) if self.came_from_result => result,
             Some(result) => result.min(end),
             None => end,
         }
@@ -203,18 +203,20 @@ impl Guide {
     fn is_closed_by(&self, movement: Move) -> bool {
         let is_past_end = movement.is_forward() && self.is_at_last_frame()
             || movement.is_backward() && self.is_at_start();
-        is_past_end && matches!(self.ending, Ending::Close)
+        is_past_end && matches!(self.after_last_frame, AfterLastFrame::CloseSession)
     }
 
     /// Returns the lesson that Space opens, if this one is over.
     fn next_lesson(&self) -> Option<&Arc<Lesson>> {
-        match &self.ending {
-            Ending::NextLesson(lesson)
+        match &self.after_last_frame {
+            AfterLastFrame::OpenNextLesson(lesson)
                 if self.is_at_last_frame() && !self.is_result_row_selected() =>
             {
                 Some(lesson)
             }
-            Ending::NextLesson(_) | Ending::Stop | Ending::Close => None,
+            AfterLastFrame::OpenNextLesson(_)
+            | AfterLastFrame::Stay
+            | AfterLastFrame::CloseSession => None,
         }
     }
 }
@@ -239,13 +241,17 @@ impl Guide {
         }
     }
 
-    /// Carries out `movement`. If `animates` is set and the move advances to a frame with a plot,
+    /// Carries out `movement`. If `animates_plots` is set and the move advances to a frame with a plot,
     /// starts the plot's animation.
-    pub(crate) fn handle_move(&mut self, movement: Move, animates: bool) -> Result<(), InputError> {
+    pub(crate) fn handle_move(
+        &mut self,
+        movement: Move,
+        animates_plots: bool,
+    ) -> Result<(), InputError> {
         self.playback = None;
         let next_frame = self.frame_index + 1;
         self.move_within_lesson(movement)?;
-        if animates && self.frame_index == next_frame {
+        if animates_plots && self.frame_index == next_frame {
             self.playback = self.frame().timed_part.as_deref().and_then(Playback::start);
         }
         Ok(())
@@ -291,13 +297,13 @@ impl Guide {
     /// Moves to frame `index`, clamped to the last frame.
     pub(crate) fn go_to_frame(&mut self, index: usize) {
         let page = self.work.page_frame_range(self.frame_index);
-        self.is_revisiting &= page.contains(&index);
+        self.came_from_result &= page.contains(&index);
         self.frame_index = index.min(self.frames().len() - 1);
         self.is_finished |= self.is_at_last_frame();
         if matches!(self.frame().kind, FrameKind::Answer(_)) {
             self.work.record_help(self.frame_index, Help::Solution);
         }
-        self.choice = Choice::Untouched;
+        self.choice_state = ChoiceState::Untouched;
         self.task = OpenTask::on_frame(&self.work, self.frame_index);
         self.playback = None;
     }
@@ -328,8 +334,8 @@ impl Guide {
 
 /// Picking a choice in a question or in the result.
 impl Guide {
-    pub(crate) const fn choice(&self) -> Choice {
-        self.choice
+    pub(crate) const fn choice_state(&self) -> ChoiceState {
+        self.choice_state
     }
 
     /// Returns the numbered choices of the current frame, in Markdown.
@@ -344,7 +350,7 @@ impl Guide {
     /// Returns `true` if the student has selected one of the questions and tasks that the result
     /// lists.
     pub(crate) fn is_result_row_selected(&self) -> bool {
-        self.frame().is_result() && self.choice != Choice::Untouched
+        self.frame().is_result() && self.choice_state != ChoiceState::Untouched
     }
 
     /// Picks the choice with `digit`. If the answer is already revealed, only highlights the
@@ -355,7 +361,7 @@ impl Guide {
             return Err(InputError::NoSuchChoice(digit));
         }
         match revealed_choice(self.frame()) {
-            Some(_) => self.choice = Choice::Highlighted(index),
+            Some(_) => self.choice_state = ChoiceState::Highlighted(index),
             None => self.pick(index),
         }
         Ok(())
@@ -366,18 +372,19 @@ impl Guide {
         direction: CycleDirection,
         movement: Move,
     ) -> Result<(), InputError> {
-        let selected = self.choice.selected(self.frame());
+        let selected = self.choice_state.selected(self.frame());
         let index = direction.next_selection(selected, self.choice_texts().len());
-        self.choice = Choice::Highlighted(index.ok_or(InputError::Unsupported(movement.into()))?);
+        self.choice_state =
+            ChoiceState::Highlighted(index.ok_or(InputError::Unsupported(movement.into()))?);
         Ok(())
     }
 
     /// Picks the highlighted choice. If a wrong choice was just picked, reveals the answer instead.
     fn confirm_choice(&mut self) -> Result<(), InputError> {
-        match self.choice {
-            Choice::Untouched => return Err(InputError::NoAnswerSelected),
-            Choice::Highlighted(index) => self.pick(index),
-            Choice::Picked(_) => self.go_to_frame(self.frame_index + 1),
+        match self.choice_state {
+            ChoiceState::Untouched => return Err(InputError::NoAnswerSelected),
+            ChoiceState::Highlighted(index) => self.pick(index),
+            ChoiceState::Picked(_) => self.go_to_frame(self.frame_index + 1),
         }
         Ok(())
     }
@@ -392,7 +399,7 @@ impl Guide {
         if is_correct {
             self.go_to_frame(self.frame_index + 1);
         }
-        self.choice = Choice::Picked(index);
+        self.choice_state = ChoiceState::Picked(index);
     }
 
     /// Goes to the question or task that the result lists at `index`.
@@ -400,7 +407,7 @@ impl Guide {
         let exercise = self.frame().lesson.exercises().nth(index);
         let frame = exercise.and_then(|(page, _)| self.first_frame_of_page(page));
         self.go_to_frame(frame.unwrap_or(0));
-        self.is_revisiting = true;
+        self.came_from_result = true;
     }
 }
 
@@ -422,16 +429,18 @@ impl Guide {
 
     /// Returns `true` if `actions` are a single move in the open task: they are allowed, and
     /// involve at most one message.
-    pub(crate) fn is_task_move(&self, actions: &[Action]) -> bool {
+    pub(crate) fn task_allows_together(&self, actions: &[Action]) -> bool {
         let message = actions.first().and_then(Action::envelope);
-        let is_one_move = actions.iter().all(|action| action.envelope() == message);
+        let involves_at_most_one_message =
+            actions.iter().all(|action| action.envelope() == message);
         let task = self.frame().task();
-        is_one_move && task.is_some_and(|task| task.check_allowed(self.run(), actions).is_ok())
+        involves_at_most_one_message
+            && task.is_some_and(|task| task.check_allowed(self.run(), actions).is_ok())
     }
 
     /// Applies `actions` as one move, if the open task allows them.
-    pub(crate) fn play_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
-        self.change_task(|task, work| task.play(work, actions))
+    pub(crate) fn apply_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
+        self.change_task(|task, work| task.apply(work, actions))
     }
 
     /// Applies `change` to the open task, if there is one, and goes to the next frame if that
@@ -468,7 +477,7 @@ impl Guide {
 
     /// Adopts the work that another Paxoscope window has `saved`, and stays on the same frame.
     /// Returns `true` if that work differs from this window's.
-    pub(crate) fn sync_progress(&mut self, saved: &LessonProgress) -> bool {
+    pub(crate) fn load_progress_of_other_window(&mut self, saved: &LessonProgress) -> bool {
         let own = self.progress();
         // The other window has started the lesson over, so do the same. Staying on a frame that
         // reveals an answer would record in the fresh progress that the student has seen it.
@@ -492,7 +501,7 @@ impl Guide {
     /// Erases the student's work, and goes to the first frame.
     pub(crate) fn start_over(&mut self) {
         self.work.clear();
-        (self.is_finished, self.is_revisiting) = (false, false);
+        (self.is_finished, self.came_from_result) = (false, false);
         self.go_to_frame(0);
     }
 

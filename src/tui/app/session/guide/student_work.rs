@@ -58,8 +58,8 @@ impl StudentWork {
         self.wrong_answers.clone_from(&saved.wrong_answers);
         self.help.clone_from(&saved.help);
         // Solutions come first, because `set_solution` overwrites the task's attempt.
-        for (current, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
-            for (page, actions) in current {
+        for (actions_by_page, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
+            for (page, actions) in actions_by_page {
                 let work =
                     OutdatedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
                 if !self.try_restore(&work) {
@@ -81,7 +81,7 @@ impl StudentWork {
         let Some((index, run)) = self.replay(&work.page, &work.actions) else {
             return false;
         };
-        let has_steps = |attempt| self.saved_steps(index, attempt).is_some();
+        let has_steps = |attempt| self.title_and_action_lines(index, attempt).is_some();
         let has_attempt = self.attempts.get(&index).is_some_and(has_steps);
         match (work.is_solution, self.is_solved(index, &run)) {
             (true, true) if self.solution(index).is_none() => self.set_solution(index, run),
@@ -120,12 +120,12 @@ impl StudentWork {
             solutions: self
                 .solutions
                 .iter()
-                .filter_map(|(task, frames)| self.saved_steps(*task, &frames[0].run))
+                .filter_map(|(task, frames)| self.title_and_action_lines(*task, &frames[0].run))
                 .collect(),
             attempts: self
                 .attempts
                 .iter()
-                .filter_map(|(task, run)| self.saved_steps(*task, run))
+                .filter_map(|(task, run)| self.title_and_action_lines(*task, run))
                 .collect(),
             answers: self.answers.clone(),
             wrong_answers: self.wrong_answers.clone(),
@@ -136,7 +136,7 @@ impl StudentWork {
     }
 
     /// Returns the title of the task on frame `index` and the student's steps in `run`, if any.
-    fn saved_steps(&self, index: usize, run: &RunTree) -> Option<(String, Vec<String>)> {
+    fn title_and_action_lines(&self, index: usize, run: &RunTree) -> Option<(String, Vec<String>)> {
         let frame = &self.frames[index];
         let lines = run.action_lines_after_step(frame.run.step_number());
         (!lines.is_empty()).then(|| (frame.page_spec().title.to_string(), lines))

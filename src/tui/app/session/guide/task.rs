@@ -7,11 +7,11 @@ use crate::engine::checker::BreadthFirstSearch;
 use crate::engine::sim::Action;
 use crate::engine::timeline::RunTree;
 use crate::lesson::{Help, Task};
-use crate::tui::app::STEPS_PER_SLICE;
+use crate::tui::app::SEARCH_STEPS_PER_TIME_SLICE;
 use crate::tui::app::input::InputError;
 
 /// Bounds the search after each undone step to a fraction of a second.
-const MAX_SLICES_PER_UNDO: usize = 50;
+const MAX_SEARCH_SLICES_PER_REWOUND_STEP: usize = 50;
 
 /// A task, the hints given for it, and whether it can still be solved.
 ///
@@ -29,7 +29,7 @@ pub(super) struct OpenTask {
 enum Solvability {
     Searching(Box<BreadthFirstSearch>),
     /// The search found a solution, or gave up.
-    NotRuledOut,
+    MayBeSolvable,
     DeadEnd {
         reason: String,
     },
@@ -61,7 +61,7 @@ impl OpenTask {
     pub(super) fn mistake(&self) -> Option<&str> {
         match &self.solvability {
             Solvability::DeadEnd { reason } => Some(reason),
-            Solvability::Searching(_) | Solvability::NotRuledOut | Solvability::Solved => None,
+            Solvability::Searching(_) | Solvability::MayBeSolvable | Solvability::Solved => None,
         }
     }
 
@@ -69,12 +69,12 @@ impl OpenTask {
         self.task.hints[..self.hints_given].last().map(String::as_str)
     }
 
-    pub(super) fn has_had_help(&self) -> bool {
+    pub(super) fn shows_hint_or_mistake(&self) -> bool {
         self.hints_given > 0 || self.mistake().is_some()
     }
 
     /// Applies `actions` as one move, if the task allows them.
-    pub(super) fn play(
+    pub(super) fn apply(
         &mut self,
         work: &mut StudentWork,
         actions: Vec<Action>,
@@ -128,13 +128,13 @@ impl OpenTask {
     pub(super) fn take_solution_step(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         work.record_help(self.frame_index, Help::Solution);
         self.undo_to_solvable_state(work);
-        let mut recorded = self.attempt(work).clone();
-        recorded.jump_to_end();
-        if self.task.is_solved(&recorded) {
+        let mut attempt_fully_redone = self.attempt(work).clone();
+        attempt_fully_redone.jump_to_end();
+        if self.task.is_solved(&attempt_fully_redone) {
             return self.redo(work);
         }
         match self.task.suggest_action(self.attempt(work)) {
-            Some(action) => self.play(work, vec![action])?,
+            Some(action) => self.apply(work, vec![action])?,
             None => self.restart(work),
         }
         Ok(())
@@ -155,7 +155,7 @@ impl OpenTask {
         let Solvability::Searching(search) = &mut self.solvability else {
             return;
         };
-        let Some(outcome) = search.advance(STEPS_PER_SLICE) else {
+        let Some(outcome) = search.advance(SEARCH_STEPS_PER_TIME_SLICE) else {
             return;
         };
         let run = work.run_for_frame(self.frame_index);
@@ -164,7 +164,7 @@ impl OpenTask {
                 work.record_help(self.frame_index, Help::Correction);
                 Solvability::DeadEnd { reason }
             }
-            None => Solvability::NotRuledOut,
+            None => Solvability::MayBeSolvable,
         };
     }
 
@@ -175,7 +175,7 @@ impl OpenTask {
             // Otherwise → would redo the mistake.
             run.clear_redo();
             self.replace_attempt(work, run);
-            for _ in 0..MAX_SLICES_PER_UNDO {
+            for _ in 0..MAX_SEARCH_SLICES_PER_REWOUND_STEP {
                 self.advance_search(work);
             }
         }

@@ -3,8 +3,8 @@
 
 use itertools::{Itertools, chain, iproduct};
 
-use super::choice::{Choice, ChoiceRow, Grade, quiz_choices};
-use super::state::{Ending, Guide};
+use super::choice::{ChoiceRow, ChoiceState, Grade, quiz_choices};
+use super::state::{AfterLastFrame, Guide};
 use crate::engine::narration::VoteGrid;
 use crate::lesson::{FrameKind, LessonFrame};
 use crate::tui::scene::{SceneInput, vote_grid};
@@ -32,11 +32,11 @@ impl TextPanel {
 /// Returns the text of the current frame, with its choices.
 pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
     let frame = guide.frame();
-    let panel = panel_of(frame, guide.choice());
+    let panel = panel_of(frame, guide.choice_state());
     match frame.kind {
         FrameKind::Result => TextPanel {
             markdown: guide.progress().result_summary(&frame.lesson),
-            choices: guide.choice().rows(frame, guide.choice_texts()),
+            choices: guide.choice_state().rows(frame, guide.choice_texts()),
             ..panel
         },
         FrameKind::Task(_) => TextPanel {
@@ -62,22 +62,22 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
             _ => std::slice::from_ref(&frame.run),
         };
         let wrong = quiz_choices(frame).iter().positions(|choice| !choice.is_correct);
-        let picks = wrong.map(Choice::Picked);
-        for (run, choice) in iproduct!(runs, chain([Choice::Untouched], picks)) {
+        let picks = wrong.map(ChoiceState::Picked);
+        for (run, choice_state) in iproduct!(runs, chain([ChoiceState::Untouched], picks)) {
             let votes = vote_grid(&SceneInput::for_page(run, frame));
-            texts.push((panel_of(frame, choice), votes));
+            texts.push((panel_of(frame, choice_state), votes));
         }
     }
     texts
 }
 
 /// Returns the author's text of `frame`, or the explanation of `choice`.
-fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
+fn panel_of(frame: &LessonFrame, choice_state: ChoiceState) -> TextPanel {
     let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
     TextPanel {
-        markdown: choice.explanation(frame).unwrap_or_else(|| frame.text.clone()),
-        choices: choice.rows(frame, texts.collect()),
-        grade: choice.grade_of_answer(frame),
+        markdown: choice_state.explanation(frame).unwrap_or_else(|| frame.text.clone()),
+        choices: choice_state.rows(frame, texts.collect()),
+        grade: choice_state.grade_of_answer(frame),
         is_task: frame.task().is_some(),
     }
 }
@@ -86,7 +86,7 @@ fn panel_of(frame: &LessonFrame, choice: Choice) -> TextPanel {
 fn task_grade(guide: &Guide) -> Option<Grade> {
     let frame = guide.frame();
     let task = frame.page_spec().task().filter(|_| frame.concludes_task())?;
-    guide.work().solution(guide.frame_index().checked_sub(1)?)?;
+    let _students_solution = guide.work().solution(guide.frame_index().checked_sub(1)?)?;
     if task.goal.holds(frame.run.state()) { Some(Grade::Solved) } else { Some(Grade::Done) }
 }
 
@@ -104,12 +104,12 @@ fn task_text(guide: &Guide) -> String {
 /// a task that limits the deliveries, returns how many are left instead.
 pub(crate) fn position_label(guide: &Guide) -> String {
     let frame = guide.frame();
-    let allowance = frame.task().and_then(|task| task.deliveries_left_and_limit(guide.run()));
-    let position = match (allowance, guide.ending()) {
+    let delivery_budget = frame.task().and_then(|task| task.deliveries_left_and_limit(guide.run()));
+    let position = match (delivery_budget, guide.after_last_frame()) {
         (Some((left, limit)), _) => format!("deliveries left: {left} of {limit}"),
-        (None, Ending::Close) => String::new(),
+        (None, AfterLastFrame::CloseSession) => String::new(),
         _ if frame.is_result() => String::new(),
-        (None, Ending::Stop | Ending::NextLesson(_)) => {
+        (None, AfterLastFrame::Stay | AfterLastFrame::OpenNextLesson(_)) => {
             let page = format!("{} of {}", frame.page, frame.lesson.pages.len());
             page + &frame_counter(guide).unwrap_or_default()
         }
@@ -126,7 +126,8 @@ fn earlier_work_label(guide: &Guide) -> Option<&'static str> {
     if work.solution(index).is_some() {
         return Some("already solved");
     }
-    let is_open = guide.frame().is_awaiting_answer() && guide.choice() == Choice::Untouched;
+    let is_open =
+        guide.frame().is_awaiting_answer() && guide.choice_state() == ChoiceState::Untouched;
     (is_open && work.is_answered(index)).then_some("already answered")
 }
 
