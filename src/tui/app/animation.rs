@@ -11,13 +11,13 @@ use crate::engine::timeline::RunTree;
 use crate::tui::scene::picture::Motion;
 use crate::tui::scene::{MainContent, SceneInput, main_content, new_messages, shown_delivery};
 
-/// The time that an acceptor's reply takes to cross the gap between its box and its leader's.
+/// The time that an acceptor's reply takes to travel across the screen to its leader.
 const REPLY_ARRIVAL_TIME: Duration = Duration::from_millis(240);
 
 /// The time that any other message takes to arrive. It is already drawn next to its receiver.
 const ARRIVAL_TIME: Duration = Duration::from_millis(120);
 
-/// The time that new messages take from their sender to the places at which they wait.
+/// The time that new messages take from their sender to where they are drawn while in flight.
 const DEPARTURE_TIME: Duration = Duration::from_millis(280);
 
 /// Steps that follow each other faster than this, as they do while a key is held, are not animated.

@@ -103,7 +103,7 @@ pub(super) fn unsafe_setting_to_demonstrate(
     workspace: &Workspace,
 ) -> Result<UnsafeSetting, InputError> {
     let session = workspace.session()?;
-    // An experiment may be covering an unfinished question or task, so look at every session.
+    // An unfinished question or task may be open below an experiment, so look at every session.
     let has_open_exercise =
         workspace.sessions().iter().filter_map(Session::frame).any(|frame| frame.is_exercise());
     let context = session.run().world().context();
@@ -120,8 +120,8 @@ pub(super) fn counterexample_to_suggest(workspace: &Workspace) -> Option<UnsafeS
     (!play.is_some_and(|play| play.is_counterexample_of(unsafe_setting))).then_some(unsafe_setting)
 }
 
-/// Returns the initial values of the options menu. In a lesson, they come from the experiment that
-/// applying them would open.
+/// Returns the initial values of the options menu. In a lesson, the options would apply to a new
+/// experiment, so these are that experiment's values.
 pub(super) fn current_options(
     workspace: &Workspace,
     shows_outcome: bool,

@@ -66,8 +66,8 @@ pub(super) type UpdateResult = Result<FollowUp, InputError>;
 /// What the app has left to do after an app command has succeeded.
 pub(super) enum FollowUp {
     Nothing,
-    /// Show this text until the next key press. Write a key in it as `<kbd>g</kbd>`, and don't name
-    /// a bug that the lesson hides (see `ViewOptions::hides_bug`).
+    /// Show this text until the next key press. Mark any key in it with `<kbd>…</kbd>`, and don't
+    /// name a bug that the lesson hides (see `ViewOptions::hides_bug`).
     Notice(String),
     Effect(Effect),
 }

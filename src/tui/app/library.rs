@@ -29,13 +29,13 @@ pub struct SavedRun {
     pub action_count: usize,
     /// The captions that have been attached to its steps.
     pub captions: Vec<String>,
-    /// Whether it is a copy of a lesson's run, or a generated run. The sandbox resumes neither.
+    /// Whether it began outside the sandbox, as a copy of a lesson's run or a counterexample does.
     pub is_experiment: bool,
 }
 
 impl SavedRun {
-    /// Creates an entry for the file `file_stem`. `scenario` may lack its actions, if it comes from
-    /// [`Scenario::parse_head`].
+    /// Creates an entry for the file `file_stem`. `scenario` need not include its actions, so
+    /// [`Scenario::parse_head`] is enough.
     fn new(file_stem: String, scenario: &Scenario) -> Self {
         let cluster = scenario.cluster;
         let title = match scenario.title.as_str() {
@@ -201,8 +201,8 @@ impl ContentLibrary {
 
     /// Returns the 1-based page at which `lesson` resumes.
     ///
-    /// Returns `None` if the lesson starts over, because it was never opened or the user is done
-    /// with it and left off at its end. A lecture always resumes.
+    /// Returns `None` if the lesson was never opened, or if the user has completed it and stopped
+    /// on its last page. A lecture resumes even on its last page.
     pub fn resume_page_number(&self, lesson: &Lesson) -> Option<usize> {
         let progress = self.lesson_progress(lesson)?;
         let index = progress.page_index_in(lesson);
@@ -215,8 +215,8 @@ impl ContentLibrary {
         self.lesson_progress.iter().find_map(|progress| self.find_lesson(&progress.lesson))
     }
 
-    /// Returns the lesson to continue with: the latest one, if it can be resumed, and otherwise the
-    /// next one that isn't done. If all are done, returns the slides.
+    /// Returns the lesson to continue with: the one that was open last, if it can be resumed, and
+    /// otherwise the next one that isn't done. If all are done, returns the slides.
     pub fn suggested_lesson(&self) -> &Arc<Lesson> {
         let latest = self.last_opened_lesson();
         if let Some(lesson) = latest.filter(|lesson| self.resume_page_number(lesson).is_some()) {
@@ -351,8 +351,8 @@ impl SaveFileKey {
     ///
     /// # Errors
     ///
-    /// Fails if `text` is malformed. The file must then be set aside before it is written, because
-    /// another version of Paxoscope may be able to read it.
+    /// Fails if `text` is malformed. The caller must then keep a copy before overwriting the file,
+    /// because another version of Paxoscope may be able to read it.
     pub fn parse(&self, text: &str) -> Result<SaveData, FileError> {
         Ok(match self {
             Self::Run(stem) => SaveData::Run(stem.clone(), Scenario::parse(stem, text)?),

@@ -55,5 +55,5 @@ pub use session::{Heading, Session};
 pub use state::{App, LaunchSettings};
 pub use workspace::Workspace;
 
-/// The units of work that a search does in one tick, which take as long as a redraw or two.
+/// How many steps the model checker takes per [`App::tick`]. They take as long as a redraw or two.
 const SEARCH_STEPS_PER_TIME_SLICE: usize = 4_000;

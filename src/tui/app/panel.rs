@@ -26,10 +26,10 @@ pub enum PanelTab {
 /// The requested size of the panel.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum PanelSize {
-    /// Shown only in a run, and only if the cluster leaves enough space.
+    /// Shown only in a run, and only if the drawing of the cluster leaves enough space.
     #[default]
     Automatic,
-    /// Shown even if the cluster has to collapse into tables.
+    /// Shown even if the processes then have to be listed in tables instead of drawn as boxes.
     Open,
     /// Shown instead of the cluster.
     Maximized,
@@ -88,13 +88,13 @@ impl PanelState {
         self.size
     }
 
-    /// Returns the node in the State tab. `None` follows the node that acted last.
+    /// Returns the node in the State tab. `None` means whichever node acted last.
     pub const fn inspected(&self) -> Option<ProcessId> {
         self.inspected
     }
 
     /// Returns the offset in lines from the tab's default position. Negative values scroll up. Only
-    /// the widget knows the line count, so it may be out of range until the next redraw.
+    /// the widget knows the line count, so the offset may be out of range until the next redraw.
     pub const fn scroll(&self) -> isize {
         self.scroll
     }

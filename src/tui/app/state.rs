@@ -82,7 +82,7 @@ impl App {
         }
     }
 
-    /// Creates an app that shows `session`, for drawing the whole screen.
+    /// Creates an app that shows `session`, with the default library and settings.
     pub fn showing(session: Session) -> Self {
         let mut app = Self::default();
         _ = app.open(session);
@@ -110,7 +110,7 @@ impl App {
     }
 
     /// Returns the app command that `key` is bound to. An open overlay gets the key instead, and
-    /// yields an app command only if the key completes it.
+    /// yields an app command only once the user has chosen one.
     fn command_for_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         let Some(overlay) = self.overlay() else {
             let has_run = self.session().is_some();
@@ -427,8 +427,8 @@ impl App {
 
     /// Opens `text`, the saved run `file_stem`, in response to [`Effect::OpenSavedRun`].
     ///
-    /// `has_exclusive_access` means that no other window can write the file. Changes are saved to a copy if it
-    /// is `false`, or if the run can be loaded only in part.
+    /// `has_exclusive_access` means that no other window can write the file. Changes are saved to a
+    /// copy without such access, or if the run can be loaded only in part.
     #[must_use]
     pub fn open_saved_run(
         &mut self,
@@ -444,8 +444,8 @@ impl App {
         })
     }
 
-    /// Opens `text`, the contents of the lesson or scenario file `name`, which is never changed. A
-    /// lesson opens exactly where it was left.
+    /// Opens `text`, the contents of the lesson or scenario file `name`. The app never writes to
+    /// that file. A lesson opens exactly where it was left.
     #[must_use]
     pub fn open_file_contents(&mut self, name: &str, text: &str) -> Vec<Effect> {
         if !is_lesson_source(text) {
@@ -539,8 +539,8 @@ impl App {
         self.workspace.forget_run(file_stem);
     }
 
-    /// Records `data`, which another window has saved. Progress in the open lesson replaces this
-    /// window's progress, so the caller must already have merged the two.
+    /// Records `data`, which another window has saved. If `data` is progress in the open lesson, it
+    /// replaces this window's progress, so the caller must have merged the two.
     pub fn adopt_save(&mut self, data: &SaveData) {
         self.workspace.adopt_save(data);
     }
@@ -669,7 +669,8 @@ impl App {
         &self.panel
     }
 
-    /// Returns `true` if the last key or click was refused. [`Self::notice`] then says why.
+    /// Returns `true` if the last key, click or file to open was refused. [`Self::notice`] then
+    /// says why.
     pub const fn was_input_rejected(&self) -> bool {
         self.notice.is_rejection()
     }
@@ -726,7 +727,7 @@ impl App {
         lines
     }
 
-    /// Replaces each `<kbd>g</kbd>` in `text` with the name of that key.
+    /// Replaces each `<kbd>…</kbd>` in `text` with the name of that key.
     fn with_key_names(&self, text: &str) -> String {
         replace_keys(text, |key| self.name_of_key(key))
     }

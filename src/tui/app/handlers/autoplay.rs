@@ -7,7 +7,7 @@ use crate::tui::app::session::Session;
 use crate::tui::app::session::free_play::{FreePlay, options};
 use crate::tui::app::workspace::Workspace;
 
-/// Starts or pauses autoplay. In a lesson, it plays on a copy of the page's run.
+/// Starts or pauses autoplay. In a lesson, autoplay uses a copy of the page's run.
 pub(crate) fn toggle(workspace: &mut Workspace) -> Result<(), InputError> {
     workspace.session_mut()?.set_choosing_messages_by_hand(false);
     workspace.change_run_or_fork(|play| {

@@ -49,7 +49,8 @@ pub(crate) fn show_digits(workspace: &mut Workspace) -> UpdateResult {
     Ok(FollowUp::notice("Now press a message's number to deliver it, or select it with ↑ and ↓."))
 }
 
-/// Applies `actions` in the open task if it allows them as one move, and otherwise in free play.
+/// Applies `actions` to the open task if the task allows them. Otherwise applies them to the
+/// sandbox or an experiment.
 pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateResult {
     let injects_bug = actions.iter().any(|action| action.injected_bug().is_some());
     let session = workspace.session_mut()?;
@@ -62,7 +63,7 @@ pub(crate) fn apply(workspace: &mut Workspace, actions: Vec<Action>) -> UpdateRe
     Ok(FollowUp::notice_if(injects_bug && counterexample_to_suggest(workspace).is_some(), notice))
 }
 
-/// Takes the first step by which a rival takes over from `leader`, and queues the others.
+/// Takes the first step by which a rival takes over from `leader`, and queues the remaining steps.
 pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> Result<(), InputError> {
     let steps = plan_preemption(play.run().world(), leader)?;
     if steps.is_empty() {
@@ -72,7 +73,7 @@ pub(crate) fn preempt(play: &mut FreePlay, leader: LeaderId) -> Result<(), Input
 }
 
 /// Gives two leaders different commands for one slot, and queues the steps by which the second
-/// takes over. Returns a notice that introduces them.
+/// takes over. Returns a notice that says which leader wants which command.
 pub(crate) fn start_rival_commands(play: &mut FreePlay) -> UpdateResult {
     let rivals = plan_rival_commands(play.run())?;
     play.pause();

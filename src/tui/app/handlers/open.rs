@@ -14,7 +14,7 @@ use crate::tui::app::session::free_play::{experiment, options};
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::SceneInput;
 
-/// Resumes `lesson`. `open` either pushes the new session or replaces the one on screen with it.
+/// Resumes `lesson`. `open` is [`Workspace::push`] or [`Workspace::replace`].
 pub(crate) fn resumed_lesson(
     workspace: &mut Workspace,
     lesson: &Arc<Lesson>,
@@ -32,7 +32,8 @@ pub(crate) fn lesson_at_start(workspace: &mut Workspace, lesson: &Arc<Lesson>) -
     Ok(follow_up)
 }
 
-/// Replaces a run that can't be reset in place with a sandbox that has the same settings.
+/// Replaces the run with a new sandbox that has the same settings. This is the reset for a run that
+/// can't simply be rewound, such as one that has used half of its size limit.
 pub(crate) fn fresh_run(workspace: &mut Workspace) -> UpdateResult {
     let fresh = workspace.session()?.read_as_free_play(|play| {
         let context = play.run().world().context();

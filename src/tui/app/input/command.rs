@@ -54,9 +54,9 @@ pub enum AppCommand {
         /// Whether the user has agreed to replace an existing file.
         may_replace: bool,
     },
-    /// Open the prompt for the name to save the run under, with this name in it.
+    /// Open the "Save as" prompt, filled in with this name.
     ChangeFileName(String),
-    /// Start a new run with the same settings, because this one can't be reset in place.
+    /// Start a new run with the same settings, as the reset of a run that can't simply be rewound.
     FreshRun,
 
     /// Toggle autoplay.
@@ -128,7 +128,7 @@ pub enum AppCommand {
 pub enum Move {
     /// Take the next step of the run or lesson.
     Step,
-    /// Confirm the selection. Where nothing else is selected, this is [`Self::Step`].
+    /// Confirm the selection. If nothing is selected, this acts as [`Self::Step`].
     Confirm,
     /// Page Down, which a presenter's clicker sends. Like [`Self::Step`], but doesn't wait for the
     /// answer to a question.
@@ -226,7 +226,7 @@ pub(crate) enum Targets {
 
 #[derive(Debug)]
 pub(crate) struct NodeTargets {
-    /// Whether the target is a whole server, if a replica, a leader and an acceptor share one.
+    /// Whether picking a process also picks the processes that share its server, as for a crash.
     pub(crate) affects_whole_server: bool,
     pub(crate) is_eligible: fn(&World, Machine) -> bool,
     pub(crate) error_if_none: &'static str,
@@ -316,7 +316,7 @@ pub enum ClickTarget {
     Key(Key),
     /// A row of the open menu, by 0-based index.
     Row(usize),
-    /// A lesson's choice with this number, which is above 9 and therefore has no key.
+    /// A numbered choice in a lesson, from 10 up. Choices 1 to 9 are a [`Self::Key`].
     Choice(u8),
     /// A tab of the panel.
     Tab(PanelTab),

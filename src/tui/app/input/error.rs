@@ -9,7 +9,7 @@ use crate::lesson::ActionNotAllowed;
 
 /// A rejected input. Its message is shown to the user, and any open menu or prompt stays open.
 ///
-/// The app replaces `<kbd>g</kbd>` with the key's name or, on a phone, the label of its button.
+/// `<kbd>…</kbd>` marks a key. The app drops the tags or, on a phone, names the key's button.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InputError {
     // Keys.

@@ -74,8 +74,7 @@ impl Key {
     /// The space bar.
     pub const SPACE: Self = Self::Char(' ');
 
-    /// Returns our key for a `word` that users type out of habit from a shell or Vim: `q` for
-    /// `exit`.
+    /// Translates a `word` from a shell or Vim into our key: `exit` becomes `q`, for example.
     pub fn for_habitual_word(word: &str) -> Option<Self> {
         match word.to_lowercase().as_str() {
             "help" | "h" | "?" => Some(Self::Char('?')),
@@ -123,8 +122,8 @@ impl FromStr for Key {
 pub enum KeyScope {
     /// Directly, without opening a menu first.
     Screen,
-    /// Only in the fault menu, so that nobody hits it by accident. It also works directly in a
-    /// lesson's task that offers it.
+    /// Only in the fault menu, so that nobody hits it by accident. The exception is a lesson's task
+    /// that allows the fault: there the key works directly.
     FaultMenu,
 }
 

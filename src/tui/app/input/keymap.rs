@@ -1,8 +1,8 @@
 //! The table of key bindings, which the help and the fault menu list, and the [`KeyHint`]s of the
 //! *key bar*, the bottom row of the screen.
 //!
-//! Notices and status lines write a key as `<kbd>g</kbd>`. Before such a text is shown, the app
-//! uses `replace_keys` to put in the key's name or, on a phone, the label of its button.
+//! Notices and status lines mark each key, as in `Press <kbd>g</kbd>`. `replace_keys` turns that
+//! into `Press g` or, on a phone, names the key's button.
 
 use std::sync::LazyLock;
 
@@ -25,7 +25,7 @@ pub struct KeyBinding {
     pub group: KeyGroup,
     /// The short label shown in the key bar.
     pub label: &'static str,
-    /// The description in the help and the fault menu. Empty if it is shared with the row above.
+    /// The description in the help and the fault menu. If empty, the row above describes both keys.
     pub help: &'static str,
 }
 
@@ -141,7 +141,7 @@ impl AppCommand {
 }
 
 impl KeyBinding {
-    /// Returns the display text for the key. The digits share one entry, as do the two arrows.
+    /// Returns the display text for the key. The digits share one entry, as do ↑ and ↓.
     pub fn key_text(&self) -> String {
         match self.command {
             AppCommand::Move(Move::Digit(_)) => "1-9".to_owned(),
@@ -252,7 +252,7 @@ pub enum InputDevice {
     Touch,
 }
 
-/// Replaces each `<kbd>g</kbd>` in `text` with what `name` returns for that key.
+/// Replaces each `<kbd>…</kbd>` in `text` with what `name` returns for that key.
 pub(crate) fn replace_keys(mut text: &str, name: impl Fn(Key) -> String) -> String {
     let mut replaced = String::new();
     while let Some((before, rest)) = text.split_once("<kbd>")

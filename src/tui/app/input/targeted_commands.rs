@@ -1,8 +1,8 @@
 //! The table of [`TargetedCommand`]s, which ask for a node or a message: crash, drop, elect and so
 //! on. Their key bindings, prompts and rows in the fault menu and the help are all made from it.
 //!
-//! The functions after the table work out the actions for these, and for a *duel*, in which two
-//! leaders keep preempting each other.
+//! The functions after the table work out the actions for those commands, and for a *duel*, in
+//! which two leaders keep preempting each other.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -313,8 +313,8 @@ pub(crate) fn plan_duel_toggle(state: &State) -> Result<Plan, ImpossibleChange> 
     } else {
         actions.push(submit_new_command(world).ok_or(ImpossibleChange::CannotStartDuel)?);
     }
-    // Proposals reach `first` before `second`, so `first` sends the first p2a. It needs the lower
-    // ballot, so that this p2a is rejected.
+    // Proposals reach `first` before `second`, so `first` is the earlier to send a p2a. Give
+    // `first` the lower ballot, so that the acceptors reject that p2a.
     if world.current_leader().is_none_or(|leader| leader.id != first) {
         actions.push(Action::StartElection(first));
     }

@@ -6,8 +6,7 @@ use super::error::InputError;
 use super::key::{Key, KeyScope};
 use super::keymap::KeyHint;
 
-/// Which key to ignore if it is the very next input, because the user probably meant it as the end
-/// of what they were typing.
+/// Makes the app ignore the next key, if that key probably just finishes what the user was typing.
 #[derive(Clone, Copy, Default)]
 pub(crate) enum TypoGuard {
     #[default]

@@ -41,7 +41,7 @@ pub(crate) fn lesson_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<K
     hints
 }
 
-/// Returns the hint for Space, which says where it leads.
+/// Returns the entry for Space, labeled with what comes next.
 fn step_hint(guide: &Guide, scene_input: &SceneInput<'_>) -> KeyHint {
     let step = |label: &str| KeyHint::labeled(Move::Step, label);
     let Some(next) = guide.next_frame() else {
@@ -82,6 +82,7 @@ fn question_hints(choice_state: ChoiceState, choice_count: usize) -> Vec<KeyHint
     }
 }
 
+/// Returns the keys for the summary of the student's results at the end of a lesson.
 fn result_hints(guide: &Guide, scene_input: &SceneInput<'_>) -> Vec<KeyHint> {
     let count = guide.frame().lesson.exercises().count();
     let step = if guide.is_result_row_selected() {

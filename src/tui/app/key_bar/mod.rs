@@ -4,8 +4,8 @@
 //! [Space] step [>] milestone [←] back [f] faults [p] preempt  [?] help  [q] home
 //! ```
 //!
-//! The most important keys come first, because a narrow screen drops the last ones before "help".
-//! Menus, prompts and the home screen pick their own keys.
+//! The most important keys come first, because a narrow screen drops keys from the end, though it
+//! keeps "help" and `q`. Menus, prompts and the home screen pick their own keys.
 
 mod free_play;
 mod lesson;

@@ -24,7 +24,7 @@ pub(crate) enum LinePurpose {
     Save(String),
 }
 
-/// A prompt for one line of text. It recalls earlier lines of actions.
+/// A prompt for one line of text. When it asks for actions, ↑ recalls earlier lines.
 pub struct CommandLine {
     purpose: LinePurpose,
     input: TextInput,
@@ -162,8 +162,7 @@ impl CommandLine {
     }
 
     fn parse_line(&self, line: &str) -> Result<AppCommand, InputError> {
-        // The documentation writes `:elect L1`, with the key that opens this prompt. Drop the
-        // colon.
+        // Users may copy `:elect L1` from the documentation, where `:` is the key for this prompt.
         let statements = line.split(';').map(|statement| statement.trim_start_matches([':', ' ']));
         let line = &statements.filter(|statement| !statement.is_empty()).join("; ");
         if let Some(command) = Key::for_habitual_word(line).and_then(AppCommand::from_key) {

@@ -41,7 +41,7 @@ impl OverlayHost {
         self.open(saved_runs.with_position(&self.position_in_saved_runs));
     }
 
-    /// Passes `key` to the open overlay, and returns the app command that it completes, if any.
+    /// Passes `key` to the open overlay. Returns an app command if the user has now chosen one.
     pub(crate) fn handle_key(&mut self, key: Key) -> Result<Option<AppCommand>, InputError> {
         let Some(overlay) = &mut self.open else {
             return Ok(None);
@@ -62,7 +62,7 @@ impl OverlayHost {
         Ok(Some(command).filter(|command| *command != AppCommand::Cancel))
     }
 
-    /// Passes a click to the open overlay, and returns the app command that it completes, if any.
+    /// Passes a click to the open overlay. Returns an app command if the user has now chosen one.
     pub(crate) fn handle_click(
         &mut self,
         target: &ClickTarget,

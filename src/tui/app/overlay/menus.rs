@@ -17,8 +17,8 @@ use crate::tui::app::session::Session;
 use crate::tui::app::workspace::Workspace;
 use crate::tui::scene::{RunHistory, SceneInput};
 
-/// Returns the overlay of `menu`. `shows_outcome` is the current value of that setting, for the
-/// options menu. `command_history` holds the lines that the command line can recall.
+/// Returns the overlay of `menu`. `shows_outcome` is for the options menu: whether the screen says
+/// what the next step will lead to.
 pub(crate) fn overlay_for(
     menu: Menu,
     workspace: &Workspace,
@@ -85,7 +85,7 @@ fn command_line(
 
 fn bug_overlay(session: &Session) -> Result<Overlay, InputError> {
     let SceneInput { run, view, .. } = session.scene_input();
-    // The list says which bug is on, which this task hides from the student.
+    // This task hides which bug is on, and the list would reveal it.
     if session.has_open_task() && !view.shows_concept(HideableConcept::Rules) {
         return Err(InputError::RulesAreFixedInTask);
     }
@@ -107,7 +107,7 @@ pub(crate) fn search_overlay(
 
 fn faq_overlay(workspace: &Workspace) -> Overlay {
     let frame = workspace.session().ok().and_then(Session::frame);
-    // On an open question or task, the related questions could give the answer away.
+    // While the student works on a question or task, related FAQ entries could give it away.
     let frame = frame.filter(|frame| !frame.is_exercise());
     let related = frame.map_or(&[][..], |frame| &frame.page_spec().related_questions);
     Overlay::Picker(faq_picker(

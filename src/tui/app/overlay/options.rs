@@ -14,7 +14,7 @@ use crate::engine::wording::format_count;
 use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::{AppCommand, InputError, Key, Move, OptionsMenuValues};
 
-/// Menu limits keep the cluster within the smallest screen. Command-line flags allow larger ones.
+/// With these limits, the cluster fits the smallest screen. Command-line flags can exceed them.
 const MAX_ACCEPTORS: u8 = 9;
 const MAX_PER_OTHER_ROLE: u8 = 5;
 const MAX_STANDBY: u8 = 3;
@@ -84,6 +84,7 @@ impl OptionsMenu {
         match AppCommand::from_key(key) {
             Some(AppCommand::Move(Move::Up)) => self.move_selection(CycleDirection::Previous),
             Some(AppCommand::Move(Move::Down)) => self.move_selection(CycleDirection::Next),
+            // `Faster` and `Slower` stand for their keys here, `+` and `-`.
             Some(AppCommand::Move(Move::Forward | Move::Step) | AppCommand::Faster) => {
                 self.adjust_selected_option(CycleDirection::Next);
             }
@@ -131,6 +132,7 @@ impl OptionsMenu {
             self.draft.reconfiguration = None;
         }
         let (protocol, acceptors) = (&mut self.draft.protocol, self.draft.cluster.acceptors);
+        // A quorum size above the number of acceptors reverts to `None`, a majority.
         for size in [&mut protocol.phase1_quorum, &mut protocol.phase2_quorum] {
             size.take_if(|size| *size > acceptors.into());
         }

@@ -136,7 +136,8 @@ impl PickerEntry {
             || self.phrasings.iter().any(|text| normalize(text) == query)
     }
 
-    /// Returns the text by which the filter finds the entry. A folder is found through its entries.
+    /// Returns the text by which the filter finds the entry. A folder has none, but its label
+    /// counts as text of each entry in it.
     fn document(&self) -> Document {
         if self.is_folder() {
             return Document::new(&[]);
@@ -229,9 +230,9 @@ impl Picker {
         }
     }
 
-    /// Returns the entries that match the filter. Without a filter, returns all entries that are
-    /// neither search-only nor in a collapsed folder. If nothing matches, only the folders are
-    /// left.
+    /// Returns the entries that match the filter. If nothing matches, returns the folders. If
+    /// nothing has been typed, returns all entries that are neither search-only nor in a collapsed
+    /// folder.
     pub fn visible_entries(&self) -> Vec<&PickerEntry> {
         self.visible_indices().into_iter().map(|index| &self.entries[index]).collect()
     }
@@ -285,8 +286,8 @@ impl Picker {
         self.visible_entries().get(self.selected).copied()
     }
 
-    /// Returns the Markdown that describes the selected entry. In the FAQ, it begins with the
-    /// entry's own question. That may differ from the user's, so a bare "No" would mislead.
+    /// Returns the Markdown that describes the selected entry. In the FAQ, the text begins with the
+    /// entry's question, so that a "No" isn't taken as the reply to the question that was typed.
     pub fn selected_detail(&self) -> String {
         let Some(entry) = self.selected_entry() else {
             return String::new();

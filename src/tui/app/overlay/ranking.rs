@@ -1,8 +1,7 @@
 //! Ranks a picker's entries against the text typed into it, using Okapi BM25.
 //!
 //! The query may be a whole question, and its last word is often unfinished. A query word matches
-//! the words that have the same stem. An unfinished one also matches those that begin with it, but
-//! more weakly.
+//! the words that have the same stem. An unfinished word also matches as a prefix, but more weakly.
 
 use itertools::Itertools;
 use rust_stemmers::{Algorithm, Stemmer};
@@ -147,7 +146,7 @@ fn synonym_of(word: &str) -> Option<&'static str> {
 }
 
 /// Returns the words of `text`, including symbols such as `>=`. A ballot such as `0.1` is one word.
-/// `phase 1` yields `phase` and `phase1`, so that it doesn't match `slot 1`.
+/// `phase 1` yields `phase` and `phase1`, so that its `1` doesn't match `slot 1`.
 fn split_words(text: &str, weight: f32) -> Vec<Word> {
     let text =
         text.to_lowercase().replace("phase 1", "phase phase1").replace("phase 2", "phase phase2");

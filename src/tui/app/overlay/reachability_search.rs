@@ -1,8 +1,9 @@
 //! Asks the model checker "Can it happen that…?", and turns its verdict into a text or a run.
 //!
 //! The user picks a suggested goal, or enters a `reach` question about the acceptors' pvalues. With
-//! dotted ballots such as `1.0`, the question is about the run on screen. With whole-number
-//! ballots, or a leader that this run lacks, the search makes a *fresh start* in a new cluster.
+//! dotted ballots such as `1.0`, the question is about the run on screen. If the question has
+//! ballots such as `3`, or names a leader that this run lacks, the search makes a *fresh start* in
+//! a new cluster.
 
 use itertools::{Itertools, chain};
 
@@ -141,14 +142,14 @@ impl ReachabilitySearch {
         // the caption of the step that it describes.
         let mut plan = Plan::queued(actions);
         plan.captions.extend(verdict.ballot_lines.clone());
-        // The boxes show the votes of a `reach` question, and the caption has no room to repeat them.
+        // The caption has no room for the votes of a `reach` question, but the acceptors show them.
         plan.append_to_last_caption(&match self.described_goal.reach_question {
             Some(_) => {
                 format!("That is the state you asked about. {}", verdict.conclusions.join(" "))
             }
             None => format!("So it can happen that {goal}."),
         });
-        // The title stays on screen during later searches, so it must not read like their verdict.
+        // The title stays on screen, so it must not look like the verdict of a later search.
         let title = match &self.described_goal.reach_question {
             Some(reach_question) => format!("Run to {reach_question}"),
             None => format!("Run in which {goal}"),

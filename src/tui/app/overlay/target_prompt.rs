@@ -1,6 +1,7 @@
 //! The prompt that asks what to crash, drop or otherwise act on: a node, a message, or one *side*
-//! of a partition. The user picks a node by its name, and a message by the *digit* shown next to
-//! it.
+//! of a partition. The user picks a node by its name, and a message by the *digit* next to it. A
+//! *node* is a [`Machine`]: one process, or a server that hosts a replica, a leader and an
+//! acceptor.
 
 use std::collections::BTreeSet;
 
@@ -97,6 +98,7 @@ impl TargetPrompt {
                 self.selected = CycleDirection::Previous.neighbor_index(self.selected, count);
             }
             Key::Down => self.selected = CycleDirection::Next.neighbor_index(self.selected, count),
+            // The user has typed `A1`, and the prompt was waiting in case they meant `A10`.
             Key::Enter | Key::SPACE if self.partial_name.chars().count() > 1 => {
                 return self.pick_typed_node();
             }
@@ -208,8 +210,8 @@ impl TargetPrompt {
         Ok(None)
     }
 
-    /// Returns `true` if the prompt offers to confirm a selection. On a phone, only a side needs
-    /// that: a tap picks any other target at once, and a preselected target would look like advice.
+    /// Returns `true` if the prompt offers to confirm a selection. On a phone, only a partition's
+    /// side needs confirming, because a tap picks a single node or message at once.
     fn needs_confirmation(&self, device: InputDevice) -> bool {
         device == InputDevice::Keyboard || !self.side.is_empty()
     }

@@ -5,7 +5,8 @@
 //! - In [`FreePlay`], the user picks the steps.
 //!
 //! Leaving a lesson's script *forks* an *experiment*: free play on a copy of the run, in a new
-//! session on top of the lesson's.
+//! session on top of the lesson's. A run that the program generates, such as a bug's
+//! counterexample, also opens as an experiment.
 //!
 //! The session itself handles what both modes have in common: selecting a message, the speed of
 //! autoplay and the file that the work is saved to.
@@ -33,7 +34,7 @@ use selector::{MessageSelector, message_with_digit, neighbor_of_next_message};
 
 /// A run on screen.
 ///
-/// Every method that may change the run deselects the selected message, which may then be gone.
+/// A change to the run may remove the selected message, so each such change clears the selection.
 pub struct Session {
     mode: Mode,
     selector: MessageSelector,
@@ -81,8 +82,8 @@ impl Session {
     ///
     /// Returns a [`SetupError`] if `cluster` lacks a role or is too large.
     pub fn sandbox(cluster: Cluster) -> Result<Self, SetupError> {
-        // Replicas reply to a repeated request, or a client whose responses were lost would wait
-        // forever.
+        // Let replicas reply to a repeated request. Otherwise, a client whose responses were lost
+        // would wait forever.
         let options = ProtocolOptions {
             duplicate_request: OnDuplicateRequest::Answer,
             ..ProtocolOptions::default()
@@ -178,7 +179,7 @@ impl Session {
     }
 
     /// Returns a new experiment on the page that is on screen, or `None` in free play. If the page
-    /// has only one leader, the experiment has a second.
+    /// has only one leader, the experiment adds a second leader if it can.
     pub(super) fn fork(&self) -> Option<Self> {
         let guide = self.guide()?;
         let mut fork = Self::from(experiment::on_page(guide.frame(), guide.run()));
@@ -248,8 +249,7 @@ impl Session {
         self.guide().map(Guide::frame)
     }
 
-    /// Returns `true` if this is an experiment: free play on a copy of a page, or on a generated
-    /// run.
+    /// Returns `true` for free play on a copy of a lesson's run, a counterexample or the like.
     pub fn is_experiment(&self) -> bool {
         self.free_play().is_some_and(FreePlay::is_experiment)
     }
@@ -264,7 +264,7 @@ impl Session {
         self.guide().is_none() || self.has_open_task()
     }
 
-    /// Returns `true` if the session changes without input.
+    /// Returns `true` during autoplay, a plot's animation or the search for a task's solution.
     pub(super) fn changes_without_input(&self) -> bool {
         match &self.mode {
             Mode::FreePlay(play) => play.is_playing(),
@@ -366,7 +366,7 @@ impl Session {
 /// Changing a session.
 impl Session {
     /// Selects a message, or moves through the run or the lesson. Returns a notice, if the move has
-    /// one. If `animates_plots`, a page with a plot draws it bit by bit.
+    /// one.
     pub(super) fn handle_move(
         &mut self,
         movement: Move,
@@ -397,12 +397,12 @@ impl Session {
         Ok(())
     }
 
-    /// Records whether the user is picking messages by hand. The picture then labels more of them.
+    /// Records whether the user is picking messages by hand. If so, more messages get labels.
     pub(super) const fn set_choosing_messages_by_hand(&mut self, is_choosing_by_hand: bool) {
         self.selector.set_choosing_by_hand(is_choosing_by_hand);
     }
 
-    /// Resets the message selector, because the user carries on in a [fork](Self::fork).
+    /// Deselects the message, and records that the user is no longer picking messages by hand.
     pub(super) fn reset_message_selector(&mut self) {
         self.selector = MessageSelector::default();
     }
@@ -419,7 +419,8 @@ impl Session {
         }
     }
 
-    /// Applies `actions` as one move in the open task, if there is one and it allows them.
+    /// Applies `actions` to the open task, if any, provided that it allows them. One undo reverts
+    /// them all.
     pub(super) fn apply_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
         self.selector.deselect();
         match &mut self.mode {
@@ -454,7 +455,7 @@ impl Session {
         }
     }
 
-    /// Adopts the work in this lesson that another Paxoscope window has `saved`.
+    /// Replaces the work in this lesson with what another Paxoscope window has `saved`.
     pub(super) fn load_progress_of_other_window(&mut self, saved: &LessonProgress) {
         if let Mode::Guided(guide) = &mut self.mode
             && guide.load_progress_of_other_window(saved)

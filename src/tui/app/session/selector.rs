@@ -5,11 +5,12 @@ use crate::tui::app::cycle::CycleDirection;
 use crate::tui::app::input::InputError;
 use crate::tui::scene::{SceneInput, Selection, displayed_messages, messages_by_box};
 
-/// The message that is selected with the arrow keys, and whether the user is choosing messages.
+/// The message that is selected with the arrow keys, and whether the user is choosing steps by
+/// hand.
 ///
-/// A selection lasts only until the run changes. `is_choosing_by_hand` lasts until the user lets the
-/// program pick a step again. While it is set, a crowded picture labels the messages that it would
-/// otherwise draw as dots.
+/// A selection lasts only until the run changes. `is_choosing_by_hand` lasts until the user lets
+/// the program pick a step again. Until then, messages get labels even where a crowded screen would
+/// draw them as dots.
 #[derive(Default)]
 pub(crate) struct MessageSelector {
     /// The delivery of the selected message.

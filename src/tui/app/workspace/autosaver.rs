@@ -1,7 +1,8 @@
 //! Decides when the session on screen is saved, and under which name.
 //!
 //! Only that session can change, and it is saved before it is closed or another opens on top. So
-//! its [`Revision`], which identifies a version of its contents, tells whether any work is unsaved.
+//! there is unsaved work only if that session's [`Revision`] (its version) differs from the saved
+//! one.
 
 use std::time::Duration;
 

@@ -115,7 +115,7 @@ impl Workspace {
     /// Replaces the run on screen with its `replay` in another cluster. Both can be reopened later.
     pub(super) fn replace_with_what_if(&mut self, replay: Session) {
         // An unchanged run is normally not saved, because it is in a file or a lesson already. A
-        // generated run, such as a search result, is in neither, so force a save.
+        // generated run, such as one that the model checker found, is in neither, so force a save.
         let original = self.sessions.last().and_then(Session::free_play);
         if original.is_some_and(FreePlay::is_generated) {
             self.autosaver.mark_unsaved();
@@ -133,8 +133,8 @@ impl Workspace {
     }
 
     /// Applies `change` to the run on screen. On a lesson's page, forks an experiment and applies
-    /// it there instead. The experiment opens only if `change` succeeds, and starts after the
-    /// change, so that one step back returns to the page.
+    /// it there instead. The experiment opens only if `change` succeeds. Its first state is the one
+    /// after the change, so one step back closes it and returns to the page.
     pub(super) fn change_run_or_fork<T>(
         &mut self,
         change: impl FnOnce(&mut FreePlay) -> Result<T, InputError>,
@@ -158,8 +158,8 @@ impl Workspace {
         Ok(result)
     }
 
-    /// Loads `text`, the saved run `file_stem`, up to its first error. Changes are saved to the
-    /// same file only if it has no error and `has_exclusive_access`, meaning that no other window can write it.
+    /// Loads `text`, the saved run `file_stem`, up to its first error. If the file has an error, or
+    /// another Paxoscope window may write it, later changes are saved to a new file.
     pub(super) fn load_run(
         &mut self,
         file_stem: &str,
@@ -212,8 +212,7 @@ impl Workspace {
         Session::lesson(&Arc::new(lesson.clone()))?;
         let open_progress = old.progress();
         let lesson = self.library.add_lesson_file(lesson);
-        // If the edit gave the lesson an id that already has progress, don't overwrite that
-        // progress.
+        // The author may have changed the lesson's id. Keep any progress saved under the new id.
         let progress = match self.library.lesson_progress(&lesson) {
             Some(saved) if saved.lesson != open_progress.lesson => saved.clone(),
             Some(_) | None => open_progress,
@@ -224,8 +223,8 @@ impl Workspace {
         Ok(notice.or_else(|| Some(format!("Reloaded {}.", lesson.file))))
     }
 
-    /// Records `data`, which another window has saved. Progress in the open lesson replaces this
-    /// window's progress, so the caller must already have merged the two.
+    /// Records `data`, which another Paxoscope window has saved. If `data` is progress in the open
+    /// lesson, it replaces this window's progress, so the caller must have merged the two.
     pub(super) fn adopt_save(&mut self, data: &SaveData) {
         self.library.record_save(data);
         let is_on_screen = self.sessions.len() == 1;

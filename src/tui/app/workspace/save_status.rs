@@ -30,7 +30,7 @@ impl SaveStatus {
         warning
     }
 
-    /// Lets the warning lapse, because the user has done something else.
+    /// Makes the next attempt to quit warn again.
     pub(crate) const fn forget_warning(&mut self) {
         self.has_just_warned = false;
     }

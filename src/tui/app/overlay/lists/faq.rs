@@ -24,8 +24,8 @@ const SEARCH_GROUP: &str = "Model checker";
 /// Maximum number of slots listed under "Is anything chosen yet?". The newest are kept.
 const MAX_LISTED_SLOTS: usize = 5;
 
-/// Returns the FAQ picker. `scene_input` has the run on screen, if any, and `related_titles` holds the
-/// titles of the entries to list first for the current lesson page.
+/// Returns the FAQ picker. `scene_input` has the run on screen, if any, and the entries with
+/// `related_titles` are listed first.
 pub(crate) fn faq_picker(
     library: &ContentLibrary,
     scene_input: Option<&SceneInput<'_>>,
@@ -36,8 +36,7 @@ pub(crate) fn faq_picker(
         .partition(|(_, entry)| related_titles.iter().any(|title| title.as_str() == entry.label));
     let mut entries: Vec<PickerEntry> =
         related.into_iter().map(|(_, entry)| entry.with_group(CURRENT_PAGE_GROUP)).collect();
-    // Users ask about Paxos in general more often than about this run, so a search ranks these
-    // lower.
+    // Entries about this run are ranked lower, because users more often ask about Paxos in general.
     let about_run = scene_input.into_iter().flat_map(current_run_question_entries);
     let searches = scene_input.into_iter().flat_map(reachability_questions);
     entries.extend(about_run.map(PickerEntry::ranked_lower));

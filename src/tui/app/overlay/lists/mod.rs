@@ -124,8 +124,7 @@ pub(crate) fn replace_file_picker(name: &str) -> Picker {
     )
 }
 
-/// Returns a question that `n` or `y` answers, given the label and the command of each answer.
-/// Enter alone answers no.
+/// Returns a yes-or-no list, in which the keys `y` and `n` work too. "No" is preselected.
 fn confirmation_picker(
     question: &str,
     (no_label, on_no): (&str, AppCommand),
@@ -165,6 +164,7 @@ pub(crate) fn pseudocode_line_picker(run: &RunTree) -> Picker {
     let mut entries = Vec::new();
     for line in pseudocode_with_lesson_links(&run.world().context().options) {
         let Some((lesson, page)) = line.page else {
+            // A line without a link is the heading of a role.
             role = line.text;
             continue;
         };

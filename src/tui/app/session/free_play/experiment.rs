@@ -42,6 +42,7 @@ pub(crate) fn on_page(frame: &LessonFrame, run: &RunTree) -> FreePlay {
 }
 
 /// Creates an experiment on a generated `run`, with `plan` recorded for the user to step through.
+/// If the model checker found the run, `verdict` is its conclusion.
 pub(crate) fn generated(
     title: &str,
     run: RunTree,

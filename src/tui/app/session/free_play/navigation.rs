@@ -23,14 +23,15 @@ pub(crate) fn command_for_move(
     match movement {
         // Moving past either end of an experiment closes it.
         Move::ClickerNext if play.is_finished_experiment() => Some(AppCommand::Quit),
-        // An experiment that was reopened from the saved runs has no session below it, so it stays.
+        // An experiment that was reopened from the saved runs has no session to return to, so it
+        // stays open.
         Move::Back | Move::ClickerBack if play.is_at_experiment_start() && has_session_below => {
             Some(AppCommand::Quit)
         }
         // A reset keeps the old branches, which count toward the limit on the size of a run.
         Move::Reset if play.run().is_half_full() => Some(AppCommand::FreshRun),
-        // A replay has left out a command, so this run calls its commands A and C, say. All
-        // branches share those names, so only a fresh run can use B again.
+        // A replay in another cluster has dropped command B, say, leaving A and C. A reset would
+        // keep that gap, because all branches share the names.
         Move::Reset if play.has_gap_in_command_names() => Some(AppCommand::FreshRun),
         _ => None,
     }
@@ -133,7 +134,7 @@ fn go_to_previous_milestone(play: &mut FreePlay) -> Result<Option<String>, Input
 
 fn is_at_milestone_or_caption(run: &RunTree) -> bool {
     let is_milestone = match run.last_step().and_then(Milestone::of) {
-        // In timed mode, timers retransmit all the time, and mostly repair nothing.
+        // In timed mode, timers retransmit all the time, so stopping there would be noise.
         Some(Milestone::Retransmission(_)) => run.clock().is_none(),
         Some(_) => true,
         None => false,
@@ -149,14 +150,13 @@ fn milestone_notice(play: &FreePlay) -> Option<String> {
     is_reconfiguration.then(|| format!("{}.", milestone.describe(play.view())))
 }
 
-/// Returns `true` if a timed run is stuck for good. Its timers keep firing, so it would never
-/// run out of steps.
+/// A stuck run never runs out of steps in timed mode, because its timers keep firing.
 fn is_timed_run_stuck_for_good(run: &RunTree) -> bool {
     let Some(clock) = run.clock() else {
         return false;
     };
     if run.steps_ahead() > 0 {
-        // The recorded steps come to an end, unlike the timers.
+        // The user has gone back. Replay the recorded steps first, since they are finite.
         return false;
     }
     let (state, now) = (run.state(), clock.now());

@@ -17,8 +17,7 @@ pub(super) enum Origin {
     Page {
         start: u32,
         frame: Box<LessonFrame>,
-        /// Whether it still shows the page's part of the cluster, and not the sandbox's full
-        /// picture.
+        /// Whether the screen is still laid out like the page, which may hide some processes.
         keeps_page_layout: bool,
     },
     /// An experiment whose run the program has made, such as a counterexample.

@@ -1,11 +1,11 @@
 //! Picks the step that Space and autoplay take.
 //!
 //! If the run has recorded steps ahead, as it does after going back, the next of them is picked.
-//! Otherwise the clock picks the step in timed mode, and [`suggested_action`] does outside it.
+//! Otherwise the step comes from the clock (in timed mode) or from [`suggested_action`].
 //!
-//! The exception is an undone *intervention*: a crash or another change by the user, whose steps
-//! are undone together as an *undo group*. Whoever undoes a crash doesn't want Space to repeat it,
-//! so the run goes on as it would have without the crash.
+//! The exception is an undone *change*: a crash, or anything else that the user did to the run. The
+//! steps of one change form an *undo group*. Whoever undoes a crash doesn't want Space to repeat
+//! it, so the run goes on as it would have without the crash.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ pub(super) struct Scheduler {
     submission_mode: CommandSubmissionMode,
     next_action: Option<Action>,
     due: Option<Duration>,
-    /// Where in the run's tree the most recently undone intervention begins.
+    /// Where in the run's tree the most recently undone change begins.
     undone_change: Option<NodeId>,
 }
 
@@ -41,7 +41,7 @@ impl Scheduler {
         self.next_recorded_node(run).and_then(|node| run.action_at_node(node)) == Some(action)
     }
 
-    /// Undoes the last step, or the whole intervention that it belongs to.
+    /// Undoes the last step, or the whole change that it belongs to.
     pub(super) fn undo(&mut self, run: &mut RunTree) {
         run.undo();
         if let Some(node) = run.redo_node()
@@ -51,7 +51,7 @@ impl Scheduler {
         }
     }
 
-    /// Returns the first step of the intervention that was undone last, if it is on this branch.
+    /// Returns the first step of the change that was undone last, if it is on this branch.
     pub(super) fn start_of_undone_change(&self, run: &RunTree) -> Option<u32> {
         let node = self.undone_change?;
         let step = run.step_number_of(node);
@@ -74,7 +74,7 @@ impl Scheduler {
         };
     }
 
-    /// Returns the node of the recorded step to repeat, bypassing an undone intervention.
+    /// Returns the node of the recorded step to repeat, bypassing an undone change.
     fn next_recorded_node(&self, run: &RunTree) -> Option<NodeId> {
         let next = run.redo_node()?;
         if Some(next) != self.undone_change {

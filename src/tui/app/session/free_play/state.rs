@@ -1,5 +1,6 @@
 //! The state of *free play*, in which the user picks the steps. It is either the sandbox or an
-//! *experiment*: a copy of a lesson's run, or a generated run, opened on top of another session.
+//! *experiment*: a copy of a lesson's run, or a generated run such as a counterexample, opened on
+//! top of another session.
 
 use std::time::Duration;
 
@@ -132,8 +133,7 @@ impl FreePlay {
         self.is_experiment() && self.run().step_number() <= self.first_step()
     }
 
-    /// Returns the model checker's verdict, if it found this run and the user is at the run's
-    /// start.
+    /// At the start of a run that the model checker found, returns the checker's verdict.
     pub(crate) fn checker_verdict_if_at_start(&self) -> Option<&str> {
         self.origin().verdict().filter(|_| self.is_at_experiment_start())
     }
@@ -165,8 +165,8 @@ impl FreePlay {
         Ok(())
     }
 
-    /// Takes the immediate steps of `plan`, and records the others for the user to step through. If
-    /// the plan has captions to read, pauses autoplay.
+    /// Takes the immediate steps of `plan`, and records its queued steps for the user to step
+    /// through. If the plan has captions to read, pauses autoplay.
     pub(crate) fn apply_plan(&mut self, plan: &Plan) -> Result<(), InputError> {
         let result = self.stepper.apply_plan(plan, self.virtual_time(), self.visibility.view());
         // Do this even after an error, because the actions before the failed one have been taken.

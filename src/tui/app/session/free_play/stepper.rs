@@ -18,7 +18,7 @@ pub(super) struct Stepper {
     timing: TimingSettings,
 }
 
-/// Steps that have been recorded ahead of the user, who takes them as if redoing them.
+/// Future steps that a plan has already recorded in the run. Space takes them, like a redo.
 #[derive(Clone, Copy)]
 struct QueuedSteps {
     /// The number of the step that precedes the first queued step.
@@ -113,7 +113,7 @@ impl Stepper {
         result
     }
 
-    /// Returns the settings of the clock or, outside timed mode, those that it would start with.
+    /// Returns the settings of timed mode, even while it is off.
     pub(super) fn timing(&self) -> &TimingSettings {
         self.run.clock().map_or(&self.timing, Clock::settings)
     }
@@ -138,7 +138,8 @@ impl Stepper {
         Ok(remaining_steps)
     }
 
-    /// Applies `action`. In timed mode, it happens at the virtual `time` unless that has passed.
+    /// Applies `action`. In timed mode, it happens at the virtual `time`, or at once if `time` is
+    /// past.
     fn record(
         &mut self,
         action: &Action,

@@ -70,7 +70,7 @@ impl Visibility {
     }
 
     /// Gives `process` a box with the fields that others of its role show. If the whole role is
-    /// hidden, switches to the sandbox layout, except for a client.
+    /// hidden, switches to the sandbox layout. A hidden client never causes that switch.
     pub(super) fn reveal_process(&mut self, process: ProcessId) {
         self.view.reveal_like_peers(process);
         if !matches!(process, ProcessId::Client(_)) && !self.view.shows_process(process) {

@@ -14,8 +14,7 @@ use crate::tui::app::input::{InputError, OptionsMenuValues};
 /// `values`.
 pub(crate) fn replay(play: &FreePlay, values: &OptionsMenuValues) -> Result<FreePlay, InputError> {
     if play.is_timed() {
-        // Start afresh: a replay adds steps for new processes, which would falsify the recorded
-        // times.
+        // Start afresh. A replay adds steps for new processes, so the recorded times wouldn't hold.
         let mut what_if =
             options::fresh_sandbox(play, Setup::new(values.cluster, values.protocol.clone()))?;
         options::apply(&mut what_if, values)?;
@@ -66,8 +65,8 @@ fn replay_with(play: &FreePlay, values: &OptionsMenuValues) -> Result<Replay, In
 /// Returns free play on the run of `replay`. It shows what `play` shows, plus the new processes.
 fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
     let mut origin = play.origin().clone();
-    // On a copy of a lesson's run, the user normally can't go back into the page's own steps. The
-    // replay may have changed those steps, so allow it here.
+    // In an experiment (a copy of a lesson's run), the user normally can't rewind the steps that
+    // the lesson's page took. The replay may have changed those steps, so allow rewinding them.
     if let Some(frame) = play.origin().frame()
         && frame.narrates_last_step
         && play.is_at_experiment_start()
@@ -88,7 +87,8 @@ fn free_play_on_replay(play: &FreePlay, replay: &Replay) -> FreePlay {
             visibility.reveal_process(process);
         }
     }
-    // A title such as "Run to A0 1 X" promises an outcome that the replay may not have.
+    // A title such as "Run in which L1 becomes active" promises an outcome that the replay may not
+    // have.
     let title = if play.is_generated() { "What-if" } else { play.title() };
     FreePlay::new(title, replay.run.clone(), visibility)
 }

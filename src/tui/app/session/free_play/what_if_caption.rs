@@ -88,7 +88,7 @@ fn count_messages(view: &ViewOptions, run: &RunTree, command: CommandId) -> Opti
     if !has_response {
         return None;
     }
-    // When a lesson's run with one leader is copied, the copy gets a hidden second leader. Leave
+    // If a lesson has only one leader, the user's copy of its run has a hidden second leader. Leave
     // out the messages to that leader, so that the count matches the lesson's.
     let is_hidden_idle_leader = |process| match process {
         ProcessId::Leader(id) => {

@@ -18,7 +18,7 @@ pub struct ChoiceRow {
     pub grade: Option<Grade>,
 }
 
-/// How the student did. It is displayed as its name, in lower case.
+/// How the student did. It is displayed as one word, in lower case.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, strum::Display)]
 #[strum(serialize_all = "lowercase")]
 pub enum Grade {
@@ -35,7 +35,7 @@ pub enum Grade {
     Done,
 }
 
-/// The student's choice, by index.
+/// What the student has done with the choices, which are identified by index.
 ///
 /// A choice is graded only once it has been picked, or once the frame reveals the answer.
 #[derive(Clone, Copy, PartialEq, Eq)]

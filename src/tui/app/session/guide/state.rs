@@ -2,7 +2,7 @@
 //!
 //! Each page of a lesson has one or more *frames*, one per key press. A page may pose a question,
 //! or a *task* in which the student picks the steps. A final frame, the *result*, lists how the
-//! student did on each of them.
+//! student did on each question and task.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -22,15 +22,15 @@ use crate::tui::scene::{SceneInput, ScreenKind};
 
 /// The lesson and frame that supply a session's text and decide its next step.
 ///
-/// The choice, the open task and the playback belong to the current frame. `go_to_frame` is the
-/// only way to change frames, and it resets all three.
+/// `choice_state`, `task` and `playback` (a plot's animation) belong to the current frame.
+/// `go_to_frame` is the only way to change frames, and it resets all three.
 pub struct Guide {
     work: StudentWork,
     after_last_frame: AfterLastFrame,
     frame_index: usize,
     /// Whether the student has ever reached the last frame.
     is_finished: bool,
-    /// Whether the student jumped to this page from the result. If so, the result comes next.
+    /// Whether the student jumped to this page from the result. If so, the page leads back there.
     came_from_result: bool,
     choice_state: ChoiceState,
     task: Option<OpenTask>,
@@ -43,7 +43,7 @@ pub(crate) enum AfterLastFrame {
     Stay,
     /// Space opens this lesson.
     OpenNextLesson(Arc<Lesson>),
-    /// The session closes. Going back from the first frame closes it too.
+    /// The session closes, as an FAQ entry does. Going back from the first frame closes it too.
     CloseSession,
 }
 
@@ -109,7 +109,7 @@ impl Guide {
         }
     }
 
-    /// Returns the action that leads to the next frame, unless the student is to find it.
+    /// Returns the action that leads to the next frame, except in a task.
     fn action_toward_next_frame(&self) -> Option<&Action> {
         let next = self.next_frame().filter(|next| self.task.is_none() && !next.is_result())?;
         self.frame().first_action_toward(next)
@@ -121,7 +121,7 @@ impl Guide {
         frame.is_result().then(|| self.progress().result_report(&frame.lesson))
     }
 
-    /// Returns `true` if the screen changes without input.
+    /// Returns `true` if [`Self::tick`] has anything to advance.
     pub(crate) fn changes_without_input(&self) -> bool {
         self.playback.is_some() || self.task.as_ref().is_some_and(OpenTask::is_searching)
     }
@@ -241,8 +241,8 @@ impl Guide {
         }
     }
 
-    /// Carries out `movement`. If `animates_plots` is set and the move advances to a frame with a plot,
-    /// starts the plot's animation.
+    /// Carries out `movement`. If `animates_plots` is set and the move advances to a frame with a
+    /// plot, starts the plot's animation.
     pub(crate) fn handle_move(
         &mut self,
         movement: Move,
@@ -322,7 +322,7 @@ impl Guide {
 
     fn go_to_previous_frame(&mut self) -> Result<(), InputError> {
         let previous = self.previous_frame_index()?;
-        // Going back into a solved task undoes only the last move of the solution.
+        // Going back into a solved task shows the student's solution with one undo applied.
         if let Some(mut run) = self.work.solution(previous).cloned() {
             run.undo();
             self.work.set_attempt(previous, run);
@@ -427,8 +427,7 @@ impl Guide {
         self.task.as_ref()?.latest_hint()
     }
 
-    /// Returns `true` if `actions` are a single move in the open task: they are allowed, and
-    /// involve at most one message.
+    /// Returns `true` if the open task allows `actions`, and they involve at most one message.
     pub(crate) fn task_allows_together(&self, actions: &[Action]) -> bool {
         let message = actions.first().and_then(Action::envelope);
         let involves_at_most_one_message =
@@ -438,7 +437,7 @@ impl Guide {
             && task.is_some_and(|task| task.check_allowed(self.run(), actions).is_ok())
     }
 
-    /// Applies `actions` as one move, if the open task allows them.
+    /// Applies `actions`, if the open task allows them. One undo reverts them all.
     pub(crate) fn apply_in_task(&mut self, actions: Vec<Action>) -> Result<(), InputError> {
         self.change_task(|task, work| task.apply(work, actions))
     }
@@ -466,7 +465,7 @@ impl Guide {
         LessonProgress { is_finished: self.is_finished, ..self.work.to_progress(self.frame_index) }
     }
 
-    /// Resumes from `progress`. Work that no longer fits the lesson is set aside.
+    /// Resumes from `progress`. Steps that an edit to the lesson has invalidated are set aside.
     pub(crate) fn restore(&mut self, progress: &LessonProgress) {
         self.work.restore(progress);
         self.is_finished |= progress.is_finished;
@@ -475,7 +474,7 @@ impl Guide {
         self.go_to_frame(frames.start + progress.frame.min(frames.len() - 1));
     }
 
-    /// Adopts the work that another Paxoscope window has `saved`, and stays on the same frame.
+    /// Loads the work that another Paxoscope window has `saved`, and stays on the same frame.
     /// Returns `true` if that work differs from this window's.
     pub(crate) fn load_progress_of_other_window(&mut self, saved: &LessonProgress) -> bool {
         let own = self.progress();

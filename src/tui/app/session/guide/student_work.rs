@@ -25,7 +25,7 @@ pub(super) struct StudentWork {
     answers: BTreeMap<String, bool>,
     /// The text of each first answer that was wrong, by the title of its page.
     wrong_answers: BTreeMap<String, String>,
-    /// The greatest help that the student has had on each page, by title.
+    /// The most revealing kind of help that the student has had on each page, by title.
     help: BTreeMap<String, Help>,
     outdated: BTreeSet<OutdatedAttempt>,
     /// The titles of the pages whose work was set aside when the lesson was opened.
@@ -51,7 +51,7 @@ impl StudentWork {
     }
 
     /// Replaces all work with that in `saved`, and sets aside any that is outdated. Work that was
-    /// set aside earlier comes back if it fits again and its task has no newer work.
+    /// set aside earlier is tried again, but never overwrites newer work.
     pub(super) fn restore(&mut self, saved: &LessonProgress) {
         self.clear();
         self.answers.clone_from(&saved.answers);
@@ -60,6 +60,7 @@ impl StudentWork {
         // Solutions come first, because `set_solution` overwrites the task's attempt.
         for (actions_by_page, is_solution) in [(&saved.solutions, true), (&saved.attempts, false)] {
             for (page, actions) in actions_by_page {
+                // `OutdatedAttempt` is the form of any saved work here, outdated or not.
                 let work =
                     OutdatedAttempt { page: page.clone(), actions: actions.clone(), is_solution };
                 if !self.try_restore(&work) {

@@ -10,7 +10,8 @@ use crate::lesson::{Help, Task};
 use crate::tui::app::SEARCH_STEPS_PER_TIME_SLICE;
 use crate::tui::app::input::InputError;
 
-/// Bounds the search after each undone step to a fraction of a second.
+/// Rewinding from a dead end searches for a solution after each step back. Limiting the calls of
+/// [`OpenTask::advance_search`] keeps each search to a fraction of a second.
 const MAX_SEARCH_SLICES_PER_REWOUND_STEP: usize = 50;
 
 /// A task, the hints given for it, and whether it can still be solved.
@@ -101,6 +102,7 @@ impl OpenTask {
 
     pub(super) fn redo(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         let mut run = self.attempt(work).clone();
+        // With nothing to redo, → would deliver the selected message, so ask for a selection.
         if !run.redo() {
             return Err(InputError::NoMessageSelected);
         }
@@ -124,7 +126,8 @@ impl OpenTask {
         Ok(())
     }
 
-    /// Takes the next step of a solution. If none is found from this state, restarts the task.
+    /// Rewinds from a dead end, if necessary, and then takes the next step of a solution. If it
+    /// still finds no solution, restarts the task.
     pub(super) fn take_solution_step(&mut self, work: &mut StudentWork) -> Result<(), InputError> {
         work.record_help(self.frame_index, Help::Solution);
         self.undo_to_solvable_state(work);

@@ -50,9 +50,9 @@ pub(crate) fn text_panel(guide: &Guide) -> TextPanel {
     }
 }
 
-/// Returns every text that this page can show below the current processes' boxes, each with the
-/// vote grid shown with it. The layout leaves room for all of them, so that answering a question or
-/// solving a task doesn't move the boxes. Hints are not included.
+/// Returns every text that this page can show, each with its vote grid, so that the layout can
+/// leave room for the tallest. Answering a question or solving a task then doesn't move the
+/// picture. Hints are left out, and so are frames that lay out the picture differently.
 pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
     let page = &guide.frames()[guide.work().page_frame_range(guide.frame_index())];
     let mut texts = Vec::new();
@@ -71,7 +71,7 @@ pub(crate) fn page_texts(guide: &Guide) -> Vec<(TextPanel, Option<VoteGrid>)> {
     texts
 }
 
-/// Returns the author's text of `frame`, or the explanation of `choice`.
+/// Returns the author's text of `frame`, or the feedback on the selected choice.
 fn panel_of(frame: &LessonFrame, choice_state: ChoiceState) -> TextPanel {
     let texts = quiz_choices(frame).iter().map(|choice| choice.text.clone());
     TextPanel {
