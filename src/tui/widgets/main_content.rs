@@ -224,7 +224,7 @@ fn draw_timed_part(
         clock,
         quantity: part.plot,
         now: clock.now(),
-        span: end.saturating_sub(part.timetable_end)..end,
+        time_range: end.saturating_sub(part.timetable_end)..end,
     }
     .render(plot, buf);
     let caption_parts = part.caption(clock);

@@ -512,7 +512,7 @@ impl<'a> LiveMetrics<'a> {
         rows.map(|(name, value)| Line::from(format!("{name}: {value}"))).collect()
     }
 
-    fn span(&self) -> Range<Duration> {
+    fn time_range(&self) -> Range<Duration> {
         let start = self.now.saturating_sub(PLOT_SPAN);
         start..start + PLOT_SPAN
     }
@@ -522,12 +522,12 @@ impl<'a> LiveMetrics<'a> {
             clock: self.clock,
             quantity: PlotQuantity::Throughput,
             now: self.now,
-            span: self.span(),
+            time_range: self.time_range(),
         }
     }
 
     fn measurements(&self) -> Measurements {
-        self.clock.measure(self.span().start..self.now)
+        self.clock.measure(self.time_range().start..self.now)
     }
 
     fn summary_line(&self, width: u16) -> Line<'static> {

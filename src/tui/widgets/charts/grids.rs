@@ -3,12 +3,13 @@
 //! ```text
 //! Log     1   2   3          Slot 1: accepted by ────
 //! chosen  A   ·   ·                A0  A1  A2
-//! R0      A  B?   ·          0.0 A  ✓   ✓   ·  chosen
+//! R0      A  B?   ·          0.0 A  ✓   ✓   ✗  chosen
 //! R1      A  B?   ·
 //! B? = proposed
 //! ```
 //!
-//! A row starts with its *label*, such as `R0` or `0.0 A`. The *tag* "chosen" may end a vote row.
+//! A row starts with its *label*, such as `R0` or `0.0 A`. The *tag* "chosen" may end a vote row. A
+//! `✗` means that the acceptor has not voted in that ballot, and has promised a higher one.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Rect, Size};
@@ -28,7 +29,7 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, VIOLATION};
 
 pub(super) const LOG_LABEL_WIDTH: u16 = 7;
 /// Fits five slots, and leaves room for the vote grid.
-const SHORT_LOG_WIDTH: u16 = 27;
+const LOG_WIDTH_BELOW_DIVIDER: u16 = 27;
 const MIN_LOG_CELL_WIDTH: u16 = 4;
 const MAX_LOG_CELL_WIDTH: u16 = 8;
 const MIN_VOTE_LABEL_WIDTH: u16 = 6;
@@ -48,9 +49,9 @@ pub(crate) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
     let cell_width = log_cell_width(history);
     let slot_count = size.width.saturating_sub(LOG_LABEL_WIDTH) / cell_width;
     let grid = LogGrid::following_log_end(history.run.state(), slot_count.max(1).into());
-    let reconfigurations = history.world().new_configuration_start_slots();
+    let reconfiguration_slots = history.world().new_configuration_start_slots();
     let slots = grid.slots.iter().map(|slot| {
-        if reconfigurations.contains(slot) {
+        if reconfiguration_slots.contains(slot) {
             Span::styled(format!("{RECONFIGURATION_MARK}{slot}"), BOLD)
         } else {
             Span::raw(slot.to_string())
@@ -74,10 +75,10 @@ pub(crate) fn log_grid(history: &RunHistory<'_>, size: Size) -> Text<'static> {
     text
 }
 
-/// Draws the replicas' logs at the left of `area`, with the slot numbers set into the horizontal
-/// rule in its first row.
+/// Draws the replicas' logs at the left of `area`. The first row of `area` holds a divider, `───`,
+/// and the slot numbers are written over it.
 pub(crate) fn draw_log_below_divider(history: &RunHistory<'_>, area: Rect, buf: &mut Buffer) {
-    let size = Size::new(SHORT_LOG_WIDTH, min_log_grid_height(history));
+    let size = Size::new(LOG_WIDTH_BELOW_DIVIDER, min_log_grid_height(history));
     let mut grid = log_grid(history, size);
     for span in grid.lines[0].iter_mut() {
         if span.content.trim().is_empty() {
@@ -201,18 +202,19 @@ impl VoteGrid {
     }
 
     pub(crate) fn lines(&self, size: Size) -> Vec<Line<'static>> {
-        let columns = self.acceptors.len() as u16;
-        let capacity = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
-        // If a long command name leaves no room for the tag, the tag goes below the rows. If no row
-        // is free there, the name is cut instead.
-        let narrowest_cells = columns * MIN_VOTE_CELL_WIDTH;
-        let beside_cells = (size.width + 1).saturating_sub(narrowest_cells);
-        let beside_cells_and_tag = beside_cells.saturating_sub(TAG_WIDTH);
-        let is_tag_below = self.label_width() > beside_cells_and_tag && self.rows.len() < capacity;
-        let spare = if is_tag_below { beside_cells } else { beside_cells_and_tag };
-        let label_width = self.label_width().min(spare.max(MIN_VOTE_LABEL_WIDTH));
-        let room = size.width.saturating_sub(label_width + TAG_WIDTH - 1);
-        let cell_width = (room / columns).clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
+        let acceptor_count = self.acceptors.len() as u16;
+        let max_rows = usize::from(size.height.saturating_sub(VOTE_HEADER_ROWS));
+        // A long command name may leave no room for the tag. The tag then goes below the rows or,
+        // if the grid has no spare row, the name is cut.
+        let min_cells_width = acceptor_count * MIN_VOTE_CELL_WIDTH;
+        let label_room_without_tag = (size.width + 1).saturating_sub(min_cells_width);
+        let label_room_with_tag = label_room_without_tag.saturating_sub(TAG_WIDTH);
+        let is_tag_below = self.label_width() > label_room_with_tag && self.rows.len() < max_rows;
+        let label_room = if is_tag_below { label_room_without_tag } else { label_room_with_tag };
+        let label_width = self.label_width().min(label_room.max(MIN_VOTE_LABEL_WIDTH));
+        let room_for_cells = size.width.saturating_sub(label_width + TAG_WIDTH - 1);
+        let cell_width =
+            (room_for_cells / acceptor_count).clamp(MIN_VOTE_CELL_WIDTH, MAX_VOTE_CELL_WIDTH);
         let mut names = Line::from(" ".repeat(label_width.into()));
         for acceptor in &self.acceptors {
             names.extend(centered_cell(&acceptor.to_string(), cell_width, PLAIN));
@@ -220,14 +222,14 @@ impl VoteGrid {
 
         let mut rows: Vec<&PValueVoteRow> = self.rows.iter().collect();
         let mut footer = self.footer().map(str::to_owned);
-        if rows.len() > capacity {
-            let kept = capacity.saturating_sub(1).max(1);
+        if rows.len() > max_rows {
+            let kept_row_count = max_rows.saturating_sub(1).max(1);
             let chosen = rows.iter().position(|row| row.is_chosen);
-            if let Some(chosen) = chosen.filter(|index| *index >= kept) {
-                rows.swap(kept - 1, chosen);
+            if let Some(chosen) = chosen.filter(|index| *index >= kept_row_count) {
+                rows.swap(kept_row_count - 1, chosen);
             }
-            footer = Some(format!("+{} more ballots", rows.len() - kept));
-            rows.truncate(kept);
+            footer = Some(format!("+{} more ballots", rows.len() - kept_row_count));
+            rows.truncate(kept_row_count);
         }
 
         let title = format!("Slot {}: accepted by", self.slot);
@@ -244,7 +246,7 @@ impl VoteGrid {
         lines
     }
 
-    /// Returns `chosen in 0.0`, if any row is chosen.
+    /// Returns a line such as `chosen in 0.0`, or `None` if no row is chosen.
     fn chosen_footer(&self) -> Option<Line<'static>> {
         let chosen = self.rows.iter().filter(|row| row.is_chosen);
         let ballots = comma_separated(chosen.map(|row| row.pvalue.ballot));
@@ -267,10 +269,10 @@ fn vote_row(row: &PValueVoteRow, label_width: u16, cell_width: u16) -> Line<'sta
     } else {
         theme::command_colors(row.pvalue.command).as_text()
     };
-    for (is_ruled_out, has_accepted) in row.ruled_out_by.iter().zip(&row.accepted_by) {
+    for (has_promised_higher, has_accepted) in row.ruled_out_by.iter().zip(&row.accepted_by) {
         line.extend(if *has_accepted {
             centered_cell("✓", cell_width, vote_style)
-        } else if *is_ruled_out {
+        } else if *has_promised_higher {
             centered_cell("✗", cell_width, FAULT)
         } else {
             centered_cell("·", cell_width, DIM)

@@ -9,7 +9,8 @@
 //! ░░ = gap,  (B) = behind a gap,  [ ] = window
 //! ```
 //!
-//! The *window* is the slots for which the replica may propose.
+//! The *window* is the slots for which the replica may propose. A *gap* is an undecided slot before
+//! a decided slot.
 
 use std::ops::Range;
 
@@ -27,12 +28,12 @@ use crate::tui::scene::RunHistory;
 use crate::tui::widgets::text::{first_fitting_text, highlight_notation, pad_to_width, wrap_line};
 use crate::tui::widgets::theme::{self, BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 
-/// Fits `slot_out`, or three acceptors, and a gap.
+/// Fits `slot_out`, or three acceptors, and a blank.
 const MAX_CELL_WIDTH: u16 = 10;
-/// Fits `(A)` and a gap.
+/// Fits `(A)` and a blank.
 const MIN_CELL_WIDTH: u16 = 4;
 
-/// The slots that fit in a width, with the details that a page asks for.
+/// The strips of all replicas, limited to the slots that fit in `width` columns.
 pub(crate) struct SlotStrip<'a> {
     history: &'a RunHistory<'a>,
     spec: SlotStripSpec,
@@ -45,22 +46,23 @@ impl<'a> SlotStrip<'a> {
     /// Lays out the strip. The cells narrow as the log grows, and then the oldest slots scroll
     /// away.
     pub(crate) fn new(history: &'a RunHistory<'a>, spec: SlotStripSpec, width: u16) -> Self {
-        let first = history.world().context().options.first_slot;
-        let last = last_slot_to_show(history, spec).max(first);
+        let first_slot = history.world().context().options.first_slot;
+        let last = last_slot_to_show(history, spec).max(first_slot);
         // The last column is for the bracket that ends a window.
         let room = width.saturating_sub(LOG_LABEL_WIDTH + 1).max(MAX_CELL_WIDTH);
-        let needed = u16::try_from(last.0 - first.0 + 1).unwrap_or(u16::MAX);
-        let count = needed.clamp(room / MAX_CELL_WIDTH, room / MIN_CELL_WIDTH);
-        let start = Slot((last.0 + 1).saturating_sub(count.into()));
-        // The end of a wide window must not push the log itself out of sight.
+        let wanted_slot_count = u16::try_from(last.0 - first_slot.0 + 1).unwrap_or(u16::MAX);
+        let slot_count = wanted_slot_count.clamp(room / MAX_CELL_WIDTH, room / MIN_CELL_WIDTH);
+        let first_shown_slot = Slot((last.0 + 1).saturating_sub(slot_count.into()));
+        // A wide window would scroll all performed slots away. Keep the last of them in view.
         let slot_out = history.world().most_advanced_replica().slot_out;
-        let start = start.min(Slot(slot_out.0.saturating_sub(1))).max(first);
+        let first_shown_slot =
+            first_shown_slot.min(Slot(slot_out.0.saturating_sub(1))).max(first_slot);
         Self {
             history,
             spec,
-            grid: LogGrid::new(history.run.state(), start, count.into()),
+            grid: LogGrid::new(history.run.state(), first_shown_slot, slot_count.into()),
             width,
-            cell_width: (room / count).min(MAX_CELL_WIDTH),
+            cell_width: (room / slot_count).min(MAX_CELL_WIDTH),
         }
     }
 
@@ -71,18 +73,18 @@ impl<'a> SlotStrip<'a> {
         let mut legend = Vec::new();
         for (node, cells) in self.history.world().replicas().iter().zip(&self.grid.rows) {
             let replica = &node.state;
-            let details = chain(
+            let detail_rows = chain(
                 self.spec.counters.then(|| self.counter_row(replica)),
                 self.spec.acceptors.then(|| self.acceptor_row(replica)),
             );
             if node.up {
                 lines.push(self.replica_row(replica, cells, &mut legend));
-                lines.extend(details);
+                lines.extend(detail_rows);
             } else {
                 let mut name = Line::styled(replica.id.to_string(), FAULT);
                 pad_to_width(&mut name, LOG_LABEL_WIDTH);
                 lines.push(name + Span::raw("crashed"));
-                lines.extend(details.map(|_| Line::default()));
+                lines.extend(detail_rows.map(|_| Line::default()));
             }
         }
         legend.extend(self.spec.window.then(|| ("[ ]".to_owned(), "window")));
@@ -129,7 +131,7 @@ impl<'a> SlotStrip<'a> {
         let mut line = Line::from(Span::styled(replica.id.to_string(), BOLD));
         pad_to_width(&mut line, LOG_LABEL_WIDTH - 1);
         for (&slot, &cell) in self.grid.slots.iter().zip(cells) {
-            let (mut span, meaning) = self.cell_span(replica, slot, cell);
+            let (mut span, meaning) = self.cell_span_and_meaning(replica, slot, cell);
             legend.extend(meaning.map(|meaning| (span.to_string(), meaning)));
             let text = truncate(&span.content, self.cell_width - 1);
             let width = usize::from(self.cell_width - 1);
@@ -152,7 +154,7 @@ impl<'a> SlotStrip<'a> {
         line
     }
 
-    fn cell_span(
+    fn cell_span_and_meaning(
         &self,
         replica: &Replica,
         slot: Slot,
@@ -195,13 +197,14 @@ impl<'a> SlotStrip<'a> {
         line
     }
 
-    /// Returns the acceptors that `replica` expects to decide each slot. Beyond its window, it
-    /// can't know them.
+    /// Returns the acceptors that `replica` expects to decide each slot. The row ends with the
+    /// window, because the replica can't know the acceptors of later slots.
     fn acceptor_row(&self, replica: &Replica) -> Line<'static> {
         let context = self.history.world().context();
         let window = window_of(self.history, replica);
-        let known = self.grid.slots.iter().filter(|slot| **slot < window.end);
-        let configurations = known.filter_map(|&slot| replica.configuration_of(context, slot));
+        let known_slots = self.grid.slots.iter().filter(|slot| **slot < window.end);
+        let configurations =
+            known_slots.filter_map(|&slot| replica.configuration_of(context, slot));
         let mut line = self.row("", std::iter::empty());
         for (count, configuration) in configurations.dedup_with_count() {
             let width = self.cell_width * count as u16 - 1;
@@ -236,7 +239,7 @@ fn window_of(history: &RunHistory<'_>, replica: &Replica) -> Range<Slot> {
 
 /// Returns the highest slot for which the strip has something to show.
 fn last_slot_to_show(history: &RunHistory<'_>, spec: SlotStripSpec) -> Slot {
-    let last_of = |replica: &Replica| {
+    let marked_slots = |replica: &Replica| {
         let window_end = Slot(window_of(history, replica).end.0 - 1);
         let has_window = spec.window || spec.acceptors;
         chain([replica.slot_in, replica.slot_out], has_window.then_some(window_end))
@@ -245,7 +248,7 @@ fn last_slot_to_show(history: &RunHistory<'_>, spec: SlotStripSpec) -> Slot {
         .world()
         .replicas()
         .iter()
-        .flat_map(|node| last_of(&node.state))
+        .flat_map(|node| marked_slots(&node.state))
         .chain(history.run.history().last_slot())
         .max()
         .unwrap_or_default()

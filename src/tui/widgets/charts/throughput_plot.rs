@@ -28,11 +28,11 @@ use crate::tui::widgets::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN};
 /// The width of the vertical axis with its numbers.
 const SCALE_WIDTH: u16 = 6;
 /// The rows that labels must leave free: the title, the axis and two rows of bars.
-const MIN_ROWS_BESIDE_LABELS: u16 = 4;
+const MIN_HEIGHT_WITHOUT_LABELS: u16 = 4;
 /// In a shorter plot, elections are marked on the time axis.
 const MIN_HEIGHT_FOR_ELECTION_ROW: u16 = 8;
 const MIN_WIDTH_FOR_LEGEND: u16 = 50;
-/// The steps in which a bar grows within one row.
+/// The number of bar heights that one row can show, from `▁` to `█`.
 const LEVELS_PER_ROW: u16 = 8;
 
 /// A quantity as bars, with faults, changes of settings and elections below them.
@@ -42,7 +42,7 @@ pub(crate) struct ThroughputPlot<'a> {
     /// The time up to which there are bars.
     pub(crate) now: Duration,
     /// The times at the left and right edges.
-    pub(crate) span: Range<Duration>,
+    pub(crate) time_range: Range<Duration>,
 }
 
 /// The text below the axis for one event.
@@ -54,34 +54,35 @@ struct EventLabel {
 
 impl Widget for ThroughputPlot<'_> {
     fn render(self, area: Rect, buf: &mut Buffer) {
-        let election_rows = u16::from(area.height >= MIN_HEIGHT_FOR_ELECTION_ROW);
-        let split = |row| {
+        let election_row_height = u16::from(area.height >= MIN_HEIGHT_FOR_ELECTION_ROW);
+        let split_off_scale = |row| {
             Layout::horizontal([Constraint::Length(SCALE_WIDTH), Constraint::Fill(1)]).areas(row)
         };
-        let spare_rows = area.height.saturating_sub(MIN_ROWS_BESIDE_LABELS + election_rows);
+        let spare_rows =
+            area.height.saturating_sub(MIN_HEIGHT_WITHOUT_LABELS + election_row_height);
         let labels = self.place_labels(area.width, spare_rows);
-        let needed_rows = labels.iter().map(|label| label.area.bottom()).max();
-        let [title, bars, axis, times, label_rows] = Layout::vertical([
+        let label_height = labels.iter().map(|label| label.area.bottom()).max();
+        let [title, bars, axis, election_row, label_area] = Layout::vertical([
             Constraint::Length(1),
             Constraint::Fill(1),
             Constraint::Length(1),
-            Constraint::Length(election_rows),
-            Constraint::Length(needed_rows.unwrap_or(0)),
+            Constraint::Length(election_row_height),
+            Constraint::Length(label_height.unwrap_or(0)),
         ])
         .areas(area);
-        let ([scale, bars], [origin, axis]) = (split(bars), split(axis));
+        let ([scale, bars], [origin, axis]) = (split_off_scale(bars), split_off_scale(axis));
         self.draw_title(title, buf);
         self.draw_bars(scale, bars, buf);
         Line::styled("0 ┼", DIM).right_aligned().render(origin, buf);
         heading_line("", axis.width).render(axis, buf);
-        let [start, elections] = split(times);
-        let seconds = format!("{:.0} s ", self.span.start.as_secs_f64());
+        let [start, elections] = split_off_scale(election_row);
+        let seconds = format!("{:.0} s ", self.time_range.start.as_secs_f64());
         Line::styled(seconds, DIM).right_aligned().render(start, buf);
-        let elections = if election_rows > 0 { elections } else { axis };
+        let elections = if election_row_height > 0 { elections } else { axis };
         self.draw_marks(axis, elections, buf);
         for EventLabel { text, area } in labels {
-            let area = area + Offset::new(label_rows.x.into(), label_rows.y.into());
-            Line::from(text).render(area.intersection(label_rows), buf);
+            let area = area + Offset::new(label_area.x.into(), label_area.y.into());
+            Line::from(text).render(area.intersection(label_area), buf);
         }
     }
 }
@@ -103,7 +104,7 @@ impl ThroughputPlot<'_> {
 
     fn draw_bars(&self, scale: Rect, area: Rect, buf: &mut Buffer) {
         let columns = u32::from(area.width);
-        let time_of = |column| self.span.start + self.length() * column / columns;
+        let time_of = |column| self.time_range.start + self.plotted_duration() * column / columns;
         let heights: Vec<f64> = (0..columns)
             .map(|column| time_of(column)..time_of(column + 1))
             .take_while(|interval| interval.end <= self.now)
@@ -124,9 +125,10 @@ impl ThroughputPlot<'_> {
             .render(area, buf);
     }
 
-    /// Draws the symbol of each event on the `axis`, and that of each election in its own row.
+    /// Draws the symbol of each event on the `axis`, except that elections go in the row
+    /// `elections`.
     fn draw_marks(&self, axis: Rect, elections: Rect, buf: &mut Buffer) {
-        for (time, mark) in self.clock.metrics().marks_since(self.span.start) {
+        for (time, mark) in self.clock.metrics().marks_since(self.time_range.start) {
             let (symbol, style, row) = match mark {
                 TimeAxisMark::Election(ballot) => {
                     ("▴", theme::leader_style(ballot.leader), elections)
@@ -142,19 +144,19 @@ impl ThroughputPlot<'_> {
         }
     }
 
-    /// Names the events, in `rows` of `width` columns. A label goes below its mark, in the first
-    /// row that has room. The newest is placed first, so it is the last to be left out.
-    fn place_labels(&self, width: u16, rows: u16) -> Vec<EventLabel> {
-        let marks = self.clock.metrics().marks_since(self.span.start);
+    /// Places the events' labels in `row_count` rows of `width` columns. A label goes below its
+    /// mark, in the first row that has room. If room runs out, older events get no label.
+    fn place_labels(&self, width: u16, row_count: u16) -> Vec<EventLabel> {
+        let marks = self.clock.metrics().marks_since(self.time_range.start);
         let events = marks.filter_map(|(time, mark)| Some((time, describe_mark(mark)?)));
         let mut labels: Vec<EventLabel> = Vec::new();
         for (time, event) in events.rev() {
             let seconds = (time.as_secs_f64() * 10.0).round() / 10.0;
             let text = truncate(&format!("{seconds} s: {event}"), width);
-            let length = display_width(&text);
-            let mark = SCALE_WIDTH + self.column_of(time, width.saturating_sub(SCALE_WIDTH));
-            let x = mark.min(width.saturating_sub(length));
-            let mut places = (0..rows).map(|y| Rect::new(x, y, length + 2, 1));
+            let text_width = display_width(&text);
+            let mark_x = SCALE_WIDTH + self.column_of(time, width.saturating_sub(SCALE_WIDTH));
+            let x = mark_x.min(width.saturating_sub(text_width));
+            let mut places = (0..row_count).map(|y| Rect::new(x, y, text_width + 2, 1));
             let is_free = |area: &Rect| labels.iter().all(|label| !label.area.intersects(*area));
             if let Some(area) = places.find(is_free) {
                 labels.push(EventLabel { text, area });
@@ -164,12 +166,13 @@ impl ThroughputPlot<'_> {
     }
 
     fn column_of(&self, time: Duration, width: u16) -> u16 {
-        let fraction = time.saturating_sub(self.span.start).div_duration_f64(self.length());
+        let fraction =
+            time.saturating_sub(self.time_range.start).div_duration_f64(self.plotted_duration());
         ((fraction * f64::from(width)) as u16).min(width.saturating_sub(1))
     }
 
-    fn length(&self) -> Duration {
-        self.span.end.saturating_sub(self.span.start)
+    fn plotted_duration(&self) -> Duration {
+        self.time_range.end.saturating_sub(self.time_range.start)
     }
 }
 
@@ -191,12 +194,14 @@ fn describe_mark(mark: TimeAxisMark) -> Option<String> {
         TimeAxisMark::LinkCut => "partition".to_owned(),
         TimeAxisMark::Slowdown(machine) => format!("{machine} is slow"),
         TimeAxisMark::NetworkRepair => "network heals".to_owned(),
-        TimeAxisMark::Option(change) => summarize_option_change(change).to_lowercase(),
-        TimeAxisMark::Setting(setting) => describe_setting(setting),
+        TimeAxisMark::Option(protocol_change) => {
+            summarize_option_change(protocol_change).to_lowercase()
+        }
+        TimeAxisMark::Setting(timing) => describe_timing_setting(timing),
     })
 }
 
-fn describe_setting(setting: TimingSetting) -> String {
+fn describe_timing_setting(setting: TimingSetting) -> String {
     match setting {
         TimingSetting::Seed(seed) => format!("seed {seed}"),
         TimingSetting::Delay(time) => format!("message delay {} ms", time.as_millis()),

@@ -1,5 +1,5 @@
-//! The sequence diagram as an exported figure. It is as large as it needs to be, and accounts for
-//! every message.
+//! The sequence diagram as an exported figure. It is as large as it needs to be, and also lists the
+//! messages that are still in flight.
 //!
 //! ```text
 //! # L0        A0        A1
@@ -21,10 +21,10 @@ use ratatui::style::Color;
 use ratatui::text::{Line, Span};
 
 use super::in_panel::{
-    StepMargin, message_line, pitch_beside_captions, shown_processes, step_number_span,
-    steps_caption, takes_part,
+    StepMargin, caption_of_steps, is_involved_in_steps, lifeline_spacing_beside_captions,
+    message_line, shown_processes_and_all_leaders, step_number_span,
 };
-use super::lifelines::{DiagramEntry, Lifelines, arrow_style, consumed_message};
+use super::lifelines::{DiagramEntry, Lifelines, arrow_style, delivered_or_dropped_message};
 use crate::engine::narration::join_with_and;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Envelope, Step};
@@ -37,7 +37,8 @@ use crate::tui::widgets::theme::{BOLD, DIM, DisplayOptions, PLAIN};
 const MAX_ROWS: usize = 5_000;
 /// The limit on the width of the text beside a step. Only long command names and values reach it.
 const MAX_CAPTION_WIDTH: u16 = 200;
-/// The rows above the first step: the names, and a row in which earlier messages begin.
+/// The rows above the first step: the names, and a row for the tails of the arrows whose messages
+/// were sent before that step.
 const HEADER_ROWS: u32 = 2;
 
 /// The error for a diagram that would be too long to be of use.
@@ -59,53 +60,53 @@ pub struct Arrow {
 }
 
 #[derive(Clone, Copy)]
-enum Medium {
-    Text,
+enum ArrowRendering {
+    Characters,
     Graphics,
 }
 
 /// A sequence diagram of consecutive steps, followed by a list of the messages still in flight.
 pub struct SequenceFigure<'a> {
     history: &'a RunHistory<'a>,
-    numbers: RangeInclusive<u32>,
+    step_numbers: RangeInclusive<u32>,
     margin: StepMargin<'a>,
     lifelines: Lifelines<'a>,
     sending_steps: SendingSteps<'a>,
 }
 
 impl<'a> SequenceFigure<'a> {
-    /// Lays out the steps from number `first` to the current one. The first step is number 1.
+    /// Lays out the steps from number `first_step` to the current one. The first step is number 1.
     ///
     /// # Errors
     ///
     /// Fails if the figure would have more than 5,000 rows.
-    pub fn new(history: &'a RunHistory<'a>, first: u32) -> Result<Self, DiagramTooLong> {
-        let numbers = first..=history.run.step_number();
-        let sending_steps = SendingSteps::new(history, first);
-        if numbers.clone().count() + sending_steps.in_flight.len() > MAX_ROWS {
+    pub fn new(history: &'a RunHistory<'a>, first_step: u32) -> Result<Self, DiagramTooLong> {
+        let step_numbers = first_step..=history.run.step_number();
+        let sending_steps = SendingSteps::new(history, first_step);
+        if step_numbers.clone().count() + sending_steps.in_flight.len() > MAX_ROWS {
             return Err(DiagramTooLong);
         }
-        let mut processes = shown_processes(history);
+        let mut processes = shown_processes_and_all_leaders(history);
         processes.retain(|process| {
             matches!(process, ProcessId::Leader(_) | ProcessId::Acceptor(_))
-                || takes_part(history.run, numbers.clone(), *process)
+                || is_involved_in_steps(history.run, step_numbers.clone(), *process)
         });
         Ok(Self {
             history,
-            margin: StepMargin::new(history.run, numbers.clone()),
+            margin: StepMargin::new(history.run, step_numbers.clone()),
             lifelines: Lifelines {
                 history,
-                pitch: pitch_beside_captions(processes.len(), usize::MAX),
+                spacing: lifeline_spacing_beside_captions(processes.len(), usize::MAX),
                 processes,
             },
-            numbers,
+            step_numbers,
             sending_steps,
         })
     }
 
     /// Draws the figure, including its messages, in characters alone.
     pub fn render_as_text(&self, display: DisplayOptions) -> Buffer {
-        self.render(display, Medium::Text)
+        self.render(display, ArrowRendering::Characters)
     }
 
     /// Draws the figure without its messages, and returns those as arrows to paint on top.
@@ -117,42 +118,45 @@ impl<'a> SequenceFigure<'a> {
                 arrow.color = Color::Reset;
             }
         }
-        (self.render(display, Medium::Graphics), arrows)
+        (self.render(display, ArrowRendering::Graphics), arrows)
     }
 
     fn steps(&self) -> impl Iterator<Item = (u32, &'a Step)> {
-        self.numbers.clone().filter_map(|number| Some((number, self.history.run.step_at(number)?)))
+        self.step_numbers
+            .clone()
+            .filter_map(|number| Some((number, self.history.run.step_at(number)?)))
     }
 
     fn arrow(&self, number: u32, step: &Step) -> Option<Arrow> {
-        let envelope = consumed_message(step).filter(|envelope| envelope.from != envelope.to)?;
+        let envelope =
+            delivered_or_dropped_message(step).filter(|envelope| envelope.from != envelope.to)?;
         let position = |process, number: u32| {
             let x = self.margin.width() + self.lifelines.column(process)?;
-            let y = (number + HEADER_ROWS).saturating_sub(*self.numbers.start());
+            let y = (number + HEADER_ROWS).saturating_sub(*self.step_numbers.start());
             Some(Position::new(x as u16, y.max(HEADER_ROWS - 1) as u16))
         };
         Some(Arrow {
-            tail: position(envelope.from, *self.sending_steps.sent_at.get(&number)?)?,
+            tail: position(envelope.from, *self.sending_steps.by_arrival_step.get(&number)?)?,
             head: position(envelope.to, number)?,
             color: arrow_style(self.history, envelope).fg.unwrap_or_default(),
             is_lost: matches!(step.action.class(), ActionClass::Loss(_)),
         })
     }
 
-    fn render(&self, display: DisplayOptions, medium: Medium) -> Buffer {
+    fn render(&self, display: DisplayOptions, rendering: ArrowRendering) -> Buffer {
         let header = self.margin.header() + &self.lifelines.header();
         let mut lines = vec![Line::styled(header.trim_end().to_owned(), BOLD)];
         let mut entries = vec![DiagramEntry::Blank];
         entries.extend(self.steps().map(|(_, step)| DiagramEntry::Step(step)));
-        let mut rows = match medium {
-            Medium::Graphics => self.lifelines.rows_without_arrows(&entries),
-            Medium::Text => self.lifelines.rows(&entries),
+        let mut rows = match rendering {
+            ArrowRendering::Graphics => self.lifelines.rows_without_arrows(&entries),
+            ArrowRendering::Characters => self.lifelines.rows(&entries),
         };
         let mut first_row = Line::raw(" ".repeat(self.margin.width()));
         first_row.extend(rows.remove(0));
         lines.push(first_row);
         for ((number, step), row) in self.steps().zip(rows) {
-            lines.push(self.step_line(number, step, row, medium));
+            lines.push(self.step_line(number, step, row, rendering));
         }
         lines.extend(self.in_flight_lines());
         let width = lines.iter().map(Line::width).max().unwrap_or_default();
@@ -167,20 +171,20 @@ impl<'a> SequenceFigure<'a> {
         number: u32,
         step: &Step,
         row: Line<'static>,
-        medium: Medium,
+        rendering: ArrowRendering,
     ) -> Line<'static> {
         let mut line = Line::from(step_number_span(self.history.run, number).style(DIM));
         line.push_span(Span::styled(self.margin.time(number), DIM));
-        // Add "sent in step 2" unless the arrow makes that evident. A slanted arrow starts at the
-        // sending step, if the figure includes that step. An arrow of characters is horizontal, so
-        // the sending step is evident only if it is the row above.
-        let first_evident_step = match medium {
-            Medium::Graphics => *self.numbers.start(),
-            Medium::Text => number - 1,
+        // Add "sent in step 2" unless the arrow shows when it was sent. A graphical arrow slants
+        // down from its sending step, if the figure includes that step. An arrow of characters is
+        // horizontal, so it is taken to be sent in the step just above it.
+        let first_evident_step = match rendering {
+            ArrowRendering::Graphics => *self.step_numbers.start(),
+            ArrowRendering::Characters => number - 1,
         };
         line.extend(row);
-        line.extend(steps_caption(self.history, &[step], MAX_CAPTION_WIDTH));
-        let sent_at = self.sending_steps.sent_at.get(&number).copied();
+        line.extend(caption_of_steps(self.history, &[step], MAX_CAPTION_WIDTH));
+        let sent_at = self.sending_steps.by_arrival_step.get(&number).copied();
         line.extend(sent_at.filter(|sent_at| *sent_at < first_evident_step).map(sent_in_step_span));
         line
     }
@@ -200,8 +204,9 @@ impl<'a> SequenceFigure<'a> {
         for ((sent_at, from, _), envelopes) in broadcasts {
             let mut line = message_line(self.history, envelopes[0], MAX_CAPTION_WIDTH);
             let receivers = join_with_and(envelopes.iter().map(|envelope| envelope.to));
-            let ends = truncate(&format!(" from {from} to {receivers}"), MAX_CAPTION_WIDTH);
-            line.extend(highlight_notation(&ends, PLAIN));
+            let sender_and_receivers =
+                truncate(&format!(" from {from} to {receivers}"), MAX_CAPTION_WIDTH);
+            line.extend(highlight_notation(&sender_and_receivers, PLAIN));
             line.push_span(sent_in_step_span(sent_at));
             lines.push(line);
         }
@@ -218,37 +223,37 @@ fn sent_in_step_span(sent_at: u32) -> Span<'static> {
 
 /// The step that sent each message. Step 0 stands for the initial state.
 struct SendingSteps<'a> {
-    /// For each step that delivers or drops a message, the step that sent it.
-    sent_at: BTreeMap<u32, u32>,
+    /// For each step that delivers or drops a message, the step that sent the message.
+    by_arrival_step: BTreeMap<u32, u32>,
     /// The figure's messages that are still in flight, as `(sending step, message)`.
     in_flight: Vec<(u32, &'a Envelope)>,
 }
 
 impl<'a> SendingSteps<'a> {
-    /// Follows the run up to its current step. Identical copies are taken to arrive in order.
-    fn new(history: &RunHistory<'a>, first: u32) -> Self {
+    /// Scans the run up to its current step. Assumes that copies of a message arrive in order.
+    fn new(history: &RunHistory<'a>, first_step: u32) -> Self {
         let run = history.run;
-        let mut copies: BTreeMap<&Envelope, VecDeque<u32>> = BTreeMap::new();
+        let mut sending_steps_of_copies: BTreeMap<&Envelope, VecDeque<u32>> = BTreeMap::new();
         let initial = run.step_at(1).map_or(run.world(), |step| &step.before.world);
         for envelope in initial.network().all_copies() {
-            copies.entry(envelope).or_default().push_back(0);
+            sending_steps_of_copies.entry(envelope).or_default().push_back(0);
         }
-        let mut sent_at = BTreeMap::new();
+        let mut by_arrival_step = BTreeMap::new();
         let steps =
             (1..=run.step_number()).filter_map(|number| Some((number, run.step_at(number)?)));
         for (number, step) in steps {
             match step.action.class() {
                 ActionClass::Delivery(envelope) | ActionClass::Loss(envelope) => {
-                    let oldest = copies.entry(envelope).or_default().pop_front();
-                    sent_at.extend(oldest.map(|oldest| (number, oldest)));
+                    let oldest = sending_steps_of_copies.entry(envelope).or_default().pop_front();
+                    by_arrival_step.extend(oldest.map(|oldest| (number, oldest)));
                 }
                 ActionClass::Duplication(envelope) => {
-                    let queue = copies.entry(envelope).or_default();
+                    let queue = sending_steps_of_copies.entry(envelope).or_default();
                     queue.push_front(queue.front().copied().unwrap_or_default());
                 }
                 // A crash loses the messages between the processes of that machine.
                 ActionClass::Crash(machine) | ActionClass::Restart(machine) => {
-                    copies.retain(|envelope, _| {
+                    sending_steps_of_copies.retain(|envelope, _| {
                         !(machine.hosts(envelope.from) && machine.hosts(envelope.to))
                     });
                 }
@@ -261,14 +266,14 @@ impl<'a> SendingSteps<'a> {
                 | ActionClass::Bookkeeping => {}
             }
             for envelope in step.messages_put_in_flight() {
-                copies.entry(envelope).or_default().push_back(number);
+                sending_steps_of_copies.entry(envelope).or_default().push_back(number);
             }
         }
-        let in_flight = copies
+        let in_flight = sending_steps_of_copies
             .into_iter()
             .filter(|(envelope, _)| history.view.shows_message(envelope))
             .flat_map(|(envelope, queue)| queue.into_iter().map(move |sent| (sent, envelope)))
-            .filter(|(sent, _)| (*sent).max(1) >= first);
-        Self { sent_at, in_flight: in_flight.collect() }
+            .filter(|(sent, _)| (*sent).max(1) >= first_step);
+        Self { by_arrival_step, in_flight: in_flight.collect() }
     }
 }

@@ -13,7 +13,10 @@ use std::ops::RangeInclusive;
 
 use ratatui::text::{Line, Span};
 
-use super::lifelines::{DiagramEntry, Lifelines, MIN_PITCH, consumed_message, delivers_late_reply};
+use super::lifelines::{
+    DiagramEntry, Lifelines, MIN_LIFELINE_SPACING, delivered_or_dropped_message,
+    delivers_late_reply,
+};
 use crate::engine::narration::{HideableConcept, summarize_step};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{ActionClass, Detail, Envelope, Step};
@@ -24,43 +27,46 @@ use crate::tui::widgets::text::{first_fitting_text, highlight_notation};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN};
 
 /// The greatest distance between two lifelines that have captions beside them, in columns.
-const MAX_PITCH: usize = 10;
+const MAX_LIFELINE_SPACING: usize = 10;
 /// The captions get this many columns before the lifelines move further apart.
 const PREFERRED_CAPTION_WIDTH: usize = 24;
 const MIN_CAPTION_WIDTH: usize = "decision(1,A)".len();
 
-/// Returns a header row of lifeline names, followed by one row for each step in `numbers`.
+/// Returns a header row of lifeline names, followed by one row for each step in `step_numbers`.
 ///
 /// It omits idle processes. To fit in `width` columns, it also omits the lifelines of clients and
 /// then of replicas.
 pub(crate) fn sequence_diagram_lines(
     history: &RunHistory<'_>,
-    numbers: RangeInclusive<u32>,
+    step_numbers: RangeInclusive<u32>,
     width: u16,
 ) -> Vec<Line<'static>> {
-    let margin = StepMargin::new(history.run, numbers.clone());
+    let margin = StepMargin::new(history.run, step_numbers.clone());
     let width = usize::from(width).saturating_sub(margin.width());
-    let mut processes = shown_processes(history);
-    processes.retain(|process| takes_part(history.run, numbers.clone(), *process));
-    let fits = |count: usize| count * MIN_PITCH + MIN_CAPTION_WIDTH <= width;
+    let mut processes = shown_processes_and_all_leaders(history);
+    processes.retain(|process| is_involved_in_steps(history.run, step_numbers.clone(), *process));
+    let fits = |count: usize| count * MIN_LIFELINE_SPACING + MIN_CAPTION_WIDTH <= width;
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Client(_)));
     }
     if !fits(processes.len()) {
         processes.retain(|process| !matches!(process, ProcessId::Replica(_)));
     }
-    let lifelines =
-        Lifelines { history, pitch: pitch_beside_captions(processes.len(), width), processes };
+    let lifelines = Lifelines {
+        history,
+        spacing: lifeline_spacing_beside_captions(processes.len(), width),
+        processes,
+    };
     let caption_width = width.saturating_sub(lifelines.width()) as u16;
 
     let mut lines = vec![Line::styled(margin.header() + &lifelines.header(), BOLD)];
-    let steps = numbers.clone().map_while(|number| history.run.step_at(number));
+    let steps = step_numbers.clone().map_while(|number| history.run.step_at(number));
     let entries: Vec<_> = steps.map(DiagramEntry::Step).collect();
-    for ((number, entry), row) in numbers.zip(&entries).zip(lifelines.rows(&entries)) {
+    for ((number, entry), row) in step_numbers.zip(&entries).zip(lifelines.rows(&entries)) {
         let mut line = Line::from(step_number_span(history.run, number));
         line.push_span(Span::styled(margin.time(number), DIM));
         line.extend(row);
-        line.extend(steps_caption(history, entry.steps(), caption_width));
+        line.extend(caption_of_steps(history, entry.steps(), caption_width));
         if number > history.run.step_number() {
             // A future step is dimmed. It loses its colors, which would be unreadable when dim.
             line = Line::styled(line.to_string(), DIM);
@@ -70,25 +76,28 @@ pub(crate) fn sequence_diagram_lines(
     lines
 }
 
-/// Returns the distance that spreads `count` lifelines over the part of `width` columns that the
-/// captions don't need.
-pub(super) fn pitch_beside_captions(count: usize, width: usize) -> usize {
-    let pitch = width.saturating_sub(PREFERRED_CAPTION_WIDTH) / count.max(1);
-    pitch.clamp(MIN_PITCH, MAX_PITCH)
+/// Returns the distance between `count` lifelines that share `width` columns with the captions.
+pub(super) fn lifeline_spacing_beside_captions(count: usize, width: usize) -> usize {
+    let spacing = width.saturating_sub(PREFERRED_CAPTION_WIDTH) / count.max(1);
+    spacing.clamp(MIN_LIFELINE_SPACING, MAX_LIFELINE_SPACING)
 }
 
-/// Returns the processes that are displayed, and all leaders, since each p1a and p2a needs a
-/// sender.
-pub(super) fn shown_processes(history: &RunHistory<'_>) -> Vec<ProcessId> {
+/// Includes even hidden leaders, because the arrow of each p1a and p2a needs a sender.
+pub(super) fn shown_processes_and_all_leaders(history: &RunHistory<'_>) -> Vec<ProcessId> {
     let is_shown = |process: &ProcessId| {
         history.view.shows_process(*process) || matches!(process, ProcessId::Leader(_))
     };
     history.world().cluster().processes().filter(is_shown).collect()
 }
 
-/// Returns `true` if `process` acts, or its message is handled, in one of the steps in `numbers`.
-pub(super) fn takes_part(run: &RunTree, numbers: RangeInclusive<u32>, process: ProcessId) -> bool {
-    numbers
+/// Returns `true` if `process` acts, or is the sender of the message, in any of the steps in
+/// `step_numbers`.
+pub(super) fn is_involved_in_steps(
+    run: &RunTree,
+    step_numbers: RangeInclusive<u32>,
+    process: ProcessId,
+) -> bool {
+    step_numbers
         .filter_map(|number| run.step_at(number))
         .any(|step| step.action.involved_processes().any(|id| id == process))
 }
@@ -113,8 +122,8 @@ pub(super) struct StepMargin<'a> {
 }
 
 impl<'a> StepMargin<'a> {
-    pub(crate) fn new(run: &'a RunTree, numbers: RangeInclusive<u32>) -> Self {
-        let latest = numbers.filter_map(|number| run.time_of_step(number)).max();
+    pub(crate) fn new(run: &'a RunTree, step_numbers: RangeInclusive<u32>) -> Self {
+        let latest = step_numbers.filter_map(|number| run.time_of_step(number)).max();
         let time_width = latest.map_or(0, |time| time.as_millis().to_string().len().max(2) + 1);
         Self { run, time_width }
     }
@@ -129,7 +138,7 @@ impl<'a> StepMargin<'a> {
         format!("{:>number_width$}{unit:>time_width$} ", "#")
     }
 
-    /// Returns the part of the margin that follows the number of step `number`.
+    /// Returns the time of step `number`, padded to fill the rest of the margin.
     pub(super) fn time(&self, number: u32) -> String {
         let time = self.run.time_of_step(number);
         let millis = time.map_or(String::new(), |time| time.as_millis().to_string());
@@ -137,9 +146,9 @@ impl<'a> StepMargin<'a> {
     }
 }
 
-/// Returns the caption of one step, or of the deliveries of one broadcast, in `width` columns: the
-/// message, or else a summary. If there is room, a note such as "lost" or "chosen" follows.
-pub(super) fn steps_caption(
+/// Returns the caption of `steps`, which are one step or the deliveries of one broadcast. It names
+/// the message, or else summarizes the step. A note such as "lost" follows if `width` allows.
+pub(super) fn caption_of_steps(
     history: &RunHistory<'_>,
     steps: &[&Step],
     width: u16,
@@ -147,14 +156,14 @@ pub(super) fn steps_caption(
     let (view, Some(step)) = (history.view, steps.first()) else {
         return Line::default();
     };
-    let mut line = match consumed_message(step) {
+    let mut line = match delivered_or_dropped_message(step) {
         Some(envelope) => message_line(history, envelope, width),
         None => highlight_notation(
             &truncate(&summarize_step(&view.marking_commands(), step), width),
             PLAIN,
         ),
     };
-    let chooses = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
+    let makes_pvalue_chosen = |step: &&Step| step.after.monitor.newly_chosen_pvalue().is_some();
     let lost = steps
         .iter()
         .flat_map(|step| step.lost_messages())
@@ -164,7 +173,7 @@ pub(super) fn steps_caption(
         Span::styled(" lost", BOLD)
     } else if delivers_late_reply(step) {
         Span::styled(" not needed", DIM)
-    } else if steps.iter().any(chooses) && view.shows_concept(HideableConcept::Chosen) {
+    } else if steps.iter().any(makes_pvalue_chosen) && view.shows_concept(HideableConcept::Chosen) {
         Span::styled(" chosen", BOLD)
     } else if let Some(Envelope { to, message, .. }) = lost {
         Span::styled(format!(" ({} to {to} lost)", message.kind()), BOLD)
@@ -185,8 +194,8 @@ pub(crate) fn message_line(
 ) -> Line<'static> {
     let view = history.view.marking_commands();
     let texts = Detail::ON_SCREEN.map(|detail| view.notation(detail).message(&envelope.message));
-    let rejects = history.rejected_ballot(envelope);
-    let Some(note) = rejects.map(|ballot| format!(" rejects {ballot}")) else {
+    let rejected_ballot = history.rejected_ballot(envelope);
+    let Some(note) = rejected_ballot.map(|ballot| format!(" rejects {ballot}")) else {
         return highlight_notation(&first_fitting_text(texts, width), PLAIN);
     };
     let wordings =

@@ -1,8 +1,8 @@
 //! The lifelines and arrows of every sequence diagram: on a page, in the panel and in a figure.
 //!
-//! A terminal can't draw a slanted line, so an arrow is level with the step that delivers it. If
-//! something has happened to its sender in the meantime, a dashed *delay line* leads to the arrow
-//! from the step that sent it:
+//! A terminal can't draw a slanted line, so a message's arrow is in the row of its delivery. If the
+//! sender has acted or crashed since it sent the message, a dashed *delay line* leads from the row
+//! of the sending down to the arrow:
 //!
 //! ```text
 //! L0        A0        A1
@@ -28,9 +28,9 @@ use crate::tui::widgets::text::{junction_symbol, merged_line, message_style};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 
 /// The least distance between two lifelines, in columns.
-pub(super) const MIN_PITCH: usize = 3;
-/// The least distance at which the branches of a fan clear the delay lines.
-pub(super) const MIN_FAN_PITCH: usize = 6;
+pub(super) const MIN_LIFELINE_SPACING: usize = 3;
+/// With lifelines any closer, the branches of a fan would run into the delay lines.
+pub(super) const MIN_SPACING_FOR_FANS: usize = 6;
 /// The distance from a branch of a fan to its receiver.
 const BRANCH_LENGTH: usize = 3;
 
@@ -68,16 +68,16 @@ impl<'a> DiagramEntry<'a> {
         match self {
             Self::InFlight(envelopes) => envelopes.clone(),
             Self::Blank | Self::Step(_) | Self::Fan(_) => {
-                self.steps().iter().filter_map(|step| consumed_message(step)).collect()
+                self.steps().iter().filter_map(|step| delivered_or_dropped_message(step)).collect()
             }
         }
     }
 }
 
 /// Returns the message that `step` delivers or drops.
-pub(super) fn consumed_message(step: &Step) -> Option<&Envelope> {
-    let is_copied = matches!(step.action.class(), ActionClass::Duplication(_));
-    step.action.envelope().filter(|_| !is_copied)
+pub(super) fn delivered_or_dropped_message(step: &Step) -> Option<&Envelope> {
+    let is_duplication = matches!(step.action.class(), ActionClass::Duplication(_));
+    step.action.envelope().filter(|_| !is_duplication)
 }
 
 /// Returns `true` if `envelope` is a promise or a vote that its leader no longer waits for.
@@ -99,7 +99,7 @@ pub(super) fn delivers_late_reply(step: &Step) -> bool {
     let class = step.action.class();
     let is_late =
         matches!(class, ActionClass::Delivery(reply) if is_late_reply(&step.before.world, reply));
-    // An injected bug may make the leader act on it anyway.
+    // An injected bug may make the leader act on a late reply anyway.
     is_late && step.sent_messages().next().is_none()
 }
 
@@ -107,32 +107,32 @@ pub(super) fn delivers_late_reply(step: &Step) -> bool {
 pub(super) struct Lifelines<'a> {
     pub(super) history: &'a RunHistory<'a>,
     pub(super) processes: Vec<ProcessId>,
-    /// The distance between two lifelines, which is at least [`MIN_PITCH`].
-    pub(super) pitch: usize,
+    /// The distance between two lifelines, which is at least [`MIN_LIFELINE_SPACING`].
+    pub(super) spacing: usize,
 }
 
 impl Lifelines<'_> {
     /// Returns the width of a row, including the last delay line and a gap.
     pub(super) fn width(&self) -> usize {
-        self.pitch * self.processes.len().saturating_sub(1) + MIN_PITCH
+        self.spacing * self.processes.len().saturating_sub(1) + MIN_LIFELINE_SPACING
     }
 
     /// Returns the column of the lifeline of `process`, if it has one.
     pub(super) fn column(&self, process: ProcessId) -> Option<usize> {
         let index = self.processes.iter().position(|other| *other == process)?;
-        Some(index * self.pitch)
+        Some(index * self.spacing)
     }
 
     /// Returns the columns of the sender and the receiver, if an arrow can connect them.
-    pub(super) fn ends(&self, envelope: &Envelope) -> Option<(usize, usize)> {
+    pub(super) fn arrow_columns(&self, envelope: &Envelope) -> Option<(usize, usize)> {
         let (from, to) = (self.column(envelope.from)?, self.column(envelope.to)?);
         (from != to).then_some((from, to))
     }
 
     /// Returns the columns between which `envelope` is drawn while it is in flight: from its
     /// sender halfway to the next lifeline.
-    pub(super) fn stub_ends(&self, envelope: &Envelope) -> Option<(usize, usize)> {
-        let (from, length) = (self.column(envelope.from)?, self.pitch.div_ceil(2));
+    pub(super) fn in_flight_arrow_columns(&self, envelope: &Envelope) -> Option<(usize, usize)> {
+        let (from, length) = (self.column(envelope.from)?, self.spacing.div_ceil(2));
         let head = match envelope.from.cmp(&envelope.to) {
             std::cmp::Ordering::Less => from + length,
             std::cmp::Ordering::Greater => from.checked_sub(length)?,
@@ -158,7 +158,7 @@ impl Lifelines<'_> {
     /// Returns the names of the processes, each starting above its lifeline.
     pub(super) fn header(&self) -> String {
         let names = self.processes.iter().map(ProcessId::to_string);
-        names.map(|name| format!("{name:0$}", self.pitch)).collect()
+        names.map(|name| format!("{name:0$}", self.spacing)).collect()
     }
 
     /// Returns the rows of `entries`, with a mark on each process that a step happens to.
@@ -172,7 +172,7 @@ impl Lifelines<'_> {
     pub(super) fn rows(&self, entries: &[DiagramEntry<'_>]) -> Vec<Line<'static>> {
         let mut canvas = Canvas::with_marks(self, entries);
         canvas.draw_delay_lines(entries);
-        for (row, entry) in with_first_rows(entries) {
+        for (row, entry) in entries_with_start_rows(entries) {
             match entry {
                 DiagramEntry::Blank => {}
                 DiagramEntry::Step(step) => canvas.draw_arrow(row, step),
@@ -186,7 +186,7 @@ impl Lifelines<'_> {
 }
 
 /// Returns `(index of its first row, entry)` for each of `entries`.
-pub(super) fn with_first_rows<'e, 'a>(
+pub(super) fn entries_with_start_rows<'e, 'a>(
     entries: &'e [DiagramEntry<'a>],
 ) -> impl Iterator<Item = (usize, &'e DiagramEntry<'a>)> {
     entries.iter().scan(0, |next_row, entry| {
@@ -196,17 +196,17 @@ pub(super) fn with_first_rows<'e, 'a>(
     })
 }
 
-type Symbol = (&'static str, Style);
+type StyledSymbol = (&'static str, Style);
 
 /// The mark of a process that receives a message, unless an arrow shows that.
-const RECEIPT: &str = "•";
-const LIFELINE: Symbol = ("│", DIM);
-const LOSS: Symbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
+const DELIVERY_MARK: &str = "•";
+const LIFELINE: StyledSymbol = ("│", DIM);
+const LOSS_MARK: StyledSymbol = ("⊘", FAULT.add_modifier(Modifier::BOLD));
 
 /// The cells of a diagram, by row and then by column.
 struct Canvas<'a> {
     lifelines: &'a Lifelines<'a>,
-    cells: Vec<Vec<Symbol>>,
+    cells: Vec<Vec<StyledSymbol>>,
     /// The sides that a delay line touches in each cell.
     delay_lines: Vec<Vec<Borders>>,
 }
@@ -219,7 +219,7 @@ impl<'a> Canvas<'a> {
             let mut row = vec![(" ", PLAIN); lifelines.width()];
             for (index, process) in lifelines.processes.iter().enumerate() {
                 if world.is_up(*process) {
-                    row[index * lifelines.pitch] = LIFELINE;
+                    row[index * lifelines.spacing] = LIFELINE;
                 }
             }
             cells.extend(std::iter::repeat_n(row.clone(), entry.height() - 1));
@@ -237,11 +237,11 @@ impl<'a> Canvas<'a> {
 
     /// Marks the receiver of each message that is lost in the step that sends it.
     fn mark_losses(&mut self, entries: &[DiagramEntry<'_>]) {
-        for (row, entry) in with_first_rows(entries) {
+        for (row, entry) in entries_with_start_rows(entries) {
             let lost = entry.steps().iter().flat_map(|step| step.lost_messages());
             let shown = lost.filter(|envelope| self.lifelines.history.view.shows_message(envelope));
             for column in shown.filter_map(|envelope| self.lifelines.column(envelope.to)) {
-                self.cells[row + entry.height() - 1][column] = LOSS;
+                self.cells[row + entry.height() - 1][column] = LOSS_MARK;
             }
         }
     }
@@ -249,32 +249,33 @@ impl<'a> Canvas<'a> {
     /// Draws a delay line for each message that would otherwise seem to leave after a later step of
     /// its sender, or while its sender is down.
     fn draw_delay_lines(&mut self, entries: &[DiagramEntry<'_>]) {
-        // Both maps hold rows. An event before the first row is missing, so its lookup gives
-        // `None`, which rightly compares as earlier than any row.
-        let mut sent_in = BTreeMap::new();
-        let mut last_acted_in = BTreeMap::new();
+        // Events above the first row are not in these maps. Looking one up gives `None`, which
+        // compares as earlier than any row.
+        let mut sending_rows = BTreeMap::new();
+        let mut last_action_rows = BTreeMap::new();
         let worlds = self.lifelines.worlds_before(entries);
-        for ((row, entry), world) in with_first_rows(entries).zip(worlds) {
+        for ((row, entry), world) in entries_with_start_rows(entries).zip(worlds) {
             for envelope in entry.messages() {
-                let Some((from, _)) = self.lifelines.ends(envelope) else {
+                let Some((from, _)) = self.lifelines.arrow_columns(envelope) else {
                     continue;
                 };
-                let sent = sent_in.get(envelope);
-                if last_acted_in.get(&envelope.from) > sent || !world.is_up(envelope.from) {
+                let sent = sending_rows.get(envelope);
+                if last_action_rows.get(&envelope.from) > sent || !world.is_up(envelope.from) {
                     self.draw_delay_line(from + 1, sent.copied(), row);
                 }
             }
             let last_row = row + entry.height() - 1;
             for step in entry.steps() {
                 let network = step.after.world.network();
-                if let Some(gone) = consumed_message(step).filter(|ended| !network.contains(ended))
+                if let Some(gone) = delivered_or_dropped_message(step)
+                    .filter(|envelope| !network.contains(envelope))
                 {
-                    sent_in.remove(gone);
+                    sending_rows.remove(gone);
                 }
                 for envelope in step.messages_put_in_flight() {
-                    sent_in.entry(envelope).or_insert(last_row);
+                    sending_rows.entry(envelope).or_insert(last_row);
                 }
-                last_acted_in
+                last_action_rows
                     .extend(step.action.actors().into_iter().map(|actor| (actor, last_row)));
             }
         }
@@ -297,10 +298,10 @@ impl<'a> Canvas<'a> {
     }
 
     fn draw_arrow(&mut self, row: usize, step: &Step) {
-        let Some(envelope) = consumed_message(step) else {
+        let Some(envelope) = delivered_or_dropped_message(step) else {
             return;
         };
-        let Some((from, to)) = self.lifelines.ends(envelope) else {
+        let Some((from, to)) = self.lifelines.arrow_columns(envelope) else {
             return;
         };
         let style = arrow_style(self.lifelines.history, envelope);
@@ -313,8 +314,8 @@ impl<'a> Canvas<'a> {
     /// a message that each receiver passes on.
     fn draw_fan(&mut self, row: usize, steps: &[&Step]) {
         let arrow_of = |step| {
-            let envelope = consumed_message(step)?;
-            Some((self.lifelines.ends(envelope)?, envelope, step))
+            let envelope = delivered_or_dropped_message(step)?;
+            Some((self.lifelines.arrow_columns(envelope)?, envelope, step))
         };
         let mut arrows: Vec<_> = steps.iter().copied().filter_map(arrow_of).collect();
         // The trunk to a far receiver would cover the branch to a near one.
@@ -327,9 +328,9 @@ impl<'a> Canvas<'a> {
             } else {
                 (to + BRANCH_LENGTH, "┏", "┛")
             };
-            let trunk_goes_on = !trunk_directions.insert(from.cmp(&to));
+            let has_farther_receiver = !trunk_directions.insert(from.cmp(&to));
             self.draw_shaft(row, (from, branch), ("━", style));
-            self.cells[row][branch] = (if trunk_goes_on { "┳" } else { trunk_end }, style);
+            self.cells[row][branch] = (if has_farther_receiver { "┳" } else { trunk_end }, style);
             self.cells[row + 1][branch] = (corner, style);
             self.fill_between(row + 1, (branch, to), ("━", style));
             self.draw_head(row + 1, (from, to), step, style);
@@ -338,7 +339,7 @@ impl<'a> Canvas<'a> {
 
     fn draw_stubs(&mut self, row: usize, envelopes: &[&Envelope]) {
         for envelope in envelopes {
-            if let Some((from, head)) = self.lifelines.stub_ends(envelope) {
+            if let Some((from, head)) = self.lifelines.in_flight_arrow_columns(envelope) {
                 let style = arrow_style(self.lifelines.history, envelope);
                 self.draw_shaft(row, (from, head), ("─", style));
                 self.cells[row][head] = (if from < head { "▷" } else { "◁" }, style);
@@ -346,9 +347,9 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws a line up to column `end`, from the lifeline in column `from` or else from its delay
-    /// line.
-    fn draw_shaft(&mut self, row: usize, (from, end): (usize, usize), shaft: Symbol) {
+    /// Draws an arrow's line up to column `end`. The line starts at the sender's delay line if
+    /// there is one, and otherwise at the sender's lifeline, in column `from`.
+    fn draw_shaft(&mut self, row: usize, (from, end): (usize, usize), shaft: StyledSymbol) {
         let (delay_line, (_, style)) = (from + 1, shaft);
         let sides = self.delay_lines[row][delay_line];
         if !sides.contains(Borders::TOP) {
@@ -365,8 +366,8 @@ impl<'a> Canvas<'a> {
     /// way.
     fn draw_head(&mut self, row: usize, (from, to): (usize, usize), step: &Step, style: Style) {
         let (head, mut column) = if from < to { ("▶", to - 1) } else { ("◀", to + 1) };
-        // The arrow makes the mark of a receipt redundant, but not that of a loss or a rejection.
-        if is_plain_receipt(self.lifelines.history, step) {
+        // The arrow makes the mark of a delivery redundant, but not that of a loss or a rejection.
+        if is_delivery_without_rejection(self.lifelines.history, step) {
             self.cells[row][to] = LIFELINE;
             let delay_line = self.delay_lines[row][column];
             if !delay_line.is_empty() {
@@ -379,7 +380,7 @@ impl<'a> Canvas<'a> {
     }
 
     /// Fills the cells between two columns, but not those columns.
-    fn fill_between(&mut self, row: usize, (first, second): (usize, usize), symbol: Symbol) {
+    fn fill_between(&mut self, row: usize, (first, second): (usize, usize), symbol: StyledSymbol) {
         let columns = first.min(second) + 1..first.max(second);
         if let Some(cells) = self.cells[row].get_mut(columns) {
             cells.fill(symbol);
@@ -392,20 +393,20 @@ impl<'a> Canvas<'a> {
 }
 
 /// Returns `true` if `step` delivers a message, and the receiver is not shown to reject it.
-fn is_plain_receipt(history: &RunHistory<'_>, step: &Step) -> bool {
+fn is_delivery_without_rejection(history: &RunHistory<'_>, step: &Step) -> bool {
     matches!(step.action.class(), ActionClass::Delivery(_))
         && !step.sent_messages().any(|reply| history.rejected_ballot(reply).is_some())
 }
 
 /// Puts a mark on the lifelines of the processes that `step` happens to.
-fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
+fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [StyledSymbol]) {
     let history = lifelines.history;
     let mark = match step.action.class() {
-        ActionClass::Delivery(envelope) if is_plain_receipt(history, step) => {
-            (RECEIPT, arrow_style(history, envelope))
+        ActionClass::Delivery(envelope) if is_delivery_without_rejection(history, step) => {
+            (DELIVERY_MARK, arrow_style(history, envelope))
         }
         ActionClass::Delivery(_) => ("✗", FAULT.patch(BOLD)),
-        ActionClass::Loss(_) => LOSS,
+        ActionClass::Loss(_) => LOSS_MARK,
         ActionClass::Crash(_) => ("✗", FAULT),
         ActionClass::Restart(machine) if step.before.world.is_machine_up(machine) => ("✗", FAULT),
         ActionClass::Restart(_)
@@ -418,7 +419,7 @@ fn mark_step(lifelines: &Lifelines<'_>, step: &Step, row: &mut [Symbol]) {
         | ActionClass::NetworkRepair
         | ActionClass::Bookkeeping => return,
     };
-    let processes = match consumed_message(step) {
+    let processes = match delivered_or_dropped_message(step) {
         Some(envelope) => vec![envelope.to],
         None => step.action.actors(),
     };

@@ -10,7 +10,8 @@
 //! ```
 //!
 //! A broadcast is one branching arrow, a *fan*. If the labels don't fit above the arrows, they go
-//! to the right of the lifelines as *captions*.
+//! to the right of the lifelines as *captions*. A *late reply* is a promise or a vote that its
+//! leader no longer waits for.
 
 use itertools::Itertools;
 use ratatui::buffer::Buffer;
@@ -19,9 +20,10 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use super::in_panel::{message_line, pitch_beside_captions, steps_caption};
+use super::in_panel::{caption_of_steps, lifeline_spacing_beside_captions, message_line};
 use super::lifelines::{
-    DiagramEntry, Lifelines, MIN_FAN_PITCH, delivers_late_reply, is_late_reply, with_first_rows,
+    DiagramEntry, Lifelines, MIN_SPACING_FOR_FANS, delivers_late_reply, entries_with_start_rows,
+    is_late_reply,
 };
 use crate::engine::protocol::{Ballot, Phase, PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step};
@@ -29,56 +31,58 @@ use crate::tui::scene::{RunHistory, displayed_messages};
 use crate::tui::widgets::text::{draw_lines, highlight_notation, role_name};
 use crate::tui::widgets::theme::{BOLD, DIM, NEUTRAL_FILL, PLAIN, leader_fill};
 
-/// The least height of an area in which labels go above the arrows. It fits the steps that decide
-/// one command. A limit on the steps instead would change the layout while a diagram builds up.
-const MIN_HEIGHT_FOR_LABELS: u16 = 16;
+/// Fits the steps that decide one command. This is a fixed height, so that a short screen doesn't
+/// begin with labels above the arrows and switch to captions after a few steps.
+const MIN_HEIGHT_FOR_LABELS_ABOVE_ARROWS: u16 = 16;
 /// The least height for a blank row above each label.
 const MIN_HEIGHT_FOR_GAPS: u16 = 22;
 /// The least width for the brackets of the phases, and for the roles beside the names.
-const MIN_FULL_WIDTH: u16 = 72;
+const MIN_WIDTH_FOR_BRACKETS: u16 = 72;
 /// The columns before the first lifeline and after the last one, with and without the brackets.
-const FULL_MARGINS: (u16, u16) = (5, 13);
-const NARROW_MARGINS: (u16, u16) = (2, 4);
+const MARGINS_WITH_BRACKETS: (u16, u16) = (5, 13);
+const MARGINS_WITHOUT_BRACKETS: (u16, u16) = (2, 4);
 const BRACKET_WIDTH: u16 = 9;
 /// Bounds the work per redraw in a long run. No screen has room for more steps.
 const MAX_STEPS: u32 = 500;
 
-/// Draws the steps from number `first` on. Every displayed process has a lifeline from the start.
-pub(crate) fn draw(history: &RunHistory<'_>, first: u32, area: Rect, buf: &mut Buffer) {
+/// Draws the steps from `first_step` on. Every displayed process has a lifeline from the start.
+pub(crate) fn draw(history: &RunHistory<'_>, first_step: u32, area: Rect, buf: &mut Buffer) {
     let processes: Vec<_> = history
         .world()
         .cluster()
         .processes()
         .filter(|process| history.view.shows_process(*process))
         .collect();
-    match LabeledDiagram::new(history, first, processes.clone(), area) {
+    match LabeledDiagram::new(history, first_step, processes.clone(), area) {
         Some(diagram) => diagram.draw(buf),
-        None => draw_with_captions(history, first, processes, area, buf),
+        None => draw_with_captions(history, first_step, processes, area, buf),
     }
 }
 
-/// Returns the page's steps, followed by at most `max_in_flight` entries of messages in flight.
-/// Consecutive deliveries of a broadcast become one fan.
+/// Returns the page's steps, followed by at most `max_in_flight_entries` entries of messages in
+/// flight. Consecutive deliveries of a broadcast become one fan.
 fn page_entries<'a>(
     lifelines: &Lifelines<'a>,
-    first: u32,
-    max_in_flight: usize,
+    first_step: u32,
+    max_in_flight_entries: usize,
 ) -> Vec<DiagramEntry<'a>> {
     let history = lifelines.history;
     let last = history.run.step_number();
-    let first = first.max(last.saturating_sub(MAX_STEPS));
-    let steps = (first..=last).filter_map(|number| history.run.step_at(number));
+    let first_step = first_step.max(last.saturating_sub(MAX_STEPS));
+    let steps = (first_step..=last).filter_map(|number| history.run.step_at(number));
     let is_shown = |step: &&Step| {
         let message = step.action.envelope();
         message.is_none_or(|message| history.view.shows_message(message))
     };
     let past = steps.filter(is_shown).map(DiagramEntry::Step);
     let mut entries: Vec<DiagramEntry<'_>> = Vec::new();
-    for entry in past.chain(in_flight_entries(history, max_in_flight)) {
+    for entry in past.chain(in_flight_entries(history, max_in_flight_entries)) {
         // A p1b that arrives after the quorum would seem to cause a p2a that is drawn below it. So
-        // an entry goes above the replies that its sender did not wait for.
-        let late_replies =
-            entries.iter().rev().take_while(|earlier| did_not_wait_for(history, &entry, earlier));
+        // insert each entry above any late replies to its sender.
+        let late_replies = entries
+            .iter()
+            .rev()
+            .take_while(|earlier| is_late_reply_to_sender(history, &entry, earlier));
         let index = entries.len() - late_replies.count();
         match (entries[..index].last_mut(), &entry) {
             (Some(last), DiagramEntry::Step(step)) if continues_fan(lifelines, last, step) => {
@@ -91,17 +95,17 @@ fn page_entries<'a>(
 }
 
 /// Returns `true` if `reply` goes to the sender of `entry`, and comes too late to matter.
-fn did_not_wait_for(
+fn is_late_reply_to_sender(
     history: &RunHistory<'_>,
     entry: &DiagramEntry<'_>,
     reply: &DiagramEntry<'_>,
 ) -> bool {
     let sender = entry.messages().first().map(|envelope| envelope.from);
-    is_late(history, reply) && reply.messages().iter().all(|envelope| Some(envelope.to) == sender)
+    has_only_late_replies(history, reply)
+        && reply.messages().iter().all(|envelope| Some(envelope.to) == sender)
 }
 
-/// Returns `true` if `entry` has nothing but replies that their leader no longer waits for.
-fn is_late(history: &RunHistory<'_>, entry: &DiagramEntry<'_>) -> bool {
+fn has_only_late_replies(history: &RunHistory<'_>, entry: &DiagramEntry<'_>) -> bool {
     match entry {
         DiagramEntry::Step(step) => delivers_late_reply(step),
         DiagramEntry::InFlight(replies) => {
@@ -113,19 +117,21 @@ fn is_late(history: &RunHistory<'_>, entry: &DiagramEntry<'_>) -> bool {
 
 /// Returns `true` if `step` delivers the message of `entry` to another receiver.
 fn continues_fan(lifelines: &Lifelines<'_>, entry: &DiagramEntry<'_>, step: &Step) -> bool {
-    let is_sibling = |earlier: &&Step| match (earlier.action.class(), step.action.class()) {
+    let is_same_broadcast = |earlier: &&Step| match (earlier.action.class(), step.action.class()) {
         (ActionClass::Delivery(first), ActionClass::Delivery(second)) => {
             (first.from, &first.message) == (second.from, &second.message)
                 && first.to != second.to
-                && lifelines.ends(first).and(lifelines.ends(second)).is_some()
+                && lifelines.arrow_columns(first).and(lifelines.arrow_columns(second)).is_some()
         }
         _ => false,
     };
     let steps = entry.steps();
-    lifelines.pitch >= MIN_FAN_PITCH && !steps.is_empty() && steps.iter().all(is_sibling)
+    lifelines.spacing >= MIN_SPACING_FOR_FANS
+        && !steps.is_empty()
+        && steps.iter().all(is_same_broadcast)
 }
 
-/// Returns the messages in flight, with those that read the same in one entry. If that makes more
+/// Returns the messages in flight, with one entry for equal messages in a row. If that makes more
 /// than `max_entries`, the last entry takes all the rest.
 fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<DiagramEntry<'a>> {
     let envelopes: Vec<_> = displayed_messages(history.run, history.view).collect();
@@ -139,17 +145,17 @@ fn in_flight_entries<'a>(history: &RunHistory<'a>, max_entries: usize) -> Vec<Di
 }
 
 /// Returns what `entry` shows, in at most `width` columns.
-fn caption(history: &RunHistory<'_>, entry: &DiagramEntry<'_>, width: u16) -> Line<'static> {
+fn entry_text(history: &RunHistory<'_>, entry: &DiagramEntry<'_>, width: u16) -> Line<'static> {
     match entry {
         DiagramEntry::Blank => Line::default(),
         DiagramEntry::Step(_) | DiagramEntry::Fan(_) => {
-            steps_caption(history, entry.steps(), width)
+            caption_of_steps(history, entry.steps(), width)
         }
-        DiagramEntry::InFlight(envelopes) => in_flight_caption(history, envelopes, width),
+        DiagramEntry::InFlight(envelopes) => in_flight_text(history, envelopes, width),
     }
 }
 
-fn in_flight_caption(history: &RunHistory<'_>, group: &[&Envelope], width: u16) -> Line<'static> {
+fn in_flight_text(history: &RunHistory<'_>, group: &[&Envelope], width: u16) -> Line<'static> {
     const NOTE: &str = " in flight";
     if group.iter().any(|other| other.message != group[0].message) {
         return Line::styled(format!("+{} more{NOTE}", group.len()), DIM);
@@ -169,21 +175,21 @@ fn in_flight_caption(history: &RunHistory<'_>, group: &[&Envelope], width: u16) 
 /// Draws the captions to the right of the lifelines, and only the newest steps that fit.
 fn draw_with_captions(
     history: &RunHistory<'_>,
-    first: u32,
+    first_step: u32,
     processes: Vec<ProcessId>,
     area: Rect,
     buf: &mut Buffer,
 ) {
     let lifelines = Lifelines {
         history,
-        pitch: pitch_beside_captions(processes.len(), area.width.into()),
+        spacing: lifeline_spacing_beside_captions(processes.len(), area.width.into()),
         processes,
     };
-    let entries = newest_entries(&lifelines, first, area.height.saturating_sub(1).into());
+    let entries = newest_entries(&lifelines, first_step, area.height.saturating_sub(1).into());
     let mut rows = lifelines.rows(&entries);
     let caption_width = usize::from(area.width).saturating_sub(lifelines.width()) as u16;
-    for (row, entry) in with_first_rows(&entries) {
-        rows[row].extend(caption(history, entry, caption_width));
+    for (row, entry) in entries_with_start_rows(&entries) {
+        rows[row].extend(entry_text(history, entry, caption_width));
     }
     rows.insert(0, highlight_notation(&lifelines.header(), BOLD));
     draw_lines(rows, area, buf);
@@ -192,12 +198,12 @@ fn draw_with_captions(
 /// Returns entries that fill `height` rows. The messages in flight get at most half of them.
 fn newest_entries<'a>(
     lifelines: &Lifelines<'a>,
-    first: u32,
+    first_step: u32,
     height: usize,
 ) -> Vec<DiagramEntry<'a>> {
-    let mut entries = page_entries(lifelines, first, height / 2);
+    let mut entries = page_entries(lifelines, first_step, height / 2);
     let excess = total_height(&entries).saturating_sub(height);
-    let scrolled_off = with_first_rows(&entries).filter(|(row, _)| *row < excess);
+    let scrolled_off = entries_with_start_rows(&entries).filter(|(row, _)| *row < excess);
     entries.drain(..scrolled_off.count());
     pad_to_height(&mut entries, height);
     entries
@@ -222,11 +228,11 @@ struct LabeledDiagram<'a> {
     entries: Vec<DiagramEntry<'a>>,
     /// The labels, as `(column, row, text)` within `body`.
     labels: Vec<(u16, u16, Line<'static>)>,
-    brackets: Vec<Bracket>,
+    brackets: Vec<PhaseBracket>,
 }
 
 /// The rows of the body that belong to one phase of one ballot.
-struct Bracket {
+struct PhaseBracket {
     phase: (Phase, Ballot),
     top: u16,
     bottom: u16,
@@ -236,26 +242,29 @@ impl<'a> LabeledDiagram<'a> {
     /// Returns `None` if the diagram doesn't fit in `area`.
     fn new(
         history: &'a RunHistory<'a>,
-        first: u32,
+        first_step: u32,
         processes: Vec<ProcessId>,
         area: Rect,
     ) -> Option<Self> {
-        let (left, right) =
-            if area.width >= MIN_FULL_WIDTH { FULL_MARGINS } else { NARROW_MARGINS };
-        let span = usize::from(area.width.checked_sub(left + right)?);
-        let pitch = span.checked_div(processes.len().checked_sub(1)?)?;
-        if pitch < MIN_FAN_PITCH || area.height < MIN_HEIGHT_FOR_LABELS {
+        let (left, right) = if area.width >= MIN_WIDTH_FOR_BRACKETS {
+            MARGINS_WITH_BRACKETS
+        } else {
+            MARGINS_WITHOUT_BRACKETS
+        };
+        let lifelines_width = usize::from(area.width.checked_sub(left + right)?);
+        let spacing = lifelines_width.checked_div(processes.len().checked_sub(1)?)?;
+        if spacing < MIN_SPACING_FOR_FANS || area.height < MIN_HEIGHT_FOR_LABELS_ABOVE_ARROWS {
             return None;
         }
         let mut diagram = Self {
-            lifelines: Lifelines { history, processes, pitch },
+            lifelines: Lifelines { history, processes, spacing },
             area,
             body: Rect::new(area.x + left, area.y + 1, area.width - left, area.height - 1),
             entries: Vec::new(),
             labels: Vec::new(),
             brackets: Vec::new(),
         };
-        for entry in page_entries(&diagram.lifelines, first, usize::MAX) {
+        for entry in page_entries(&diagram.lifelines, first_step, usize::MAX) {
             diagram.push(entry);
             if diagram.next_row() > diagram.body.height {
                 return None;
@@ -287,7 +296,7 @@ impl<'a> LabeledDiagram<'a> {
                 let column = tail.saturating_sub(label.width() + 2).max(head + 3);
                 self.push_label(label, column);
             }
-            Some(_) if self.shares_last_label(&entry) => {}
+            Some(_) if self.shares_previous_label(&entry) => {}
             Some(left_end) => {
                 if self.area.height >= MIN_HEIGHT_FOR_GAPS {
                     self.entries.push(DiagramEntry::Blank);
@@ -307,9 +316,9 @@ impl<'a> LabeledDiagram<'a> {
     /// Returns the columns of the tail and the head of each arrow of `entry`.
     fn arrow_ends(&self, entry: &DiagramEntry<'_>) -> Vec<(usize, usize)> {
         let ends = |envelope| match entry {
-            DiagramEntry::InFlight(_) => self.lifelines.stub_ends(envelope),
+            DiagramEntry::InFlight(_) => self.lifelines.in_flight_arrow_columns(envelope),
             DiagramEntry::Blank | DiagramEntry::Step(_) | DiagramEntry::Fan(_) => {
-                self.lifelines.ends(envelope)
+                self.lifelines.arrow_columns(envelope)
             }
         };
         entry.messages().into_iter().filter_map(ends).collect()
@@ -328,7 +337,7 @@ impl<'a> LabeledDiagram<'a> {
     }
 
     /// Returns `true` if `entry` and the entry above it deliver equal messages to one receiver.
-    fn shares_last_label(&self, entry: &DiagramEntry<'_>) -> bool {
+    fn shares_previous_label(&self, entry: &DiagramEntry<'_>) -> bool {
         let (Some(DiagramEntry::Step(last)), DiagramEntry::Step(step)) =
             (self.entries.last(), entry)
         else {
@@ -337,18 +346,18 @@ impl<'a> LabeledDiagram<'a> {
         match (last.action.class(), step.action.class()) {
             (ActionClass::Delivery(first), ActionClass::Delivery(second)) => {
                 (first.to, &first.message) == (second.to, &second.message)
-                    && self.lifelines.ends(first).is_some()
+                    && self.lifelines.arrow_columns(first).is_some()
             }
             _ => false,
         }
     }
 
-    /// Returns the caption of `entry` between two spaces. It is bold, except for a message in
-    /// flight or a late reply.
+    /// Returns the text of `entry` between two spaces. It is bold, except for a message in flight
+    /// or a late reply.
     fn label(&self, entry: &DiagramEntry<'_>) -> Line<'static> {
         let history = self.lifelines.history;
-        let mut label = caption(history, entry, self.label_room().saturating_sub(3));
-        if !entry.steps().is_empty() && !is_late(history, entry) {
+        let mut label = entry_text(history, entry, self.label_room().saturating_sub(3));
+        if !entry.steps().is_empty() && !has_only_late_replies(history, entry) {
             for span in &mut label.spans {
                 span.style = span.style.patch(BOLD);
             }
@@ -367,13 +376,17 @@ impl<'a> LabeledDiagram<'a> {
 
     /// Returns the number of columns of the body before the brackets.
     const fn label_room(&self) -> u16 {
-        if self.is_full_width() { self.body.width - BRACKET_WIDTH } else { self.body.width }
+        if self.fits_brackets_and_roles() {
+            self.body.width - BRACKET_WIDTH
+        } else {
+            self.body.width
+        }
     }
 
     /// Returns the phase and the ballot that `entry` belongs to. A late reply belongs to none.
     fn phase_of(&self, entry: &DiagramEntry<'_>) -> Option<(Phase, Ballot)> {
         let envelope = *entry.messages().first()?;
-        if is_late(self.lifelines.history, entry) {
+        if has_only_late_replies(self.lifelines.history, entry) {
             return None;
         }
         Some(match envelope.message.phase_request()? {
@@ -387,12 +400,12 @@ impl<'a> LabeledDiagram<'a> {
         let bottom = self.next_row() - 1;
         match self.brackets.last_mut() {
             Some(last) if last.phase == phase => last.bottom = bottom,
-            _ => self.brackets.push(Bracket { phase, top, bottom }),
+            _ => self.brackets.push(PhaseBracket { phase, top, bottom }),
         }
     }
 
-    const fn is_full_width(&self) -> bool {
-        self.area.width >= MIN_FULL_WIDTH
+    const fn fits_brackets_and_roles(&self) -> bool {
+        self.area.width >= MIN_WIDTH_FOR_BRACKETS
     }
 
     fn draw(self, buf: &mut Buffer) {
@@ -404,7 +417,7 @@ impl<'a> LabeledDiagram<'a> {
             buf.set_style(area, Style::reset());
             label.render(area, buf);
         }
-        if self.is_full_width() {
+        if self.fits_brackets_and_roles() {
             for bracket in &self.brackets {
                 self.draw_bracket(bracket, buf);
             }
@@ -413,14 +426,14 @@ impl<'a> LabeledDiagram<'a> {
 
     /// Centers each name above its lifeline, after its role if there is room for all roles.
     fn draw_names(&self, buf: &mut Buffer) {
-        let Lifelines { processes, pitch, .. } = &self.lifelines;
+        let Lifelines { processes, spacing, .. } = &self.lifelines;
         let with_role = |process: &ProcessId| format!("{} {process}", role_name(*process));
         let longest = processes.iter().map(|id| with_role(id).len()).max();
-        let spare = pitch.saturating_sub(longest.unwrap_or(0));
+        let spare = spacing.saturating_sub(longest.unwrap_or(0));
         for (index, process) in processes.iter().enumerate() {
             let name = match spare {
-                1..=2 if self.is_full_width() => with_role(process),
-                3.. if self.is_full_width() => format!(" {} ", with_role(process)),
+                1..=2 if self.fits_brackets_and_roles() => with_role(process),
+                3.. if self.fits_brackets_and_roles() => format!(" {} ", with_role(process)),
                 _ => format!(" {process} "),
             };
             let style = match process {
@@ -429,7 +442,7 @@ impl<'a> LabeledDiagram<'a> {
                     NEUTRAL_FILL
                 }
             };
-            let center = self.body.x + (index * pitch) as u16;
+            let center = self.body.x + (index * spacing) as u16;
             let x = center.saturating_sub(name.len() as u16 / 2);
             buf.set_string(x.max(self.area.x), self.area.y, name, style);
         }
@@ -437,7 +450,7 @@ impl<'a> LabeledDiagram<'a> {
 
     fn draw_bracket(
         &self,
-        &Bracket { phase: (phase, _), top, bottom }: &Bracket,
+        &PhaseBracket { phase: (phase, _), top, bottom }: &PhaseBracket,
         buf: &mut Buffer,
     ) {
         let x = self.area.right() - BRACKET_WIDTH;
