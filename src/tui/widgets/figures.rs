@@ -25,7 +25,7 @@ pub fn render_screen(app: &App, display: DisplayOptions, size: (u16, u16)) -> Bu
 pub fn render_cluster(scene: &Scene<'_>, display: DisplayOptions, size: (u16, u16)) -> Buffer {
     let mut buf = blank_buffer(size);
     main_content::draw(scene, buf.area, &mut buf, &mut Vec::new());
-    crop(display, buf)
+    apply_display_and_crop(display, buf)
 }
 
 /// Renders the cluster as large as its contents, but at most `max_width` columns wide. A cluster
@@ -36,7 +36,7 @@ pub fn render_cluster_to_fit(scene: &Scene<'_>, display: DisplayOptions, max_wid
         return render_cluster(scene, display, (width.min(max_width), height));
     }
     if let Some(buf) = cluster::render_to_fit(&scene.picture, max_width) {
-        return crop(display, buf);
+        return apply_display_and_crop(display, buf);
     }
     let rows = cluster::tables_height(&scene.picture, cluster::TableBorder::Rounded);
     render_cluster(scene, display, (max_width, rows))
@@ -47,11 +47,11 @@ pub fn render_vote_grid(scene: &Scene<'_>, display: DisplayOptions) -> Option<Bu
     let grid = scene.votes.as_ref()?;
     let mut buf = blank_buffer(grid.min_size());
     grid.render(buf.area, &mut buf);
-    Some(crop(display, buf))
+    Some(apply_display_and_crop(display, buf))
 }
 
 /// Applies `display` to `buf`, and removes the blank rows and columns around its contents.
-fn crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
+fn apply_display_and_crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
     display.apply_to_buffer(&mut buf);
     let drawn = buf.area.positions().filter(|position| buf[*position].symbol() != " ");
     let bounds = drawn
@@ -65,28 +65,28 @@ fn crop(display: DisplayOptions, mut buf: Buffer) -> Buffer {
     figure
 }
 
-/// Splits `row` into runs of cells that can be painted as one piece of text.
+/// Splits `row` into chunks of cells that can be painted as one piece of text.
 ///
-/// Each non-ASCII symbol is a run of its own, because it may come from a fallback font of another
-/// width. The run of a wide symbol includes the blank cell that it covers.
+/// Each non-ASCII symbol is a chunk of its own, because it may come from a fallback font of another
+/// width. The chunk of a wide symbol includes the blank cell that it covers.
 pub fn chunk_cells_by_style(mut row: &[Cell]) -> impl Iterator<Item = &[Cell]> {
     std::iter::from_fn(move || {
-        let run = row.chunk_by(can_merge_cells).next()?;
-        let length = run.len().max(run[0].symbol().width());
+        let chunk = row.chunk_by(can_merge_cells).next()?;
+        let length = chunk.len().max(chunk[0].symbol().width());
         row.split_off(..length.min(row.len()))
     })
 }
 
 fn can_merge_cells(left: &Cell, right: &Cell) -> bool {
     let has_same_style = (left.fg, left.bg, left.modifier) == (right.fg, right.bg, right.modifier);
-    let is_rule = left.symbol() == right.symbol() && matches!(left.symbol(), "─" | "━");
-    has_same_style && (is_rule || left.symbol().is_ascii() && right.symbol().is_ascii())
+    let is_horizontal_line = left.symbol() == right.symbol() && matches!(left.symbol(), "─" | "━");
+    has_same_style && (is_horizontal_line || left.symbol().is_ascii() && right.symbol().is_ascii())
 }
 
 /// Returns the edges that a box-drawing `symbol` connects to the center of its cell, and whether
 /// its lines are heavy. Returns `None` for any other symbol.
 pub fn box_drawing_sides_and_weight(symbol: &str) -> Option<(Borders, bool)> {
-    // A dashed symbol such as `╌` is listed for only one side. Its blank half is the dash's gap.
+    // A dashed symbol such as `╌` is listed for only one side, so half of its cell stays blank.
     const SYMBOLS_BY_SIDE: [(Borders, &str); 4] = [
         (Borders::TOP, "│╰└╯┘├┤┴┼╎┆┊┃┗┛┣┫┻╋┷╏┇┋"),
         (Borders::BOTTOM, "│╭┌╮┐├┤┬┼┃┏┓┣┫┳╋┯"),
@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_line_set_joins_up_in_a_figure_and_in_ascii() {
+    fn box_drawing_symbols_have_the_right_sides_and_ascii_fallbacks() {
         let (across, down) = (Borders::LEFT | Borders::RIGHT, Borders::TOP | Borders::BOTTOM);
         let ascii = DisplayOptions { is_ascii: true, ..DisplayOptions::default() };
         for set in [line::NORMAL, line::ROUNDED, line::THICK] {

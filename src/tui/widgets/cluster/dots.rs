@@ -1,5 +1,5 @@
-//! Draws the messages at one box that have no room for a label (their text). Each is a *dot* in the
-//! color of its ballot:
+//! Draws the messages next to one process's box when there is no room for their labels (their
+//! text). Each message is then a *dot* in the color of its ballot:
 //!
 //! ```text
 //! 2● 5●       waiting, each after the digit key that delivers it
@@ -43,11 +43,11 @@ pub(super) struct DotRow<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd)]
 pub(super) enum DotFormat {
     /// `2● 5● ▿● held`
-    Words,
+    DigitsAndWords,
     /// `2● 5● ▿●`
-    Digits,
+    DigitsOnly,
     /// `+3`
-    Total,
+    CountOnly,
 }
 
 impl<'a> Dots<'a> {
@@ -65,50 +65,50 @@ impl<'a> Dots<'a> {
     }
 
     /// Returns `true` if a message is held by a wall in `direction`.
-    pub(super) fn touches_wall(&self, direction: Direction) -> bool {
+    pub(super) fn is_any_held_at_wall(&self, direction: Direction) -> bool {
         self.labels.iter().any(|label| is_at_wall(label, direction))
     }
 
-    /// Writes the dots in the first format, from `longest` on, that fits in `width` columns. If
-    /// none does, writes their total.
-    pub(super) fn format_to_fit(&self, longest: DotFormat, width: u16) -> DotRow<'a> {
-        use DotFormat::{Digits, Total, Words};
-        [Words, Digits]
+    /// Writes the dots in `longest_format`, or in a shorter format if needed to fit `width`
+    /// columns. If nothing fits, writes only their count.
+    pub(super) fn format_to_fit(&self, longest_format: DotFormat, width: u16) -> DotRow<'a> {
+        use DotFormat::{CountOnly, DigitsAndWords, DigitsOnly};
+        [DigitsAndWords, DigitsOnly]
             .into_iter()
-            .skip_while(|format| *format != longest)
+            .skip_while(|format| *format != longest_format)
             .map(|format| self.format(format))
             .find(|row| row.width() <= width)
-            .unwrap_or_else(|| self.format(Total))
+            .unwrap_or_else(|| self.format(CountOnly))
     }
 
     fn format(&self, format: DotFormat) -> DotRow<'a> {
-        // A merged label stands for several messages, each of which gets a dot.
+        // A label such as `p2a slots 1–3` stands for several messages, and each gets a dot.
         let one_per_message =
             |label: &MessageLabel<'a>| repeat_n(*label, 1 + label.message.other_slots.len());
         let dots = self.labels.iter().flat_map(one_per_message);
         let mut row = DotRow { pieces: Vec::new() };
-        if format == DotFormat::Total
+        if format == DotFormat::CountOnly
             && !self.labels.iter().map(|label| label.message.is_held()).all_equal()
         {
             row.push_text(format!("+{}", dots.count()));
             return row;
         }
         // Held dots go on the side of the wall that holds them.
-        let is_held_first = !self.touches_wall(Direction::Right);
-        for is_held in [is_held_first, !is_held_first] {
-            let members = dots.clone().filter(|label| label.message.is_held() == is_held);
-            let members = members.collect_vec();
-            if members.is_empty() {
+        let do_held_dots_come_first = !self.is_any_held_at_wall(Direction::Right);
+        for is_held in [do_held_dots_come_first, !do_held_dots_come_first] {
+            let group = dots.clone().filter(|label| label.message.is_held() == is_held);
+            let group = group.collect_vec();
+            if group.is_empty() {
                 continue;
             }
             if !row.pieces.is_empty() {
                 // With a single blank, "held for L0 4●" would read as one phrase.
-                row.push_text(if format == DotFormat::Words { "  " } else { " " });
+                row.push_text(if format == DotFormat::DigitsAndWords { "  " } else { " " });
             }
             if is_held {
-                row.push_held(&members, format);
+                row.push_held(&group, format);
             } else {
-                row.push_waiting(&members, format);
+                row.push_waiting(&group, format);
             }
         }
         row
@@ -134,7 +134,7 @@ impl<'a> DotRow<'a> {
     /// Writes `2● 5●●● +●●`: the dots of each digit, and then those that have none.
     fn push_waiting(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
         let digit_of =
-            |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::Digits);
+            |label: &MessageLabel<'_>| label.digit().filter(|_| format <= DotFormat::DigitsOnly);
         let mut labels = labels.to_vec();
         labels.sort_by_key(|label| digit_of(label).unwrap_or(u8::MAX));
         let groups = labels.chunk_by(|first, second| digit_of(first) == digit_of(second));
@@ -157,16 +157,18 @@ impl<'a> DotRow<'a> {
     }
 
     /// Writes `▿●● held`. At a wall on the right, writes `held ●●▹`, so that the arrowhead touches
-    /// it.
+    /// the wall.
     fn push_held(&mut self, labels: &[MessageLabel<'a>], format: DotFormat) {
         let MessageLabel { direction, message, .. } = labels[0];
         let is_between_walls = labels.iter().any(|label| is_at_wall(label, direction.opposite()));
         let arrowhead =
             if is_between_walls { String::new() } else { direction.held_arrowhead(message.state) };
         let (before, after) = match (direction, format) {
-            (Direction::Right, DotFormat::Words) => (format!("{} ", held_word(labels)), arrowhead),
+            (Direction::Right, DotFormat::DigitsAndWords) => {
+                (format!("{} ", held_note(labels)), arrowhead)
+            }
             (Direction::Right, _) => (String::new(), arrowhead),
-            (_, DotFormat::Words) => (arrowhead, format!(" {}", held_word(labels))),
+            (_, DotFormat::DigitsAndWords) => (arrowhead, format!(" {}", held_note(labels))),
             (_, _) => (arrowhead, String::new()),
         };
         self.push_text(before);
@@ -199,20 +201,20 @@ fn is_at_wall(label: &MessageLabel<'_>, direction: Direction) -> bool {
 /// Returns `true` if `count` dots are written as a number, such as `+7`.
 const fn shows_as_number(count: usize, format: DotFormat) -> bool {
     match format {
-        DotFormat::Words | DotFormat::Digits => count > MAX_DOTS,
-        DotFormat::Total => count > 1,
+        DotFormat::DigitsAndWords | DotFormat::DigitsOnly => count > MAX_DOTS,
+        DotFormat::CountOnly => count > 1,
     }
 }
 
-/// Returns `held for L0` if all `labels` wait for the crashed L0 at some other box, and else
-/// `held`.
-fn held_word(labels: &[MessageLabel<'_>]) -> String {
-    let crashed_elsewhere = |label: &MessageLabel<'_>| {
+/// Returns `held`. If all `labels` go to one crashed process but are drawn at another process's
+/// box, names the crashed process: `held for L0`.
+fn held_note(labels: &[MessageLabel<'_>]) -> String {
+    let crashed_receiver_elsewhere = |label: &MessageLabel<'_>| {
         let receiver = label.message.envelope.to;
         (label.message.state == MessageState::ReceiverDown && receiver != label.anchor)
             .then_some(receiver)
     };
-    match labels.iter().map(crashed_elsewhere).all_equal_value() {
+    match labels.iter().map(crashed_receiver_elsewhere).all_equal_value() {
         Ok(Some(receiver)) => format!("held for {receiver}"),
         Ok(None) | Err(_) => "held".to_owned(),
     }

@@ -26,26 +26,30 @@ use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, choosing_vote_style
 pub(super) struct StyledField<'a> {
     field: &'a VisibleField,
     /// The index of the value that has to be visible, and its style.
-    focus: Option<(usize, Style)>,
+    emphasized_value: Option<(usize, Style)>,
 }
 
 impl<'a> StyledField<'a> {
-    /// Styles `field`, which is one of the fields of `node` that are `drawn`.
-    pub(super) fn new(node: &NodeView, field: &'a VisibleField, drawn: &[&VisibleField]) -> Self {
+    /// Styles `field`, one of the `drawn_fields` of `node`.
+    pub(super) fn new(
+        node: &NodeView,
+        field: &'a VisibleField,
+        drawn_fields: &[&VisibleField],
+    ) -> Self {
         let choosing_vote = node.choosing_vote.as_ref().and_then(|(text, command)| {
             let index = field.values.iter().position(|(value, _)| value == text)?;
             Some((index, choosing_vote_style(*command)))
         });
-        let is_emphasized = emphasized_field(node, drawn) == Some(field.field);
+        let is_emphasized = emphasized_field(node, drawn_fields) == Some(field.field);
         let style = if is_emphasized { SELECTED.patch(BOLD) } else { BOLD };
         let changed = field.last_changed_value().map(|index| (index, style));
-        Self { field, focus: choosing_vote.or(changed) }
+        Self { field, emphasized_value: choosing_vote.or(changed) }
     }
 
     /// Formats `name: value` in at most `max_rows` lines of `width` columns.
     ///
-    /// A list that doesn't fit shows its last entries, or else starts at the one that has just
-    /// changed. In a narrow box, the name is shortened or left out.
+    /// A list that doesn't fit shows its last entries. If that would hide the emphasized entry, the
+    /// list starts at that entry. In a narrow box, the name is shortened or left out.
     pub(super) fn lines(self, width: u16, max_rows: u16) -> Vec<Line<'static>> {
         let name = self.field.field.name();
         if self.field.is_lost {
@@ -61,10 +65,11 @@ impl<'a> StyledField<'a> {
                 max_rows,
             });
             let lines = lists.into_iter().find_map(ListFormatter::format);
-            return lines.unwrap_or_else(|| vec![lists[0].last_resort()]);
+            return lines.unwrap_or_else(|| vec![lists[0].single_entry_line()]);
         }
         let value = self.single_value();
-        let mut texts = Vec::from_iter(self.change().map(|change| format!("{name}: {change}")));
+        let mut texts =
+            Vec::from_iter(self.change_text().map(|change_text| format!("{name}: {change_text}")));
         texts.extend([
             format!("{name}: {value}{}", self.field.suffix),
             format!("{name}: {value}"),
@@ -81,26 +86,26 @@ impl<'a> StyledField<'a> {
             return Line::styled("lost", DIM);
         }
         if !self.field.is_list {
-            let texts = self.change().into_iter().chain([self.single_value().to_owned()]);
+            let texts = self.change_text().into_iter().chain([self.single_value().to_owned()]);
             return self.highlight(0, &first_fitting_text(texts, width));
         }
         let list = ListFormatter { styled: self, label: "", width, max_rows: 1 };
         let line = list.format().and_then(|mut lines| lines.pop());
-        line.unwrap_or_else(|| list.last_resort())
+        line.unwrap_or_else(|| list.single_entry_line())
     }
 
     fn single_value(self) -> &'a str {
         self.field.values.first().map_or("", |(value, _)| value)
     }
 
-    /// Returns `true → false` if the last step replaced the value.
-    fn change(self) -> Option<String> {
+    /// Returns a text such as `0.0 → 0.1` if the last step replaced the value.
+    fn change_text(self) -> Option<String> {
         Some(format!("{} → {}", self.field.replaced.as_ref()?, self.single_value()))
     }
 
     /// Styles `text`, which stands for the value at `index`.
     fn highlight(self, index: usize, text: &str) -> Line<'static> {
-        let style = match (self.focus, self.field.values.get(index)) {
+        let style = match (self.emphasized_value, self.field.values.get(index)) {
             (Some((focused, style)), _) if focused == index => style,
             (_, Some((_, true))) => BOLD,
             _ => PLAIN,
@@ -112,13 +117,16 @@ impl<'a> StyledField<'a> {
     }
 }
 
-/// Returns the field whose change is shown in reverse video, among the `drawn` fields of `node`.
-pub(super) fn emphasized_field(node: &NodeView, drawn: &[&VisibleField]) -> Option<ProcessField> {
+/// Returns the field whose change is shown in reverse video, among the `drawn_fields` of `node`.
+pub(super) fn emphasized_field(
+    node: &NodeView,
+    drawn_fields: &[&VisibleField],
+) -> Option<ProcessField> {
     node.changes
         .iter()
         .flatten()
         .copied()
-        .find(|changed| drawn.iter().any(|visible| visible.field == *changed))
+        .find(|changed| drawn_fields.iter().any(|visible| visible.field == *changed))
 }
 
 /// The use of spaces in a list.
@@ -133,7 +141,7 @@ enum Spacing {
 }
 
 impl Spacing {
-    /// Returns what precedes every entry but the first, at the start of a line too.
+    /// Returns the space before each entry but the first. It also indents a wrapped line.
     const fn gap(self) -> &'static str {
         match self {
             Self::Wide | Self::Narrow => " ",
@@ -162,18 +170,18 @@ struct ListLayout {
     shown: Range<usize>,
     spacing: Spacing,
     /// The indices of the entries that start a new line.
-    breaks: Vec<usize>,
+    line_breaks: Vec<usize>,
 }
 
 impl ListFormatter<'_> {
     /// Returns `None` if the list is empty or not even one entry fits.
     fn format(self) -> Option<Vec<Line<'static>>> {
         let values = &self.styled.field.values;
-        let ListLayout { shown, spacing, breaks } = self.choose_entries()?;
+        let ListLayout { shown, spacing, line_breaks } = self.choose_entries()?;
         let mut lines = Vec::new();
         let mut line = Line::from(self.opening(&shown));
         for index in shown.clone() {
-            if breaks.contains(&index) {
+            if line_breaks.contains(&index) {
                 lines.push(std::mem::replace(&mut line, Line::from(spacing.gap())));
             } else if index > shown.start {
                 line.push_span(spacing.gap());
@@ -186,14 +194,14 @@ impl ListFormatter<'_> {
         Some(lines)
     }
 
-    /// Formats a list of which not even one entry fits between its brackets. One entry then stands
-    /// alone, with the end of its command's name left out if need be: `⟨2.1,1,banan…⟩`.
-    fn last_resort(self) -> Line<'static> {
+    /// Formats a list when not even one entry fits between the brackets. Writes one entry without
+    /// the brackets, truncated if necessary: `⟨2.1,1,banan…⟩`.
+    fn single_entry_line(self) -> Line<'static> {
         let VisibleField { values, omitted, .. } = self.styled.field;
         let Some(last) = values.len().checked_sub(1) else {
             return Line::from(format!("{}[]", self.label));
         };
-        let index = self.styled.focus.map_or(last, |(index, _)| index);
+        let index = self.styled.emphasized_value.map_or(last, |(index, _)| index);
         let opening = if omitted + last > 0 { "…" } else { "" };
         let (entry, _) = &values[index];
         let mut text = format!("{opening}{}", Spacing::None.apply(entry));
@@ -207,9 +215,9 @@ impl ListFormatter<'_> {
     fn choose_entries(self) -> Option<ListLayout> {
         let values = &self.styled.field.values;
         let count = values.len();
-        let suffixes = (0..count).rev().map(|start| start..count);
-        let newest = self.longest_fitting(suffixes)?;
-        match self.styled.focus {
+        let tails = (0..count).rev().map(|start| start..count);
+        let newest = self.longest_fitting(tails)?;
+        match self.styled.emphasized_value {
             Some((changed, _)) if changed < newest.shown.start => {
                 self.longest_fitting((changed + 1..=count).map(|end| changed..end))
             }
@@ -217,7 +225,7 @@ impl ListFormatter<'_> {
         }
     }
 
-    /// Lays out the last of the growing `ranges` that fits.
+    /// Lays out the longest of `ranges` that fits. They must come shortest first.
     fn longest_fitting(self, ranges: impl Iterator<Item = Range<usize>>) -> Option<ListLayout> {
         // The whole list needs no `…`, so it may fit although a part of it doesn't.
         let whole = self.lay_out(0..self.styled.field.values.len());
@@ -225,19 +233,18 @@ impl ListFormatter<'_> {
         whole.or_else(|| self.lay_out(fitting.last()?))
     }
 
-    /// Keeps the spaces inside the entries unless they cost a line, and those between the entries
-    /// unless the list doesn't fit.
+    /// Picks the spacing: `Wide`, or `Narrow` if that saves a line, or `None` if neither fits.
     fn lay_out(self, shown: Range<usize>) -> Option<ListLayout> {
         let wrap = |spacing| self.wrap(shown.clone(), spacing);
         let spaced = [Spacing::Wide, Spacing::Narrow].into_iter().filter_map(wrap);
-        let shortest = spaced.min_by_key(|layout| layout.breaks.len());
+        let shortest = spaced.min_by_key(|layout| layout.line_breaks.len());
         shortest.or_else(|| wrap(Spacing::None))
     }
 
     fn wrap(self, shown: Range<usize>, spacing: Spacing) -> Option<ListLayout> {
         let gap = display_width(spacing.gap());
         let mut column = display_width(&self.opening(&shown));
-        let mut breaks = Vec::new();
+        let mut line_breaks = Vec::new();
         for index in shown.clone() {
             let (entry, _) = &self.styled.field.values[index];
             let entry = spacing.apply(entry);
@@ -246,14 +253,14 @@ impl ListFormatter<'_> {
             let start = if index == shown.start { column } else { column + gap };
             column = start.saturating_add(width);
             if column > self.width {
-                breaks.push(index);
+                line_breaks.push(index);
                 column = gap.saturating_add(width);
             }
-            if column > self.width || breaks.len() >= self.max_rows.into() {
+            if column > self.width || line_breaks.len() >= self.max_rows.into() {
                 return None;
             }
         }
-        (!shown.is_empty()).then_some(ListLayout { shown, spacing, breaks })
+        (!shown.is_empty()).then_some(ListLayout { shown, spacing, line_breaks })
     }
 
     fn opening(self, shown: &Range<usize>) -> String {

@@ -16,12 +16,12 @@ use ratatui::buffer::Buffer;
 
 use super::draw_boxes;
 use super::layout::{ClusterLayout, MAX_BOX_WIDTH};
-use super::measure::needs_in_figure;
-use super::node::MIN_PADDED_WIDTH;
-use super::stack::LabelCell;
+use super::measure::needed_rows_in_figure;
+use super::node::MIN_PADDED_BOX_WIDTH;
+use super::stack::LabelSpot;
 use crate::tui::scene::picture::ClusterPicture;
 
-/// The width of a small cluster, in columns.
+/// The width that is tried first, in columns.
 const MIN_WIDTH: u16 = 80;
 /// The blank columns after a message's label, which keep it apart from its neighbor.
 const LABEL_GAP: u16 = 4;
@@ -38,9 +38,9 @@ pub(in crate::tui::widgets) fn render_to_fit(
         layout.is_some_and(|(layout, _)| has_room_for_labels(&layout))
     };
     let widths: Vec<u16> = (MIN_WIDTH..max_width).collect();
-    let narrowest = widths.partition_point(|width| !is_wide_enough(width));
-    let width = widths.get(narrowest).copied().unwrap_or(max_width);
-    let (layout, area) = ClusterLayout::at_needed_height(picture, width, needs_in_figure)?;
+    let narrowest_index = widths.partition_point(|width| !is_wide_enough(width));
+    let width = widths.get(narrowest_index).copied().unwrap_or(max_width);
+    let (layout, area) = ClusterLayout::at_needed_height(picture, width, needed_rows_in_figure)?;
     let mut buf = Buffer::empty(area);
     draw_boxes(&layout, &mut buf, &mut Vec::new());
     Some(buf)
@@ -48,10 +48,11 @@ pub(in crate::tui::widgets) fn render_to_fit(
 
 fn has_room_for_labels(layout: &ClusterLayout<'_>) -> bool {
     let has_all_clients = layout.clients.len() == layout.picture.clients.len();
-    let are_boxes_padded = layout.nodes.iter().all(|node| node.box_area.width >= MIN_PADDED_WIDTH);
-    let do_labels_fit = LabelCell::all(layout).all(|cell| {
-        cell.area.width >= cell.label.full_width().saturating_add(LABEL_GAP)
-            || cell.column.area.width >= MAX_BOX_WIDTH
+    let are_boxes_padded =
+        layout.nodes.iter().all(|node| node.box_area.width >= MIN_PADDED_BOX_WIDTH);
+    let do_labels_fit = LabelSpot::all(layout).all(|spot| {
+        spot.area.width >= spot.label.full_width().saturating_add(LABEL_GAP)
+            || spot.column.area.width >= MAX_BOX_WIDTH
     });
     has_all_clients && are_boxes_padded && do_labels_fit
 }

@@ -5,13 +5,13 @@
 //! ```
 //!
 //! Its parts are the digit (`2`), the arrowhead (`▴`), the cross of a rejection (`✗`), the
-//! *contents* (`p2b(0.1, 1)`), the *ends* (`to L0`), the number of copies (`×2`), the *note*
-//! (`rejects 0.0`, `held` or `lost`) and the *tag* (`next`). [`MessageLabel::wordings`] lists the
-//! order in which a narrow label gives them up.
+//! *contents* (`p2b(0.1, 1)`), the *ends*, which are its sender and receiver (`to L0`), the number
+//! of copies (`×2`), the *note* (`rejects 0.0`, `held` or `lost`) and the *tag* (`next`).
+//! [`MessageLabel::wordings`] lists the order in which a narrow label drops these parts.
 //!
-//! The digit is the key that delivers the message. A held message can't be delivered, because its
-//! link is cut or its receiver is down. A tag stays on its label's row, or is left out. Where the
-//! user picks the steps, messages that differ only in slot and command share a label.
+//! The digit is the key that delivers the message. A *held* message can't be delivered, because its
+//! link is cut or its receiver is down. Messages that differ only in slot and command may share a
+//! label: `p2a(0.1) slots 1–3`.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
@@ -29,7 +29,7 @@ use crate::tui::widgets::text::{
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, NEUTRAL_FILL, PLAIN, REJECTION_FILL, SELECTED};
 use crate::tui::widgets::{ClickAreas, theme};
 
-/// No label has room for more pvalues of a p1b.
+/// The most pvalues that the label of a p1b lists. More would never fit.
 const MAX_LISTED_PVALUES: usize = 4;
 
 /// The direction in which a message travels on screen.
@@ -44,24 +44,24 @@ pub(super) enum Direction {
 impl Direction {
     /// Returns the arrowhead of a wire (a line between two boxes), or of a message that stands out.
     pub(super) const fn large_arrowhead(self) -> char {
-        self.pick(['▲', '▼', '◀', '▶'])
+        self.pick_symbol(['▲', '▼', '◀', '▶'])
     }
 
     const fn small_arrowhead(self) -> char {
-        self.pick(['▴', '▾', '◂', '▸'])
+        self.pick_symbol(['▴', '▾', '◂', '▸'])
     }
 
     /// Returns the hollow arrowhead of a held message. A sideways arrowhead points at the `║` of a
     /// partition. A vertical arrowhead on a cut link has no `║` nearby, so it gets its own: `║▿`.
     pub(super) fn held_arrowhead(self, state: MessageState) -> String {
-        let hollow = self.pick(['▵', '▿', '◃', '▹']);
+        let hollow = self.pick_symbol(['▵', '▿', '◃', '▹']);
         match (state, self) {
             (MessageState::LinkCut, Self::Up | Self::Down) => format!("║{hollow}"),
             _ => hollow.to_string(),
         }
     }
 
-    const fn pick(self, [up, down, left, right]: [char; 4]) -> char {
+    const fn pick_symbol(self, [up, down, left, right]: [char; 4]) -> char {
         match self {
             Self::Up => up,
             Self::Down => down,
@@ -84,7 +84,7 @@ impl Direction {
 #[derive(Clone, Copy)]
 pub(super) struct MessageLabel<'a> {
     pub(super) message: &'a MessageView<'a>,
-    /// The end of the message that the label is next to.
+    /// The process whose box the label is next to: the sender or the receiver.
     pub(super) anchor: ProcessId,
     pub(super) direction: Direction,
     pub(super) picture: &'a ClusterPicture<'a>,
@@ -94,8 +94,8 @@ pub(super) struct MessageLabel<'a> {
 
 /// A label with its text and its place.
 pub(super) struct PlacedLabel {
-    /// A label can be clicked while its message is in flight.
-    target: Option<ClickTarget>,
+    /// `None` once the message is no longer in flight.
+    click_target: Option<ClickTarget>,
     pub(super) area: Rect,
     line: Line<'static>,
 }
@@ -103,17 +103,17 @@ pub(super) struct PlacedLabel {
 /// One way to write a label.
 #[derive(Clone, Copy)]
 struct Wording {
-    ends: Ends,
+    ends: NamedEnds,
     contents: Contents,
     /// Whether to write the note: "rejects 0.0", "held" or "lost".
     has_note: bool,
     /// Whether a space follows the arrowhead.
-    has_gap: bool,
+    has_space_after_arrowhead: bool,
 }
 
 /// The ends of a message that its label names.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Ends {
+enum NamedEnds {
     /// `L0→A0 p1a(0.0)`
     Both,
     /// `L0 p1a(0.0)`
@@ -142,19 +142,19 @@ impl MessageLabel<'_> {
         self.message.prominence == Prominence::Highlighted
     }
 
-    /// Returns the digit that picks the message, if digits are shown.
+    /// Returns the digit that delivers the message, if digits are shown.
     pub(super) fn digit(self) -> Option<u8> {
         self.message.digit.filter(|_| self.picture.shows_digits)
     }
 
-    /// Returns the width of a label that has the ballot, slot and command, and names only the ends
-    /// that its position doesn't show.
-    pub(super) fn min_width(self) -> u16 {
+    /// Returns the width that fits the ballot, slot and command, with as few ends named as
+    /// possible.
+    pub(super) fn essential_width(self) -> u16 {
         let contents = Contents::WithPvalueCount(Detail::Minimal);
         self.width_of(self.shortest_ends(), contents) + display_width(&self.required_tag())
     }
 
-    /// Like [`Self::min_width`], but with the whole message, written without spaces.
+    /// Like [`Self::essential_width`], but with the whole message, written without spaces.
     pub(super) fn compact_width(self) -> u16 {
         let contents = Contents::WithPvalues(Detail::Compact);
         self.width_of(self.shortest_ends(), contents) + display_width(&self.required_tag())
@@ -165,18 +165,18 @@ impl MessageLabel<'_> {
         self.width_of(self.ends_to_try()[0], Contents::WithPvalues(Detail::Full))
     }
 
-    fn width_of(self, ends: Ends, contents: Contents) -> u16 {
-        let wording = Wording { ends, contents, has_note: true, has_gap: true };
+    fn width_of(self, ends: NamedEnds, contents: Contents) -> u16 {
+        let wording = Wording { ends, contents, has_note: true, has_space_after_arrowhead: true };
         display_width(&self.text(wording))
     }
 
     /// Returns `true` if the label can be written in `width` columns without being cut off.
     pub(super) fn fits(self, width: u16) -> bool {
-        self.shortest_width() <= width
+        self.min_uncut_width() <= width
     }
 
     /// Returns the width below which the label is cut off.
-    pub(super) fn shortest_width(self) -> u16 {
+    pub(super) fn min_uncut_width(self) -> u16 {
         let text = self.text(self.shortest_wording());
         display_width(&text) + display_width(&self.required_tag())
     }
@@ -189,9 +189,9 @@ impl MessageLabel<'_> {
 
     /// Returns the tag if the label would mislead without it, and otherwise an empty string.
     ///
-    /// A delivered message is drawn at its receiver, where most messages also wait, so it needs
-    /// "delivered". The tag is optional if a wire shows the delivery, and for an acceptor's reply,
-    /// which waits at its sender.
+    /// A delivered message is drawn at its receiver, and without "delivered" it would seem to be
+    /// waiting there. That can't happen if a wire shows the delivery. Nor can it happen to an
+    /// acceptor's reply, because such replies wait at the acceptor.
     fn required_tag(self) -> String {
         let is_from_acceptor = matches!(self.message.envelope.from, ProcessId::Acceptor(_));
         if self.message.is_just_delivered() && !is_from_acceptor && self.wire.is_none() {
@@ -201,7 +201,7 @@ impl MessageLabel<'_> {
         }
     }
 
-    /// Picks the wording that fits `room`, and places the label at the left end.
+    /// Picks the wording that fits `room`, and places the label at the left edge of `room`.
     pub(super) fn place(self, room: Rect) -> PlacedLabel {
         // An optional tag must not push out any of the contents.
         let has_room_for_tag = self.compact_width() + display_width(&self.tag()) <= room.width;
@@ -212,15 +212,15 @@ impl MessageLabel<'_> {
         let spare_width = text_width.saturating_sub(display_width(&text));
 
         let mut line = self.styled_line(text, tag);
-        let suffix = self.suffix();
-        if display_width(&suffix) <= spare_width {
-            line.push_span(Span::styled(suffix, self.style()));
+        let text_after_tag = self.text_after_tag();
+        if display_width(&text_after_tag) <= spare_width {
+            line.push_span(Span::styled(text_after_tag, self.style()));
         }
 
         let width = room.width.min(line.width() as u16);
-        let target = ClickTarget::Message(self.message.envelope.clone());
+        let click_target = ClickTarget::Message(self.message.envelope.clone());
         PlacedLabel {
-            target: self.message.is_in_flight().then_some(target),
+            click_target: self.message.is_in_flight().then_some(click_target),
             area: Rect { width, ..room },
             line,
         }
@@ -243,7 +243,7 @@ impl MessageLabel<'_> {
 
     /// Returns what follows the tag if there is room: a blank that pads a highlight, or the time
     /// until the message arrives.
-    fn suffix(self) -> String {
+    fn text_after_tag(self) -> String {
         if self.is_highlighted() {
             " ".to_owned()
         } else if let Some(time) = self.message.time_to_arrival
@@ -275,7 +275,12 @@ impl MessageLabel<'_> {
             for group in CONTENTS {
                 for &ends in self.ends_to_try() {
                     for &contents in group {
-                        wordings.push(Wording { ends, contents, has_note, has_gap: true });
+                        wordings.push(Wording {
+                            ends,
+                            contents,
+                            has_note,
+                            has_space_after_arrowhead: true,
+                        });
                     }
                 }
             }
@@ -283,11 +288,11 @@ impl MessageLabel<'_> {
                 ends: self.shortest_ends(),
                 contents: WithPvalueCount(Minimal),
                 has_note,
-                has_gap: false,
+                has_space_after_arrowhead: false,
             });
         }
         let shortest = self.shortest_wording();
-        wordings.extend([Wording { has_gap: true, ..shortest }, shortest]);
+        wordings.extend([Wording { has_space_after_arrowhead: true, ..shortest }, shortest]);
         wordings
     }
 
@@ -295,15 +300,15 @@ impl MessageLabel<'_> {
     fn shortest_wording(self) -> Wording {
         let ends = self.shortest_ends();
         let contents = match ends {
-            Ends::Neither => Contents::WithPvalueCount(Detail::Minimal),
-            Ends::Both | Ends::Sender | Ends::Receiver => Contents::KindOnly,
+            NamedEnds::Neither => Contents::WithPvalueCount(Detail::Minimal),
+            NamedEnds::Both | NamedEnds::Sender | NamedEnds::Receiver => Contents::KindOnly,
         };
-        Wording { ends, contents, has_note: false, has_gap: false }
+        Wording { ends, contents, has_note: false, has_space_after_arrowhead: false }
     }
 
     /// Returns the ways to name the ends of the message, the most explicit first.
-    fn ends_to_try(self) -> &'static [Ends] {
-        use Ends::{Both, Neither, Receiver, Sender};
+    fn ends_to_try(self) -> &'static [NamedEnds] {
+        use NamedEnds::{Both, Neither, Receiver, Sender};
         let is_at_receiver = self.anchor == self.message.envelope.to;
         if self.message.is_just_delivered() {
             return &[Both, Sender];
@@ -312,7 +317,7 @@ impl MessageLabel<'_> {
             // Always name the receiver, because that is the process that the message can't reach.
             return &[Both, Receiver];
         }
-        // An acceptor's column holds only its own messages, so the acceptor needn't be named.
+        // A label above an acceptor is always to or from that acceptor, which needn't be named.
         let is_at_acceptor = matches!(self.anchor, ProcessId::Acceptor(_));
         match (is_at_acceptor, is_at_receiver) {
             (true, true) => &[Sender, Neither],
@@ -322,8 +327,8 @@ impl MessageLabel<'_> {
         }
     }
 
-    fn shortest_ends(self) -> Ends {
-        self.ends_to_try().last().copied().unwrap_or(Ends::Neither)
+    fn shortest_ends(self) -> NamedEnds {
+        self.ends_to_try().last().copied().unwrap_or(NamedEnds::Neither)
     }
 
     /// Returns the whole label except for its tag.
@@ -332,18 +337,18 @@ impl MessageLabel<'_> {
         let contents = self.contents_text(wording.contents);
         let note = self.note().filter(|_| wording.has_note);
         let body = match wording.ends {
-            Ends::Both => format!("{from}→{to} {contents}"),
+            NamedEnds::Both => format!("{from}→{to} {contents}"),
             // In "to L0 rejects 0.0", L0 would seem to be the one that rejects.
-            Ends::Receiver if note.is_some() => format!("{from}→{to} {contents}"),
-            Ends::Sender => format!("{from} {contents}"),
-            Ends::Receiver => format!("{contents} to {to}"),
-            Ends::Neither => contents,
+            NamedEnds::Receiver if note.is_some() => format!("{from}→{to} {contents}"),
+            NamedEnds::Sender => format!("{from} {contents}"),
+            NamedEnds::Receiver => format!("{contents} to {to}"),
+            NamedEnds::Neither => contents,
         };
 
         let digit = self.digit_text();
         let arrowhead = self.arrowhead(wording);
         let cross = if self.message.is_rejection() { "✗" } else { "" };
-        let gap = if wording.has_gap { " " } else { "" };
+        let gap = if wording.has_space_after_arrowhead { " " } else { "" };
         let mut text = format!("{digit}{arrowhead}{cross}{gap}{body}");
         if self.message.copies > 1 {
             text += &format!(" ×{}", self.message.copies);
@@ -373,10 +378,10 @@ impl MessageLabel<'_> {
     /// Returns the digit, or a blank in its place, so that a label doesn't shift when it gets a
     /// digit.
     fn digit_text(self) -> String {
-        let has_column = self.picture.shows_digits || self.message.digit.is_some();
+        let reserves_digit_column = self.picture.shows_digits || self.message.digit.is_some();
         match self.digit() {
             Some(digit) => digit.to_string(),
-            None if has_column && !self.message.is_just_delivered() => " ".to_owned(),
+            None if reserves_digit_column && !self.message.is_just_delivered() => " ".to_owned(),
             None => String::new(),
         }
     }
@@ -389,7 +394,7 @@ impl MessageLabel<'_> {
             MessageState::JustDelivered => large.to_string(),
             MessageState::Deliverable if self.wire.is_some() => String::new(),
             // In a narrow label, the cross replaces the arrowhead.
-            MessageState::Deliverable if is_rejection && wording.ends == Ends::Neither => {
+            MessageState::Deliverable if is_rejection && wording.ends == NamedEnds::Neither => {
                 String::new()
             }
             MessageState::Deliverable if self.is_highlighted() => large.to_string(),
@@ -436,6 +441,6 @@ impl PlacedLabel {
         // A label may pass over a wire or over another label.
         Clear.render(self.area, buf);
         self.line.render(self.area, buf);
-        clicks.extend(self.target.map(|target| (self.area, target)));
+        clicks.extend(self.click_target.map(|click_target| (self.area, click_target)));
     }
 }

@@ -1,9 +1,9 @@
-//! Finds the column in which a message is drawn. The lane between two rows of boxes has a column
-//! for each box.
+//! Finds the column in which a message is drawn. Messages wait in a *lane*, the gap between two
+//! rows of process boxes, which has a column for each box.
 //!
-//! A message normally waits in the column of its anchor, which is one of its two ends (see
-//! [`MessageState::anchor_and_other_end`]). A message that a partition holds back waits next to the
-//! partition's wall, `║`, instead:
+//! A message normally waits in the column of its *anchor*, which is either its sender or its
+//! receiver (see [`MessageState::anchor_and_other_end`]). A message that a partition holds back
+//! waits next to the partition's wall, `║`, instead:
 //!
 //! ```text
 //!  1▾ L0 p1a(0.0)                 held ●▹ ║
@@ -16,7 +16,7 @@ use ratatui::layout::Rect;
 
 use super::labels::Direction;
 use super::layout::{ClusterLayout, NodeBoxAndLane};
-use super::node::MIN_PADDED_WIDTH;
+use super::node::MIN_PADDED_BOX_WIDTH;
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::Envelope;
 use crate::tui::scene::picture::{MessageState, MessageView, WireKind};
@@ -51,13 +51,13 @@ impl LaneColumn {
             return Some(column);
         }
 
-        let side = layout.side_of(anchor);
-        let lane = layout.between_walls(side, column.area);
-        let columns = layout.columns(lane);
-        let (direction, area) = match layout.side_of(other_end).cmp(&side) {
+        let side = layout.partition_side_of(anchor);
+        let lane = layout.widen_to_walls(side, column.area);
+        let columns = layout.lane_columns(lane);
+        let (direction, area) = match layout.partition_side_of(other_end).cmp(&side) {
             Ordering::Less => (Direction::Left, columns.first()),
             Ordering::Greater => (Direction::Right, columns.last()),
-            // Only single links are cut, so there is no wall.
+            // The cut links don't split the cluster into sides, so there is no wall.
             Ordering::Equal => return Some(column),
         };
         Some(Self {
@@ -76,18 +76,18 @@ impl LaneColumn {
         other_end: ProcessId,
     ) -> Option<Self> {
         let near = layout.box_and_lane(anchor).or(layout.box_and_lane(other_end))?;
-        // A box in the same row has no lane between it and `near`.
+        // Ignore the other box if it is in the same row as `near`: no lane lies between them.
         let far = layout.box_and_lane(other_end).filter(|far| far.box_area.y != near.box_area.y);
 
-        // Each box knows the lane above it, so ask the lower of the two.
+        // The layout stores each lane with the box below it, so use the lower of the two boxes.
         let lower = match far {
             Some(far) if far.box_area.y > near.box_area.y => far,
             _ => near,
         };
-        let lane = layout.between_walls(layout.side_of(near.process), lower.lane);
+        let lane = layout.widen_to_walls(layout.partition_side_of(near.process), lower.lane);
 
         // A lane's columns line up with either the boxes above it or the boxes below it.
-        let columns = layout.columns(lane);
+        let columns = layout.lane_columns(lane);
         let has_column =
             |node: &NodeBoxAndLane| columns.iter().any(|area| area.x == node.box_area.x);
         let owner = match far {
@@ -128,11 +128,12 @@ impl LaneColumn {
 
     /// Returns the `x` that is kept free for wires, just left of the labels.
     fn gutter_x(self) -> u16 {
-        let padding = u16::from(self.area.width >= MIN_PADDED_WIDTH);
+        let padding = u16::from(self.area.width >= MIN_PADDED_BOX_WIDTH);
         self.area.x + padding
     }
 
-    /// Returns the room for labels: from this column's gutter to that of the next, or to the wall.
+    /// Returns the room for labels: from this column's [`Self::gutter_x`] to the next column's, or
+    /// to the wall.
     pub(super) fn label_area(self) -> Rect {
         let left = self.gutter_x() + 1;
         let right = if self.placement == Placement::AtWall(Direction::Right) {
@@ -153,7 +154,8 @@ impl LaneColumn {
         rows
     }
 
-    /// Like [`Self::rows`], but the first and the last row come last, because wires need them.
+    /// Like [`Self::rows`], but with the lane's top and bottom rows at the end. Wires turn and end
+    /// in those rows, so labels take them last.
     pub(super) fn rows_in_filling_order(self) -> Vec<Rect> {
         let mut rows = self.rows();
         if let [inner @ .., _] = &mut rows[..]

@@ -5,23 +5,24 @@
 //! ╭ Leader L0 ───────────╮ ║ ╭ Leader L1 ───────────╮
 //! ╰──────────────────────╯ ║ ╰──────────────────────╯
 //!   1▴ p2b(0.0, 2) to L0   ║                               lane rows ┐
-//! ╭ Acceptor A0 ─────────╮ ║ ╭ Acceptor A1 ─────────╮                │ a RoleRow
+//! ╭ Acceptor A0 ─────────╮ ║ ╭ Acceptor A1 ─────────╮                │ a RoleBand
 //! │ ballot_num: 0.0      │ ║ │ ballot_num: 0.0      │      text rows │
 //! ╰──────────────────────╯ ║ ╰──────────────────────╯                ┘
 //!                          └ the wall between two sides of a partition
 //! ```
 //!
 //! **No message moves a box.** The layout depends on the area, on which processes and fields are
-//! shown, and on the partition. The one exception is a task in which the student sends a message
-//! through a lane that had no rows.
+//! shown, and on the partition. The one exception is a lane of height zero, which gets a row if a
+//! student's message enters it during a task.
 //!
 //! Every box and lane starts at its minimum height, and grows toward a *comfortable* height that
 //! suits a typical run. Spare rows are handed out from the acceptors upward, in two rounds. In the
 //! first round, each box and lane gets only half of what it lacks. Once all are comfortable, the
 //! lanes get most of the remaining rows.
 //!
-//! A lesson's page is measured as a whole: its *needed* heights fit the contents at all its steps.
-//! If the rule above leaves a box or lane too short, the needed heights are served first.
+//! On a lesson's page, each box and lane also has a *needed* height, which fits its contents at
+//! every step of the page. If the rule above falls short of a needed height, the rows are handed
+//! out again, starting with the needed heights.
 //!
 //! The replicas and leaders may leave room beside them for the *grids* of logs and of votes.
 
@@ -40,18 +41,18 @@ use crate::tui::scene::picture::{ClusterPicture, NodeView, SideView};
 
 /// Minimum box width that fits a pvalue. Below this, the cluster collapses into tables.
 const MIN_BOX_WIDTH: u16 = 15;
-/// Boxes never shrink below this width to make room for the grids or the side column.
+/// Boxes never shrink below this width to make room for the grids or a side panel.
 pub(in crate::tui::widgets) const COMFORTABLE_BOX_WIDTH: u16 = 26;
 /// The sides of a partition make room for the grids only if their boxes stay this wide.
 const MIN_PARTITIONED_BOX_WIDTH: u16 = 22;
 pub(in crate::tui::widgets) const MAX_BOX_WIDTH: u16 = 44;
-/// From this height on, even minor messages are written out if a row is free, not drawn as dots.
-const MIN_SPACIOUS_HEIGHT: u16 = 36;
-/// Once all heights are comfortable, a box with a list grows by the spare rows divided by this.
-const LIST_GROWTH_DIVISOR: u16 = 8;
+/// From this height on, a message is drawn as a dot (`●`) only if no row is free for its text.
+const MIN_HEIGHT_WITH_ROWS_TO_SPARE: u16 = 36;
+/// Once all heights are comfortable, a box with a list gets one more row per this many spare rows.
+const SPARE_ROWS_PER_EXTRA_LIST_ROW: u16 = 8;
 /// A lane grows to at most this multiple of its comfortable height.
-const MAX_LANE_STRETCH: u16 = 3;
-/// Without clients, no line to a sender crosses the top lane, so that lane needs few rows.
+const MAX_LANE_GROWTH_FACTOR: u16 = 3;
+/// The limit if no clients are drawn. No arrow crosses the top lane then, so it needs few rows.
 const MAX_TOP_LANE_ROWS: u16 = 3;
 const WALL_WIDTH: u16 = 3;
 const GRID_MARGIN: Margin = Margin::new(1, 0);
@@ -82,8 +83,7 @@ pub(super) struct ClusterLayout<'a> {
     /// A cluster that is not partitioned has a single side.
     pub(super) sides: Vec<PartitionSide<'a>>,
     pub(super) grids: GridAreas,
-    /// Whether the lanes have rows to spare.
-    pub(super) is_spacious: bool,
+    pub(super) has_rows_to_spare: bool,
 }
 
 /// The room that the boxes have left for the grids.
@@ -97,29 +97,30 @@ pub(in crate::tui::widgets) struct GridAreas {
 
 /// The rows of the lane above a box, and those inside the box.
 #[derive(Clone, Copy, Default)]
-pub(super) struct NodeRows {
+pub(super) struct LaneAndTextRows {
     pub(super) lane: u16,
     pub(super) text: u16,
 }
 
-impl NodeRows {
+impl LaneAndTextRows {
     pub(super) fn max(self, other: Self) -> Self {
         Self { lane: self.lane.max(other.lane), text: self.text.max(other.text) }
     }
 }
 
 /// Returns the needed rows of each role, given a layout that has the final widths.
-pub(super) type MeasureNeeds = fn(&ClusterLayout<'_>) -> BTreeMap<ProcessGroup, NodeRows>;
+pub(super) type MeasureNeededRows =
+    fn(&ClusterLayout<'_>) -> BTreeMap<ProcessGroup, LaneAndTextRows>;
 
-/// A row of boxes.
+/// The boxes of one role side by side, with the lane above them.
 #[derive(Clone)]
-struct RoleRow {
+struct RoleBand {
     role: ProcessGroup,
     processes: Vec<ProcessId>,
     lane_rows: u16,
     text_rows: u16,
-    needed: NodeRows,
-    comfortable: NodeRows,
+    needed: LaneAndTextRows,
+    comfortable: LaneAndTextRows,
     has_list: bool,
 }
 
@@ -131,12 +132,12 @@ impl<'a> ClusterLayout<'a> {
         picture: &'a ClusterPicture<'a>,
         area: Rect,
         grid_width: Option<u16>,
-        measure: MeasureNeeds,
+        measure: MeasureNeededRows,
     ) -> Option<Self> {
         let lay_out =
-            |rows, grid_width| Self::from_role_rows(picture, rows, area, grid_width, measure);
-        lay_out(visible_role_rows(picture), grid_width)
-            .or_else(|| lay_out(rows_with_replicas_beside_leaders(picture)?, None))
+            |bands, grid_width| Self::from_role_bands(picture, bands, area, grid_width, measure);
+        lay_out(visible_role_bands(picture), grid_width)
+            .or_else(|| lay_out(bands_with_replicas_beside_leaders(picture)?, None))
     }
 
     /// Computes a layout of `width` columns in which every box and lane has its needed height.
@@ -144,22 +145,23 @@ impl<'a> ClusterLayout<'a> {
     pub(super) fn at_needed_height(
         picture: &'a ClusterPicture<'a>,
         width: u16,
-        measure: MeasureNeeds,
+        measure: MeasureNeededRows,
     ) -> Option<(Self, Rect)> {
-        let clients = u16::from(!picture.clients.is_empty()) * (1 + BORDER_ROWS);
-        let place = |role_rows: &[RoleRow]| {
-            let area = Rect::new(0, 0, width, clients + total_height(picture, role_rows));
-            let sides = place_partition_sides(role_rows, &picture.sides, area, None)?;
-            Some((Self::place(picture, role_rows, clients, sides, area, None), area))
+        let client_rows = u16::from(!picture.clients.is_empty()) * (1 + BORDER_ROWS);
+        let place = |role_bands: &[RoleBand]| {
+            let area =
+                Rect::new(0, 0, width, client_rows + height_without_clients(picture, role_bands));
+            let sides = place_partition_sides(role_bands, &picture.sides, area, None)?;
+            Some((Self::place(picture, role_bands, client_rows, sides, area, None), area))
         };
-        let mut role_rows = visible_role_rows(picture);
-        let (draft, _) = place(&role_rows)?;
+        let mut role_bands = visible_role_bands(picture);
+        let (draft, _) = place(&role_bands)?;
         let needs = measure(&draft);
-        for row in &mut role_rows {
-            row.needed = row.largest_need(&needs);
+        for band in &mut role_bands {
+            band.needed = band.largest_need(&needs);
         }
-        SpareRows(u16::MAX).grow(&mut role_rows, HeightGoal::Needed, identity);
-        place(&role_rows)
+        SpareRows(u16::MAX).grow(&mut role_bands, HeightGoal::Needed, identity);
+        place(&role_bands)
     }
 
     pub(super) fn box_and_lane(&self, process: ProcessId) -> Option<&NodeBoxAndLane> {
@@ -167,23 +169,23 @@ impl<'a> ClusterLayout<'a> {
     }
 
     /// Returns the index of the side that `process` is on.
-    pub(super) fn side_of(&self, process: ProcessId) -> usize {
+    pub(super) fn partition_side_of(&self, process: ProcessId) -> usize {
         self.sides
             .iter()
             .position(|side| side.view.processes.contains(&process))
             .unwrap_or_default()
     }
 
-    /// Returns `rows`, as wide as they can be on `side`: up to a wall, a grid or the cluster's
+    /// Widens the area `rows` within the partition's `side`, up to a wall, a grid or the cluster's
     /// edge.
-    pub(super) fn between_walls(&self, side: usize, rows: Rect) -> Rect {
+    pub(super) fn widen_to_walls(&self, side: usize, rows: Rect) -> Rect {
         let columns = self.sides[side].area.outer(Margin::new(WALL_WIDTH / 2, 0));
         let across = Rect::new(self.caption.x, rows.y, self.caption.width, rows.height);
         let mut lane = columns.intersection(across);
         for grid in chain(self.grids.beside_replicas, self.grids.beside_leaders) {
             let grid = grid.outer(GRID_MARGIN);
             if grid.intersects(lane) {
-                lane = beside_grid(lane, Some(grid));
+                lane = without_grid_columns(lane, Some(grid));
             }
         }
         lane
@@ -191,12 +193,12 @@ impl<'a> ClusterLayout<'a> {
 
     /// Divides `lane` into one column per box below it. If more boxes are above the lane than
     /// below, the upper boxes get the columns instead. Acceptors always get their own columns.
-    pub(super) fn columns(&self, lane: Rect) -> Vec<Rect> {
-        let touching = |y: u16| -> Vec<_> {
+    pub(super) fn lane_columns(&self, lane: Rect) -> Vec<Rect> {
+        let boxes_at_y = |y: u16| -> Vec<_> {
             let row = Rect::new(lane.x, y, lane.width, 1);
             self.nodes.iter().filter(|node| node.box_area.intersects(row)).collect()
         };
-        let (above, below) = (touching(lane.y.saturating_sub(1)), touching(lane.bottom()));
+        let (above, below) = (boxes_at_y(lane.y.saturating_sub(1)), boxes_at_y(lane.bottom()));
         let has_acceptors = below.iter().any(|node| matches!(node.process, ProcessId::Acceptor(_)));
         let owners = if has_acceptors || below.len() >= above.len() { below } else { above };
         let column = |node: &NodeBoxAndLane| {
@@ -206,86 +208,91 @@ impl<'a> ClusterLayout<'a> {
     }
 
     /// Returns the boxes of `first` and `second`, if only a lane lies between their rows.
-    pub(super) fn facing_boxes(&self, first: ProcessId, second: ProcessId) -> Option<[Rect; 2]> {
+    pub(super) fn boxes_across_one_lane(
+        &self,
+        first: ProcessId,
+        second: ProcessId,
+    ) -> Option<[Rect; 2]> {
         let (first, second) = (self.box_and_lane(first)?, self.box_and_lane(second)?);
         let is_adjacent =
             first.box_area.bottom() == second.lane.y || second.box_area.bottom() == first.lane.y;
         is_adjacent.then_some([first.box_area, second.box_area])
     }
 
-    fn from_role_rows(
+    fn from_role_bands(
         picture: &'a ClusterPicture<'a>,
-        mut role_rows: Vec<RoleRow>,
+        mut role_bands: Vec<RoleBand>,
         area: Rect,
         grid_width: Option<u16>,
-        measure: MeasureNeeds,
+        measure: MeasureNeededRows,
     ) -> Option<Self> {
         let cluster = picture.cluster;
         let grid_width = grid_width
-            .filter(|width| !cluster.is_colocated && has_room_for_grids(&role_rows, area, *width));
-        let place = |room| place_partition_sides(&role_rows, &picture.sides, area, room);
+            .filter(|width| !cluster.is_colocated && has_room_for_grids(&role_bands, area, *width));
+        let place =
+            |grid_width| place_partition_sides(&role_bands, &picture.sides, area, grid_width);
         let sides = place(grid_width).or_else(|| place(None))?;
-        let spare = area.height.checked_sub(total_height(picture, &role_rows))?;
-        let lay_out = |role_rows: &mut [RoleRow], spare| {
-            let clients = SpareRows(spare).distribute(role_rows, !picture.clients.is_empty());
-            Self::place(picture, role_rows, clients, sides.clone(), area, grid_width)
+        let spare_rows = area.height.checked_sub(height_without_clients(picture, &role_bands))?;
+        let lay_out = |role_bands: &mut [RoleBand], spare_rows| {
+            let clients = SpareRows(spare_rows).distribute(role_bands, !picture.clients.is_empty());
+            Self::place(picture, role_bands, clients, sides.clone(), area, grid_width)
         };
         // Try without the needed heights first. Most pages fit anyway, and so have their boxes in
         // the same places as the page before.
-        let mut default_rows = role_rows.clone();
-        let default_layout = lay_out(&mut default_rows, spare);
+        let mut default_bands = role_bands.clone();
+        let default_layout = lay_out(&mut default_bands, spare_rows);
         let needs = measure(&default_layout);
-        if default_rows.iter().all(|row| row.meets(row.largest_need(&needs))) {
+        if default_bands.iter().all(|band| band.has_at_least(band.largest_need(&needs))) {
             return Some(default_layout);
         }
-        for row in &mut role_rows {
-            row.needed = row.largest_need(&needs);
+        for band in &mut role_bands {
+            band.needed = band.largest_need(&needs);
         }
         // A top lane that no message of the page enters is only a margin, so it gives up its row.
-        let top = role_rows.first_mut().filter(|top| top.needed.lane == 0);
-        let margin = top.map_or(0, |top| std::mem::take(&mut top.lane_rows));
-        Some(lay_out(&mut role_rows, spare + margin))
+        let top = role_bands.first_mut().filter(|top| top.needed.lane == 0);
+        let freed_rows = top.map_or(0, |top| std::mem::take(&mut top.lane_rows));
+        Some(lay_out(&mut role_bands, spare_rows + freed_rows))
     }
 
     fn place(
         picture: &'a ClusterPicture<'a>,
-        role_rows: &[RoleRow],
+        role_bands: &[RoleBand],
         client_rows: u16,
         sides: Vec<PartitionSide<'a>>,
         area: Rect,
         grid_width: Option<u16>,
     ) -> Self {
-        let unused = area.height - total_height(picture, role_rows) - client_rows;
+        let unused = area.height - height_without_clients(picture, role_bands) - client_rows;
         let heights = [unused / 2, caption_rows(picture), client_rows].map(Length);
-        let [_, caption, client_band, roles] =
+        let [_, caption, client_area, roles] =
             Layout::vertical(heights.into_iter().chain([Fill(1)])).areas(area);
-        let bands = Layout::vertical(role_rows.iter().map(RoleRow::height)).split(roles);
-        let grid_beside = |role| {
-            let index = role_rows.iter().position(|row| row.role == role)?;
-            place_grid(&role_rows[index].processes, &sides, bands[index], grid_width?)
+        let band_areas = Layout::vertical(role_bands.iter().map(RoleBand::height)).split(roles);
+        let grid_area_for = |role| {
+            let index = role_bands.iter().position(|band| band.role == role)?;
+            place_grid(&role_bands[index].processes, &sides, band_areas[index], grid_width?)
         };
-        let (log_grid, vote_grid) = (grid_beside(Replicas), grid_beside(Leaders));
+        let (log_grid, vote_grid) = (grid_area_for(Replicas), grid_area_for(Leaders));
 
         let mut nodes = Vec::new();
-        for (role_row, band) in role_rows.iter().zip(bands.iter()) {
-            let band = match role_row.role {
-                Replicas => beside_grid(*band, log_grid),
-                Leaders => beside_grid(*band, vote_grid),
-                Acceptors => *band,
+        for (role_band, band_area) in role_bands.iter().zip(band_areas.iter()) {
+            let band_area = match role_band.role {
+                Replicas => without_grid_columns(*band_area, log_grid),
+                Leaders => without_grid_columns(*band_area, vote_grid),
+                Acceptors => *band_area,
             };
-            for (process, cell) in place_boxes(&role_row.processes, &sides, band) {
+            for (process, cell) in place_boxes(&role_band.processes, &sides, band_area) {
                 let [lane, box_area] =
-                    Layout::vertical([Length(role_row.lane_rows), Fill(1)]).areas(cell);
+                    Layout::vertical([Length(role_band.lane_rows), Fill(1)]).areas(cell);
                 nodes.push(NodeBoxAndLane { process, box_area, lane });
             }
         }
         nodes.retain(|node| picture.node(node.process).is_some());
-        // If replicas are above the vote grid, their messages need the leaders' lane, so the grid
-        // starts below that lane. Under the log grid, it may use the lane's rows too.
+        // The vote grid may extend up into the leaders' lane only if the log grid is right above
+        // it. Otherwise replicas are above it, and their messages need that lane.
         let vote_grid = vote_grid.map(|grid| {
             let is_below_log = log_grid.is_some_and(|log| log.x == grid.x);
-            let leaders = role_rows.iter().find(|row| row.role == Leaders);
-            let lane_rows = leaders.filter(|_| !is_below_log).map_or(0, |row| row.lane_rows);
+            let leaders = role_bands.iter().find(|band| band.role == Leaders);
+            let lane_rows = leaders.filter(|_| !is_below_log).map_or(0, |band| band.lane_rows);
             Layout::vertical([Length(lane_rows), Fill(1)]).areas::<2>(grid)[1]
         });
         let largest = sides.iter().find(|side| side.view.is_largest);
@@ -293,9 +300,9 @@ impl<'a> ClusterLayout<'a> {
         Self {
             picture,
             nodes,
-            clients: place_boxes(&clients, &sides, beside_grid(client_band, log_grid)),
+            clients: place_boxes(&clients, &sides, without_grid_columns(client_area, log_grid)),
             caption,
-            is_spacious: is_spacious(area),
+            has_rows_to_spare: has_rows_to_spare(area),
             grids: GridAreas {
                 beside_replicas: log_grid.map(|area| area.inner(GRID_MARGIN)),
                 beside_leaders: vote_grid.map(|area| area.inner(GRID_MARGIN)),
@@ -306,7 +313,7 @@ impl<'a> ClusterLayout<'a> {
     }
 }
 
-impl RoleRow {
+impl RoleBand {
     fn new(picture: &ClusterPicture<'_>, role: ProcessGroup) -> Option<Self> {
         let has_role = |process| ProcessGroup::of_process(process) == Some(role);
         // Each server has a column, which stays empty where its process is hidden.
@@ -318,14 +325,14 @@ impl RoleRow {
             .collect();
         let nodes = picture.nodes.iter().filter(|node| has_role(node.name.process));
         let NodeView { name, fields, .. } = nodes.max_by_key(|node| node.fields.len())?;
-        let is_flexible = picture.has_flexible_boxes;
-        let is_optional = |field| is_flexible && optional_fields(name.process).contains(&field);
+        let may_omit_fields = picture.has_flexible_boxes;
+        let is_optional = |field| may_omit_fields && optional_fields(name.process).contains(&field);
         let required = fields.iter().filter(|field| !is_optional(field.field));
         let has_list = fields.iter().any(|field| field.is_list);
         let (lane, extra_rows) = match role {
             // Most messages go to or from an acceptor, and `accepted` is the longest list.
             Acceptors => (4, 3 * u16::from(has_list)),
-            // A leader says what it is waiting for.
+            // The extra row is for the status line, which says what the leader waits for.
             Leaders => (2, 1),
             Replicas => (2, 0),
         };
@@ -335,20 +342,20 @@ impl RoleRow {
             processes,
             lane_rows: 1,
             text_rows: required.count().max(1) as u16,
-            needed: NodeRows::default(),
-            comfortable: NodeRows { lane, text },
+            needed: LaneAndTextRows::default(),
+            comfortable: LaneAndTextRows { lane, text },
             has_list,
         })
     }
 
-    /// Returns the largest need among this row's roles. Replicas and leaders may share a row.
-    fn largest_need(&self, needs: &BTreeMap<ProcessGroup, NodeRows>) -> NodeRows {
+    /// Returns the largest need among this band's roles. Replicas and leaders may share a band.
+    fn largest_need(&self, needs: &BTreeMap<ProcessGroup, LaneAndTextRows>) -> LaneAndTextRows {
         let roles = self.processes.iter().filter_map(|&process| ProcessGroup::of_process(process));
         let needs = roles.filter_map(|role| needs.get(&role).copied());
-        needs.fold(NodeRows::default(), NodeRows::max)
+        needs.fold(LaneAndTextRows::default(), LaneAndTextRows::max)
     }
 
-    const fn meets(&self, need: NodeRows) -> bool {
+    const fn has_at_least(&self, need: LaneAndTextRows) -> bool {
         self.lane_rows >= need.lane && self.text_rows >= need.text
     }
 
@@ -357,34 +364,33 @@ impl RoleRow {
     }
 }
 
-pub(super) const fn is_spacious(area: Rect) -> bool {
-    area.height >= MIN_SPACIOUS_HEIGHT
+pub(super) const fn has_rows_to_spare(area: Rect) -> bool {
+    area.height >= MIN_HEIGHT_WITH_ROWS_TO_SPARE
 }
 
-/// Returns the rows of everything but the clients.
-fn total_height(picture: &ClusterPicture<'_>, role_rows: &[RoleRow]) -> u16 {
-    caption_rows(picture) + role_rows.iter().map(RoleRow::height).sum::<u16>()
+fn height_without_clients(picture: &ClusterPicture<'_>, role_bands: &[RoleBand]) -> u16 {
+    caption_rows(picture) + role_bands.iter().map(RoleBand::height).sum::<u16>()
 }
 
 fn caption_rows(picture: &ClusterPicture<'_>) -> u16 {
     u16::from(picture.cluster.is_colocated || picture.cut_links.is_some())
 }
 
-/// Returns one role row for each role that has a visible process.
-fn visible_role_rows(picture: &ClusterPicture<'_>) -> Vec<RoleRow> {
-    ProcessGroup::ALL.into_iter().filter_map(|role| RoleRow::new(picture, role)).collect()
+/// Returns one band for each role that has a visible process.
+fn visible_role_bands(picture: &ClusterPicture<'_>) -> Vec<RoleBand> {
+    ProcessGroup::ALL.into_iter().filter_map(|role| RoleBand::new(picture, role)).collect()
 }
 
-/// Returns the role rows for a short area, in which replicas sit next to the leaders.
-fn rows_with_replicas_beside_leaders(picture: &ClusterPicture<'_>) -> Option<Vec<RoleRow>> {
+/// Returns the bands for a short area, in which replicas sit next to the leaders.
+fn bands_with_replicas_beside_leaders(picture: &ClusterPicture<'_>) -> Option<Vec<RoleBand>> {
     if picture.cluster.is_colocated {
         return None;
     }
-    let replicas = RoleRow::new(picture, Replicas)?;
-    let mut leaders = RoleRow::new(picture, Leaders)?;
+    let replicas = RoleBand::new(picture, Replicas)?;
+    let mut leaders = RoleBand::new(picture, Leaders)?;
     leaders.processes.splice(0..0, replicas.processes);
     leaders.text_rows = leaders.text_rows.max(replicas.text_rows);
-    Some(chain([leaders], RoleRow::new(picture, Acceptors)).collect())
+    Some(chain([leaders], RoleBand::new(picture, Acceptors)).collect())
 }
 
 /// The height toward which boxes and lanes grow.
@@ -405,56 +411,56 @@ impl SpareRows {
         taken
     }
 
-    /// Grows the boxes and lanes of `role_rows`, and returns the rows of the clients.
-    fn distribute(&mut self, role_rows: &mut [RoleRow], has_clients: bool) -> u16 {
+    /// Grows the boxes and lanes of `role_bands`, and returns the height given to the clients.
+    fn distribute(&mut self, role_bands: &mut [RoleBand], has_clients: bool) -> u16 {
         let half = |lacking: u16| lacking.div_ceil(2);
-        self.grow(role_rows, HeightGoal::Needed, half);
-        self.grow(role_rows, HeightGoal::Needed, identity);
-        let (upper, lower) = role_rows.split_at_mut(role_rows.len().saturating_sub(2));
+        self.grow(role_bands, HeightGoal::Needed, half);
+        self.grow(role_bands, HeightGoal::Needed, identity);
+        let (upper, lower) = role_bands.split_at_mut(role_bands.len().saturating_sub(2));
         self.grow(lower, HeightGoal::Comfortable, half);
-        let mut clients = self.take(has_clients.into());
+        let mut client_rows = self.take(has_clients.into());
         self.grow(upper, HeightGoal::Comfortable, |lacking| lacking / 2);
-        self.grow(role_rows, HeightGoal::Comfortable, identity);
+        self.grow(role_bands, HeightGoal::Comfortable, identity);
 
-        let share = self.0 / LIST_GROWTH_DIVISOR;
-        if has_clients && share > 0 {
-            clients += self.take(BORDER_ROWS);
+        let extra_list_rows = self.0 / SPARE_ROWS_PER_EXTRA_LIST_ROW;
+        if has_clients && extra_list_rows > 0 {
+            client_rows += self.take(BORDER_ROWS);
         }
-        for row in role_rows.iter_mut().filter(|row| row.has_list) {
-            row.text_rows += self.take(share);
+        for band in role_bands.iter_mut().filter(|band| band.has_list) {
+            band.text_rows += self.take(extra_list_rows);
         }
         for _ in 0..self.0 {
-            for (index, row) in role_rows.iter_mut().enumerate().rev() {
+            for (index, band) in role_bands.iter_mut().enumerate().rev() {
                 let limit = match index {
                     0 if !has_clients => MAX_TOP_LANE_ROWS,
-                    _ => MAX_LANE_STRETCH * row.comfortable.lane,
+                    _ => MAX_LANE_GROWTH_FACTOR * band.comfortable.lane,
                 };
-                row.lane_rows += self.take((row.lane_rows < limit).into());
+                band.lane_rows += self.take((band.lane_rows < limit).into());
             }
         }
-        clients
+        client_rows
     }
 
-    /// Gives each box and lane, from the bottom up, its `share` of the rows that it lacks to reach
-    /// its `goal`.
-    fn grow(&mut self, role_rows: &mut [RoleRow], goal: HeightGoal, share: fn(u16) -> u16) {
-        let mut parts = Vec::new();
-        for row in role_rows.iter_mut().rev() {
-            let NodeRows { lane, text } = match goal {
-                HeightGoal::Needed => row.needed,
-                HeightGoal::Comfortable => row.comfortable,
+    /// Grows each box and lane toward its `goal`, from the bottom up. `portion_of` maps the rows
+    /// that it lacks to the rows that it gets.
+    fn grow(&mut self, role_bands: &mut [RoleBand], goal: HeightGoal, portion_of: fn(u16) -> u16) {
+        let mut heights_and_goals = Vec::new();
+        for band in role_bands.iter_mut().rev() {
+            let LaneAndTextRows { lane, text } = match goal {
+                HeightGoal::Needed => band.needed,
+                HeightGoal::Comfortable => band.comfortable,
             };
-            parts.extend([(&mut row.text_rows, text), (&mut row.lane_rows, lane)]);
+            heights_and_goals.extend([(&mut band.text_rows, text), (&mut band.lane_rows, lane)]);
         }
-        // Extra rows in the bottom boxes often stay blank. So serve those boxes third: after their
-        // lane, where most messages are, and after the boxes above that lane.
+        // Extra rows in the bottom boxes often stay blank, so change the order to: the bottom lane
+        // (where most messages are), the boxes above it, and then the bottom boxes.
         if goal == HeightGoal::Comfortable
-            && let Some(first_three) = parts.get_mut(..3)
+            && let Some(first_three) = heights_and_goals.get_mut(..3)
         {
             first_three.rotate_left(1);
         }
-        for (rows, goal_rows) in parts {
-            *rows += self.take(share(goal_rows.saturating_sub(*rows)));
+        for (rows, goal_rows) in heights_and_goals {
+            *rows += self.take(portion_of(goal_rows.saturating_sub(*rows)));
         }
     }
 }
@@ -462,19 +468,19 @@ impl SpareRows {
 /// Divides `area` among the sides of a partition, so that the narrowest box is as wide as possible.
 /// On the largest side, the replicas and leaders leave `grid_width` for the grids.
 fn place_partition_sides<'a>(
-    role_rows: &[RoleRow],
+    role_bands: &[RoleBand],
     sides: &'a [SideView],
     area: Rect,
     grid_width: Option<u16>,
 ) -> Option<Vec<PartitionSide<'a>>> {
     let side_width = |index: usize, box_width: u16| {
-        let row_width = |row: &RoleRow| {
+        let band_width = |band: &RoleBand| {
             let boxes =
-                processes_on_partition_side(&row.processes, &sides[index].processes).len() as u16;
-            let has_grids = sides[index].is_largest && row.role != Acceptors;
+                processes_on_partition_side(&band.processes, &sides[index].processes).len() as u16;
+            let has_grids = sides[index].is_largest && band.role != Acceptors;
             boxes * box_width + grid_width.filter(|_| has_grids).unwrap_or(0)
         };
-        role_rows.iter().map(row_width).fold(box_width, u16::max)
+        role_bands.iter().map(band_width).fold(box_width, u16::max)
     };
     let side_widths = |box_width| (0..sides.len()).map(move |index| side_width(index, box_width));
     let walls = WALL_WIDTH * (sides.len() as u16 - 1);
@@ -490,12 +496,13 @@ fn place_partition_sides<'a>(
     Some(sides.map(|(view, area)| PartitionSide { view, area }).collect())
 }
 
-/// Returns `width` columns for a grid at one end of `band`, if the boxes of `processes` can spare
-/// them. The largest side of a partition is preferred, and a smaller side must have no client.
+/// Returns `width` columns for a grid at one end of `band_area`, if the boxes of `processes` can
+/// spare them. The largest side of a partition is preferred, and a smaller side is used only if it
+/// has no client.
 fn place_grid(
     processes: &[ProcessId],
     sides: &[PartitionSide<'_>],
-    band: Rect,
+    band_area: Rect,
     width: u16,
 ) -> Option<Rect> {
     let has_client = |side: &PartitionSide<'_>| {
@@ -507,39 +514,40 @@ fn place_grid(
         let columns = boxes.max(has_client(side).into());
         columns * MIN_PARTITIONED_BOX_WIDTH + width <= side.area.width
     };
-    let mut ends = [(sides.last()?, band.right() - width), (sides.first()?, band.x)];
-    ends.sort_by_key(|(side, _)| !side.view.is_largest);
-    let is_free =
+    let mut outer_sides =
+        [(sides.last()?, band_area.right() - width), (sides.first()?, band_area.x)];
+    outer_sides.sort_by_key(|(side, _)| !side.view.is_largest);
+    let can_hold_grid =
         |side: &PartitionSide<'_>| has_room(side) && (side.view.is_largest || !has_client(side));
-    let (_, x) = ends.into_iter().find(|(side, _)| is_free(side))?;
-    Some(Rect { x, width, ..band })
+    let (_, x) = outer_sides.into_iter().find(|(side, _)| can_hold_grid(side))?;
+    Some(Rect { x, width, ..band_area })
 }
 
-/// Returns `band` without the columns of `grid`, which is at one of its ends.
-fn beside_grid(band: Rect, grid: Option<Rect>) -> Rect {
+/// Returns `band_area` without the columns of `grid`, which is at one of its ends.
+fn without_grid_columns(band_area: Rect, grid: Option<Rect>) -> Rect {
     let Some(grid) = grid else {
-        return band;
+        return band_area;
     };
-    if grid.x <= band.x {
-        let (x, width) = (grid.right(), band.right().saturating_sub(grid.right()));
-        return Rect { x, width, ..band };
+    if grid.x <= band_area.x {
+        let (x, width) = (grid.right(), band_area.right().saturating_sub(grid.right()));
+        return Rect { x, width, ..band_area };
     }
-    Rect { width: grid.x - band.x, ..band }
+    Rect { width: grid.x - band_area.x, ..band_area }
 }
 
 fn processes_on_partition_side(processes: &[ProcessId], side: &[ProcessId]) -> Vec<ProcessId> {
     processes.iter().copied().filter(|process| side.contains(process)).collect()
 }
 
-/// Places as many of `processes` as fit in `band`, each on its side of the partition.
+/// Places as many of `processes` as fit in `band_area`, each on its side of the partition.
 fn place_boxes(
     processes: &[ProcessId],
     sides: &[PartitionSide<'_>],
-    band: Rect,
+    band_area: Rect,
 ) -> Vec<(ProcessId, Rect)> {
     let mut boxes = Vec::new();
     for side in sides {
-        let row = band.intersection(side.area);
+        let row = band_area.intersection(side.area);
         let processes = processes_on_partition_side(processes, &side.view.processes);
         let count = processes.len().min((row.width / MIN_BOX_WIDTH).into());
         boxes.extend(processes.into_iter().zip(center_boxes_in_row(row, count)));
@@ -549,8 +557,8 @@ fn place_boxes(
 
 /// Returns `true` if the replicas and the leaders still fit after giving up `width` columns of
 /// `area`.
-fn has_room_for_grids(role_rows: &[RoleRow], area: Rect, width: u16) -> bool {
-    let [replicas, leaders, _] = role_rows else {
+fn has_room_for_grids(role_bands: &[RoleBand], area: Rect, width: u16) -> bool {
+    let [replicas, leaders, _] = role_bands else {
         return false;
     };
     let boxes = replicas.processes.len().max(leaders.processes.len()) as u16;
@@ -559,8 +567,8 @@ fn has_room_for_grids(role_rows: &[RoleRow], area: Rect, width: u16) -> bool {
 
 /// Centers `count` boxes of equal width in `row`.
 fn center_boxes_in_row(row: Rect, count: usize) -> Vec<Rect> {
-    let pitch = row.width / count.max(1) as u16;
-    let spacing = pitch.saturating_sub(COMFORTABLE_BOX_WIDTH + 2).min(2);
-    let width = (pitch - spacing).min(MAX_BOX_WIDTH);
+    let width_per_box = row.width / count.max(1) as u16;
+    let spacing = width_per_box.saturating_sub(COMFORTABLE_BOX_WIDTH + 2).min(2);
+    let width = (width_per_box - spacing).min(MAX_BOX_WIDTH);
     Layout::horizontal(vec![width; count]).flex(Flex::Center).spacing(spacing).split(row).to_vec()
 }

@@ -1,4 +1,5 @@
-//! Measures the rows that the boxes, and the lanes of messages above them, need for their contents.
+//! Measures how many rows the processes' boxes need, and how many their *lanes* need. A lane is the
+//! gap above a row of boxes, in which messages are drawn.
 //!
 //! Each function takes a *draft*: a layout whose widths are final, but whose heights are not.
 
@@ -6,8 +7,8 @@ use std::collections::BTreeMap;
 
 use itertools::Itertools;
 
-use super::layout::{ClusterLayout, NodeRows};
-use super::stack::LabelCell;
+use super::layout::{ClusterLayout, LaneAndTextRows};
+use super::stack::LabelSpot;
 use crate::engine::narration::ProcessGroup;
 use crate::tui::scene::picture::ClusterPicture;
 
@@ -16,16 +17,17 @@ const WIRE_ROWS: u16 = 2;
 /// On screen, a lane asks for no more rows than this. Messages without a row are drawn as dots.
 const MAX_NEEDED_LANE_ROWS: u16 = 3;
 
-type Needs = BTreeMap<ProcessGroup, NodeRows>;
+type NeededRowsByRole = BTreeMap<ProcessGroup, LaneAndTextRows>;
 
-/// Returns the rows that each role needs to fit every step of the lesson's page.
-pub(super) fn needs_on_screen(draft: &ClusterLayout<'_>) -> Needs {
-    let mut needs = needs_of(draft, &draft.picture.page_pictures);
-    for place in &draft.nodes {
-        // In a task, the student may send a message through a lane that the solution doesn't use.
-        let is_in_lane = |cell: LabelCell<'_>| cell.column.lane.y == place.lane.y;
-        let is_lane_used = draft.picture.is_open_ended || LabelCell::all(draft).any(is_in_lane);
-        if let Some(role) = ProcessGroup::of_process(place.process) {
+/// Returns the rows that each role needs on screen. In a lesson, they fit every step of the page.
+pub(super) fn needed_rows_on_screen(draft: &ClusterLayout<'_>) -> NeededRowsByRole {
+    let mut needs = needed_rows_for(draft, &draft.picture.page_pictures);
+    for placed_node in &draft.nodes {
+        // A lane that is in use gets at least one row, even if no measured step used it: a student
+        // may stray from a task's solution.
+        let is_in_lane = |spot: LabelSpot<'_>| spot.column.lane.y == placed_node.lane.y;
+        let is_lane_used = draft.picture.is_open_ended || LabelSpot::all(draft).any(is_in_lane);
+        if let Some(role) = ProcessGroup::of_process(placed_node.process) {
             let need = needs.entry(role).or_default();
             need.lane = need.lane.clamp(is_lane_used.into(), MAX_NEEDED_LANE_ROWS);
         }
@@ -34,35 +36,40 @@ pub(super) fn needs_on_screen(draft: &ClusterLayout<'_>) -> Needs {
 }
 
 /// Returns the rows that each role needs in an exported figure, which shows a single step.
-pub(super) fn needs_in_figure(draft: &ClusterLayout<'_>) -> Needs {
-    let mut needs = needs_of(draft, std::slice::from_ref(draft.picture));
+pub(super) fn needed_rows_in_figure(draft: &ClusterLayout<'_>) -> NeededRowsByRole {
+    let mut needs = needed_rows_for(draft, std::slice::from_ref(draft.picture));
     for need in needs.values_mut().filter(|need| need.lane > 0) {
         need.lane = need.lane.saturating_add(WIRE_ROWS);
     }
     needs
 }
 
-fn needs_of<'a>(draft: &ClusterLayout<'a>, pictures: &'a [ClusterPicture<'a>]) -> Needs {
-    let mut needs = Needs::new();
+fn needed_rows_for<'a>(
+    draft: &ClusterLayout<'a>,
+    pictures: &'a [ClusterPicture<'a>],
+) -> NeededRowsByRole {
+    let mut needs = NeededRowsByRole::new();
     for picture in pictures {
         let layout = ClusterLayout { picture, ..draft.clone() };
         let (delivered, waiting): (Vec<_>, Vec<_>) =
-            LabelCell::all(&layout).partition(|cell| cell.label.message.is_just_delivered());
-        let stacks = waiting.iter().counts_by(|cell| cell.column.area);
-        for place in &layout.nodes {
+            LabelSpot::all(&layout).partition(|spot| spot.label.message.is_just_delivered());
+        let label_counts_by_column = waiting.iter().counts_by(|spot| spot.column.area);
+        for placed_node in &layout.nodes {
             let (Some(role), Some(node)) =
-                (ProcessGroup::of_process(place.process), picture.node(place.process))
+                (ProcessGroup::of_process(placed_node.process), picture.node(placed_node.process))
             else {
                 continue;
             };
-            let in_lane = stacks.iter().filter(|(column, _)| column.y == place.lane.y);
-            let labels = in_lane.map(|(_, &count)| count as u16).max();
+            let in_lane =
+                label_counts_by_column.iter().filter(|(column, _)| column.y == placed_node.lane.y);
+            let max_labels_in_column = in_lane.map(|(_, &count)| count as u16).max();
             // A delivered message may reach across several columns, so it needs a row of its own.
-            let has_delivered = delivered.iter().any(|cell| cell.column.lane.y == place.lane.y);
+            let has_delivered =
+                delivered.iter().any(|spot| spot.column.lane.y == placed_node.lane.y);
             let need = needs.entry(role).or_default();
-            *need = need.max(NodeRows {
-                lane: labels.unwrap_or(0).saturating_add(has_delivered.into()),
-                text: node.rows_for_all_text(place.box_area.width),
+            *need = need.max(LaneAndTextRows {
+                lane: max_labels_in_column.unwrap_or(0).saturating_add(has_delivered.into()),
+                text: node.rows_for_all_text(placed_node.box_area.width),
             });
         }
     }

@@ -12,8 +12,8 @@
 //! ╭ Acceptor A0 ───────────╮╭ Acceptor A1 ────╮
 //! ```
 //!
-//! There is one exception: if a prominent delivered message finds no room, the first pass is
-//! repeated around it.
+//! There is one exception: if an important delivered message finds no room, its place is reserved
+//! and the first pass is repeated.
 //!
 //! A step is taken at once, and animated afterward. While its message travels, the screen shows the
 //! state before the step.
@@ -26,7 +26,7 @@ use super::dots::{DotFormat, DotRow, Dots};
 use super::labels::{MessageLabel, PlacedLabel};
 use super::layout::ClusterLayout;
 use super::route::{Route, position_along};
-use super::stack::{LabelCell, Stack};
+use super::stack::{LabelSpot, Stack};
 use super::wires::Wire;
 use crate::engine::sim::Envelope;
 use crate::tui::scene::picture::{MessageView, Motion, Prominence, WireKind, WireView};
@@ -37,7 +37,7 @@ use crate::tui::widgets::theme::DIM;
 /// The labels, dots and wires of one screen, with their places.
 pub(super) struct MessageLayer<'a> {
     layout: &'a ClusterLayout<'a>,
-    cells: Vec<LabelCell<'a>>,
+    spots: Vec<LabelSpot<'a>>,
     dots: Vec<(DotRow<'a>, Rect)>,
     wires: Vec<Wire>,
 }
@@ -45,96 +45,98 @@ pub(super) struct MessageLayer<'a> {
 /// Placing labels and dots.
 impl<'a> MessageLayer<'a> {
     pub(super) fn new(layout: &'a ClusterLayout<'a>) -> Self {
-        let mut waiting: Vec<_> = LabelCell::all(layout).collect();
+        let mut waiting: Vec<_> = LabelSpot::all(layout).collect();
         // A picture lists its delivered message last.
         let delivered = waiting
-            .pop_if(|cell| cell.label.message.is_just_delivered())
-            .and_then(|cell| move_to_receiver(layout, cell));
-        let stack = |reserved| Self::of_waiting(layout, waiting.clone(), reserved);
-        let (mut layer, mut displaced) = stack(Rect::ZERO);
-        if let Some(cell) =
-            delivered.filter(|cell| layer.room_to_the_right(cell).width < cell.area.width)
+            .pop_if(|spot| spot.label.message.is_just_delivered())
+            .and_then(|spot| move_to_receiver(layout, spot));
+        let place_waiting_around =
+            |reserved| Self::with_waiting_messages(layout, waiting.clone(), reserved);
+        let (mut layer, mut displaced) = place_waiting_around(Rect::ZERO);
+        if let Some(spot) =
+            delivered.filter(|spot| layer.room_to_the_right(spot).width < spot.area.width)
         {
-            let (rearranged, displaced_by_delivery) = stack(cell.area);
-            let makes_way = match cell.label.message.prominence {
+            let (rearranged, displaced_by_delivery) = place_waiting_around(spot.area);
+            let should_waiting_labels_make_way = match spot.label.message.prominence {
                 Prominence::Highlighted => true,
-                Prominence::Featured => cell.column.lane.height > 1,
-                Prominence::Picked => rearranged.cells.len() >= layer.cells.len(),
+                Prominence::Featured => spot.column.lane.height > 1,
+                Prominence::Picked => rearranged.spots.len() >= layer.spots.len(),
                 _ => false,
             };
-            if makes_way {
+            if should_waiting_labels_make_way {
                 (layer, displaced) = (rearranged, displaced_by_delivery);
             }
         }
-        if let Some(cell) = delivered {
-            layer.add_delivered(cell, &displaced);
+        if let Some(spot) = delivered {
+            layer.add_delivered(spot, &displaced);
         }
         layer.add_wires();
         layer
     }
 
     /// Places the waiting messages in all rows that don't touch `reserved`. Also returns the
-    /// *displaced* messages, whose column has no other row.
-    fn of_waiting(
+    /// *displaced* messages: those for which `reserved` leaves no row in their column.
+    fn with_waiting_messages(
         layout: &'a ClusterLayout<'a>,
-        mut cells: Vec<LabelCell<'a>>,
+        mut spots: Vec<LabelSpot<'a>>,
         reserved: Rect,
     ) -> (Self, Dots<'a>) {
-        let mut layer = Self { layout, cells: Vec::new(), dots: Vec::new(), wires: Vec::new() };
-        cells.sort_by_key(|cell| cell.column.area.as_position());
+        let mut layer = Self { layout, spots: Vec::new(), dots: Vec::new(), wires: Vec::new() };
+        spots.sort_by_key(|spot| spot.column.area.as_position());
         let mut displaced = Dots::default();
-        for column in cells.chunk_by(|first, second| first.column.area == second.column.area) {
-            let stack = Stack::new(column.to_vec(), reserved, layout.is_spacious);
-            layer.cells.extend(stack.cells);
+        for column in spots.chunk_by(|first, second| first.column.area == second.column.area) {
+            let stack = Stack::new(column.to_vec(), reserved, layout.has_rows_to_spare);
+            layer.spots.extend(stack.spots);
             layer.dots.extend(stack.dots);
-            displaced.append(stack.displaced);
+            displaced.append(stack.dots_without_row);
         }
         (layer, displaced)
     }
 
     /// Adds the `delivered` message if it fits. The messages that it has `displaced` follow it as
     /// dots.
-    fn add_delivered(&mut self, mut delivered: LabelCell<'a>, displaced: &Dots<'a>) {
+    fn add_delivered(&mut self, mut delivered: LabelSpot<'a>, displaced: &Dots<'a>) {
         let room = self.room_to_the_right(&delivered);
         if !displaced.is_empty() {
             delivered.area = room;
-            self.dots.push(delivered.share_row_with(displaced, DotFormat::Words));
-            self.cells.push(delivered);
+            self.dots.push(delivered.share_row_with(displaced, DotFormat::DigitsAndWords));
+            self.spots.push(delivered);
         } else if delivered.label.fits(room.width) {
             delivered.area = delivered.area.intersection(room);
-            self.cells.push(delivered);
+            self.spots.push(delivered);
         }
     }
 
-    /// Returns the row of `cell`, from its left edge up to a blank before the next label, dots or
-    /// wire. It is empty if that edge is taken, or touches another label.
-    fn room_to_the_right(&self, cell: &LabelCell<'_>) -> Rect {
-        let Rect { x, y, .. } = cell.area;
-        if self.touches_another_message(cell, Position::new(x, y)) {
+    /// Returns the free part of the row of `spot`: from the spot's left edge to one blank before
+    /// the next label, dots or wire. The result is empty if another message is at or next to that
+    /// edge.
+    fn room_to_the_right(&self, spot: &LabelSpot<'_>) -> Rect {
+        let Rect { x, y, .. } = spot.area;
+        if self.touches_another_message(spot, Position::new(x, y)) {
             return Rect::new(x, y, 0, 1);
         }
-        let labels = self.other_cells(cell).map(|other| other.area);
+        let labels = self.other_spots(spot).map(|other| other.area);
         // A wire at `x` itself is the label's own.
         let wires = self.wire_areas().filter(|area| area.x > x);
         let right = chain!(labels, self.dot_areas(), wires)
             .filter(|obstacle| obstacle.y == y && obstacle.right() > x)
             .map(|obstacle| obstacle.x.saturating_sub(1))
-            .fold(cell.column.lane.right(), u16::min);
+            .fold(spot.column.lane.right(), u16::min);
         Rect::new(x, y, right.saturating_sub(x), 1)
     }
 
     /// Returns `true` if an arrowhead at `position` would seem to belong to the label or the dot of
-    /// a message other than the one in `cell`.
-    fn touches_another_message(&self, cell: &LabelCell<'_>, position: Position) -> bool {
+    /// a message other than the one in `spot`.
+    fn touches_another_message(&self, spot: &LabelSpot<'_>, position: Position) -> bool {
         let texts_in_row = self
-            .other_cells(cell)
+            .other_spots(spot)
             .filter(|other| other.area.y == position.y)
             .map(|other| other.label.place(other.area).area);
         chain(texts_in_row, self.dot_areas()).any(|area| widen(area).contains(position))
     }
 
-    fn other_cells(&self, cell: &LabelCell<'_>) -> impl Iterator<Item = &LabelCell<'a>> {
-        self.cells.iter().filter(|other| other.label.message != cell.label.message)
+    fn other_spots(&self, spot: &LabelSpot<'_>) -> impl Iterator<Item = &LabelSpot<'a>> {
+        self.spots.iter().filter(|other| other.label.message != spot.label.message)
     }
 
     fn dot_areas(&self) -> impl Iterator<Item = Rect> {
@@ -146,17 +148,17 @@ impl<'a> MessageLayer<'a> {
     }
 }
 
-/// Moves the `cell` of a delivered message to the end of its route, so that the label's arrowhead
+/// Moves the `spot` of a delivered message to the end of its route, so that the label's arrowhead
 /// touches the receiver.
 fn move_to_receiver<'a>(
     layout: &ClusterLayout<'_>,
-    mut cell: LabelCell<'a>,
-) -> Option<LabelCell<'a>> {
-    let route = Route::new(layout, cell.label, WireKind::Trail)?;
-    let end = route.cells.last()?;
-    let area = Rect::new(end.x, end.y, cell.label.compact_width(), 1);
-    cell.area = area.intersection(cell.column.lane);
-    Some(cell)
+    mut spot: LabelSpot<'a>,
+) -> Option<LabelSpot<'a>> {
+    let route = Route::new(layout, spot.label, WireKind::Trail)?;
+    let end = route.positions.last()?;
+    let area = Rect::new(end.x, end.y, spot.label.compact_width(), 1);
+    spot.area = area.intersection(spot.column.lane);
+    Some(spot)
 }
 
 /// Returns `area` with one more column on either side.
@@ -166,31 +168,33 @@ fn widen(area: Rect) -> Rect {
 
 /// Placing wires.
 impl MessageLayer<'_> {
-    /// Adds each wire that the picture asks for, if all its branches fit.
+    /// Adds the picture's wires that fit. A broadcast's wire has a branch for each message, and is
+    /// left out unless all branches fit.
     fn add_wires(&mut self) {
         let picture = self.layout.picture;
         for WireView { kind, mut messages } in picture.wires() {
             messages.retain(|message| picture.node(message.envelope.to).is_some());
             let branches = messages.into_iter().map(|message| {
-                let index = self.cells.iter().position(|cell| cell.label.message == message)?;
-                Some((index, self.try_branch(&self.cells[index], kind)?))
+                let index = self.spots.iter().position(|spot| spot.label.message == message)?;
+                Some((index, self.wire_if_it_fits(&self.spots[index], kind)?))
             });
             for (index, wire) in branches.collect::<Option<Vec<_>>>().unwrap_or_default() {
-                self.cells[index].label.wire = Some(kind);
+                self.spots[index].label.wire = Some(kind);
                 self.wires.push(wire);
             }
         }
     }
 
-    /// Returns the wire of `cell`, or `None` if it doesn't fit.
-    fn try_branch(&self, cell: &LabelCell<'_>, kind: WireKind) -> Option<Wire> {
-        let message = cell.label.message;
-        let route = Route::new(self.layout, cell.label, kind)?;
-        let arrowhead = *route.cells.last()?;
+    /// Returns the wire of `spot`, or `None` if it doesn't fit.
+    fn wire_if_it_fits(&self, spot: &LabelSpot<'_>, kind: WireKind) -> Option<Wire> {
+        let message = spot.label.message;
+        let route = Route::new(self.layout, spot.label, kind)?;
+        let arrowhead = *route.positions.last()?;
         // A label that covers the corner of its own wire would cut the line off from its arrowhead.
         let hides_corner = kind == WireKind::Trail
-            && route.corner().is_some_and(|corner| widen(cell.area).contains(corner));
-        if !route.can_be_wire || hides_corner || self.touches_another_message(cell, arrowhead) {
+            && route.corner().is_some_and(|corner| widen(spot.area).contains(corner));
+        if !route.has_room_for_wire || hides_corner || self.touches_another_message(spot, arrowhead)
+        {
             return None;
         }
         let style = if self.layout.picture.is_sender_down(message) {
@@ -199,16 +203,16 @@ impl MessageLayer<'_> {
             message_style(message.envelope, message.rejects)
         };
         let wire = Wire { route, kind, style };
-        let obstacles = self.obstacles(cell, kind);
+        let obstacles = self.obstacles(spot, kind);
         let is_blocked =
             wire.areas().any(|area| obstacles.iter().any(|obstacle| area.intersects(*obstacle)));
         (!is_blocked).then_some(wire)
     }
 
-    /// Returns the areas that the wire of `cell` must avoid.
-    fn obstacles(&self, cell: &LabelCell<'_>, kind: WireKind) -> Vec<Rect> {
-        let lane = cell.column.lane;
-        // A lane has only one wire that draws attention.
+    /// Returns the areas that the wire of `spot` must avoid.
+    fn obstacles(&self, spot: &LabelSpot<'_>, kind: WireKind) -> Vec<Rect> {
+        let lane = spot.column.lane;
+        // Only a thin background wire may be added to a lane that already has a wire.
         if kind != WireKind::Background && self.wire_areas().any(|area| area.intersects(lane)) {
             return vec![lane];
         }
@@ -216,14 +220,14 @@ impl MessageLayer<'_> {
         let may_pass_under_own_label = match kind {
             WireKind::Trail => true,
             // In the lane's first or last row, the label would hide the branches or the arrowhead.
-            WireKind::CenteredFan => cell.area.y != lane.y && cell.area.y != lane.bottom() - 1,
+            WireKind::CenteredFan => spot.area.y != lane.y && spot.area.y != lane.bottom() - 1,
             WireKind::Focus | WireKind::Fan | WireKind::Background => false,
         };
         if !may_pass_under_own_label {
-            obstacles.push(cell.area);
+            obstacles.push(spot.area);
         }
-        let sender = cell.label.message.envelope.from;
-        for other in self.other_cells(cell) {
+        let sender = spot.label.message.envelope.from;
+        for other in self.other_spots(spot) {
             let Envelope { from, to, .. } = *other.label.message.envelope;
             // Right beside a branch of L0's broadcast, a message of L1 would seem to come from L0.
             let needs_gap = kind == WireKind::Fan && from != sender && to != sender;
@@ -241,17 +245,17 @@ impl<'a> MessageLayer<'a> {
             dots.draw(*area, buf, clicks);
         }
         let mut moving_labels = Vec::new();
-        for cell in &self.cells {
-            if let Some(message) = self.moving_message(cell.label.message)
-                && let Some(label) = self.place_moving_label(cell, &message)
+        for spot in &self.spots {
+            if let Some(message) = self.moving_message(spot.label.message)
+                && let Some(label) = self.place_moving_label(spot, &message)
             {
                 moving_labels.push(label);
-                let is_whole_label_moving = message == *cell.label.message;
+                let is_whole_label_moving = message == *spot.label.message;
                 if is_whole_label_moving {
                     continue;
                 }
             }
-            self.place_label(cell).draw(buf, clicks);
+            self.place_label(spot).draw(buf, clicks);
         }
         // Moving labels come last, so that they pass over the others.
         for label in moving_labels {
@@ -259,23 +263,24 @@ impl<'a> MessageLayer<'a> {
         }
     }
 
-    /// Fits the text of a label that is at rest into its `cell`.
-    fn place_label(&self, cell: &LabelCell<'a>) -> PlacedLabel {
-        let label = cell.label;
+    /// Fits the text of a label that is at rest into its `spot`.
+    fn place_label(&self, spot: &LabelSpot<'a>) -> PlacedLabel {
+        let label = spot.label;
         if label.wire == Some(WireKind::CenteredFan) {
-            let mut placed = label.place(cell.area);
-            let center = cell.column.wire_x(WireKind::CenteredFan);
+            let mut placed = label.place(spot.area);
+            let center = spot.column.wire_x(WireKind::CenteredFan);
             placed.area.x = center.saturating_sub(placed.area.width / 2);
-            placed.area = placed.area.clamp(cell.area);
+            placed.area = placed.area.clamp(spot.area);
             return placed;
         }
 
-        // A label that is tagged or delivered may spill into empty columns, up to the next wire.
+        // A label may spill into empty columns, up to the next wire, if it ends in a tag such as
+        // "next" or its message was just delivered.
         let may_spill = !label.tag().is_empty() || label.message.is_just_delivered();
         if !may_spill {
-            return label.place(cell.area);
+            return label.place(spot.area);
         }
-        let mut room = cell.area.union(self.room_to_the_right(cell));
+        let mut room = spot.area.union(self.room_to_the_right(spot));
         let is_in_room =
             |wire: &Rect| wire.y == room.y && room.x < wire.x && wire.x <= room.right();
         let corners = self.wires.iter().filter_map(|wire| wire.route.corner());
@@ -286,54 +291,54 @@ impl<'a> MessageLayer<'a> {
         label.place(room)
     }
 
-    /// Returns the message that is being animated to or from the label of `owner`, if any.
+    /// Returns the message that is being animated to or from the label of `label_owner`, if any.
     ///
-    /// Of a merged label such as `p2a slots 1–3`, only the one message that leaves or joins it
-    /// moves.
-    fn moving_message(&self, owner: &MessageView<'a>) -> Option<MessageView<'a>> {
-        let single = |envelope| MessageView { envelope, other_slots: Vec::new(), ..*owner };
-        match (self.layout.picture.motion?, owner.newcomer) {
-            (Motion::Arriving { .. }, _) => owner.is_next.then(|| single(owner.envelope)),
-            (Motion::Leaving { .. }, Some(envelope)) => Some(single(envelope)),
-            (Motion::Leaving { .. }, None) => owner.is_new.then(|| owner.clone()),
+    /// If several messages share the label, as in `p2a slots 1–3`, only one of them moves.
+    fn moving_message(&self, label_owner: &MessageView<'a>) -> Option<MessageView<'a>> {
+        let unmerged = |envelope| MessageView { envelope, other_slots: Vec::new(), ..*label_owner };
+        match (self.layout.picture.motion?, label_owner.newcomer) {
+            (Motion::Arriving { .. }, _) => {
+                label_owner.is_next.then(|| unmerged(label_owner.envelope))
+            }
+            (Motion::Leaving { .. }, Some(envelope)) => Some(unmerged(envelope)),
+            (Motion::Leaving { .. }, None) => label_owner.is_new.then(|| label_owner.clone()),
         }
     }
 
-    /// Places the label of `message` on its way from its sender to `cell`, or from there to its
+    /// Places the label of `message` on its way from its sender to `spot`, or from there to its
     /// receiver.
     fn place_moving_label(
         &self,
-        cell: &LabelCell<'a>,
+        spot: &LabelSpot<'a>,
         message: &MessageView<'_>,
     ) -> Option<PlacedLabel> {
-        let mut label = if message == cell.label.message {
-            self.place_label(cell)
+        let mut label = if message == spot.label.message {
+            self.place_label(spot)
         } else {
-            MessageLabel { message, ..cell.label }.place(cell.area)
+            MessageLabel { message, ..spot.label }.place(spot.area)
         };
-        let at_rest = label.area;
+        let resting_area = label.area;
 
-        let kind = cell.label.wire.unwrap_or(WireKind::Focus);
-        let route = Route::new(self.layout, MessageLabel { message, ..cell.label }, kind)?.cells;
-        let waypoint = Position::new(cell.column.wire_x(kind), at_rest.y);
-        let waypoint_index = route.iter().position(|position| *position == waypoint)?;
+        let kind = spot.label.wire.unwrap_or(WireKind::Focus);
+        let route =
+            Route::new(self.layout, MessageLabel { message, ..spot.label }, kind)?.positions;
+        let resting_point = Position::new(spot.column.wire_x(kind), resting_area.y);
+        let resting_index = route.iter().position(|position| *position == resting_point)?;
         let position = match self.layout.picture.motion? {
-            Motion::Leaving { progress } => position_along(&route[..=waypoint_index], progress)?,
-            Motion::Arriving { progress, .. } => {
-                position_along(&route[waypoint_index..], progress)?
-            }
+            Motion::Leaving { progress } => position_along(&route[..=resting_index], progress)?,
+            Motion::Arriving { progress, .. } => position_along(&route[resting_index..], progress)?,
         };
 
-        // The label keeps the distance from the route that it has at rest.
-        let x = (position.x + at_rest.x).saturating_sub(waypoint.x);
-        label.area = Rect::new(x, position.y, at_rest.width, 1).clamp(cell.column.lane);
+        // The moving label is offset from the route by as many columns as the resting label.
+        let x = (position.x + resting_area.x).saturating_sub(resting_point.x);
+        label.area = Rect::new(x, position.y, resting_area.width, 1).clamp(spot.column.lane);
         // A reply stays in its own row rather than cover the delivered message that caused it.
         let covers_delivered = self
-            .cells
+            .spots
             .iter()
             .any(|other| other.label.message.is_just_delivered() && other.area.y == position.y);
         if covers_delivered {
-            label.area.y = at_rest.y;
+            label.area.y = resting_area.y;
         }
         Some(label)
     }

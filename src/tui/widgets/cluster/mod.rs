@@ -13,7 +13,8 @@
 //!
 //! A *lane* is the gap above a row of boxes, where the messages wait. It is like a table, with one
 //! *column* per box and one label (the text of a message) per cell. A *wall* is the `║` between two
-//! sides of a partition. For *dot*, *wire* and *crowd*, see [`crate::tui::scene::picture`].
+//! sides of a partition. A *dot*, `●`, stands for a message without a label, and a *wire*, `┃`,
+//! leads to a message's receiver.
 //!
 //! Drawing takes three steps:
 //!
@@ -69,7 +70,8 @@ pub(super) fn draw(
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) -> GridAreas {
-    let Some(layout) = ClusterLayout::new(picture, area, grid_width, measure::needs_on_screen)
+    let Some(layout) =
+        ClusterLayout::new(picture, area, grid_width, measure::needed_rows_on_screen)
     else {
         draw_tables(picture, area, buf, clicks);
         return GridAreas::default();
@@ -96,15 +98,16 @@ fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAr
     MessageLayer::new(layout).draw(buf, clicks);
 }
 
-/// Returns `true` if, in `area`, some labels are dots only because they are in a crowd.
-pub(super) fn draws_crowd_as_dots(picture: &ClusterPicture<'_>, area: Rect) -> bool {
-    picture.has_folded_crowd() && !layout::is_spacious(area)
+/// Returns `true` if, in `area`, some labels are dots only because too many messages are waiting.
+pub(super) fn collapses_crowded_labels_to_dots(picture: &ClusterPicture<'_>, area: Rect) -> bool {
+    picture.has_folded_crowd() && !layout::has_rows_to_spare(area)
 }
 
 /// Returns the height that fits every list and label of the lesson's page, or `None` if the boxes
 /// don't fit side by side in `width` columns.
 pub(super) fn needed_height(picture: &ClusterPicture<'_>, width: u16) -> Option<u16> {
-    let (_, area) = ClusterLayout::at_needed_height(picture, width, measure::needs_on_screen)?;
+    let (_, area) =
+        ClusterLayout::at_needed_height(picture, width, measure::needed_rows_on_screen)?;
     Some(area.height)
 }
 

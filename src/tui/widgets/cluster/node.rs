@@ -7,8 +7,8 @@
 //! ╰──────── promises ● ○ ○ 1 to go ╯    the footer
 //! ```
 //!
-//! The *footer* holds a leader's tally of replies, a *status line* such as `waiting for slot 2`
-//! that has no room inside, or what a crashed node has on disk.
+//! The *footer* holds one of three things: a leader's tally of replies; what a crashed node has on
+//! disk; or a *status line*, such as `waiting for slot 2`, for which the box has no row left.
 
 use std::time::Duration;
 
@@ -33,7 +33,7 @@ use crate::tui::widgets::theme;
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN, SELECTED};
 
 /// Minimum box width for padding inside the border.
-pub(super) const MIN_PADDED_WIDTH: u16 = 22;
+pub(super) const MIN_PADDED_BOX_WIDTH: u16 = 22;
 /// The width of the gauge that counts down to an election.
 const GAUGE_WIDTH: usize = 8;
 
@@ -53,7 +53,7 @@ impl Widget for &NodeView {
             .border_style(border_style)
             .padding(padding_for_width(area.width));
         let inner = block.inner(area);
-        let (lines, footer) = self.contents(inner, area.width - 4);
+        let (lines, footer) = self.lines_and_footer(inner, area.width - 4);
         let [name, state] = self.border_titles(area.width - 2);
         // Where the titles overlap, the last one is on top.
         block = block.title(state.right_aligned()).title(name);
@@ -70,8 +70,8 @@ impl Widget for &NodeView {
             fill_title(theme::leader_fill(ballot.leader), title, buf);
         }
         match self.badge {
-            Some(NodeBadge::Crashed) => fill_with_gray(area, buf),
-            Some(NodeBadge::Standby | NodeBadge::Retired) => gray_out(inner, buf),
+            Some(NodeBadge::Crashed) => fill_as_crashed(area, buf),
+            Some(NodeBadge::Standby | NodeBadge::Retired) => dim_uncolored_cells(inner, buf),
             _ => {}
         }
     }
@@ -94,7 +94,7 @@ fn fill_title(fill: Style, row: Rect, buf: &mut Buffer) {
 }
 
 /// Gives `area` the gray background of a crashed node, except for selected or filled cells.
-pub(super) fn fill_with_gray(area: Rect, buf: &mut Buffer) {
+pub(super) fn fill_as_crashed(area: Rect, buf: &mut Buffer) {
     for position in area.positions() {
         let cell = &mut buf[position];
         if cell.bg == Color::Reset && !cell.modifier.contains(SELECTED.add_modifier) {
@@ -104,7 +104,7 @@ pub(super) fn fill_with_gray(area: Rect, buf: &mut Buffer) {
 }
 
 /// Dims the cells of `area` that have no color, so that stored ballots and commands keep theirs.
-fn gray_out(area: Rect, buf: &mut Buffer) {
+fn dim_uncolored_cells(area: Rect, buf: &mut Buffer) {
     for position in area.positions() {
         let cell = &mut buf[position];
         if cell.fg == Color::Reset && !cell.modifier.contains(SELECTED.add_modifier) {
@@ -114,7 +114,7 @@ fn gray_out(area: Rect, buf: &mut Buffer) {
 }
 
 fn padding_for_width(width: u16) -> Padding {
-    Padding::horizontal(u16::from(width >= MIN_PADDED_WIDTH))
+    Padding::horizontal(u16::from(width >= MIN_PADDED_BOX_WIDTH))
 }
 
 impl NodeView {
@@ -122,32 +122,32 @@ impl NodeView {
     pub(super) fn rows_for_all_text(&self, width: u16) -> u16 {
         let block = Block::bordered().padding(padding_for_width(width));
         let inner = block.inner(Rect::new(0, 0, width, u16::MAX));
-        let (lines, _) = self.contents(inner, inner.width);
+        let (lines, _) = self.lines_and_footer(inner, inner.width);
         // Without a tally, the bottom border can take the last status line.
-        let is_border_enough = self.tally.is_none() && !self.status.is_empty();
-        lines.len() as u16 - u16::from(is_border_enough)
+        let is_status_in_footer = self.tally.is_none() && !self.status.is_empty();
+        lines.len() as u16 - u16::from(is_status_in_footer)
     }
 
     /// Lays out the text for `area`, and for `footer_width` columns of the bottom border.
-    fn contents(
+    fn lines_and_footer(
         &self,
         area: Rect,
         footer_width: u16,
     ) -> (Vec<Line<'static>>, Option<Line<'static>>) {
         let fields = self.fields_that_fit(area.height);
         let Some((stored, lost)) = &self.stored_and_lost else {
-            return self.running_contents(&fields, area, footer_width);
+            return self.contents_while_up(&fields, area, footer_width);
         };
         let lines = self.format_fields(&fields, area.width, area.height - fields.len() as u16);
         (lines, storage_line(stored, lost, footer_width))
     }
 
     fn border_set_and_style(&self) -> (border::Set<'static>, Style) {
-        let own_style = process_name_style(self.name.process);
+        let name_style = process_name_style(self.name.process);
         match (self.badge, self.title_ballot) {
             (Some(NodeBadge::Crashed), _) => (DASHED, PLAIN),
-            (Some(NodeBadge::Active), _) => (border::THICK, own_style),
-            (Some(NodeBadge::Scouting), _) => (border::ROUNDED, own_style),
+            (Some(NodeBadge::Active), _) => (border::THICK, name_style),
+            (Some(NodeBadge::Scouting), _) => (border::ROUNDED, name_style),
             (_, Some(ballot)) => (border::ROUNDED, theme::leader_style(ballot.leader)),
             _ if self.changes.is_some() => (border::ROUNDED, PLAIN),
             _ => (border::ROUNDED, DIM),
@@ -160,11 +160,11 @@ impl NodeView {
         let role = format!(" {} ", role_name(self.name.process));
         let (label, symbol) = self.badge_spans().unzip();
         let is_outdated = self.badge == Some(NodeBadge::Outdated);
-        let sentence = is_outdated.then(|| Span::styled("thinks it's active", BOLD));
-        let labels = chain(sentence.map(Some), [label]);
+        let long_badge = is_outdated.then(|| Span::styled("thinks it's active", BOLD));
+        let labels = chain(long_badge.map(Some), [label]);
         let candidates = labels.cartesian_product([role.as_str(), " "]);
         let mut titles = candidates.map(|(label, role)| self.titles(role, label));
-        // The two titles may share the space between them.
+        // Both titles are padded with a blank, so they may overlap by one column.
         let fits =
             |[left, right]: &[Line<'_>; 2]| left.width() + right.width() <= usize::from(width) + 1;
         titles.find(fits).unwrap_or_else(|| self.titles(" ", symbol))
@@ -172,14 +172,14 @@ impl NodeView {
 
     /// Returns the badge in words, and as a symbol for narrow boxes.
     pub(super) fn badge_spans(&self) -> Option<(Span<'static>, Span<'static>)> {
-        let own = process_name_style(self.name.process).patch(BOLD);
+        let name_style = process_name_style(self.name.process).patch(BOLD);
         let fault = FAULT.patch(BOLD);
         let (label, symbol, style) = match self.badge? {
             NodeBadge::Crashed => ("✗ CRASHED", "✗", theme::CRASHED_BADGE),
             NodeBadge::Slow => ("SLOW", "~", fault),
-            NodeBadge::Active => ("ACTIVE", "●", own),
+            NodeBadge::Active => ("ACTIVE", "●", name_style),
             NodeBadge::Outdated => ("outdated", "○", BOLD),
-            NodeBadge::Scouting => ("PHASE 1", "?", own),
+            NodeBadge::Scouting => ("PHASE 1", "?", name_style),
             NodeBadge::Preempted => ("PREEMPTED", "↓", fault),
             NodeBadge::Standby => ("standby", "-", DIM),
             NodeBadge::Retired => ("replaced", "-", DIM),
@@ -205,7 +205,7 @@ impl NodeView {
 
     /// Returns the lines and the footer of a process that is up. The lines are the fields and as
     /// many status lines as fit. The footer is the tally, or else the next status line.
-    fn running_contents(
+    fn contents_while_up(
         &self,
         fields: &[&VisibleField],
         area: Rect,
@@ -252,8 +252,8 @@ impl NodeView {
         fields
     }
 
-    /// Gives each field one line, and `spare_rows` more to the lists that need them. The last list
-    /// is served first.
+    /// Gives each field one line, and `spare_rows` more to the lists that need them. Later lists
+    /// get their extra rows first.
     fn format_fields(
         &self,
         fields: &[&VisibleField],
@@ -279,7 +279,7 @@ fn storage_line(
     if stored.is_empty() {
         return None;
     }
-    // A shorter wording must not suggest that a field which isn't drawn was lost.
+    // Never shorten the list of stored fields, because a field left out would seem to be lost.
     let mut wordings = vec![format!("on disk: {}", comma_separated(stored))];
     if lost.is_empty() {
         wordings.extend(["all state is on disk", "all on disk"].map(String::from));
@@ -294,17 +294,18 @@ fn storage_line(
 }
 
 /// Returns `promises ● ○ ○ 1 to go`, in the longest form that fits in `width` columns. Every form
-/// has the subject (`promises`). A new count is emphasized, unless a `drawn` field already is.
+/// says what is counted (`promises`). A changed count is in reverse video, unless one of the
+/// `drawn_fields` already is.
 pub(super) fn tally_line(
     node: &NodeView,
     tally: &Tally,
-    drawn: &[&VisibleField],
+    drawn_fields: &[&VisibleField],
     width: u16,
 ) -> Line<'static> {
-    let has_changed_field = emphasized_field(node, drawn).is_some();
-    let has_counted =
+    let has_changed_field = emphasized_field(node, drawn_fields).is_some();
+    let has_just_counted_reply =
         tally.has_changed && tally.replies.iter().all(|(_, reply)| *reply != ReplyStatus::Rejected);
-    let is_emphasized = has_counted && node.changes.is_some() && !has_changed_field;
+    let is_emphasized = has_just_counted_reply && node.changes.is_some() && !has_changed_field;
     let style = if is_emphasized { SELECTED } else { PLAIN };
     let progress: Option<Line<'static>> =
         tally.progress().map(|text| Span::styled(text, style).into());
@@ -361,13 +362,14 @@ pub(super) const fn optional_fields(process: ProcessId) -> &'static [ProcessFiel
     }
 }
 
-/// Drops leading words of `text` until it fits, because a status ends with its count.
+/// Drops leading words of `text` until it fits, because the number that matters is at the end.
 fn drop_leading_words_to_fit(text: &str, width: u16) -> String {
     let suffixes = text.match_indices(' ').map(|(space, _)| &text[space + 1..]);
     first_fitting_text([text].into_iter().chain(suffixes).map(str::to_owned), width)
 }
 
-/// Returns `name`: in brackets if an open prompt offers it, and highlighted if it is selected.
+/// Returns `name`: in brackets if a prompt (such as which node to crash) offers it, and highlighted
+/// if it is selected.
 pub(super) fn process_name_span(name: NameView) -> Span<'static> {
     let process = name.process;
     let style = if name.is_selected {

@@ -1,4 +1,5 @@
-//! Gives rows to a *stack*: the messages that wait in one column of a lane, next to one box.
+//! Gives rows to a *stack*: the messages that wait next to one process's box, in one column of a
+//! lane (the gap between two rows of boxes).
 //!
 //! ```text
 //!   4▾ L1 p1a(0.1)              a label
@@ -7,9 +8,9 @@
 //! ╭ Acceptor A0 ───────────╮
 //! ```
 //!
-//! A label's digit (the key that delivers it) and its *own row* follow from the run, not from the
-//! screen, so a label stays put while it waits. Labels that have no row of their own get the rows
-//! that are left. Where the rows run out, [`Prominence`] decides which labels are written.
+//! The run assigns some messages a digit (the key that delivers them) and a row, so that their
+//! labels stay put from step to step. The other labels get the remaining rows. If there are too few
+//! rows, the messages that stand out least (see [`Prominence`]) become dots.
 
 use itertools::Itertools;
 use ratatui::layout::Constraint::Fill;
@@ -22,40 +23,40 @@ use super::lane_column::LaneColumn;
 use super::layout::ClusterLayout;
 use crate::tui::scene::picture::{MessageView, Prominence};
 
-/// In a narrower column, dots can't share a row with a label.
-const MIN_SHARED_WIDTH: u16 = 19;
+const MIN_WIDTH_FOR_DOTS_BESIDE_LABEL: u16 = 19;
 /// The blank columns between a label and the dots in its row.
 const DOT_GAP: u16 = 1;
 
-/// A label in its cell of a lane.
+/// A label, and the area of a lane that it may use.
 #[derive(Clone, Copy)]
-pub(super) struct LabelCell<'a> {
+pub(super) struct LabelSpot<'a> {
     pub(super) label: MessageLabel<'a>,
     pub(super) column: LaneColumn,
     pub(super) area: Rect,
     /// The rank of its message by age, from 0 for the oldest.
-    order: usize,
+    age_rank: usize,
 }
 
 /// The labels and the dots of one column.
 #[derive(Default)]
 pub(super) struct Stack<'a> {
-    pub(super) cells: Vec<LabelCell<'a>>,
+    pub(super) spots: Vec<LabelSpot<'a>>,
     pub(super) dots: Option<(DotRow<'a>, Rect)>,
     /// The dots of a column that has no row left at all.
-    pub(super) displaced: Dots<'a>,
+    pub(super) dots_without_row: Dots<'a>,
 }
 
-impl<'a> LabelCell<'a> {
-    /// Returns a cell for each label. Until it gets a row, a cell covers its whole column. A
-    /// message is left out if neither its sender nor its receiver has a box.
+impl<'a> LabelSpot<'a> {
+    /// Returns a spot for each label. Until a [`Stack`] gives it a row, a spot covers its whole
+    /// column. A message is left out if neither its sender nor its receiver has a box.
     pub(super) fn all(layout: &ClusterLayout<'a>) -> impl Iterator<Item = Self> {
         // Hundreds of messages may wait on one link, so its column is cached.
         let mut columns = FxHashMap::default();
         let messages = layout.picture.messages.iter().filter(|message| message.has_label());
-        messages.enumerate().filter_map(move |(order, message)| {
-            let link = columns.entry((message.envelope.from, message.envelope.to, message.state));
-            let column = (*link.or_insert_with(|| LaneColumn::of(layout, message)))?;
+        messages.enumerate().filter_map(move |(age_rank, message)| {
+            let cached_column =
+                columns.entry((message.envelope.from, message.envelope.to, message.state));
+            let column = (*cached_column.or_insert_with(|| LaneColumn::of(layout, message)))?;
             let label = MessageLabel {
                 message,
                 anchor: column.process,
@@ -64,21 +65,23 @@ impl<'a> LabelCell<'a> {
                 wire: None,
             };
             let area = column.label_area();
-            Some(Self { label, column, area, order })
+            Some(Self { label, column, area, age_rank })
         })
     }
 
-    /// Puts `dots` at the end of the cell, in the room that the label can spare.
+    /// Puts `dots` at the end of the spot, in the room that the label can spare.
     pub(super) fn share_row_with(
         &mut self,
         dots: &Dots<'a>,
-        longest: DotFormat,
+        longest_format: DotFormat,
     ) -> (DotRow<'a>, Rect) {
         // A blank column keeps the dots from seeming to belong to the next label.
         let needed = self.label.compact_width() + 2 * DOT_GAP;
-        let row = dots.format_to_fit(longest, self.area.width.saturating_sub(needed));
-        let has_margin = self.label.min_width() + row.width() + 2 * DOT_GAP <= self.area.width;
-        let end = self.area.right() - u16::from(has_margin && !dots.touches_wall(Direction::Right));
+        let row = dots.format_to_fit(longest_format, self.area.width.saturating_sub(needed));
+        let has_margin =
+            self.label.essential_width() + row.width() + 2 * DOT_GAP <= self.area.width;
+        let end = self.area.right()
+            - u16::from(has_margin && !dots.is_any_held_at_wall(Direction::Right));
         let x = end.saturating_sub(row.width()).max(self.area.x);
         let area = Rect::new(x, self.area.y, end - x, 1);
         self.area.width = (x - self.area.x).saturating_sub(DOT_GAP);
@@ -88,55 +91,67 @@ impl<'a> LabelCell<'a> {
 
 impl<'a> Stack<'a> {
     /// Lays out the `waiting` messages of one column, in the rows that don't touch `reserved`.
-    pub(super) fn new(mut waiting: Vec<LabelCell<'a>>, reserved: Rect, is_spacious: bool) -> Self {
-        let Some(column) = waiting.first().map(|cell| cell.column) else {
+    pub(super) fn new(
+        mut waiting: Vec<LabelSpot<'a>>,
+        reserved: Rect,
+        has_rows_to_spare: bool,
+    ) -> Self {
+        let Some(column) = waiting.first().map(|spot| spot.column) else {
             return Self::default();
         };
         let rows = column.rows_in_filling_order();
-        let own_row = |cell: &LabelCell<'_>| {
-            let message = cell.label.message;
-            // Where most messages are dots, a label gives up its own row to make way for them.
-            let row = message.row.filter(|_| is_spacious || !message.is_in_crowd)?;
+        let assigned_row = |spot: &LabelSpot<'_>| {
+            let message = spot.label.message;
+            // In a crowded lane, most messages are dots. Ignore the assigned rows there, to leave
+            // the dots room.
+            let row = message.row.filter(|_| has_rows_to_spare || !message.is_in_crowd)?;
             rows.get(usize::from(row))
         };
-        let mut free = rows.clone();
-        free.retain(|row| !row.outer(Margin::new(1, 0)).intersects(reserved));
-        if let [row] = free[..]
-            && let Some(cells) = pair_in_one_row(&waiting, row)
+        let mut free_rows = rows.clone();
+        free_rows.retain(|row| !row.outer(Margin::new(1, 0)).intersects(reserved));
+        if let [row] = free_rows[..]
+            && let Some(spots) = pair_in_one_row(&waiting, row)
         {
-            return Self { cells, ..Self::default() };
+            return Self { spots, ..Self::default() };
         }
 
-        waiting.sort_by_key(|cell| {
-            let MessageView { prominence, digit, .. } = *cell.label.message;
-            (prominence, own_row(cell).is_none(), digit.is_none())
+        waiting.sort_by_key(|spot| {
+            let MessageView { prominence, digit, .. } = *spot.label.message;
+            (prominence, assigned_row(spot).is_none(), digit.is_none())
         });
-        let is_written =
-            |cell: &LabelCell<'_>| is_spacious || cell.label.message.prominence < Prominence::Minor;
-        let mut label_count = waiting.partition_point(is_written).min(free.len());
-        let is_narrow = column.label_area().width < MIN_SHARED_WIDTH;
-        let dots_need_a_row =
-            is_narrow && label_count == free.len() && (2..waiting.len()).contains(&label_count);
+        let may_get_label = |spot: &LabelSpot<'_>| {
+            has_rows_to_spare || spot.label.message.prominence < Prominence::Minor
+        };
+        let mut label_count = waiting.partition_point(may_get_label).min(free_rows.len());
+        let is_narrow = column.label_area().width < MIN_WIDTH_FOR_DOTS_BESIDE_LABEL;
+        let dots_need_a_row = is_narrow
+            && label_count == free_rows.len()
+            && (2..waiting.len()).contains(&label_count);
         if dots_need_a_row {
             label_count -= 1;
         }
-        let dots = Dots::new(waiting.drain(label_count..).map(|cell| cell.label).collect());
+        let dots = Dots::new(waiting.drain(label_count..).map(|spot| spot.label).collect());
 
-        // Labels whose own row is free are placed first, and then the others by age.
-        waiting.sort_by_key(|cell| {
-            let has_row = own_row(cell).is_some_and(|row| free.contains(row));
-            (!has_row, cell.order)
+        // Labels whose assigned row is free are placed first, and then the others by age.
+        waiting.sort_by_key(|spot| {
+            let has_row = assigned_row(spot).is_some_and(|row| free_rows.contains(row));
+            (!has_row, spot.age_rank)
         });
-        for cell in &mut waiting {
-            let index = free.iter().position(|row| Some(row) == own_row(cell));
-            // The dots go next to the box. Keep a "lost" label away, or they would seem lost too.
-            let avoids_dots = cell.label.message.is_just_lost() && !dots.is_empty();
-            cell.area = free.remove(index.unwrap_or(if avoids_dots { free.len() - 1 } else { 0 }));
+        for spot in &mut waiting {
+            let index = free_rows.iter().position(|row| Some(row) == assigned_row(spot));
+            // The dots go next to the box. Put a "lost" label far from them, so that they don't
+            // seem lost too.
+            let avoids_dots = spot.label.message.is_just_lost() && !dots.is_empty();
+            spot.area = free_rows.remove(index.unwrap_or(if avoids_dots {
+                free_rows.len() - 1
+            } else {
+                0
+            }));
         }
 
-        let mut stack = Self { cells: waiting, ..Self::default() };
+        let mut stack = Self { spots: waiting, ..Self::default() };
         if !dots.is_empty() {
-            let nearest_row = column.rows().into_iter().find(|row| free.contains(row));
+            let nearest_row = column.rows().into_iter().find(|row| free_rows.contains(row));
             stack.add_dots(dots, nearest_row);
         }
         stack
@@ -147,44 +162,44 @@ impl<'a> Stack<'a> {
         if let Some(mut area) = free_row {
             let row = dots.format_to_fit(self.longest_format_in(area), area.width);
             let width = row.width().min(area.width);
-            if dots.touches_wall(Direction::Right) {
+            if dots.is_any_held_at_wall(Direction::Right) {
                 area.x = area.right() - width;
             }
             self.dots = Some((row, Rect { width, ..area }));
             return;
         }
-        let need =
-            |cell: &&LabelCell<'_>| (cell.label.is_highlighted(), cell.label.compact_width());
-        let Some(index) = self.cells.iter().position_min_by_key(need) else {
-            self.displaced = dots;
+        let claim_to_room =
+            |spot: &&LabelSpot<'_>| (spot.label.is_highlighted(), spot.label.compact_width());
+        let Some(index) = self.spots.iter().position_min_by_key(claim_to_room) else {
+            self.dots_without_row = dots;
             return;
         };
-        let longest = self.longest_format_in(self.cells[index].area);
-        self.dots = Some(self.cells[index].share_row_with(&dots, longest));
+        let longest_format = self.longest_format_in(self.spots[index].area);
+        self.dots = Some(self.spots[index].share_row_with(&dots, longest_format));
     }
 
     /// Returns the longest format for dots in `row`. Near a lost message, they omit the word
     /// "held", because "lost held" would read as one phrase.
     fn longest_format_in(&self, row: Rect) -> DotFormat {
-        let mut nearby = self.cells.iter().filter(|cell| cell.area.y.abs_diff(row.y) <= 1);
-        if nearby.any(|cell| cell.label.message.is_just_lost()) {
-            DotFormat::Digits
+        let mut nearby = self.spots.iter().filter(|spot| spot.area.y.abs_diff(row.y) <= 1);
+        if nearby.any(|spot| spot.label.message.is_just_lost()) {
+            DotFormat::DigitsOnly
         } else {
-            DotFormat::Words
+            DotFormat::DigitsAndWords
         }
     }
 }
 
 /// Returns the two `waiting` messages side by side, if there are no others and both fit in `row`.
-fn pair_in_one_row<'a>(waiting: &[LabelCell<'a>], row: Rect) -> Option<Vec<LabelCell<'a>>> {
-    let mut pair: [LabelCell<'a>; 2] = waiting.try_into().ok()?;
-    let widths = pair.map(|cell| cell.label.min_width());
+fn pair_in_one_row<'a>(waiting: &[LabelSpot<'a>], row: Rect) -> Option<Vec<LabelSpot<'a>>> {
+    let mut pair: [LabelSpot<'a>; 2] = waiting.try_into().ok()?;
+    let widths = pair.map(|spot| spot.label.essential_width());
     let areas: [Rect; 2] = Layout::horizontal(widths.map(Fill)).spacing(1).areas(row);
-    for ((cell, width), area) in pair.iter_mut().zip(widths).zip(areas) {
-        if area.width < width || cell.label.message.prominence == Prominence::Minor {
+    for ((spot, width), area) in pair.iter_mut().zip(widths).zip(areas) {
+        if area.width < width || spot.label.message.prominence == Prominence::Minor {
             return None;
         }
-        cell.area = area;
+        spot.area = area;
     }
     Some(pair.into())
 }

@@ -21,7 +21,7 @@ use ratatui::widgets::Widget;
 use super::dots::{DotFormat, Dots};
 use super::fields::StyledField;
 use super::labels::{Direction, MessageLabel};
-use super::node::{fill_with_gray, process_name_span, tally_line};
+use super::node::{fill_as_crashed, process_name_span, tally_line};
 use crate::engine::narration::{ProcessGroup, VisibleField};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::ProcessField;
@@ -36,7 +36,7 @@ use crate::tui::widgets::theme::{BOLD, FAULT, leader_fill, rounded_block};
 /// Minimum cell width that fits a name, a ballot and a short message.
 const MIN_CELL_WIDTH: u16 = 26;
 /// Minimum cell width for badges in words, such as `ACTIVE`, and for column titles.
-const MIN_WIDE_CELL_WIDTH: u16 = 70;
+const MIN_WIDTH_FOR_WIDE_FORMAT: u16 = 70;
 /// Fits a message with its ballot, slot and command, and a few dots.
 const MESSAGE_WIDTH: u16 = 18;
 /// Fits the last pvalue of a list: `[…⟨0.0,2,B⟩]`.
@@ -50,14 +50,14 @@ const HEADER_ROWS: u16 = 1;
 enum TableEntry<'a> {
     Node(&'a NodeView),
     /// The divider between two sides of a partition.
-    Wall,
+    PartitionDivider,
 }
 
 impl<'a> TableEntry<'a> {
     const fn node(self) -> Option<&'a NodeView> {
         match self {
             Self::Node(node) => Some(node),
-            Self::Wall => None,
+            Self::PartitionDivider => None,
         }
     }
 }
@@ -84,7 +84,8 @@ impl TableBorder {
 enum CellFormat {
     /// Column titles, and badges in words.
     Wide,
-    /// A single heading, and badges as symbols. Without messages, a field takes their room.
+    /// A single heading, and badges as symbols. A node without messages gives their room to its
+    /// second field.
     Narrow,
 }
 
@@ -135,7 +136,7 @@ fn role_tables<'a>(picture: &'a ClusterPicture<'a>) -> Vec<RoleTable<'a>> {
         };
         let groups: Vec<_> = picture.sides.iter().map(nodes_on_side).collect();
         if groups.iter().any(|group| !group.is_empty()) {
-            let entries = groups.join(&TableEntry::Wall);
+            let entries = groups.join(&TableEntry::PartitionDivider);
             tables.push(RoleTable { picture, role, entries });
         }
     }
@@ -194,14 +195,14 @@ impl RoleTable<'_> {
             .spacing(1)
             .split(area);
         let capacity = usize::from(rows * nodes_per_line);
-        let format = if cells.iter().all(|cell| cell.width >= MIN_WIDE_CELL_WIDTH) {
+        let format = if cells.iter().all(|cell| cell.width >= MIN_WIDTH_FOR_WIDE_FORMAT) {
             heading_line("", area.width).render(nth_row(area, 0), buf);
             for cell in cells.iter() {
                 self.draw_column_titles(nth_row(*cell, 0), buf);
             }
             CellFormat::Wide
         } else {
-            let heading = heading_line(&self.narrow_heading_text(capacity), area.width);
+            let heading = heading_line(&self.heading_for_narrow_cells(capacity), area.width);
             heading.render(nth_row(area, 0), buf);
             CellFormat::Narrow
         };
@@ -212,7 +213,7 @@ impl RoleTable<'_> {
                 TableEntry::Node(node) => {
                     self.draw_node(node, format, cell, buf, clicks);
                 }
-                TableEntry::Wall => {
+                TableEntry::PartitionDivider => {
                     Line::styled("═".repeat(cell.width.into()), FAULT).render(cell, buf);
                 }
             }
@@ -220,7 +221,7 @@ impl RoleTable<'_> {
     }
 
     /// Returns the heading of a narrow table that has room for `capacity` entries.
-    fn narrow_heading_text(&self, capacity: usize) -> String {
+    fn heading_for_narrow_cells(&self, capacity: usize) -> String {
         let (title, fields) = self.title_and_fields();
         let overflow = self.entries.iter().skip(capacity).copied();
         let title = match overflow.filter_map(TableEntry::node).count() {
@@ -298,18 +299,18 @@ impl RoleTable<'_> {
 
         // In a narrow cell, the second field and the messages share their room.
         let shared_area = second_area.union(message_area);
-        let width_beside_list = shared_area.width.saturating_sub(MIN_LIST_WIDTH + 1);
+        let max_width_leaving_list = shared_area.width.saturating_sub(MIN_LIST_WIDTH + 1);
         let spare_width = match format {
             CellFormat::Wide => message_area.width,
-            CellFormat::Narrow => width_beside_list.min(message_area.width),
+            CellFormat::Narrow => max_width_leaving_list.min(message_area.width),
         };
         let messages = CellMessages::new(self.picture, process, spare_width);
         if format == CellFormat::Narrow {
             let width = match &messages {
                 Some(messages) => messages
-                    .min_width()
+                    .essential_width()
                     .clamp(spare_width, message_area.width)
-                    .max(messages.shortest_width().min(width_beside_list)),
+                    .max(messages.min_uncut_width().min(max_width_leaving_list)),
                 None => 0,
             };
             [second_area, message_area] = split_off_right(shared_area, width);
@@ -322,7 +323,7 @@ impl RoleTable<'_> {
         clicks.push((name_area, ClickTarget::Node(process)));
         self.draw_fields(node, [first_area, second_area], buf);
         if node.badge == Some(NodeBadge::Crashed) {
-            fill_with_gray(name_area.union(second_area), buf);
+            fill_as_crashed(name_area.union(second_area), buf);
         }
     }
 
@@ -372,7 +373,8 @@ struct CellMessages<'a> {
 }
 
 impl<'a> CellMessages<'a> {
-    /// Gives the label to the most important message of `process`. Returns `None` if it has none.
+    /// Gives the label to the most important message of `process`. Returns `None` if `process` has
+    /// no message to list.
     fn new(picture: &'a ClusterPicture<'a>, process: ProcessId, spare_width: u16) -> Option<Self> {
         let label_of = |message: &'a MessageView<'a>| MessageLabel {
             message,
@@ -385,16 +387,18 @@ impl<'a> CellMessages<'a> {
             picture,
             wire: None,
         };
-        // A delivered message is not worth squeezing a field for, unless it is highlighted.
-        let is_worth_its_room = |label: &MessageLabel<'_>| {
+        // List a delivered message only if it is highlighted or takes no room from a field.
+        let is_listed = |label: &MessageLabel<'_>| {
             !label.message.is_just_delivered() || label.is_highlighted() || label.fits(spare_width)
         };
         let mut labels: Vec<_> = picture
             .messages
             .iter()
-            .filter(|message| message.has_label() && cell_of(picture, message) == process)
+            .filter(|message| {
+                message.has_label() && process_listing_message(picture, message) == process
+            })
             .map(label_of)
-            .filter(is_worth_its_room)
+            .filter(is_listed)
             .collect();
 
         let most_important = labels.iter().position_min_by_key(|label| label.message.prominence)?;
@@ -404,40 +408,41 @@ impl<'a> CellMessages<'a> {
         Some(Self { label, dots })
     }
 
-    fn min_width(&self) -> u16 {
-        self.label_width() + self.dots.format_to_fit(DotFormat::Total, 0).width()
+    fn essential_width(&self) -> u16 {
+        self.label_width() + self.dots.format_to_fit(DotFormat::CountOnly, 0).width()
     }
 
     /// Returns the width below which the label is cut off.
-    fn shortest_width(&self) -> u16 {
-        let savings =
-            |label: MessageLabel<'_>| label.min_width().saturating_sub(label.shortest_width());
-        self.min_width() - self.label.map_or(0, savings)
+    fn min_uncut_width(&self) -> u16 {
+        let droppable_width = |label: MessageLabel<'_>| {
+            label.essential_width().saturating_sub(label.min_uncut_width())
+        };
+        self.essential_width() - self.label.map_or(0, droppable_width)
     }
 
     /// Returns the width that the label needs, including the gap before any dots.
     fn label_width(&self) -> u16 {
         let gap = u16::from(!self.dots.is_empty());
-        self.label.map_or(0, |label| label.min_width() + gap)
+        self.label.map_or(0, |label| label.essential_width() + gap)
     }
 
     fn draw(self, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
         let Some(label) = self.label else {
-            let dots = self.dots.format_to_fit(DotFormat::Words, area.width);
+            let dots = self.dots.format_to_fit(DotFormat::DigitsAndWords, area.width);
             dots.draw(area, buf, clicks);
             return;
         };
         let spare = area.width.saturating_sub(self.label_width());
-        let dots = self.dots.format_to_fit(DotFormat::Digits, spare);
+        let dots = self.dots.format_to_fit(DotFormat::DigitsOnly, spare);
         let [label_area, dot_area] = split_off_right(area, dots.width());
         label.place(label_area).draw(buf, clicks);
         dots.draw(dot_area, buf, clicks);
     }
 }
 
-/// Returns the process in whose cell `message` is listed: the end at which it waits or, if that
-/// process is hidden, the other end.
-fn cell_of(picture: &ClusterPicture<'_>, message: &MessageView<'_>) -> ProcessId {
+/// Returns the process in whose cell `message` is listed: the sender or the receiver, whichever it
+/// waits at. If that process is hidden, returns the other.
+fn process_listing_message(picture: &ClusterPicture<'_>, message: &MessageView<'_>) -> ProcessId {
     let [anchor, other_end] = message.state.anchor_and_other_end(message.envelope);
     if picture.node(anchor).is_some() { anchor } else { other_end }
 }

@@ -28,7 +28,7 @@ pub(super) struct Wire {
 impl Wire {
     /// Returns the part of each row that the wire covers.
     pub(super) fn areas(&self) -> impl Iterator<Item = Rect> {
-        let rows = self.route.cells.chunk_by(|first, second| first.y == second.y);
+        let rows = self.route.positions.chunk_by(|first, second| first.y == second.y);
         rows.map(|row| {
             let x = row[0].x.min(row[row.len() - 1].x);
             Rect::new(x, row[0].y, row.len() as u16, 1)
@@ -41,20 +41,21 @@ impl Wire {
         for Self { route, kind, style } in wires {
             let mut entry_side =
                 if route.direction == Direction::Down { Borders::TOP } else { Borders::BOTTOM };
-            for (&cell, &next) in route.cells.iter().zip(&route.cells[1..]) {
+            for (&cell, &next) in route.positions.iter().zip(&route.positions[1..]) {
                 let sides = junctions.entry(cell).or_default();
                 *sides |= entry_side | side_toward(cell, next);
                 buf[cell].set_symbol(symbol(*kind, *sides)).set_style(*style);
                 entry_side = side_toward(next, cell);
             }
-            buf[route.cells[route.cells.len() - 1]]
+            buf[route.positions[route.positions.len() - 1]]
                 .set_char(route.direction.large_arrowhead())
                 .set_style(*style);
         }
     }
 }
 
-/// Returns the symbol of a cell in which lines from `sides` meet. Only a thin wire branches.
+/// Returns the symbol of a cell in which lines from `sides` meet. Heavy wires never branch, so they
+/// need only straight pieces and corners.
 fn symbol(kind: WireKind, sides: Borders) -> &'static str {
     let [horizontal, vertical] = match kind {
         WireKind::Fan | WireKind::CenteredFan | WireKind::Background => {

@@ -259,7 +259,10 @@ impl RunScreen<'_> {
             PanelPlace::Maximized => None,
         };
         let has_dots = cluster_rows.is_some_and(|height| {
-            cluster::draws_crowd_as_dots(&self.scene.picture, Rect { height, ..content_area })
+            cluster::collapses_crowded_labels_to_dots(
+                &self.scene.picture,
+                Rect { height, ..content_area },
+            )
         });
         let hint = match (self.app.overlay(), self.scene.text, self.panel) {
             (None, ..) if has_dots => KeyHint::labeled(Move::Down, "unfold ●"),
