@@ -36,7 +36,7 @@ pub const DARK: SvgTheme =
 pub const LIGHT: SvgTheme =
     SvgTheme { foreground: "#1e1e1e", dim: "#787878", background: "#ffffff" };
 
-const FONT_GROUP: &str = "<g font-family=\"ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"15\">\n";
+const FONT_GROUP_START_TAG: &str = "<g font-family=\"ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace\" font-size=\"15\">\n";
 
 /// Returns an SVG image of one screen, or a looping animation of several.
 ///
@@ -48,7 +48,7 @@ pub fn render(screens: &[Buffer], arrows: &[Arrow], title: &str, theme: SvgTheme
     let height = u32::from(rows.unwrap_or_default()) * CELL_HEIGHT + 2 * MARGIN;
     let mut out = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 {width} {height}\" width=\"{width}\" height=\"{height}\" \
-         role=\"img\">\n<title>{}</title>\n<rect width=\"{width}\" height=\"{height}\" rx=\"6\" fill=\"{}\"/>\n{FONT_GROUP}",
+         role=\"img\">\n<title>{}</title>\n<rect width=\"{width}\" height=\"{height}\" rx=\"6\" fill=\"{}\"/>\n{FONT_GROUP_START_TAG}",
         escape_xml(title),
         theme.background
     );
@@ -149,14 +149,14 @@ enum Axis {
     Horizontal,
 }
 
-/// A piece of a border, in pixels. Segments of one line sort next to each other.
+/// A piece of a border, in pixels. The order of the fields makes collinear segments sort together.
 ///
 /// Borders are drawn as paths because fonts leave gaps between box-drawing characters.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct BorderSegment {
     axis: Axis,
     /// The y coordinate of a horizontal segment, or the x coordinate of a vertical one.
-    position: u32,
+    cross_coordinate: u32,
     start: u32,
     end: u32,
 }
@@ -172,28 +172,35 @@ fn border_segments(sides: Borders, area: SpanBounds) -> impl Iterator<Item = Bor
         (Borders::RIGHT, Axis::Horizontal, y, x, left + width),
     ];
     let connected = all.into_iter().filter(move |(side, ..)| sides.contains(*side));
-    connected.map(|(_, axis, position, start, end)| BorderSegment { axis, position, start, end })
+    connected.map(|(_, axis, cross_coordinate, start, end)| BorderSegment {
+        axis,
+        cross_coordinate,
+        start,
+        end,
+    })
 }
 
 /// Returns SVG path data for `segments`, joining those that continue each other.
 fn path_data(mut segments: Vec<BorderSegment>) -> String {
     segments.sort_unstable();
     let continues = |first: &BorderSegment, next: &BorderSegment| {
-        (first.axis, first.position, first.end) == (next.axis, next.position, next.start)
+        (first.axis, first.cross_coordinate, first.end)
+            == (next.axis, next.cross_coordinate, next.start)
     };
     let mut path = String::new();
     for line in segments.chunk_by(continues) {
-        let (position, start, end) = (line[0].position, line[0].start, line[line.len() - 1].end);
+        let (cross_coordinate, start, end) =
+            (line[0].cross_coordinate, line[0].start, line[line.len() - 1].end);
         path += &match line[0].axis {
-            Axis::Horizontal => format!("M{start} {position}H{end}"),
-            Axis::Vertical => format!("M{position} {start}V{end}"),
+            Axis::Horizontal => format!("M{start} {cross_coordinate}H{end}"),
+            Axis::Vertical => format!("M{cross_coordinate} {start}V{end}"),
         };
     }
     path
 }
 
-/// Returns a line that stops just short of the symbol in its last cell. The line of a lost message
-/// is dashed and has no head.
+/// Returns the path of `arrow`, which stops just short of the symbol that it points at. The arrow
+/// of a lost message is dashed and has no head.
 fn arrow_element(arrow: Arrow, theme: SvgTheme) -> String {
     const GAP: f32 = 4.0;
     let center = |Position { x, y }| {

@@ -149,7 +149,7 @@ impl<'a> Scene<'a> {
             let story = Story { merges_bundles: false, ..Story::of(input) };
             self.picture.page_pictures.push(picture(input, &story));
         }
-        let is_alone = self.picture.nodes.is_empty() && !self.has_page_panels();
+        let is_alone = self.picture.nodes.is_empty() && !self.has_code_or_log_panel();
         self.text = Some(if is_alone && placement != TextPlacement::Above {
             TextPlacement::Alone
         } else {
@@ -159,7 +159,7 @@ impl<'a> Scene<'a> {
     }
 
     /// Returns `true` if a page draws pseudocode or the replicas' logs around the main content.
-    pub const fn has_page_panels(&self) -> bool {
+    pub const fn has_code_or_log_panel(&self) -> bool {
         self.code.is_some() || self.slot_strip.is_some()
     }
 

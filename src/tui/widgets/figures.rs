@@ -31,7 +31,7 @@ pub fn render_cluster(scene: &Scene<'_>, display: DisplayOptions, size: (u16, u1
 /// Renders the cluster as large as its contents, but at most `max_width` columns wide. A cluster
 /// whose boxes don't fit in that width is drawn as tables.
 pub fn render_cluster_to_fit(scene: &Scene<'_>, display: DisplayOptions, max_width: u16) -> Buffer {
-    if scene.has_page_panels() || !matches!(scene.main_content, MainContent::Cluster) {
+    if scene.has_code_or_log_panel() || !matches!(scene.main_content, MainContent::Cluster) {
         let (width, height) = DEFAULT_FIGURE_SIZE;
         return render_cluster(scene, display, (width.min(max_width), height));
     }

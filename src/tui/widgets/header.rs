@@ -13,7 +13,9 @@ use ratatui::layout::{Margin, Rect};
 use ratatui::text::{Line, Span};
 use ratatui::widgets::Widget;
 
-use super::text::{display_width, first_fitting_text, highlight_chosen, highlight_notation};
+use super::text::{
+    display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
+};
 use super::theme;
 use super::theme::{BOLD, DIM, FAULT, HEALTHY, PLAIN, SELECTED, VIOLATION};
 use crate::engine::narration::{SafetyStatus, progress_wordings};
@@ -39,7 +41,7 @@ pub(super) fn draw(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
         SafetyStatus::Holds
         | SafetyStatus::InvariantViolated(_)
         | SafetyStatus::ViolatedEarlier(_) => {
-            draw_run_header(app, scene, area, buf);
+            draw_free_play_header(app, scene, area, buf);
         }
     }
 }
@@ -57,24 +59,24 @@ fn draw_violation_header(scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
 }
 
 /// Draws the header of free play. The verdicts get room first, then the title and the headline.
-fn draw_run_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
+fn draw_free_play_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     let inner = area.inner(Margin::new(1, 0));
-    let room_beside = |line: &Line<'_>| inner.width.saturating_sub(line.width() as u16 + 2);
+    let width_left_by = |line: &Line<'_>| inner.width.saturating_sub(line.width() as u16 + 2);
     let mut right = Line::from(Span::styled(format_step_position(&scene.history), BOLD));
     right.extend(warning_spans(app, &scene.history));
     right.push_span(" ");
-    right.extend(verdict_spans(scene, room_beside(&right)));
+    right.extend(verdict_spans(scene, width_left_by(&right)));
 
-    let title = match room_beside(&right).min(area.width / 3) {
+    let title = match width_left_by(&right).min(area.width / 3) {
         ..MIN_TITLE_WIDTH => String::new(),
         width => truncate(&app.heading().title, width),
     };
-    let room = room_beside(&right).saturating_sub(display_width(&title));
+    let room = width_left_by(&right).saturating_sub(display_width(&title));
     if let Some(headline) = scene.headline.as_ref().map(|text| format!("   {text}"))
         && area.width >= MIN_WIDTH_FOR_HEADLINE
         && display_width(&headline) <= room
     {
-        right.spans.splice(1..1, highlight_chosen(&headline, PLAIN));
+        right.spans.splice(1..1, highlight_notation_as_chosen(&headline, PLAIN));
     }
     Span::styled(title, BOLD).render(inner, buf);
     right.right_aligned().render(inner, buf);
@@ -82,20 +84,20 @@ fn draw_run_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
 
 /// Returns the verdicts, in at most `width` columns. Only a bad verdict has a colored background.
 pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>> {
-    let good =
+    let good_verdict =
         |text: &str| vec![Span::styled(" ✓", HEALTHY.patch(BOLD)), Span::raw(format!(" {text} "))];
-    let bad = |sign, style, wordings: [String; 2], width| {
+    let bad_verdict = |sign, style, wordings: [String; 2], width| {
         let padded = wordings.map(|text| format!(" {sign} {text} "));
         vec![Span::styled(first_fitting_text(padded, width), style)]
     };
     let (safety, progress) = (scene.safety, &scene.progress);
     let safety_width = width.saturating_sub(MIN_PROGRESS_WIDTH);
     let mut spans = if safety != SafetyStatus::Holds {
-        bad('✗', VIOLATION, safety.wordings(scene.history.view), safety_width)
+        bad_verdict('✗', VIOLATION, safety.wordings(scene.history.view), safety_width)
     } else if scene.history.world().context().is_correct_paxos() {
-        good("safe")
+        good_verdict("safe")
     } else {
-        good("safe so far")
+        good_verdict("safe so far")
     };
     let Some(progress) = progress else {
         return spans;
@@ -103,17 +105,19 @@ pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>>
     let room = width.saturating_sub(spans.iter().map(|span| span.width() as u16).sum());
     let wordings = progress_wordings(scene.history.world(), progress);
     spans.extend(match progress {
-        Progress::CanDecide => good(&wordings[0]),
-        Progress::Duel(..) | Progress::AtRisk(_) => bad('!', theme::WARNING_FILL, wordings, room),
-        Progress::Stuck(_) => bad('✗', theme::STUCK_FILL, wordings, room),
+        Progress::CanDecide => good_verdict(&wordings[0]),
+        Progress::Duel(..) | Progress::AtRisk(_) => {
+            bad_verdict('!', theme::WARNING_FILL, wordings, room)
+        }
+        Progress::Stuck(_) => bad_verdict('✗', theme::STUCK_FILL, wordings, room),
     });
     spans
 }
 
-/// Draws the title and, right-aligned, as much of the status and position as fits.
+/// Draws the title and, right-aligned, whichever of the other parts fit.
 fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     let mut heading = app.heading();
-    // A title page has its title in the middle.
+    // A title page has its title in the middle of the screen instead.
     if scene.text == Some(TextPlacement::Alone)
         && app.text_panel().is_some_and(|text| text.choices.is_empty())
     {
@@ -123,21 +127,23 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
     let mut room = usize::from(area.width).saturating_sub(title.width());
     title.render(area, buf);
 
-    let spaced = |text: &str| match text {
+    let with_leading_gap = |text: &str| match text {
         "" => String::new(),
         text => format!("  {text}"),
     };
-    let headline =
-        scene.headline.as_ref().map(|text| highlight_chosen(&format!("  {text} "), PLAIN));
-    let mut if_room = |part: Line<'static>| {
+    let headline = scene
+        .headline
+        .as_ref()
+        .map(|text| highlight_notation_as_chosen(&format!("  {text} "), PLAIN));
+    let mut claim_room = |part: Line<'static>| {
         room = room.checked_sub(part.width())?;
         Some(part)
     };
     // The most important part claims its room first.
-    let position = if_room(Line::from(spaced(&heading.position)));
-    let warnings = if_room(Line::from(warning_spans(app, &scene.history)));
-    let headline = headline.and_then(&mut if_room);
-    let lesson = if_room(Line::from(Span::styled(spaced(&heading.lesson), DIM)));
+    let position = claim_room(Line::from(with_leading_gap(&heading.position)));
+    let warnings = claim_room(Line::from(warning_spans(app, &scene.history)));
+    let headline = headline.and_then(&mut claim_room);
+    let lesson = claim_room(Line::from(Span::styled(with_leading_gap(&heading.lesson), DIM)));
     let parts = [warnings, headline, lesson, position];
     let right: Line<'_> = parts.into_iter().flatten().flatten().collect();
     right.right_aligned().render(area, buf);

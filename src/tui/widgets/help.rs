@@ -32,7 +32,7 @@ const KEYS_FOOTER: [&str; 2] = [
 ];
 
 #[rustfmt::skip]
-const ACTIONS: &[(&str, &str)] = &[
+const COMMAND_LINE_EXAMPLES: &[(&str, &str)] = &[
     ("put k1 v1", "Submit a command. Also: get k1, append k1 v2."),
     ("submit C1 get k1", "Submit a command from a given client."),
     ("elect L1", "Start an election. `elect L1 5.1` sets the ballot."),
@@ -50,7 +50,7 @@ const ACTIONS: &[(&str, &str)] = &[
     ("reach A0 0.0 A, A1 none", "Ask if these can become the highest pvalues."),
     ("save next-year", "Name the run, and write it to next-year.ron."),
 ];
-const ACTIONS_FOOTER: &str =
+const COMMAND_LINE_FOOTER: &str =
     "Type these on the command line (:). `paxoscope help formats` has more.";
 
 pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
@@ -66,9 +66,10 @@ pub(super) fn draw(page: HelpPage, area: Rect, buf: &mut Buffer) {
         HelpPage::Legend => definition_table(LEGEND).render(body, buf),
         HelpPage::Glossary => definition_table(GLOSSARY).render(body, buf),
         HelpPage::Actions => {
-            let [table, footer] = Layout::vertical([ACTIONS.len() as u16 + 1, 1]).areas(body);
-            definition_table(ACTIONS).render(table, buf);
-            ACTIONS_FOOTER.render(footer, buf);
+            let [table, footer] =
+                Layout::vertical([COMMAND_LINE_EXAMPLES.len() as u16 + 1, 1]).areas(body);
+            definition_table(COMMAND_LINE_EXAMPLES).render(table, buf);
+            COMMAND_LINE_FOOTER.render(footer, buf);
         }
     }
 }
@@ -79,7 +80,7 @@ pub(super) fn lines(page: HelpPage) -> Vec<Line<'static>> {
         HelpPage::Keys => return key_columns(MIN_WIDTH_FOR_COLUMNS).concat(),
         HelpPage::Legend => LEGEND,
         HelpPage::Glossary => GLOSSARY,
-        HelpPage::Actions => ACTIONS,
+        HelpPage::Actions => COMMAND_LINE_EXAMPLES,
     };
     entries.iter().map(|(term, meaning)| Line::from(format!("{term}: {meaning}"))).collect()
 }
@@ -125,11 +126,11 @@ fn column_and_heading(group: KeyGroup) -> (usize, String) {
 }
 
 fn definition_table(entries: &[(&str, &str)]) -> Table<'static> {
-    let term_width = entries.iter().map(|(term, _)| display_width(term)).max();
+    let widest_term = entries.iter().map(|(term, _)| display_width(term)).max();
     let rows = entries.iter().map(|(term, meaning)| {
         Row::new([highlight_notation(term, BOLD), highlight_notation(meaning, PLAIN)])
     });
-    let widths = [Constraint::Length(term_width.unwrap_or(0)), Constraint::Fill(1)];
+    let widths = [Constraint::Length(widest_term.unwrap_or(0)), Constraint::Fill(1)];
     Table::new(rows, widths)
 }
 
@@ -142,7 +143,7 @@ mod tests {
         for (page, entries) in [
             (HelpPage::Legend, LEGEND),
             (HelpPage::Glossary, GLOSSARY),
-            (HelpPage::Actions, ACTIONS),
+            (HelpPage::Actions, COMMAND_LINE_EXAMPLES),
         ] {
             let mut buf = Buffer::empty(Rect::new(0, 0, MIN_WIDTH_FOR_COLUMNS - 1, 22));
             draw(page, buf.area, &mut buf);

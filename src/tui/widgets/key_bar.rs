@@ -19,7 +19,7 @@ use crate::tui::app::{
 };
 
 /// The usual number of columns between two hints.
-const GAP: u16 = 2;
+const USUAL_GAP: u16 = 2;
 const MAX_GAP: u16 = 3;
 /// In a narrower row, hints may be a single column apart.
 const MIN_WIDTH_FOR_USUAL_GAP: u16 = 98;
@@ -49,16 +49,16 @@ pub(super) fn draw_hint_row(
     let is_narrow = area.width < MIN_WIDTH_FOR_USUAL_GAP;
     let (right, mut left): (Vec<_>, Vec<_>) = hints.into_iter().partition(is_always_shown);
     let [left_area, right_area] = split_off_hint_area(area, &right);
-    let min_gap = if is_narrow { 1 } else { GAP };
+    let min_gap = if is_narrow { 1 } else { USUAL_GAP };
     while left.len() > 1 && total_hints_width(&left, min_gap) > left_area.width {
-        let irrelevant =
+        let last_irrelevant_index =
             left.iter().rposition(|hint| hint.availability == KeyAvailability::Irrelevant);
-        left.remove(irrelevant.unwrap_or(left.len() - 1));
+        left.remove(last_irrelevant_index.unwrap_or(left.len() - 1));
     }
     let gap = (min_gap..=MAX_GAP)
         .rfind(|gap| total_hints_width(&left, *gap) + gap - 1 <= left_area.width);
     draw_hints(&left, gap.unwrap_or(min_gap), left_area, buf, clicks);
-    draw_hints(&right, GAP, right_area, buf, clicks);
+    draw_hints(&right, USUAL_GAP, right_area, buf, clicks);
 }
 
 const fn is_always_shown(hint: &KeyHint) -> bool {
@@ -67,13 +67,16 @@ const fn is_always_shown(hint: &KeyHint) -> bool {
 
 /// Splits `row` into a free area and, at its right end, the area for `hints`.
 pub(super) fn split_off_hint_area(row: Rect, hints: &[KeyHint]) -> [Rect; 2] {
-    Layout::horizontal([Constraint::Fill(1), Constraint::Length(total_hints_width(hints, GAP))])
-        .spacing(u16::from(!hints.is_empty()))
-        .areas(row)
+    Layout::horizontal([
+        Constraint::Fill(1),
+        Constraint::Length(total_hints_width(hints, USUAL_GAP)),
+    ])
+    .spacing(u16::from(!hints.is_empty()))
+    .areas(row)
 }
 
 /// Returns `[key] label`.
-pub(super) fn single_hint_line(hint: &KeyHint) -> Line<'static> {
+pub(super) fn hint_line(hint: &KeyHint) -> Line<'static> {
     let is_available = hint.availability == KeyAvailability::Available;
     let (key_style, label_style) = if is_available { (BOLD, PLAIN) } else { (DIM, DIM) };
     Line::from_iter([
@@ -99,14 +102,14 @@ pub(super) fn draw_hint(
     clicks: &mut ClickAreas,
 ) -> Rect {
     area.width = area.width.min(hint_width(hint));
-    single_hint_line(hint).render(area, buf);
+    hint_line(hint).render(area, buf);
     if let Some(key) = hint.key_sent_on_click() {
         clicks.push((area, ClickTarget::Key(key)));
     }
     area
 }
 
-/// Measures [`single_hint_line`] without building it, since a row measures each hint many times.
+/// Returns the width of [`hint_line`] without building the line, because this is called often.
 pub(super) fn hint_width(hint: &KeyHint) -> u16 {
     display_width(&hint.keys) + "[] ".len() as u16 + display_width(&hint.label)
 }

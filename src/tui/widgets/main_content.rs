@@ -2,11 +2,11 @@
 //! diagram. A lesson's page may add a panel above and below this *main content*:
 //!
 //! ```text
-//! slot      1       2       3                  the strip of slots
+//! slot      1       2       3                  the log panel
 //! R0        A       ·       ·
 //! ╭ Acceptor A0 ────── 0.0 ╮                   the main content
 //! ╰────────────────────────╯
-//! ▌ on p1a(b):                                 the code: the handlers that ran
+//! ▌ on p1a(b):                                 the code panel: the handlers that ran
 //! ▌   if b > ballot_num: ballot_num := b
 //! ```
 
@@ -19,76 +19,79 @@ use ratatui::widgets::Widget;
 use super::charts::grids::log_grid;
 use super::charts::slot_strip::SlotStrip;
 use super::charts::throughput_plot::ThroughputPlot;
-use super::panel::{LiveMetrics, draw_page_panels, handler_rows};
+use super::panel::{TimedRunMetrics, code_rows_by_handler, draw_sequence_and_costs};
 use super::text::{draw_lines, first_fitting_text};
 use super::theme::BOLD;
 use super::{ClickAreas, cluster};
 use crate::lesson::TimedPart;
 use crate::tui::scene::{MainContent, Scene};
 
-/// The code keeps this many rows if it can, so that the boxes above it stay put.
-const STEADY_CODE_ROWS: u16 = 9;
-/// The rows that are kept for the messages between the boxes. Only the first handler may take them.
-const SPARE_LANE_ROWS: u16 = 2;
+/// Even shorter code gets this many rows if they are free, so that the boxes above it stay put.
+const RESERVED_CODE_ROWS: u16 = 9;
+/// The rows that are kept for the messages between the boxes. The code takes them only if its first
+/// handler would not fit otherwise.
+const RESERVED_MESSAGE_ROWS: u16 = 2;
 const MAX_PANEL_WIDTH: u16 = 90;
 
 /// The panels that a page draws with the cluster, as far as they fit in an area.
-pub(super) struct PagePanels {
-    strip: Vec<Line<'static>>,
+pub(super) struct CodeAndLogPanels {
+    log: Vec<Line<'static>>,
     code: Vec<Line<'static>>,
-    /// The areas of the strip, the main content and the code.
+    /// The areas of the log, the main content and the code.
     areas: [Rect; 3],
-    /// Whether the strip, the boxes and the first handler all fit without being cut off.
+    /// Whether the log, the boxes and the first handler all fit without being cut off.
     pub(super) all_fit: bool,
 }
 
-impl PagePanels {
-    /// The strip gets its rows first, then the boxes and the first handler, and then further
+impl CodeAndLogPanels {
+    /// The log gets its rows first, then the boxes and the first handler, and then further
     /// handlers.
     pub(super) fn new(scene: &Scene<'_>, area: Rect) -> Self {
         let width = area.width.saturating_sub(2).min(MAX_PANEL_WIDTH);
-        let strip = |spec| SlotStrip::new(&scene.history, spec, width).lines();
-        let strip = scene.slot_strip.map(strip).unwrap_or_default();
-        let strip_rows = strip.len() as u16;
-        let room = rows_left_by_boxes(scene, area).and_then(|rows| rows.checked_sub(strip_rows));
+        let log = |spec| SlotStrip::new(&scene.history, spec, width).lines();
+        let log = scene.slot_strip.map(log).unwrap_or_default();
+        let log_rows = log.len() as u16;
+        let room_for_code =
+            rows_left_by_boxes(scene, area).and_then(|rows| rows.checked_sub(log_rows));
 
-        let spare_rows = room.unwrap_or(0).saturating_sub(SPARE_LANE_ROWS);
-        let steady_rows = scene.code.as_ref().map_or(0, |_| STEADY_CODE_ROWS.min(spare_rows));
-        let handlers = scene.code.iter().flat_map(|code| handler_rows(code, width));
+        let spare_rows = room_for_code.unwrap_or(0).saturating_sub(RESERVED_MESSAGE_ROWS);
+        let reserved_code_rows =
+            scene.code.as_ref().map_or(0, |_| RESERVED_CODE_ROWS.min(spare_rows));
+        let handlers = scene.code.iter().flat_map(|code| code_rows_by_handler(code, width));
         let mut code = Vec::new();
         for handler in handlers {
-            if !code.is_empty() && code.len() + handler.len() > steady_rows.into() {
+            if !code.is_empty() && code.len() + handler.len() > reserved_code_rows.into() {
                 break;
             }
             code.extend(handler);
         }
-        let code_rows = steady_rows.max(code.len() as u16);
+        let code_rows = reserved_code_rows.max(code.len() as u16);
 
-        let rows = Layout::vertical([Length(strip_rows), Fill(1), Length(code_rows)]);
+        let rows = Layout::vertical([Length(log_rows), Fill(1), Length(code_rows)]);
         let [above, middle, below] = rows.areas(area);
         let centered = |area: Rect| area.centered_horizontally(Length(width));
         Self {
-            strip,
+            log,
             code,
             areas: [centered(above), middle, centered(below)],
-            all_fit: room.is_some_and(|room| code_rows <= room),
+            all_fit: room_for_code.is_some_and(|room_for_code| code_rows <= room_for_code),
         }
     }
 
     /// Returns the rows that the panels need together with a cluster that fits in `size`.
     pub(super) fn height_with_boxes(scene: &Scene<'_>, size: Size) -> u16 {
         let box_rows = size.height - rows_left_by_boxes(scene, size.into()).unwrap_or(0);
-        box_rows + SPARE_LANE_ROWS + Self::lines(scene, size.width).len() as u16
+        box_rows + RESERVED_MESSAGE_ROWS + Self::lines(scene, size.width).len() as u16
     }
 
-    /// Returns the lines of the strip and the code, for a screen that can be of any height.
+    /// Returns the lines of the log and the code, for a screen that can be of any height.
     pub(super) fn lines(scene: &Scene<'_>, width: u16) -> Vec<Line<'static>> {
         const ENOUGH_ROWS: u16 = 200;
-        if !scene.has_page_panels() {
+        if !scene.has_code_or_log_panel() {
             return Vec::new();
         }
         let panels = Self::new(scene, Rect::new(0, 0, width, ENOUGH_ROWS));
-        [panels.strip, panels.code].concat()
+        [panels.log, panels.code].concat()
     }
 }
 
@@ -96,24 +99,24 @@ impl PagePanels {
 #[derive(Clone, Copy)]
 pub(super) struct SpareHeight {
     /// The rows that it can spare and still show every list and message of its page.
-    pub(super) keeping_contents: u16,
+    pub(super) without_hiding_contents: u16,
     /// The rows that it can spare before its boxes collapse into tables.
-    pub(super) keeping_boxes: u16,
+    pub(super) without_collapsing_boxes: u16,
 }
 
 impl SpareHeight {
     pub(super) fn of(scene: &Scene<'_>, area: Rect) -> Self {
-        let strip = |spec| SlotStrip::new(&scene.history, spec, area.width).lines().len() as u16;
+        let log = |spec| SlotStrip::new(&scene.history, spec, area.width).lines().len() as u16;
         let panel_rows =
-            scene.slot_strip.map_or(0, strip) + scene.code.as_ref().map_or(0, |_| STEADY_CODE_ROWS);
+            scene.slot_strip.map_or(0, log) + scene.code.as_ref().map_or(0, |_| RESERVED_CODE_ROWS);
         let needed = match scene.main_content {
             MainContent::Cluster => cluster::needed_height(&scene.picture, area.width),
             MainContent::Plot(_) | MainContent::Panels(_) => None,
         };
         Self {
-            keeping_contents: needed
+            without_hiding_contents: needed
                 .map_or(0, |rows| area.height.saturating_sub(rows + panel_rows)),
-            keeping_boxes: rows_left_by_boxes(scene, area).unwrap_or(0),
+            without_collapsing_boxes: rows_left_by_boxes(scene, area).unwrap_or(0),
         }
     }
 }
@@ -131,27 +134,27 @@ fn rows_left_by_boxes(scene: &Scene<'_>, area: Rect) -> Option<u16> {
     area.height.checked_sub(needed)
 }
 
-/// Draws the main content, with a page's strip of slots above it and its code below it.
+/// Draws the main content, with the page's log panel above and its code panel below.
 pub(super) fn draw(scene: &Scene<'_>, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    if !scene.has_page_panels() {
-        return draw_without_panels(scene, area, buf, clicks);
+    if !scene.has_code_or_log_panel() {
+        return draw_without_code_or_log(scene, area, buf, clicks);
     }
-    let panels = PagePanels::new(scene, area);
+    let panels = CodeAndLogPanels::new(scene, area);
     let [above, middle, below] = panels.areas;
-    draw_lines(panels.strip, above, buf);
-    draw_without_panels(scene, middle, buf, clicks);
+    draw_lines(panels.log, above, buf);
+    draw_without_code_or_log(scene, middle, buf, clicks);
     draw_lines(panels.code, below, buf);
 }
 
-pub(super) fn draw_without_panels(
+pub(super) fn draw_without_code_or_log(
     scene: &Scene<'_>,
     area: Rect,
     buf: &mut Buffer,
     clicks: &mut ClickAreas,
 ) {
     match scene.main_content {
-        MainContent::Plot(part) => draw_timed_part(scene, part, area, buf, clicks),
-        MainContent::Panels(frame) => draw_page_panels(&scene.history, frame, area, buf),
+        MainContent::Plot(part) => draw_timed_run(scene, part, area, buf, clicks),
+        MainContent::Panels(frame) => draw_sequence_and_costs(&scene.history, frame, area, buf),
         MainContent::Cluster => _ = cluster::draw(&scene.picture, None, area, buf, clicks),
     }
 }
@@ -181,15 +184,16 @@ pub(super) fn draw_with_grids(
     if let (None, Some(votes)) = (lower, &scene.votes) {
         return votes.render(upper, buf);
     }
-    // On a smaller side of a partition, the logs would seem to be what that side knows.
+    // Draw the log grid only on the largest side of a partition. On a smaller side, it would
+    // suggest that this side knows those logs.
     if grids.largest_side.intersects(upper) {
         log_grid(&scene.history, upper.as_size()).render(upper, buf);
     }
 }
 
-/// Draws the vote grid below `gap` blank rows or, in timed mode, the metrics.
+/// Draws the metrics in timed mode, and otherwise the vote grid, after `gap` blank rows.
 fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buffer) {
-    if let Some(metrics) = LiveMetrics::new(&scene.history) {
+    if let Some(metrics) = TimedRunMetrics::new(&scene.history) {
         metrics.draw_compact(area, buf);
     } else if let Some(grid) = &scene.votes {
         let [_, area] = Layout::vertical([Length(gap), Fill(1)]).areas(area);
@@ -199,12 +203,12 @@ fn draw_votes_or_metrics(scene: &Scene<'_>, area: Rect, gap: u16, buf: &mut Buff
 
 /// The height of the leaders' boxes below a plot. It fits two fields and the election countdown.
 const LEADER_ROWS: u16 = 5;
-/// In a shorter area, the plot takes the room of the leaders.
+/// In a shorter area, the leaders' boxes are left out.
 const MIN_HEIGHT_FOR_LEADERS: u16 = 13;
 const MAX_PLOT_ROWS: u16 = 18;
 
 /// Draws a lesson's timed run: the plot, a line of measurements, and the leaders' boxes.
-fn draw_timed_part(
+fn draw_timed_run(
     scene: &Scene<'_>,
     part: &TimedPart,
     area: Rect,

@@ -35,7 +35,7 @@ pub(super) fn draw_overlay(
     clicks: &mut ClickAreas,
 ) {
     match overlay {
-        Overlay::Help(open) => help::draw(open.page(), area, buf),
+        Overlay::Help(help_overlay) => help::draw(help_overlay.page(), area, buf),
         Overlay::FaultMenu(menu) => {
             fault_menu_list(menu, InputDevice::Keyboard).draw(area, buf, clicks);
         }
@@ -48,8 +48,8 @@ pub(super) fn draw_overlay(
     }
 }
 
-/// Returns `true` if `overlay` replaces the screen below it. A list with folders is too long to
-/// share the screen with a cluster.
+/// Returns `true` if `overlay` covers the whole screen. A list with folders is too long to share
+/// the screen with a cluster.
 pub(super) fn is_full_screen_overlay(overlay: &Overlay) -> bool {
     match overlay {
         Overlay::Help(_) => true,
@@ -84,7 +84,7 @@ fn draw_picker(picker: &Picker, area: Rect, buf: &mut Buffer, clicks: &mut Click
     draw_lines(rows, text_area, buf);
 }
 
-/// Returns the width at which no row of `picker` is cut off, whatever its filter says.
+/// Returns the width at which no row of `picker` is cut off, even rows that are now filtered out.
 pub(super) fn picker_width(picker: &Picker) -> u16 {
     let widths = picker
         .entries()
@@ -94,7 +94,7 @@ pub(super) fn picker_width(picker: &Picker) -> u16 {
 }
 
 /// Draws only the list, for touch screens, where a tap picks an entry immediately.
-pub(super) fn draw_without_details(
+pub(super) fn draw_for_touch_screen(
     overlay: &Overlay,
     area: Rect,
     buf: &mut Buffer,
@@ -127,7 +127,7 @@ fn picker_list(picker: &Picker) -> GroupedList {
         label: picker_row_label(picker, entry),
         value: entry.status.clone(),
         style: PLAIN,
-        click: ClickTarget::Row(index),
+        click_target: ClickTarget::Row(index),
     });
     GroupedList {
         title: picker.heading().to_owned(),
@@ -151,7 +151,7 @@ fn picker_row_label(picker: &Picker, entry: &PickerEntry) -> String {
 
 fn options_list(menu: &OptionsMenu, device: InputDevice) -> GroupedList {
     let rows = menu.rows().into_iter().enumerate().map(|(index, (group, row))| {
-        // A phone has the arrows on its toolbar.
+        // A phone shows no `◂ ▸` here, because its toolbar has buttons for them.
         let value = if index == menu.selected() && device == InputDevice::Keyboard {
             format!("◂ {} ▸", row.value)
         } else {
@@ -162,7 +162,7 @@ fn options_list(menu: &OptionsMenu, device: InputDevice) -> GroupedList {
             label: row.label.to_owned(),
             value,
             style: PLAIN,
-            click: ClickTarget::Row(index),
+            click_target: ClickTarget::Row(index),
         }
     });
     GroupedList { title: "Options".to_owned(), rows: rows.collect(), selected: menu.selected() }
@@ -181,7 +181,7 @@ struct ListRow {
     label: String,
     value: String,
     style: Style,
-    click: ClickTarget,
+    click_target: ClickTarget,
 }
 
 /// A line on screen.
@@ -217,7 +217,7 @@ impl GroupedList {
                 HeadingOrRow::Row(index, row) => {
                     let style = if *index == self.selected { SELECTED } else { row.style };
                     draw_row(row, style, row_area, buf);
-                    clicks.push((row_area, row.click.clone()));
+                    clicks.push((row_area, row.click_target.clone()));
                 }
             }
         }
@@ -261,15 +261,15 @@ fn draw_row(row: &ListRow, style: Style, area: Rect, buf: &mut Buffer) {
 const FAULT_MENU_COLUMNS: usize = 6;
 
 fn fault_menu_list(menu: &FaultMenu, device: InputDevice) -> GroupedList {
-    let rows = menu.rows().iter().map(|(binding, obstacle)| ListRow {
+    let rows = menu.rows().iter().map(|(binding, why_disabled)| ListRow {
         group: binding.group.to_string(),
         label: match device {
             InputDevice::Keyboard => format!("[{}] {}", binding.key, binding.help),
             InputDevice::Touch => binding.help.to_owned(),
         },
         value: String::new(),
-        style: if obstacle.is_some() { DIM } else { PLAIN },
-        click: ClickTarget::Key(binding.key),
+        style: if why_disabled.is_some() { DIM } else { PLAIN },
+        click_target: ClickTarget::Key(binding.key),
     });
     GroupedList { title: "Faults".to_owned(), rows: rows.collect(), selected: menu.selected() }
 }
@@ -289,8 +289,8 @@ pub(super) fn draw_compact_fault_menu(
     let hints: Vec<_> = menu
         .rows()
         .iter()
-        .map(|(binding, obstacle)| {
-            KeyHint::new(binding.command.clone()).available_if(obstacle.is_none())
+        .map(|(binding, why_disabled)| {
+            KeyHint::new(binding.command.clone()).available_if(why_disabled.is_none())
         })
         .collect();
     let widths = (0..FAULT_MENU_COLUMNS).map(|column| {

@@ -1,8 +1,8 @@
 //! The widgets, which render the [`App`] into a ratatui buffer and report the clickable areas.
 //!
-//! A part of the screen that can be clicked is a `draw` function whose last three parameters are
-//! its area, the buffer and the [`ClickAreas`]. Drawing tells the app only what clicking and
-//! scrolling need. Start with `screens/run.rs`, which has a sketch of the whole screen.
+//! Each clickable part of the screen has a `draw` function, whose last three parameters are its
+//! area, the buffer and the [`ClickAreas`]. Drawing doesn't change the app, but returns a
+//! [`RenderState`]. Start with `screens/run.rs`, which has a sketch of the whole screen.
 
 mod charts;
 mod cluster;
@@ -54,8 +54,8 @@ pub struct RenderState {
     /// Whether a lesson's text was drawn, and none of it was cut off.
     shows_whole_text: bool,
     /// Whether a lesson's code or log panel was cut off, or left no room for the cluster.
-    is_panel_cut_off: bool,
-    /// See [`App::set_notice_cut_off`].
+    is_code_or_log_cut_off: bool,
+    /// Whether the notice (the feedback to a key press) has more rows to scroll to.
     is_notice_cut_off: bool,
 }
 
@@ -66,7 +66,7 @@ impl RenderState {
             panel_fit: PanelFit::default(),
             panel_scroll: app.panel_state().scroll(),
             shows_whole_text: false,
-            is_panel_cut_off: false,
+            is_code_or_log_cut_off: false,
             is_notice_cut_off: false,
         }
     }
@@ -80,7 +80,8 @@ impl RenderState {
     }
 }
 
-/// Returns `true` if `area` is below [`MIN_SCREEN_SIZE`], so that [`draw`] only asks for more room.
+/// Returns `true` if `area` is below [`MIN_SCREEN_SIZE`], so that [`draw`] only asks the user to
+/// enlarge the window.
 pub const fn is_too_small(area: Rect) -> bool {
     let (columns, rows) = MIN_SCREEN_SIZE;
     area.width < columns || area.height < rows

@@ -1,5 +1,5 @@
-//! Draws the tabbed *panel*. On a wide screen, it is in a *side column*, below two grids. Lessons
-//! reuse its code and its table of costs on their pages.
+//! Draws the tabbed *panel*. On a wide screen, it is in a *side column*, below two grids. A
+//! lesson's page can also show the contents of the Code and Costs tabs.
 //!
 //! ```text
 //! Log     1   2   3                     the log grid
@@ -49,7 +49,7 @@ use crate::tui::scene::{RunHistory, Scene};
 /// Minimum width for showing the log grid and the vote grid side by side.
 const MIN_WIDTH_FOR_TWO_GRIDS: u16 = 56;
 /// The room that the tab bar needs for two spaces between its tabs.
-pub(super) const SPACED_TABS_WIDTH: u16 = 42;
+pub(super) const FULL_TAB_BAR_WIDTH: u16 = 42;
 /// Height of the vote grid, which fits three ballots.
 const VOTE_GRID_ROWS: u16 = 5;
 /// The number of slots whose votes the Log tab lists.
@@ -67,7 +67,7 @@ pub(super) fn draw(
     let mut scroll = panel.scroll();
     let [tabs, body] = Layout::vertical([Constraint::Length(1), Constraint::Fill(1)]).areas(area);
     draw_tab_bar(panel, tabs, buf, clicks);
-    match LiveMetrics::new(history).filter(|_| panel.tab() == PanelTab::Costs) {
+    match TimedRunMetrics::new(history).filter(|_| panel.tab() == PanelTab::Costs) {
         Some(metrics) => metrics.render(body, buf),
         None => draw_with_overflow_count(
             &tab_lines(history, panel, &mut scroll, device, body.as_size()),
@@ -96,7 +96,7 @@ pub(super) fn tab_lines(
             let steps = clamp_scroll_and_select_steps(history, height.saturating_sub(1), scroll);
             return sequence_diagram_lines(history, steps, width);
         }
-        PanelTab::Costs => match LiveMetrics::new(history) {
+        PanelTab::Costs => match TimedRunMetrics::new(history) {
             Some(metrics) => metrics.lines(),
             None => {
                 let hint = match device {
@@ -120,7 +120,7 @@ pub(super) fn tab_lines(
 
 /// Draws the panels that a page shows in place of the cluster. The sequence diagram takes the rows
 /// that the costs leave.
-pub(super) fn draw_page_panels(
+pub(super) fn draw_sequence_and_costs(
     history: &RunHistory<'_>,
     frame: &LessonFrame,
     area: Rect,
@@ -178,7 +178,7 @@ pub(super) fn draw_log_and_vote_grids(scene: &Scene<'_>, area: Rect, buf: &mut B
 }
 
 fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut ClickAreas) {
-    let gap = if area.width >= SPACED_TABS_WIDTH { 2 } else { 1 };
+    let gap = if area.width >= FULL_TAB_BAR_WIDTH { 2 } else { 1 };
     let tabs = panel.tabs();
     tab_bar_widget(&tabs, &panel.tab(), gap).render(area, buf);
     let widths = tabs.iter().map(|tab| display_width(&tab.to_string()));
@@ -186,19 +186,19 @@ fn draw_tab_bar(panel: PanelState, area: Rect, buf: &mut Buffer, clicks: &mut Cl
     clicks.extend(clipped_column_areas(widths, gap, area).zip(targets));
 }
 
-/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few ahead.
-/// Clamps `scroll` to the run.
+/// Returns the numbers of the steps to list in `rows` rows: mostly past ones, and a few that the
+/// user has stepped back over. Clamps `scroll` to the run.
 fn clamp_scroll_and_select_steps(
     history: &RunHistory<'_>,
     rows: u16,
     scroll: &mut isize,
 ) -> RangeInclusive<u32> {
-    let (rows, length) = (i64::from(rows), i64::from(history.run.branch_length()));
-    let clamp = |last: i64| last.clamp(rows.min(length), length);
-    let default_last = clamp(i64::from(history.run.step_number()) + rows / 4);
-    let last = clamp(default_last + *scroll as i64);
-    *scroll = (last - default_last) as isize;
-    (last - rows + 1).max(1) as u32..=last as u32
+    let (rows, step_count) = (i64::from(rows), i64::from(history.run.branch_length()));
+    let clamp = |last_listed: i64| last_listed.clamp(rows.min(step_count), step_count);
+    let last_listed_unscrolled = clamp(i64::from(history.run.step_number()) + rows / 4);
+    let last_listed = clamp(last_listed_unscrolled + *scroll as i64);
+    *scroll = (last_listed - last_listed_unscrolled) as isize;
+    (last_listed - rows + 1).max(1) as u32..=last_listed as u32
 }
 
 /// Draws `lines`. If they don't all fit, the last row shows how many are left.
@@ -259,7 +259,7 @@ fn step_summary_lines(
 
 /// Separates a line of code from the values that it ran with: `if b > ballot_num │ yes: 0.0 > 0`.
 const VALUE_SEPARATOR: &str = " │ ";
-const MAX_VALUES: usize = 8;
+const MAX_VALUES_PER_LINE: usize = 8;
 /// The rest of a line that wraps is indented by this many columns more than its start.
 const CONTINUATION_INDENT: usize = 4;
 
@@ -275,7 +275,7 @@ fn executed_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static
 }
 
 /// Returns the rows of each handler in `code`, with a bar beside the lines that ran.
-pub(super) fn handler_rows(code: &[ExecutedLine], width: u16) -> Vec<Vec<Line<'static>>> {
+pub(super) fn code_rows_by_handler(code: &[ExecutedLine], width: u16) -> Vec<Vec<Line<'static>>> {
     let column = value_column(code);
     let rows_of = |line: &ExecutedLine| {
         let bar = match line.status {
@@ -296,6 +296,7 @@ pub(super) fn handler_rows(code: &[ExecutedLine], width: u16) -> Vec<Vec<Line<'s
 fn executed_then_full_code_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
     let mut lines = executed_code_lines(history, width);
     for line in pseudocode_with_lesson_links(&history.world().context().options) {
+        // Every line but a heading links to a lesson's page.
         let is_heading = line.page.is_none();
         if is_heading {
             lines.extend([Line::default(), heading_line(line.text, width)]);
@@ -312,8 +313,8 @@ fn value_column(code: &[ExecutedLine]) -> u16 {
     with_values.map(|line| display_width(line.text)).max().unwrap_or(0)
 }
 
-/// Returns the line with its values at `column`. Values that are too long for that start right
-/// after the line, or below it.
+/// Returns the rows of `line`, followed by its values starting at `column`. If the values don't fit
+/// there, they start right after the code, or else on a new row.
 fn annotated_code_rows(
     line: &ExecutedLine,
     column: u16,
@@ -321,7 +322,8 @@ fn annotated_code_rows(
     value_style: Style,
 ) -> Vec<Line<'static>> {
     let indent = " ".repeat(line.text.len() - line.text.trim_start().len() + CONTINUATION_INDENT);
-    let rows = wrap_with_hanging_indent(&with_unbreakable_tuples(line.text), width, &indent);
+    let rows =
+        wrap_with_hanging_indent(&with_no_break_spaces_in_brackets(line.text), width, &indent);
     let mut is_past_condition = false;
     let styled = |row: String| match line.status {
         LineStatus::OnlyTested if is_past_condition => Line::from(Span::styled(row, DIM)),
@@ -336,16 +338,16 @@ fn annotated_code_rows(
         LineStatus::Ran | LineStatus::Pending => Line::from(row),
     };
     let mut rows: Vec<Line<'static>> = rows.into_iter().map(styled).collect();
-    let values = line.annotations.iter().take(MAX_VALUES).join("; ");
+    let values = line.annotations.iter().take(MAX_VALUES_PER_LINE).join("; ");
     if values.is_empty() {
         return rows;
     }
     let values_width = display_width(VALUE_SEPARATOR).saturating_add(display_width(&values));
-    let beside = [column, display_width(line.text)]
+    let inline_column = [column, display_width(line.text)]
         .into_iter()
         .find(|column| column.saturating_add(values_width) <= width);
-    let column = beside.unwrap_or(display_width(&indent) - display_width(VALUE_SEPARATOR));
-    rows.extend(beside.is_none().then(Line::default));
+    let column = inline_column.unwrap_or(display_width(&indent) - display_width(VALUE_SEPARATOR));
+    rows.extend(inline_column.is_none().then(Line::default));
     let values = truncate(&values, width.saturating_sub(column + display_width(VALUE_SEPARATOR)));
     if let Some(row) = rows.last_mut() {
         pad_to_width(row, column);
@@ -355,8 +357,8 @@ fn annotated_code_rows(
     rows
 }
 
-/// Replaces the spaces inside brackets with no-break spaces.
-fn with_unbreakable_tuples(code: &str) -> String {
+/// Keeps a tuple such as `⟨b, s, c⟩` from being wrapped.
+fn with_no_break_spaces_in_brackets(code: &str) -> String {
     let mut depth = 0;
     let chars = code.chars().map(|char| {
         depth += i32::from("(⟨".contains(char)) - i32::from(")⟩".contains(char));
@@ -422,7 +424,7 @@ fn state_tab_lines(
 }
 
 /// The virtual time that the plot and the measurements cover.
-const PLOT_SPAN: Duration = Duration::from_secs(20);
+const PLOTTED_DURATION: Duration = Duration::from_secs(20);
 /// Minimum width for showing the measurements beside the plot.
 const MIN_WIDTH_FOR_TWO_COLUMNS: u16 = 70;
 /// The minimum number of commands and of elections to list, even in a short panel.
@@ -440,8 +442,10 @@ pub(super) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Lin
     let row = |name: String, style: Style, cost: &MessageCost| {
         let delays = match (cost.message_delays, cost.election_delays) {
             (None, _) => "-".to_owned(),
-            (Some(all), 0) => all.to_string(),
-            (Some(all), waited) => format!("{} + {waited} election", all.saturating_sub(waited)),
+            (Some(total), 0) => total.to_string(),
+            (Some(total), during_election) => {
+                format!("{} + {during_election} election", total.saturating_sub(during_election))
+            }
         };
         let mut line = Line::from(Span::styled(name, style));
         pad_to_width(&mut line, 12);
@@ -465,12 +469,12 @@ pub(super) fn cost_table_lines(history: &RunHistory<'_>, height: u16) -> Vec<Lin
 }
 
 /// The throughput plot and the measurements of a timed run.
-pub(super) struct LiveMetrics<'a> {
+pub(super) struct TimedRunMetrics<'a> {
     clock: &'a Clock,
     now: Duration,
 }
 
-impl Widget for LiveMetrics<'_> {
+impl Widget for TimedRunMetrics<'_> {
     fn render(self, area: Rect, buf: &mut Buffer) {
         let measurements = self.measurement_rows();
         let layout = if area.width >= MIN_WIDTH_FOR_TWO_COLUMNS {
@@ -491,7 +495,7 @@ impl Widget for LiveMetrics<'_> {
     }
 }
 
-impl<'a> LiveMetrics<'a> {
+impl<'a> TimedRunMetrics<'a> {
     /// Returns `None` unless the run is in timed mode.
     pub(super) fn new(history: &RunHistory<'a>) -> Option<Self> {
         Some(Self { clock: history.run.clock()?, now: history.now? })
@@ -513,8 +517,8 @@ impl<'a> LiveMetrics<'a> {
     }
 
     fn time_range(&self) -> Range<Duration> {
-        let start = self.now.saturating_sub(PLOT_SPAN);
-        start..start + PLOT_SPAN
+        let start = self.now.saturating_sub(PLOTTED_DURATION);
+        start..start + PLOTTED_DURATION
     }
 
     fn plot(&self) -> ThroughputPlot<'a> {
@@ -532,8 +536,11 @@ impl<'a> LiveMetrics<'a> {
 
     fn summary_line(&self, width: u16) -> Line<'static> {
         if self.clock.is_stalled(self.now) {
-            let silence = self.clock.metrics().time_since_last_response(self.now);
-            return Line::styled(format!("no response for {}", format_seconds(silence)), FAULT);
+            let time_without_response = self.clock.metrics().time_since_last_response(self.now);
+            return Line::styled(
+                format!("no response for {}", format_seconds(time_without_response)),
+                FAULT,
+            );
         }
         let measured = self.measurements();
         let Some(latency) = measured.median_latency else {

@@ -5,8 +5,9 @@
 //! Next: L0 receives p2b(0.0, 2) from A0.               [Tab] panels     the corner hint
 //! ```
 //!
-//! A *notice* is the feedback to a key press. Notices, captions, explanations and violations are
-//! *urgent*: they may take more rows than the narration usually has.
+//! A *notice* is the feedback to a key press. Notices, an author's captions, explanations (of a
+//! menu or a stall) and safety violations are *urgent*: they may take more rows than the narration
+//! usually has.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Margin, Rect, Size};
@@ -97,10 +98,14 @@ pub(super) fn draw_notice(notice: Option<&str>, area: Rect, buf: &mut Buffer) {
 
 /// Returns the number of rows allocated to each line.
 ///
-/// Urgent lines have priority and may use rows beyond the `reserved` ones. Every other
-/// line then gets one row, in order of importance, and long lines share the rest. A notice is
-/// gone after the next key, so it may take two thirds of the `available` rows.
-fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, available: u16) -> Vec<u16> {
+/// Urgent lines get their rows first, and may exceed `usual_height`. Each remaining line then gets
+/// one row, in order of importance, and long lines share the rest. A notice disappears at the next
+/// key press, so it may take two thirds of `available_height`.
+fn allocate_status_rows(
+    lines: &[WrappedStatusLine],
+    usual_height: u16,
+    available_height: u16,
+) -> Vec<u16> {
     let mut order: Vec<usize> = (0..lines.len()).collect();
     order.sort_by_key(|index| priority_rank(lines[*index].topic));
     let mut heights = vec![0; lines.len()];
@@ -108,11 +113,11 @@ fn allocate_status_rows(lines: &[WrappedStatusLine], reserved: u16, available: u
         for index in order.iter().copied() {
             let needed = lines[index].rows.len() as u16;
             let (wanted, limit) = if lines[index].topic == StatusLineTopic::Notice {
-                (needed, available - available / 3)
+                (needed, available_height - available_height / 3)
             } else if is_urgent(lines[index].topic) {
-                (needed, reserved + MAX_EXTRA_ROWS)
+                (needed, usual_height + MAX_EXTRA_ROWS)
             } else {
-                (needed.min(max_ordinary_height), reserved)
+                (needed.min(max_ordinary_height), usual_height)
             };
             let free = limit.saturating_sub(heights.iter().sum());
             heights[index] = wanted.min(heights[index] + free);

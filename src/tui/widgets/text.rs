@@ -1,7 +1,7 @@
 //! Helpers for text on screen: fitting, wrapping, Markdown, headings, and coloring Paxos notation.
 //!
-//! Text arrives with a *mark*, an invisible character, on either side of each command's name. The
-//! marks tell the command `A` from the word "A", and select its color.
+//! The narration puts a *mark*, an invisible character, on either side of each command's name. The
+//! marks distinguish the command `A` from the word "A", and select the command's color.
 
 use std::fmt::Display;
 use std::iter::repeat;
@@ -90,7 +90,7 @@ pub(super) fn markdown_rows(markdown: &str, width: u16, gap: u16) -> Vec<Line<'s
     let paragraphs = parse_markdown(markdown).into_iter().map(|paragraph| {
         let marker = if paragraph.is_list_item { BULLET } else { "" };
         let indent = display_width(marker);
-        let text = emphasized_line(&paragraph.spans);
+        let text = paragraph_to_line(&paragraph.spans);
         let mut rows = wrap_line(&text, width.saturating_sub(indent));
         let prefixes = chain([marker.to_owned()], repeat(" ".repeat(indent.into())));
         for (row, prefix) in rows.iter_mut().zip(prefixes) {
@@ -102,7 +102,7 @@ pub(super) fn markdown_rows(markdown: &str, width: u16, gap: u16) -> Vec<Line<'s
 }
 
 /// Converts a paragraph of Markdown into a line.
-fn emphasized_line(spans: &[StyledSpan]) -> Line<'static> {
+fn paragraph_to_line(spans: &[StyledSpan]) -> Line<'static> {
     let styled = spans.iter().flat_map(|span| {
         let style = match span.style {
             SpanStyle::Plain => PLAIN,
@@ -121,7 +121,7 @@ pub(super) fn wrap_line(line: &Line<'_>, width: u16) -> Vec<Line<'static>> {
     let options = wrap_options(width).word_splitter(WordSplitter::NoHyphenation);
     let mut rows = Vec::new();
     for row in textwrap::wrap(&line.to_string(), options) {
-        // The search skips the spaces that were dropped at the end of the previous row.
+        // `find` skips the spaces that wrapping dropped at the end of the previous row.
         let style_of = |char: &char| {
             styled_chars.find(|(original, _)| original == char).map(|(_, style)| style)
         };
@@ -145,9 +145,9 @@ fn wrap_options<'a>(width: u16) -> textwrap::Options<'a> {
     textwrap::Options::new(width.into()).word_separator(WordSeparator::Custom(unbreakable_parts))
 }
 
-/// Splits `text` after its spaces and, next to a wide character, wherever Unicode allows a line
-/// break. Elsewhere, Unicode's rules would tear apart notation such as `slides/31`, or a name and
-/// its mark.
+/// Splits `text` where a line may break: after spaces, and by Unicode's rules next to a wide (such
+/// as Chinese) character. Applied to all text, those rules would break `slides/31` at the slash, or
+/// separate a name from its mark.
 fn unbreakable_parts(text: &str) -> Box<dyn Iterator<Item = Word<'_>> + '_> {
     let after_spaces = text.match_indices(' ').map(|(index, _)| index + 1);
     let word_starts = after_spaces.filter(|&index| !text[index..].starts_with(' '));
@@ -244,27 +244,29 @@ pub(super) fn junction_symbol(sides: Borders) -> &'static str {
 // A word consists of letters, digits, `_`, `#`, no-break spaces, and dots that precede a digit. So
 // `1.5 s` with a no-break space is not a ballot. Nor is the quoted value `“1.1”`.
 
-/// Colors the marked commands, the ballots and leaders that `text` mentions. The rest gets `style`.
+/// Colors the marked commands, ballots and leaders in `text`. The rest gets `style`.
 pub(super) fn highlight_notation(text: &str, style: Style) -> Line<'static> {
     highlight(text, style, CommandColors::as_text)
 }
 
 /// Like [`highlight_notation`], but gives commands the colored background that means "chosen".
-pub(super) fn highlight_chosen(text: &str, style: Style) -> Line<'static> {
+pub(super) fn highlight_notation_as_chosen(text: &str, style: Style) -> Line<'static> {
     highlight(text, style, CommandColors::as_fill)
 }
 
 type CommandStyle = fn(&CommandColors) -> Style;
 
 fn highlight(text: &str, style: Style, command_style: CommandStyle) -> Line<'static> {
-    merged_line(split_words_and_gaps(text).map(|token| {
+    line_with_merged_spans(split_words_and_gaps(text).map(|token| {
         let style = token_style(token, style, command_style);
         (token.trim_matches(Notation::is_mark), style)
     }))
 }
 
 /// Joins `pieces` into as few spans as possible, which are faster to draw.
-pub(super) fn merged_line<'a>(pieces: impl IntoIterator<Item = (&'a str, Style)>) -> Line<'static> {
+pub(super) fn line_with_merged_spans<'a>(
+    pieces: impl IntoIterator<Item = (&'a str, Style)>,
+) -> Line<'static> {
     let mut line = Line::default();
     for (text, style) in pieces {
         match line.spans.last_mut().filter(|last| last.style == style) {
@@ -281,16 +283,16 @@ fn token_style(token: &str, style: Style, command_style: CommandStyle) -> Style 
     if style.add_modifier.contains(Modifier::REVERSED) || style.bg.is_some() {
         return style;
     }
-    if let Some(colors) = token.chars().next().and_then(theme::colors_for_mark) {
+    if let Some(colors) = token.chars().next().and_then(theme::colors_for_command_mark) {
         return command_style(colors);
     }
     leader_for_word(token).map_or(style, |leader| style.patch(theme::leader_style(leader)))
 }
 
-/// Returns the style of the arrow or dot of `envelope`: red if the message `rejects` a ballot, and
+/// Returns the style of the arrow or dot of `envelope`: red if it has a `rejected_ballot`, and
 /// otherwise the color of the ballot that it carries.
-pub(super) fn message_style(envelope: &Envelope, rejects: Option<Ballot>) -> Style {
-    match (rejects, envelope.message.ballot()) {
+pub(super) fn message_style(envelope: &Envelope, rejected_ballot: Option<Ballot>) -> Style {
+    match (rejected_ballot, envelope.message.ballot()) {
         (Some(_), _) => theme::FAULT,
         (None, Some(ballot)) => theme::leader_style(ballot.leader),
         (None, None) => theme::PLAIN,
@@ -300,11 +302,11 @@ pub(super) fn message_style(envelope: &Envelope, rejects: Option<Ballot>) -> Sty
 /// Splits `text` into its words, its marked names and the gaps between them.
 fn split_words_and_gaps(mut text: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
-        // Chinese and Japanese put no space around a name.
-        let class = |text: &str| (starts_with_word_char(text), text.starts_with(is_wide));
-        let first = class(text);
+        // Chinese and Japanese put no space around a name, so a change of width also ends a word.
+        let char_class = |text: &str| (starts_with_word_char(text), text.starts_with(is_wide));
+        let first = char_class(text);
         let is_new_token =
-            |rest: &str| class(rest) != first || rest.starts_with(Notation::COMMAND_MARKS);
+            |rest: &str| char_class(rest) != first || rest.starts_with(Notation::COMMAND_MARKS);
         let mut boundaries = text.char_indices().map(|(index, _)| index);
         let end = if text.starts_with('“') {
             text.find('”')
@@ -358,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn text_without_spaces_fills_its_rows_and_starts_none_with_punctuation() {
+    fn chinese_text_wraps_between_characters_but_not_before_punctuation() {
         let text = "选 L1 在第一阶段得到，选票是0.1。";
         let expected = ["选 L1 在", "第一阶段", "得到，选", "票是0.1。"];
         let rows = wrap_line(&highlight_notation(text, PLAIN), 9);

@@ -7,8 +7,8 @@
 //!  [2] Wait
 //! ```
 //!
-//! A *statement* is a text that is the point of its page, and goes above the cluster. On a page
-//! without a cluster, the text is centered.
+//! A text that is the main point of its page goes above the cluster instead. On a page without a
+//! cluster, the text is centered.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Constraint, Layout, Margin, Rect, Size};
@@ -30,7 +30,7 @@ const MIN_HEIGHT: u16 = 5;
 const MAX_HEIGHT_WITH_GRID: u16 = 8;
 const MAX_HEIGHT: u16 = 10;
 /// The explanation of an answer may have this many rows more, because it repeats the question.
-const EXPLANATION_ROWS: u16 = 3;
+const EXTRA_ROWS_FOR_EXPLANATION: u16 = 3;
 /// Above this screen height, the panel grows by one row for every three rows of the screen.
 const MIN_SCREEN_HEIGHT_TO_GROW: u16 = 28;
 /// The maximum width of the centered text on a page without a cluster.
@@ -39,39 +39,41 @@ const MAX_CENTERED_TEXT_WIDTH: u16 = 76;
 const MAX_TEXT_WIDTH: u16 = 110;
 /// Number of rows above the text of a title page.
 const TITLE_ROWS: u16 = 4;
-/// The blank columns and rows around the text of a statement.
-const STATEMENT_MARGIN: Margin = Margin::new(3, 1);
+/// The blank columns and rows around a text that is above the cluster.
+const MARGIN_ABOVE_CLUSTER: Margin = Margin::new(3, 1);
 const CHOICE_INDENT: u16 = "[1] ".len() as u16;
 
-pub(super) struct TextPanelFit {
+pub(super) struct TextPanelHeight {
+    /// The height that the panel gets.
     pub(super) height: u16,
-    /// The height that the text needs, after [`without_irrelevant_choices`].
-    pub(super) needed: u16,
+    /// The height that the text needs, after [`without_ungraded_choices_if_answered`].
+    pub(super) needed_height: u16,
 }
 
-impl TextPanelFit {
+impl TextPanelHeight {
     /// Computes the height of the panel on a screen of `size`.
     pub(super) fn new(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
-        Self::with_all_choices(votes, &without_irrelevant_choices(text), size)
+        Self::with_all_choices(votes, &without_ungraded_choices_if_answered(text), size)
     }
 
     fn with_all_choices(votes: Option<&VoteGrid>, text: &TextPanel, size: Size) -> Self {
         let extra_rows = size.height.saturating_sub(MIN_SCREEN_HEIGHT_TO_GROW) / 3;
-        let allowance = extra_rows + EXPLANATION_ROWS * u16::from(text.explains_answer());
-        let with_grid = votes.map(VoteGrid::min_size).map(|grid| {
+        let extra_max_rows =
+            extra_rows + EXTRA_ROWS_FOR_EXPLANATION * u16::from(text.explains_answer());
+        let height_with_grid = votes.map(VoteGrid::min_size).map(|grid| {
             required_panel_height(text, size.width.saturating_sub(grid.width + 1)).max(grid.height)
         });
-        let needed = with_grid
-            .filter(|height| *height <= MAX_HEIGHT_WITH_GRID + allowance)
+        let needed_height = height_with_grid
+            .filter(|height| *height <= MAX_HEIGHT_WITH_GRID + extra_max_rows)
             .unwrap_or_else(|| required_panel_height(text, size.width));
-        let height = needed.clamp(MIN_HEIGHT + extra_rows, MAX_HEIGHT + allowance);
-        Self { height, needed }
+        let height = needed_height.clamp(MIN_HEIGHT + extra_rows, MAX_HEIGHT + extra_max_rows);
+        Self { height, needed_height }
     }
 
     /// Grows the panel of `text` to fit all `page_texts`, so that the cluster doesn't move when one
-    /// text replaces another. The panel takes only rows that the cluster can `spare`. After a wrong
-    /// answer, it fits all choices if the cluster still shows all its contents.
-    pub(super) fn with_room_for(
+    /// text replaces another. The panel takes only rows that the cluster can `spare`. If that hides
+    /// nothing in the cluster, it also makes room to list every choice after a wrong answer.
+    pub(super) fn grown_to_fit(
         self,
         page_texts: &[(TextPanel, Option<VoteGrid>)],
         text: &TextPanel,
@@ -79,15 +81,16 @@ impl TextPanelFit {
         spare: SpareHeight,
     ) -> Self {
         let mut height = self.height;
-        for (other, votes) in page_texts {
-            let trimmed_height = Self::new(votes.as_ref(), other, size).height;
-            // An open task has an extra "Next:" row above the panel. It is the sum of that row and
-            // the panel's height that must stay the same.
+        for (page_text, votes) in page_texts {
+            let trimmed_height = Self::new(votes.as_ref(), page_text, size).height;
+            // A task has an extra "Next:" row above the panel. Count that row too, so that the
+            // cluster doesn't move when the task begins or ends.
             let trimmed_height =
-                trimmed_height + u16::from(other.is_task) - u16::from(text.is_task);
-            height = height.max(trimmed_height.min(spare.keeping_boxes));
-            let full_height = Self::with_all_choices(votes.as_ref(), other, size).height;
-            if other.grade == Some(Grade::Wrong) && full_height <= spare.keeping_contents {
+                trimmed_height + u16::from(page_text.is_task) - u16::from(text.is_task);
+            height = height.max(trimmed_height.min(spare.without_collapsing_boxes));
+            let full_height = Self::with_all_choices(votes.as_ref(), page_text, size).height;
+            if page_text.grade == Some(Grade::Wrong) && full_height <= spare.without_hiding_contents
+            {
                 height = height.max(full_height);
             }
         }
@@ -95,15 +98,16 @@ impl TextPanelFit {
     }
 }
 
-/// Returns `text`. If it explains an answer, only the choices marked right or wrong are kept.
-fn without_irrelevant_choices(text: &TextPanel) -> TextPanel {
+/// Returns a copy of `text`. Once a question is answered, the copy keeps only the choices that are
+/// marked right or wrong.
+fn without_ungraded_choices_if_answered(text: &TextPanel) -> TextPanel {
     let mut trimmed = text.clone();
     trimmed.choices.retain(|choice| choice.grade.is_some() || !text.explains_answer());
     trimmed
 }
 
-/// Draws the panel. If rows are short, irrelevant choices are left out first.
-/// The vote grid is drawn whole or not at all.
+/// Draws the panel. If there are too few rows, an answered question loses its ungraded choices. The
+/// vote grid is drawn whole or not at all.
 ///
 /// Like the other functions that draw text, it returns `true` if all of the text fits.
 pub(super) fn draw(
@@ -116,7 +120,7 @@ pub(super) fn draw(
     if area.is_empty() {
         return false;
     }
-    let trimmed = &without_irrelevant_choices(text);
+    let trimmed = &without_ungraded_choices_if_answered(text);
     if let Some(grid) = votes {
         let size = grid.min_size();
         let widths = [Constraint::Fill(1), Constraint::Length(size.width)];
@@ -152,16 +156,16 @@ const fn symbol_and_fill(grade: Grade) -> (char, Style) {
     }
 }
 
-/// Returns the height of a statement in `width` columns, including the rule below it.
-pub(super) fn statement_height(text: &TextPanel, width: u16) -> u16 {
-    let width = body_width(width.saturating_sub(2 * STATEMENT_MARGIN.horizontal - 2));
-    prose_height(&text.markdown, width, 1).saturating_add(2 * STATEMENT_MARGIN.vertical + 1)
+/// Returns the height of `text` above the cluster, in `width` columns, including the line below it.
+pub(super) fn height_above_cluster(text: &TextPanel, width: u16) -> u16 {
+    let width = body_width(width.saturating_sub(2 * MARGIN_ABOVE_CLUSTER.horizontal - 2));
+    prose_height(&text.markdown, width, 1).saturating_add(2 * MARGIN_ABOVE_CLUSTER.vertical + 1)
 }
 
-/// Draws the text with blank lines between its paragraphs, and a rule below it.
-pub(super) fn draw_statement(text: &TextPanel, area: Rect, buf: &mut Buffer) -> bool {
+/// Draws the text with blank lines between its paragraphs, and a horizontal line below it.
+pub(super) fn draw_text_above_cluster(text: &TextPanel, area: Rect, buf: &mut Buffer) -> bool {
     let block = Block::new().borders(Borders::BOTTOM).border_style(DIM);
-    let body = block.inner(area).inner(STATEMENT_MARGIN);
+    let body = block.inner(area).inner(MARGIN_ABOVE_CLUSTER);
     block.render(area, buf);
     draw_prose(&text.markdown, body.centered_horizontally(Constraint::Max(MAX_TEXT_WIDTH)), 1, buf)
 }
@@ -216,7 +220,7 @@ pub(super) fn draw_text_and_choices(
                 .areas(*area);
         let rows = wrap_line(&choice_paragraph(choice), text_area.width);
         draw_lines(rows, text_area, buf);
-        // The arrow keys reach the choices after the ninth.
+        // Choices after the ninth have no digit key. They are picked by arrow keys or a click.
         if let Some(digit) = char::from_digit(number.into(), 10) {
             Span::styled(format!("[{digit}]"), BOLD).render(digit_area, buf);
             clicks.push((*area, ClickTarget::Key(Key::Char(digit))));

@@ -24,26 +24,26 @@ const GREEN: Color = Color::Indexed(28);
 const BLACK: Color = Color::Indexed(16);
 const WHITE: Color = Color::Indexed(231);
 /// Background color reserved for safety violations.
-const ALARM: Color = Color::Indexed(160);
-const STUCK: Color = Color::Indexed(125);
-const WARNING: Color = Color::Indexed(226);
+const VIOLATION_BACKGROUND: Color = Color::Indexed(160);
+const STUCK_BACKGROUND: Color = Color::Indexed(125);
+const WARNING_BACKGROUND: Color = Color::Indexed(226);
 
 pub(super) const FAULT: Style = Style::new().fg(RED);
 pub(super) const HEALTHY: Style = Style::new().fg(GREEN);
 pub(super) const SUCCESS_FILL: Style = bold_on_background(WHITE, GREEN);
-pub(super) const VIOLATION: Style = bold_on_background(WHITE, ALARM);
+pub(super) const VIOLATION: Style = bold_on_background(WHITE, VIOLATION_BACKGROUND);
 /// The header's verdict that the cluster is stuck.
-pub(super) const STUCK_FILL: Style = bold_on_background(WHITE, STUCK);
+pub(super) const STUCK_FILL: Style = bold_on_background(WHITE, STUCK_BACKGROUND);
 /// The header's verdict that leaders are dueling, or that progress is at risk.
-pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING);
+pub(super) const WARNING_FILL: Style = bold_on_background(BLACK, WARNING_BACKGROUND);
 
 /// A highlighted message that rejects a ballot.
 pub(super) const REJECTION_FILL: Style = bold_on_background(WHITE, Color::Indexed(124));
-/// A fill that belongs to no ballot. Gray would look like reverse video.
+/// A fill that belongs to no ballot. It is slate blue, because gray would look like reverse video.
 pub(super) const NEUTRAL_FILL: Style = bold_on_background(WHITE, Color::Indexed(60));
 
-/// The box of a node that is down, and its "CRASHED" badge. No colored text is readable on this
-/// gray.
+/// The box of a node that is down, and its "CRASHED" badge. All text in the box is white, because
+/// colors are unreadable on this gray.
 pub(super) const CRASHED_FILL: Style = PLAIN.fg(WHITE).bg(Color::Indexed(240));
 pub(super) const CRASHED_BADGE: Style = bold_on_background(WHITE, Color::Indexed(161));
 
@@ -54,17 +54,17 @@ struct LeaderColors {
     text_on_fill: Color,
     /// The background of a highlighted message. It is lighter than `fill`, so that the message
     /// stands out from the titles of the boxes, which use `fill`.
-    message: u8,
+    message_fill: u8,
 }
 
 /// Blue and orange come first, because they differ in every kind of color blindness.
 #[rustfmt::skip]
 const LEADER_COLORS: [LeaderColors; 5] = [
-    LeaderColors { text: 33,  fill: 26,  text_on_fill: WHITE, message: 117 },
-    LeaderColors { text: 166, fill: 208, text_on_fill: BLACK, message: 216 },
-    LeaderColors { text: 170, fill: 127, text_on_fill: WHITE, message: 213 },
-    LeaderColors { text: 30,  fill: 29,  text_on_fill: WHITE, message: 121 },
-    LeaderColors { text: 99,  fill: 141, text_on_fill: BLACK, message: 183 },
+    LeaderColors { text: 33,  fill: 26,  text_on_fill: WHITE, message_fill: 117 },
+    LeaderColors { text: 166, fill: 208, text_on_fill: BLACK, message_fill: 216 },
+    LeaderColors { text: 170, fill: 127, text_on_fill: WHITE, message_fill: 213 },
+    LeaderColors { text: 30,  fill: 29,  text_on_fill: WHITE, message_fill: 121 },
+    LeaderColors { text: 99,  fill: 141, text_on_fill: BLACK, message_fill: 183 },
 ];
 
 /// The colors of one command, as indices of the palette.
@@ -121,8 +121,8 @@ pub(super) fn leader_fill(leader: LeaderId) -> Style {
 }
 
 /// Returns the style of a highlighted message that carries one of `leader`'s ballots.
-pub(super) fn message_fill(leader: LeaderId) -> Style {
-    bold_on_background(BLACK, Color::Indexed(leader_colors(leader).message))
+pub(super) fn highlighted_message_fill(leader: LeaderId) -> Style {
+    bold_on_background(BLACK, Color::Indexed(leader_colors(leader).message_fill))
 }
 
 pub(super) fn command_colors(command: CommandId) -> &'static CommandColors {
@@ -131,7 +131,7 @@ pub(super) fn command_colors(command: CommandId) -> &'static CommandColors {
 
 /// Returns the colors that `mark` selects, if it is one of the invisible characters that
 /// [`Notation`] puts before a command's name.
-pub(super) fn colors_for_mark(mark: char) -> Option<&'static CommandColors> {
+pub(super) fn colors_for_command_mark(mark: char) -> Option<&'static CommandColors> {
     let index = Notation::COMMAND_MARKS.iter().position(|known| *known == mark)?;
     Some(&COMMAND_COLORS[index])
 }
@@ -232,7 +232,7 @@ fn ascii_fallback(symbol: char) -> char {
 }
 
 fn remove_colors(cell: &mut Cell) {
-    if [ALARM, STUCK, WARNING, GREEN].contains(&cell.bg) {
+    if [VIOLATION_BACKGROUND, STUCK_BACKGROUND, WARNING_BACKGROUND, GREEN].contains(&cell.bg) {
         cell.modifier.insert(Modifier::REVERSED);
     }
     if Some(cell.bg) == CRASHED_FILL.bg {
@@ -241,8 +241,8 @@ fn remove_colors(cell: &mut Cell) {
     cell.set_fg(Color::Reset).set_bg(Color::Reset);
 }
 
-/// Removes dimming, and makes colored text bold. The colors stay, because a color with more
-/// contrast on a dark terminal has less on a light one.
+/// Removes dimming, and makes colored text bold. The colors are not changed, because a color with
+/// more contrast on a dark terminal has less on a light one.
 fn raise_contrast(cell: &mut Cell) {
     cell.modifier.remove(Modifier::DIM);
     if cell.bg == Color::Reset && cell.fg != Color::Reset {

@@ -17,7 +17,7 @@ use crate::engine::sim::ProcessField;
 use crate::engine::wording::truncate;
 use crate::tui::scene::picture::NodeView;
 use crate::tui::widgets::text::{
-    display_width, first_fitting_text, highlight_chosen, highlight_notation,
+    display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
 };
 use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, choosing_vote_style};
 
@@ -111,7 +111,9 @@ impl<'a> StyledField<'a> {
             _ => PLAIN,
         };
         match self.field.field {
-            ProcessField::Log | ProcessField::Decisions => highlight_chosen(text, style),
+            ProcessField::Log | ProcessField::Decisions => {
+                highlight_notation_as_chosen(text, style)
+            }
             _ => highlight_notation(text, style),
         }
     }

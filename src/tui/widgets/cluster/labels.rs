@@ -424,7 +424,7 @@ impl MessageLabel<'_> {
             (Prominence::Selected, _) => SELECTED.patch(BOLD),
             (Prominence::Highlighted, _) if is_rejection => REJECTION_FILL,
             (Prominence::Highlighted, _) => match envelope.message.ballot() {
-                Some(ballot) => theme::message_fill(ballot.leader),
+                Some(ballot) => theme::highlighted_message_fill(ballot.leader),
                 None => NEUTRAL_FILL,
             },
             (_, MessageState::JustLost) => FAULT,

@@ -40,7 +40,7 @@ use crate::tui::widgets::{
 /// Maximum height of a section.
 const MAX_ROWS: u16 = 200;
 /// The width of a section whose lines the browser wraps.
-const UNWRAPPED_WIDTH: u16 = 600;
+const WIDTH_BEFORE_WRAPPING: u16 = 600;
 const PANEL_ROWS: u16 = 24;
 
 /// A section of a phone's screen.
@@ -51,7 +51,8 @@ pub struct PhoneSection {
     pub targets: ClickAreas,
     /// Whether its columns must stay aligned. Otherwise each row is a paragraph to be wrapped.
     pub has_columns: bool,
-    /// If it is the panel, its clamped scroll position. Pass it to [`App::set_panel_fit`].
+    /// The clamped scroll position, if this section is the tabbed panel. Pass it to
+    /// [`App::set_panel_fit`].
     pub panel_scroll: Option<isize>,
     /// Whether it narrates the student's last step in a task, and so should be scrolled into view.
     /// After a mistake it is `false`, because the explanation of the mistake matters more.
@@ -73,8 +74,8 @@ pub fn render_cluster_if_visible(
     if !cluster::fits_as_boxes(&scene.picture, Rect::new(0, 0, columns, rows)) {
         size.height = rows.max(cluster::tables_height(&scene.picture, TableBorder::Rounded));
     }
-    if scene.has_page_panels() {
-        size.height = rows.max(main_content::PagePanels::height_with_boxes(&scene, size));
+    if scene.has_code_or_log_panel() {
+        size.height = rows.max(main_content::CodeAndLogPanels::height_with_boxes(&scene, size));
     }
     let PhoneSection { mut rows, targets, .. } =
         PhoneSection::render_fixed_width(size, |area, buf, clicks| {
@@ -97,7 +98,7 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
     ];
     if let Some(body) = body_section(app, scene.as_ref(), width) {
         // What the user is working with must be visible without scrolling.
-        let index = if is_body_first(app) { 1 } else { 2 };
+        let index = if is_body_above_narration(app) { 1 } else { 2 };
         sections.insert(index, body);
     }
     let Some(scene) = scene.filter(|_| app.overlay().is_none()) else {
@@ -118,22 +119,23 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
     sections
 }
 
-/// Returns what the user can pick: the nodes of an open prompt, or else the messages.
+/// Returns what the user can pick: the nodes that a prompt offers (to crash, say), or else the
+/// messages.
 pub fn render_targets(app: &App) -> Option<PhoneSection> {
     match app.overlay() {
         Some(Overlay::Prompt(prompt)) if !prompt.nodes().is_empty() => {
             Some(node_list_section(prompt.nodes()))
         }
         Some(Overlay::Prompt(_)) => {
-            // A message that can't be delivered has no number, but a fault can still target it.
+            // A message that can't be delivered has no number, but it can still be dropped.
             let scene = app.scene()?;
-            let others = scene
+            let unnumbered = scene
                 .picture
                 .messages
                 .iter()
                 .filter(|message| message.is_in_flight() && message.digit.is_none());
             let mut rows = numbered_messages(&scene);
-            rows.extend(others.take(MAX_ROWS.into()).map(Some));
+            rows.extend(unnumbered.take(MAX_ROWS.into()).map(Some));
             Some(message_list_section(&scene, &rows))
         }
         None if app.session()?.is_interactive() => {
@@ -146,7 +148,7 @@ pub fn render_targets(app: &App) -> Option<PhoneSection> {
 
 /// Returns one row for each of `nodes`, since a page may not draw their boxes.
 fn node_list_section(nodes: &[Machine]) -> PhoneSection {
-    let size = Size::new(UNWRAPPED_WIDTH, nodes.len() as u16);
+    let size = Size::new(WIDTH_BEFORE_WRAPPING, nodes.len() as u16);
     PhoneSection::render_wrappable(size, |area, buf, clicks| {
         for (node, row) in nodes.iter().sorted().zip(area.rows()) {
             highlight_notation(&node.to_string(), BOLD).render(row, buf);
@@ -156,8 +158,8 @@ fn node_list_section(nodes: &[Machine]) -> PhoneSection {
     })
 }
 
-/// Returns the numbered messages, one per row. A delivered message leaves a gap, so that a second
-/// tap doesn't hit another one.
+/// Returns the numbered messages, one per row. An unused number keeps an empty row, so that the
+/// rows don't shift after a delivery and a double tap can't deliver a second message.
 fn numbered_messages<'a>(scene: &'a Scene<'a>) -> Vec<Option<&'a MessageView<'a>>> {
     let by_digit: BTreeMap<_, _> = scene
         .picture
@@ -170,7 +172,7 @@ fn numbered_messages<'a>(scene: &'a Scene<'a>) -> Vec<Option<&'a MessageView<'a>
 }
 
 fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) -> PhoneSection {
-    let size = Size::new(UNWRAPPED_WIDTH, rows.len() as u16);
+    let size = Size::new(WIDTH_BEFORE_WRAPPING, rows.len() as u16);
     PhoneSection::render_wrappable(size, |area, buf, clicks| {
         for (message, row) in rows.iter().zip(area.rows()) {
             let Some(message) = message else {
@@ -201,11 +203,11 @@ fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) ->
 }
 
 /// Returns `true` if a task or a panel is open, and no prompt or notice is more urgent.
-fn is_body_first(app: &App) -> bool {
+fn is_body_above_narration(app: &App) -> bool {
     let frame = app.session().and_then(Session::frame);
     let is_task = frame.and_then(LessonFrame::task).is_some();
-    let has_panel = app.panel_state().size() != PanelSize::Automatic;
-    (is_task || has_panel) && app.overlay().is_none() && app.notice().is_none()
+    let has_user_opened_panel = app.panel_state().size() != PanelSize::Automatic;
+    (is_task || has_user_opened_panel) && app.overlay().is_none() && app.notice().is_none()
 }
 
 /// Returns the title, a status, and a warning if the work is not being saved. The status is the
@@ -213,15 +215,15 @@ fn is_body_first(app: &App) -> bool {
 fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let heading = app.heading();
     let frame = app.session().and_then(Session::frame);
-    // Omit the lesson's name in a task, whose instruction needs the room, and above the student's
-    // result, which already begins with that name.
+    // Omit the lesson's name in two cases: a task's instruction needs the room, and the student's
+    // result already begins with that name.
     let lesson = match frame {
         Some(frame) if frame.task().is_some() || frame.is_result() => String::new(),
         Some(_) | None => heading.lesson,
     };
     let parts = [lesson, heading.position];
     let status = match scene.filter(|_| frame.is_none()) {
-        Some(scene) => Line::from(verdict_spans(scene, UNWRAPPED_WIDTH)),
+        Some(scene) => Line::from(verdict_spans(scene, WIDTH_BEFORE_WRAPPING)),
         None => Line::from(parts.iter().filter(|part| !part.is_empty()).join(" · ")),
     };
     let mut lines = vec![Line::styled(heading.title, BOLD), status];
@@ -230,7 +232,7 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     PhoneSection::from_paragraphs(lines)
 }
 
-/// Returns what is chosen, and the status lines.
+/// Returns a headline such as `slot 1: A is chosen`, and the status lines.
 fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
     let headline = scene.and_then(|scene| scene.headline.as_ref());
     let mut lines = Vec::from_iter(headline.map(|text| highlight_notation(text, PLAIN)));
@@ -243,11 +245,13 @@ fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
         };
         lines.extend(text.lines().map(|row| style_status_text(line.topic, row)));
     }
-    let guide = app.session().and_then(Session::guide);
+    let open_lesson = app.session().and_then(Session::guide);
     PhoneSection {
         // An open panel is above the narration, and must not be scrolled away.
         narrates_task_step: app.panel_state().size() == PanelSize::Automatic
-            && guide.is_some_and(|guide| guide.has_steps_in_task() && guide.mistake().is_none()),
+            && open_lesson.is_some_and(|open_lesson| {
+                open_lesson.has_steps_in_task() && open_lesson.mistake().is_none()
+            }),
         ..PhoneSection::from_paragraphs(lines)
     }
 }
@@ -262,11 +266,11 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
                 _ => width.max(standard_width),
             };
             PhoneSection::render_wrappable(Size::new(width, MAX_ROWS), |area, buf, clicks| {
-                menu::draw_without_details(overlay, area, buf, clicks);
+                menu::draw_for_touch_screen(overlay, area, buf, clicks);
             })
         }
         (None, None) => {
-            let size = Size::new(UNWRAPPED_WIDTH, MAX_ROWS);
+            let size = Size::new(WIDTH_BEFORE_WRAPPING, MAX_ROWS);
             PhoneSection::render_wrappable(size, |area, buf, clicks| {
                 home::draw_menu_as_list(app, area, buf, clicks);
             })
@@ -276,9 +280,9 @@ fn body_section(app: &App, scene: Option<&Scene<'_>>, width: u16) -> Option<Phon
         }
         (None, Some(_)) => {
             let text = app.text_panel()?;
-            let rows = text_panel::text_and_choices_height(&text, UNWRAPPED_WIDTH);
+            let rows = text_panel::text_and_choices_height(&text, WIDTH_BEFORE_WRAPPING);
             let grade_rows = u16::from(text.grade.is_some());
-            let size = Size::new(UNWRAPPED_WIDTH, grade_rows + rows);
+            let size = Size::new(WIDTH_BEFORE_WRAPPING, grade_rows + rows);
             PhoneSection::render_wrappable(size, |area, buf, clicks| {
                 let grade_area = Rect::new(0, 0, width, grade_rows);
                 text_panel::draw_grade(text.grade, grade_area, buf);
@@ -303,7 +307,7 @@ impl PhoneSection {
     /// Returns a section with a paragraph for each of `lines` that isn't empty.
     fn from_paragraphs(mut lines: Vec<Line<'_>>) -> Self {
         lines.retain(|line| line.width() > 0);
-        let size = Size::new(UNWRAPPED_WIDTH, lines.len() as u16);
+        let size = Size::new(WIDTH_BEFORE_WRAPPING, lines.len() as u16);
         Self::render_wrappable(size, |area, buf, _| draw_lines(lines, area, buf))
     }
 

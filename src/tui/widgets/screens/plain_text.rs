@@ -1,4 +1,4 @@
-//! The open menu, the panel or the lesson's text as plain lines. These are for *line mode*
+//! The open menu, the tabbed panel or the lesson's text as plain lines. These are for *line mode*
 //! (`--plain`), which prints text for screen readers instead of drawing.
 
 use ratatui::layout::Size;
@@ -9,7 +9,7 @@ use crate::engine::narration::describe_action;
 use crate::engine::syntax::{PagePanel, strip_markdown};
 use crate::tui::app::{App, ChoiceRow, Grade, Overlay, PanelSize, TextInput};
 use crate::tui::scene::{MainContent, RunHistory, Scene};
-use crate::tui::widgets::main_content::PagePanels;
+use crate::tui::widgets::main_content::CodeAndLogPanels;
 use crate::tui::widgets::panel::{cost_table_lines, tab_lines};
 use crate::tui::widgets::{help, menu};
 
@@ -22,7 +22,7 @@ pub fn body_lines(app: &App) -> Vec<String> {
         lines.iter().map(|line| line.to_string().trim_end_matches(['─', ' ']).to_owned()).collect()
     };
     match (app.overlay(), app.scene()) {
-        (Some(Overlay::Help(open)), _) => to_strings(help::lines(open.page())),
+        (Some(Overlay::Help(help_overlay)), _) => to_strings(help::lines(help_overlay.page())),
         // Show any text that the command line already holds, because Enter would submit it.
         (Some(overlay @ Overlay::CommandLine(line)), _) => {
             let text = overlay.text_input().map(TextInput::text).filter(|text| !text.is_empty());
@@ -40,13 +40,13 @@ pub fn body_lines(app: &App) -> Vec<String> {
             let mut lines = lesson_text_lines(app);
             if let MainContent::Panels(frame) = scene.main_content {
                 if frame.panels.contains(&PagePanel::Sequence) {
-                    lines.extend(unnarrated_steps(&scene, frame.first_step));
+                    lines.extend(sequence_diagram_as_sentences(&scene, frame.first_step));
                 }
                 if frame.panels.contains(&PagePanel::Costs) {
                     lines.extend(to_strings(cost_table_lines(&scene.history, PANEL_SIZE.height)));
                 }
             }
-            lines.extend(to_strings(PagePanels::lines(&scene, PANEL_SIZE.width)));
+            lines.extend(to_strings(CodeAndLogPanels::lines(&scene, PANEL_SIZE.width)));
             if app.panel_state().size() != PanelSize::Automatic {
                 lines.extend(to_strings(tab_lines(
                     &scene.history,
@@ -61,13 +61,14 @@ pub fn body_lines(app: &App) -> Vec<String> {
     }
 }
 
-/// Returns the steps of a sequence diagram from number `first` on, unless line mode narrates them.
-fn unnarrated_steps(scene: &Scene<'_>, first: u32) -> Vec<String> {
+/// Describes the steps from `first_step` on. Returns nothing if the narration already reports the
+/// last step.
+fn sequence_diagram_as_sentences(scene: &Scene<'_>, first_step: u32) -> Vec<String> {
     if scene.narration.iter().any(|line| line.topic.is_last_step()) {
         return Vec::new();
     }
     let RunHistory { run, view, .. } = scene.history;
-    (first..=run.step_number())
+    (first_step..=run.step_number())
         .filter_map(|number| run.step_at(number))
         .filter(|step| step.action.envelope().is_some_and(|envelope| view.shows_message(envelope)))
         .map(|step| describe_action(view, &step.before.world, &step.action))
@@ -83,7 +84,8 @@ fn lesson_text_lines(app: &App) -> Vec<String> {
         let grade = choice.grade.map(|grade| format!(" ({grade})")).unwrap_or_default();
         format!("{marker} [{}] {}{grade}", choice.number, strip_markdown(&choice.text))
     };
-    // The explanation of an answer or of a mistake already begins with its grade.
+    // Only a finished task needs a line for its grade. After an answer or a mistake, the text
+    // already begins with the grade.
     let grade = text.grade.filter(|grade| matches!(grade, Grade::Solved | Grade::Done));
     let mut lines = Vec::from_iter(grade.map(|grade| format!("Task {grade}.")));
     lines.push(strip_markdown(&text.markdown));

@@ -28,11 +28,11 @@ use crate::tui::widgets::charts::grids::{draw_log_below_divider, min_log_grid_he
 use crate::tui::widgets::cluster::{
     COMFORTABLE_BOX_WIDTH, MAX_BOX_WIDTH, TableBorder, fits_as_boxes,
 };
-use crate::tui::widgets::key_bar::single_hint_line;
-use crate::tui::widgets::main_content::{PagePanels, SpareHeight};
+use crate::tui::widgets::key_bar::hint_line;
+use crate::tui::widgets::main_content::{CodeAndLogPanels, SpareHeight};
 use crate::tui::widgets::status_lines::Narration;
 use crate::tui::widgets::text::{blank_buffer, display_width, nth_row};
-use crate::tui::widgets::text_panel::TextPanelFit;
+use crate::tui::widgets::text_panel::TextPanelHeight;
 use crate::tui::widgets::theme::DIM;
 use crate::tui::widgets::{
     ClickAreas, DisplayOptions, RenderState, cluster, header, key_bar, main_content, menu, panel,
@@ -59,7 +59,7 @@ pub(crate) fn draw(
     // A slide doesn't stretch, so that its text stays close to its picture.
     if panel == PanelPlace::Hidden && !scene.fills_screen {
         let width = boxes_in_widest_row(scene) * COMFORTABLE_BOX_WIDTH;
-        area = area.centered(Max(width.max(SLIDE_SIZE.width)), Max(SLIDE_SIZE.height));
+        area = area.centered(Max(width.max(MAX_SLIDE_SIZE.width)), Max(MAX_SLIDE_SIZE.height));
     }
     // Without a side column, the fault menu takes the place of the narration and the keys.
     let fault_menu = match app.overlay() {
@@ -105,22 +105,22 @@ impl PanelPlace {
     fn new(app: &App, scene: &Scene<'_>, screen: Rect) -> Self {
         let mut side = side_column_width(scene, screen.width);
         if let Some(Overlay::Picker(picker)) = app.overlay() {
-            // A list may take whatever the boxes can spare.
-            let boxes = boxes_beside_column(scene) * COMFORTABLE_BOX_WIDTH;
+            // For a list, the side column grows into any width that the processes' boxes can spare.
+            let boxes = box_count_beside_side_column(scene) * COMFORTABLE_BOX_WIDTH;
             let spare = screen.width.saturating_sub(boxes);
             let wanted = menu::picker_width(picker).saturating_add(SEPARATOR_WIDTH);
             side = side.map(|width| width.max(wanted.min(spare)));
         }
         let side = side.map(Self::Side);
         let has_fault_menu = matches!(app.overlay(), Some(Overlay::FaultMenu(_)));
-        let open = side.unwrap_or(Self::Bottom);
-        if menu_in_panel(app).is_some() || has_fault_menu && side.is_some() {
-            return open;
+        let place_if_open = side.unwrap_or(Self::Bottom);
+        if menu_replacing_panel(app).is_some() || has_fault_menu && side.is_some() {
+            return place_if_open;
         }
         match app.panel_state().size() {
             PanelSize::Maximized => Self::Maximized,
-            PanelSize::Open => open,
-            PanelSize::Automatic if shows_panel_by_default(scene, screen) => open,
+            PanelSize::Open => place_if_open,
+            PanelSize::Automatic if shows_panel_by_default(scene, screen) => place_if_open,
             PanelSize::Automatic => Self::Hidden,
         }
     }
@@ -143,7 +143,7 @@ fn shows_panel_by_default(scene: &Scene<'_>, screen: Rect) -> bool {
 }
 
 /// Returns the open menu if it is of a kind that takes the panel's place.
-fn menu_in_panel(app: &App) -> Option<&Overlay> {
+fn menu_replacing_panel(app: &App) -> Option<&Overlay> {
     app.overlay().filter(|overlay| matches!(overlay, Overlay::Picker(_) | Overlay::Options(_)))
 }
 
@@ -174,7 +174,8 @@ impl RunScreen<'_> {
         let text = &self.app.text_panel().unwrap_or_default();
         match self.text_placement() {
             Some(TextPlacement::Above) => {
-                state.shows_whole_text = self.draw_statement(text, content_area, buf, state);
+                state.shows_whole_text =
+                    self.draw_text_above_cluster(text, content_area, buf, state);
             }
             Some(TextPlacement::Alone) => {
                 let title = self.app.heading().title;
@@ -188,7 +189,8 @@ impl RunScreen<'_> {
             }
             Some(placement @ (TextPlacement::Below | TextPlacement::Blank)) => {
                 // While a delivery is animated, the scene is the one before the step. Use the vote
-                // grid from after the step, or the text beside it would wrap anew on arrival.
+                // grid from after the step. Otherwise the text beside the grid would rewrap when
+                // the message arrives.
                 let is_arriving =
                     matches!(self.scene.picture.motion, Some(Motion::Arriving { .. }));
                 let scene_after_step = is_arriving.then(|| self.app.scene()).flatten();
@@ -198,10 +200,11 @@ impl RunScreen<'_> {
                 let content_and_text =
                     Rect { height: area.height.saturating_sub(narration_rows), ..area };
                 let spare = SpareHeight::of(self.scene, content_and_text);
-                let text_fit = TextPanelFit::new(votes, text, size);
-                let page_fit = text_fit.with_room_for(&self.app.page_texts(), text, size, spare);
+                let height_for_text = TextPanelHeight::new(votes, text, size);
+                let height_for_page =
+                    height_for_text.grown_to_fit(&self.app.page_texts(), text, size, spare);
                 let extra_narration_rows = narration.height() - narration_rows;
-                let text_rows = self.text_rows(&page_fit, placement, extra_narration_rows);
+                let text_rows = self.text_rows(&height_for_page, placement, extra_narration_rows);
 
                 let shows_log =
                     self.scene.shows_log && self.scene.text == Some(TextPlacement::Blank);
@@ -224,18 +227,19 @@ impl RunScreen<'_> {
     /// need, either to a panel at the bottom or to the narration.
     fn text_rows(
         &self,
-        fit: &TextPanelFit,
+        text_panel: &TextPanelHeight,
         placement: TextPlacement,
         extra_narration_rows: u16,
     ) -> u16 {
-        // Leaving a lesson's script blanks the text, and adds a "Next:" line to the narration.
+        // When the user leaves a lesson's page for free play, the text's rows stay blank, and one
+        // of them goes to the narration's new "Next:" line.
         let next_line_rows = u16::from(placement == TextPlacement::Blank);
         let min_rows = if self.panel == PanelPlace::Bottom {
             0
         } else {
-            fit.height.saturating_sub(extra_narration_rows + next_line_rows)
+            text_panel.height.saturating_sub(extra_narration_rows + next_line_rows)
         };
-        fit.needed.clamp(min_rows, fit.height)
+        text_panel.needed_height.clamp(min_rows, text_panel.height)
     }
 
     /// Returns where the lesson's text goes, or `None` if there is none or it is covered by a menu
@@ -244,14 +248,16 @@ impl RunScreen<'_> {
         let placement = self.scene.text?;
         match self.panel {
             PanelPlace::Hidden | PanelPlace::Side(_) => Some(placement),
-            PanelPlace::Bottom if menu_in_panel(self.app).is_none() => Some(TextPlacement::Below),
+            PanelPlace::Bottom if menu_replacing_panel(self.app).is_none() => {
+                Some(TextPlacement::Below)
+            }
             PanelPlace::Bottom | PanelPlace::Maximized => None,
         }
     }
 
-    /// Returns the key hint at the end of the narration. If messages are drawn as dots for being
-    /// too many, it is the key that writes them out. Otherwise it is the key that opens the hidden
-    /// panel, except in a lesson, whose key bar offers that key.
+    /// Returns the key hint at the end of the narration. If too many messages have been collapsed
+    /// to dots, `●`, it offers to expand them. Otherwise it offers to open the hidden panel. A
+    /// lesson doesn't need that hint, because its key bar has it.
     fn corner_hint(&self, content_area: Rect) -> String {
         let cluster_rows = match self.panel {
             PanelPlace::Hidden | PanelPlace::Side(_) => Some(content_area.height),
@@ -269,11 +275,11 @@ impl RunScreen<'_> {
             (None, None, PanelPlace::Hidden) => KeyHint::new(AppCommand::NextPanel),
             _ => return String::new(),
         };
-        single_hint_line(&hint).to_string()
+        hint_line(&hint).to_string()
     }
 
     /// Draws the `hints` of the panel, and the key that closes it. Draws nothing while a menu or a
-    /// prompt is open, because the keys then go there.
+    /// prompt is open, because the menu or prompt then gets the key presses.
     fn draw_panel_keys(
         &self,
         mut hints: Vec<KeyHint>,
@@ -292,7 +298,7 @@ impl RunScreen<'_> {
 
     /// Draws the text, and below it the boxes and the vote grid as far as they fit. Returns
     /// `true` if all of the text fits.
-    fn draw_statement(
+    fn draw_text_above_cluster(
         &self,
         text: &TextPanel,
         area: Rect,
@@ -300,10 +306,10 @@ impl RunScreen<'_> {
         state: &mut RenderState,
     ) -> bool {
         let scene = self.scene;
-        let text_rows = text_panel::statement_height(text, area.width);
+        let text_rows = text_panel::height_above_cluster(text, area.width);
         let [top, mut content_area] = Layout::vertical([Length(text_rows), Fill(1)]).areas(area);
-        let is_whole = text_panel::draw_statement(text, top, buf);
-        if let Some(grid) = scene.votes.as_ref().filter(|_| !scene.has_page_panels()) {
+        let is_text_complete = text_panel::draw_text_above_cluster(text, top, buf);
+        if let Some(grid) = scene.votes.as_ref().filter(|_| !scene.has_code_or_log_panel()) {
             let size = grid.min_size();
             let [above, below] =
                 Layout::vertical([Length(size.height), Fill(1)]).areas(content_area);
@@ -312,15 +318,16 @@ impl RunScreen<'_> {
                 content_area = below;
             }
         }
-        if scene.has_page_panels() || fits_as_boxes(&scene.picture, content_area) {
+        if scene.has_code_or_log_panel() || fits_as_boxes(&scene.picture, content_area) {
             self.draw_main_content(content_area, buf, state);
         }
-        is_whole
+        is_text_complete
     }
 
     fn draw_main_content(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let scene = self.scene;
-        state.is_panel_cut_off = scene.has_page_panels() && !PagePanels::new(scene, area).all_fit;
+        state.is_code_or_log_cut_off =
+            scene.has_code_or_log_panel() && !CodeAndLogPanels::new(scene, area).all_fit;
         main_content::draw(scene, area, buf, &mut state.clicks);
     }
 
@@ -372,7 +379,7 @@ impl RunScreen<'_> {
     /// Draws the open menu, or else the panel.
     fn draw_menu_or_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let area = area.inner(Margin::new(1, 0));
-        if let Some(menu) = menu_in_panel(self.app) {
+        if let Some(menu) = menu_replacing_panel(self.app) {
             return menu::draw_overlay(menu, area, buf, &mut state.clicks);
         }
         self.draw_panel(area, buf, state);
@@ -383,13 +390,13 @@ impl RunScreen<'_> {
         } else {
             hints.push(KeyHint::new(AppCommand::Maximize));
         }
-        let beside_tabs = Layout::horizontal([Length(panel::SPACED_TABS_WIDTH), Fill(1)]);
+        let beside_tabs = Layout::horizontal([Length(panel::FULL_TAB_BAR_WIDTH), Fill(1)]);
         let [_, keys] = beside_tabs.spacing(1).areas(nth_row(area, 0));
         self.draw_panel_keys(hints, keys, buf, state);
     }
 }
 
-/// The part of a lesson's frame that doesn't fit on a screen.
+/// The part of a lesson frame (what is shown between two key presses) that doesn't fit on a screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Overflow {
     /// The title or the text is cut off.
@@ -408,7 +415,7 @@ pub fn lesson_frame_overflow(app: &App, (width, height): (u16, u16)) -> Option<O
     if !drawn.shows_whole_text || !title_fits {
         return Some(Overflow::Text);
     }
-    drawn.is_panel_cut_off.then_some(Overflow::Panel)
+    drawn.is_code_or_log_cut_off.then_some(Overflow::Panel)
 }
 
 const MIN_WIDTH_FOR_SIDE_COLUMN: u16 = 120;
@@ -416,9 +423,9 @@ const MIN_SIDE_COLUMN_WIDTH: u16 = 39;
 /// The border and the padding of the side column.
 const SEPARATOR_WIDTH: u16 = 2;
 /// How much wider than [`COMFORTABLE_BOX_WIDTH`] a box must be for a long message label above it.
-const LONG_LABEL_COLUMNS: u16 = 6;
+const EXTRA_BOX_WIDTH_FOR_LONG_LABELS: u16 = 6;
 /// The largest size of a screen without a panel, such as a slide.
-const SLIDE_SIZE: Size = Size::new(100, 30);
+const MAX_SLIDE_SIZE: Size = Size::new(100, 30);
 /// Minimum screen height for blank rows below the header and above the key bar.
 const MIN_HEIGHT_FOR_MARGINS: u16 = 34;
 /// Minimum screen height for showing the panel below the cluster when there is no side column.
@@ -431,20 +438,22 @@ fn boxes_in_widest_row(scene: &Scene<'_>) -> u16 {
     (cluster.acceptors().count() as u16).max(cluster.leaders.max(cluster.replicas).into())
 }
 
-/// Returns how many box widths the side column must leave free. The narration needs at least three.
-fn boxes_beside_column(scene: &Scene<'_>) -> u16 {
+/// Returns how many box widths the side column must leave free. It is at least three, so that the
+/// narration has room.
+fn box_count_beside_side_column(scene: &Scene<'_>) -> u16 {
     boxes_in_widest_row(scene).max(3)
 }
 
 /// Returns the width of the side column, including its separator, or `None` if the boxes need the
 /// space.
 fn side_column_width(scene: &Scene<'_>, screen_width: u16) -> Option<u16> {
-    let boxes = boxes_beside_column(scene);
+    let boxes = box_count_beside_side_column(scene);
     let spare = screen_width.checked_sub(boxes * COMFORTABLE_BOX_WIDTH + MIN_SIDE_COLUMN_WIDTH)?;
     // The boxes first grow to fit long labels. The side column gets half of the remaining width,
     // and all that the boxes can't use once they have their maximum width.
-    let half = MIN_SIDE_COLUMN_WIDTH + spare.saturating_sub(boxes * LONG_LABEL_COLUMNS) / 2;
-    let width = half.max(screen_width.saturating_sub(boxes * MAX_BOX_WIDTH));
+    let width_with_half_of_rest =
+        MIN_SIDE_COLUMN_WIDTH + spare.saturating_sub(boxes * EXTRA_BOX_WIDTH_FOR_LONG_LABELS) / 2;
+    let width = width_with_half_of_rest.max(screen_width.saturating_sub(boxes * MAX_BOX_WIDTH));
     (screen_width >= MIN_WIDTH_FOR_SIDE_COLUMN).then_some(width)
 }
 
@@ -469,7 +478,7 @@ fn draw_above_panel(
     if !has_boxes && matches!(scene.main_content, MainContent::Cluster) {
         cluster::draw_tables(picture, above, buf, clicks);
     } else {
-        main_content::draw_without_panels(scene, above, buf, clicks);
+        main_content::draw_without_code_or_log(scene, above, buf, clicks);
     }
     below
 }

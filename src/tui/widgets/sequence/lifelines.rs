@@ -24,7 +24,7 @@ use ratatui::widgets::Borders;
 use crate::engine::protocol::{PhaseRequest, ProcessId};
 use crate::engine::sim::{ActionClass, Envelope, Step, World};
 use crate::tui::scene::RunHistory;
-use crate::tui::widgets::text::{junction_symbol, merged_line, message_style};
+use crate::tui::widgets::text::{junction_symbol, line_with_merged_spans, message_style};
 use crate::tui::widgets::theme::{BOLD, DIM, FAULT, PLAIN};
 
 /// The least distance between two lifelines, in columns.
@@ -388,7 +388,7 @@ impl<'a> Canvas<'a> {
     }
 
     fn into_lines(self) -> Vec<Line<'static>> {
-        self.cells.into_iter().map(merged_line).collect()
+        self.cells.into_iter().map(line_with_merged_spans).collect()
     }
 }
 
