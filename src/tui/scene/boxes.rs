@@ -1,4 +1,5 @@
-//! Decides what the box of each process shows, and on which side of a partition the box stands.
+//! Decides what the box of each process shows, and on which side of a partition the box stands. The
+//! [`Story`] says what to point out about the last step.
 
 use std::time::Duration;
 
@@ -42,15 +43,15 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
     let fields = visible_fields(view, world_before, world, process, MAX_LIST_ENTRIES);
     // Changes and selections are both drawn in reverse video, so a selection hides the changes.
     let marks_changes =
-        input.selection.is_none() && step.is_some_and(|step| acts_in(step, process));
+        input.selection.is_none() && step.is_some_and(|step| acts_notably_in(step, process));
     let mut node = NodeView {
         name: name_view(input, process),
         badge: badge(world, process),
         adopted_ballot: None,
-        title_ballot: None,
-        changes: marks_changes.then(|| changed_fields(&fields)),
+        title_color_ballot: None,
+        changed_fields: marks_changes.then(|| changed_fields(&fields)),
         fields,
-        choosing_vote: None,
+        vote_for_newly_chosen: None,
         status: process_status_wordings(view, world, step, process),
         tally: None,
         countdown: None,
@@ -59,13 +60,13 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
     match process {
         ProcessId::Leader(id) => {
             let leader = world.leader_state(id);
-            // No process can see that a command is chosen or that a leader is outdated, so a view
-            // that hides the first fact also hides the second.
-            let may_be_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
-            if may_be_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
+            // Only an outside observer knows that a command is chosen or that a leader is outdated.
+            // So a view that hides what is chosen also hides the "outdated" badge.
+            let may_mark_outdated = story.marks_outdated_leaders && view.shows_concept(Chosen);
+            if may_mark_outdated && outdated_leaders(world).any(|outdated| outdated.id == id) {
                 node.badge = Some(NodeBadge::Outdated);
             } else if is_up && leader.active {
-                node.title_ballot = Some(leader.ballot_num);
+                node.title_color_ballot = Some(leader.ballot_num);
             }
             let marked_step = step.filter(|_| story.marks_rejections_and_quorums);
             node.tally = Tally::new(view, run.state(), marked_step, leader);
@@ -74,15 +75,16 @@ fn node_view(input: &SceneInput<'_>, story: &Story<'_>, process: ProcessId) -> N
         ProcessId::Acceptor(id) => {
             if is_up && view.shows_field(process, ProcessField::BallotNum) {
                 node.adopted_ballot = world.promised_ballot(id);
-                node.title_ballot =
-                    node.adopted_ballot.filter(|&ballot| !is_abandoned(view, world, ballot));
+                node.title_color_ballot = node
+                    .adopted_ballot
+                    .filter(|&ballot| !has_visible_leader_moved_past(view, world, ballot));
             }
             if view.shows_concept(Chosen)
                 && let Some(step) = step
                 && let Some(chosen) = step.after.monitor.newly_chosen_pvalue()
                 && run.history().voters(&chosen).contains(id)
             {
-                node.choosing_vote = Some((view.pvalue_notation(chosen), chosen.command));
+                node.vote_for_newly_chosen = Some((view.pvalue_notation(chosen), chosen.command));
             }
         }
         ProcessId::Client(_) | ProcessId::Replica(_) => {}
@@ -99,18 +101,19 @@ fn countdown(input: &SceneInput<'_>, leader: LeaderId) -> Option<(FailureDetecto
 /// Returns the `fields` that the last step changed, the most important first.
 fn changed_fields(fields: &[VisibleField]) -> Vec<ProcessField> {
     use ProcessField::{Accepted, Active, App, BallotNum, Decisions, GcSlot, Log, Proposals};
-    // A leader's border already shows `active`, and a replica's state follows from its log.
+    // `Active` and `App` rank low: a leader's border already shows that it is active, and a
+    // replica's application state follows from its log.
     let mut changed = vec![Accepted, Log, Decisions, Proposals, BallotNum, Active, GcSlot, App];
-    changed.retain(|wanted| {
-        fields.iter().any(|field| field.field == *wanted && field.last_changed_value().is_some())
+    changed.retain(|candidate| {
+        fields.iter().any(|field| field.field == *candidate && field.last_changed_value().is_some())
     });
     changed
 }
 
 /// Returns `true` if the leader of `ballot` is on screen and has moved on to a higher ballot. All
-/// ballots of a leader have one color, so an acceptor with a title in that color would seem to have
-/// adopted the higher ballot.
-fn is_abandoned(view: &ViewOptions, world: &World, ballot: Ballot) -> bool {
+/// ballots of a leader have one color, so coloring an acceptor's title for `ballot` would suggest
+/// that it has adopted the higher ballot.
+fn has_visible_leader_moved_past(view: &ViewOptions, world: &World, ballot: Ballot) -> bool {
     let owner = world.leader(ballot.leader);
     view.shows_process(ballot.leader.into())
         && owner.is_some_and(|owner| owner.state.ballot_num > ballot)
@@ -126,7 +129,7 @@ fn client_view<'a>(input: &SceneInput<'a>, id: ClientId) -> Option<ClientView<'a
         name: name_view(input, id.into()),
         command: latest.and_then(|id| Some((id, &context.command(id)?.op))),
         is_done: pending.is_none(),
-        waited: pending.and_then(|id| clock?.metrics().pending_command_age(id, input.now?)),
+        time_waited: pending.and_then(|id| clock?.metrics().pending_command_age(id, input.now?)),
     })
 }
 
@@ -147,8 +150,9 @@ fn name_view(input: &SceneInput<'_>, process: ProcessId) -> NameView {
 pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideView> {
     let (view, world) = (input.view, input.run.world());
     let side = |(index, processes): (usize, Vec<ProcessId>)| {
-        let is_here = |process| processes.contains(&process) && world.is_up(process);
-        let quorum = world.current_quorum(Phase::Two).with_replies_where(|id| is_here(id.into()));
+        let is_up_on_this_side = |process| processes.contains(&process) && world.is_up(process);
+        let quorum =
+            world.current_quorum(Phase::Two).with_replies_where(|id| is_up_on_this_side(id.into()));
         SideView {
             processes,
             is_largest: index == 0,
@@ -164,7 +168,7 @@ pub(super) fn side_views(input: &SceneInput<'_>, story: &Story<'_>) -> Vec<SideV
 
 /// Returns the processes on each side of the partition, the largest side first.
 ///
-/// Returns a single side unless the cut links divide all servers into groups. Clients that
+/// If the cut links don't divide all servers into groups, there is only one side. Clients that
 /// reach everyone are on the first side.
 fn partition_sides(view: &ViewOptions, world: &World) -> Vec<Vec<ProcessId>> {
     let cluster = world.cluster();
@@ -205,8 +209,8 @@ fn badge(world: &World, process: ProcessId) -> Option<NodeBadge> {
         }
         ProcessId::Acceptor(id) => match world.acceptor_status(id) {
             AcceptorStatus::Member => None,
-            // A new acceptor can get work before the reconfiguration that adds it has taken
-            // effect for all earlier slots. "Standby" would then be wrong.
+            // A new acceptor may promise a ballot while earlier slots still use the old acceptors.
+            // It is then at work, so it gets no "standby" badge.
             AcceptorStatus::Standby if world.promised_ballot(id).is_some() => None,
             AcceptorStatus::Standby => Some(NodeBadge::Standby),
             AcceptorStatus::Retired => Some(NodeBadge::Retired),
@@ -227,9 +231,9 @@ fn stored_and_lost(world: &World, process: ProcessId) -> (Vec<ProcessField>, Vec
 
 /// Returns `true` if `process` did something in `step` that is worth marking. A crash already has
 /// its badge, and a ping changes nothing of interest.
-fn acts_in(step: &Step, process: ProcessId) -> bool {
-    let is_quiet = matches!(step.action, Action::Crash(_) | Action::Ping(_));
-    !is_quiet && step.action.actors().contains(&process)
+fn acts_notably_in(step: &Step, process: ProcessId) -> bool {
+    let is_crash_or_ping = matches!(step.action, Action::Crash(_) | Action::Ping(_));
+    !is_crash_or_ping && step.action.actors().contains(&process)
 }
 
 const fn is_client(process: ProcessId) -> bool {

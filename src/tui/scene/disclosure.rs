@@ -1,7 +1,7 @@
 //! How much a screen may tell the user.
 //!
-//! The sandbox tells everything. Within a lesson, a statement such as "stuck" could answer an open
-//! exercise or mention things that haven't been taught yet.
+//! The sandbox tells everything. Within a lesson, saying that the cluster is stuck could answer an
+//! open exercise or mention things that haven't been taught yet.
 
 use super::input::{SceneInput, ScreenKind};
 use crate::engine::narration::{HideableConcept, ViewOptions};
@@ -20,7 +20,7 @@ pub(super) struct Disclosure {
     pub(super) shows_notes: bool,
 }
 
-/// What a student has yet to find out.
+/// What the screen must not give away, because a student has yet to find it out.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Spoiler {
     /// The solution of a task, which the outcome of a step or the model checker could give away.
@@ -47,8 +47,8 @@ impl DetailLevel {
 impl Disclosure {
     pub(super) fn of(input: &SceneInput<'_>) -> Self {
         let detail = match input.screen {
-            // The user has left a lesson's script and picks the steps, so every step is narrated,
-            // even if the lesson's page hides its message.
+            // The user has switched from a lesson's page to free play and picks the steps, so every
+            // step is narrated, even if the lesson's page hides the step's message.
             ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => DetailLevel::Full,
             _ => DetailLevel::of(input.view),
         };

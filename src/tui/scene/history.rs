@@ -22,9 +22,9 @@ pub struct RunHistory<'a> {
     pub view: &'a ViewOptions,
     /// The virtual time in timed mode.
     pub now: Option<Duration>,
-    /// What the student has yet to find out.
+    /// What must not be given away: a task's solution or a question's answer.
     pub spoiler: Option<Spoiler>,
-    pub(super) has_vote_grids: bool,
+    pub(super) shows_vote_grids: bool,
     pub(super) detail: DetailLevel,
 }
 
@@ -37,7 +37,7 @@ impl<'a> RunHistory<'a> {
             view: input.view,
             now: input.now,
             spoiler,
-            has_vote_grids: match input.screen {
+            shows_vote_grids: match input.screen {
                 ScreenKind::Page(frame) => frame.shows_vote_grid,
                 ScreenKind::FreePlay(_) | ScreenKind::Task { .. } => true,
             },
@@ -50,12 +50,12 @@ impl<'a> RunHistory<'a> {
         self.run.world()
     }
 
-    /// Returns the ballot that `envelope` rejects, unless that could answer an open question.
+    /// Returns the ballot that `envelope` rejects, unless that could give away a question's answer.
     pub fn rejected_ballot(&self, envelope: &Envelope) -> Option<Ballot> {
         rejected_ballot(envelope).filter(|_| self.spoiler != Some(Spoiler::Answer))
     }
 
-    /// Describes each invariant that `step` violated and that may be mentioned.
+    /// Describes the invariants that `step` violated. A simplified screen mentions only agreement.
     pub fn describe_violations_of(&self, step: &Step) -> Vec<String> {
         let violations = step.after.monitor.new_violations();
         violations
@@ -68,9 +68,9 @@ impl<'a> RunHistory<'a> {
     }
 
     /// Returns the vote grid of `slot`, or `None` if the lesson hides the grids.
-    pub fn votes(&self, slot: Slot) -> Option<VoteGrid> {
+    pub fn vote_grid(&self, slot: Slot) -> Option<VoteGrid> {
         let grid = || VoteGrid::new(&self.view.marking_commands(), self.run.state(), slot);
-        self.has_vote_grids.then(grid)
+        self.shows_vote_grids.then(grid)
     }
 }
 
@@ -83,8 +83,8 @@ pub fn displayed_messages<'a>(
     envelopes.filter(|envelope| is_displayed(view, run.world(), envelope))
 }
 
-/// Returns `true` if `envelope` is drawn. Messages to a process that is both hidden and crashed are
-/// not: lessons crash a process to keep it out of the story, and its messages would pile up.
+/// Returns `true` if `envelope` is drawn. Lessons hide and crash a process that they don't need.
+/// Messages to such a process would pile up, so they are not drawn.
 pub(super) fn is_displayed(view: &ViewOptions, world: &World, envelope: &Envelope) -> bool {
     view.shows_message(envelope) && (world.is_up(envelope.to) || view.shows_process(envelope.to))
 }

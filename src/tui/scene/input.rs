@@ -38,13 +38,13 @@ pub struct SceneInput<'a> {
 /// The kinds of screen that show a run.
 #[derive(Clone, Copy)]
 pub enum ScreenKind<'a> {
-    /// The sandbox, or an experiment. The page is given if the experiment began in a lesson.
+    /// The user takes any steps. The page is given if the user came here from a lesson.
     FreePlay(Option<SourcePage<'a>>),
     /// A lesson's task, until it is solved.
     Task {
-        /// The frame that poses the task.
+        /// The lesson frame (what is shown between two key presses) that poses the task.
         frame: &'a LessonFrame,
-        /// Whether the student has had a hint or has been told of a mistake.
+        /// Whether the student has had a hint, or is now being told of a mistake.
         has_had_help: bool,
     },
     /// Any other frame of a lesson, on screen or in a handout.
@@ -56,7 +56,7 @@ pub enum ScreenKind<'a> {
 pub enum Selection<'a> {
     /// The message that Enter would confirm.
     Message(&'a Envelope),
-    /// Nodes or servers.
+    /// The target of a prompt, such as the node to crash.
     Machines {
         /// The valid targets.
         candidates: &'a [Machine],
@@ -82,7 +82,8 @@ impl<'a> SceneInput<'a> {
         }
     }
 
-    /// Returns `frame` as a page to read, at the current state of `run`.
+    /// Returns the input that shows `frame` as a [`ScreenKind::Page`], at the current state of
+    /// `run`.
     pub fn for_page(run: &'a RunTree, frame: &'a LessonFrame) -> Self {
         Self { screen: ScreenKind::Page(frame), ..Self::new(run, &frame.view) }
     }
@@ -103,7 +104,7 @@ impl<'a> SceneInput<'a> {
     }
 
     /// Returns `true` during autoplay in timed mode, when steps come too fast to follow.
-    pub(super) const fn is_clock_running(&self) -> bool {
+    pub(super) const fn is_timed_autoplay(&self) -> bool {
         self.is_playing && self.now.is_some() && self.selection.is_none()
     }
 
@@ -113,26 +114,26 @@ impl<'a> SceneInput<'a> {
         matches!(self.motion, Some(Motion::Arriving { .. }))
     }
 
-    pub(super) const fn is_picking_message(&self) -> bool {
+    pub(super) const fn has_selected_message(&self) -> bool {
         matches!(self.selection, Some(Selection::Message(_)))
     }
 }
 
-/// The page of a lesson on which an experiment began.
+/// The lesson's page from which the user switched to free play.
 #[derive(Clone, Copy)]
 pub struct SourcePage<'a> {
     /// The frame at which the user left the lesson.
     pub frame: &'a LessonFrame,
-    /// Whether the experiment is still laid out like that frame, and not like the sandbox.
+    /// Whether the screen is still laid out like that frame, and not like the sandbox.
     pub keeps_page_layout: bool,
-    /// Whether the experiment has yet to take a step.
+    /// Whether the user has taken no step since leaving the lesson.
     pub is_at_start: bool,
 }
 
 impl SourcePage<'_> {
-    /// Returns `true` if the last step of `run` merely set the page up. The page didn't narrate
-    /// that step, so the experiment doesn't either, even after a replay in a different cluster.
-    pub(super) fn is_at_setup_step(self, run: &RunTree) -> bool {
+    /// Returns `true` if the last step of `run` only prepared the page's initial state. The page
+    /// didn't narrate that step, so free play doesn't either.
+    pub(super) fn is_last_step_page_setup(self, run: &RunTree) -> bool {
         self.is_at_start
             && !self.frame.narrates_last_step
             && run.last_action() == self.frame.run.last_action()

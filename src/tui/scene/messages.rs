@@ -1,8 +1,9 @@
-//! Decides how the drawn cluster shows each message. [`super::picture`] defines the words, such as
-//! *label*, *digit* and *crowd*. There are three stages:
+//! Decides how the drawn cluster shows each message. A message's *label* is its text, and its
+//! *digit* is the key that delivers it. In a *crowd*, more messages wait than anyone would read,
+//! and most are drawn as dots. There are three stages:
 //!
 //! 1. `list_messages` collects the messages to draw.
-//! 2. `merge_bundles` lets messages that differ only in slot and command share a label.
+//! 2. `merge_labels_across_slots` lets messages that differ only in slot and command share a label.
 //! 3. `prominence` decides how much each message stands out.
 
 use itertools::{Itertools, chain};
@@ -17,14 +18,15 @@ use crate::engine::protocol::{Message, ProcessId};
 use crate::engine::sim::{Envelope, Step};
 use crate::engine::timeline::{Bundle, RunTree, anchor_in_flight};
 
+/// Returns the messages to draw. `story` says which of them to point out.
 pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
     let mut messages = list_messages(input, story);
-    if story.merges_bundles {
-        messages = merge_bundles(messages, input.run);
+    if story.merges_labels_across_slots {
+        messages = merge_labels_across_slots(messages, input.run);
     }
-    let crowded = crowded_acceptors(&messages);
+    let crowded_acceptors = crowded_acceptors(&messages);
     for message in messages.iter_mut().filter(|message| message.has_label()) {
-        message.prominence = prominence(message, input, story, &crowded);
+        message.prominence = prominence(message, input, story, &crowded_acceptors);
     }
     messages
 }
@@ -32,27 +34,27 @@ pub(super) fn message_views<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Ve
 /// Returns the messages in flight, oldest first, then the lost ones, and last the delivered one.
 fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageView<'a>> {
     let (run, world) = (input.run, input.run.world());
-    // In a crowded network, one pass is much faster than a lookup for each message.
+    // With many messages in flight, one pass is much faster than a lookup for each message.
     let copies = world.network().messages_with_copy_counts();
     let duplicates: FxHashMap<_, _> = copies.filter(|(_, copies)| *copies > 1).collect();
-    // A crowd keeps only the labels of new and next messages. During autoplay in timed mode, no
-    // message is marked as either, so a crowd would have hardly a label left.
+    // In a crowd, only the messages just sent and the next message keep their labels. Timed
+    // autoplay marks no such messages, so there it would turn nearly all labels into dots.
     let shows_crowd_as_dots =
-        story.is_interactive && !story.is_choosing_messages && !input.is_clock_running();
+        story.is_interactive && !story.is_choosing_messages && !input.is_timed_autoplay();
     let base_view = |envelope, state| MessageView {
         envelope,
         state,
         prominence: Prominence::Waiting,
         copies: 0,
-        other_slots: Vec::new(),
-        newcomer: None,
-        is_new: false,
+        merged_slots: Vec::new(),
+        newly_merged_message: None,
+        is_just_sent: false,
         is_next: false,
         is_subject: state == MessageState::JustDelivered,
         rejects: rejected_ballot(envelope).filter(|_| story.marks_rejections_and_quorums),
         digit: None,
-        row: None,
-        is_in_crowd: false,
+        assigned_row: None,
+        is_in_crowded_lane: false,
         time_to_arrival: None,
     };
 
@@ -63,12 +65,14 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
         let digit = run.digits().of(envelope);
         MessageView {
             copies: duplicates.get(envelope).copied().unwrap_or(1),
-            is_new: sent.sent_at_step == run.step_number() && !input.is_clock_running(),
+            is_just_sent: sent.sent_at_step == run.step_number() && !input.is_timed_autoplay(),
             is_next: story.next == Some(envelope),
             is_subject: story.subject == Some(Subject::InFlight(envelope)),
-            digit: digit.filter(|_| story.keeps_rows || input.is_picking_message()),
-            row: digit.filter(|_| story.keeps_rows).and_then(|digit| run.rows().of(digit)),
-            is_in_crowd: shows_crowd_as_dots
+            digit: digit.filter(|_| story.keeps_label_rows || input.has_selected_message()),
+            assigned_row: digit
+                .filter(|_| story.keeps_label_rows)
+                .and_then(|digit| run.rows().of(digit)),
+            is_in_crowded_lane: shows_crowd_as_dots
                 && run.rows().is_crowded()
                 && state == MessageState::Deliverable
                 && matches!(anchor_in_flight(envelope), ProcessId::Acceptor(_)),
@@ -89,8 +93,12 @@ fn list_messages<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> Vec<MessageVi
         .collect()
 }
 
-/// Merges each [`Bundle`] into the label of its oldest message, as in `p2a(0.1) slots 1–3`.
-fn merge_bundles<'a>(messages: Vec<MessageView<'a>>, run: &RunTree) -> Vec<MessageView<'a>> {
+/// Merges messages that differ only in slot and command (a [`Bundle`]) into the label of the
+/// oldest, as in `p2a(0.1) slots 1–3`.
+fn merge_labels_across_slots<'a>(
+    messages: Vec<MessageView<'a>>,
+    run: &RunTree,
+) -> Vec<MessageView<'a>> {
     let step = run.last_step();
     let mut merged: Vec<MessageView<'a>> = Vec::new();
     let (mut label_indices, mut seen_slots) = (FxHashMap::default(), FxHashSet::default());
@@ -100,19 +108,20 @@ fn merge_bundles<'a>(messages: Vec<MessageView<'a>>, run: &RunTree) -> Vec<Messa
         // commands for one slot.
         if let Some(bundle) = Bundle::of(message.envelope)
             && message.copies <= 1
-            && !step
-                .is_some_and(|step| message.is_new && overrides_proposal(step, message.envelope))
+            && !step.is_some_and(|step| {
+                message.is_just_sent && overrides_proposal(step, message.envelope)
+            })
             && seen_slots.insert((bundle, message.state, slot))
         {
             let index = *label_indices.entry((bundle, message.state)).or_insert(merged.len());
-            let needs_label = run.digits().of(message.envelope).is_some() || message.is_next;
-            if let Some(oldest) = merged.get_mut(index).filter(|_| !needs_label) {
+            let needs_own_label = run.digits().of(message.envelope).is_some() || message.is_next;
+            if let Some(oldest) = merged.get_mut(index).filter(|_| !needs_own_label) {
                 message.prominence = Prominence::Merged;
-                oldest.other_slots.extend(slot);
+                oldest.merged_slots.extend(slot);
                 oldest.is_subject |= std::mem::take(&mut message.is_subject);
-                if message.is_new && !oldest.is_new {
-                    oldest.is_new = true;
-                    oldest.newcomer = Some(message.envelope);
+                if message.is_just_sent && !oldest.is_just_sent {
+                    oldest.is_just_sent = true;
+                    oldest.newly_merged_message = Some(message.envelope);
                 }
             }
         }
@@ -129,7 +138,7 @@ fn overrides_proposal(step: &Step, envelope: &Envelope) -> bool {
         return false;
     };
     let proposals = &step.before.world.leader_state(id).proposals;
-    proposals.get(&pvalue.slot).is_some_and(|wanted| *wanted != pvalue.command)
+    proposals.get(&pvalue.slot).is_some_and(|own_command| *own_command != pvalue.command)
 }
 
 /// Returns the highest prominence that applies to `message`.
@@ -137,37 +146,39 @@ fn prominence(
     message: &MessageView<'_>,
     input: &SceneInput<'_>,
     story: &Story<'_>,
-    crowded: &[ProcessId],
+    crowded_acceptors: &[ProcessId],
 ) -> Prominence {
-    let has_highlight = match story.highlight() {
+    let is_highlight_candidate = match story.highlight() {
         Highlight::Subject => message.is_subject,
-        Highlight::Broadcast => message.is_new,
+        Highlight::Broadcast => message.is_just_sent,
         Highlight::Next => message.is_next && !message.is_held(),
     };
     // A highlight would compete with the selection, or make a crashed sender look alive.
-    let is_highlighted = has_highlight
-        && !input.is_picking_message()
+    let is_highlighted = is_highlight_candidate
+        && !input.has_selected_message()
         && input.run.world().is_up(message.envelope.from);
     let is_milestone = || story.step.and_then(Milestone::of).is_some();
     match message.state {
-        _ if message.is_next && input.is_picking_message() => Prominence::Selected,
+        _ if message.is_next && input.has_selected_message() => Prominence::Selected,
         _ if is_highlighted => Prominence::Highlighted,
         _ if message.is_next => Prominence::Next,
         MessageState::JustDelivered if !story.is_interactive || is_milestone() => {
             Prominence::Featured
         }
-        MessageState::JustDelivered if story.is_choosing_messages => Prominence::Picked,
+        MessageState::JustDelivered if story.is_choosing_messages => Prominence::DeliveredByUser,
         MessageState::JustDelivered | MessageState::JustLost => Prominence::Recent,
         MessageState::LinkCut | MessageState::ReceiverDown if story.is_interactive => {
             Prominence::Minor
         }
-        // Without a digit, a new message must not take the row of a message that has a digit.
-        _ if message.is_new && message.digit.is_none() && story.is_interactive => {
+        // `Recent` would let this message, which has no digit, displace a label that has one.
+        _ if message.is_just_sent && message.digit.is_none() && story.is_interactive => {
             Prominence::Waiting
         }
-        _ if message.is_new => Prominence::Recent,
+        _ if message.is_just_sent => Prominence::Recent,
         MessageState::LinkCut | MessageState::ReceiverDown => Prominence::Held,
-        MessageState::Deliverable if crowded.contains(&anchor_in_flight(message.envelope)) => {
+        MessageState::Deliverable
+            if crowded_acceptors.contains(&anchor_in_flight(message.envelope)) =>
+        {
             Prominence::Minor
         }
         MessageState::Deliverable => Prominence::Waiting,
@@ -176,7 +187,7 @@ fn prominence(
 
 /// Returns the acceptors at which several labels of a crowd wait.
 fn crowded_acceptors(messages: &[MessageView<'_>]) -> Vec<ProcessId> {
-    let crowd = messages.iter().filter(|message| message.has_label() && message.is_in_crowd);
+    let crowd = messages.iter().filter(|message| message.has_label() && message.is_in_crowded_lane);
     let anchors = crowd.map(|message| anchor_in_flight(message.envelope));
     anchors.duplicates().collect()
 }

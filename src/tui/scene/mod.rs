@@ -15,7 +15,7 @@
 //!  1▴ p2b(0.0, 1) to L0                                 picture (the boxes and messages)
 //! ╭ Acceptor A0 ─────────╮
 //! ╰──────────────────────╯
-//!  A majority has to accept A before it is chosen.      text (only in a lesson)
+//!  A majority has to accept A before it is chosen.      text_placement (only in a lesson)
 //!  Next: L0 receives p2b(0.0, 1) from A0.               narration
 //! ```
 //!
@@ -65,19 +65,19 @@ pub struct Scene<'a> {
     /// The replicas' logs, if a lesson's page draws them above the main content.
     pub slot_strip: Option<SlotStripSpec>,
     /// Where a lesson's text goes, or `None` if no rows are reserved for text.
-    pub text: Option<TextPlacement>,
+    pub text_placement: Option<TextPlacement>,
     /// Whether the scene grows with the terminal, as the sandbox does. A slide has a maximum size.
-    pub fills_screen: bool,
+    pub grows_with_terminal: bool,
     /// The vote grid, if there is one.
     pub votes: Option<VoteGrid>,
-    /// Whether to draw the log grid, which stands in for replicas that have no box.
-    pub shows_log: bool,
+    /// Whether to draw the log grid, because some replica's log is not shown in a box.
+    pub shows_log_grid: bool,
     /// Whether any invariant is violated.
     pub safety: SafetyStatus,
     /// Whether the cluster can still decide, or `None` if that is hidden.
     pub progress: Option<Progress>,
     /// What is chosen in the task's slot, or else in the latest slot, as in `slot 1: A is chosen`.
-    pub headline: Option<String>,
+    pub chosen_headline: Option<String>,
     /// The lines below the cluster, in order.
     pub narration: Vec<StatusLine>,
     /// How those lines are formatted.
@@ -110,9 +110,9 @@ pub enum TextPlacement {
     Below,
     /// In the middle of a screen that has no cluster.
     Alone,
-    /// There is no text, because the user has left a lesson's page to experiment. The text's rows
+    /// There is no text, because the user has left a lesson's page for free play. The text's rows
     /// stay reserved, so that no box moves. The log and vote grids may use them.
-    Blank,
+    BlankRows,
 }
 
 /// How the lines of narration are formatted.
@@ -123,6 +123,6 @@ pub enum NarrationStyle {
     /// As sentences, in at least one row.
     Sentences,
     /// Like `Sentences`, but without the last step, which the slide's text already describes.
-    /// Screen readers still get it.
+    /// Screen readers still get that step.
     WithoutLastStep,
 }

@@ -11,13 +11,14 @@
 //!
 //! - A *label* is the text of a message. It starts with its *digit*, the key that delivers it, and
 //!   may end with a *tag*, such as "next".
-//! - A *dot* is a message for whose label there is no room.
+//! - A *dot* stands for a message whose label doesn't fit.
 //! - A *wire* is a line from the sender to the receiver. Only a few messages get one.
 //! - The *anchor* of a message is the process beside whose box it is drawn.
 //! - The *subject* is the message that the picture is about, usually the one just delivered.
 //! - A *held* message is in flight but can't be delivered: its link is cut or its receiver is down.
 //! - A *crowd* is more waiting messages than anyone would read. At the acceptors they become dots,
-//!   except for those of the last and the next step, until the user chooses a message.
+//!   except for the messages just sent and the next message. All get their labels back once the
+//!   user starts to choose messages.
 
 use std::time::Duration;
 
@@ -50,13 +51,13 @@ pub struct ClusterPicture<'a> {
     pub motion: Option<Motion<'a>>,
     /// Whether the user is picking a node or a message.
     pub has_selection: bool,
-    /// Whether the run may take any step, as in free play, so that messages need room everywhere.
-    pub is_open_ended: bool,
+    /// Whether the user may take any step, so that messages need room everywhere.
+    pub is_free_play: bool,
     /// Whether a box may leave out its minor fields.
-    pub has_flexible_boxes: bool,
+    pub may_omit_minor_fields: bool,
     /// Every picture that the same page of a lesson shows. The layout makes room for all of them,
     /// so that no box moves from step to step. Empty in the sandbox.
-    pub page_pictures: Vec<Self>,
+    pub pictures_of_all_page_steps: Vec<Self>,
     /// Whether the user picks the steps, as in the sandbox or a task.
     pub(super) is_interactive: bool,
     /// Whether the new messages are one broadcast, which gets a branching wire.
@@ -70,8 +71,8 @@ impl ClusterPicture<'_> {
     }
 
     /// Returns `true` if a crowd has turned some labels into dots.
-    pub fn has_folded_crowd(&self) -> bool {
-        let mut crowd = self.messages.iter().filter(|message| message.is_in_crowd);
+    pub fn has_crowd_drawn_as_dots(&self) -> bool {
+        let mut crowd = self.messages.iter().filter(|message| message.is_in_crowded_lane);
         crowd.any(|message| message.prominence == Prominence::Minor)
     }
 
@@ -106,15 +107,15 @@ pub struct NodeView {
     /// The ballot that an acceptor has adopted.
     pub adopted_ballot: Option<Ballot>,
     /// The ballot whose color is the title's background.
-    pub title_ballot: Option<Ballot>,
+    pub title_color_ballot: Option<Ballot>,
     /// Its variables, with the newest entries of each list.
     pub fields: Vec<VisibleField>,
-    /// If it took part in the last step, the fields that changed, the most important first. The
-    /// first one that is visible is drawn in reverse video.
-    pub changes: Option<Vec<ProcessField>>,
-    /// If it voted for the pvalue that has just become chosen: that pvalue as written in
-    /// `accepted`, and its command.
-    pub choosing_vote: Option<(String, CommandId)>,
+    /// The fields that the last step changed, the most important first, or `None` if this process
+    /// didn't act. The first visible field is drawn in reverse video.
+    pub changed_fields: Option<Vec<ProcessField>>,
+    /// The pvalue that has just become chosen, if this acceptor voted for it: its text as written
+    /// in `accepted`, and its command.
+    pub vote_for_newly_chosen: Option<(String, CommandId)>,
     /// What it is waiting for or has heard, in alternative wordings, the longest first.
     pub status: Vec<String>,
     /// The replies that a leader is counting.
@@ -155,16 +156,16 @@ pub struct ClientView<'a> {
     /// Whether that command has a response.
     pub is_done: bool,
     /// How long it has waited for the response, in timed mode.
-    pub waited: Option<Duration>,
+    pub time_waited: Option<Duration>,
 }
 
 /// One side of a partition.
 pub struct SideView {
     /// Its processes, including those that are hidden.
     pub processes: Vec<ProcessId>,
-    /// Whether it is the one side with the most machines.
+    /// Whether it has the most machines. In a tie, only one side counts as the largest.
     pub is_largest: bool,
-    /// The votes that it can collect, unless that is hidden.
+    /// Its running acceptors, counted toward a quorum. `None` if the screen hides quorums.
     pub quorum: Option<Quorum>,
 }
 
@@ -181,24 +182,24 @@ pub struct MessageView<'a> {
     /// The number of its copies in flight.
     pub copies: u32,
     /// The slots of the messages that have been merged into its label.
-    pub other_slots: Vec<Slot>,
+    pub merged_slots: Vec<Slot>,
     /// A message that the last step sent, and that was merged into this older message's label.
-    pub newcomer: Option<&'a Envelope>,
-    /// Whether the last step sent it, or one of the merged messages.
-    pub is_new: bool,
+    pub newly_merged_message: Option<&'a Envelope>,
+    /// Whether the last step sent this message or a message that is merged into its label.
+    pub is_just_sent: bool,
     /// Whether it moves next.
     pub is_next: bool,
     /// Whether the picture is about it.
     pub is_subject: bool,
     /// The ballot that it rejects, unless that is hidden.
     pub rejects: Option<Ballot>,
-    /// The digit that picks it.
+    /// The digit key that delivers it.
     pub digit: Option<u8>,
     /// The row that its label keeps from step to step, among the labels at its anchor. Rows are
     /// numbered in the order in which they are filled.
-    pub row: Option<u8>,
+    pub assigned_row: Option<u8>,
     /// Whether it is part of a crowd at the acceptors.
-    pub is_in_crowd: bool,
+    pub is_in_crowded_lane: bool,
     /// The virtual time until it arrives, in timed mode.
     pub time_to_arrival: Option<Duration>,
 }
@@ -214,7 +215,7 @@ pub enum MessageState {
     ReceiverDown,
     /// The last step delivered it.
     JustDelivered,
-    /// The last step dropped it, or sent it to a node that is down or over a cut link.
+    /// The last step dropped it, or sent it over a cut link or to a crashed node.
     JustLost,
 }
 
@@ -230,7 +231,7 @@ impl MessageState {
         }
     }
 
-    /// Returns the two ends of `envelope`: first the one beside which it is drawn, then the other.
+    /// Returns the sender and the receiver of `envelope`, with the anchor first.
     pub fn anchor_and_other_end(self, envelope: &Envelope) -> [ProcessId; 2] {
         let Envelope { from, to, .. } = *envelope;
         let anchor = match self {
@@ -292,14 +293,15 @@ pub enum Prominence {
     /// The last step delivered it, and the waiting messages make way for it.
     Featured,
     /// The user has just delivered it. Waiting labels make way, unless that turns one into a dot.
-    Picked,
+    DeliveredByUser,
     /// The last step sent, delivered or lost it.
     Recent,
     /// It waits to be delivered.
     Waiting,
     /// It can't be delivered. It is gray.
     Held,
-    /// It would distract. It is a dot, or gray on a screen with rows to spare.
+    /// It is held or in a crowd, and would distract. It is a dot, or a gray label on a screen with
+    /// rows to spare.
     Minor,
     /// It is part of the label of an older message.
     Merged,
@@ -317,21 +319,22 @@ pub struct WireView<'a> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WireKind {
     /// `┃` A heavy line that points out one message in flight.
-    Focus,
+    InFlight,
     /// `╏` A dashed line along the way that a delivered message has come.
-    Trail,
+    Delivered,
     /// `┬` A thin line that branches to the receivers of a broadcast, left of their labels.
-    Fan,
-    /// Like `Fan`, but it runs through the labels to the middle of each receiver.
-    CenteredFan,
-    /// `│` A thin line for an ordinary message. It alone may join another wire in the same lane.
-    Background,
+    Broadcast,
+    /// Like `Broadcast`, but it runs through the labels to the middle of each receiver.
+    CenteredBroadcast,
+    /// `│` A thin line for an ordinary message. Only this kind may be added between two rows of
+    /// boxes that already have a wire.
+    Unobtrusive,
 }
 
 /// How far the animation of a step has come. `progress` runs from 0.0 to 1.0.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Motion<'a> {
-    /// A message is on its way to its receiver, which has not changed yet.
+    /// A message is on its way to its receiver, which is still drawn in its old state.
     Arriving {
         /// The message that the step delivers.
         envelope: &'a Envelope,

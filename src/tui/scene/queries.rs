@@ -1,5 +1,5 @@
-//! Single facts about what a screen shows, so that the app never has to build a scene to make a
-//! decision.
+//! Answers single questions about what a screen shows, so that the app needn't build a whole
+//! [`Scene`](super::Scene) to ask one.
 
 use itertools::Itertools;
 
@@ -32,18 +32,20 @@ pub fn main_content<'a>(input: &SceneInput<'a>) -> MainContent<'a> {
 }
 
 /// Returns the last step, unless the screen says nothing about it.
-pub(super) fn reported_step<'a>(input: &SceneInput<'a>) -> Option<&'a Step> {
+pub(super) fn last_step_if_reported<'a>(input: &SceneInput<'a>) -> Option<&'a Step> {
     let (run, view) = (input.run, input.view);
     let step = run.last_step()?;
     let message = step.action.envelope();
     let is_hidden = Disclosure::of(input).detail == DetailLevel::Simplified
         && message.is_some_and(|envelope| !view.shows_message(envelope));
     let is_reported = match input.screen {
-        ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => !page.is_at_setup_step(run),
+        ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => {
+            !page.is_last_step_page_setup(run)
+        }
         ScreenKind::FreePlay(_) => !is_hidden,
         ScreenKind::Task { frame, .. } => {
-            let is_at_start = run.step_number() == frame.run.step_number();
-            !(is_hidden || is_at_start && frame.page_spec().hides_last_step)
+            let is_at_task_start = run.step_number() == frame.run.step_number();
+            !(is_hidden || is_at_task_start && frame.page_spec().hides_last_step)
         }
         ScreenKind::Page(frame) => page_reports_last_step(input, frame),
     };
@@ -51,8 +53,8 @@ pub(super) fn reported_step<'a>(input: &SceneInput<'a>) -> Option<&'a Step> {
 }
 
 fn page_reports_last_step(input: &SceneInput<'_>, frame: &LessonFrame) -> bool {
-    // Until the page takes a step of its own, its code panel shows the handler that will run next,
-    // and not the last step.
+    // While a page is still in its initial state, its code panel shows the handler that will run
+    // next, and not the last step.
     let previews_next_step = frame.panels.contains(&PagePanel::Code)
         && input.run.step_number() < frame.first_step
         && input.next_action.is_some();
@@ -63,22 +65,22 @@ fn page_reports_last_step(input: &SceneInput<'_>, frame: &LessonFrame) -> bool {
 
 /// Returns the message that the last step delivered, if the picture marks that delivery.
 pub fn shown_delivery<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
-    let Action::Deliver(envelope) = &reported_step(input)?.action else {
+    let Action::Deliver(envelope) = &last_step_if_reported(input)?.action else {
         return None;
     };
-    (input.view.shows_message(envelope) && !input.is_clock_running()).then_some(envelope)
+    (input.view.shows_message(envelope) && !input.is_timed_autoplay()).then_some(envelope)
 }
 
 /// Returns the messages that the last step sent, if the picture marks them as new.
 pub fn new_messages<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
-    let Some(step) = input.run.last_step().filter(|_| !input.is_clock_running()) else {
+    let Some(step) = input.run.last_step().filter(|_| !input.is_timed_autoplay()) else {
         return Vec::new();
     };
     let sent = step.messages_put_in_flight();
     sent.filter(|envelope| is_displayed(input.view, input.run.world(), envelope)).collect()
 }
 
-/// Returns the messages in flight box by box, in the order in which the boxes are drawn.
+/// Returns the messages in flight, sorted by the process next to whose box they are drawn.
 pub fn messages_by_box<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
     let anchor = |envelope: &&Envelope| {
         let state = MessageState::in_flight(input.run.world(), envelope);
@@ -90,7 +92,7 @@ pub fn messages_by_box<'a>(input: &SceneInput<'a>) -> Vec<&'a Envelope> {
 
 /// Returns `true` if the last step violated an invariant that the screen may mention.
 pub fn reports_new_violation(input: &SceneInput<'_>) -> bool {
-    let Some(step) = reported_step(input) else {
+    let Some(step) = last_step_if_reported(input) else {
         return false;
     };
     !RunHistory::new(input).describe_violations_of(step).is_empty()

@@ -1,4 +1,5 @@
-//! Builds the [`Scene`] of each [`ScreenKind`], and the scenes of exported figures.
+//! Builds the [`Scene`] of each [`ScreenKind`], and the scenes of exported figures. A scene's
+//! *picture* is the drawn cluster, and its [`Story`] says what the picture points out.
 
 use itertools::{Itertools, chain};
 
@@ -8,10 +9,10 @@ use super::history::RunHistory;
 use super::input::{SceneInput, ScreenKind};
 use super::messages::message_views;
 use super::picture::ClusterPicture;
-use super::queries::{main_content, reported_step};
-use super::status_lines::{interactive_lines, page_lines};
+use super::queries::{last_step_if_reported, main_content};
+use super::status_lines::{interactive_status_lines, page_status_lines};
 use super::story::Story;
-use super::votes::{chosen_headline, latest_votes, vote_grid};
+use super::votes::{chosen_headline, vote_grid, vote_grid_of_most_relevant_slot};
 use super::{NarrationStyle, Scene, TextPlacement};
 use crate::engine::narration::pseudocode::{ExecutedLine, executed_handlers, upcoming_handler};
 use crate::engine::narration::{HideableConcept, SafetyStatus, ViewOptions};
@@ -27,65 +28,73 @@ impl<'a> Scene<'a> {
             // Free play that began on a lesson's page keeps that page's boxes and panels, with
             // blank rows in place of the text.
             ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => {
-                let scene =
-                    Self::interactive(input).on_page(input, page.frame, TextPlacement::Blank);
-                let shows_log = scene.slot_strip.is_none() && needs_log_grid(input);
-                Self { shows_log, ..scene }
+                let scene = Self::interactive(input).with_page_layout(
+                    input,
+                    page.frame,
+                    TextPlacement::BlankRows,
+                );
+                let shows_log_grid = scene.slot_strip.is_none() && needs_log_grid(input);
+                Self { shows_log_grid, ..scene }
             }
             ScreenKind::FreePlay(_) => Self {
-                fills_screen: Disclosure::of(input).detail == DetailLevel::Full,
+                grows_with_terminal: Disclosure::of(input).detail == DetailLevel::Full,
                 ..Self::interactive(input)
             },
             ScreenKind::Task { frame, .. } => {
-                Self::interactive(input).on_page(input, frame, TextPlacement::Below)
+                Self::interactive(input).with_page_layout(input, frame, TextPlacement::Below)
             }
             ScreenKind::Page(frame) => {
                 let scene = Self::new(input, RunHistory::new(input), Story::of(input));
                 let has_plot = frame.timed_part.is_some();
                 let scene = Self {
                     votes: vote_grid(input),
-                    narration: page_lines(input, &scene.history, reported_step(input), has_plot),
+                    narration: page_status_lines(
+                        input,
+                        &scene.history,
+                        last_step_if_reported(input),
+                        has_plot,
+                    ),
                     narration_style: page_narration_style(frame),
                     ..scene
                 };
                 let placement =
                     if frame.is_statement { TextPlacement::Above } else { TextPlacement::Below };
-                scene.on_page(input, frame, placement)
+                scene.with_page_layout(input, frame, placement)
             }
         }
     }
 
-    /// Returns `screen` as a figure to export. It points out the same message, but has neither the
-    /// narration nor the digit keys that deliver messages.
-    pub fn figure(screen: &Self) -> Self {
-        let input = &SceneInput::new(screen.history.run, screen.history.view);
+    /// Returns `scene` as a figure to export. The figure highlights the same message as `scene`,
+    /// but has neither the narration nor the digit keys that deliver messages.
+    pub fn figure(scene: &Self) -> Self {
+        let input = &SceneInput::new(scene.history.run, scene.history.view);
         // The figure of an unsolved task may be handed out as a question, so it hides what a
         // question would hide.
-        let is_question = screen.history.spoiler.is_some();
+        let is_question = scene.history.spoiler.is_some();
         let history = RunHistory {
             spoiler: is_question.then_some(Spoiler::Answer),
             ..RunHistory::new(input)
         };
         Self {
-            main_content: screen.main_content,
-            code: screen.code.clone(),
-            slot_strip: screen.slot_strip,
-            ..Self::new(input, history, screen.story.for_figure(is_question))
+            main_content: scene.main_content,
+            code: scene.code.clone(),
+            slot_strip: scene.slot_strip,
+            ..Self::new(input, history, scene.story.for_figure(is_question))
         }
     }
 
-    /// Returns the state of `screen`, in `view`, as the figure of an exam question. Nothing is
+    /// Returns the state of `scene`, in `view`, as the figure of an exam question. Nothing is
     /// highlighted, and rejections and quorums are not marked.
-    pub fn exam_figure(screen: &Self, view: &'a ViewOptions) -> Self {
-        let input = &SceneInput::new(screen.history.run, view);
+    pub fn exam_figure(scene: &Self, view: &'a ViewOptions) -> Self {
+        let input = &SceneInput::new(scene.history.run, view);
         let history = RunHistory { spoiler: Some(Spoiler::Answer), ..RunHistory::new(input) };
-        // A task's grid may be about a slot that has no votes yet.
-        let votes = match &screen.votes {
-            Some(on_screen) => RunHistory::new(input).votes(on_screen.slot),
-            None => latest_votes(input),
+        // Keep the slot that is on screen, because a task may be about a slot without votes.
+        let votes = match &scene.votes {
+            Some(grid_on_screen) => RunHistory::new(input).vote_grid(grid_on_screen.slot),
+            None => vote_grid_of_most_relevant_slot(input),
         };
         Self {
-            votes: votes.filter(|_| screen.history.has_vote_grids),
+            votes: votes.filter(|_| scene.history.shows_vote_grids),
             ..Self::new(input, history, Story::default())
         }
     }
@@ -98,7 +107,12 @@ impl<'a> Scene<'a> {
         Self {
             votes: vote_grid(input),
             progress: disclosure.shows_progress.then(progress),
-            narration: interactive_lines(input, &history, reported_step(input), disclosure),
+            narration: interactive_status_lines(
+                input,
+                &history,
+                last_step_if_reported(input),
+                disclosure,
+            ),
             narration_style: NarrationStyle::Labeled,
             ..Self::new(input, history, Story::of(input))
         }
@@ -111,13 +125,13 @@ impl<'a> Scene<'a> {
             main_content: main_content(input),
             code: None,
             slot_strip: None,
-            text: None,
-            fills_screen: false,
+            text_placement: None,
+            grows_with_terminal: false,
             votes: None,
-            shows_log: false,
+            shows_log_grid: false,
             safety: SafetyStatus::from_state(input.run.state()),
             progress: None,
-            headline: chosen_headline(input),
+            chosen_headline: chosen_headline(input),
             narration: Vec::new(),
             narration_style: NarrationStyle::Sentences,
             next_action: input.next_action,
@@ -128,7 +142,7 @@ impl<'a> Scene<'a> {
 
     /// Adds what belongs to the page of `frame`: its panels, the pictures of all its steps, and the
     /// place of its text. With nothing else on screen, the text is centered.
-    fn on_page(
+    fn with_page_layout(
         mut self,
         input: &SceneInput<'a>,
         frame: &'a LessonFrame,
@@ -136,21 +150,23 @@ impl<'a> Scene<'a> {
     ) -> Self {
         for panel in &frame.panels {
             match *panel {
-                PagePanel::Code => self.code = Some(self.handler_code(reported_step(input))),
+                PagePanel::Code => {
+                    self.code = Some(self.handler_code(last_step_if_reported(input)));
+                }
                 PagePanel::Log(spec) => self.slot_strip = Some(spec),
                 // These replace the cluster: see `MainContent::Panels`.
                 PagePanel::Sequence | PagePanel::Costs => {}
             }
         }
         for run in frame.page_runs.iter() {
-            // The layout measures these pictures. They are built as for the sandbox, so that they
-            // are the same on every frame of the page.
+            // These pictures only serve to size the boxes. Build them as the sandbox would, so that
+            // they don't change as the user steps through the page.
             let input = &SceneInput::new(run, input.view);
-            let story = Story { merges_bundles: false, ..Story::of(input) };
-            self.picture.page_pictures.push(picture(input, &story));
+            let story = Story { merges_labels_across_slots: false, ..Story::of(input) };
+            self.picture.pictures_of_all_page_steps.push(picture(input, &story));
         }
-        let is_alone = self.picture.nodes.is_empty() && !self.has_code_or_log_panel();
-        self.text = Some(if is_alone && placement != TextPlacement::Above {
+        let is_text_alone = self.picture.nodes.is_empty() && !self.has_code_or_log_panel();
+        self.text_placement = Some(if is_text_alone && placement != TextPlacement::Above {
             TextPlacement::Alone
         } else {
             placement
@@ -183,7 +199,7 @@ impl<'a> Scene<'a> {
 pub fn preview<'a>(input: &SceneInput<'a>) -> ClusterPicture<'a> {
     let story = Story { subject: None, ..Story::of(input).for_figure(false) };
     let mut picture = picture(input, &story);
-    picture.messages.retain(|message| message.is_new);
+    picture.messages.retain(|message| message.is_just_sent);
     picture
 }
 
@@ -197,12 +213,12 @@ fn picture<'a>(input: &SceneInput<'a>, story: &Story<'a>) -> ClusterPicture<'a> 
         sides: side_views(input, story),
         cut_links: world.partition().map(ToString::to_string),
         messages: message_views(input, story),
-        shows_digits: input.is_picking_message() || story.is_interactive && !input.is_playing,
+        shows_digits: input.has_selected_message() || story.is_interactive && !input.is_playing,
         motion: input.motion,
         has_selection: input.selection.is_some(),
-        is_open_ended: story.is_open_ended,
-        has_flexible_boxes: view.shows_concept(HideableConcept::Details),
-        page_pictures: Vec::new(),
+        is_free_play: story.is_free_play,
+        may_omit_minor_fields: view.shows_concept(HideableConcept::Details),
+        pictures_of_all_page_steps: Vec::new(),
         is_interactive: story.is_interactive,
         is_broadcast: story.is_broadcast,
     }
@@ -217,7 +233,8 @@ fn page_narration_style(frame: &LessonFrame) -> NarrationStyle {
     }
 }
 
-/// Returns `true` if the replicas matter by now, but the boxes don't show all their logs.
+/// Returns `true` if some replica's log is not shown in a box, although the replicas are of
+/// interest.
 fn needs_log_grid(input: &SceneInput<'_>) -> bool {
     let (view, world) = (input.view, input.run.world());
     let has_entries = world
@@ -227,11 +244,11 @@ fn needs_log_grid(input: &SceneInput<'_>) -> bool {
     let is_in_narration = chain(input.run.last_action(), input.next_action).any(involves_replica);
     let replicas_matter = has_entries || is_in_narration || world.partition().is_some();
 
-    let shows_log = |replica: ProcessId| {
+    let box_shows_log = |replica: ProcessId| {
         view.shows_field(replica, ProcessField::Log)
             || view.shows_field(replica, ProcessField::Decisions)
     };
-    replicas_matter && !world.cluster().replicas().map_into().all(shows_log)
+    replicas_matter && !world.cluster().replicas().map_into().all(box_shows_log)
 }
 
 fn involves_replica(action: &Action) -> bool {

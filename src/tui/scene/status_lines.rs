@@ -23,7 +23,7 @@ use crate::engine::sim::{Action, Step};
 const FIRST_STEP_ADVICE: &str =
     "The cluster has just started. Press <kbd>Space</kbd> to take a step.";
 
-const FULL_RUN_ADVICE: &str =
+const SIZE_LIMIT_ADVICE: &str =
     "This run is full. Press <kbd>z</kbd> to go on in a fresh run with the same settings.";
 
 const RETRY_AT_ONCE_NOTE: &str =
@@ -32,7 +32,7 @@ const RETRY_AT_ONCE_NOTE: &str =
 const NEW_BRANCH_NOTE: &str =
     "This starts a new branch. The earlier one is in the jump list (<kbd>j</kbd>).";
 
-const NEW_COMMAND_NOTE: &str =
+const OUTDATED_LEADER_NEEDS_COMMAND_NOTE: &str =
     "The old leader needs a command to propose before it can be rejected.";
 
 const MISSED_P1A_NOTE: &str =
@@ -43,8 +43,8 @@ const MISSED_P1A_NOTE: &str =
 pub struct StatusLine {
     /// What the line is about, which determines its label and style.
     pub topic: StatusLineTopic,
-    /// The text, without its label. The app replaces `<kbd>g</kbd>` with the name of that key or,
-    /// on a phone, of its button.
+    /// The text, without its label. It may mention a key, as in `<kbd>Space</kbd>`. The app writes
+    /// the name of that key or, on a phone, of the matching button.
     pub text: String,
 }
 
@@ -53,7 +53,7 @@ pub struct StatusLine {
 pub enum StatusLineTopic {
     /// The last step.
     Last,
-    /// The last step, which made this command chosen.
+    /// The last step, in which this command was chosen.
     Chosen(CommandId),
     /// The invariant that the last step violated.
     Violation,
@@ -94,14 +94,15 @@ impl StatusLine {
 
 /// Returns the caption, the narration of `step` and, on a page that `has_plot`, the reason for a
 /// stall.
-pub(super) fn page_lines(
+pub(super) fn page_status_lines(
     input: &SceneInput<'_>,
     history: &RunHistory<'_>,
     step: Option<&Step>,
     has_plot: bool,
 ) -> Vec<StatusLine> {
-    let shows_rules = input.view.shows_concept(HideableConcept::Rules);
-    let step = step.filter(|step| shows_rules || !matches!(step.action, Action::SetOption(_)));
+    let narrates_option_changes = input.view.shows_concept(HideableConcept::Rules);
+    let step =
+        step.filter(|step| narrates_option_changes || !matches!(step.action, Action::SetOption(_)));
     let mut lines = caption_and_last_step(history, step);
     if has_plot {
         lines.extend(stall_reason(input).map(|reason| StatusLine::new(Note, reason)));
@@ -110,7 +111,7 @@ pub(super) fn page_lines(
 }
 
 /// Returns the caption, the narration of `step`, the Next line and a note.
-pub(super) fn interactive_lines(
+pub(super) fn interactive_status_lines(
     input: &SceneInput<'_>,
     history: &RunHistory<'_>,
     step: Option<&Step>,
@@ -121,7 +122,7 @@ pub(super) fn interactive_lines(
     if disclosure.shows_notes && run.step_number() == 0 {
         lines.push(StatusLine::new(Last, FIRST_STEP_ADVICE));
     }
-    if let Some(action) = input.next_action.filter(|_| !is_at_end_of_full_run(input)) {
+    if let Some(action) = input.next_action.filter(|_| !has_hit_run_size_limit(input)) {
         lines.push(StatusLine::new(Next, describe_next(input, action, disclosure)));
     }
     if let Some(explanation) = explain_stall(input) {
@@ -141,9 +142,9 @@ fn describe_next(input: &SceneInput<'_>, action: &Action, disclosure: Disclosure
     let (view, world) = (&input.view.marking_commands(), input.run.world());
     // With the arrow keys, the user can select a message that can't be delivered.
     if let Action::Deliver(envelope) = action
-        && let Err(obstacle) = world.check_deliverable(envelope)
+        && let Err(why_undeliverable) = world.check_deliverable(envelope)
     {
-        return obstacle.to_string();
+        return why_undeliverable.to_string();
     }
     if disclosure.shows_outcome {
         preview_action_narration(view, input.run.state(), action)
@@ -165,8 +166,8 @@ fn stall_reason(input: &SceneInput<'_>) -> Option<String> {
 /// the screen hides that.
 pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
     let run = input.run;
-    if is_at_end_of_full_run(input) {
-        return Some(FULL_RUN_ADVICE.to_owned());
+    if has_hit_run_size_limit(input) {
+        return Some(SIZE_LIMIT_ADVICE.to_owned());
     }
     if !Disclosure::of(input).shows_progress {
         return None;
@@ -182,7 +183,7 @@ pub fn explain_stall(input: &SceneInput<'_>) -> Option<String> {
     Some(format!("{leader} still thinks it is active. Only a rejected p2a will tell it otherwise."))
 }
 
-fn is_at_end_of_full_run(input: &SceneInput<'_>) -> bool {
+fn has_hit_run_size_limit(input: &SceneInput<'_>) -> bool {
     input.run.is_full() && input.run.steps_ahead() == 0
 }
 
@@ -201,7 +202,8 @@ fn most_important_note(input: &SceneInput<'_>, disclosure: Disclosure) -> Option
 fn note_on_outdated_leader(input: &SceneInput<'_>) -> Option<String> {
     let has_outdated_leader = outdated_leaders(input.run.world()).next().is_some();
     let has_just_submitted = matches!(input.run.last_action(), Some(Action::Submit(..)));
-    (has_outdated_leader && has_just_submitted).then(|| NEW_COMMAND_NOTE.to_owned())
+    (has_outdated_leader && has_just_submitted)
+        .then(|| OUTDATED_LEADER_NEEDS_COMMAND_NOTE.to_owned())
 }
 
 fn note_on_last_step(input: &SceneInput<'_>) -> Option<String> {

@@ -10,13 +10,13 @@ use itertools::{Itertools, chain};
 use super::disclosure::Disclosure;
 use super::history::is_displayed;
 use super::input::{SceneInput, ScreenKind};
-use super::queries::{new_messages, reported_step, shown_delivery};
+use super::queries::{last_step_if_reported, new_messages, shown_delivery};
 use crate::engine::protocol::ProcessId;
 use crate::engine::sim::{Action, Envelope, Step};
 use crate::engine::syntax::PagePanel;
 use crate::lesson::LessonFrame;
 
-/// What a picture tells besides the state of the cluster. The default tells nothing.
+/// What a picture points out besides the state of the cluster. The default points out nothing.
 #[derive(Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent")]
 pub(super) struct Story<'a> {
@@ -32,18 +32,18 @@ pub(super) struct Story<'a> {
     pub(super) is_broadcast: bool,
     /// Whether the user picks the steps, as in the sandbox or a task.
     pub(super) is_interactive: bool,
-    /// Whether the run may go anywhere, as in free play, instead of following a page or a task.
-    pub(super) is_open_ended: bool,
+    /// Whether the run is in free play, and not following a lesson's page or task.
+    pub(super) is_free_play: bool,
     /// Whether the user also picks each message, and so has to read all their labels.
     pub(super) is_choosing_messages: bool,
     /// Whether rejections and quorums are marked. They could answer a lesson's question.
     pub(super) marks_rejections_and_quorums: bool,
-    /// Whether a leader that has been replaced, and doesn't know it yet, is marked.
+    /// Whether to mark a leader that has been replaced but doesn't know it yet.
     pub(super) marks_outdated_leaders: bool,
     /// Whether messages that differ only in slot and command share a label.
-    pub(super) merges_bundles: bool,
+    pub(super) merges_labels_across_slots: bool,
     /// Whether the messages keep their rows from step to step. Otherwise they are stacked by age.
-    pub(super) keeps_rows: bool,
+    pub(super) keeps_label_rows: bool,
 }
 
 /// The message that a picture is about.
@@ -72,8 +72,8 @@ impl<'a> Story<'a> {
 
     fn interactive(input: &SceneInput<'a>, is_choosing_messages: bool) -> Self {
         // During autoplay in timed mode, steps come so fast that highlighting them would flicker.
-        let step = reported_step(input).filter(|_| !input.is_clock_running());
-        let next = input.next_message().filter(|_| !input.is_clock_running());
+        let step = last_step_if_reported(input).filter(|_| !input.is_timed_autoplay());
+        let next = input.next_message().filter(|_| !input.is_timed_autoplay());
         Self {
             step,
             subject: if input.is_animating_delivery() {
@@ -85,22 +85,22 @@ impl<'a> Story<'a> {
             lost: lost_messages(input, 1),
             is_broadcast: is_broadcast(input),
             is_interactive: true,
-            is_open_ended: matches!(input.screen, ScreenKind::FreePlay(_)),
-            is_choosing_messages: is_choosing_messages || input.is_picking_message(),
+            is_free_play: matches!(input.screen, ScreenKind::FreePlay(_)),
+            is_choosing_messages: is_choosing_messages || input.has_selected_message(),
             marks_rejections_and_quorums: true,
             marks_outdated_leaders: Disclosure::of(input).shows_progress,
-            merges_bundles: true,
-            keeps_rows: true,
+            merges_labels_across_slots: true,
+            keeps_label_rows: true,
         }
     }
 
     fn page(input: &SceneInput<'a>, frame: &LessonFrame) -> Self {
-        let (step, is_question) = (reported_step(input), frame.is_exercise());
+        let (step, is_question) = (last_step_if_reported(input), frame.is_exercise());
         // A code panel shows the last step, so the picture must not point at the next one.
-        let has_code = step.is_some() && frame.panels.contains(&PagePanel::Code);
+        let shows_code_of_last_step = step.is_some() && frame.panels.contains(&PagePanel::Code);
         let next = input.next_message().filter(|next| {
             is_displayed(input.view, input.run.world(), next)
-                && (!has_code || input.is_picking_message())
+                && (!shows_code_of_last_step || input.has_selected_message())
         });
         Self {
             step,
@@ -110,13 +110,13 @@ impl<'a> Story<'a> {
                 _ => subject_of_last_step(input),
             },
             next,
-            // A lesson may drop a whole broadcast in one frame, which takes several steps.
+            // A lesson may drop a whole broadcast at one key press, with one step per message.
             lost: lost_messages(input, usize::MAX),
             is_broadcast: is_broadcast(input),
             marks_rejections_and_quorums: !is_question,
             marks_outdated_leaders: !is_question,
-            // Messages keep their rows during a task, and must not jump when it is solved.
-            keeps_rows: frame.concludes_task(),
+            // Messages keep their rows during a task, and must not jump when the task is solved.
+            keeps_label_rows: frame.concludes_task(),
             ..Self::default()
         }
     }
@@ -130,7 +130,7 @@ impl<'a> Story<'a> {
             is_broadcast: self.is_broadcast,
             marks_rejections_and_quorums: !is_question,
             marks_outdated_leaders: !is_question,
-            merges_bundles: self.merges_bundles,
+            merges_labels_across_slots: self.merges_labels_across_slots,
             ..Self::default()
         }
     }
@@ -152,7 +152,8 @@ impl<'a> Story<'a> {
     }
 }
 
-/// Returns the message in flight that the picture points out. A prompt for a message preselects it.
+/// Returns the message in flight that the picture points out. A prompt, such as which message to
+/// drop, starts with this message selected.
 pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
     let story = Story::of(input);
     match (story.highlight(), story.subject) {
@@ -166,7 +167,8 @@ pub fn suggested_message<'a>(input: &SceneInput<'a>) -> Option<&'a Envelope> {
 fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
     let is_from_acceptor = |envelope: &Envelope| matches!(envelope.from, ProcessId::Acceptor(_));
     let delivered = shown_delivery(input)?;
-    // If the acceptor has no box, its reply would be drawn above the leader, on the wrong side.
+    // Leave out the reply of an acceptor that has no box. It would be drawn above the leader,
+    // although acceptors belong below.
     if is_from_acceptor(delivered) && !input.view.shows_process(delivered.from) {
         return None;
     }
@@ -177,7 +179,7 @@ fn subject_of_last_step<'a>(input: &SceneInput<'a>) -> Option<Subject<'a>> {
 /// Returns the messages that the last step lost. If the run ends with consecutive `drop` steps,
 /// includes the messages of the last `max_drops` of those steps.
 fn lost_messages<'a>(input: &SceneInput<'a>, max_drops: usize) -> Vec<&'a Envelope> {
-    let Some(step) = reported_step(input) else {
+    let Some(step) = last_step_if_reported(input) else {
         return Vec::new();
     };
     let recent_steps = input.run.past_steps_newest_first().take(max_drops);

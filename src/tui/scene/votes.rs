@@ -10,38 +10,41 @@ use crate::engine::sim::{Action, Envelope, ProcessField};
 
 /// Returns the vote grid, or `None` if nobody has voted yet or the screen hides the votes.
 ///
-/// Once any slot has a vote, the grid shows the task's slot or, in the sandbox, the current slot,
-/// even if that slot has no vote yet.
+/// A task's grid shows the task's slot, and the sandbox's grid shows the current slot. That slot
+/// needn't have a vote, as long as another slot does.
 pub fn vote_grid(input: &SceneInput<'_>) -> Option<VoteGrid> {
     let slot = match input.screen {
-        ScreenKind::Page(frame) if frame.task_slot.is_none() => return latest_votes(input),
+        ScreenKind::Page(frame) if frame.task_slot.is_none() => {
+            return vote_grid_of_most_relevant_slot(input);
+        }
         ScreenKind::Page(frame) | ScreenKind::Task { frame, .. } => frame.task_slot,
         ScreenKind::FreePlay(Some(page)) if page.keeps_page_layout => None,
         ScreenKind::FreePlay(_) => current_slot(input),
     };
-    let with_votes = slots_by_relevance(input).find_map(|slot| votes_in(input, slot))?;
-    slot.map_or(Some(with_votes), |slot| RunHistory::new(input).votes(slot))
+    let grid_with_votes =
+        slots_by_relevance(input).find_map(|slot| nonempty_vote_grid(input, slot))?;
+    slot.map_or(Some(grid_with_votes), |slot| RunHistory::new(input).vote_grid(slot))
 }
 
-/// Returns the grid of the most relevant slot, or `None` if that slot has no votes. The votes of
-/// another slot would not match the lesson's text.
-pub(super) fn latest_votes(input: &SceneInput<'_>) -> Option<VoteGrid> {
-    votes_in(input, slots_by_relevance(input).next()?)
+/// Returns the grid of the most relevant slot, or `None` if that slot has no votes. There is no
+/// fallback, because another slot would not match the lesson's text.
+pub(super) fn vote_grid_of_most_relevant_slot(input: &SceneInput<'_>) -> Option<VoteGrid> {
+    nonempty_vote_grid(input, slots_by_relevance(input).next()?)
 }
 
 /// Returns the grid of `slot`, if it has a vote and the view shows voting.
-fn votes_in(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
+fn nonempty_vote_grid(input: &SceneInput<'_>, slot: Slot) -> Option<VoteGrid> {
     let mut acceptors = input.run.world().cluster().acceptors();
     // A page that hides p2a is about phase 1, so it gets a grid only if the grid shows promises.
     let is_about_votes = !input.view.hidden_messages.contains(&MessageKind::P2a)
         || input.view.shows_concept(HideableConcept::Promises);
     let shows_voting = is_about_votes
         && acceptors.any(|id| input.view.shows_field(id.into(), ProcessField::Accepted));
-    let votes = RunHistory::new(input).votes(slot)?;
+    let votes = RunHistory::new(input).vote_grid(slot)?;
     (shows_voting && !votes.rows.is_empty()).then_some(votes)
 }
 
-/// Returns a headline such as `slot 1: A is chosen`, for the task's slot or else the one that was
+/// Returns a headline such as `slot 1: A is chosen`, for the task's slot or else the slot that was
 /// chosen last. Returns `None` if nothing is chosen there, or the view hides that.
 pub(super) fn chosen_headline(input: &SceneInput<'_>) -> Option<String> {
     if !input.view.shows_concept(HideableConcept::Chosen) {

@@ -10,54 +10,56 @@ use super::picture::{
 impl ClusterPicture<'_> {
     /// Returns the wires, the most important first. Each is drawn if nothing is in its way.
     pub fn wires(&self) -> Vec<WireView<'_>> {
-        use WireKind::{Background, CenteredFan, Fan, Focus, Trail};
+        use WireKind::{Broadcast, CenteredBroadcast, Delivered, InFlight, Unobtrusive};
         let labels = self.messages.iter().filter(|message| message.has_label());
         // A solid line from a crashed sender would make it look alive.
         let from_live_senders = labels.clone().filter(|message| !self.is_sender_down(message));
         let matching = |test: fn(&MessageView<'_>) -> bool| {
             from_live_senders.clone().filter(move |message| test(message))
         };
-        let if_unique = |test| Vec::from_iter(matching(test).exactly_one().ok());
+        let sole_match = |test| Vec::from_iter(matching(test).exactly_one().ok());
 
         let delivered = labels.clone().filter(|message| message.is_just_delivered());
         let mut wires = vec![
-            (Trail, delivered.collect()),
-            (Focus, if_unique(|message| message.is_subject && message.is_in_flight())),
+            (Delivered, delivered.collect()),
+            (InFlight, sole_match(|message| message.is_subject && message.is_in_flight())),
         ];
         if self.is_broadcast {
             let broadcast =
-                matching(|message| message.is_new && message.prominence != Prominence::Minor)
+                matching(|message| message.is_just_sent && message.prominence != Prominence::Minor)
                     .collect_vec();
             if !self.is_interactive && !self.shows_digits {
-                wires.push((CenteredFan, broadcast.clone()));
+                wires.push((CenteredBroadcast, broadcast.clone()));
             }
-            wires.push((Fan, broadcast));
+            wires.push((Broadcast, broadcast));
         }
-        let highlighted = if_unique(|message| {
+        let highlighted = sole_match(|message| {
             message.prominence == Prominence::Highlighted && message.is_deliverable()
         });
-        wires.push((Focus, highlighted));
+        wires.push((InFlight, highlighted));
         if !self.is_interactive {
             // Without a wire, the only message on a lesson's page would seem to belong to no box.
-            wires.push((Background, if_unique(|message| message.is_deliverable())));
+            wires.push((Unobtrusive, sole_match(|message| message.is_deliverable())));
         }
-        let wires = wires.into_iter().filter(|(_, branches)| !branches.is_empty());
+        let wires = wires.into_iter().filter(|(_, messages)| !messages.is_empty());
         wires.map(|(kind, messages)| WireView { kind, messages }).collect()
     }
 
     /// Returns the words that follow the label of `message`, if any.
     pub fn tag(&self, message: &MessageView<'_>) -> Option<&'static str> {
-        let offers_next = self.shows_digits && !self.has_selection;
+        let tags_next_message = self.shows_digits && !self.has_selection;
         // With several messages, "in flight" on one would suggest that the others are not.
-        let is_alone =
+        let is_only_message_in_flight =
             || self.messages.iter().filter(|message| message.is_in_flight()).count() == 1;
         let is_highlighted_by_page =
             !self.is_interactive && message.prominence == Prominence::Highlighted;
         match message.state {
             // "rejects 0.1 delivered" would sound like both a failure and a success.
             MessageState::JustDelivered if !message.is_rejection() => Some("delivered"),
-            MessageState::Deliverable if message.is_next && offers_next => Some("next"),
-            MessageState::Deliverable if is_highlighted_by_page && is_alone() => Some("in flight"),
+            MessageState::Deliverable if message.is_next && tags_next_message => Some("next"),
+            MessageState::Deliverable if is_highlighted_by_page && is_only_message_in_flight() => {
+                Some("in flight")
+            }
             _ => None,
         }
     }

@@ -72,11 +72,11 @@ fn draw_free_play_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buf
         width => truncate(&app.heading().title, width),
     };
     let room = width_left_by(&right).saturating_sub(display_width(&title));
-    if let Some(headline) = scene.headline.as_ref().map(|text| format!("   {text}"))
+    if let Some(chosen_headline) = scene.chosen_headline.as_ref().map(|text| format!("   {text}"))
         && area.width >= MIN_WIDTH_FOR_HEADLINE
-        && display_width(&headline) <= room
+        && display_width(&chosen_headline) <= room
     {
-        right.spans.splice(1..1, highlight_notation_as_chosen(&headline, PLAIN));
+        right.spans.splice(1..1, highlight_notation_as_chosen(&chosen_headline, PLAIN));
     }
     Span::styled(title, BOLD).render(inner, buf);
     right.right_aligned().render(inner, buf);
@@ -118,7 +118,7 @@ pub(super) fn verdict_spans(scene: &Scene<'_>, width: u16) -> Vec<Span<'static>>
 fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer) {
     let mut heading = app.heading();
     // A title page has its title in the middle of the screen instead.
-    if scene.text == Some(TextPlacement::Alone)
+    if scene.text_placement == Some(TextPlacement::Alone)
         && app.text_panel().is_some_and(|text| text.choices.is_empty())
     {
         heading.title.clear();
@@ -131,8 +131,8 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
         "" => String::new(),
         text => format!("  {text}"),
     };
-    let headline = scene
-        .headline
+    let chosen_headline = scene
+        .chosen_headline
         .as_ref()
         .map(|text| highlight_notation_as_chosen(&format!("  {text} "), PLAIN));
     let mut claim_room = |part: Line<'static>| {
@@ -142,9 +142,9 @@ fn draw_lesson_header(app: &App, scene: &Scene<'_>, area: Rect, buf: &mut Buffer
     // The most important part claims its room first.
     let position = claim_room(Line::from(with_leading_gap(&heading.position)));
     let warnings = claim_room(Line::from(warning_spans(app, &scene.history)));
-    let headline = headline.and_then(&mut claim_room);
+    let chosen_headline = chosen_headline.and_then(&mut claim_room);
     let lesson = claim_room(Line::from(Span::styled(with_leading_gap(&heading.lesson), DIM)));
-    let parts = [warnings, headline, lesson, position];
+    let parts = [warnings, chosen_headline, lesson, position];
     let right: Line<'_> = parts.into_iter().flatten().flatten().collect();
     right.right_aligned().render(area, buf);
 }

@@ -219,7 +219,7 @@ fn log_tab_lines(history: &RunHistory<'_>, width: u16) -> Vec<Line<'static>> {
     let mut lines = log_grid(history, size).lines;
     let last = history.run.history().last_slot().map_or(0, |Slot(number)| number);
     for slot in (last.saturating_sub(LISTED_SLOTS - 1)..=last).rev() {
-        if let Some(votes) = &history.votes(Slot(slot))
+        if let Some(votes) = &history.vote_grid(Slot(slot))
             && !votes.rows.is_empty()
         {
             lines.extend(votes.lines(size));

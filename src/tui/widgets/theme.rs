@@ -138,7 +138,7 @@ pub(super) fn colors_for_command_mark(mark: char) -> Option<&'static CommandColo
 
 /// Returns the style of the votes that have just chosen `command`. It looks like the command's
 /// fill, but is in reverse video, so that it also stands out without color.
-pub(super) fn choosing_vote_style(command: CommandId) -> Style {
+pub(super) fn newly_chosen_vote_style(command: CommandId) -> Style {
     BOLD.fg(Color::Indexed(command_colors(command).fill)).bg(BLACK).reversed()
 }
 

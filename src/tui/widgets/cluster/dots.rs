@@ -84,7 +84,7 @@ impl<'a> Dots<'a> {
     fn format(&self, format: DotFormat) -> DotRow<'a> {
         // A label such as `p2a slots 1–3` stands for several messages, and each gets a dot.
         let one_per_message =
-            |label: &MessageLabel<'a>| repeat_n(*label, 1 + label.message.other_slots.len());
+            |label: &MessageLabel<'a>| repeat_n(*label, 1 + label.message.merged_slots.len());
         let dots = self.labels.iter().flat_map(one_per_message);
         let mut row = DotRow { pieces: Vec::new() };
         if format == DotFormat::CountOnly

@@ -19,7 +19,7 @@ use crate::tui::scene::picture::NodeView;
 use crate::tui::widgets::text::{
     display_width, first_fitting_text, highlight_notation, highlight_notation_as_chosen,
 };
-use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, choosing_vote_style};
+use crate::tui::widgets::theme::{BOLD, DIM, PLAIN, SELECTED, newly_chosen_vote_style};
 
 /// A field of a process, with at most one emphasized value.
 #[derive(Clone, Copy)]
@@ -36,14 +36,15 @@ impl<'a> StyledField<'a> {
         field: &'a VisibleField,
         drawn_fields: &[&VisibleField],
     ) -> Self {
-        let choosing_vote = node.choosing_vote.as_ref().and_then(|(text, command)| {
-            let index = field.values.iter().position(|(value, _)| value == text)?;
-            Some((index, choosing_vote_style(*command)))
-        });
+        let vote_for_newly_chosen =
+            node.vote_for_newly_chosen.as_ref().and_then(|(text, command)| {
+                let index = field.values.iter().position(|(value, _)| value == text)?;
+                Some((index, newly_chosen_vote_style(*command)))
+            });
         let is_emphasized = emphasized_field(node, drawn_fields) == Some(field.field);
         let style = if is_emphasized { SELECTED.patch(BOLD) } else { BOLD };
         let changed = field.last_changed_value().map(|index| (index, style));
-        Self { field, emphasized_value: choosing_vote.or(changed) }
+        Self { field, emphasized_value: vote_for_newly_chosen.or(changed) }
     }
 
     /// Formats `name: value` in at most `max_rows` lines of `width` columns.
@@ -124,7 +125,7 @@ pub(super) fn emphasized_field(
     node: &NodeView,
     drawn_fields: &[&VisibleField],
 ) -> Option<ProcessField> {
-    node.changes
+    node.changed_fields
         .iter()
         .flatten()
         .copied()

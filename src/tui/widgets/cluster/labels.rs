@@ -360,14 +360,14 @@ impl MessageLabel<'_> {
     fn contents_text(self, contents: Contents) -> String {
         use Contents::{KindOnly, WithPvalueCount, WithPvalues, WithShortPvalues};
         let message = &self.message.envelope.message;
-        let other_slots = &self.message.other_slots;
+        let merged_slots = &self.message.merged_slots;
         let notation = |detail| Notation { detail, ..self.picture.notation };
         match contents {
             KindOnly => message.kind().to_string(),
             WithPvalues(detail) | WithShortPvalues(detail) | WithPvalueCount(detail)
-                if !other_slots.is_empty() =>
+                if !merged_slots.is_empty() =>
             {
-                notation(detail).bundle(message, other_slots)
+                notation(detail).bundle(message, merged_slots)
             }
             WithPvalues(detail) => notation(detail).message_listing(message, MAX_LISTED_PVALUES),
             WithShortPvalues(detail) => notation(detail).message_with_short_pvalues(message),

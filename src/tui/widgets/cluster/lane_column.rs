@@ -119,7 +119,7 @@ impl LaneColumn {
 
     /// Returns the `x` at which a wire (a line between two boxes) of `kind` meets the box.
     pub(super) fn wire_x(self, kind: WireKind) -> u16 {
-        if kind == WireKind::CenteredFan {
+        if kind == WireKind::CenteredBroadcast {
             self.area.x + self.area.width / 2
         } else {
             self.gutter_x()

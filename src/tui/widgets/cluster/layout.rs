@@ -325,7 +325,7 @@ impl RoleBand {
             .collect();
         let nodes = picture.nodes.iter().filter(|node| has_role(node.name.process));
         let NodeView { name, fields, .. } = nodes.max_by_key(|node| node.fields.len())?;
-        let may_omit_fields = picture.has_flexible_boxes;
+        let may_omit_fields = picture.may_omit_minor_fields;
         let is_optional = |field| may_omit_fields && optional_fields(name.process).contains(&field);
         let required = fields.iter().filter(|field| !is_optional(field.field));
         let has_list = fields.iter().any(|field| field.is_list);

@@ -21,12 +21,12 @@ type NeededRowsByRole = BTreeMap<ProcessGroup, LaneAndTextRows>;
 
 /// Returns the rows that each role needs on screen. In a lesson, they fit every step of the page.
 pub(super) fn needed_rows_on_screen(draft: &ClusterLayout<'_>) -> NeededRowsByRole {
-    let mut needs = needed_rows_for(draft, &draft.picture.page_pictures);
+    let mut needs = needed_rows_for(draft, &draft.picture.pictures_of_all_page_steps);
     for placed_node in &draft.nodes {
         // A lane that is in use gets at least one row, even if no measured step used it: a student
         // may stray from a task's solution.
         let is_in_lane = |spot: LabelSpot<'_>| spot.column.lane.y == placed_node.lane.y;
-        let is_lane_used = draft.picture.is_open_ended || LabelSpot::all(draft).any(is_in_lane);
+        let is_lane_used = draft.picture.is_free_play || LabelSpot::all(draft).any(is_in_lane);
         if let Some(role) = ProcessGroup::of_process(placed_node.process) {
             let need = needs.entry(role).or_default();
             need.lane = need.lane.clamp(is_lane_used.into(), MAX_NEEDED_LANE_ROWS);

@@ -60,7 +60,7 @@ impl<'a> MessageLayer<'a> {
             let should_waiting_labels_make_way = match spot.label.message.prominence {
                 Prominence::Highlighted => true,
                 Prominence::Featured => spot.column.lane.height > 1,
-                Prominence::Picked => rearranged.spots.len() >= layer.spots.len(),
+                Prominence::DeliveredByUser => rearranged.spots.len() >= layer.spots.len(),
                 _ => false,
             };
             if should_waiting_labels_make_way {
@@ -154,7 +154,7 @@ fn move_to_receiver<'a>(
     layout: &ClusterLayout<'_>,
     mut spot: LabelSpot<'a>,
 ) -> Option<LabelSpot<'a>> {
-    let route = Route::new(layout, spot.label, WireKind::Trail)?;
+    let route = Route::new(layout, spot.label, WireKind::Delivered)?;
     let end = route.positions.last()?;
     let area = Rect::new(end.x, end.y, spot.label.compact_width(), 1);
     spot.area = area.intersection(spot.column.lane);
@@ -191,7 +191,7 @@ impl MessageLayer<'_> {
         let route = Route::new(self.layout, spot.label, kind)?;
         let arrowhead = *route.positions.last()?;
         // A label that covers the corner of its own wire would cut the line off from its arrowhead.
-        let hides_corner = kind == WireKind::Trail
+        let hides_corner = kind == WireKind::Delivered
             && route.corner().is_some_and(|corner| widen(spot.area).contains(corner));
         if !route.has_room_for_wire || hides_corner || self.touches_another_message(spot, arrowhead)
         {
@@ -212,16 +212,18 @@ impl MessageLayer<'_> {
     /// Returns the areas that the wire of `spot` must avoid.
     fn obstacles(&self, spot: &LabelSpot<'_>, kind: WireKind) -> Vec<Rect> {
         let lane = spot.column.lane;
-        // Only a thin background wire may be added to a lane that already has a wire.
-        if kind != WireKind::Background && self.wire_areas().any(|area| area.intersects(lane)) {
+        // Only a thin, unobtrusive wire may be added to a lane that already has a wire.
+        if kind != WireKind::Unobtrusive && self.wire_areas().any(|area| area.intersects(lane)) {
             return vec![lane];
         }
         let mut obstacles = chain(self.wire_areas(), self.dot_areas()).collect_vec();
         let may_pass_under_own_label = match kind {
-            WireKind::Trail => true,
+            WireKind::Delivered => true,
             // In the lane's first or last row, the label would hide the branches or the arrowhead.
-            WireKind::CenteredFan => spot.area.y != lane.y && spot.area.y != lane.bottom() - 1,
-            WireKind::Focus | WireKind::Fan | WireKind::Background => false,
+            WireKind::CenteredBroadcast => {
+                spot.area.y != lane.y && spot.area.y != lane.bottom() - 1
+            }
+            WireKind::InFlight | WireKind::Broadcast | WireKind::Unobtrusive => false,
         };
         if !may_pass_under_own_label {
             obstacles.push(spot.area);
@@ -230,7 +232,7 @@ impl MessageLayer<'_> {
         for other in self.other_spots(spot) {
             let Envelope { from, to, .. } = *other.label.message.envelope;
             // Right beside a branch of L0's broadcast, a message of L1 would seem to come from L0.
-            let needs_gap = kind == WireKind::Fan && from != sender && to != sender;
+            let needs_gap = kind == WireKind::Broadcast && from != sender && to != sender;
             obstacles.push(if needs_gap { widen(other.area) } else { other.area });
         }
         obstacles
@@ -266,9 +268,9 @@ impl<'a> MessageLayer<'a> {
     /// Fits the text of a label that is at rest into its `spot`.
     fn place_label(&self, spot: &LabelSpot<'a>) -> PlacedLabel {
         let label = spot.label;
-        if label.wire == Some(WireKind::CenteredFan) {
+        if label.wire == Some(WireKind::CenteredBroadcast) {
             let mut placed = label.place(spot.area);
-            let center = spot.column.wire_x(WireKind::CenteredFan);
+            let center = spot.column.wire_x(WireKind::CenteredBroadcast);
             placed.area.x = center.saturating_sub(placed.area.width / 2);
             placed.area = placed.area.clamp(spot.area);
             return placed;
@@ -295,13 +297,14 @@ impl<'a> MessageLayer<'a> {
     ///
     /// If several messages share the label, as in `p2a slots 1–3`, only one of them moves.
     fn moving_message(&self, label_owner: &MessageView<'a>) -> Option<MessageView<'a>> {
-        let unmerged = |envelope| MessageView { envelope, other_slots: Vec::new(), ..*label_owner };
-        match (self.layout.picture.motion?, label_owner.newcomer) {
+        let unmerged =
+            |envelope| MessageView { envelope, merged_slots: Vec::new(), ..*label_owner };
+        match (self.layout.picture.motion?, label_owner.newly_merged_message) {
             (Motion::Arriving { .. }, _) => {
                 label_owner.is_next.then(|| unmerged(label_owner.envelope))
             }
             (Motion::Leaving { .. }, Some(envelope)) => Some(unmerged(envelope)),
-            (Motion::Leaving { .. }, None) => label_owner.is_new.then(|| label_owner.clone()),
+            (Motion::Leaving { .. }, None) => label_owner.is_just_sent.then(|| label_owner.clone()),
         }
     }
 
@@ -319,7 +322,7 @@ impl<'a> MessageLayer<'a> {
         };
         let resting_area = label.area;
 
-        let kind = spot.label.wire.unwrap_or(WireKind::Focus);
+        let kind = spot.label.wire.unwrap_or(WireKind::InFlight);
         let route =
             Route::new(self.layout, MessageLabel { message, ..spot.label }, kind)?.positions;
         let resting_point = Position::new(spot.column.wire_x(kind), resting_area.y);

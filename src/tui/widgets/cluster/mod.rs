@@ -100,7 +100,7 @@ fn draw_boxes(layout: &ClusterLayout<'_>, buf: &mut Buffer, clicks: &mut ClickAr
 
 /// Returns `true` if, in `area`, some labels are dots only because too many messages are waiting.
 pub(super) fn collapses_crowded_labels_to_dots(picture: &ClusterPicture<'_>, area: Rect) -> bool {
-    picture.has_folded_crowd() && !layout::has_rows_to_spare(area)
+    picture.has_crowd_drawn_as_dots() && !layout::has_rows_to_spare(area)
 }
 
 /// Returns the height that fits every list and label of the lesson's page, or `None` if the boxes
@@ -131,7 +131,7 @@ fn draw_client(notation: Notation, client: &ClientView<'_>, area: Rect, buf: &mu
         block.render(area, buf);
     }
     if let Some((command, op)) = client.command {
-        let status = match (client.is_done, client.waited) {
+        let status = match (client.is_done, client.time_waited) {
             (true, _) => "  done".to_owned(),
             (false, Some(age)) => format!("  {}", format_seconds(age)),
             (false, None) => "  waiting".to_owned(),

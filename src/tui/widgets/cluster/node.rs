@@ -65,7 +65,7 @@ impl Widget for &NodeView {
         }
         block.render(area, buf);
         draw_lines(lines, inner, buf);
-        if let Some(ballot) = self.title_ballot {
+        if let Some(ballot) = self.title_color_ballot {
             let title = nth_row(area.inner(Margin::new(1, 0)), 0);
             fill_title(theme::leader_fill(ballot.leader), title, buf);
         }
@@ -144,12 +144,12 @@ impl NodeView {
 
     fn border_set_and_style(&self) -> (border::Set<'static>, Style) {
         let name_style = process_name_style(self.name.process);
-        match (self.badge, self.title_ballot) {
+        match (self.badge, self.title_color_ballot) {
             (Some(NodeBadge::Crashed), _) => (DASHED, PLAIN),
             (Some(NodeBadge::Active), _) => (border::THICK, name_style),
             (Some(NodeBadge::Scouting), _) => (border::ROUNDED, name_style),
             (_, Some(ballot)) => (border::ROUNDED, theme::leader_style(ballot.leader)),
-            _ if self.changes.is_some() => (border::ROUNDED, PLAIN),
+            _ if self.changed_fields.is_some() => (border::ROUNDED, PLAIN),
             _ => (border::ROUNDED, DIM),
         }
     }
@@ -305,7 +305,8 @@ pub(super) fn tally_line(
     let has_changed_field = emphasized_field(node, drawn_fields).is_some();
     let has_just_counted_reply =
         tally.has_changed && tally.replies.iter().all(|(_, reply)| *reply != ReplyStatus::Rejected);
-    let is_emphasized = has_just_counted_reply && node.changes.is_some() && !has_changed_field;
+    let is_emphasized =
+        has_just_counted_reply && node.changed_fields.is_some() && !has_changed_field;
     let style = if is_emphasized { SELECTED } else { PLAIN };
     let progress: Option<Line<'static>> =
         tally.progress().map(|text| Span::styled(text, style).into());

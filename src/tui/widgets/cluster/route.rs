@@ -54,7 +54,7 @@ impl Route {
         let far_x = match far_box {
             None => x,
             // The branches of a broadcast share a trunk, in the middle of their sender.
-            Some(far_box) if matches!(kind, WireKind::Fan | WireKind::CenteredFan) => {
+            Some(far_box) if matches!(kind, WireKind::Broadcast | WireKind::CenteredBroadcast) => {
                 far_box.x + far_box.width / 2
             }
             Some(far_box) if !waits_at_sender => x.clamp(far_box.x + 1, far_box.right() - 2),

@@ -104,7 +104,9 @@ impl<'a> Stack<'a> {
             let message = spot.label.message;
             // In a crowded lane, most messages are dots. Ignore the assigned rows there, to leave
             // the dots room.
-            let row = message.row.filter(|_| has_rows_to_spare || !message.is_in_crowd)?;
+            let row = message
+                .assigned_row
+                .filter(|_| has_rows_to_spare || !message.is_in_crowded_lane)?;
             rows.get(usize::from(row))
         };
         let mut free_rows = rows.clone();

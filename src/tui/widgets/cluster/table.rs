@@ -353,7 +353,7 @@ impl RoleTable<'_> {
 /// Returns the name of `node` with its badge, in the colors that the title of its box would have.
 fn name_line(picture: &ClusterPicture<'_>, node: &NodeView, format: CellFormat) -> Line<'static> {
     let mut name = process_name_span(node.name);
-    if let Some(ballot) = node.title_ballot.filter(|_| !picture.has_selection) {
+    if let Some(ballot) = node.title_color_ballot.filter(|_| !picture.has_selection) {
         name = name.style(leader_fill(ballot.leader));
     }
     let mut line = Line::from(name);

@@ -4,7 +4,7 @@
 //! ```text
 //! ▲━━━━━━━┓      ┏╍╍╍╍╍╍╍▲      ╭───────┼───────╮
 //!         ┃      ╏              ▼       ▼       ▼
-//! in flight      delivered      a fan, for a broadcast
+//! in flight      delivered      a broadcast
 //! ```
 
 use std::collections::BTreeMap;
@@ -35,7 +35,7 @@ impl Wire {
         })
     }
 
-    /// Draws `wires`, with junctions where the branches of a fan meet.
+    /// Draws `wires`, with junctions where the branches of a broadcast meet.
     pub(super) fn draw_all(wires: &[Self], buf: &mut Buffer) {
         let mut junctions: BTreeMap<Position, Borders> = BTreeMap::new();
         for Self { route, kind, style } in wires {
@@ -58,11 +58,11 @@ impl Wire {
 /// need only straight pieces and corners.
 fn symbol(kind: WireKind, sides: Borders) -> &'static str {
     let [horizontal, vertical] = match kind {
-        WireKind::Fan | WireKind::CenteredFan | WireKind::Background => {
+        WireKind::Broadcast | WireKind::CenteredBroadcast | WireKind::Unobtrusive => {
             return junction_symbol(sides);
         }
-        WireKind::Focus => ["━", "┃"],
-        WireKind::Trail => ["╍", "╏"],
+        WireKind::InFlight => ["━", "┃"],
+        WireKind::Delivered => ["╍", "╏"],
     };
     match [Borders::LEFT, Borders::RIGHT, Borders::TOP].map(|side| sides.contains(side)) {
         [true, true, _] => horizontal,

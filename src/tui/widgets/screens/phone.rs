@@ -104,7 +104,7 @@ pub fn render_text_sections(app: &App, width: u16) -> Vec<PhoneSection> {
     let Some(scene) = scene.filter(|_| app.overlay().is_none()) else {
         return sections;
     };
-    if scene.shows_log {
+    if scene.shows_log_grid {
         let size = Size::new(width, min_log_grid_height(&scene.history));
         sections.push(PhoneSection::render_fixed_width(size, |area, buf, _| {
             log_grid(&scene.history, size).render(area, buf);
@@ -192,7 +192,7 @@ fn message_list_section(scene: &Scene<'_>, rows: &[Option<&MessageView<'_>>]) ->
                     span.content = span.content.replace(", ", ",\u{a0}").into();
                 }
             }
-            if let count @ 1.. = message.other_slots.len() {
+            if let count @ 1.. = message.merged_slots.len() {
                 line.push_span(format!(", then {count} more"));
             }
             line.extend(is_next.then(|| Span::styled(" next", BOLD)));
@@ -234,8 +234,8 @@ fn title_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
 
 /// Returns a headline such as `slot 1: A is chosen`, and the status lines.
 fn narration_section(app: &App, scene: Option<&Scene<'_>>) -> PhoneSection {
-    let headline = scene.and_then(|scene| scene.headline.as_ref());
-    let mut lines = Vec::from_iter(headline.map(|text| highlight_notation(text, PLAIN)));
+    let chosen_headline = scene.and_then(|scene| scene.chosen_headline.as_ref());
+    let mut lines = Vec::from_iter(chosen_headline.map(|text| highlight_notation(text, PLAIN)));
     for line in app.status_lines(scene) {
         let text = match line.topic {
             StatusLineTopic::Next | StatusLineTopic::Note => {

@@ -57,7 +57,7 @@ pub(crate) fn draw(
     let panel_state = app.panel_state().fitted(state.panel_fit);
     let screen = RunScreen { app, scene, panel, panel_state };
     // A slide doesn't stretch, so that its text stays close to its picture.
-    if panel == PanelPlace::Hidden && !scene.fills_screen {
+    if panel == PanelPlace::Hidden && !scene.grows_with_terminal {
         let width = boxes_in_widest_row(scene) * COMFORTABLE_BOX_WIDTH;
         area = area.centered(Max(width.max(MAX_SLIDE_SIZE.width)), Max(MAX_SLIDE_SIZE.height));
     }
@@ -66,7 +66,7 @@ pub(crate) fn draw(
         Some(Overlay::FaultMenu(menu)) if !matches!(panel, PanelPlace::Side(_)) => Some(menu),
         _ => None,
     };
-    let narration_rows = match scene.text {
+    let narration_rows = match scene.text_placement {
         _ if fault_menu.is_some() => 0,
         Some(_) => 1 + u16::from(scene.narration_style == NarrationStyle::Labeled),
         None => 2 + u16::from(area.height >= MIN_HEIGHT_FOR_LONG_NARRATION),
@@ -139,7 +139,7 @@ fn panel_fit(scene: &Scene<'_>, screen: Rect, place: PanelPlace) -> PanelFit {
 
 fn shows_panel_by_default(scene: &Scene<'_>, screen: Rect) -> bool {
     let has_side_column = side_column_width(scene, screen.width).is_some();
-    scene.fills_screen && (has_side_column || screen.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL)
+    scene.grows_with_terminal && (has_side_column || screen.height >= MIN_HEIGHT_FOR_BOTTOM_PANEL)
 }
 
 /// Returns the open menu if it is of a kind that takes the panel's place.
@@ -187,7 +187,7 @@ impl RunScreen<'_> {
                     &mut state.clicks,
                 );
             }
-            Some(placement @ (TextPlacement::Below | TextPlacement::Blank)) => {
+            Some(placement @ (TextPlacement::Below | TextPlacement::BlankRows)) => {
                 // While a delivery is animated, the scene is the one before the step. Use the vote
                 // grid from after the step. Otherwise the text beside the grid would rewrap when
                 // the message arrives.
@@ -206,15 +206,15 @@ impl RunScreen<'_> {
                 let extra_narration_rows = narration.height() - narration_rows;
                 let text_rows = self.text_rows(&height_for_page, placement, extra_narration_rows);
 
-                let shows_log =
-                    self.scene.shows_log && self.scene.text == Some(TextPlacement::Blank);
-                let log_rows = u16::from(shows_log) * min_log_grid_height(&self.scene.history);
+                let shows_log_grid = self.scene.shows_log_grid
+                    && self.scene.text_placement == Some(TextPlacement::BlankRows);
+                let log_rows = u16::from(shows_log_grid) * min_log_grid_height(&self.scene.history);
                 let text_area;
                 [content_area, narration_area, text_area] = split(text_rows.max(log_rows));
                 self.draw_cluster_and_bottom_panel(content_area, buf, state);
                 state.shows_whole_text =
                     text_panel::draw(votes, text, text_area, buf, &mut state.clicks);
-                if shows_log {
+                if shows_log_grid {
                     draw_log_below_divider(&self.scene.history, text_area, buf);
                 }
             }
@@ -233,7 +233,7 @@ impl RunScreen<'_> {
     ) -> u16 {
         // When the user leaves a lesson's page for free play, the text's rows stay blank, and one
         // of them goes to the narration's new "Next:" line.
-        let next_line_rows = u16::from(placement == TextPlacement::Blank);
+        let next_line_rows = u16::from(placement == TextPlacement::BlankRows);
         let min_rows = if self.panel == PanelPlace::Bottom {
             0
         } else {
@@ -245,7 +245,7 @@ impl RunScreen<'_> {
     /// Returns where the lesson's text goes, or `None` if there is none or it is covered by a menu
     /// or the maximized panel. With a panel at the bottom, the text always goes below that panel.
     fn text_placement(&self) -> Option<TextPlacement> {
-        let placement = self.scene.text?;
+        let placement = self.scene.text_placement?;
         match self.panel {
             PanelPlace::Hidden | PanelPlace::Side(_) => Some(placement),
             PanelPlace::Bottom if menu_replacing_panel(self.app).is_none() => {
@@ -270,7 +270,7 @@ impl RunScreen<'_> {
                 Rect { height, ..content_area },
             )
         });
-        let hint = match (self.app.overlay(), self.scene.text, self.panel) {
+        let hint = match (self.app.overlay(), self.scene.text_placement, self.panel) {
             (None, ..) if has_dots => KeyHint::labeled(Move::Down, "unfold ●"),
             (None, None, PanelPlace::Hidden) => KeyHint::new(AppCommand::NextPanel),
             _ => return String::new(),
@@ -334,7 +334,7 @@ impl RunScreen<'_> {
     fn draw_cluster_and_bottom_panel(&self, area: Rect, buf: &mut Buffer, state: &mut RenderState) {
         let (scene, clicks) = (self.scene, &mut state.clicks);
         match self.panel {
-            PanelPlace::Hidden if scene.text.is_none() => {
+            PanelPlace::Hidden if scene.text_placement.is_none() => {
                 main_content::draw_with_grids(scene, area, buf, clicks);
             }
             PanelPlace::Hidden | PanelPlace::Side(_) => self.draw_main_content(area, buf, state),
