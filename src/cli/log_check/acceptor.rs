@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use super::diagnostic::{
-    CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
+    CheckResult, LogError, LogRule, NoteKind, sanitize_and_quote, sanitize_node_name,
 };
 use super::event::{LogBallot, LogLine, LogPValue, LogPromise, LogSlot, NOOP, PValueEvent};
 
@@ -27,8 +27,8 @@ pub(super) struct PromiseRecord {
 pub(super) struct AcceptorRecord {
     /// The name, escaped and shortened for error messages.
     pub(super) name: String,
-    /// The highest ballot promised or voted in, and the first line that has this ballot.
-    ballot: Option<(LogBallot, LogLine)>,
+    /// The highest ballot that the acceptor has promised or voted in, and the line that set it.
+    current_ballot: Option<(LogBallot, LogLine)>,
     promises: BTreeMap<LogBallot, PromiseRecord>,
     /// The votes in each slot, in ascending order of ballot.
     votes: BTreeMap<LogSlot, Vec<Vote>>,
@@ -38,7 +38,7 @@ impl AcceptorRecord {
     pub(super) fn new(node: &str) -> Self {
         Self {
             name: sanitize_node_name(node),
-            ballot: None,
+            current_ballot: None,
             promises: BTreeMap::new(),
             votes: BTreeMap::new(),
         }
@@ -79,9 +79,9 @@ impl AcceptorRecord {
     ) -> CheckResult {
         let (ballot, from_slot) = (promise.ballot, promise.from_slot.unwrap_or(0));
         self.check_and_raise_ballot(ballot, LogRule::PromiseNotBelowBallot, "promises", line)?;
-        self.check_reports_only_own_votes(promise, chosen, line)?;
-        self.check_reports_only_chosen(promise, chosen, line)?;
-        self.check_reports_highest_votes(promise, chosen, line)?;
+        self.check_reported_votes_were_cast(promise, chosen, line)?;
+        self.check_reported_decisions_are_chosen(promise, chosen, line)?;
+        self.check_highest_votes_are_reported(promise, chosen, line)?;
         // If a ballot is promised twice, the leader may have received either promise. Keep the one
         // that covers more slots.
         if self.promise_for_ballot(ballot).is_none_or(|earlier| from_slot < earlier.from_slot) {
@@ -114,13 +114,13 @@ impl AcceptorRecord {
         verb: &str,
         line: &LogLine,
     ) -> CheckResult {
-        match &self.ballot {
+        match &self.current_ballot {
             Some((current, earlier)) if ballot < *current => {
                 let name = &self.name;
                 let message =
                     format!("{name} {verb} ballot {ballot}, below its current ballot {current}");
                 Err(LogError::violation(rule, message)
-                    .with_span(line.field_span("ballot"))
+                    .with_offending_span(line.field_span("ballot"))
                     .with_evidence(
                         earlier.field_span("ballot"),
                         format!("{name} reached {current}"),
@@ -128,13 +128,13 @@ impl AcceptorRecord {
             }
             Some((current, _)) if ballot == *current => Ok(()),
             _ => {
-                self.ballot = Some((ballot, line.clone()));
+                self.current_ballot = Some((ballot, line.clone()));
                 Ok(())
             }
         }
     }
 
-    fn check_reports_only_own_votes(
+    fn check_reported_votes_were_cast(
         &self,
         promise: &LogPromise,
         chosen: &ChosenCommands,
@@ -148,23 +148,24 @@ impl AcceptorRecord {
             return Ok(());
         };
         let LogPValue(ballot, slot, command) = &promise.accepted[index];
-        let (name, quoted) = (&self.name, quote_command(command));
+        let (name, quoted) = (&self.name, sanitize_and_quote(command));
         let message = format!(
             "{name} reports a vote that it never cast: {quoted} for slot {slot} in ballot {ballot}"
         );
         let mut error = LogError::violation(LogRule::ReportsOnlyOwnVotes, message)
-            .with_span(line.element_span("accepted", index));
+            .with_offending_span(line.list_element_span("accepted", index));
         if let Some(vote) = self.votes_in(*slot).last() {
             let label = format!("its highest vote in slot {slot}");
             error = error.with_evidence(vote.line.field_span("ballot"), label);
         }
         if chosen.get(*slot) == Some(command) {
-            error = error.with_note(NoteKind::Help, self.report_as_chosen_help(*slot, command));
+            error =
+                error.with_note(NoteKind::Help, self.advice_to_report_as_chosen(*slot, command));
         }
         Err(error)
     }
 
-    fn check_reports_only_chosen(
+    fn check_reported_decisions_are_chosen(
         &self,
         promise: &LogPromise,
         chosen: &ChosenCommands,
@@ -176,17 +177,17 @@ impl AcceptorRecord {
             return Ok(());
         };
         let (slot, command) = &promise.chosen[index];
-        let (name, command) = (&self.name, quote_command(command));
+        let (name, command) = (&self.name, sanitize_and_quote(command));
         let message = format!("{name} reports {command} as chosen for slot {slot}, but it is not");
         let error = LogError::violation(LogRule::ReportsOnlyChosen, message)
-            .with_span(line.element_span("chosen", index));
+            .with_offending_span(line.list_element_span("chosen", index));
         Err(chosen.add_evidence_to_error(*slot, error))
     }
 
     /// Checks that `promise` reports the acceptor's highest vote in every slot that it covers.
     ///
     /// The scan stops at the first omitted slot, so its time is linear in the size of the promise.
-    fn check_reports_highest_votes(
+    fn check_highest_votes_are_reported(
         &self,
         promise: &LogPromise,
         chosen: &ChosenCommands,
@@ -204,22 +205,22 @@ impl AcceptorRecord {
         let Some((slot, vote)) = omitted else {
             return Ok(());
         };
-        let (name, command) = (&self.name, quote_command(&vote.command));
+        let (name, command) = (&self.name, sanitize_and_quote(&vote.command));
         let message = format!("{name} does not report its vote for {command} in slot {slot}");
         let label = format!("its highest vote in slot {slot}");
         let mut error = LogError::violation(LogRule::ReportsHighestVotes, message)
-            .with_span(line.field_span("accepted"))
+            .with_offending_span(line.field_span("accepted"))
             .with_evidence(vote.line.field_span("ballot"), label);
         if let Some(command) = chosen.get(slot) {
-            error = error.with_note(NoteKind::Help, self.report_as_chosen_help(slot, command));
+            error = error.with_note(NoteKind::Help, self.advice_to_report_as_chosen(slot, command));
         }
         Err(error)
     }
 
     /// Returns advice for a student whose servers keep one entry per slot, and overwrite their vote
     /// when they learn the decision.
-    fn report_as_chosen_help(&self, slot: LogSlot, command: &str) -> String {
-        let (name, command) = (&self.name, quote_command(command));
+    fn advice_to_report_as_chosen(&self, slot: LogSlot, command: &str) -> String {
+        let (name, command) = (&self.name, sanitize_and_quote(command));
         format!(
             "if {name} has learned the decision for slot {slot} and reports that instead of a \
              vote, which is safe, log the entry as \"chosen\": [[{slot}, {command}]]"
@@ -234,10 +235,10 @@ pub(super) struct ChosenCommands {
     by_slot: BTreeMap<LogSlot, (Arc<str>, LogLine)>,
     /// The lowest slot in which each command other than the no-op is chosen.
     lowest_slot: BTreeMap<Arc<str>, LogSlot>,
-    /// The slots that a replica may skip: those with a no-op, or with a command that a lower slot
-    /// has too. Maps the start of each maximal range to its exclusive end, so that skipping a long
+    /// The slots that a replica may skip: those with a no-op, or with a duplicate of an earlier
+    /// command. Maps the start of each maximal range to its exclusive end, so that skipping a long
     /// range takes one lookup.
-    skippable: BTreeMap<LogSlot, LogSlot>,
+    skippable_ranges: BTreeMap<LogSlot, LogSlot>,
 }
 
 impl ChosenCommands {
@@ -253,16 +254,21 @@ impl ChosenCommands {
         self.lowest_slot.get(command).copied()
     }
 
-    /// Returns the first slot from `slot` on that a replica may not skip.
+    /// Returns the first slot at or after `slot` that a replica must not skip.
     pub(super) fn next_unskippable_slot(&self, slot: LogSlot) -> LogSlot {
-        self.skippable.range(..=slot).next_back().map_or(slot, |(_, end)| slot.max(*end))
+        self.skippable_ranges.range(..=slot).next_back().map_or(slot, |(_, end)| slot.max(*end))
     }
 
-    pub(super) fn insert_if_absent(&mut self, slot: LogSlot, command: &Arc<str>, vote: &LogLine) {
+    pub(super) fn insert_if_absent(
+        &mut self,
+        slot: LogSlot,
+        command: &Arc<str>,
+        vote_line: &LogLine,
+    ) {
         if self.by_slot.contains_key(&slot) {
             return;
         }
-        self.by_slot.insert(slot, (Arc::clone(command), vote.clone()));
+        self.by_slot.insert(slot, (Arc::clone(command), vote_line.clone()));
         if &**command == NOOP {
             self.mark_skippable(slot);
             return;
@@ -277,24 +283,24 @@ impl ChosenCommands {
 
     /// Adds to `error` what is chosen for `slot`.
     pub(super) fn add_evidence_to_error(&self, slot: LogSlot, error: LogError) -> LogError {
-        let Some((command, vote)) = self.by_slot.get(&slot) else {
+        let Some((command, vote_line)) = self.by_slot.get(&slot) else {
             return error.with_note(
                 NoteKind::Note,
                 format!("no command has a quorum of votes for slot {slot} yet"),
             );
         };
-        let command = quote_command(command);
+        let command = sanitize_and_quote(command);
         let label = format!("this vote completed the quorum for {command} in slot {slot}");
-        error.with_evidence(vote.field_span("command"), label)
+        error.with_evidence(vote_line.field_span("command"), label)
     }
 
-    /// Adds `slot` to `skippable`, and joins it with the ranges on either side.
+    /// Adds `slot` to `skippable_ranges`, and joins it with the ranges on either side.
     fn mark_skippable(&mut self, slot: LogSlot) {
-        let end = self.skippable.remove(&(slot + 1)).unwrap_or(slot + 1);
-        let start = match self.skippable.range(..slot).next_back() {
+        let end = self.skippable_ranges.remove(&(slot + 1)).unwrap_or(slot + 1);
+        let start = match self.skippable_ranges.range(..slot).next_back() {
             Some((&start, &previous_end)) if previous_end == slot => start,
             _ => slot,
         };
-        self.skippable.insert(start, end);
+        self.skippable_ranges.insert(start, end);
     }
 }

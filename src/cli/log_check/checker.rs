@@ -10,18 +10,18 @@ use std::sync::Arc;
 use super::acceptor::{AcceptorRecord, ChosenCommands};
 use super::cluster::ClusterConfig;
 use super::diagnostic::{
-    CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
+    CheckResult, LogError, LogRule, NoteKind, sanitize_and_quote, sanitize_node_name,
 };
 use super::event::{
     EventKind, LogBallot, LogCluster, LogEvent, LogLine, LogSlot, PValueEvent, SlotEvent,
 };
 use super::leader::QuorumCheck;
-use super::replica::ReplicaNextSlots;
+use super::replica::ReplicaChecker;
 
 struct Proposal {
     command: Arc<str>,
     /// Number of distinct acceptors that voted for it.
-    votes: usize,
+    vote_count: usize,
     line: LogLine,
 }
 
@@ -29,10 +29,10 @@ pub(super) struct Checker {
     pub(super) cluster: ClusterConfig,
     acceptors: BTreeMap<String, AcceptorRecord>,
     /// The leader of each ballot, with its first proposal in that ballot.
-    leaders: BTreeMap<LogBallot, (String, LogLine)>,
+    ballot_owners: BTreeMap<LogBallot, (String, LogLine)>,
     proposals: BTreeMap<(LogSlot, LogBallot), Proposal>,
     chosen: ChosenCommands,
-    replicas: ReplicaNextSlots,
+    replicas: ReplicaChecker,
     counts: LogSummary,
 }
 
@@ -42,10 +42,10 @@ impl Checker {
         let cluster = ClusterConfig::new(cluster, line)?;
         Ok(Self {
             acceptors: nodes.iter().map(|node| (node.clone(), AcceptorRecord::new(node))).collect(),
-            leaders: BTreeMap::new(),
+            ballot_owners: BTreeMap::new(),
             proposals: BTreeMap::new(),
             chosen: ChosenCommands::default(),
-            replicas: ReplicaNextSlots::new(cluster.first_slot),
+            replicas: ReplicaChecker::new(cluster.first_slot),
             counts: LogSummary::default(),
             cluster,
         })
@@ -54,7 +54,7 @@ impl Checker {
     pub(super) fn summary(&self) -> LogSummary {
         LogSummary {
             chosen_slots: self.chosen.len(),
-            first_open_slot: self
+            first_unchosen_slot: self
                 .proposals
                 .keys()
                 .map(|(slot, _)| *slot)
@@ -107,7 +107,7 @@ impl Checker {
         let is_chosen = self.chosen.get(slot) == Some(&event.command);
         self.quorum_check(self.cluster.phase1_quorum).check_proposal(event, is_chosen, line)?;
         let proposal =
-            Proposal { command: Arc::clone(&event.command), votes: 0, line: line.clone() };
+            Proposal { command: Arc::clone(&event.command), vote_count: 0, line: line.clone() };
         self.proposals.insert((slot, ballot), proposal);
         Ok(())
     }
@@ -120,14 +120,14 @@ impl Checker {
         line: &LogLine,
     ) -> CheckResult {
         let (leader, first) =
-            self.leaders.entry(ballot).or_insert_with(|| (node.to_owned(), line.clone()));
+            self.ballot_owners.entry(ballot).or_insert_with(|| (node.to_owned(), line.clone()));
         if leader == node {
             return Ok(());
         }
         let (node, leader) = (sanitize_node_name(node), sanitize_node_name(leader));
         let message = format!("{node} and {leader} both propose in ballot {ballot}");
         Err(LogError::violation(LogRule::OneLeaderPerBallot, message)
-            .with_span(line.field_span("ballot"))
+            .with_offending_span(line.field_span("ballot"))
             .with_evidence(first.field_span("ballot"), format!("{leader} used it first")))
     }
 
@@ -141,8 +141,8 @@ impl Checker {
             Some(proposal) if proposal.command == vote.command => proposal,
             other => return Err(unproposed_vote_error(vote, other.as_deref(), line)),
         };
-        proposal.votes += usize::from(is_new);
-        if proposal.votes >= self.cluster.phase2_quorum {
+        proposal.vote_count += usize::from(is_new);
+        if proposal.vote_count >= self.cluster.phase2_quorum {
             self.chosen.insert_if_absent(vote.slot, &vote.command, line);
         }
         Ok(())
@@ -157,8 +157,8 @@ impl Checker {
         Err(self.chosen.add_evidence_to_error(decision.slot, error))
     }
 
-    fn quorum_check(&self, quorum: usize) -> QuorumCheck<'_> {
-        QuorumCheck { acceptors: &self.acceptors, quorum }
+    fn quorum_check(&self, quorum_size: usize) -> QuorumCheck<'_> {
+        QuorumCheck { acceptors: &self.acceptors, quorum_size }
     }
 }
 
@@ -172,11 +172,12 @@ fn check_one_command_per_ballot(
     }
     let PValueEvent { ballot, slot, .. } = event;
     let node = sanitize_node_name(&event.node);
-    let [first, second] = [&earlier.command, &event.command].map(|command| quote_command(command));
+    let [first, second] =
+        [&earlier.command, &event.command].map(|command| sanitize_and_quote(command));
     let message =
         format!("{node} proposes both {first} and {second} for slot {slot} in ballot {ballot}");
     Err(LogError::violation(LogRule::OneCommandPerBallot, message)
-        .with_span(line.field_span("command"))
+        .with_offending_span(line.field_span("command"))
         .with_evidence(earlier.line.field_span("command"), "its first proposal"))
 }
 
@@ -188,12 +189,12 @@ fn unproposed_vote_error(
     line: &LogLine,
 ) -> LogError {
     let PValueEvent { ballot, slot, .. } = vote;
-    let (node, command) = (sanitize_node_name(&vote.node), quote_command(&vote.command));
+    let (node, command) = (sanitize_node_name(&vote.node), sanitize_and_quote(&vote.command));
     let message = format!(
         "{node} votes for {command}, which was not proposed for slot {slot} in ballot {ballot}"
     );
     let error = LogError::violation(LogRule::VoteWasProposed, message)
-        .with_span(line.field_span("command"));
+        .with_offending_span(line.field_span("command"));
     match proposal {
         Some(Proposal { line, .. }) => {
             error.with_evidence(line.field_span("command"), "the proposal")
@@ -223,7 +224,7 @@ pub struct LogSummary {
     /// Number of slots in which a quorum voted for a command.
     pub chosen_slots: usize,
     /// The lowest slot that has a proposal but no chosen command.
-    pub first_open_slot: Option<LogSlot>,
+    pub first_unchosen_slot: Option<LogSlot>,
 }
 
 impl LogSummary {
@@ -253,7 +254,7 @@ impl fmt::Display for LogSummary {
             self.applies,
             self.chosen_slots
         )?;
-        if let Some(slot) = self.first_open_slot {
+        if let Some(slot) = self.first_unchosen_slot {
             write!(f, "; slot {slot} was proposed but never chosen")?;
         }
         Ok(())

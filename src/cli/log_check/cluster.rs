@@ -2,7 +2,7 @@
 
 use itertools::Itertools;
 
-use super::diagnostic::{CheckResult, LogError, NoteKind, quote_command, sanitize_node_name};
+use super::diagnostic::{CheckResult, LogError, NoteKind, sanitize_and_quote, sanitize_node_name};
 use super::event::{EventKind, LogCluster, LogLine, LogSlot};
 
 pub(super) struct ClusterConfig {
@@ -30,13 +30,15 @@ impl ClusterConfig {
         let error = if slot < self.first_slot {
             let message = format!("slot {slot} is below the first slot, {}", self.first_slot);
             let help = r#"if your slots start at 0, add "first_slot": 0 to the `cluster` event"#;
-            LogError::unusable(message).with_note(NoteKind::Help, help)
+            LogError::unusable_log(message).with_note(NoteKind::Help, help)
         } else if slot == LogSlot::MAX {
-            LogError::unusable(format!("slot {slot} is too large"))
+            LogError::unusable_log(format!("slot {slot} is too large"))
         } else {
             return Ok(());
         };
-        Err(error.with_span(line.field_span("slot")).with_example_event(EventKind::Cluster))
+        Err(error
+            .with_offending_span(line.field_span("slot"))
+            .with_example_event(EventKind::Cluster))
     }
 
     /// Returns the error for a promise or vote from `node`, which is not an acceptor.
@@ -46,15 +48,18 @@ impl ClusterConfig {
         kind: EventKind,
         line: &LogLine,
     ) -> LogError {
-        LogError::unusable(format!("{} logs a {kind}, but is not an acceptor", quote_command(node)))
-            .with_span(line.field_span("node"))
-            .with_evidence(self.line.field_span("acceptors"), "the acceptors")
-            .with_example_event(kind)
+        LogError::unusable_log(format!(
+            "{} logs a {kind}, but is not an acceptor",
+            sanitize_and_quote(node)
+        ))
+        .with_offending_span(line.field_span("node"))
+        .with_evidence(self.line.field_span("acceptors"), "the acceptors")
+        .with_example_event(kind)
     }
 
     pub(super) fn duplicate_cluster_error(&self, line: &LogLine) -> LogError {
-        LogError::unusable("the log has a second `cluster` event")
-            .with_span(line.field_span("event"))
+        LogError::unusable_log("the log has a second `cluster` event")
+            .with_offending_span(line.field_span("event"))
             .with_evidence(self.line.field_span("event"), "the first one")
             .with_note(NoteKind::Help, "log `cluster` once, and start a new file for each run")
             .with_example_event(EventKind::Cluster)
@@ -82,7 +87,7 @@ fn validated_quorum_sizes(
         "quorums of {phase1} and {phase2} need not intersect: `phase1_quorum` + `phase2_quorum` \
          must exceed {size}"
     );
-    // Point at a size that the log has set. There is one, since the default majorities intersect.
+    // Highlight a field that is in the log. If both were absent, the quorums would be majorities.
     let field = match cluster.phase1_quorum {
         Some(_) => "phase1_quorum",
         None => "phase2_quorum",
@@ -91,7 +96,7 @@ fn validated_quorum_sizes(
 }
 
 fn invalid_field_error(line: &LogLine, field: &str, message: &str) -> LogError {
-    LogError::unusable(message)
-        .with_span(line.field_span(field))
+    LogError::unusable_log(message)
+        .with_offending_span(line.field_span(field))
         .with_example_event(EventKind::Cluster)
 }

@@ -51,7 +51,7 @@ pub struct LogDiagnostic {
     offending: Option<Excerpt>,
     evidence: Vec<Excerpt>,
     notes: Vec<(NoteKind, String)>,
-    /// The command line that prints more on the subject.
+    /// What to run to learn more, such as `paxoscope lesson acceptors`.
     reference: String,
 }
 
@@ -87,8 +87,9 @@ impl LogDiagnostic {
         Renderer::plain().term_width(usize::from(u16::MAX)).render(&[group])
     }
 
-    /// Joins the excerpts into the single source text that the renderer expects. Blank lines put
-    /// each excerpt at its line number, and the renderer collapses them.
+    /// Joins the excerpts into the single source text that the renderer expects. The gaps are
+    /// filled with blank lines, so that each excerpt keeps its line number. The renderer hides
+    /// those lines.
     fn snippet<'a>(&'a self, offending: &'a Excerpt) -> Snippet<'a, Annotation<'a>> {
         let first_line = self.evidence.first().unwrap_or(offending).line_number;
         let evidence = self.evidence.iter().map(|excerpt| (excerpt, AnnotationKind::Context));
@@ -97,7 +98,7 @@ impl LogDiagnostic {
         let mut annotations = Vec::new();
         for (excerpt, kind) in evidence.chain([(offending, AnnotationKind::Primary)]) {
             match excerpt.line_number.saturating_sub(next_line) {
-                // The renderer would print a single blank line as if it were in the log.
+                // The renderer doesn't hide a gap of one line, which would look blank in the log.
                 1 => source.push_str("...\n"),
                 gap => source.push_str(&"\n".repeat(gap)),
             }
@@ -146,7 +147,7 @@ pub(super) fn sanitize_node_name(node: &str) -> String {
     escape_and_shorten(node, MAX_VALUE_CHARS)
 }
 
-pub(super) fn quote_command(command: &str) -> String {
+pub(super) fn sanitize_and_quote(command: &str) -> String {
     format!("\"{}\"", escape_and_shorten(command, MAX_VALUE_CHARS))
 }
 
@@ -336,13 +337,12 @@ impl LogError {
             .with_note(NoteKind::UsualCauses, rule.usual_causes())
     }
 
-    pub(super) fn unusable(message: impl AsRef<str>) -> Self {
+    pub(super) fn unusable_log(message: impl AsRef<str>) -> Self {
         let handout = "paxoscope handout log-format".to_owned();
         Self::Unusable(Box::new(LogDiagnostic::new(message.as_ref(), handout)))
     }
 
-    /// Points at the offending part of the offending line.
-    pub(super) fn with_span(self, span: Span<'_>) -> Self {
+    pub(super) fn with_offending_span(self, span: Span<'_>) -> Self {
         self.map_diagnostic(|diagnostic| diagnostic.offending = Some(Excerpt::new(span, None)))
     }
 

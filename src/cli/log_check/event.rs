@@ -1,5 +1,5 @@
-//! The events that a student's Paxos logs for `check-log`, one JSON object per line, and the spans
-//! of those lines that diagnostics highlight.
+//! The events that a student's Paxos logs for `check-log`, one JSON object per line. Also finds the
+//! parts of a line that a diagnostic highlights.
 
 use std::fmt;
 use std::ops::Range;
@@ -192,8 +192,8 @@ impl LogLine {
             .map_or(self.full_span(), |(_, value)| value)
     }
 
-    /// Returns element `index` of the list in field `name`, or the whole list if there is none.
-    pub(super) fn element_span(&self, name: &str, index: usize) -> Span<'_> {
+    /// Returns element `index` of the list in field `name`, or the whole list if it is too short.
+    pub(super) fn list_element_span(&self, name: &str, index: usize) -> Span<'_> {
         let list = self.field_span(name);
         list.json_children().get(index).copied().unwrap_or(list)
     }
@@ -220,7 +220,7 @@ impl Span<'_> {
         serde_json::from_str(self.text()).ok()
     }
 
-    /// Returns an array's elements, or an object's keys and values in turn.
+    /// Returns an array's elements, or an object's keys and values, alternating.
     fn json_children(self) -> Vec<Self> {
         let mut children = Vec::new();
         let mut rest = self.text().get(1..).unwrap_or_default();

@@ -86,8 +86,8 @@ fn replica_restart_events(step: &Step) -> Vec<LogEvent> {
 fn event_for_handler_branch(process: ProcessId, branch: &HandlerBranch) -> Option<LogEvent> {
     let node = process.to_string();
     Some(match branch {
-        // A vote can't be read off the p2b: with an injected bug, an acceptor may accept a pvalue
-        // but reply with another ballot.
+        // The p2b doesn't reliably show the vote: with an injected bug, an acceptor may accept a
+        // pvalue but reply with another ballot.
         HandlerBranch::Acceptor(AcceptorBranch::P2aAccept { pvalue }) => {
             LogEvent::Vote(pvalue_event(node, pvalue))
         }
@@ -108,14 +108,14 @@ fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
         {
             LogEvent::Promise(LogPromise {
                 node,
-                ballot: log_ballot(*request),
-                accepted: accepted.iter().map(log_pvalue).collect(),
+                ballot: to_log_ballot(*request),
+                accepted: accepted.iter().map(to_log_pvalue).collect(),
                 chosen: Vec::new(),
                 from_slot: Some(gc_slot.0.into()).filter(|slot| *slot > 0),
             })
         }
         Message::P2a { pvalue } => LogEvent::Propose(pvalue_event(node, pvalue)),
-        // A replica that passes a decision on has not decided anything.
+        // A replica that forwards a decision has not decided anything.
         Message::Decision { slot, command } if matches!(envelope.from, ProcessId::Leader(_)) => {
             LogEvent::Decide(slot_event(node, *slot, *command))
         }
@@ -124,7 +124,7 @@ fn event_for_sent_message(envelope: &Envelope) -> Option<LogEvent> {
 }
 
 fn pvalue_event(node: String, pvalue: &PValue) -> PValueEvent {
-    let LogPValue(ballot, slot, command) = log_pvalue(pvalue);
+    let LogPValue(ballot, slot, command) = to_log_pvalue(pvalue);
     PValueEvent { node, ballot, slot, command }
 }
 
@@ -132,11 +132,11 @@ fn slot_event(node: String, slot: Slot, command: CommandId) -> SlotEvent {
     SlotEvent { node, slot: slot.0.into(), command: command.to_string().into() }
 }
 
-fn log_ballot(ballot: Ballot) -> LogBallot {
+fn to_log_ballot(ballot: Ballot) -> LogBallot {
     LogBallot(ballot.seqnum.into(), ballot.leader.0.into())
 }
 
-fn log_pvalue(pvalue: &PValue) -> LogPValue {
+fn to_log_pvalue(pvalue: &PValue) -> LogPValue {
     let command = Arc::from(pvalue.command.to_string());
-    LogPValue(log_ballot(pvalue.ballot), pvalue.slot.0.into(), command)
+    LogPValue(to_log_ballot(pvalue.ballot), pvalue.slot.0.into(), command)
 }

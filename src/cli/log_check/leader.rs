@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 
 use super::acceptor::{AcceptorRecord, PromiseRecord, Vote};
 use super::diagnostic::{
-    CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
+    CheckResult, LogError, LogRule, NoteKind, sanitize_and_quote, sanitize_node_name,
 };
 use super::event::{EventKind, LogBallot, LogLine, LogSlot, PValueEvent, SlotEvent};
 
 /// The acceptors' records, and the number of acceptors that make a quorum in one phase.
 pub(super) struct QuorumCheck<'a> {
     pub(super) acceptors: &'a BTreeMap<String, AcceptorRecord>,
-    pub(super) quorum: usize,
+    pub(super) quorum_size: usize,
 }
 
 /// An acceptor's promise, and the highest vote that it reported for one slot.
@@ -39,7 +39,7 @@ impl<'a> SlotReport<'a> {
             let label = format!("{name} reported no vote in slot {slot}");
             return error.with_evidence(line.field_span("accepted"), label);
         };
-        let (command, ballot) = (quote_command(&vote.command), vote.ballot);
+        let (command, ballot) = (sanitize_and_quote(&vote.command), vote.ballot);
         let label = format!("{name} had voted for {command} in ballot {ballot}");
         error.with_evidence(line.reported_pvalue_span(ballot, slot), label)
     }
@@ -48,8 +48,8 @@ impl<'a> SlotReport<'a> {
 impl QuorumCheck<'_> {
     /// Checks that phase 1 allows `proposal`.
     ///
-    /// `is_chosen` says that the command is already chosen for the slot, which makes it safe to
-    /// propose whatever the promises report.
+    /// `is_chosen` says that the command is already chosen for the slot. Proposing it is then safe,
+    /// regardless of the reported votes.
     pub(super) fn check_proposal(
         &self,
         proposal: &PValueEvent,
@@ -57,24 +57,29 @@ impl QuorumCheck<'_> {
         line: &LogLine,
     ) -> CheckResult {
         let PValueEvent { ballot, slot, .. } = *proposal;
-        // A promise doesn't cover the slots below its `from_slot`, whose votes it leaves out.
-        let (covering, not_covering): (Vec<_>, Vec<_>) = self
+        // A promise omits the votes below its `from_slot`, so it doesn't count for those slots.
+        let (usable_reports, unusable_reports): (Vec<_>, Vec<_>) = self
             .acceptors
             .values()
             .filter_map(|acceptor| SlotReport::new(acceptor, ballot, slot))
             .partition(|report| is_chosen || report.promise.from_slot <= slot);
-        if covering.len() < self.quorum {
-            return Err(self.too_few_promises_error(proposal, &covering, &not_covering, line));
+        if usable_reports.len() < self.quorum_size {
+            return Err(self.too_few_promises_error(
+                proposal,
+                &usable_reports,
+                &unusable_reports,
+                line,
+            ));
         }
         if is_chosen {
             return Ok(());
         }
-        self.check_highest_reported_command(proposal, &covering, line)
+        self.check_highest_reported_command(proposal, &usable_reports, line)
     }
 
-    /// Checks that in some quorum of `reports`, the highest vote is for the proposed command, or
-    /// there is no vote. Any quorum will do, because the log doesn't say which promises reached the
-    /// leader.
+    /// Checks that some quorum of `reports` allows the proposal: either the quorum has no votes, or
+    /// its highest vote is for the proposed command. Any quorum will do, because the log doesn't
+    /// say which promises reached the leader.
     fn check_highest_reported_command(
         &self,
         proposal: &PValueEvent,
@@ -85,19 +90,21 @@ impl QuorumCheck<'_> {
         let votes = || reports.iter().filter_map(|report| report.vote);
         let highest_supporting_ballot =
             votes().filter(|vote| vote.command == *command).map(|vote| vote.ballot).max();
-        let conflicting = || votes().filter(|vote| Some(vote.ballot) > highest_supporting_ballot);
-        let has_quorum_without_conflict = reports.len() - conflicting().count() >= self.quorum;
-        let highest = match conflicting().max_by_key(|vote| vote.ballot) {
-            Some(highest) if !has_quorum_without_conflict => quote_command(&highest.command),
+        let conflicting_votes =
+            || votes().filter(|vote| Some(vote.ballot) > highest_supporting_ballot);
+        let has_quorum_without_conflict =
+            reports.len() - conflicting_votes().count() >= self.quorum_size;
+        let highest = match conflicting_votes().max_by_key(|vote| vote.ballot) {
+            Some(highest) if !has_quorum_without_conflict => sanitize_and_quote(&highest.command),
             _ => return Ok(()),
         };
-        let (leader, command) = (sanitize_node_name(&proposal.node), quote_command(command));
+        let (leader, command) = (sanitize_node_name(&proposal.node), sanitize_and_quote(command));
         let message = format!(
             "{leader} proposes {command} for slot {slot}, but the highest reported vote \
              is for {highest}"
         );
         let mut error = LogError::violation(LogRule::HighestReportedCommand, message)
-            .with_span(line.field_span("command"));
+            .with_offending_span(line.field_span("command"));
         for report in reports {
             error = report.add_evidence_to_error(slot, error);
         }
@@ -107,30 +114,31 @@ impl QuorumCheck<'_> {
     fn too_few_promises_error(
         &self,
         proposal: &PValueEvent,
-        covering: &[SlotReport<'_>],
-        not_covering: &[SlotReport<'_>],
+        usable_reports: &[SlotReport<'_>],
+        unusable_reports: &[SlotReport<'_>],
         line: &LogLine,
     ) -> LogError {
         let PValueEvent { ballot, slot, .. } = *proposal;
         let leader = &proposal.node;
-        let (name, count, quorum) = (sanitize_node_name(leader), covering.len(), self.quorum);
+        let (name, count, quorum) =
+            (sanitize_node_name(leader), usable_reports.len(), self.quorum_size);
         let message = format!(
             "{name} proposes in ballot {ballot} with {count} of the {quorum} promises it needs"
         );
         let mut error = LogError::violation(LogRule::QuorumOfPromises, message)
-            .with_span(line.field_span("ballot"));
-        for SlotReport { name, promise, .. } in covering {
+            .with_offending_span(line.field_span("ballot"));
+        for SlotReport { name, promise, .. } in usable_reports {
             error =
                 error.with_evidence(promise.line.field_span("node"), format!("{name} promised"));
         }
-        for SlotReport { promise, .. } in not_covering {
+        for SlotReport { promise, .. } in unusable_reports {
             let label = format!("does not count for slot {slot}");
             error = error.with_evidence(promise.line.field_span("from_slot"), label);
         }
         let has_not_promised =
             |acceptor: &AcceptorRecord| acceptor.promise_for_ballot(ballot).is_none();
         if count + 1 == quorum && self.acceptors.get(leader).is_some_and(has_not_promised) {
-            return add_unlogged_self_reply_hint(error, &name, EventKind::Promise);
+            return add_hint_to_log_own_reply(error, &name, EventKind::Promise);
         }
         error
     }
@@ -144,23 +152,23 @@ impl QuorumCheck<'_> {
                 by_ballot.entry(vote.ballot).or_default().push((node, vote));
             }
         }
-        let best_ballot_votes =
+        let most_votes_in_one_ballot =
             by_ballot.values().max_by_key(|votes| votes.len()).map_or(&[][..], Vec::as_slice);
-        let (count, quorum) = (best_ballot_votes.len(), self.quorum);
-        let (decider, command) = (sanitize_node_name(leader), quote_command(command));
+        let (count, quorum) = (most_votes_in_one_ballot.len(), self.quorum_size);
+        let (decider, command) = (sanitize_node_name(leader), sanitize_and_quote(command));
         let message = format!(
             "{decider} decides {command} for slot {slot} with {count} of the {quorum} \
              votes it needs in one ballot"
         );
         let mut error = LogError::violation(LogRule::QuorumOfVotes, message)
-            .with_span(line.field_span("command"));
+            .with_offending_span(line.field_span("command"));
         for (node, vote) in by_ballot.values().rev().flatten() {
             let label = format!("{} voted in ballot {}", sanitize_node_name(node), vote.ballot);
             error = error.with_evidence(vote.line.field_span("ballot"), label);
         }
-        let has_voted = best_ballot_votes.iter().any(|(node, _)| *node == leader);
+        let has_voted = most_votes_in_one_ballot.iter().any(|(node, _)| *node == leader);
         if count + 1 == quorum && self.acceptors.contains_key(leader) && !has_voted {
-            return add_unlogged_self_reply_hint(error, &decider, EventKind::Vote);
+            return add_hint_to_log_own_reply(error, &decider, EventKind::Vote);
         }
         error
     }
@@ -168,7 +176,7 @@ impl QuorumCheck<'_> {
 
 /// Adds a hint for a `server` that is both leader and acceptor, and may have counted its own
 /// promise or vote without logging it.
-fn add_unlogged_self_reply_hint(error: LogError, server: &str, kind: EventKind) -> LogError {
+fn add_hint_to_log_own_reply(error: LogError, server: &str, kind: EventKind) -> LogError {
     error.with_note(
         NoteKind::Help,
         format!(

@@ -2,8 +2,8 @@
 //!
 //! The log is JSON Lines with one [`LogEvent`] per line; `paxoscope handout log-format` documents
 //! it. [`check_log`] reads it in one pass and stops at the first event that breaks a [`LogRule`].
-//! Together the rules imply agreement, and each can be checked against earlier lines alone, so a
-//! bug is reported at the line where it first shows, even if the run goes on to agree by luck.
+//! Together the rules imply agreement. Each rule depends only on earlier lines, so a bug is
+//! reported at the first line that shows it, even if the replicas happen to agree in the end.
 //!
 //! ```
 //! use paxoscope::cli::log_check::{LogError, LogRule, check_log};
@@ -52,7 +52,7 @@ use parse::LogReader;
 ///
 /// Returns the first violation, the first line that is not in the log format, or the I/O error that
 /// interrupted reading. Nothing after that point is read. An otherwise valid log also fails if a
-/// line looks like an event but doesn't start with `{`, as after a timestamp.
+/// line looks like an event but doesn't start with `{`, for example because of a timestamp.
 pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
     let mut reader = LogReader::new(input);
     let outcome = check_events(&mut reader);
@@ -65,8 +65,8 @@ pub fn check_log(input: impl BufRead) -> Result<LogSummary, LogError> {
         skipped.number
     );
     let error = match outcome {
-        Ok(_) => LogError::unusable(problem)
-            .with_span(skipped.full_span())
+        Ok(_) => LogError::unusable_log(problem)
+            .with_offending_span(skipped.full_span())
             .with_example_event(EventKind::Apply),
         Err(error) => error.with_note(NoteKind::Warning, problem),
     };
@@ -78,9 +78,9 @@ fn check_events(reader: &mut LogReader<impl BufRead>) -> Result<LogSummary, LogE
     let mut checker = match reader.next_event()? {
         Some((LogEvent::Cluster(cluster), line)) => Checker::new(&cluster, line)?,
         Some((_, line)) => {
-            let error = LogError::unusable("the first event must be `cluster`");
+            let error = LogError::unusable_log("the first event must be `cluster`");
             return Err(error
-                .with_span(line.field_span("event"))
+                .with_offending_span(line.field_span("event"))
                 .with_example_event(EventKind::Cluster));
         }
         None => {
@@ -96,12 +96,13 @@ fn check_events(reader: &mut LogReader<impl BufRead>) -> Result<LogSummary, LogE
     if summary.events == 0 {
         let error = no_events_error("the log has no events after `cluster`");
         return Err(error
-            .with_span(checker.cluster.line.full_span())
+            .with_offending_span(checker.cluster.line.full_span())
             .with_example_event(EventKind::Promise));
     }
     Ok(summary)
 }
 
 fn no_events_error(message: &str) -> LogError {
-    LogError::unusable(message).with_note(NoteKind::Note, "only lines that start with `{` are read")
+    LogError::unusable_log(message)
+        .with_note(NoteKind::Note, "only lines that start with `{` are read")
 }

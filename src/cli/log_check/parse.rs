@@ -60,7 +60,7 @@ impl<R: BufRead> LogReader<R> {
         if length == MAX_LINE_BYTES {
             let (number, mebibytes) = (self.line_number, MAX_LINE_BYTES >> 20);
             let message = format!("line {number} is longer than {mebibytes} MiB");
-            return Err(LogError::unusable(message).with_example_event(EventKind::Vote));
+            return Err(LogError::unusable_log(message).with_example_event(EventKind::Vote));
         }
         Ok(length > 0)
     }
@@ -69,7 +69,7 @@ impl<R: BufRead> LogReader<R> {
 /// Returns `true` if `text` has a field named `event`, in JSON or in whatever notation a logging
 /// library has turned it into: `INFO {'event': 'vote'`, `msg="{\"event\":` or `event=vote`.
 fn looks_like_event(text: &str) -> bool {
-    // Without its NUL bytes, ASCII text in UTF-16 is recognized too.
+    // Removing NUL bytes makes this work for a log in UTF-16 too.
     let bare = text.replace(['"', '\'', '\\', ' ', '\t', '\0'], "");
     let is_kind =
         |value: &str| EventKind::VARIANTS.iter().any(|kind| value.starts_with(&kind.to_string()));
@@ -80,7 +80,8 @@ fn looks_like_event(text: &str) -> bool {
 
 fn unparsable_line_error(line: &LogLine, error: &serde_json::Error) -> LogError {
     let kind = line.field_span("event").parse_json().unwrap_or(EventKind::Vote);
-    // Serde stops at the first problem, so a data error can hide a syntax error further on.
+    // Serde stops at the first problem, so a wrong field or type (a "data" error) can hide a syntax
+    // error further on.
     let explanation = match serde_json::from_str::<IgnoredAny>(&line.text) {
         Err(syntax_error) => invalid_json_error(line, &syntax_error),
         Ok(_) if !error.is_data() => invalid_json_error(line, error),
@@ -96,8 +97,8 @@ fn invalid_json_error(line: &LogLine, error: &serde_json::Error) -> LogError {
         line.byte_range_span(start..start + character.len_utf8())
     });
     let explanation =
-        LogError::unusable(format!("invalid JSON: {}", message_without_position(error)))
-            .with_span(span);
+        LogError::unusable_log(format!("invalid JSON: {}", message_without_position(error)))
+            .with_offending_span(span);
     if error.is_eof() {
         let help = "write each event on one line; if the program was killed while writing this \
                     line, delete it";
@@ -109,14 +110,15 @@ fn invalid_json_error(line: &LogLine, error: &serde_json::Error) -> LogError {
 fn invalid_event_error(line: &LogLine, error: &serde_json::Error) -> LogError {
     for (name, value) in line.field_names_and_value_spans() {
         if let Some(expected) = expected_type_if_mismatched(&name, value) {
-            return LogError::unusable(format!("`{name}` must be {expected}")).with_span(value);
+            return LogError::unusable_log(format!("`{name}` must be {expected}"))
+                .with_offending_span(value);
         }
     }
     let message = message_without_position(error).replacen("unknown variant", "unknown event", 1);
-    LogError::unusable(message).with_span(line.full_span())
+    LogError::unusable_log(message).with_offending_span(line.full_span())
 }
 
-/// Returns the type that field `name` must have, in words, if `value` has another type.
+/// If `value` has the wrong type for field `name`, describes the right type.
 fn expected_type_if_mismatched(name: &str, value: Span<'_>) -> Option<&'static str> {
     let (is_valid, expected) = match name {
         "event" | "node" | "command" => (value.parse_json::<String>().is_some(), "a string"),

@@ -5,26 +5,26 @@ use std::collections::BTreeMap;
 
 use super::acceptor::ChosenCommands;
 use super::diagnostic::{
-    CheckResult, LogError, LogRule, NoteKind, quote_command, sanitize_node_name,
+    CheckResult, LogError, LogRule, NoteKind, sanitize_and_quote, sanitize_node_name,
 };
 use super::event::{LogLine, LogSlot, SlotEvent};
 
-/// The slot that each replica is to apply next.
-pub(super) struct ReplicaNextSlots {
+/// Tracks the slot that each replica is to apply next.
+pub(super) struct ReplicaChecker {
     first_slot: LogSlot,
-    /// Every slot below this one is chosen. It is cached, so that each `resume` need not scan them.
-    chosen_below: LogSlot,
-    /// The next slot of each replica, with the `apply` or `resume` line that moved it there.
-    next_slot: BTreeMap<String, (LogSlot, LogLine)>,
+    /// As of the last `resume` event. The next `resume` need not check the slots below it again.
+    first_unchosen_slot: LogSlot,
+    /// The next slot of each replica, with the `apply` or `resume` line that set this slot.
+    next_slot_by_replica: BTreeMap<String, (LogSlot, LogLine)>,
 }
 
-impl ReplicaNextSlots {
+impl ReplicaChecker {
     pub(super) fn new(first_slot: LogSlot) -> Self {
-        Self { first_slot, chosen_below: first_slot, next_slot: BTreeMap::new() }
+        Self { first_slot, first_unchosen_slot: first_slot, next_slot_by_replica: BTreeMap::new() }
     }
 
     fn set_next_slot(&mut self, node: &str, slot: LogSlot, line: &LogLine) {
-        self.next_slot.insert(node.to_owned(), (slot, line.clone()));
+        self.next_slot_by_replica.insert(node.to_owned(), (slot, line.clone()));
     }
 
     /// Checks and records a `resume` event: after a restart or a snapshot, the replica's state
@@ -36,15 +36,15 @@ impl ReplicaNextSlots {
         chosen: &ChosenCommands,
         line: &LogLine,
     ) -> CheckResult {
-        while chosen.get(self.chosen_below).is_some() {
-            self.chosen_below += 1;
+        while chosen.get(self.first_unchosen_slot).is_some() {
+            self.first_unchosen_slot += 1;
         }
-        if slot > self.chosen_below {
-            let (name, gap) = (sanitize_node_name(node), self.chosen_below);
+        if slot > self.first_unchosen_slot {
+            let (name, gap) = (sanitize_node_name(node), self.first_unchosen_slot);
             let message =
                 format!("{name} resumes at slot {slot}, but nothing is chosen for slot {gap}");
             let error = LogError::violation(LogRule::ResumeAfterChosen, message);
-            return Err(error.with_span(line.field_span("slot")));
+            return Err(error.with_offending_span(line.field_span("slot")));
         }
         self.set_next_slot(node, slot, line);
         Ok(())
@@ -70,28 +70,29 @@ impl ReplicaNextSlots {
         line: &LogLine,
     ) -> CheckResult {
         let (node, slot) = (&apply.node, apply.slot);
-        let position = self.next_slot.get(node);
-        let next = position.map_or(self.first_slot, |(next, _)| *next);
+        let next_slot_and_line = self.next_slot_by_replica.get(node);
+        let next = next_slot_and_line.map_or(self.first_slot, |(next, _)| *next);
         // A replica may skip the slots of no-ops and of duplicate commands.
-        let unskippable = chosen.next_unskippable_slot(next);
-        if (next..=unskippable).contains(&slot) {
+        let first_required = chosen.next_unskippable_slot(next);
+        if (next..=first_required).contains(&slot) {
             return Ok(());
         }
         let name = sanitize_node_name(node);
         let violation = |message| {
-            LogError::violation(LogRule::ApplyInOrder, message).with_span(line.field_span("slot"))
+            LogError::violation(LogRule::ApplyInOrder, message)
+                .with_offending_span(line.field_span("slot"))
         };
         let mut error = if slot < next {
             violation(format!("{name} applies slot {slot}, but its next slot is {next}"))
         } else {
             chosen.add_evidence_to_error(
-                unskippable,
-                violation(format!("{name} applies slot {slot} before slot {unskippable}")),
+                first_required,
+                violation(format!("{name} applies slot {slot} before slot {first_required}")),
             )
         };
-        if let Some((_, earlier)) = position {
-            error =
-                error.with_evidence(earlier.field_span("slot"), format!("{name}'s previous event"));
+        if let Some((_, earlier_line)) = next_slot_and_line {
+            error = error
+                .with_evidence(earlier_line.field_span("slot"), format!("{name}'s previous event"));
         }
         Err(error.with_note(
             NoteKind::Help,
@@ -109,10 +110,10 @@ fn check_applied_is_chosen(
     if chosen.get(slot) == Some(command) {
         return Ok(());
     }
-    let (name, command) = (sanitize_node_name(node), quote_command(command));
+    let (name, command) = (sanitize_node_name(node), sanitize_and_quote(command));
     let message = format!("{name} applies {command}, which is not chosen for slot {slot}");
-    let error =
-        LogError::violation(LogRule::ApplyChosen, message).with_span(line.field_span("command"));
+    let error = LogError::violation(LogRule::ApplyChosen, message)
+        .with_offending_span(line.field_span("command"));
     Err(chosen.add_evidence_to_error(slot, error))
 }
 
@@ -121,13 +122,13 @@ fn check_not_duplicate(apply: &SlotEvent, chosen: &ChosenCommands, line: &LogLin
     let Some(lowest) = chosen.lowest_slot_of(command).filter(|lowest| *lowest < slot) else {
         return Ok(());
     };
-    let (name, command) = (sanitize_node_name(node), quote_command(command));
+    let (name, command) = (sanitize_node_name(node), sanitize_and_quote(command));
     let message =
         format!("{name} applies {command} in slot {slot}, but it is also chosen for slot {lowest}");
     let help = "if these are two different requests, include the client and a sequence number \
                 in each command";
     let error = LogError::violation(LogRule::ApplyOnce, message)
-        .with_span(line.field_span("command"))
+        .with_offending_span(line.field_span("command"))
         .with_note(NoteKind::Help, help);
     Err(chosen.add_evidence_to_error(lowest, error))
 }
