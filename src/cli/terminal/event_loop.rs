@@ -22,7 +22,7 @@ use crate::tui::widgets::{ClickAreas, DisplayOptions};
 const REDRAW_INTERVAL: Duration = Duration::from_millis(16);
 /// Longest wait for input, so that signals and timers are noticed promptly.
 const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(200);
-/// Timeout for reading an event that is already queued. With zero, crossterm finds none.
+/// Timeout for reading an event that is already queued. With a zero timeout, crossterm misses it.
 const PENDING_EVENT_TIMEOUT: Duration = Duration::from_millis(1);
 
 pub(super) struct EventLoop<'a, F> {
@@ -33,10 +33,10 @@ pub(super) struct EventLoop<'a, F> {
     run_effect: F,
     /// `None` until the first redraw, and again after a suspend.
     terminal: Option<CrosstermTerminal>,
-    input: InputReader,
+    input_reader: InputReader,
     click_areas: ClickAreas,
     /// Whether the last redraw only said that the window is too small.
-    is_too_small: bool,
+    is_window_too_small: bool,
     last_tick: Instant,
     needs_redraw: bool,
 }
@@ -54,9 +54,9 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
             signals,
             run_effect,
             terminal: None,
-            input: InputReader::default(),
+            input_reader: InputReader::default(),
             click_areas: ClickAreas::new(),
-            is_too_small: false,
+            is_window_too_small: false,
             last_tick: Instant::now(),
             needs_redraw: true,
         }
@@ -100,7 +100,7 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
             let render_state =
                 widgets::draw(self.app, self.display, frame.area(), frame.buffer_mut());
             self.click_areas = render_state.report_fit_and_take_clicks(self.app);
-            self.is_too_small = widgets::is_too_small(frame.area());
+            self.is_window_too_small = widgets::is_too_small(frame.area());
         })?;
         Ok(())
     }
@@ -109,8 +109,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     fn tick_and_handle_input(&mut self) -> io::Result<Vec<Effect>> {
         let is_animating = self.app.needs_frequent_ticks();
         let timeout = if is_animating { REDRAW_INTERVAL } else { IDLE_POLL_INTERVAL };
-        let mut next = self.input.poll(timeout)?;
-        self.needs_redraw = is_animating || next.is_some();
+        let mut next_input = self.input_reader.poll(timeout)?;
+        self.needs_redraw = is_animating || next_input.is_some();
 
         let now = Instant::now();
         let mut effects = self.app.tick(now - self.last_tick);
@@ -118,8 +118,8 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
 
         // Queued events share one redraw, so that fast input isn't drawn key by key.
         let started = Instant::now();
-        while let Some(input) = next {
-            effects.extend(if self.is_too_small {
+        while let Some(input) = next_input {
+            effects.extend(if self.is_window_too_small {
                 handle_input_while_too_small(self.app, &input)
             } else {
                 handle_input(self.app, &input, &self.click_areas)
@@ -127,10 +127,10 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
             if !effects.is_empty() || started.elapsed() >= REDRAW_INTERVAL {
                 break;
             }
-            next = self.input.poll(PENDING_EVENT_TIMEOUT)?;
+            next_input = self.input_reader.poll(PENDING_EVENT_TIMEOUT)?;
         }
-        // Move `PollFiles` last. It loads what other windows have saved, which could replace the
-        // changes that this input has made unless their `Save` goes first.
+        // Move `PollFiles` behind any `Save`. A poll loads what other Paxoscope processes have
+        // saved, which could overwrite our unsaved changes.
         effects.sort_by_key(|effect| *effect == Effect::PollFiles);
         Ok(effects)
     }
@@ -139,7 +139,7 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     fn run_effects(&mut self, effects: Vec<Effect>) -> io::Result<ControlFlow<()>> {
         let mut queue = VecDeque::from(effects);
         while let Some(effect) = queue.pop_front() {
-            // `PollFiles` usually finds nothing, and asks for its own `Redraw` when it does.
+            // `PollFiles` usually finds no change. If it finds one, a `Redraw` follows.
             self.needs_redraw |= effect != Effect::PollFiles;
             match effect {
                 Effect::Quit => return Ok(ControlFlow::Break(())),
@@ -166,10 +166,11 @@ impl<'a, F: FnMut(&mut App, Effect) -> Vec<Effect>> EventLoop<'a, F> {
     }
 }
 
-/// Ignores most input, so that no key changes work that the user can't see.
+/// Ignores most input, because the user couldn't see its effect.
 fn handle_input_while_too_small(app: &mut App, input: &Input) -> Vec<Effect> {
     match input {
         Input::Key(Key::Char('q')) => app.handle_key(Key::Ctrl('c')),
+        // Quit, suspend and repaint.
         Input::Key(key @ Key::Ctrl('c' | 'z' | 'l')) => app.handle_key(*key),
         Input::Resize => vec![Effect::RepaintAll],
         Input::Key(_) | Input::Paste(_) | Input::Mouse(_) => Vec::new(),

@@ -17,7 +17,7 @@ use crate::tui::app::Key;
 const BURST_GAP: Duration = Duration::from_millis(3);
 /// How long the rest of an escape sequence or a paste may take over a slow connection.
 const SLOW_CONNECTION_DELAY: Duration = Duration::from_millis(100);
-/// A longer burst is taken in parts, so that endless input can't freeze the screen.
+/// A burst is split at this length, so that endless input can't freeze the screen.
 const MAX_BURST_BYTES: usize = 4_096;
 
 /// One thing that the user has done.
@@ -32,7 +32,7 @@ pub(super) enum Input {
 #[derive(Default)]
 pub struct InputReader {
     /// The keys of the last burst that have yet to be returned.
-    keys: VecDeque<Key>,
+    queued_keys: VecDeque<Key>,
     /// The event that was read past the end of a burst or an escape sequence.
     lookahead: Option<Input>,
 }
@@ -52,7 +52,7 @@ impl InputReader {
 
     /// Waits up to `timeout` for an input to begin, and returns all of it.
     pub(super) fn poll(&mut self, timeout: Duration) -> io::Result<Option<Input>> {
-        if let Some(key) = self.keys.pop_front() {
+        if let Some(key) = self.queued_keys.pop_front() {
             return Ok(Some(Input::Key(key)));
         }
         match self.next_event(timeout)? {
@@ -72,7 +72,8 @@ impl InputReader {
         while let Some(char) =
             self.next_char_if(SLOW_CONNECTION_DELAY, |char| char.is_ascii_graphic())?
         {
-            if ('@'..='~').contains(&char) {
+            let is_final_byte = ('@'..='~').contains(&char);
+            if is_final_byte {
                 return Ok(key_of_escape_sequence(&parameters, char));
             }
             parameters.push(char);
@@ -80,8 +81,8 @@ impl InputReader {
         Ok(None)
     }
 
-    /// Reads the burst that begins with `first`. If it includes a word, it is a paste, followed by
-    /// Enter if it ends with a line break. Otherwise each character is a key.
+    /// Reads the burst that begins with `first`. A burst without a word is a series of keys. A
+    /// burst with a word is a paste, and a line break at its end also presses Enter.
     fn finish_burst(&mut self, first: char) -> io::Result<Option<Input>> {
         let (mut text, mut is_paste) = (String::from(first), false);
         while text.len() < MAX_BURST_BYTES {
@@ -93,15 +94,15 @@ impl InputReader {
             is_paste |= ends_with_word(&text);
         }
         if is_paste {
-            self.keys.extend(text.ends_with('\n').then_some(Key::Enter));
+            self.queued_keys.extend(text.ends_with('\n').then_some(Key::Enter));
             return Ok(Some(Input::Paste(text)));
         }
-        self.keys.extend(text.chars().map(|char| match char {
+        self.queued_keys.extend(text.chars().map(|char| match char {
             '\n' => Key::Enter,
             '\t' => Key::Tab,
             _ => Key::Char(char),
         }));
-        Ok(self.keys.pop_front().map(Input::Key))
+        Ok(self.queued_keys.pop_front().map(Input::Key))
     }
 
     fn next_char_if(
@@ -133,8 +134,9 @@ impl InputReader {
     }
 }
 
-/// Returns `true` if `text` ends with three letters that are not all the same. That tells a pasted
-/// action (`crash A2`) from a key that is held down (`ddd`) and from a shortcut (`cA2`).
+/// Returns `true` if `text` ends with three letters that are not all the same. That distinguishes a
+/// pasted action (`crash A2`) from a key that is held down (`ddd`) and from quickly typed keys
+/// (`cA2`).
 fn ends_with_word(text: &str) -> bool {
     let mut letters = text.chars().rev().take(3).filter(|char| char.is_alphabetic());
     letters.clone().count() == 3 && !letters.all_equal()

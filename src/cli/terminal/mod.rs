@@ -2,10 +2,10 @@
 //!
 //! The terminal is restored however the program ends: by quitting, an error, a signal or a panic.
 //!
-//! Known limitation: if a dropped connection loses the end of a bracketed paste, or of some other
-//! escape sequences, crossterm waits for it indefinitely and reports no keys, not even ctrl-c.
-//! Letting the terminal handle ctrl-c instead would allow pasted text to end the program. The user
-//! has to close the window, which loses no work.
+//! Known limitation: a dropped connection can lose the end of an escape sequence, such as a
+//! bracketed paste. Crossterm may then wait forever and report no keys, not even ctrl-c. The user
+//! has to close the window, which loses no work. We don't let the terminal turn ctrl-c into a
+//! signal, because pasted text could then end the program.
 
 mod event_loop;
 mod input;
@@ -43,7 +43,7 @@ const PANIC_MESSAGE: &str = concat!(
 /// The largest area that is drawn. A terminal can claim 65535x65535 cells, too many for memory.
 const MAX_SCREEN: Rect = Rect::new(0, 0, 1_000, 500);
 
-/// Ratatui's terminal, never dropped: its destructor panics if the terminal has been closed.
+/// Ratatui's terminal, never dropped: its destructor panics if the window has been closed.
 type CrosstermTerminal = ManuallyDrop<DefaultTerminal>;
 
 /// Checks that the program is running in a terminal.
@@ -72,7 +72,7 @@ pub fn run(
     run_effect: impl FnMut(&mut App, Effect) -> Vec<Effect>,
 ) -> io::Result<ExitCode> {
     ensure_terminal()?;
-    // Under `NO_COLOR`, crossterm would drop bold and reverse too. Our widgets drop only colors.
+    // Our widgets obey `NO_COLOR` themselves. Crossterm would also drop bold and reverse video.
     force_color_output(true);
     install_panic_hook();
     let signals = Signals::listen()?;

@@ -1,7 +1,7 @@
 //! Unix signal handling and job control. On other platforms no signal is ever reported.
 //!
-//! Handlers only set flags, which the event loop polls. If the loop hangs, a watchdog thread ends
-//! the program.
+//! Handlers only set flags, which the event loop polls. If the loop doesn't exit soon after a
+//! termination signal, a watchdog thread ends the program.
 
 use std::io;
 use std::process::ExitCode;
@@ -107,7 +107,7 @@ mod platform {
     }
 
     /// Returns `true` if another process group is in the foreground. Accessing the terminal would
-    /// then stop this process, even while it is trying to exit.
+    /// then suspend this process (`SIGTTIN` or `SIGTTOU`), even while it is trying to exit.
     pub(crate) fn is_in_background() -> bool {
         tcgetpgrp(io::stdin()).is_ok_and(|foreground| foreground != getpgrp())
     }
