@@ -106,8 +106,9 @@ impl DisplayFlags {
     }
 }
 
-/// The values of `TERM` for terminals with at most 16 colors. These get no color, because an orange
-/// leader would turn red, which signals a fault. Plain `xterm` and `screen` have 256 in practice.
+/// The values of `TERM` for terminals with at most 16 colors. They get no color at all: a leader's
+/// orange would become red, the color of faults. `xterm` and `screen` are not listed, because in
+/// practice they have 256 colors.
 const TERMS_WITH_FEW_COLORS: [&str; 8] = [
     "linux",
     "linux-16color",

@@ -17,7 +17,7 @@ use crate::tui::widgets;
 use crate::tui::widgets::{Overflow, STANDARD_SCREEN_SIZE};
 
 /// The commented lesson that `new-lesson` starts from.
-pub(super) const TEMPLATE: &str = include_str!("../../../assets/lesson-template.ron");
+pub(super) const LESSON_TEMPLATE: &str = include_str!("../../../assets/lesson-template.ron");
 
 type SummaryOrErrors = Result<String, Vec<FileError>>;
 
@@ -35,10 +35,10 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
         for source in built_in_sources() {
             all_valid &= check_file_and_print(source.file, source.text)?;
         }
-        all_valid &= check_file_and_print("the `new-lesson` template", TEMPLATE)?;
+        all_valid &= check_file_and_print("the `new-lesson` template", LESSON_TEMPLATE)?;
     }
     for path in &files {
-        match file_io::read_text_as(path, &[FileKind::Lesson, FileKind::Run]) {
+        match file_io::read_text_of_kind(path, &[FileKind::Lesson, FileKind::Run]) {
             Ok(text) => all_valid &= check_file_and_print(&file_io::display_path(path), &text)?,
             Err(error) => {
                 print_error(&error.to_string());
@@ -55,8 +55,9 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 
 /// Returns `true` if no two lessons in `files` have the same id, and otherwise prints the clashes.
 ///
-/// A clash with another file in the same directory, or in the user's lesson directory, is only a
-/// warning: that file may be a backup or the installed version of the same lesson.
+/// The other lessons next to `files`, and in the user's lesson directory, are compared too. A clash
+/// there is only a warning, because the other file may be a backup or the installed version of the
+/// same lesson.
 fn check_ids_are_unique(files: &[PathBuf]) -> bool {
     let mut library = ContentLibrary::default();
     let mut seen = BTreeSet::new();
@@ -77,9 +78,9 @@ fn check_ids_are_unique(files: &[PathBuf]) -> bool {
     }
 
     let dirs: BTreeSet<_> = files.iter().map(|path| file_io::parent_dir(path)).collect();
-    let neighbors = dirs.into_iter().flat_map(storage::ron_files_in);
-    let others = neighbors.chain(storage::user_lesson_files());
-    for lesson in others.filter_map(|path| read_unseen_lesson(&path)) {
+    let sibling_files = dirs.into_iter().flat_map(storage::ron_files_in);
+    let other_files = sibling_files.chain(storage::user_lesson_files());
+    for lesson in other_files.filter_map(|path| read_unseen_lesson(&path)) {
         library.add_lesson_file(lesson);
     }
     for clash in ids.iter().filter_map(|id| library.id_clash(id)) {
@@ -111,7 +112,7 @@ fn check_file_and_print(name: &str, text: &str) -> Result<bool, CliError> {
 
 fn check_and_summarize_lesson(name: &str, text: &str) -> SummaryOrErrors {
     let (lesson, summary) = parse_and_validate(name, text)?;
-    check_fits_screen(lesson).map_err(|error| vec![error])?;
+    check_lesson_fits_screen(lesson).map_err(|error| vec![error])?;
     let counts = [
         format_count(summary.pages, "page", "pages"),
         format_count(summary.questions, "question", "questions"),
@@ -122,7 +123,7 @@ fn check_and_summarize_lesson(name: &str, text: &str) -> SummaryOrErrors {
 }
 
 /// Fails if any text of `lesson`, including hints and explanations, is cut off at 80x24.
-pub(super) fn check_fits_screen(lesson: Lesson) -> Result<(), FileError> {
+pub(super) fn check_lesson_fits_screen(lesson: Lesson) -> Result<(), FileError> {
     let lesson = Arc::new(lesson);
     let session = Session::lesson(&lesson)?;
     // The guide holds the lesson's frames. A frame is what is shown between two key presses.
@@ -133,8 +134,8 @@ pub(super) fn check_fits_screen(lesson: Lesson) -> Result<(), FileError> {
         .map(|frame| (frame.page, keys_that_reveal_text(frame)))
         .collect();
     let mut app = App::showing(session);
-    for (index, (page, keys)) in pages_and_keys.into_iter().enumerate() {
-        let check = |app: &App, text_name: &str| {
+    for (frame_index, (page, keys)) in pages_and_keys.into_iter().enumerate() {
+        let check_no_overflow = |app: &App, text_name: &str| {
             let (columns, rows) = STANDARD_SCREEN_SIZE;
             let message = match widgets::lesson_frame_overflow(app, STANDARD_SCREEN_SIZE) {
                 None => return Ok(()),
@@ -150,19 +151,19 @@ pub(super) fn check_fits_screen(lesson: Lesson) -> Result<(), FileError> {
             };
             Err(lesson.to_file_error(Lesson::page_field_path(page - 1).error(message)))
         };
-        app.seek(index);
-        check(&app, "the text")?;
+        app.seek(frame_index);
+        check_no_overflow(&app, "the text")?;
         for (key, text_name) in keys {
-            // The effects would only save the progress.
+            // Ignore the app's request to save the lesson progress.
             _ = app.handle_key(Key::Char(key));
-            check(&app, &text_name)?;
+            check_no_overflow(&app, &text_name)?;
         }
     }
     Ok(())
 }
 
-/// Returns the keys that reveal the hints of `frame`, or its explanations of wrong answers. Each
-/// key comes with what an error message calls the revealed text.
+/// Returns each key that reveals a hint or explains a wrong answer in `frame`, paired with a
+/// description of that text for error messages.
 fn keys_that_reveal_text(frame: &LessonFrame) -> Vec<(char, String)> {
     match &frame.kind {
         FrameKind::Question(choices) => ('1'..)
@@ -197,15 +198,15 @@ fn check_and_summarize_scenario(name: &str, text: &str) -> Result<String, FileEr
     ))
 }
 
-/// Warns if the quorums of the two phases need not intersect. This is not an error, because a run
-/// with unsafe quorums is a way to teach why they must.
+/// Warns if the quorums of the two phases need not intersect. This is not an error, because unsafe
+/// quorums are useful in teaching.
 pub(super) fn warn_of_unsafe_quorums(context: &ProtocolContext) {
     if !context.quorums_intersect() {
-        let [first, second] = [Phase::One, Phase::Two]
+        let [phase1, phase2] = [Phase::One, Phase::Two]
             .map(|phase| context.quorum(phase, Configuration::Initial).size());
         let acceptors = context.cluster.acceptors;
         file_io::print_to_stderr(&format!(
-            "warning: quorums of {first} and {second} out of {acceptors} acceptors need not intersect, so two \
+            "warning: quorums of {phase1} and {phase2} out of {acceptors} acceptors need not intersect, so two \
              commands can be chosen for one slot; for safety, the sizes must add up to more than {acceptors}"
         ));
     }

@@ -43,7 +43,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 
 fn check_and_print(path: &Path) -> Result<LogVerdict, CliError> {
     let name = file_io::display_path(path);
-    let log = file_io::open(path).map_err(LogError::Io);
+    let log = file_io::open_file_or_stdin(path).map_err(LogError::Io);
     match log.and_then(check_log) {
         Ok(summary) => {
             file_io::print(&format!("{name}: {summary}\n"))?;
@@ -56,7 +56,7 @@ fn check_and_print(path: &Path) -> Result<LogVerdict, CliError> {
         Err(LogError::Unusable(diagnostic)) => {
             // Was a lesson or a run passed by mistake? Only a regular file can be reread to check.
             let text = path.is_file().then(|| file_io::read_text(path).ok()).flatten();
-            match file_io::check_kind(path, &text.unwrap_or_default(), &[FileKind::Log]) {
+            match file_io::reject_wrong_kind(path, &text.unwrap_or_default(), &[FileKind::Log]) {
                 Ok(()) => print_to_stderr(&diagnostic.render(&name)),
                 Err(error) => print_error(&error.to_string()),
             }

@@ -1,8 +1,8 @@
 //! `paxoscope export`: renders steps of a run or lesson as an SVG image, text or an event log.
 //!
 //! A *figure* is an exported drawing. It is made from the [`Scene`], which is all that the screen
-//! shows of a run. A *position* is a step number in a run. In a lesson it is the index of a frame,
-//! which is what the lesson shows between two key presses.
+//! shows of a run. A *position* is a run's step number, or the index of a lesson's frame (what the
+//! lesson shows between two key presses).
 
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
@@ -126,8 +126,8 @@ fn parse_size(text: &str) -> Result<(u16, u16), ExportError> {
 
 pub(crate) fn run(args: &Args, flags: &DisplayFlags) -> Result<ExitCode, CliError> {
     let (session, load_error) = load::load_run_or_lesson(&args.name)?;
-    let figure = export(session, args, flags.display_options())?;
-    file_io::write_new_file(&args.output, &figure)?;
+    let output = export(session, args, flags.display_options())?;
+    file_io::write_new_file(&args.output, &output)?;
     // A run is exported up to its first invalid action. Fail anyway, so that a script notices.
     match load_error {
         Some(error) => Err(error.into()),
@@ -139,10 +139,10 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
     let positions = requested_positions(&session, args)?;
     let title = session.heading().title;
     let mut app = App::showing(session);
-    let mut diagram_start = 1;
+    let mut first_diagram_step = 1;
     if args.end_step.is_some() {
         app.seek(*positions.start());
-        diagram_start = screen_scene(&app)?.history.run.step_number().max(1);
+        first_diagram_step = screen_scene(&app)?.history.run.step_number().max(1);
     }
     app.seek(*positions.end());
     let theme = if args.light { svg::LIGHT } else { svg::DARK };
@@ -150,23 +150,24 @@ fn export(session: Session, args: &Args, display: DisplayOptions) -> Result<Stri
     match args.format {
         ExportFormat::Svg if args.view == ExportView::Sequence => {
             let scene = Scene::figure(&screen_scene(&app)?);
-            let (cells, arrows) =
-                SequenceFigure::new(&scene.history, diagram_start)?.render_with_arrows(display);
+            let (cells, arrows) = SequenceFigure::new(&scene.history, first_diagram_step)?
+                .render_with_arrows(display);
             Ok(svg::render(&[cells], &arrows, &title, theme))
         }
         ExportFormat::Svg => {
-            let mut stills = Vec::new();
+            let mut figures = Vec::new();
             for position in positions {
                 app.seek(position);
-                stills.push(render_view(&app, args, display, diagram_start)?);
+                figures.push(render_view(&app, args, display, first_diagram_step)?);
             }
-            Ok(svg::render(&stills, &[], &title, theme))
+            Ok(svg::render(&figures, &[], &title, theme))
         }
         ExportFormat::Text | ExportFormat::Log if is_animation => {
             Err(ExportError::AnimationNeedsSvg)
         }
         ExportFormat::Text => {
-            Ok(widgets::buffer_to_string(&render_view(&app, args, display, diagram_start)?) + "\n")
+            Ok(widgets::buffer_to_string(&render_view(&app, args, display, first_diagram_step)?)
+                + "\n")
         }
         ExportFormat::Log => Ok(export_log(screen_scene(&app)?.history.run)?),
     }
@@ -177,18 +178,18 @@ fn requested_positions(
     session: &Session,
     args: &Args,
 ) -> Result<RangeInclusive<usize>, ExportError> {
-    let (opened_at, default, last) = match session.guide() {
+    let (base_position, default_step, last) = match session.guide() {
         // Only a lesson has a guide. For `slides/31`, `--step` counts from the start of page 31.
         Some(guide) => {
-            let opened_at = guide.frame_index();
-            (opened_at, 0, guide.frames().len() - 1 - opened_at)
+            let base_position = guide.frame_index();
+            (base_position, 0, guide.frames().len() - 1 - base_position)
         }
         None => {
             let run = session.run();
             (0, run.step_number() as usize, run.branch_length() as usize)
         }
     };
-    let start = args.step.unwrap_or(default);
+    let start = args.step.unwrap_or(default_step);
     let end = args.end_step.unwrap_or(start);
     if end < start {
         return Err(ExportError::EndBeforeStart);
@@ -196,15 +197,15 @@ fn requested_positions(
     if end > last {
         return Err(ExportError::NoSuchStep { step: end, last });
     }
-    Ok(opened_at + start..=opened_at + end)
+    Ok(base_position + start..=base_position + end)
 }
 
-/// Renders the current position of `app`. A sequence diagram begins at step `diagram_start`.
+/// Renders the current position of `app`. Only a sequence diagram uses `first_diagram_step`.
 fn render_view(
     app: &App,
     args: &Args,
     display: DisplayOptions,
-    diagram_start: u32,
+    first_diagram_step: u32,
 ) -> Result<Buffer, ExportError> {
     // An animation keeps one size. Otherwise the processes would jump around from step to step.
     let may_grow = args.size.is_none() && args.end_step.is_none();
@@ -231,11 +232,11 @@ fn render_view(
                 .ok_or(ExportError::NoVotes)?
         }
         ExportView::Sequence => {
-            SequenceFigure::new(&scene.history, diagram_start)?.render_as_text(display)
+            SequenceFigure::new(&scene.history, first_diagram_step)?.render_as_text(display)
         }
         ExportView::Screen => widgets::render_screen(app, display, size),
     };
-    // An empty figure is an error, except in an animation, which may pass a page with only text.
+    // A page with only text has an empty figure. That is allowed only within an animation.
     if args.end_step.is_none() && widgets::buffer_to_string(&figure).is_empty() {
         return Err(ExportError::EmptyFigure);
     }

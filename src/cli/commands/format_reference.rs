@@ -23,6 +23,7 @@ pub(crate) fn file_formats_help() -> String {
         let heading = format!("{} {}", invariant.code(), invariant.name());
         (heading, invariant.meaning())
     });
+    // The fields that a process must keep in stable storage for Paxos to be correct.
     let stable_fields = StableField::REQUIRED.map(|field| format!("    {field}"));
     TEMPLATE
         .replace("{messages}", &format_two_columns(messages))
@@ -63,10 +64,10 @@ fn describe_bug(bug: Bug) -> String {
 /// Lays out terms on the left and their wrapped descriptions on the right.
 fn format_two_columns<D: AsRef<str>>(rows: impl Iterator<Item = (String, D)>) -> String {
     let rows: Vec<(String, D)> = rows.collect();
-    let term_width = rows.iter().map(|(term, _)| term.len()).max().unwrap_or(0) + 2;
-    let indent = " ".repeat(term_width);
+    let left_column_width = rows.iter().map(|(term, _)| term.len()).max().unwrap_or(0) + 2;
+    let indent = " ".repeat(left_column_width);
     let format_row = |(term, description): &(String, D)| {
-        let term = format!("{term:term_width$}");
+        let term = format!("{term:left_column_width$}");
         let options = Options::new(WIDTH)
             .word_splitter(WordSplitter::NoHyphenation)
             .initial_indent(&term)

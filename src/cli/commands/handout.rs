@@ -86,8 +86,8 @@ pub(super) enum Audience {
     Student,
 }
 
-/// The width of a printed page, in columns of a diagram.
-const PAGE_WIDTH: u16 = 80;
+/// What fits across a sheet of paper.
+const MAX_DIAGRAM_COLUMNS: u16 = 80;
 
 const STYLE: &str = "\
 body { max-width: 42em; margin: 2em auto; padding: 0 1em; font: 11pt/1.4 sans-serif }
@@ -99,11 +99,11 @@ li { margin: .2em 0 }";
 /// Returns the whole lesson as an HTML document. `frames` are those of `session`.
 fn render_lesson_html(session: &mut Session, frames: &[LessonFrame], audience: Audience) -> String {
     let mut body = lesson_heading_html(&frames[0]);
-    let mut start = 0;
-    for page in frames.chunk_by(|frame, next| frame.page == next.page) {
-        body += &headings_and_notes_html(&page[0], &frames[..start], audience);
-        body += &page_body_html(session, page, start, audience);
-        start += page.len();
+    let mut first_frame_index = 0;
+    for page_frames in frames.chunk_by(|frame, next| frame.page == next.page) {
+        body += &headings_and_notes_html(&page_frames[0], &frames[..first_frame_index], audience);
+        body += &page_body_html(session, page_frames, first_frame_index, audience);
+        first_frame_index += page_frames.len();
     }
     let title = encode_text(&*frames[0].lesson.title);
     format!(
@@ -119,56 +119,55 @@ fn presses_to_next_frame(frame: &LessonFrame) -> usize {
     }
 }
 
-/// Returns the headings and speaker notes of a page, given its `first` frame and all the `earlier`
-/// frames of the lesson.
+/// Returns the headings and speaker notes of the page that begins with `first_frame`.
 fn headings_and_notes_html(
-    first: &LessonFrame,
-    earlier: &[LessonFrame],
+    first_frame: &LessonFrame,
+    earlier_frames: &[LessonFrame],
     audience: Audience,
 ) -> String {
-    let page = first.page_spec();
+    let page = first_frame.page_spec();
     let mut html = String::new();
-    let previous = earlier.last().and_then(|frame| frame.page_spec().faq.as_ref());
+    let previous_faq = earlier_frames.last().and_then(|frame| frame.page_spec().faq.as_ref());
     if let Some(faq) = &page.faq
-        && previous.is_none_or(|previous| previous.topic != faq.topic)
+        && previous_faq.is_none_or(|previous| previous.topic != faq.topic)
     {
         html += &format!("<h1>{}</h1>\n", encode_text(&*faq.topic));
     }
-    html += &format!("<h2>{}. {}", first.page, encode_text(&*page.title));
-    let presses: usize = earlier.iter().map(presses_to_next_frame).sum();
+    html += &format!("<h2>{}. {}", first_frame.page, encode_text(&*page.title));
+    let presses: usize = earlier_frames.iter().map(presses_to_next_frame).sum();
     if audience == Audience::Lecturer && !page.is_faq_entry() && presses > 0 {
         let presses = format_count(presses, "key press", "key presses");
         html += &format!(" <small>· after {presses}</small>");
     }
     html += "</h2>\n";
     if audience == Audience::Lecturer
-        && let Some(notes) = first.speaker_notes()
+        && let Some(notes) = first_frame.speaker_notes()
     {
         html += &format!("<blockquote>{}</blockquote>\n", markdown_to_block_html(notes));
     }
     html
 }
 
-/// Returns the HTML for the frames of one `page`, omitting text and diagrams that repeat the
-/// previous frame. `start` is the index of the page's first frame in the whole lesson.
+/// Returns the HTML for one page, omitting text and diagrams that repeat the previous frame.
+/// `first_frame_index` counts from the start of the lesson.
 fn page_body_html(
     session: &mut Session,
-    page: &[LessonFrame],
-    start: usize,
+    page_frames: &[LessonFrame],
+    first_frame_index: usize,
     audience: Audience,
 ) -> String {
     let mut html = String::new();
     let (mut last_text, mut last_diagram) = ("", String::new());
-    for (index, frame) in page.iter().enumerate() {
-        if audience == Audience::Student && !is_in_student_handout(page, index) {
+    for (index, frame) in page_frames.iter().enumerate() {
+        if audience == Audience::Student && !is_in_student_handout(page_frames, index) {
             continue;
         }
         if frame.text != last_text {
             html += &markdown_to_block_html(&frame.text);
             last_text = &frame.text;
         }
-        if needs_diagram(page, index) {
-            session.seek(start + index);
+        if needs_diagram(page_frames, index) {
+            session.seek(first_frame_index + index);
             let diagram = diagram_text(session, frame);
             if !diagram.trim().is_empty() && diagram != last_diagram {
                 html += &format!("<pre>\n{}</pre>\n", encode_text(&diagram));
@@ -199,18 +198,19 @@ fn choice_list_html(frame: &LessonFrame) -> String {
 }
 
 /// Every frame gets a diagram, except that an FAQ entry prints only the end of its run.
-fn needs_diagram(page: &[LessonFrame], index: usize) -> bool {
-    let frame = &page[index];
-    !frame.page_spec().is_faq_entry() || (index == page.len() - 1 && frame.run.step_number() > 0)
+fn needs_diagram(page_frames: &[LessonFrame], index: usize) -> bool {
+    let frame = &page_frames[index];
+    !frame.page_spec().is_faq_entry()
+        || (index == page_frames.len() - 1 && frame.run.step_number() > 0)
 }
 
 /// Students get one frame per page: the question if there is one, otherwise the first frame with
 /// text, and otherwise the last frame.
-fn is_in_student_handout(page: &[LessonFrame], index: usize) -> bool {
+fn is_in_student_handout(page_frames: &[LessonFrame], index: usize) -> bool {
     let is_question = |frame: &LessonFrame| matches!(frame.kind, FrameKind::Question(_));
-    let question = page.iter().position(is_question);
-    let first_with_text = page.iter().position(|frame| !frame.text.is_empty());
-    index == question.or(first_with_text).unwrap_or(page.len() - 1)
+    let question = page_frames.iter().position(is_question);
+    let first_with_text = page_frames.iter().position(|frame| !frame.text.is_empty());
+    index == question.or(first_with_text).unwrap_or(page_frames.len() - 1)
 }
 
 /// Draws the cluster and the grid of the acceptors' votes as text. For a page that lists the
@@ -220,7 +220,8 @@ fn diagram_text(session: &Session, frame: &LessonFrame) -> String {
         return pseudocode_with_lesson_titles(&frame.run.world().context().options, "", "  ");
     }
     let scene = Scene::of(&SceneInput::for_page(session.run(), frame));
-    let cluster = widgets::render_cluster_to_fit(&scene, DisplayOptions::default(), PAGE_WIDTH);
+    let cluster =
+        widgets::render_cluster_to_fit(&scene, DisplayOptions::default(), MAX_DIAGRAM_COLUMNS);
     let mut text = widgets::buffer_to_string(&cluster);
     if let Some(votes) = widgets::render_vote_grid(&scene, DisplayOptions::default()) {
         text.push('\n');
@@ -246,8 +247,8 @@ fn pseudocode_with_lesson_titles(
     text
 }
 
-fn lesson_heading_html(first: &LessonFrame) -> String {
-    let lesson = &first.lesson;
+fn lesson_heading_html(first_frame: &LessonFrame) -> String {
+    let lesson = &first_frame.lesson;
     let minutes = match lesson.minutes {
         0 => String::new(),
         minutes => format!(" ({minutes} minutes)"),

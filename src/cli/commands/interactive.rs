@@ -1,7 +1,8 @@
 //! The interactive subcommands: `sandbox`, `slides` and `lesson`.
 //!
 //! The [`App`] does no I/O: it returns [`Effect`]s, and this module performs those that need files.
-//! A *poll* asks [`Storage`] whether saving works, and what other windows have saved.
+//! A *poll* asks [`Storage`] whether saving works, and what other windows (Paxoscope processes)
+//! have saved.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -34,19 +35,19 @@ pub(crate) fn run_app(
         notes: NotesPublisher::start(),
     };
     if let Some(session) = session {
-        let saves = app.open(session);
-        runner.run_saves(&mut app, saves);
+        let save_effects = app.open(session);
+        runner.perform_saves_now(&mut app, save_effects);
     }
-    runner.run(&mut app, Effect::PollFiles);
-    let run_effect = |app: &mut App, effect| runner.run(app, effect);
+    runner.perform(&mut app, Effect::PollFiles);
+    let run_effect = |app: &mut App, effect| runner.perform(app, effect);
     let display = flags.display_options();
     let outcome = if flags.is_plain() {
         plain::run(&mut app, display, run_effect).map(|()| ExitCode::SUCCESS)
     } else {
         terminal::run(&mut app, display, run_effect).map_err(CliError::Terminal)
     };
-    let saves = app.take_final_save_effects();
-    runner.run_saves(&mut app, saves);
+    let save_effects = app.take_final_save_effects();
+    runner.perform_saves_now(&mut app, save_effects);
     if let Err(error) = runner.storage.close() {
         print_error(&format!("your latest changes could not be saved: {error}"));
     }
@@ -65,40 +66,40 @@ struct EffectRunner {
 }
 
 impl EffectRunner {
-    /// Performs `saves` now. In the event loop's queue they could end up behind a poll, which might
-    /// replace the unsaved work with another window's version.
-    fn run_saves(&mut self, app: &mut App, saves: Vec<Effect>) {
-        for save in saves {
-            self.run(app, save);
+    /// Bypasses the event loop's queue. A poll that is ahead in that queue could replace the
+    /// unsaved work with another window's version.
+    fn perform_saves_now(&mut self, app: &mut App, save_effects: Vec<Effect>) {
+        for save in save_effects {
+            self.perform(app, save);
         }
     }
 
     /// Performs `effect` and returns the effects that follow from it.
-    fn run(&mut self, app: &mut App, effect: Effect) -> Vec<Effect> {
+    fn perform(&mut self, app: &mut App, effect: Effect) -> Vec<Effect> {
         let since_epoch = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default();
         app.set_unix_time(since_epoch.as_secs());
         self.notes.publish(app);
         match effect {
             Effect::Save(data) => self.storage.save(*data),
-            Effect::OpenSavedRun(stem) => {
-                let saves = self.storage.open_run(app, &stem);
-                self.run_saves(app, saves);
+            Effect::OpenSavedRun(file_stem) => {
+                let save_effects = self.storage.open_run(app, &file_stem);
+                self.perform_saves_now(app, save_effects);
             }
-            Effect::DeleteSavedRun(stem) => match self.storage.delete_run(&stem) {
-                Ok(()) => app.confirm_run_deleted(&stem),
+            Effect::DeleteSavedRun(file_stem) => match self.storage.delete_run(&file_stem) {
+                Ok(()) => app.confirm_run_deleted(&file_stem),
                 Err(error) => app.notify(describe_failure("delete this run", &error)),
             },
             Effect::WriteFile { path, contents, may_replace } => {
-                let saves = save_run_as(app, &path, contents, may_replace);
-                self.run_saves(app, saves);
+                let save_effects = save_run_as(app, &path, contents, may_replace);
+                self.perform_saves_now(app, save_effects);
             }
             // A suspended process may be killed without warning.
             Effect::Suspend => _ = self.storage.flush(),
             Effect::RequestQuit => match self.storage.flush() {
                 Ok(()) => return vec![Effect::Quit],
                 Err(error) => {
-                    // An earlier poll's "saving works" may still be waiting. Take it now, or it
-                    // would later clear the warning.
+                    // An earlier poll may have an unread reply that says "saving works". Read it
+                    // now, so that it can't clear the warning below.
                     self.storage.poll(app, Duration::ZERO);
                     app.warn_before_quitting(error.to_string());
                 }
@@ -172,14 +173,14 @@ fn write_run_file(path: &Path, text: &str, may_replace: bool) -> io::Result<RunF
     } else if path.is_file() {
         return Ok(RunFileOutcome::NeedsConfirmation);
     } else {
-        IfExists::Keep
+        IfExists::Fail
     };
     let describe = |error| io::Error::other(file_io::describe_io_error(path, &error));
-    file_io::write(path, text, if_exists).map_err(describe)?;
+    file_io::write_atomically(path, text, if_exists).map_err(describe)?;
     Ok(RunFileOutcome::Written)
 }
 
-/// Returns why `path` must not be overwritten, or `None` if it is not a file or holds a run.
+/// Returns why `path` must not be overwritten, if it is an existing file that doesn't hold a run.
 fn reason_not_to_replace(path: &Path) -> Option<&'static str> {
     if !path.is_file() {
         return None;
@@ -210,7 +211,7 @@ pub(crate) fn run_sandbox(args: &SandboxArgs, flags: &DisplayFlags) -> Result<Ex
 
 /// Loads a run up to its first invalid action, which is reported on standard error.
 fn load_sandbox_from_file(path: &Path) -> Result<Session, CliError> {
-    let text = file_io::read_text_as(path, &[FileKind::Run])?;
+    let text = file_io::read_text_of_kind(path, &[FileKind::Run])?;
     let (session, error) = Session::from_scenario_text(&file_io::display_path(path), &text)?;
     if let Some(error) = error {
         print_error(&error.to_string());

@@ -5,7 +5,7 @@ use std::process::ExitCode;
 
 use itertools::Itertools;
 
-use super::check::{TEMPLATE, check_fits_screen};
+use super::check::{LESSON_TEMPLATE, check_lesson_fits_screen};
 use crate::cli::file_io::{CliError, FileKind, print_to_stderr, write_new_file};
 use crate::cli::{file_io, storage};
 use crate::engine::syntax::{Scenario, is_lesson_source};
@@ -13,10 +13,10 @@ use crate::engine::timeline::run_from_scenario;
 use crate::lesson::{Recording, built_in_sources, parse_and_validate};
 use crate::tui::app::DEFAULT_RUN_TITLE;
 
-/// The id in the template, and the name of a lesson that is written to standard output.
+/// The id in the template. It is also the name of a lesson that is written to standard output.
 const DEFAULT_NAME: &str = "my-lesson";
-/// Users enter a lesson's id by hand, so it takes only this many characters of the file's name.
-const MAX_NAME_IN_ID: usize = 20;
+/// Keeps a lesson's id short, because users type it.
+const MAX_FILE_NAME_CHARS_IN_ID: usize = 20;
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -35,7 +35,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     };
     let id = new_lesson_id(&name);
     let text = match &args.from {
-        None => replace_id(TEMPLATE, DEFAULT_NAME, &id),
+        None => replace_id(LESSON_TEMPLATE, DEFAULT_NAME, &id),
         Some(from) => match built_in_sources().iter().find(|source| from == Path::new(source.id)) {
             Some(source) => replace_id(source.text, source.id, &id),
             None => lesson_from_run(from, &id, &name)?,
@@ -52,7 +52,7 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
 
 /// Returns an id that no other lesson has: the words of `name`, and a random number.
 fn new_lesson_id(name: &str) -> String {
-    let name: String = name.to_lowercase().chars().take(MAX_NAME_IN_ID).collect();
+    let name: String = name.to_lowercase().chars().take(MAX_FILE_NAME_CHARS_IN_ID).collect();
     let words = name
         .split(|char: char| !char.is_ascii_alphanumeric())
         .filter(|word| !word.is_empty())
@@ -75,7 +75,7 @@ fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String,
             "expected a saved run, such as run.ron, or a built-in lesson, such as `slides`",
         ));
     }
-    let text = file_io::read_text_as(path, &[FileKind::Lesson, FileKind::Run])?;
+    let text = file_io::read_text_of_kind(path, &[FileKind::Lesson, FileKind::Run])?;
     if is_lesson_source(&text) {
         return Err(refuse("it is a lesson already, so you can simply copy the file"));
     }
@@ -88,7 +88,7 @@ fn lesson_from_run(path: &Path, id: &str, default_title: &str) -> Result<String,
     let source = Recording { id, title, run: &run }.to_lesson_source();
     let (lesson, _) =
         parse_and_validate("the lesson", &source).map_err(|errors| refuse(&errors[0].message))?;
-    if let Err(error) = check_fits_screen(lesson) {
+    if let Err(error) = check_lesson_fits_screen(lesson) {
         print_to_stderr(&format!("warning: {}", error.message));
     }
     Ok(source)

@@ -27,7 +27,7 @@ use crate::engine::timeline::{
     MAX_TIMETABLE_TIME, RunTree, TimedRun, TimetableError, run_from_scenario, scenario_from_run,
 };
 
-const DEFAULT_LENGTH: Duration = Duration::from_secs(30);
+const DEFAULT_RUN_DURATION: Duration = Duration::from_secs(30);
 
 #[derive(clap::Args, Debug)]
 pub(crate) struct Args {
@@ -119,12 +119,12 @@ impl Args {
         let (mut scenario, mut file) = (Scenario::default(), ScenarioFile::default());
         if let Some(path) = &self.file {
             file.name = file_io::display_path(path);
-            file.text = file_io::read_text_as(path, &[FileKind::Run])?;
+            file.text = file_io::read_text_of_kind(path, &[FileKind::Run])?;
             scenario = Scenario::parse(&file.name, &file.text)?;
         } else {
             scenario.cluster = self.cluster.cluster();
-            // Replicas must reply to a repeated request, or a client whose responses were all lost
-            // would wait forever.
+            // Replicas must reply to a repeated request. Otherwise a client whose responses were
+            // all lost would wait forever.
             scenario.options.duplicate_request = OnDuplicateRequest::Answer;
         }
         if let Some(window) = self.window {
@@ -137,9 +137,9 @@ impl Args {
     /// clock runs until then.
     fn lines_to_play(&self, mut timetable: Vec<TimedLine>) -> Vec<TimedLine> {
         let last_time = timetable.iter().map(|line| line.time).max().filter(|time| !time.is_zero());
-        let end = self.seconds.or(last_time).unwrap_or(DEFAULT_LENGTH);
-        let played = timetable.iter().take_while(|line| line.time <= end).count();
-        timetable.truncate(played);
+        let end = self.seconds.or(last_time).unwrap_or(DEFAULT_RUN_DURATION);
+        let kept_line_count = timetable.iter().take_while(|line| line.time <= end).count();
+        timetable.truncate(kept_line_count);
         timetable.push(TimedLine { time: end, settings: Vec::new(), actions: String::new() });
         timetable
     }
@@ -165,7 +165,7 @@ impl ScenarioFile {
 /// Runs the simulation and prints its summary. The exit code is 1 if an invariant was violated.
 pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     let progress = SimulationProgress::default();
-    let (summary, run) = file_io::with_progress(&progress, || simulate(args, &progress))?;
+    let (summary, run) = file_io::run_showing_progress(&progress, || simulate(args, &progress))?;
     if args.json {
         let json = serde_json::to_string_pretty(&summary).expect("all keys are strings");
         file_io::print(&format!("{json}\n"))?;
@@ -181,7 +181,8 @@ pub(crate) fn run(args: &Args) -> Result<ExitCode, CliError> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Returns the summary and the run. The run records the simulated steps only with `--save`.
+/// Returns the summary, and the run for `--save`. A [`Simulation`] keeps no history, so with
+/// `--save` the timetable is also played on the run, which records each step.
 fn simulate(
     args: &Args,
     progress: &SimulationProgress,
@@ -203,13 +204,13 @@ fn simulate(
     }
     let mut simulation = Simulation::resume(run.state().clone(), clock);
     if args.save.is_some() {
-        play(&mut run, &lines, progress).map_err(|error| file.to_cli_error(&error))?;
+        play_timetable(&mut run, &lines, progress).map_err(|error| file.to_cli_error(&error))?;
     }
-    play(&mut simulation, &lines, progress).map_err(|error| file.to_cli_error(&error))?;
+    play_timetable(&mut simulation, &lines, progress).map_err(|error| file.to_cli_error(&error))?;
     Ok((SimulationSummary::new(&simulation, &lines), run))
 }
 
-/// How far the simulation has come. It includes the steps, because the virtual time of a huge
+/// How far the simulation has come. The step count is shown too, because the virtual time of a huge
 /// cluster barely advances.
 #[derive(Default)]
 struct SimulationProgress {
@@ -227,7 +228,7 @@ impl fmt::Display for SimulationProgress {
     }
 }
 
-fn play(
+fn play_timetable(
     run: &mut impl TimedRun,
     lines: &[TimedLine],
     progress: &SimulationProgress,
@@ -241,6 +242,7 @@ fn play(
             }
             _ => path.error(error),
         };
+        // Take the steps that are due before this line one at a time, to report progress.
         while line.time <= MAX_TIMETABLE_TIME
             && let Some(time) = run.step_before(line.time).map_err(to_field_error)?
         {
@@ -259,7 +261,7 @@ fn play(
 struct SimulationSummary {
     #[serde(flatten)]
     whole_run: IntervalMeasurements,
-    /// The intervals between the lines of the timetable, if there are several.
+    /// Each interval between lines of the timetable. Empty if the whole run is one interval.
     parts: Vec<IntervalMeasurements>,
     steps: u64,
     invariants_hold: bool,

@@ -1,6 +1,7 @@
 //! `paxoscope slides --notes`: speaker notes in a second window.
 //!
-//! The main window writes the notes of its page to a file, and the notes window shows that file.
+//! The main window writes the notes of its page to a file, and the notes window shows that file. A
+//! page has one or more *frames*: what it shows between two key presses.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -20,7 +21,7 @@ use crate::tui::app::{App, Key, Session};
 use crate::tui::widgets::wrap_with_hanging_indent;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
-const NO_LESSON: &str = "Open the slides or a lesson in another window.";
+const NO_LESSON_TEXT: &str = "Open the slides or a lesson in another window.";
 
 /// Shows the notes for the page that was opened last, until the user quits.
 pub(super) fn run() -> Result<ExitCode, CliError> {
@@ -35,11 +36,11 @@ fn follow_main_window(mut terminal: DefaultTerminal) -> io::Result<()> {
     let mut input = terminal::InputReader::default();
     loop {
         let notes = notes_file().and_then(|path| fs::read_to_string(path).ok());
-        let lines = notes.as_deref().unwrap_or(NO_LESSON).lines();
+        let lines = notes.as_deref().unwrap_or(NO_LESSON_TEXT).lines();
         let text: Vec<_> = lines.map(escape_unprintable).collect();
         let rows = wrap_with_hanging_indent(&text.join("\n"), terminal.size()?.width, "");
         let paragraph = Paragraph::new(rows.join("\n"));
-        terminal.draw(|frame| frame.render_widget(paragraph, frame.area()))?;
+        terminal.draw(|screen| screen.render_widget(paragraph, screen.area()))?;
         // Any other key was probably meant for the main window.
         if let Some(Key::Char('q') | Key::Ctrl('c') | Key::Esc) = input.poll_key(POLL_INTERVAL)? {
             return Ok(());
@@ -55,8 +56,8 @@ pub(super) struct NotesPublisher {
 }
 
 impl NotesPublisher {
-    /// Starts the thread that writes the notes. They are not the user's work, so a failure is
-    /// neither reported nor retried.
+    /// Starts the thread that writes the notes. The file is a disposable copy, so failures are
+    /// ignored.
     pub(super) fn start() -> Self {
         let (writer, texts) = mpsc::channel::<String>();
         let _ = thread::Builder::new().spawn(move || {
@@ -69,7 +70,8 @@ impl NotesPublisher {
 
     /// Writes the notes of the lesson that is open in `app`, if they have changed.
     pub(super) fn publish(&mut self, app: &App) {
-        let notes = app.workspace().sessions().first().and_then(Session::frame).map(notes_text);
+        let lesson_frame = app.workspace().sessions().first().and_then(Session::frame);
+        let notes = lesson_frame.map(notes_text);
         if notes == self.last_published {
             return;
         }

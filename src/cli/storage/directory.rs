@@ -18,8 +18,8 @@ pub(super) const RUNS_DIR: &str = "runs";
 pub(super) const PROGRESS_DIR: &str = "progress";
 const LESSONS_DIR: &str = "lessons";
 
-/// A file's modification time and length, which tell its versions apart.
-pub(super) type FileVersion = (SystemTime, u64);
+/// A file's modification time and length. A different stamp means that the file has changed.
+pub(super) type FileStamp = (SystemTime, u64);
 
 /// Returns Paxoscope's data directory, or `None` if the user has no home directory.
 ///
@@ -52,14 +52,14 @@ pub(crate) fn ron_files_in(dir: &Path) -> Vec<PathBuf> {
         .collect()
 }
 
-pub(super) fn file_version(path: &Path) -> Option<FileVersion> {
+pub(super) fn read_file_stamp(path: &Path) -> Option<FileStamp> {
     let metadata = fs::metadata(path).ok()?;
     Some((metadata.modified().ok()?, metadata.len()))
 }
 
-pub(super) fn with_file_version(file: String) -> Option<(String, FileVersion)> {
-    let version = file_version(Path::new(&file))?;
-    Some((file, version))
+pub(super) fn read_stamp_keyed_by_path(path: String) -> Option<(String, FileStamp)> {
+    let stamp = read_file_stamp(Path::new(&path))?;
+    Some((path, stamp))
 }
 
 /// Returns `true` if `path` doesn't exist, and `false` if it does or if that can't be determined.

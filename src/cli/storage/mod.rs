@@ -2,13 +2,13 @@
 //!
 //! Several *windows*, which are running Paxoscope processes, may share the directory. Only the
 //! window that holds a run's lock writes that run, and any other window works on a copy. Every
-//! window may write a lesson's progress, by merging its changes into the file. Every save replaces
-//! its file atomically.
+//! window may write a lesson's progress, by a three-way merge with the file. The merge's *baseline*
+//! is the progress that the window last loaded or saved. Every save replaces its file atomically.
 //!
 //! Any disk access can hang, so after startup a [`Worker`] thread does the I/O, and [`Storage`]
 //! sends it jobs. A *poll* asks the worker for a [`DiskReport`], which says whether saving works
-//! and what other windows have changed. If the report is late, the user sees "not saved". The one
-//! file that the app's own thread reads here is the open lesson, when its author has edited it.
+//! and what other windows have changed. If the report is late, the user sees "not saved". Only an
+//! edited lesson is reread on the app's own thread.
 
 mod directory;
 mod run_lock;
@@ -22,11 +22,11 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::{Duration, Instant};
 use std::{io, thread};
 
-use directory::{FileVersion, with_file_version};
+use directory::{FileStamp, read_stamp_keyed_by_path};
 pub(crate) use directory::{data_dir, ron_files_in, user_lesson_files};
 use itertools::{Itertools, chain};
 pub(crate) use worker::read_all_progress;
-use worker::{DiskReport, Job, ReportRequest, Worker, is_overdue};
+use worker::{DiskReport, Job, ReportRequest, Worker, is_report_overdue};
 
 use super::file_io;
 use super::file_io::{DISK_TIMEOUT, disk_timeout_error};
@@ -47,16 +47,16 @@ pub(crate) fn random_number() -> u64 {
 pub(crate) struct Storage {
     jobs: Sender<Job>,
     awaited_report: Option<AwaitedReport>,
-    /// The version that was last read of each custom lesson's file, by path. An edit is detected by
-    /// a new version and not by a recent time, because the file system's clock may be off.
-    lesson_versions: BTreeMap<String, FileVersion>,
+    /// The modification time and length that each custom lesson's file had when last read, by path.
+    /// They are never compared with the current time, because the file system's clock may be off.
+    lesson_stamps: BTreeMap<String, FileStamp>,
 }
 
 /// A report that has been asked for, and has not been passed to the app yet.
 struct AwaitedReport {
     reply: Receiver<DiskReport>,
     asked_at: Instant,
-    /// The files that the app has saved since `asked_at`, about which the report is out of date.
+    /// The files that the app has saved since `asked_at`. The report is out of date for them.
     saved_since: BTreeSet<SaveFileKey>,
 }
 
@@ -65,7 +65,7 @@ impl Storage {
     /// loaded the lesson progress already. If `data_dir` is `None`, every write fails.
     pub(crate) fn open(data_dir: Option<PathBuf>, app: &mut App) -> Self {
         let mut worker = Worker::new(data_dir);
-        worker.remove_leftovers();
+        worker.remove_stale_temp_and_lock_files();
         for run in worker.read_changed_runs() {
             app.adopt_save(&run);
         }
@@ -80,15 +80,15 @@ impl Storage {
         Self {
             jobs,
             awaited_report: None,
-            lesson_versions: lessons
+            lesson_stamps: lessons
                 .iter()
-                .filter_map(|lesson| with_file_version(lesson.file.clone()))
+                .filter_map(|lesson| read_stamp_keyed_by_path(lesson.file.clone()))
                 .collect(),
         }
     }
 
     /// Queues `job`, and returns the receiver of its result.
-    fn submit<T: Send + 'static>(
+    fn submit_job<T: Send + 'static>(
         &self,
         job: impl FnOnce(&mut Worker) -> T + Send + 'static,
     ) -> Receiver<T> {
@@ -103,50 +103,52 @@ impl Storage {
         if let Some(awaited) = &mut self.awaited_report {
             awaited.saved_since.insert(data.file_key());
         }
-        self.submit(|worker| worker.queue_save(data));
+        self.submit_job(|worker| worker.queue_save(data));
     }
 
-    /// Passes `app` the report that the previous poll asked for. Once no report is outstanding,
-    /// asks for a new one and waits up to `timeout`. Returns `true` if the screen may have changed.
+    /// Passes `app` the previous poll's report, if it has arrived. Unless that report is still
+    /// awaited, asks for a new one and waits up to `timeout`. Returns `true` if a redraw is needed.
     pub(crate) fn poll(&mut self, app: &mut App, timeout: Duration) -> bool {
-        let has_changed = self.receive_report(app, Duration::ZERO);
+        let needs_redraw = self.receive_report(app, Duration::ZERO);
         if self.awaited_report.is_some() {
-            return has_changed;
+            return needs_redraw;
         }
         let request = ReportRequest::new(app);
         self.awaited_report = Some(AwaitedReport {
             asked_at: request.asked_at,
-            reply: self.submit(|worker| worker.report(request)),
+            reply: self.submit_job(|worker| worker.write_and_report(request)),
             saved_since: BTreeSet::new(),
         });
-        self.receive_report(app, timeout) || has_changed
+        self.receive_report(app, timeout) || needs_redraw
     }
 
-    /// Passes the awaited report to `app` if it comes within `timeout`, or else warns if it is
-    /// overdue. Returns `true` if the screen may have changed.
+    /// Waits up to `timeout` for the report, and passes it to `app`. Shows an error if the report
+    /// is overdue. Returns `true` if a redraw is needed.
     fn receive_report(&mut self, app: &mut App, timeout: Duration) -> bool {
         let Some(awaited) = self.awaited_report.take() else {
             return false;
         };
         let Ok(report) = awaited.reply.recv_timeout(timeout) else {
             // An error on screen, such as a full disk, is not replaced by "not responding".
-            let has_timed_out = app.save_error().is_none() && is_overdue(awaited.asked_at);
+            let has_timed_out = app.save_error().is_none() && is_report_overdue(awaited.asked_at);
             self.awaited_report = Some(awaited);
             return has_timed_out && app.show_save_error(Some(disk_timeout_error().to_string()));
         };
-        let mut has_changed = self.adopt_changes(app, &report, &awaited.saved_since);
-        has_changed |= self.reload_lesson_if_changed(app, &report);
-        has_changed |= app.show_save_error(report.error);
+        let mut needs_redraw =
+            self.pass_external_changes_to_app(app, &report, &awaited.saved_since);
+        needs_redraw |= self.reload_lesson_if_changed(app, &report);
+        let has_error_changed = app.show_save_error(report.error);
+        needs_redraw |= has_error_changed;
         if let Some(notice) = report.notice {
             app.notify(notice);
-            has_changed = true;
+            needs_redraw = true;
         }
-        has_changed
+        needs_redraw
     }
 
-    /// Passes `app` what other windows have saved or deleted, except for the files that the app has
-    /// `saved_since` it asked for `report`. Returns `true` if the report lists any change.
-    fn adopt_changes(
+    /// Passes `app` what other windows have saved or deleted, except for the files in
+    /// `saved_since`. Returns `true` if the report lists any change.
+    fn pass_external_changes_to_app(
         &self,
         app: &mut App,
         report: &DiskReport,
@@ -159,7 +161,7 @@ impl Storage {
             app.adopt_save(data);
             if let SaveData::LessonProgress(_) = data {
                 let baseline = data.clone();
-                self.submit(|worker| worker.set_baseline(baseline));
+                self.submit_job(|worker| worker.set_baseline(baseline));
             }
         }
         for stem in &report.deleted_runs {
@@ -172,13 +174,13 @@ impl Storage {
 
     /// Reloads the open lesson and returns `true` if `report` shows that its file has changed.
     fn reload_lesson_if_changed(&mut self, app: &mut App, report: &DiskReport) -> bool {
-        let Some((file, version)) = &report.lesson_version else {
+        let Some((file, stamp)) = &report.lesson_path_and_stamp else {
             return false;
         };
         if app.workspace().open_lesson_file() != Some(file) {
             return false;
         }
-        if self.lesson_versions.insert(file.clone(), *version) == Some(*version) {
+        if self.lesson_stamps.insert(file.clone(), *stamp) == Some(*stamp) {
             return false;
         }
         app.reload_lesson(file_io::read_lesson(Path::new(file)));
@@ -188,17 +190,18 @@ impl Storage {
     /// Opens the run saved as `{stem}.ron` in `app`, or a copy if another window holds its lock.
     pub(crate) fn open_run(&self, app: &mut App, stem: &str) -> Vec<Effect> {
         let key = SaveFileKey::Run(stem.to_owned());
-        let reply = self.submit(move |worker| worker.open_run(&key));
-        let (text, run_lock) = match file_io::wait_for_disk(&reply, DISK_TIMEOUT) {
+        let reply = self.submit_job(move |worker| worker.lock_and_read_run(&key));
+        let (text, lock_result) = match file_io::wait_for_disk(&reply, DISK_TIMEOUT) {
             Ok(opened) => opened,
             Err(error) => {
                 app.notify(format!("Can't open this run: {error}."));
                 return Vec::new();
             }
         };
-        let effects = app.open_saved_run(stem, &text, run_lock.is_ok());
-        if let Err(TryLockError::WouldBlock) = run_lock
-            && !app.was_input_rejected()
+        let effects = app.open_saved_run(stem, &text, lock_result.is_ok());
+        let has_opened = !app.was_input_rejected();
+        if let Err(TryLockError::WouldBlock) = lock_result
+            && has_opened
         {
             let notice = chain([COPY_NOTICE], app.notice()).join("\n");
             app.notify(notice);
@@ -213,7 +216,7 @@ impl Storage {
     /// Fails if another window has the run open, or if its file can't be removed in time.
     pub(crate) fn delete_run(&self, stem: &str) -> io::Result<()> {
         let key = SaveFileKey::Run(stem.to_owned());
-        let reply = self.submit(move |worker| worker.delete_run(&key));
+        let reply = self.submit_job(move |worker| worker.delete_run(&key));
         file_io::wait_for_disk(&reply, DISK_TIMEOUT)
     }
 
@@ -223,7 +226,7 @@ impl Storage {
     ///
     /// Fails if a write fails or takes too long. The worker keeps the data, and tries again later.
     pub(crate) fn flush(&self) -> io::Result<()> {
-        file_io::wait_for_disk(&self.submit(Worker::write_pending), DISK_TIMEOUT)
+        file_io::wait_for_disk(&self.submit_job(Worker::write_pending), DISK_TIMEOUT)
     }
 
     /// Writes everything and releases the locks.
@@ -232,7 +235,7 @@ impl Storage {
     ///
     /// Fails if a write fails, or takes longer than [`CLOSE_TIMEOUT`].
     pub(crate) fn close(self) -> io::Result<()> {
-        let reply = self.submit(|worker| {
+        let reply = self.submit_job(|worker| {
             let written = worker.write_pending();
             // Drop the locks now, which deletes their files. The process may exit before the thread
             // gets to drop the worker.

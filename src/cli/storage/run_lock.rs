@@ -24,7 +24,7 @@ impl RunLock {
         let path = run_file.with_extension(EXTENSION);
         let file = File::create(&path).map_err(TryLockError::Error)?;
         file.try_lock()?;
-        // A lock file is empty until its holder deletes it: see `drop`.
+        // A nonzero length means that the previous holder has deleted this file: see `drop`.
         let is_deleted = file.metadata().is_ok_and(|metadata| metadata.len() > 0);
         if is_deleted {
             return Err(TryLockError::WouldBlock);
@@ -33,12 +33,12 @@ impl RunLock {
     }
 
     /// Returns `false` if someone has removed the lock file, so that the lock no longer works.
-    pub(super) fn is_in_place(&self) -> bool {
+    pub(super) fn file_still_exists(&self) -> bool {
         self.path.exists()
     }
 
     /// Deletes the lock files that killed processes have left in `dir`, ignoring errors.
-    pub(super) fn remove_unused_in(dir: &Path) {
+    pub(super) fn remove_stale_files_in(dir: &Path) {
         for entry in fs::read_dir(dir).into_iter().flatten().flatten() {
             let path = entry.path();
             if path.extension().is_some_and(|extension| extension == EXTENSION) && path.is_file() {
@@ -50,8 +50,8 @@ impl RunLock {
 
 impl Drop for RunLock {
     fn drop(&mut self) {
-        // A second window that has already opened the file could lock it after we delete it, while
-        // a third window locks a new file. A nonzero length warns the second window.
+        // Window B may have opened the file just before we delete it. B could then lock the deleted
+        // file while window C locks a new one. A nonzero length tells B to give up.
         if fs::remove_file(&self.path).is_ok() {
             let _ = self.file.set_len(1);
         }

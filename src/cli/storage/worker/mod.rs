@@ -15,8 +15,8 @@ use std::{fs, io, mem};
 pub(crate) use progress::read_all_progress;
 
 use super::directory::{
-    FileVersion, PROGRESS_DIR, RUNS_DIR, file_version, is_missing, progress_file_name,
-    ron_files_in, unused_backup_path, with_file_version,
+    FileStamp, PROGRESS_DIR, RUNS_DIR, is_missing, progress_file_name, read_file_stamp,
+    read_stamp_keyed_by_path, ron_files_in, unused_backup_path,
 };
 use super::run_lock::RunLock;
 use crate::cli::file_io;
@@ -26,27 +26,27 @@ use crate::tui::app::{App, SaveData, SaveFileKey};
 /// A closure that the app sends to run on the worker's thread.
 pub(super) type Job = Box<dyn FnOnce(&mut Worker) + Send>;
 
-pub(super) fn is_overdue(asked_at: Instant) -> bool {
+pub(super) fn is_report_overdue(asked_at: Instant) -> bool {
     asked_at.elapsed() >= DISK_TIMEOUT
 }
 
 /// What the worker needs to know about the app in order to make a [`DiskReport`].
 pub(super) struct ReportRequest {
     pub(super) asked_at: Instant,
-    open_files: BTreeSet<SaveFileKey>,
+    files_open_in_app: BTreeSet<SaveFileKey>,
     /// The path of the open lesson, unless it is built in.
     lesson_file: Option<String>,
     /// Whether to look for changed runs. That can be slow, and only the home screen lists them all.
-    includes_runs: bool,
+    should_scan_runs: bool,
 }
 
 impl ReportRequest {
     pub(super) fn new(app: &App) -> Self {
         Self {
             asked_at: Instant::now(),
-            open_files: app.workspace().open_save_files().cloned().collect(),
+            files_open_in_app: app.workspace().open_save_files().cloned().collect(),
             lesson_file: app.workspace().open_lesson_file().cloned(),
-            includes_runs: app.session().is_none(),
+            should_scan_runs: app.session().is_none(),
         }
     }
 }
@@ -57,28 +57,29 @@ pub(super) struct DiskReport {
     pub(super) error: Option<String>,
     /// A sentence that tells the user that a file was moved to a backup.
     pub(super) notice: Option<String>,
-    /// What other windows have saved, oldest first. Runs are only listed, so may lack their steps.
+    /// What other windows have saved, oldest first. A run may lack its steps, which the list of
+    /// runs doesn't need.
     pub(super) changes: Vec<SaveData>,
     /// The file stems of the runs that are gone.
     pub(super) deleted_runs: Vec<String>,
-    /// The file of the open custom lesson, and its version.
-    pub(super) lesson_version: Option<(String, FileVersion)>,
+    /// The path of the open custom lesson, with the file's modification time and length.
+    pub(super) lesson_path_and_stamp: Option<(String, FileStamp)>,
 }
 
 /// What this window knows about the data directory, and what it has yet to write there.
 #[derive(Default)]
 pub(super) struct Worker {
     data_dir: Option<PathBuf>,
-    /// The newest data for each file that has not been written yet.
-    pending: BTreeMap<SaveFileKey, SaveData>,
+    /// Each file's newest unwritten data.
+    pending_writes: BTreeMap<SaveFileKey, SaveData>,
     /// The baseline of each lesson's progress and of each open run.
     baselines: BTreeMap<SaveFileKey, SaveData>,
     /// The files that the app has open. If one disappears, it is written again.
-    open_files: BTreeSet<SaveFileKey>,
+    files_open_in_app: BTreeSet<SaveFileKey>,
     /// The lock of each run that this window has open, or has yet to write.
     locks: BTreeMap<SaveFileKey, RunLock>,
-    /// The version of each file that this window has read or written last.
-    versions: BTreeMap<PathBuf, Option<FileVersion>>,
+    /// The modification time and length of each file when this window last read or wrote it.
+    seen_stamps: BTreeMap<PathBuf, Option<FileStamp>>,
     /// The [notice](DiskReport::notice) for the next report.
     notice: Option<String>,
 }
@@ -89,30 +90,30 @@ impl Worker {
     }
 
     /// Deletes the temporary files and lock files that killed processes have left, ignoring errors.
-    pub(super) fn remove_leftovers(&self) {
+    pub(super) fn remove_stale_temp_and_lock_files(&self) {
         if let Some(dir) = &self.data_dir {
             file_io::remove_old_temp_files(&dir.join(RUNS_DIR));
             file_io::remove_old_temp_files(&dir.join(PROGRESS_DIR));
-            RunLock::remove_unused_in(&dir.join(RUNS_DIR));
+            RunLock::remove_stale_files_in(&dir.join(RUNS_DIR));
         }
     }
 
-    /// Does the jobs in order, and writes whenever the queue is empty. If a file has been saved
-    /// several times by then, only its newest data is written.
+    /// Does the jobs in order, and writes whenever the queue is empty. If several saves of one file
+    /// were queued, only the newest is written.
     pub(super) fn do_jobs(mut self, queue: &Receiver<Job>) {
         while let Ok(job) = queue.recv() {
             job(&mut self);
             for job in queue.try_iter() {
                 job(&mut self);
             }
-            // After a failure, `report` tries again and tells the user.
+            // After a failure, `write_and_report` tries again and tells the user.
             let _ = self.write_pending();
         }
     }
 
     pub(super) fn queue_save(&mut self, data: SaveData) {
-        self.open_files.insert(data.file_key());
-        self.pending.insert(data.file_key(), data);
+        self.files_open_in_app.insert(data.file_key());
+        self.pending_writes.insert(data.file_key(), data);
     }
 
     /// Records that the app has loaded `data`.
@@ -121,51 +122,52 @@ impl Worker {
     }
 
     /// Tries to write everything that is pending, and then looks for changes by other windows.
-    pub(super) fn report(&mut self, request: ReportRequest) -> DiskReport {
+    pub(super) fn write_and_report(&mut self, request: ReportRequest) -> DiskReport {
         let write_error = self.write_pending().err();
-        let error = write_error.or_else(|| is_overdue(request.asked_at).then(disk_timeout_error));
-        self.set_open_files(request.open_files);
+        let error =
+            write_error.or_else(|| is_report_overdue(request.asked_at).then(disk_timeout_error));
+        self.set_open_files_and_release_closed_runs(request.files_open_in_app);
         let mut changes = self.read_changed_progress();
         let mut deleted_runs = Vec::new();
-        if request.includes_runs {
+        if request.should_scan_runs {
             changes.extend(self.read_changed_runs());
             deleted_runs = self.take_deleted_runs();
         }
         changes.retain(|data| {
             let key = data.file_key();
-            !self.pending.contains_key(&key) && self.baselines.get(&key) != Some(data)
+            !self.pending_writes.contains_key(&key) && self.baselines.get(&key) != Some(data)
         });
         DiskReport {
             error: error.map(|error| error.to_string()),
             notice: self.notice.take(),
             changes,
             deleted_runs,
-            lesson_version: request.lesson_file.and_then(with_file_version),
+            lesson_path_and_stamp: request.lesson_file.and_then(read_stamp_keyed_by_path),
         }
     }
 
-    /// Also unlocks and forgets the runs that are neither `open` nor pending.
-    fn set_open_files(&mut self, open: BTreeSet<SaveFileKey>) {
+    /// A closed run keeps its lock and its baseline until its pending write succeeds.
+    fn set_open_files_and_release_closed_runs(&mut self, open: BTreeSet<SaveFileKey>) {
         let is_needed = |key: &SaveFileKey| match key {
-            SaveFileKey::Run(_) => open.contains(key) || self.pending.contains_key(key),
+            SaveFileKey::Run(_) => open.contains(key) || self.pending_writes.contains_key(key),
             SaveFileKey::LessonProgress(_) => true,
         };
         self.locks.retain(|key, _| is_needed(key));
         self.baselines.retain(|key, _| is_needed(key));
-        self.open_files = open;
+        self.files_open_in_app = open;
     }
 
-    /// Returns the files in `subdir` whose current version is new to this window, oldest first.
-    fn changed_files(&mut self, subdir: &str) -> Vec<PathBuf> {
+    /// Returns the files in `subdir` that are new or changed, oldest first, and marks them as seen.
+    fn take_changed_files(&mut self, subdir: &str) -> Vec<PathBuf> {
         let Some(dir) = &self.data_dir else {
             return Vec::new();
         };
         let mut files = ron_files_in(&dir.join(subdir));
         files.retain(|path| {
-            let version = file_version(path);
-            self.versions.insert(path.clone(), version) != Some(version)
+            let stamp = read_file_stamp(path);
+            self.seen_stamps.insert(path.clone(), stamp) != Some(stamp)
         });
-        files.sort_by_key(|path| self.versions[path]);
+        files.sort_by_key(|path| self.seen_stamps[path]);
         files
     }
 
@@ -173,17 +175,18 @@ impl Worker {
     /// written remains pending, and the last error is returned.
     pub(super) fn write_pending(&mut self) -> io::Result<()> {
         for (key, data) in &self.baselines {
-            if self.open_files.contains(key) && self.path(key).is_ok_and(|path| is_missing(&path)) {
-                let pending = self.pending.entry(key.clone());
-                pending.or_insert_with(|| data.clone());
+            if self.files_open_in_app.contains(key)
+                && self.path(key).is_ok_and(|path| is_missing(&path))
+            {
+                self.pending_writes.entry(key.clone()).or_insert_with(|| data.clone());
             }
         }
         let mut outcome = Ok(());
-        for (key, data) in mem::take(&mut self.pending) {
+        for (key, data) in mem::take(&mut self.pending_writes) {
             match self.write(&data) {
                 Ok(()) => _ = self.baselines.insert(key, data),
                 Err(error) => {
-                    self.pending.insert(key, data);
+                    self.pending_writes.insert(key, data);
                     outcome = Err(error);
                 }
             }
@@ -198,13 +201,16 @@ impl Worker {
         fs::create_dir_all(file_io::parent_dir(&path))?;
         match data {
             SaveData::Run(_, run) => {
-                // No other window knows a new run's name, so this fails only on a file system
-                // without locks. There, saved runs always open as copies, so no lock is needed.
+                // Either we hold the lock, or the run is new and no other window knows it. So
+                // locking fails only on a file system without locks, where other windows only open
+                // copies.
                 let _ = self.lock_run(&key);
-                self.back_up_if_edited(&key, &path)?;
+                self.back_up_if_edited_externally(&key, &path)?;
                 self.replace_file(&path, &run.to_ron())
             }
-            SaveData::LessonProgress(progress) => self.update_progress(&key, &path, progress),
+            SaveData::LessonProgress(progress) => {
+                self.merge_and_write_progress(&key, &path, progress)
+            }
         }
     }
 
@@ -217,8 +223,8 @@ impl Worker {
     }
 
     fn replace_file(&mut self, path: &Path, text: &str) -> io::Result<()> {
-        file_io::write(path, text, IfExists::Replace)?;
-        self.versions.insert(path.to_owned(), file_version(path));
+        file_io::write_atomically(path, text, IfExists::Replace)?;
+        self.seen_stamps.insert(path.to_owned(), read_file_stamp(path));
         Ok(())
     }
 

@@ -23,9 +23,9 @@ const PROGRESS_LOCK: &str = "lock";
 const LOCK_TIMEOUT: Duration = Duration::from_millis(500);
 const LOCK_RETRY_INTERVAL: Duration = Duration::from_millis(5);
 
-/// Returns the contents or the error of each progress file, oldest first.
+/// Reads every progress file, oldest first.
 pub(crate) fn read_all_progress() -> Vec<Result<SaveData, FileError>> {
-    let files = Worker::new(data_dir()).changed_files(PROGRESS_DIR);
+    let files = Worker::new(data_dir()).take_changed_files(PROGRESS_DIR);
     files.iter().map(|path| read_progress(path)).collect()
 }
 
@@ -33,21 +33,22 @@ impl Worker {
     /// Returns the progress that is new to this window, oldest first.
     pub(super) fn read_changed_progress(&mut self) -> Vec<SaveData> {
         let mut changes = Vec::new();
-        for path in self.changed_files(PROGRESS_DIR) {
+        for path in self.take_changed_files(PROGRESS_DIR) {
             match read_progress(&path) {
                 Ok(progress) => changes.push(progress),
-                // Try again next time: `chmod` can fix the file without changing its version.
-                Err(_) => _ = self.versions.remove(&path),
+                // Try again next time: `chmod` can fix the file without changing its modification
+                // time.
+                Err(_) => _ = self.seen_stamps.remove(&path),
             }
         }
         changes
     }
 
-    pub(super) fn update_progress(
+    pub(super) fn merge_and_write_progress(
         &mut self,
         key: &SaveFileKey,
         path: &Path,
-        own: &LessonProgress,
+        our_progress: &LessonProgress,
     ) -> io::Result<()> {
         // On a file system without locks, two windows that write at once can lose a change.
         let lock = wait_for_lock(&path.with_file_name(PROGRESS_LOCK));
@@ -55,17 +56,19 @@ impl Worker {
             return Err(io::Error::other("another window is still saving its progress"));
         }
         let Some(on_disk) = self.read_progress_or_back_up(path)? else {
-            return self.replace_file(path, &own.to_ron());
+            return self.replace_file(path, &our_progress.to_ron());
         };
         let merged = match self.baselines.get(key) {
-            Some(SaveData::LessonProgress(baseline)) => own.merged_with(on_disk, baseline),
-            Some(SaveData::Run(..)) | None => own.merged_with(on_disk, &LessonProgress::default()),
+            Some(SaveData::LessonProgress(baseline)) => our_progress.merged_with(on_disk, baseline),
+            Some(SaveData::Run(..)) | None => {
+                our_progress.merged_with(on_disk, &LessonProgress::default())
+            }
         };
         self.replace_file(path, &merged.to_ron())?;
-        if merged != *own {
-            // The app lacks the other window's work. Forgetting the version makes
+        if merged != *our_progress {
+            // The app lacks the other window's work. Marking the file as unseen makes
             // `read_changed_progress` return the merged file.
-            self.versions.remove(path);
+            self.seen_stamps.remove(path);
         }
         Ok(())
     }
@@ -87,8 +90,8 @@ impl Worker {
     }
 }
 
-/// Reads a lesson's progress. Fails if the file is not named after its lesson, like the
-/// `lesson-roles (conflict).ron` that a sync tool might leave.
+/// Reads a lesson's progress. Fails if the file is not named after its lesson. A sync tool may
+/// leave such a file: `lesson-roles (conflict).ron`.
 fn read_progress(path: &Path) -> Result<SaveData, FileError> {
     let file = file_io::display_path(path);
     let progress = LessonProgress::parse(&file, &file_io::read_text(path)?)?;
@@ -105,7 +108,7 @@ fn read_progress(path: &Path) -> Result<SaveData, FileError> {
 /// because a suspended window could hold the lock forever.
 fn wait_for_lock(path: &Path) -> Result<File, TryLockError> {
     let mut options = File::options();
-    // Windows may refuse to truncate a file that is locked.
+    // Microsoft Windows may refuse to truncate a file that is locked.
     options.write(true).create(true).truncate(false);
     let file = options.open(path).map_err(TryLockError::Error)?;
     let started = Instant::now();

@@ -9,53 +9,57 @@ use std::{fs, io};
 
 use super::Worker;
 use crate::cli::file_io;
-use crate::cli::storage::directory::{RUNS_DIR, file_stem, file_version, is_missing};
+use crate::cli::storage::directory::{RUNS_DIR, file_stem, is_missing, read_file_stamp};
 use crate::cli::storage::run_lock::RunLock;
 use crate::engine::syntax::Scenario;
 use crate::tui::app::{SaveData, SaveFileKey};
 
 impl Worker {
     pub(in crate::cli::storage) fn read_changed_runs(&mut self) -> Vec<SaveData> {
-        let files = self.changed_files(RUNS_DIR);
-        files.iter().map(|path| read_run_head(path)).collect()
+        let files = self.take_changed_files(RUNS_DIR);
+        files.iter().map(|path| read_run_for_listing(path)).collect()
     }
 
-    /// Returns the file stems of the runs that have disappeared since the last call. Their versions
-    /// are forgotten, so a file that is restored is listed again.
+    /// Returns the file stems of the runs that have disappeared since the last call. If such a file
+    /// is restored later, it counts as new.
     pub(super) fn take_deleted_runs(&mut self) -> Vec<String> {
         let is_run = |path: &Path| path.parent().is_some_and(|dir| dir.ends_with(RUNS_DIR));
-        let deleted: Vec<_> =
-            self.versions.keys().filter(|path| is_run(path) && is_missing(path)).cloned().collect();
-        self.versions.retain(|path, _| !deleted.contains(path));
+        let deleted: Vec<_> = self
+            .seen_stamps
+            .keys()
+            .filter(|path| is_run(path) && is_missing(path))
+            .cloned()
+            .collect();
+        self.seen_stamps.retain(|path, _| !deleted.contains(path));
         deleted
             .iter()
             .map(|path| file_stem(path))
-            .filter(|stem| !self.pending.contains_key(&SaveFileKey::Run(stem.clone())))
+            .filter(|stem| !self.pending_writes.contains_key(&SaveFileKey::Run(stem.clone())))
             .collect()
     }
 
     /// Returns the newest text of `run`, written or pending, and the result of trying to lock it.
-    pub(in crate::cli::storage) fn open_run(
+    pub(in crate::cli::storage) fn lock_and_read_run(
         &mut self,
         run: &SaveFileKey,
     ) -> io::Result<(String, Result<(), TryLockError>)> {
-        // Lock first, or another window could save more steps after we have read the file.
-        let run_lock = self.lock_run(run);
-        let text = match self.pending.get(run) {
+        // Lock first. Otherwise another window could save more steps after we have read the file.
+        let lock_result = self.lock_run(run);
+        let text = match self.pending_writes.get(run) {
             Some(unwritten) => unwritten.to_ron(),
             None => {
                 let path = self.path(run)?;
-                self.versions.insert(path.clone(), file_version(&path));
+                self.seen_stamps.insert(path.clone(), read_file_stamp(&path));
                 file_io::read_text(&path).map_err(io::Error::other)?
             }
         };
-        if run_lock.is_ok()
+        if lock_result.is_ok()
             && let Ok(data) = run.parse(&text)
         {
-            self.open_files.insert(run.clone());
+            self.files_open_in_app.insert(run.clone());
             self.baselines.insert(run.clone(), data);
         }
-        Ok((text, run_lock))
+        Ok((text, lock_result))
     }
 
     pub(in crate::cli::storage) fn delete_run(&mut self, run: &SaveFileKey) -> io::Result<()> {
@@ -65,15 +69,19 @@ impl Worker {
         if let Some(path) = self.path(run).ok().filter(|path| path.exists()) {
             fs::remove_file(path)?;
         }
-        self.pending.remove(run);
+        self.pending_writes.remove(run);
         self.baselines.remove(run);
         self.locks.remove(run);
         Ok(())
     }
 
     /// Moves the file of `run` to a backup if another program, such as an editor, has changed it.
-    pub(super) fn back_up_if_edited(&mut self, run: &SaveFileKey, path: &Path) -> io::Result<()> {
-        if is_missing(path) || self.versions.get(path) == Some(&file_version(path)) {
+    pub(super) fn back_up_if_edited_externally(
+        &mut self,
+        run: &SaveFileKey,
+        path: &Path,
+    ) -> io::Result<()> {
+        if is_missing(path) || self.seen_stamps.get(path) == Some(&read_file_stamp(path)) {
             return Ok(());
         }
         // A backup tool or a network file system may have changed only the modification time.
@@ -86,7 +94,7 @@ impl Worker {
 
     /// Takes the lock of `run` without waiting, unless this window already holds it.
     pub(super) fn lock_run(&mut self, run: &SaveFileKey) -> Result<(), TryLockError> {
-        let lock = match self.locks.remove(run).filter(RunLock::is_in_place) {
+        let lock = match self.locks.remove(run).filter(RunLock::file_still_exists) {
             Some(held) => held,
             None => RunLock::acquire(&self.path(run).map_err(TryLockError::Error)?)?,
         };
@@ -95,9 +103,9 @@ impl Worker {
     }
 }
 
-/// Parses as much of a saved run as it takes to list it. An unreadable run is listed too, so that
-/// opening it can show the error.
-fn read_run_head(path: &Path) -> SaveData {
+/// Parses only what the list of runs needs. An unreadable run is listed too, so that opening it can
+/// show the error.
+fn read_run_for_listing(path: &Path) -> SaveData {
     let stem = file_stem(path);
     let parsed = file_io::read_text(path).and_then(|text| Scenario::parse_head(&stem, &text));
     match parsed {
