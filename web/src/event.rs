@@ -13,7 +13,7 @@ use crate::history::HistoryEntry;
 pub enum Event {
     /// The page has loaded.
     Start(Startup),
-    /// It is time to continue an animation, autoplay or a search.
+    /// It is time to continue an animation, autoplay or model checking.
     Tick,
     /// The window has changed size.
     Resize(Layout),
@@ -22,10 +22,11 @@ pub enum Event {
     /// The user clicked the button or area with this number on the latest screen.
     Click(usize),
     /// The text field now holds this text.
+    #[serde(rename = "input")]
     Input(String),
     /// The user pasted this text outside the text field.
     Paste(String),
-    /// The user reached this entry by a link within the page, or by Back or Forward.
+    /// The user reached this history entry by a link within the page, or by Back or Forward.
     Navigate(HistoryEntry),
     /// The user picked a lesson or scenario file, or dropped one on the page.
     OpenFile {
@@ -39,15 +40,17 @@ pub enum Event {
     /// The user asked for a link to what is on screen.
     Share,
     /// The tab is being hidden, and may be closed without further warning.
+    #[serde(rename = "hide")]
     Hide,
     /// Another tab has written an entry of local storage.
+    #[serde(rename = "stored")]
     Stored {
         /// The key of the entry.
         key: String,
         /// Its new contents, or an empty string if it was removed.
         text: String,
     },
-    /// Writing to local storage has failed for this reason, or with `None`, works again.
+    /// Why writing to local storage has failed, or `None` if it works again.
     SaveError(Option<String>),
     /// The script wants to tell the user something, such as "Copied a link to this step."
     Notice(String),
@@ -75,10 +78,12 @@ pub enum Layout {
     Full {
         /// The columns and rows for the sandbox, where smaller text leaves room for side panels.
         sandbox_size: (u16, u16),
-        /// The columns and rows for all other screens: few enough that the text suits a projector.
+        /// The columns and rows for all other screens, whose text must be large enough for a
+        /// projector.
         slide_size: (u16, u16),
     },
-    /// The cluster alone, with text and buttons that the browser lays out. Phones use this.
+    /// Only the cluster is drawn in cells, and the browser lays out the text and buttons. Phones
+    /// use this.
     Compact {
         /// The columns and rows available to the cluster.
         size: (u16, u16),

@@ -10,8 +10,8 @@ use serde::{Deserialize, Serialize};
 pub struct HistoryEntry {
     /// The URL's fragment including the `#`, or an empty string. A bookmark keeps only this.
     pub fragment: String,
-    /// The key in local storage of the open run or lesson progress. A reload, Back and Forward open
-    /// that work if it still exists, and otherwise the fragment.
+    /// The local storage key of the open run or lesson progress. Returning to this entry, or
+    /// reloading it, opens what is stored there. If nothing is, `fragment` decides what opens.
     pub open_work: Option<String>,
 }
 

@@ -35,12 +35,12 @@ pub(crate) fn register_click_target(target: ClickTarget, targets: &mut Vec<Click
     targets.len() - 1
 }
 
-pub(crate) fn rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
+pub(crate) fn cell_rows(buffer: &Buffer) -> impl Iterator<Item = &[Cell]> {
     buffer.content.chunks(usize::from(buffer.area.width).max(1))
 }
 
 /// Returns one span for each chunk of `cells` that has the same style.
-pub(crate) fn spans(cells: &[Cell]) -> String {
+pub(crate) fn cells_to_spans(cells: &[Cell]) -> String {
     chunk_cells_by_style(cells).map(span).collect()
 }
 
@@ -72,37 +72,40 @@ fn classes(cell: &Cell) -> Vec<&'static str> {
     classes
 }
 
-/// Converts `section`, one block of a phone's text, to paragraphs, table rows and buttons. Adds
-/// what each button does to `targets`.
+/// Converts `section`, a part of the text in the phone layout, to paragraphs, table rows and
+/// buttons. Adds what each button does to `targets`.
 ///
 /// Blank rows are dropped at both ends, and collapsed into one elsewhere.
-pub(crate) fn section(section: &PhoneSection, targets: &mut Vec<ClickTarget>) -> Vec<String> {
-    let rows: Vec<&[Cell]> = rows(&section.rows).collect();
+pub(crate) fn section_to_blocks(
+    section: &PhoneSection,
+    targets: &mut Vec<ClickTarget>,
+) -> Vec<String> {
+    let rows: Vec<&[Cell]> = cell_rows(&section.rows).collect();
     let mut blocks = Vec::new();
     let mut needs_gap = false;
     let mut y = 0;
     while y < rows.len() {
-        let clickable: Vec<_> = section
+        let row_targets: Vec<_> = section
             .targets
             .iter()
             .filter(|(area, _)| usize::from(area.y) == y && !area.is_empty())
             .collect();
-        let (block, height) = match clickable[..] {
+        let (block, height) = match row_targets[..] {
             [] if rows[y].iter().all(is_blank) => {
                 needs_gap = !blocks.is_empty();
                 y += 1;
                 continue;
             }
-            [] => (line(rows[y], section.has_columns), 1),
+            [] => (row_to_block(rows[y], section.has_columns), 1),
             [(area, target)] => {
-                let covered = &rows[y..rows.len().min(area.bottom().into())];
-                let number = register_click_target(target.clone(), targets);
-                (button(covered, section.has_columns, number), covered.len())
+                let button_rows = &rows[y..rows.len().min(area.bottom().into())];
+                let target_index = register_click_target(target.clone(), targets);
+                (button(button_rows, section.has_columns, target_index), button_rows.len())
             }
-            _ => (button_group(rows[y], &clickable, targets), 1),
+            _ => (button_group(rows[y], &row_targets, targets), 1),
         };
         if std::mem::take(&mut needs_gap) {
-            blocks.push(line(&[], section.has_columns));
+            blocks.push(row_to_block(&[], section.has_columns));
         }
         blocks.push(block);
         y += height;
@@ -111,9 +114,9 @@ pub(crate) fn section(section: &PhoneSection, targets: &mut Vec<ClickTarget>) ->
 }
 
 /// Returns `row` as a row of a table, a heading, or a paragraph that the browser wraps.
-fn line(row: &[Cell], has_columns: bool) -> String {
+fn row_to_block(row: &[Cell], has_columns: bool) -> String {
     if has_columns {
-        return format!(r#"<div class="columns">{}</div>"#, spans(row));
+        return format!(r#"<div class="columns">{}</div>"#, cells_to_spans(row));
     }
     let is_rule = |cell: &Cell| cell.symbol() == HORIZONTAL_RULE;
     let tag = if row.first().is_some_and(is_rule) { "h2" } else { "p" };
@@ -121,11 +124,11 @@ fn line(row: &[Cell], has_columns: bool) -> String {
     let start = row.iter().position(is_text).unwrap_or(0);
     let end = row.iter().rposition(is_text).map_or(0, |last| last + 1);
     let indent = row[..start].iter().take_while(|cell| is_blank(cell)).count();
-    let text = spans(&with_browser_spaces(&row[start..end]));
+    let text = cells_to_spans(&with_browser_spaces(&row[start..end]));
     format!(r#"<{tag} style="--indent:{indent}">{text}</{tag}>"#)
 }
 
-/// Adapts spaces to how a browser wraps text. Those in a pvalue such as `⟨0.1, 1, A⟩` become
+/// Adapts spaces to how a browser wraps text. Spaces in a pvalue such as `⟨0.1, 1, A⟩` become
 /// no-break spaces. A gap of several spaces gets an em space, so that it isn't collapsed into one.
 fn with_browser_spaces(cells: &[Cell]) -> Vec<Cell> {
     let mut cells = cells.to_vec();
@@ -146,21 +149,21 @@ fn with_browser_spaces(cells: &[Cell]) -> Vec<Cell> {
     cells
 }
 
-fn button(rows: &[&[Cell]], has_columns: bool, target: usize) -> String {
+fn button(rows: &[&[Cell]], has_columns: bool, target_index: usize) -> String {
     let mut cells = rows.iter().copied().flatten();
     let is_selected = cells.any(|cell| cell.modifier.contains(Modifier::REVERSED));
     let class = if is_selected { "selected" } else { "" };
-    let label: String = rows.iter().map(|row| line(row, has_columns)).collect();
-    format!(r#"<button class="{class}" data-target="{target}">{label}</button>"#)
+    let label: String = rows.iter().map(|row| row_to_block(row, has_columns)).collect();
+    format!(r#"<button class="{class}" data-target="{target_index}">{label}</button>"#)
 }
 
-/// Returns the buttons for targets that share `row`, such as the tabs of the panel.
+/// Returns the buttons for targets that share `row`, such as a row of tabs.
 fn button_group(
     row: &[Cell],
-    clickable: &[&(Rect, ClickTarget)],
+    row_targets: &[&(Rect, ClickTarget)],
     targets: &mut Vec<ClickTarget>,
 ) -> String {
-    let buttons = clickable.iter().filter_map(|(area, target)| {
+    let buttons = row_targets.iter().filter_map(|(area, target)| {
         let label = row.get(usize::from(area.left())..usize::from(area.right()))?;
         Some(button(&[label], false, register_click_target(target.clone(), targets)))
     });
@@ -180,20 +183,20 @@ mod tests {
 
     #[test]
     fn markup_in_cells_is_escaped() {
-        let html = spans(&Buffer::with_lines(["<b a=\"&\">"]).content);
+        let html = cells_to_spans(&Buffer::with_lines(["<b a=\"&\">"]).content);
         assert!(html.contains(r#"&lt;b a="&amp;"&gt;"#), "{html}");
     }
 
     #[test]
     fn wide_character_fills_two_cells_without_padding() {
-        let html = spans(&Buffer::with_lines(["日本a"]).content);
+        let html = cells_to_spans(&Buffer::with_lines(["日本a"]).content);
         let span = |cells, text| format!(r#"<span class="" style="--cells:{cells}">{text}</span>"#);
         assert_eq!(html, span(2, "日") + &span(2, "本") + &span(1, "a"));
     }
 
     #[test]
     fn paragraph_keeps_its_indentation_and_does_not_wrap_inside_a_pvalue() {
-        let html = line(&Buffer::with_lines(["    send ⟨b, s⟩ to all"]).content, false);
+        let html = row_to_block(&Buffer::with_lines(["    send ⟨b, s⟩ to all"]).content, false);
         assert!(html.contains("--indent:4"), "{html}");
         assert_eq!(html.matches('\u{a0}').count(), 1, "{html}");
         assert!(html.contains(" to all"), "{html}");
@@ -203,6 +206,6 @@ mod tests {
     fn palette_colors_become_rgb() {
         let mut cell = Cell::new("A");
         cell.set_fg(Color::Indexed(16)).set_bg(Color::Indexed(221));
-        assert!(spans(&[cell]).contains("--fg:#000000;--bg:#ffd75f"));
+        assert!(cells_to_spans(&[cell]).contains("--fg:#000000;--bg:#ffd75f"));
     }
 }

@@ -9,17 +9,17 @@ use miniz_oxide::deflate::compress_to_vec;
 use miniz_oxide::inflate::decompress_to_vec_with_limit;
 use paxoscope::lesson::split_page_suffix;
 
-/// Email and chat programs tend to cut off longer links.
+/// The longest link that embeds a run. Email and chat programs tend to cut off longer links.
 pub(crate) const MAX_RUN_LINK_BYTES: usize = 2_000;
-/// The longest link that embeds a lesson. It is posted on a course's site, and web software is
-/// expected to handle this length (RFC 9110, section 4.1).
+/// The longest link that embeds a lesson. Such links are posted on a course's site, and web
+/// software is expected to handle this length (RFC 9110, section 4.1).
 pub(crate) const MAX_LESSON_LINK_BYTES: usize = 8_000;
 /// What may stick to the end of a link that is copied from a sentence.
 const TRAILING_PUNCTUATION: [char; 8] = ['.', ',', ';', ':', '!', '?', ')', '/'];
 /// Bounds the memory that a malicious link can take up.
 const MAX_FILE_BYTES: usize = 1 << 20;
 /// The version of the format in which a link embeds a file.
-const FILE_FORMAT: &str = "1";
+const FORMAT_VERSION: &str = "1";
 const COMPRESSION_LEVEL: u8 = 10;
 
 /// The destination of a link.
@@ -29,7 +29,7 @@ pub(crate) enum Link {
     Sandbox,
     /// `#timed`: a new cluster that runs on a virtual clock.
     TimedSandbox,
-    /// `#slides` or `#slides/13`: a lesson where it was left, or at the given page.
+    /// `#slides` or `#slides/13`: a lesson, at its saved position or at the given page.
     Lesson { id: String, page: Option<usize> },
     /// `#1,…`: the text of a lesson or scenario file, deflated and encoded as base64url.
     File(String),
@@ -42,7 +42,7 @@ pub(crate) struct DamagedLink;
 
 impl Link {
     /// Returns the link's fragment, unless that would be longer than `max_bytes`.
-    pub(crate) fn fragment_within(&self, max_bytes: usize) -> Option<String> {
+    pub(crate) fn to_fragment_if_fits(&self, max_bytes: usize) -> Option<String> {
         if matches!(self, Self::File(text) if text.len() > MAX_FILE_BYTES) {
             return None;
         }
@@ -56,11 +56,11 @@ impl FromStr for Link {
     fn from_str(fragment: &str) -> Result<Self, DamagedLink> {
         let name = fragment.trim_start_matches('#');
         let name = name.trim_end_matches(TRAILING_PUNCTUATION);
-        if name == FILE_FORMAT {
+        if name == FORMAT_VERSION {
             return Err(DamagedLink);
         }
         if let Some((format, encoded)) = name.split_once(',') {
-            let text = decode_file(encoded).filter(|_| format == FILE_FORMAT);
+            let text = decode_file(encoded).filter(|_| format == FORMAT_VERSION);
             return text.map(Self::File).ok_or(DamagedLink);
         }
         let name = name.to_ascii_lowercase();
@@ -85,7 +85,7 @@ impl fmt::Display for Link {
                 Some(page) => write!(f, "#{id}/{page}"),
                 None => write!(f, "#{id}"),
             },
-            Self::File(text) => write!(f, "#{FILE_FORMAT},{}", encode_file(text)),
+            Self::File(text) => write!(f, "#{FORMAT_VERSION},{}", encode_file(text)),
         }
     }
 }

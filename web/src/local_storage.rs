@@ -1,8 +1,8 @@
 //! Keeps the user's *work*, which is their runs and their progress in lessons, in the browser's
 //! local storage. All tabs share that storage.
 //!
-//! Only `page.js` can change it, so the methods here return *writes*: entries for the script to
-//! store. A write with an empty text removes its entry.
+//! Only `page.js` can change the storage, so the methods here return *writes*: entries for the
+//! script to store. A write with an empty text removes its entry.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,15 +18,15 @@ const LATEST_PROGRESS_KEY: &str = "latest-progress";
 /// Entries of local storage, by key.
 pub(crate) type Entries = BTreeMap<String, String>;
 
-pub(crate) fn entry_key(work: &SaveFileKey) -> String {
+pub(crate) fn storage_key(work: &SaveFileKey) -> String {
     match work {
         SaveFileKey::Run(name) => format!("{RUN_PREFIX}{name}"),
         SaveFileKey::LessonProgress(id) => format!("{PROGRESS_PREFIX}{id}"),
     }
 }
 
-/// Returns the work that the entry `key` holds. This is the inverse of [`entry_key`].
-pub(crate) fn parse_entry_key(key: &str) -> Option<SaveFileKey> {
+/// Returns the work that the entry `key` holds. This is the inverse of [`storage_key`].
+pub(crate) fn parse_storage_key(key: &str) -> Option<SaveFileKey> {
     if let Some(name) = key.strip_prefix(RUN_PREFIX) {
         return Some(SaveFileKey::Run(name.to_owned()));
     }
@@ -36,12 +36,12 @@ pub(crate) fn parse_entry_key(key: &str) -> Option<SaveFileKey> {
 
 /// Returns the work in an entry, or `None` if it holds something else or doesn't parse.
 fn parse_entry(key: &str, text: &str) -> Option<SaveData> {
-    parse_entry_key(key)?.parse(text).ok()
+    parse_storage_key(key)?.parse(text).ok()
 }
 
 /// Like [`parse_entry`], but may skip a run's steps, which a list of runs doesn't need.
 fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
-    let SaveFileKey::Run(name) = parse_entry_key(key)? else {
+    let SaveFileKey::Run(name) = parse_storage_key(key)? else {
         return parse_entry(key, text);
     };
     let head = Scenario::parse_head(&name, text).ok()?;
@@ -49,11 +49,11 @@ fn parse_for_listing(key: &str, text: &str) -> Option<SaveData> {
 }
 
 /// Returns the key of the entry that holds the source of a custom lesson.
-pub(crate) fn lesson_key(lesson: &Lesson) -> String {
+pub(crate) fn lesson_source_key(lesson: &Lesson) -> String {
     format!("{LESSON_PREFIX}{}", lesson.id)
 }
 
-/// Returns the library of everything in `stored` that parses.
+/// Returns the runs, progress and lessons in `stored`, skipping entries that don't parse.
 pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
     let mut library = ContentLibrary::default();
     let latest = stored.get(LATEST_PROGRESS_KEY).and_then(|key| stored.get_key_value(key));
@@ -63,7 +63,7 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
             library.record_save(&data);
         }
     }
-    for (id, text) in with_prefix(stored, LESSON_PREFIX) {
+    for (id, text) in entries_under_prefix(stored, LESSON_PREFIX) {
         if let Ok(lesson) = Lesson::parse(id, text) {
             library.add_custom_lesson(lesson);
         }
@@ -73,62 +73,62 @@ pub(crate) fn load_library(stored: &Entries) -> ContentLibrary {
 
 /// What this tab knows of local storage.
 ///
-/// Tabs never merge their work. Each saves its runs under keys that begin with its own id, and
-/// adopts the lesson progress that another tab saves.
+/// Tabs never merge their work. Each tab saves its runs under keys that begin with its own id.
+/// Lesson progress that another tab saves replaces this tab's progress.
 #[derive(Default)]
 pub(crate) struct LocalStorage {
     entries: Entries,
-    /// The keys that this tab has written, and whose entries therefore parse.
-    written: BTreeSet<String>,
+    /// The keys that this tab was the last to write. Their entries are known to parse.
+    keys_written_here: BTreeSet<String>,
 }
 
 impl LocalStorage {
     pub(crate) fn new(entries: Entries) -> Self {
-        Self { entries, written: BTreeSet::new() }
+        Self { entries, keys_written_here: BTreeSet::new() }
     }
 
     /// Returns the text of the run `name`, and whether this tab wrote it.
     pub(crate) fn saved_run(&self, name: &str) -> Option<(&str, bool)> {
-        let key = entry_key(&SaveFileKey::Run(name.to_owned()));
-        Some((self.entries.get(&key)?, self.written.contains(&key)))
+        let key = storage_key(&SaveFileKey::Run(name.to_owned()));
+        Some((self.entries.get(&key)?, self.keys_written_here.contains(&key)))
     }
 
     /// Takes note of an entry that another tab has written, and returns the work in it.
     pub(crate) fn record_external_write(&mut self, key: String, text: String) -> Option<SaveData> {
         let data = parse_entry(&key, &text);
-        self.written.remove(&key);
+        self.keys_written_here.remove(&key);
         self.entries.insert(key, text);
         data
     }
 
     /// Forgets the run `name`, and returns the write that removes its entry.
     pub(crate) fn delete_run(&mut self, name: &str) -> Entries {
-        let key = entry_key(&SaveFileKey::Run(name.to_owned()));
+        let key = storage_key(&SaveFileKey::Run(name.to_owned()));
         self.entries.remove(&key);
         Entries::from([(key, String::new())])
     }
 
-    /// Returns a write that backs up the entry of `file` if it doesn't parse, as when a newer
+    /// Returns a write that backs up the entry of `work` if it doesn't parse, as when a newer
     /// version of Paxoscope wrote it.
-    pub(crate) fn backup_if_unreadable(
+    pub(crate) fn backup_entry_if_unreadable(
         &self,
-        file: &SaveFileKey,
+        work: &SaveFileKey,
         tab_id: &str,
     ) -> Option<(String, String)> {
-        let key = entry_key(file);
+        let key = storage_key(work);
         let old = self.entries.get(&key)?;
-        let is_unreadable = !self.written.contains(&key) && file.parse(old).is_err();
+        let is_unreadable = !self.keys_written_here.contains(&key) && work.parse(old).is_err();
         is_unreadable.then(|| (format!("unreadable/{tab_id}/{key}"), old.clone()))
     }
 
-    /// Returns the writes that save `data`. Call [`Self::backup_if_unreadable`] first.
+    /// Returns the writes that save `data`. Call [`Self::backup_entry_if_unreadable`] first.
     pub(crate) fn save(&mut self, data: &SaveData) -> Entries {
-        let (file, text) = (data.file_key(), data.to_ron());
-        let key = entry_key(&file);
-        self.written.insert(key.clone());
+        let (work, text) = (data.file_key(), data.to_ron());
+        let key = storage_key(&work);
+        self.keys_written_here.insert(key.clone());
         self.entries.insert(key.clone(), text.clone());
         let mut writes = Entries::new();
-        if let SaveFileKey::LessonProgress(_) = file {
+        if let SaveFileKey::LessonProgress(_) = work {
             writes.insert(LATEST_PROGRESS_KEY.to_owned(), key.clone());
         }
         writes.insert(key, text);
@@ -136,7 +136,7 @@ impl LocalStorage {
     }
 }
 
-fn with_prefix<'a>(
+fn entries_under_prefix<'a>(
     stored: &'a Entries,
     prefix: &'a str,
 ) -> impl Iterator<Item = (&'a str, &'a str)> {

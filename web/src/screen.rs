@@ -21,7 +21,8 @@ use crate::event::Layout;
 use crate::html;
 use crate::toolbar;
 
-/// The contents of the page. Lists of HTML let the page replace only the items that changed.
+/// The contents of the web page. The HTML is in lists, so that `page.js` can replace only the items
+/// that changed.
 #[derive(Serialize, Default, Debug)]
 #[serde(rename_all = "camelCase")]
 pub struct Screen {
@@ -33,15 +34,15 @@ pub struct Screen {
     pub grid: Vec<String>,
     /// The clickable areas of the grid. Where they overlap, the first one counts.
     pub areas: Vec<ClickArea>,
-    /// The paragraphs, table rows and choices. The full layout has them for screen readers only.
+    /// The paragraphs, table rows and buttons. The full layout has them for screen readers only.
     pub text: Vec<String>,
-    /// The index of the item of `text` to scroll to, or `None` if the text is read from its top.
+    /// The index of the item of `text` to scroll to, or `None` to start at the top.
     pub scroll_target: Option<usize>,
     /// A button for each message that the user can pick, or each node that a prompt offers.
     pub messages: Vec<String>,
     /// The buttons that a touch screen always shows.
     pub toolbar: Vec<String>,
-    /// The buttons for the remaining keys.
+    /// The other buttons, which "•••" reveals.
     pub menu: Vec<String>,
     /// The line that is being typed, if there is one.
     pub input: Option<String>,
@@ -73,7 +74,8 @@ pub(crate) fn render(
 ) -> (Screen, Vec<ClickTarget>) {
     let ((grid, areas), text_width) = match layout {
         Layout::Full { sandbox_size, slide_size } => {
-            // The first session is what the user opened, and only a lesson has a guide.
+            // The first session is the lesson or run that the user opened. Only a lesson has a
+            // guide.
             let is_sandbox =
                 app.workspace().sessions().first().is_some_and(|session| session.guide().is_none());
             let size = if is_sandbox { sandbox_size } else { slide_size };
@@ -88,17 +90,18 @@ pub(crate) fn render(
     let mut text = Vec::new();
     let mut scroll_target = None;
     for section in phone::render_text_sections(app, text_width) {
-        text.extend(html::section(&section, &mut targets));
+        text.extend(html::section_to_blocks(&section, &mut targets));
         if section.narrates_task_step && has_just_stepped {
             scroll_target = text.len().checked_sub(1);
         }
-        // In the full layout this text is invisible, so the grid decides how far a panel scrolls.
+        // Tell the app how far its panel is scrolled. The full layout did that when it drew the
+        // grid.
         if let (Layout::Compact { .. }, Some(scroll)) = (layout, section.panel_scroll) {
             app.set_panel_fit(paxoscope::tui::app::PanelFit::default(), scroll);
         }
     }
     let messages = phone::render_targets(app)
-        .map(|section| html::section(&section, &mut targets))
+        .map(|section| html::section_to_blocks(&section, &mut targets))
         .unwrap_or_default();
     let areas = areas.into_iter().map(|(area, target)| ClickArea {
         x: area.x,
@@ -112,7 +115,7 @@ pub(crate) fn render(
     let screen = Screen {
         title: app.session().map(|session| session.heading().title),
         size: (grid.area.width, grid.area.height),
-        grid: html::rows(&grid).map(html::spans).collect(),
+        grid: html::cell_rows(&grid).map(html::cells_to_spans).collect(),
         areas: areas.collect(),
         text,
         scroll_target,

@@ -1,4 +1,7 @@
 //! The app in one browser tab: turns each [`Event`] from `page.js` into a [`Response`].
+//!
+//! The user's *work* is a run or the progress in a lesson, and is saved in local storage. A
+//! lesson's *guide* tracks its current *frame*: what it shows between two key presses.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -21,13 +24,14 @@ use crate::screen::{self, Screen};
 /// The result of handling an event. An error is only ever shown to the user, as a notice.
 type EventResult = Result<Vec<Effect>, Box<dyn Error>>;
 
-/// Everything that the page is to do after an event.
+/// Everything that `page.js` must do after an event.
 #[derive(Serialize, Default, Debug)]
 #[serde(rename_all = "camelCase")]
 pub struct Response {
-    /// The new contents of the page.
+    /// The new contents of the web page.
     pub screen: Screen,
-    /// Whether the page must send [`Event::Tick`] to continue an animation, autoplay or a search.
+    /// Whether `page.js` must send [`Event::Tick`] to continue an animation, autoplay or model
+    /// checking.
     pub is_animating: bool,
     /// The change to the browser's history, if there is one.
     pub history: Option<HistoryUpdate>,
@@ -66,8 +70,7 @@ pub struct Tab {
     /// Whether the latest input led to another step of the run, rather than to a hint or a menu.
     has_just_stepped: bool,
     storage: LocalStorage,
-    /// The saved run that was opened last.
-    opened_run: Option<SaveFileKey>,
+    last_opened_run: Option<SaveFileKey>,
     history_entry: HistoryEntry,
     /// The response to the event that is being handled.
     response: Response,
@@ -81,7 +84,7 @@ impl Default for Tab {
             click_targets: Vec::new(),
             has_just_stepped: false,
             storage: LocalStorage::default(),
-            opened_run: None,
+            last_opened_run: None,
             history_entry: HistoryEntry::default(),
             response: Response::default(),
         }
@@ -93,24 +96,25 @@ impl Tab {
     pub fn handle(&mut self, elapsed: Duration, event: Event) -> Response {
         let effects = self.app.tick(elapsed);
         self.perform(effects);
-        let is_input = matches!(event, Event::Key(_) | Event::Click(_) | Event::Home);
-        let opens_file = matches!(event, Event::OpenFile { .. });
-        let previous_place = self.current_place();
+        let is_key_or_click = matches!(event, Event::Key(_) | Event::Click(_) | Event::Home);
+        let is_open_file_event = matches!(event, Event::OpenFile { .. });
+        let previous_link = self.link_to_open_work();
         let (previous_frame, previous_step) = (self.frame_index(), self.step_number());
         match self.dispatch(event) {
             Ok(effects) => self.perform(effects),
             Err(error) => self.app.notify(error.to_string()),
         }
         if self.app.session().is_none() {
-            self.opened_run = None;
+            self.last_opened_run = None;
         }
-        let has_opened_file = opens_file && !self.app.was_input_rejected();
-        let history = if has_opened_file || is_input && self.current_place() != previous_place {
-            Some(self.push_history_entry())
-        } else {
-            self.update_history_entry(is_input)
-        };
-        if is_input {
+        let has_opened_file = is_open_file_event && !self.app.was_input_rejected();
+        let history =
+            if has_opened_file || is_key_or_click && self.link_to_open_work() != previous_link {
+                Some(self.push_history_entry())
+            } else {
+                self.update_history_entry(is_key_or_click)
+            };
+        if is_key_or_click {
             self.has_just_stepped =
                 self.frame_index() == previous_frame && self.step_number() != previous_step;
         }
@@ -144,41 +148,47 @@ impl Tab {
     }
 
     /// Returns a link to the open lesson (with no page number) or to the sandbox, or `None` on the
-    /// home screen. Moving to another place adds an entry to the browser's history.
-    fn current_place(&self) -> Option<Link> {
+    /// home screen. When the user's input changes this link, the browser's history gets a new
+    /// entry.
+    fn link_to_open_work(&self) -> Option<Link> {
         Some(match self.app.workspace().current_save_file_key()? {
             SaveFileKey::LessonProgress(id) => Link::Lesson { id: id.clone(), page: None },
             SaveFileKey::Run(_) => Link::Sandbox,
         })
     }
 
-    /// Returns the URL fragment for the address bar. A custom lesson is embedded, so that the URL
-    /// works in any browser. The fragment is empty if the lesson is too long, or nothing is open.
+    /// Returns the URL fragment for the address bar. For a custom lesson, it contains the lesson's
+    /// source, so that the URL works in any browser. The fragment is empty if the lesson is too
+    /// long, or nothing is open.
     fn address_fragment(&self) -> String {
-        let custom = self.app.workspace().library().custom_lessons();
-        let link = match self.current_place() {
-            Some(Link::Lesson { id, page }) => match custom.iter().find(|lesson| lesson.id == id) {
-                Some(lesson) => Some(Link::File(lesson.source().to_owned())),
-                None => Some(Link::Lesson { id, page }),
-            },
+        let custom_lessons = self.app.workspace().library().custom_lessons();
+        let link = match self.link_to_open_work() {
+            Some(Link::Lesson { id, page }) => {
+                match custom_lessons.iter().find(|lesson| lesson.id == id) {
+                    Some(lesson) => Some(Link::File(lesson.source().to_owned())),
+                    None => Some(Link::Lesson { id, page }),
+                }
+            }
             other => other,
         };
-        let fragment = link.and_then(|link| link.fragment_within(MAX_LESSON_LINK_BYTES));
+        let fragment = link.and_then(|link| link.to_fragment_if_fits(MAX_LESSON_LINK_BYTES));
         fragment.unwrap_or_default()
     }
 
     fn push_history_entry(&mut self) -> HistoryUpdate {
-        self.history_entry =
-            HistoryEntry { fragment: self.address_fragment(), open_work: self.current_work_key() };
+        self.history_entry = HistoryEntry {
+            fragment: self.address_fragment(),
+            open_work: self.storage_key_for_reload(),
+        };
         HistoryUpdate::Push(self.history_entry.clone())
     }
 
-    /// Brings the current entry up to date, and returns the change, if there is one.
-    fn update_history_entry(&mut self, is_input: bool) -> Option<HistoryUpdate> {
-        let open_work = self.current_work_key();
+    /// Brings the current history entry up to date, and returns the change, if there is one.
+    fn update_history_entry(&mut self, is_key_or_click: bool) -> Option<HistoryUpdate> {
+        let open_work = self.storage_key_for_reload();
         // A link such as `#slides/13` stays in the address until the user does something. It then
         // becomes `#slides`, so that a bookmark resumes where they left off.
-        let fragment = if is_input && open_work.is_some() {
+        let fragment = if is_key_or_click && open_work.is_some() {
             self.address_fragment()
         } else {
             self.history_entry.fragment.clone()
@@ -191,17 +201,17 @@ impl Tab {
         Some(HistoryUpdate::Replace(entry))
     }
 
-    /// Returns the storage key of the work that a reload opens.
-    fn current_work_key(&self) -> Option<String> {
-        let file = self.app.workspace().current_save_file_key()?;
-        match file {
+    /// Returns the key of the work to reopen if the user reloads the tab.
+    fn storage_key_for_reload(&self) -> Option<String> {
+        let work = self.app.workspace().current_save_file_key()?;
+        match work {
             // Another tab's run opens as a copy, which is not stored until it changes. Until then,
             // a reload opens the original.
             SaveFileKey::Run(name) if self.storage.saved_run(name).is_none() => {
-                self.opened_run.as_ref().map(local_storage::entry_key)
+                self.last_opened_run.as_ref().map(local_storage::storage_key)
             }
             SaveFileKey::Run(_) | SaveFileKey::LessonProgress(_) => {
-                Some(local_storage::entry_key(file))
+                Some(local_storage::storage_key(work))
             }
         }
     }
@@ -224,7 +234,7 @@ impl Tab {
             Event::Home => self.go_home(),
             Event::Share => self.share()?,
             Event::Stored { key, text } if text.is_empty() => {
-                if let Some(SaveFileKey::Run(name)) = local_storage::parse_entry_key(&key) {
+                if let Some(SaveFileKey::Run(name)) = local_storage::parse_storage_key(&key) {
                     self.storage.delete_run(&name);
                     self.app.forget_run(&name);
                 }
@@ -281,7 +291,8 @@ impl Tab {
 
     fn save(&mut self, data: &SaveData) {
         let tab_id = &self.app.settings().window_id;
-        if let Some((key, text)) = self.storage.backup_if_unreadable(&data.file_key(), tab_id) {
+        if let Some((key, text)) = self.storage.backup_entry_if_unreadable(&data.file_key(), tab_id)
+        {
             self.response.writes.insert(key, text);
             let notice = "Your earlier progress in this lesson can't be loaded by this version of \
                 Paxoscope. It is kept in the browser's local storage.";
@@ -310,7 +321,7 @@ impl Tab {
     /// fragment. An empty fragment leads to the home screen.
     fn navigate(&mut self, entry: HistoryEntry) -> EventResult {
         self.go_home();
-        let work = entry.open_work.as_deref().and_then(local_storage::parse_entry_key);
+        let work = entry.open_work.as_deref().and_then(local_storage::parse_storage_key);
         self.history_entry = entry;
         let resumed = match work {
             Some(SaveFileKey::Run(name)) => self.open_saved_run(&name),
@@ -327,14 +338,14 @@ impl Tab {
     /// Opens the run `name`, or a copy if another tab saved it. Returns `None` for an unknown name.
     fn open_saved_run(&mut self, name: &str) -> Option<Vec<Effect>> {
         let (text, is_ours) = self.storage.saved_run(name)?;
-        self.opened_run = Some(SaveFileKey::Run(name.to_owned()));
+        self.last_opened_run = Some(SaveFileKey::Run(name.to_owned()));
         Some(self.app.open_saved_run(name, text, is_ours))
     }
 
     fn go_home(&mut self) {
         let effects = self.app.go_home();
         self.perform(effects);
-        self.opened_run = None;
+        self.last_opened_run = None;
     }
 
     fn open_link(&mut self, link: Link) -> EventResult {
@@ -342,7 +353,8 @@ impl Tab {
             Link::Sandbox => self.app.open(Session::default_sandbox()),
             Link::TimedSandbox => {
                 let mut effects = self.app.open(Session::default_sandbox());
-                effects.extend(self.app.handle_key(KeyHint::new(AppCommand::Timed).key));
+                let timed_mode_key = KeyHint::new(AppCommand::Timed).key;
+                effects.extend(self.app.handle_key(timed_mode_key));
                 effects
             }
             Link::Lesson { id, page } => self.open_lesson(&id, page)?,
@@ -350,7 +362,8 @@ impl Tab {
         })
     }
 
-    /// Opens a lesson at `page`, or else where it was left, even on its final page of results.
+    /// Opens a lesson at `page`, or else where the student left off, even if that is its result
+    /// page.
     fn open_lesson(&mut self, id: &str, page: Option<usize>) -> EventResult {
         let Some(lesson) = self.app.workspace().library().find_lesson(id).cloned() else {
             return Err(format!("There is no lesson `{id}`. Check the link.").into());
@@ -374,11 +387,11 @@ impl Tab {
         if self.app.was_input_rejected() {
             return effects;
         }
-        self.opened_run = None;
+        self.last_opened_run = None;
         if is_lesson_source(text)
             && let Ok(lesson) = Lesson::parse(name, text)
         {
-            let key = local_storage::lesson_key(&lesson);
+            let key = local_storage::lesson_source_key(&lesson);
             self.response.writes.insert(key, text.to_owned());
         }
         effects
@@ -393,7 +406,7 @@ impl Tab {
         let lesson = session.frame().map(|frame| &frame.lesson);
         if let Some(lesson) = lesson.filter(|lesson| !built_in_lessons().contains(lesson)) {
             let link = Link::File(lesson.source().to_owned());
-            let fragment = link.fragment_within(MAX_LESSON_LINK_BYTES).ok_or(
+            let fragment = link.to_fragment_if_fits(MAX_LESSON_LINK_BYTES).ok_or(
                 "This lesson is too long for a link. Please send your students the file instead.",
             )?;
             let notice = "Copied a link that contains this whole lesson.";
@@ -401,7 +414,7 @@ impl Tab {
             return Ok(());
         }
         let link = link_to(session);
-        let Some(fragment) = link.fragment_within(MAX_RUN_LINK_BYTES) else {
+        let Some(fragment) = link.to_fragment_if_fits(MAX_RUN_LINK_BYTES) else {
             let (name, text) = ("run.ron".to_owned(), session.to_scenario().to_ron());
             self.response.download = Some(Download { name, text });
             return Err("This run is too long for a link, so it was downloaded as a file.".into());
@@ -412,8 +425,8 @@ impl Tab {
     }
 }
 
-/// Returns a link to the lesson page that `session` shows. Outside a lesson (where there is no
-/// guide), or once the student has taken steps in a task, the link embeds the run instead.
+/// Returns a link to the lesson page that `session` shows. Outside a lesson, or once the student
+/// has taken steps in a task, the link embeds the run instead.
 fn link_to(session: &Session) -> Link {
     match session.guide() {
         Some(guide) if !guide.has_steps_in_task() => {
