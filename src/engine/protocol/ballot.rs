@@ -1,4 +1,4 @@
-//! Ballots, slots and pvalues (section 2 of the paper).
+//! Ballots, slots and pvalues (section 2 of the PMMC paper).
 
 use std::collections::BTreeMap;
 use std::fmt;

@@ -7,7 +7,8 @@ use strum::{Display, IntoStaticStr};
 use super::invariant::Invariant;
 use super::stable_field::StableField;
 
-/// Generates [`Bug`] from one declaration per bug. See its methods for the meaning of the fields.
+/// Generates [`Bug`] from one declaration per bug. See the methods of `Bug` for the meaning of the
+/// fields.
 macro_rules! bugs {
     ($($bug:ident in $group:ident {
         title: $title:literal,
@@ -19,8 +20,9 @@ macro_rules! bugs {
     })+) => {
         /// An injectable bug.
         ///
-        /// Most bugs are a function of the same name in `protocol/interceptors`. The rest only
-        /// change a parameter: what survives a crash, a quorum size or a reconfiguration's delay.
+        /// Most bugs are implemented by a function of the same name in `interceptors.rs`. The rest
+        /// only change a parameter: what survives a crash, a quorum size or a reconfiguration's
+        /// delay.
         #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
         #[derive(Serialize, Deserialize, Display, IntoStaticStr)]
         #[serde(rename_all = "snake_case")]

@@ -3,8 +3,9 @@
 //! Every state of a run is kept, and a step changes only a few entries. These collections clone in
 //! constant time, and a modified clone shares all other entries with the original.
 //!
-//! They wrap [`imbl`]'s collections, whose `Hash` omits the length. The pairs of sets `({1}, {})`
-//! and `({}, {1})` would hash the same, and the model checker would merge distinct states.
+//! They wrap [`imbl`]'s collections, whose `Hash` omits the length. Without the wrappers, the pairs
+//! of sets `({1}, {})` and `({}, {1})` would hash the same, and the model checker would merge
+//! distinct states.
 
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
@@ -176,7 +177,7 @@ impl<T: Ord + Hash> Hash for SharedSet<T> {
 
 impl<T: Ord> Ord for SharedSet<T> {
     fn cmp(&self, other: &Self) -> Ordering {
-        // A shortcut: looking up a `p1b` in the network compares its pvalues with their own clone.
+        // A shortcut for clones, which are compared whenever a `p1b` is looked up in the network.
         if self.0.ptr_eq(&other.0) {
             return Ordering::Equal;
         }
@@ -229,8 +230,8 @@ impl<'a, T: Ord> IntoIterator for &'a SharedSet<T> {
 
 /// A list that only grows, and whose clones share memory.
 ///
-/// It is a map by index, because comparing two maps skips the memory that they share, which
-/// comparing two of [`imbl`]'s vectors does not.
+/// It is a map by index, because [`imbl`] skips shared memory when it compares two maps, but not
+/// when it compares two vectors.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct SharedList<T>(SharedMap<usize, T>);
 

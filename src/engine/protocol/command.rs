@@ -10,7 +10,7 @@ use super::process_id::{AcceptorId, ClientId};
 /// The id of a command: its index in [`super::ProtocolContext::commands`], and its name. Both are
 /// unique in the run, and never change. The id is displayed as the name.
 ///
-/// It stands for the paper's pair `⟨κ, cid⟩`, in which `cid` is unique only for client `κ`.
+/// It stands for the PMMC paper's pair `⟨κ, cid⟩`, in which `cid` is unique only for client `κ`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct CommandId {
     pub(super) index: u16,
@@ -47,8 +47,8 @@ impl fmt::Display for CommandId {
     }
 }
 
-/// A command: with its [`CommandId`], the paper's triple `⟨κ, cid, op⟩`. Two requests for the same
-/// operation are different commands.
+/// A command. Together with its [`CommandId`], it is the paper's triple `⟨κ, cid, op⟩`. Two
+/// requests for the same operation are different commands.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Command {
     /// The client that receives the response. `None` if the cluster has no clients.

@@ -11,7 +11,7 @@ const MAX_BYTES: usize = 14;
 /// The word with which each [`Op`](super::Op) begins. None of them can name a command.
 pub const OPERATION_NAMES: [&str; 5] = ["put", "get", "append", "noop", "reconfigure"];
 
-/// The keywords of lessons' assertions and of the questions put to the model checker.
+/// The words that have a meaning in a lesson's assertion or in a query to the model checker.
 const KEYWORDS: [&str; 7] = ["none", "nothing", "null", "nil", "accepted", "and", "has"];
 
 /// The name by which the screen, typed actions and files refer to a command: one short,

@@ -1,12 +1,14 @@
-//! Reconfiguration (section 2.1 and Figure 1): replacing acceptors while the cluster runs.
+//! Reconfiguration (section 2.1 and Figure 1 of the PMMC paper): replacing acceptors while the
+//! cluster runs.
 //!
 //! Each slot is decided by one *configuration*, a set of acceptors. A reconfiguration command that
-//! is decided in slot `s` installs a new one from slot `s + WINDOW`. No replica proposes that far
-//! beyond its `slot_out`, so all replicas that propose in a slot agree on its configuration.
+//! is decided in slot `s` installs a new configuration from slot `s + WINDOW`. No replica proposes
+//! that far beyond its `slot_out`, so all replicas that propose in a slot agree on its
+//! configuration.
 //!
 //! In the paper, each configuration brings its own leader processes, which know only its
 //! acceptors. Here the same leaders serve every configuration: a proposal names the configuration
-//! of its slot, and a leader runs phase 1 once for each.
+//! of its slot, and a leader runs phase 1 once per configuration.
 
 use std::fmt;
 

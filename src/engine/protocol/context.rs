@@ -13,7 +13,7 @@ use super::options::ProtocolOptions;
 use super::process_id::{AcceptorId, ClientId, LeaderId, ProcessId, ReplicaId, ServerId};
 use super::quorum::{AcceptorSet, Quorum};
 
-/// A phase of the Synod protocol (section 2.2).
+/// A phase of the Synod protocol (section 2.2 of the PMMC paper).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Phase {
     /// A scout gets a ballot adopted, with `p1a` and `p1b` messages.
@@ -36,7 +36,7 @@ pub struct ProtocolContext {
     /// The names to give to new commands before falling back on the letters `A`, `B`, …
     preferred_names: imbl::Vector<CommandName>,
     /// The index of the first letter that is still free: 0 for `A`, 26 for `AA`.
-    next_letter: u32,
+    next_letter_index: u32,
     reconfigurations: Vec<CommandId>,
 }
 
@@ -49,7 +49,7 @@ impl ProtocolContext {
             commands: imbl::Vector::new(),
             ids_by_name: imbl::OrdMap::new(),
             preferred_names: imbl::Vector::new(),
-            next_letter: 0,
+            next_letter_index: 0,
             reconfigurations: Vec::new(),
         }
     }
@@ -64,7 +64,7 @@ impl ProtocolContext {
     /// Registers `command` under the first of the [unused names](Self::unused_names), and returns
     /// its id.
     pub fn add_command(&mut self, command: Command) -> CommandId {
-        let letter = CommandName::letters(self.next_letter);
+        let letter = CommandName::letters(self.next_letter_index);
         let name = self.unused_names().next().unwrap_or(letter);
         self.insert_command(name, command)
     }
@@ -88,8 +88,8 @@ impl ProtocolContext {
         }
         self.commands.push_back(command);
         self.ids_by_name.insert(name, id);
-        while !self.is_free(CommandName::letters(self.next_letter)) {
-            self.next_letter += 1;
+        while !self.is_name_free(CommandName::letters(self.next_letter_index)) {
+            self.next_letter_index += 1;
         }
         id
     }
@@ -97,16 +97,16 @@ impl ProtocolContext {
     /// Returns the default names of the next commands: the unused
     /// [preferred names](Self::with_preferred_names), and then the unused letters.
     pub fn unused_names(&self) -> impl Iterator<Item = CommandName> {
-        let letters = (self.next_letter..).map(CommandName::letters);
+        let letters = (self.next_letter_index..).map(CommandName::letters);
         self.preferred_names
             .iter()
             .copied()
             .chain(letters)
-            .filter(|&name| self.is_free(name))
+            .filter(|&name| self.is_name_free(name))
             .unique()
     }
 
-    fn is_free(&self, name: CommandName) -> bool {
+    fn is_name_free(&self, name: CommandName) -> bool {
         !self.ids_by_name.contains_key(&name) && !is_reserved(name.as_str())
     }
 
@@ -155,10 +155,10 @@ impl ProtocolContext {
         }
     }
 
-    /// Returns the quorum that `phase` needs in `configuration`.
+    /// Returns an empty tally of the quorum that `phase` needs in `configuration`.
     ///
-    /// This is a majority unless an option sets another size, as in Flexible Paxos. It ignores
-    /// bugs; [`Self::effective_quorum`] applies them.
+    /// The quorum is a majority unless an option sets another size, as in Flexible Paxos. It
+    /// ignores bugs; [`Self::effective_quorum`] applies them.
     pub fn quorum(&self, phase: Phase, configuration: Configuration) -> Quorum {
         let members = self.acceptors_of(configuration);
         let size = match phase {
@@ -185,7 +185,7 @@ impl ProtocolContext {
         })
     }
 
-    /// Returns `true` if no bug is enabled, all required fields survive a crash, and quorums
+    /// Returns `true` if no bug is enabled, stable storage has all that Paxos needs, and quorums
     /// intersect.
     pub fn is_correct_paxos(&self) -> bool {
         !self.options.has_any_bug() && self.quorums_intersect()
@@ -200,8 +200,8 @@ impl ProtocolContext {
     }
 }
 
-// The parameters that a bug can change. Most bugs wrap a handler (see `interceptors.rs`), but these
-// can't, because the schedulers and the screens must see the same values as the handlers.
+// The parameters that a bug can change. Most bugs wrap a handler (see `interceptors.rs`), but that
+// won't do here: the code that picks the next step or draws the screen needs these values too.
 impl ProtocolContext {
     /// Returns the quorum that a leader actually waits for, which a bug can make differ from
     /// [`Self::quorum`].
@@ -299,8 +299,8 @@ impl Cluster {
         (0..self.acceptors.saturating_add(self.standby)).map(AcceptorId)
     }
 
-    /// Returns the highest slot that a majority of the replicas has reached, given the `slot_outs`
-    /// of some of them, or slot 0 if those are too few.
+    /// Returns the highest slot that a majority of the replicas has reached. `slot_outs` may omit
+    /// some replicas; with fewer than a majority, the result is slot 0.
     ///
     /// Section 4.2 waits for `f + 1` of `2f + 1` replicas. With only two, a majority is both.
     pub fn majority_slot_out(&self, slot_outs: impl Iterator<Item = Slot>) -> Slot {

@@ -1,4 +1,4 @@
-//! A replica's `decisions`, which Figure 1 searches both by slot and by command.
+//! A replica's `decisions`, which Figure 1 of the PMMC paper searches both by slot and by command.
 
 use std::hash::{Hash, Hasher};
 use std::ops::Deref;

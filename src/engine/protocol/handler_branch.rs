@@ -1,5 +1,6 @@
-//! The trace that handlers leave for observers. A *branch* is one case in a handler, such as "the
-//! acceptor rejects the `p1a`".
+//! The trace that handlers leave, so that a step can be checked and explained. A *branch* is one
+//! case in a handler, such as "the acceptor rejects the `p1a`". Figures and sections are those of
+//! the PMMC paper.
 
 use strum::{IntoStaticStr, VariantNames};
 
@@ -14,9 +15,9 @@ macro_rules! define_handler_branch {
     ($($role:ident($branch:ident)),*) => {
         /// A branch of a handler that ran.
         ///
-        /// Observers use these records to check invariants and to explain a step. A record says
-        /// which way a handler went, but not why: a bug may have falsified the handler's input. The
-        /// true values are in the delivered message and in the state before the step.
+        /// A record says which way a handler went, but not why: a bug may have falsified the
+        /// handler's input. The true values are in the delivered message and in the state before
+        /// the step.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub enum HandlerBranch {
             $(#[doc = concat!("See [`", stringify!($branch), "`].")] $role($branch)),*
@@ -166,7 +167,7 @@ pub enum LeaderBranch {
         /// The new ballot.
         ballot: Ballot,
     },
-    /// A leader starts phase 1 for its current ballot in another configuration.
+    /// A leader starts phase 1 for its current ballot in another configuration (set of acceptors).
     ScoutConfiguration {
         /// The leader's ballot.
         ballot: Ballot,
@@ -223,8 +224,8 @@ pub enum LeaderBranch {
         /// The configuration that had already adopted the ballot.
         configuration: Configuration,
     },
-    /// A leader ignores that another configuration has adopted its ballot, because the leader has
-    /// been preempted since it became active.
+    /// A leader was active, and has been preempted. It ignores a late `adopted` for the same ballot
+    /// from another configuration.
     AdoptedAfterSteppingDown,
     /// A leader becomes passive because of a higher ballot.
     Preempted {
@@ -248,7 +249,7 @@ pub enum LeaderBranch {
         /// The decision, if one of the leader's commanders reached it. The leader sends it back.
         known: Option<CommandId>,
     },
-    /// An idle leader does not reply to a ping.
+    /// A leader ignores a ping, because it has begun no election since it started.
     PingIgnored,
     /// A leader replies to a ping.
     PingAnswered,

@@ -2,8 +2,8 @@
 //!
 //! An *interceptor* is a function, named after its bug, that stands between the network and the
 //! correct handler. It can tamper with the message or the state, call [`Delivery::proceed`], and
-//! then tamper with the result. If several bugs are enabled, they see a message in the order of
-//! their declaration.
+//! then tamper with the result. If several bugs are enabled, a message passes through them in the
+//! order of the variants of [`Bug`].
 
 use std::collections::btree_set;
 
@@ -115,7 +115,7 @@ pub(crate) struct Delivery<'a> {
     from: ProcessId,
     message: Message,
     output: &'a mut HandlerOutput,
-    /// The enabled bugs that the message has yet to pass.
+    /// The enabled bugs that the message has yet to pass through.
     remaining_bugs: btree_set::Iter<'a, Bug>,
 }
 
@@ -152,10 +152,10 @@ fn promise_forgets(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
 /// After a promise, moves each slot's latest vote to the promised ballot, as if one variable held
 /// both the promised and the accepted ballot. This `p1b` is still correct, but the next is not.
 fn restamp_votes(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
-    let promised = acceptor.ballot_num;
+    let old_ballot_num = acceptor.ballot_num;
     delivery.proceed(acceptor);
     if let Message::P1a { ballot } = delivery.message
-        && Some(ballot) > promised
+        && Some(ballot) > old_ballot_num
     {
         let votes = pmax(&acceptor.accepted).into_values();
         acceptor.accepted = votes.map(|vote| PValue { ballot, ..vote }).collect();
@@ -178,7 +178,7 @@ fn hide_gc_slot(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     }
 }
 
-/// Drops a `p2a` if the slot already has another command.
+/// Ignores a `p2a` if the acceptor has already voted for another command in that slot.
 fn keep_first_accepted(acceptor: &mut Acceptor, delivery: &mut Delivery<'_>) {
     if let Message::P2a { pvalue } = delivery.message {
         let mut same_slot = acceptor.accepted.range(PValue::range_for_slot(pvalue.slot));
@@ -240,7 +240,7 @@ fn newest_log(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     delivery.proceed(leader);
 }
 
-/// Keeps only the first pvalue of each slot in a `p1b`, and none if the scout has one for the slot.
+/// Reduces a `p1b` to the lowest pvalue of each slot that the scout has not yet heard about.
 fn pmax_first(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     if let Some((scout, report)) = scout_and_report(leader, delivery) {
         *report = pmin(report);
@@ -261,8 +261,8 @@ fn scout_and_report<'a>(
     };
     let scout = leader.scouts.get_mut(request)?;
     let asked = delivery.ctx.acceptors_of(scout.configuration);
-    let counts = *ballot_num == Some(*request) && asked.contains(from);
-    counts.then_some((scout, accepted))
+    let is_counted = *ballot_num == Some(*request) && asked.contains(from);
+    is_counted.then_some((scout, accepted))
 }
 
 /// Redirects a `p2b` to the commander that matches its slot and `ballot_num`, even if it is the
@@ -307,7 +307,7 @@ fn count_duplicates(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     delivery.proceed(leader);
 }
 
-/// Removes all pvalues from `adopted`.
+/// Removes all pvalues from the `adopted` message.
 fn ignore_pvalues(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     if let Message::Adopted { pvalues, .. } = &mut delivery.message {
         *pvalues = SharedSet::new();
@@ -339,7 +339,8 @@ fn overwrite_proposal(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     delivery.proceed(leader);
 }
 
-/// Uses the id of leader 0 in the election that a preemption starts. See also [`run_for_office`].
+/// If a preemption starts an election, puts the id of leader 0 in the new ballot.
+/// [`run_for_office`] does so for other elections.
 fn no_tiebreak(leader: &mut Leader, delivery: &mut Delivery<'_>) {
     match delivery.message {
         Message::Preempted { .. } => as_leader_0(leader, |leader| delivery.proceed(leader)),
@@ -385,8 +386,8 @@ fn no_repropose(replica: &mut Replica, delivery: &mut Delivery<'_>) {
     delivery.proceed(replica);
 }
 
-/// Lets the handler run, undoes the commands that it has performed, and performs them again, this
-/// time including the duplicates that it skipped.
+/// Runs the handler, and undoes the commands that it performed. Then performs them again, along
+/// with the duplicates that the handler skipped.
 fn no_dedup(replica: &mut Replica, delivery: &mut Delivery<'_>) {
     let Message::Decision { .. } = delivery.message else {
         return delivery.proceed(replica);

@@ -1,4 +1,4 @@
-//! The invariants of Paxos (paper, sections 2 and 3). The simulator checks them.
+//! The invariants of Paxos (sections 2 and 3 of the PMMC paper). The simulator checks them.
 
 use std::fmt;
 
@@ -84,7 +84,7 @@ invariants! {
 }
 
 impl Invariant {
-    /// Returns the code, if the paper gives the invariant that label.
+    /// Returns the code, or `None` for a D code, which the paper doesn't have.
     pub fn label_in_paper(self) -> Option<&'static str> {
         Some(self.code()).filter(|code| !code.starts_with('D'))
     }

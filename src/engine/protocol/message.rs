@@ -1,4 +1,4 @@
-//! The messages that processes exchange (sections 2 to 4).
+//! The messages that processes exchange (sections 2 to 4 of the PMMC paper).
 
 use serde::{Deserialize, Serialize};
 use strum::{Display, EnumDiscriminants, EnumString, IntoStaticStr, VariantArray};
@@ -41,7 +41,8 @@ pub enum Message {
         slot: Slot,
         /// The proposed command.
         command: CommandId,
-        /// The configuration that decides the slot. In the paper, the recipient implies it.
+        /// The set of acceptors that decides the slot. The paper needs no such field, because each
+        /// of its leaders serves only one set.
         configuration: Configuration,
     },
     /// From a commander, or a process replying to `learn`, to a replica: a slot has been decided.
@@ -207,8 +208,8 @@ impl Message {
         }
     }
 
-    /// Returns the ballot of the exchange that the message belongs to. For an acceptor's reply,
-    /// this is the ballot of the request, even if the reply is a rejection.
+    /// Like [`Self::ballot`], but for a `p1b` or `p2b`, returns the ballot of the `p1a` or `p2a`
+    /// that it replies to. Returns `None` for `preempted`.
     pub const fn request_ballot(&self) -> Option<Ballot> {
         match self {
             Self::P1b { request: ballot, .. } => Some(*ballot),

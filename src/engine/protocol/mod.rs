@@ -56,7 +56,7 @@
 //! The handlers are always correct: a bug wraps a handler from outside, in `interceptors.rs`, or
 //! changes a parameter. [`Role::handle`] therefore bypasses most bugs; run them in the simulator.
 //!
-//! Invariants with a `D` (derived) code are not numbered in the paper, but follow from it.
+//! Invariants D1 to D12 are not numbered in the paper; we have derived them from it.
 
 mod ballot;
 mod bug;

@@ -1,10 +1,10 @@
-//! Protocol options: the points on which published versions differ, quorum sizes, stable storage
-//! and deliberate bugs.
+//! Protocol options: the points on which published versions of Paxos differ, quorum sizes, stable
+//! storage and deliberate bugs.
 //!
 //! The doc comments inside `options!` and `choices!` are also the help that users see, for example
 //! in `paxoscope formats`. An option with named values automatically appears in the options menu
-//! and the `option` action. To change a number or a set during a run, add a variant to
-//! [`OptionChange`](crate::engine::sim::OptionChange).
+//! and the `option` action. To let a numeric or set-valued option change during a run, add a
+//! variant to [`OptionChange`](crate::engine::sim::OptionChange).
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -67,7 +67,7 @@ choices! {
 
     /// A commander's reaction to a `p2b` whose ballot is lower than its own.
     ///
-    /// Under [`P2aRule::Equal`], an acceptor sends one when a `p2a` overtakes its `p1a`.
+    /// Under [`P2aRule::Equal`], an acceptor sends such a `p2b` when a `p2a` overtakes its `p1a`.
     OnLowerP2b {
         /// It keeps waiting for votes.
         Ignore,
@@ -188,7 +188,7 @@ macro_rules! choices {
 use choices;
 use options;
 
-/// The type of an option. Numbers and sets have no named values, so they keep the default items.
+/// The type of an option. Numbers and sets have no named values, so they use this trait's defaults.
 trait OptionType {
     /// The names of the values.
     const NAMES: &[&str] = &[];

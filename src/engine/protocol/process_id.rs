@@ -46,7 +46,7 @@ process_id! {
     AcceptorId = "A", ProcessId::Acceptor
 }
 process_id! {
-    /// The id of a server in a colocated cluster (section 4.4): `S0` runs `R0`, `L0` and `A0`.
+    /// The id of a server in a cluster whose roles share machines: `S0` runs `R0`, `L0` and `A0`.
     ServerId = "S"
 }
 

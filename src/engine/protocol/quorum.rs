@@ -73,30 +73,30 @@ pub struct Quorum {
 }
 
 impl Quorum {
-    /// Creates a quorum of any `size` of the `members`, none of which has replied.
+    /// Creates an empty tally that needs `size` replies from the `members`.
     pub const fn new(members: AcceptorSet, size: usize) -> Self {
         Self { members, size, replies: AcceptorSet(0) }
     }
 
-    /// Creates a quorum of more than half of the `members`, none of which has replied.
+    /// Creates an empty tally that needs replies from more than half of the `members`.
     pub const fn majority(members: AcceptorSet) -> Self {
         Self::new(members, members.count() / 2 + 1)
     }
 
-    /// Returns the quorum after exactly `acceptors` have replied. Only members count.
+    /// Returns the tally after exactly `acceptors` have replied. Only members count.
     #[must_use]
     pub const fn with_replies(mut self, acceptors: AcceptorSet) -> Self {
         self.replies = AcceptorSet(self.members.0 & acceptors.0);
         self
     }
 
-    /// Returns the quorum after exactly the members for which `replies` holds have replied.
+    /// Returns the tally in which `has_replied` says which members have replied.
     #[must_use]
-    pub fn with_replies_where(self, replies: impl Fn(AcceptorId) -> bool) -> Self {
-        self.with_replies(self.members.filter(replies))
+    pub fn with_replies_where(self, has_replied: impl Fn(AcceptorId) -> bool) -> Self {
+        self.with_replies(self.members.filter(has_replied))
     }
 
-    /// Returns the quorum after all members but `waitfor` have replied.
+    /// Returns the tally after all members but `waitfor` have replied.
     #[must_use]
     pub const fn waiting_for(self, waitfor: AcceptorSet) -> Self {
         self.with_replies(AcceptorSet(!waitfor.0))
@@ -138,7 +138,7 @@ impl Quorum {
         self.missing() == 0
     }
 
-    /// Returns `true` if the size is the smallest that is more than half of the members.
+    /// Returns `true` if the quorum size is a bare majority of the members, such as 3 of 5.
     pub const fn is_majority(self) -> bool {
         self.size == Self::majority(self.members).size
     }

@@ -16,11 +16,11 @@ pub trait Role: Clone {
         output: &mut HandlerOutput,
     );
 
-    /// Resets every variable that is not in stable storage, as a crash does (section 4.3).
+    /// Resets every variable that is not in stable storage, as a crash does.
     fn lose_volatile_state(&mut self, ctx: &ProtocolContext);
 }
 
-/// Whether a scout or commander has reached the paper's `exit()`.
+/// Whether a scout or commander has reached the `exit()` of its pseudocode.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum ThreadStatus {
     Running,
@@ -32,7 +32,7 @@ pub(super) enum ThreadStatus {
 pub struct HandlerOutput {
     /// The outgoing messages with their recipients, in the order sent.
     pub sent: Vec<(ProcessId, Message)>,
-    /// The handler branches that ran, in order.
+    /// The cases of the handlers that ran, such as "rejects the `p1a`", in order.
     pub branches: Vec<HandlerBranch>,
 }
 
@@ -53,7 +53,8 @@ impl HandlerOutput {
         }
     }
 
-    /// Records that `branch` ran. This is a trace for observers; no handler reads it.
+    /// Records that `branch` ran. The record serves to check and explain the step; no handler reads
+    /// it.
     pub fn record_branch(&mut self, branch: impl Into<HandlerBranch>) {
         self.branches.push(branch.into());
     }

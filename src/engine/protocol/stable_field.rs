@@ -1,4 +1,4 @@
-//! The variables that are kept in stable storage (section 4.3).
+//! The variables that are kept in stable storage (section 4.3 of the PMMC paper).
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};

@@ -1,4 +1,4 @@
-//! The acceptor (Figure 4): the fault-tolerant memory of Paxos.
+//! The acceptor (Figure 4 of the PMMC paper): the fault-tolerant memory of Paxos.
 
 use crate::engine::protocol::{
     AcceptorBranch, Ballot, CollectionBranch, HandlerOutput, Message, P2aRule, PValue, ProcessId,
@@ -88,8 +88,9 @@ impl Role for Acceptor {
 // The refinements of section 4, which keep `accepted` small.
 impl Acceptor {
     fn trim_after_vote(&mut self, ctx: &ProtocolContext, vote: PValue, output: &mut HandlerOutput) {
-        // A late `p2a` for a collected slot still gets its vote, or its commander would never exit.
-        // The vote need not be kept, because a leader that hears of `gc_slot` won't use the slot.
+        // A late `p2a` for a garbage-collected slot still gets its vote. Otherwise its commander
+        // would never exit. The vote need not be kept, because a leader that hears of `gc_slot`
+        // won't use the slot.
         if vote.slot < self.gc_slot {
             self.accepted.remove(&vote);
             output.record_branch(CollectionBranch::VoteNotKept);

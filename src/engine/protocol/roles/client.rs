@@ -1,4 +1,5 @@
-//! The client (section 1): sends each command to all replicas and uses the first response.
+//! The client (section 1 of the PMMC paper): sends each command to all replicas and uses the first
+//! response.
 
 use crate::engine::protocol::collections::{SharedMap, SharedSet};
 use crate::engine::protocol::command::{CommandId, OpResult};
@@ -52,12 +53,12 @@ impl Role for Client {
             return;
         };
         let command = *command;
-        let first = !self.responses.contains_key(&command);
-        if first {
+        let is_first = !self.responses.contains_key(&command);
+        if is_first {
             self.pending.remove(&command);
             self.responses.insert(command, result.clone());
         }
-        output.record_branch(ClientBranch::Response { command, first });
+        output.record_branch(ClientBranch::Response { command, first: is_first });
     }
 
     /// A client has no stable storage.

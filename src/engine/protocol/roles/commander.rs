@@ -1,4 +1,4 @@
-//! The commander (Figure 6a): runs phase 2 for one pvalue.
+//! The commander (Figure 6a of the PMMC paper): runs phase 2 for one pvalue.
 
 use crate::engine::protocol::ballot::{Ballot, PValue};
 use crate::engine::protocol::configuration::Configuration;
@@ -46,7 +46,7 @@ impl Commander {
             self.waitfor.remove(acceptor);
             let waitfor = self.waitfor;
             output.record_branch(CommanderBranch::P2bCounted { pvalue, waitfor });
-            // |waitfor| < |acceptors| / 2: all but `waitfor` are a majority.
+            // |waitfor| < |acceptors| / 2: a majority has voted.
             if self.quorum(ctx).is_reached() {
                 output.record_branch(CommanderBranch::P2bQuorum { pvalue });
                 let PValue { slot, command, .. } = pvalue;
@@ -68,8 +68,8 @@ impl Commander {
         ThreadStatus::Exited
     }
 
-    /// Returns the votes that the commander needs, and those that it has counted. It needs a
-    /// majority of its acceptors, unless the run sets another quorum size.
+    /// Returns the tally of votes so far. The commander needs a majority of its acceptors, unless
+    /// the run sets another quorum size.
     pub fn quorum(&self, ctx: &ProtocolContext) -> Quorum {
         ctx.effective_quorum(Phase::Two, self.configuration).waiting_for(self.waitfor)
     }

@@ -1,4 +1,5 @@
-//! The leader (Figure 7): gets a ballot adopted, then gets its proposals accepted in that ballot.
+//! The leader (Figure 7 of the PMMC paper): gets a ballot adopted, then gets its proposals accepted
+//! in that ballot.
 
 mod reconfiguration;
 
@@ -33,17 +34,18 @@ pub struct Leader {
     /// Whether a scout has been spawned for `ballot_num`, so that the next scout needs a higher
     /// ballot.
     pub has_scouted: bool,
-    /// The highest ballot that has preempted `ballot_num`. The leader monitors its owner.
+    /// The highest ballot that has preempted `ballot_num`. The leader pings that ballot's owner,
+    /// its *rival*, to find out when the rival fails.
     pub preempted_by: Option<Ballot>,
-    /// The decisions that its commanders have sent, for a replica that missed one.
+    /// The decisions that the leader's commanders have sent, kept in case a replica missed one.
     pub decisions: SharedMap<Slot, CommandId>,
     /// All earlier slots have been garbage collected, and must not be used again.
     pub gc_slot: Slot,
     /// The highest `slot_out` that each replica has reported, for garbage collection.
     pub slot_outs: BTreeMap<ReplicaId, Slot>,
-    /// The acceptors of each slot as far as the leader knows them, or `None` until a
-    /// reconfiguration is requested. Until then, `active` says all that matters about adoptions,
-    /// and recording more would make the model checker tell equivalent states apart.
+    /// Which *configuration* (set of acceptors) decides each slot, and which have adopted
+    /// `ballot_num`. `None` until a reconfiguration is requested, because tracking this sooner
+    /// would make the model checker tell equivalent states apart.
     configurations: Option<Box<KnownConfigurations>>,
 }
 
@@ -104,7 +106,8 @@ impl Leader {
             self.preempted_by = self.preempted_by.max(Some(by));
             // Figure 7 always retries at once. Section 3 first waits for the rival to fail, and
             // keeps `ballot_num` until then. A late `adopted` can then still activate the leader,
-            // which is safe: the acceptors that have moved on reject its commanders.
+            // which is safe: the acceptors that have adopted the higher ballot reject its
+            // commanders.
             if ctx.options.on_preempted == OnPreempted::Rescout {
                 self.run_for_office(ctx, output);
             }
@@ -198,7 +201,7 @@ impl Role for Leader {
         match *message {
             Message::Propose { slot, command, configuration } => {
                 self.learn_configuration(ctx, configuration, slot, output);
-                // Invariant C1: a collected slot is missing from `proposals`, but it is not free.
+                // Invariant C1: a garbage-collected slot is missing from `proposals`, but not free.
                 if slot < self.gc_slot {
                     output.record_branch(CollectionBranch::ProposalIgnored { slot, command });
                 } else {
@@ -262,7 +265,7 @@ impl Leader {
             known.adopted.insert(configuration);
         }
         output.record_branch(LeaderBranch::Adopted { ballot });
-        self.on_adopted(ctx, pvalues, self.open_slots_of(configuration), output);
+        self.on_adopted(ctx, pvalues, self.uncollected_slots_of(configuration), output);
         self.scout_next_configuration(ctx, output);
     }
 
@@ -327,8 +330,8 @@ impl Leader {
         }
     }
 
-    /// Repeats the `p1a` of an active leader for an acceptor that missed it. The scout has exited,
-    /// and until the acceptor adopts the ballot, it rejects every `p2a`, however often it is sent.
+    /// Repeats the `p1a` of an active leader for an acceptor that missed it. That acceptor rejects
+    /// every `p2a` until it adopts the ballot, and the scout that would ask again has exited.
     pub fn resend_p1a(&self, acceptor: AcceptorId, output: &mut HandlerOutput) {
         let ballot = self.ballot_num;
         output.send(acceptor, Message::P1a { ballot });
@@ -368,22 +371,22 @@ impl Leader {
 
     /// Returns `true` if the leader is active, or is scouting and has not been preempted.
     ///
-    /// [`Self::is_scouting`] is not enough: if a reconfiguration has replaced a scout's acceptors,
-    /// they may never reply, and the scout keeps running after its leader is preempted.
+    /// [`Self::is_scouting`] is not enough: acceptors that a reconfiguration has removed may never
+    /// reply, so a scout that asks them keeps running even after its leader is preempted.
     pub fn is_active_or_campaigning(&self) -> bool {
         self.active || (self.is_scouting() && self.preempted_by.is_none())
     }
 
-    /// Returns `true` if the leader neither leads nor knows a rival, because it has not run for
-    /// office since it started or restarted.
+    /// Returns `true` if the leader neither leads nor knows a rival, because it has not begun an
+    /// election since it started or restarted.
     pub fn is_idle(&self) -> bool {
         !self.is_active_or_campaigning() && self.preempted_by.is_none()
     }
 
     /// Returns the highest known ballot of each leader that this one monitors.
     ///
-    /// A preempted leader monitors its rival. An idle one monitors all its peers, of which it knows
-    /// only the initial ballots.
+    /// A preempted leader monitors its rival. An [idle](Self::is_idle) leader monitors all the
+    /// others, and assumes that they have their initial ballots.
     pub fn monitored_ballots(&self, ctx: &ProtocolContext) -> Vec<Ballot> {
         if !self.is_idle() {
             return self.preempted_by.into_iter().collect();
@@ -435,10 +438,10 @@ impl Leader {
         *reported = slot_out.max(*reported);
         let slot_outs = self.slot_outs.values().copied();
         let gc_slot = ctx.cluster.majority_slot_out(slot_outs);
-        let is_news = gc_slot > self.gc_slot;
+        let has_gc_slot_advanced = gc_slot > self.gc_slot;
         self.collect_garbage(gc_slot, output);
         // A lost `collect` needs no retransmission, because the next one covers it.
-        if is_news && self.active {
+        if has_gc_slot_advanced && self.active {
             output.record_branch(CollectionBranch::CollectSent);
             let acceptors = ctx.acceptors_of(self.latest_configuration());
             output.broadcast(acceptors.iter(), &Message::Collect { gc_slot });

@@ -1,4 +1,5 @@
-//! The replica (Figure 1): proposes client commands and performs decided ones in slot order.
+//! The replica (Figure 1 of the PMMC paper): proposes client commands and performs decided ones in
+//! slot order.
 
 use crate::engine::protocol::{
     CollectionBranch, CommandId, Configuration, Decisions, HandlerOutput, KeyValueStore, Message,
@@ -60,7 +61,7 @@ impl Replica {
         output: &mut HandlerOutput,
     ) {
         if self.decisions.contains_key(&slot) {
-            // Invariant R1 says that it is the same command. The simulator checks that.
+            // By invariant R1, both decisions have the same command. The simulator checks that.
             output.record_branch(ReplicaBranch::DecisionKnown { slot, command });
         } else {
             self.decisions.insert(slot, command);
@@ -71,7 +72,7 @@ impl Replica {
             if let Some(proposed) = self.proposals.remove(&slot)
                 && proposed != decided
                 && !self.requests.contains(&proposed)
-                && !self.is_decided_elsewhere(ctx, proposed)
+                && !self.skips_reproposal_of(ctx, proposed)
             {
                 self.requests.push(proposed);
                 output.record_branch(ReplicaBranch::ProposalDisplaced { slot, proposed });
@@ -117,10 +118,10 @@ impl Replica {
             output.record_branch(ReplicaBranch::SkipDuplicate { slot, command });
         } else {
             output.record_branch(ReplicaBranch::Perform { slot, command });
-            // Figure 1 skips a reconfiguration. We respond to it, so that its client stops
-            // retrying.
+            // Figure 1 sends no response for a reconfiguration command. We do, so that the client
+            // stops retrying.
             self.execute(ctx, command, output);
-            record_if_installed(ctx, slot, command, output);
+            record_reconfiguration(ctx, slot, command, output);
         }
         self.slot_out = slot.next();
     }
@@ -164,7 +165,7 @@ pub(crate) fn respond(
     result: OpResult,
     output: &mut HandlerOutput,
 ) {
-    if let Some(client) = ctx.command(command).and_then(|known| known.client) {
+    if let Some(client) = ctx.command(command).and_then(|command| command.client) {
         output.send(client, Message::Response { command, result });
     }
 }
@@ -178,9 +179,9 @@ impl Role for Replica {
         output: &mut HandlerOutput,
     ) {
         match *message {
-            Message::Request { command } => match self.saved_result(ctx, command) {
+            Message::Request { command } => match self.result_to_resend(ctx, command) {
                 Some(result) => resend_response(ctx, command, result, output),
-                None if self.is_already_proposing(ctx, command) => {
+                None if self.ignores_repeated_request(ctx, command) => {
                     output.record_branch(ReplicaBranch::RequestAlreadyProposed { command });
                 }
                 None => self.on_request(ctx, command, output),
@@ -202,7 +203,8 @@ impl Role for Replica {
 
 // Recovery from lost messages and crashes. Figure 1 assumes reliable channels and no restarts.
 impl Replica {
-    /// Returns `true` if the replica has proposed for `slot_out`, or knows a decision beyond it.
+    /// Returns `true` if the replica lacks the decision of `slot_out`, although it has proposed for
+    /// that slot or knows a later decision.
     pub fn awaits_decision(&self) -> bool {
         let last_decided = self.decisions.keys().next_back();
         let is_decided = self.decisions.contains_key(&self.slot_out);
@@ -238,17 +240,18 @@ impl Replica {
 
     /// Returns the result to send back for a repeated request for `command`, or `None` if the
     /// request is handled as in Figure 1.
-    fn saved_result(&self, ctx: &ProtocolContext, command: CommandId) -> Option<OpResult> {
+    fn result_to_resend(&self, ctx: &ProtocolContext, command: CommandId) -> Option<OpResult> {
         match ctx.options.duplicate_request {
             OnDuplicateRequest::Answer => self.results.get(&command).cloned(),
             OnDuplicateRequest::Propose => None,
         }
     }
 
-    /// Returns `true` if a repeated request for `command` is ignored because it is being proposed.
+    /// Returns `true` if a repeated request for `command` is ignored because the replica is still
+    /// proposing that command.
     ///
     /// Figure 1 gives every retry a slot of its own, which adds load just when the leader is slow.
-    fn is_already_proposing(&self, ctx: &ProtocolContext, command: CommandId) -> bool {
+    fn ignores_repeated_request(&self, ctx: &ProtocolContext, command: CommandId) -> bool {
         ctx.options.duplicate_request == OnDuplicateRequest::Answer
             && self.proposals.values().any(|&proposed| proposed == command)
     }
@@ -258,7 +261,7 @@ impl Replica {
     ///
     /// A replica that has missed decisions proposes for slots that were filled long ago. Figure 1
     /// would then get each of those commands decided twice.
-    fn is_decided_elsewhere(&self, ctx: &ProtocolContext, command: CommandId) -> bool {
+    fn skips_reproposal_of(&self, ctx: &ProtocolContext, command: CommandId) -> bool {
         ctx.options.duplicate_request == OnDuplicateRequest::Answer
             && self.decisions.first_slot_of(command).is_some()
     }
@@ -353,7 +356,7 @@ impl Replica {
 }
 
 /// Records the configuration that `command` installs when it is performed in `slot`, if any.
-fn record_if_installed(
+fn record_reconfiguration(
     ctx: &ProtocolContext,
     slot: Slot,
     command: CommandId,

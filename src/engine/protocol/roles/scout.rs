@@ -1,4 +1,4 @@
-//! The scout (Figure 6b): runs phase 1 for one ballot.
+//! The scout (Figure 6b of the PMMC paper): runs phase 1 for one ballot.
 
 use crate::engine::protocol::ballot::{Ballot, PValue};
 use crate::engine::protocol::collections::SharedSet;
@@ -49,7 +49,7 @@ impl Scout {
             self.waitfor.remove(acceptor);
             let waitfor = self.waitfor;
             output.record_branch(ScoutBranch::P1bCounted { ballot, waitfor });
-            // |waitfor| < |acceptors| / 2: all but `waitfor` are a majority.
+            // |waitfor| < |acceptors| / 2: a majority has promised.
             if self.quorum(ctx).is_reached() {
                 output.record_branch(ScoutBranch::P1bQuorum);
                 let adopted = Message::Adopted {
@@ -70,8 +70,8 @@ impl Scout {
         ThreadStatus::Running
     }
 
-    /// Returns the promises that the scout needs, and those that it has counted. It needs a
-    /// majority of its acceptors, unless the run sets another quorum size.
+    /// Returns the tally of promises so far. The scout needs a majority of its acceptors, unless
+    /// the run sets another quorum size.
     pub fn quorum(&self, ctx: &ProtocolContext) -> Quorum {
         ctx.effective_quorum(Phase::One, self.configuration).waiting_for(self.waitfor)
     }

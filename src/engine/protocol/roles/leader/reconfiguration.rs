@@ -1,7 +1,7 @@
 //! The leader's part in reconfiguration: one ballot, and a phase 1 for each configuration.
 //!
-//! A *configuration* is the set of acceptors that decides a range of slots. Figure 7 is the case of
-//! a single configuration, in which the leader's `configurations` is `None`.
+//! A *configuration* is the set of acceptors that decides a range of slots. Figure 7 of the PMMC
+//! paper is the case of a single configuration, in which the leader's `configurations` is `None`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -23,7 +23,7 @@ impl Leader {
         let last_proposal = self.proposals.last_key_value();
         let end = last_proposal.map(|(slot, _)| (Configuration::Initial, slot.next()));
         self.configurations = Some(Box::new(KnownConfigurations {
-            ends: end.into_iter().collect(),
+            proposed_slot_ends: end.into_iter().collect(),
             adopted: self.adopted_configurations().collect(),
         }));
     }
@@ -59,25 +59,25 @@ impl Leader {
 
     /// Returns the configurations that the leader knows to have adopted `ballot_num`.
     fn adopted_configurations(&self) -> impl Iterator<Item = Configuration> {
-        let recorded = self.configurations.iter().flat_map(|known| &known.adopted);
-        let is_implied = self.configurations.is_none() && self.active;
-        recorded.copied().chain(is_implied.then_some(Configuration::Initial))
+        let recorded_adoptions = self.configurations.iter().flat_map(|known| &known.adopted);
+        let has_initial_adopted = self.configurations.is_none() && self.active;
+        recorded_adoptions.copied().chain(has_initial_adopted.then_some(Configuration::Initial))
     }
 
     /// Returns the configurations that proposals have named, earliest first.
     fn learned_configurations(&self) -> impl DoubleEndedIterator<Item = Configuration> {
-        self.configurations.iter().flat_map(|known| known.ends.keys().copied())
+        self.configurations.iter().flat_map(|known| known.proposed_slot_ends.keys().copied())
     }
 
-    /// Records that no configuration has adopted `ballot_num`, because it is new.
+    /// Records that no configuration has adopted the new `ballot_num` yet.
     pub(super) fn forget_adoptions(&mut self) {
         if let Some(known) = &mut self.configurations {
             known.adopted.clear();
         }
     }
 
-    /// Returns why the adoption of `ballot_num` by `configuration` must be ignored, if it must.
-    /// Figure 7 has no such case, because it spawns one scout per ballot.
+    /// Returns the reason to ignore an `adopted` message from `configuration`, or `None` if the
+    /// adoption counts. Figure 7 needs no such check, because it spawns one scout per ballot.
     pub(super) fn reason_to_ignore_adoption_by(
         &self,
         configuration: Configuration,
@@ -96,7 +96,7 @@ impl Leader {
     }
 
     /// Returns the slots that may belong to `configuration`, and have not been garbage collected.
-    pub(super) fn open_slots_of(&self, configuration: Configuration) -> Range<Slot> {
+    pub(super) fn uncollected_slots_of(&self, configuration: Configuration) -> Range<Slot> {
         let next = self.learned_configurations().find(|&other| other > configuration);
         let end = next.map_or(Slot(u32::MAX), Configuration::first_slot);
         configuration.first_slot().max(self.gc_slot).min(end)..end
@@ -113,9 +113,9 @@ impl Leader {
         let Some(known) = &mut self.configurations else {
             return;
         };
-        let previous = known.latest_unadopted();
+        let previous_unadopted = known.latest_unadopted();
         let new_slots = known.record_configuration_through(ctx, configuration, slot);
-        let is_new_configuration = known.latest_unadopted() != previous;
+        let is_new_configuration = known.latest_unadopted() != previous_unadopted;
         if self.active {
             // Phase 1 may have reported pvalues for slots whose configuration was still unknown.
             for (&slot, &command) in self.proposals.clone().range(new_slots) {
@@ -130,8 +130,8 @@ impl Leader {
         }
     }
 
-    /// Runs phase 1 of `ballot_num` in the latest configuration that has yet to adopt it, if any,
-    /// in place of any scout that is asking another configuration.
+    /// Runs phase 1 of `ballot_num` in the latest configuration that has yet to adopt it, if any.
+    /// The new scout replaces a scout that is asking another configuration.
     pub(super) fn scout_next_configuration(
         &mut self,
         ctx: &ProtocolContext,
@@ -142,12 +142,12 @@ impl Leader {
         else {
             return;
         };
-        if self.open_slots_of(configuration).is_empty() {
+        if self.uncollected_slots_of(configuration).is_empty() {
             return;
         }
         let ballot = self.ballot_num;
-        let running = self.scouts.get(&ballot);
-        if running.is_some_and(|scout| scout.configuration == configuration) {
+        let running_scout = self.scouts.get(&ballot);
+        if running_scout.is_some_and(|scout| scout.configuration == configuration) {
             return;
         }
         output.record_branch(LeaderBranch::ScoutConfiguration { ballot, configuration });
@@ -158,12 +158,12 @@ impl Leader {
 
 /// The configurations that a leader has learned from proposals.
 ///
-/// A leader must not assume that a configuration extends beyond the slots proposed for it, because
-/// it may not have heard of the next one.
+/// A leader must not assume that a configuration extends beyond its highest proposed slot: the next
+/// slot may begin a configuration that the leader has not heard of.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub(super) struct KnownConfigurations {
     /// For each configuration, the slot after the highest one proposed for it.
-    ends: BTreeMap<Configuration, Slot>,
+    proposed_slot_ends: BTreeMap<Configuration, Slot>,
     /// The configurations that have completed phase 1 of `ballot_num`. A preemption does not clear
     /// this: a second phase 1 in one ballot could put a second command in a slot (invariant C1).
     pub(super) adopted: BTreeSet<Configuration>,
@@ -173,18 +173,18 @@ impl KnownConfigurations {
     /// Returns the next configuration to scout. The latest goes first because the acceptors of an
     /// earlier one may have been shut down for good.
     fn latest_unadopted(&self) -> Option<Configuration> {
-        self.iter_latest_first().find(|known| !self.adopted.contains(known))
+        self.iter_latest_first().find(|configuration| !self.adopted.contains(configuration))
     }
 
     /// Returns the configuration that `slot` is known to belong to.
     fn configuration_of(&self, ctx: &ProtocolContext, slot: Slot) -> Option<Configuration> {
         self.iter_latest_first()
-            .find(|known| known.first_slot() <= slot)
-            .filter(|&known| slot < self.end_of_known_slots(ctx, known))
+            .find(|configuration| configuration.first_slot() <= slot)
+            .filter(|&configuration| slot < self.end_of_known_slots(ctx, configuration))
     }
 
-    /// Records that `slot` belongs to `configuration`, and with it all earlier slots from the start
-    /// of that configuration. Returns the slots whose configuration was unknown until now.
+    /// Records that `configuration` extends at least through `slot`. Returns the slots whose
+    /// configuration was unknown until now.
     fn record_configuration_through(
         &mut self,
         ctx: &ProtocolContext,
@@ -193,23 +193,23 @@ impl KnownConfigurations {
     ) -> Range<Slot> {
         let old_end = self.end_of_known_slots(ctx, configuration);
         let new_end = old_end.max(slot.next());
-        self.ends.insert(configuration, new_end);
+        self.proposed_slot_ends.insert(configuration, new_end);
         old_end..new_end
     }
 
     fn iter_latest_first(&self) -> impl Iterator<Item = Configuration> {
-        let learned = self.ends.keys().rev().copied();
+        let learned = self.proposed_slot_ends.keys().rev().copied();
         learned.chain([Configuration::Initial])
     }
 
     /// Returns the slot after the last one that is known to belong to `configuration`.
     fn end_of_known_slots(&self, ctx: &ProtocolContext, configuration: Configuration) -> Slot {
-        let certain = match configuration {
+        let minimum_end = match configuration {
             // No reconfiguration can take effect within the first window.
             Configuration::Initial => ctx.options.first_slot.plus(ctx.options.window),
             Configuration::Installed { first_slot, .. } => first_slot,
         };
-        let learned = self.ends.get(&configuration).copied();
-        learned.map_or(certain, |learned| learned.max(certain))
+        let proposed_end = self.proposed_slot_ends.get(&configuration).copied();
+        proposed_end.map_or(minimum_end, |end| end.max(minimum_end))
     }
 }
