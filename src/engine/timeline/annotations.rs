@@ -61,10 +61,10 @@ impl RunTree {
         start.is_some_and(|start| start != ROOT && self.branch_name(start).is_some())
     }
 
-    /// Like [`Self::branches`], but the first branch is exactly the current one.
+    /// Like [`Self::branches`], but the first branch is the path that undo and redo now follow.
     pub(super) fn branches_with_current_first(&self) -> Vec<BranchInfo> {
         self.split_into_branches(|node| {
-            if self.nodes.is_on_branch(node) {
+            if self.nodes.is_on_current_branch(node) {
                 self.nodes.redo_child(node)
             } else {
                 self.first_child(node)
@@ -148,8 +148,8 @@ impl RunTree {
         }
     }
 
-    /// Returns the nodes that have a caption, on all branches, in the order in which the captions
-    /// were written, except that a node always follows its ancestors.
+    /// Returns the nodes that have a caption, on all branches. The oldest caption comes first,
+    /// except that a node always follows its ancestors.
     pub fn captioned_nodes(&self) -> impl Iterator<Item = NodeId> {
         let mut nodes = IndexSet::new();
         for &node in self.captions.keys() {

@@ -93,7 +93,7 @@ impl<T: Clone> Tree<T> {
         self.entries[node.0].redo_child
     }
 
-    pub(super) fn is_on_branch(&self, node: NodeId) -> bool {
+    pub(super) fn is_on_current_branch(&self, node: NodeId) -> bool {
         self.branch.get(self.depth(node) as usize) == Some(&node)
     }
 
@@ -107,8 +107,9 @@ impl<T: Clone> Tree<T> {
         self.ancestors(node).find(|&id| self.depth(id) <= depth).unwrap_or(ROOT)
     }
 
-    /// Returns the path from the root to `node`, without the nodes up to `depth`.
-    pub(super) fn path_below_depth(&self, depth: u32, node: NodeId) -> Vec<NodeId> {
+    /// Returns the path that starts at depth `depth + 1` and ends at `node`. It is empty if `node`
+    /// is not that deep.
+    pub(super) fn path_deeper_than(&self, depth: u32, node: NodeId) -> Vec<NodeId> {
         let mut path: Vec<_> =
             self.ancestors(node).take_while(|&id| self.depth(id) > depth).collect();
         path.reverse();
@@ -136,11 +137,11 @@ impl<T: Clone> Tree<T> {
         }
         self.cursor = target;
         self.revision += 1;
-        if self.is_on_branch(target) {
+        if self.is_on_current_branch(target) {
             return;
         }
         let mut fork = target;
-        while !self.is_on_branch(fork) {
+        while !self.is_on_current_branch(fork) {
             let parent = self.parent(fork);
             self.entries[parent.0].redo_child = Some(fork);
             fork = parent;

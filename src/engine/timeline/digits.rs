@@ -34,8 +34,9 @@ impl Bundle {
 /// The message that each of the keys 1 to 9 delivers.
 ///
 /// - In a [`Bundle`], only the oldest deliverable message has a digit.
-/// - As an exception, a new message that brings its bundle to two gets a digit of its own. It loses
-///   the digit if the bundle grows to three, or if a crash or partition blocks its delivery.
+/// - As an exception, a newly sent message gets its own digit if the bundle then has just two
+///   messages. It loses the digit if the bundle grows to three, or if a crash or partition blocks
+///   its delivery.
 /// - When a message is gone, its digit passes to the next message of its bundle, or else to its
 ///   reply.
 /// - If all nine digits are in use, further messages wait for a free digit.

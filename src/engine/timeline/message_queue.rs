@@ -28,7 +28,7 @@ pub struct InFlightMessage<'a> {
 pub(super) struct MessageQueue {
     /// Keyed by the step that sent the message, and by its order within that step.
     messages: OrdMap<(u32, usize), Arc<Envelope>>,
-    /// Which of the keys 1 to 9 delivers which message.
+    /// Each message's *digit*: the key from 1 to 9 that the user presses to deliver it.
     pub(super) digits: Digits,
     /// The row on screen of each message that has a digit.
     pub(super) rows: Rows,
@@ -65,21 +65,21 @@ impl MessageQueue {
     pub(super) fn new(world: &World) -> Self {
         let mut queue = Self::default();
         queue.push_messages(0, world.network().all_copies());
-        queue.renumber(world, |_| true);
+        queue.reassign_digits(world, |_| true);
         queue
     }
 
     /// Returns the queue after `step`, which is step `number` of its run.
     pub(super) fn after_step(&self, number: u32, step: &Step) -> Self {
         let world = &step.after.world;
-        let target = step.action.envelope();
+        let acted_on_message = step.action.envelope();
         let just_sent: BTreeSet<_> = step.messages_put_in_flight().collect();
         let mut next = self.clone();
         for (key, envelope) in &self.messages {
             let envelope = &**envelope;
-            // Delivering or dropping `target` removes no other message, so the others need no
-            // lookup in the network.
-            let may_be_gone = target.is_none_or(|target| target == envelope);
+            // Delivering or dropping one message removes no other, so the others need no lookup in
+            // the network.
+            let may_be_gone = acted_on_message.is_none_or(|message| message == envelope);
             let is_gone = may_be_gone && !world.network().contains(envelope);
             if is_gone || just_sent.contains(envelope) {
                 next.messages.remove(key);
@@ -90,7 +90,7 @@ impl MessageQueue {
             .messages
             .iter()
             .filter(|(_, envelope)| !world.is_held(envelope))
-            .map(|((sent, _), envelope)| (envelope, *sent == number));
+            .map(|((sent_at_step, _), envelope)| (envelope, *sent_at_step == number));
         next.digits.update(deliverable.collect());
         next.rows = self.rows.updated_for(&next.digits);
         next
@@ -102,8 +102,9 @@ impl MessageQueue {
             .map(|(&(sent_at_step, _), envelope)| InFlightMessage { envelope, sent_at_step })
     }
 
-    /// Returns the oldest deliverable message of the most urgent [`LinkPriority`]. The messages of
-    /// a slow node come after the others, and those from a node that has crashed come last.
+    /// Returns the oldest deliverable message of the most urgent [`LinkPriority`]. Messages to or
+    /// from a slowed-down node come after the others, and messages from a node that has crashed
+    /// come last.
     ///
     /// The priority depends only on the sender and the receiver, so every link stays in order.
     pub(super) fn next_to_deliver(&self, world: &World) -> Option<&Envelope> {
@@ -124,7 +125,7 @@ impl MessageQueue {
     }
 
     /// Reassigns the digits from 1, oldest first, to the messages that satisfy `is_shown`.
-    pub(super) fn renumber(&mut self, world: &World, is_shown: impl Fn(&Envelope) -> bool) {
+    pub(super) fn reassign_digits(&mut self, world: &World, is_shown: impl Fn(&Envelope) -> bool) {
         let deliverable = self
             .messages
             .values()

@@ -33,7 +33,7 @@ impl Plan {
         Self { queued: actions.split_off(count.min(actions.len())), ..Self::immediate(actions) }
     }
 
-    /// Returns a plan that queues the steps after the current state of `run`, with their captions.
+    /// Returns a plan that queues the steps that `run` could redo, with their captions.
     pub fn of_steps_ahead(run: &RunTree) -> Self {
         let mut plan = Self::default();
         let nodes = (run.step_number() + 1..).map_while(|step| run.node_at_step(step));

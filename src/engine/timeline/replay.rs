@@ -6,12 +6,12 @@
 //!
 //! - An added process imitates an old one, its [template](Templates). Its messages are delivered or
 //!   dropped together with the template's, and it joins the template's side of a partition.
-//! - Where a leader reached a quorum in the original, it may need more replies in the replay.
-//!   Before the next step, it gets replies from the added acceptors, or replies that the original
-//!   delivers later. If there aren't enough, the replay stops early.
+//! - A leader that reached a quorum in the original run may need more replies in the replay. They
+//!   are delivered before the next step, and are either from added acceptors or moved up from later
+//!   in the run. If there aren't enough, the replay stops early.
 //!
-//! If the original's current step is what completed the quorum, those extra replies are only
-//! planned, so the user sees that the leader would still be waiting.
+//! If the original's current step is what completed the quorum, those extra replies are left for
+//! the user to step through, so the user sees that the leader would still be waiting.
 
 use std::cmp::max_by_key;
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,12 +34,11 @@ use crate::engine::sim::{Action, Envelope, Setup, SetupError, Step, World};
 pub struct Replay {
     /// The new run, at the step that corresponds to the current one of the original.
     pub run: RunTree,
-    /// The steps that complete `missing_quorum`, followed by the original's steps after its current
-    /// step.
+    /// The steps still to take: first the replies that `missing_quorum` lacks, and then any steps
+    /// that the user had undone in the original.
     pub plan: Plan,
-    /// `steps_before[i]` is the length of the new run just before it replays the original's step
-    /// `i`, counted from 0. Skipped steps have an entry too. The list ends where the replay
-    /// stopped.
+    /// For each step of the original, the length of the new run just before that step was replayed.
+    /// Skipped steps have an entry too. The list ends where the replay stopped.
     pub steps_before: Vec<u32>,
     /// The processes that no longer exist, and whose steps were therefore left out.
     pub left_out: BTreeSet<ProcessId>,
@@ -54,16 +53,16 @@ pub struct Replay {
 /// A quorum of replies that a leader is still waiting for.
 #[derive(Clone, Copy, Debug)]
 pub struct MissingQuorum {
-    /// The request that needs more replies.
+    /// The scout or commander that needs more replies.
     pub round_trip: RoundTrip,
     /// The replies that the leader has, and the number that it needs.
     pub quorum: Quorum,
 }
 
-/// The work of one scout or commander: a request to the acceptors, and their replies.
+/// Identifies the work of one scout or commander: phase 1 of a ballot, or phase 2 for one slot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct RoundTrip {
-    /// The ballot of the request.
+    /// The ballot of the scout or commander.
     pub ballot: Ballot,
     /// The slot of a commander, or `None` in phase 1.
     pub slot: Option<Slot>,
@@ -79,8 +78,8 @@ struct MessageKey {
 }
 
 impl Replay {
-    /// Replays the current branch of `original`, starting from `setup`. The new run has no clock
-    /// and no captions.
+    /// Replays the current branch of `original`, starting from `setup`. The times and captions of
+    /// its steps are not copied.
     ///
     /// # Errors
     ///
@@ -92,8 +91,9 @@ impl Replay {
         if replay.reaches_step(original.branch_length()) {
             return Ok(replay);
         }
-        // Try again without imitating drops. With four acceptors, a quorum is three, so a leader
-        // that loses its message to A2 can't also afford to lose the one to A3.
+        // Try again, this time dropping no messages of the added processes. With four acceptors, a
+        // quorum is three, so a leader that loses its message to A2 can't also afford to lose the
+        // message to its imitator A3.
         let with_fewer_drops = Self::attempt(original, setup, false)?;
         Ok(max_by_key(with_fewer_drops, replay, |attempt| attempt.steps_before.len()))
     }
@@ -125,7 +125,7 @@ impl Replay {
             templates: Templates::new(original.setup().cluster, setup.cluster, &steps),
             imitates_drops,
             surplus_replies: Vec::new(),
-            last_delivery: deliveries.collect(),
+            last_delivery_index: deliveries.collect(),
         };
         if past.iter().try_for_each(|step| replayer.replay_step(step)).is_continue() {
             replayer.plan_ahead(future);
@@ -147,6 +147,7 @@ fn preserved_command_names(original: &RunTree, cluster: Cluster) -> Vec<CommandN
     if steps.iter().all(is_replayed) {
         return original.setup().names.clone();
     }
+    // A step such as `propose L0 1 A` names its own command, so it needs no entry.
     steps.retain(|step| step.action.proposed_name().is_none());
     steps
         .into_iter()
@@ -166,7 +167,7 @@ struct Replayer {
     /// before the next step.
     surplus_replies: Vec<Action>,
     /// For each message, the index of the last step that delivers it in the original.
-    last_delivery: BTreeMap<MessageKey, usize>,
+    last_delivery_index: BTreeMap<MessageKey, usize>,
 }
 
 impl Replayer {
@@ -177,11 +178,11 @@ impl Replayer {
             _ = self.apply(delivery);
         }
         self.complete_quorum()?;
-        let steps_before = self.replay.run.step_number();
+        let length_before = self.replay.run.step_number();
         // The added processes go first, so that the replay ends on the same step as the original.
         self.repeat_for_imitators(step);
-        self.repeat(step)?;
-        self.replay.steps_before.push(steps_before);
+        self.repeat_original_action(step)?;
+        self.replay.steps_before.push(length_before);
         let Some(key) = MessageKey::delivered_by(step) else {
             return ControlFlow::Continue(());
         };
@@ -191,7 +192,7 @@ impl Replayer {
         ControlFlow::Continue(())
     }
 
-    /// Takes the `future` steps of the original on a copy, and makes them the plan.
+    /// Replays the `future` steps of the original on a copy, and stores them in [`Replay::plan`].
     fn plan_ahead(&mut self, future: &[&Step]) {
         let mut ahead = self.clone();
         _ = future.iter().try_for_each(|step| ahead.replay_step(step));
@@ -220,7 +221,7 @@ impl Replayer {
             let may_help = |key: MessageKey| {
                 self.templates.is_added(key.acceptor) || self.is_delivered_later(key)
             };
-            let Some(envelope) = self.next_message(round_trip, may_help) else {
+            let Some(envelope) = self.next_message_toward_quorum(round_trip, may_help) else {
                 return ControlFlow::Break(());
             };
             self.apply(Action::Deliver(envelope))?;
@@ -230,7 +231,7 @@ impl Replayer {
     }
 
     /// Applies the action of `step`, unless its process or its message doesn't exist in this run.
-    fn repeat(&mut self, step: &Step) -> ControlFlow<()> {
+    fn repeat_original_action(&mut self, step: &Step) -> ControlFlow<()> {
         let world = self.replay.run.world();
         let mut action = step.action.clone();
         let receiver = action.envelope().map(|envelope| envelope.to);
@@ -242,7 +243,8 @@ impl Replayer {
         if let Action::Partition(partition) = &action
             && world.cluster().is_colocated == step.before.world.cluster().is_colocated
         {
-            let template_of = |machine| self.templates.of_machine(machine, &step.before.world);
+            let template_of =
+                |machine| self.templates.template_of_machine(machine, &step.before.world);
             action = partition
                 .extended_to(world.cluster(), template_of)
                 .map_or(Action::Heal, Action::Partition);
@@ -281,7 +283,7 @@ impl Replayer {
 
     /// Applies to each added process the action that `step` applies to its template, if possible.
     fn repeat_for_imitators(&mut self, step: &Step) {
-        let template_of = |process| self.templates.of(process, &step.before.world);
+        let template_of = |process| self.templates.template_of(process, &step.before.world);
         let actions: Vec<_> = match &step.action {
             Action::Deliver(envelope) => {
                 self.imitated_messages(envelope, template_of).map(Action::Deliver).collect()
@@ -311,9 +313,9 @@ impl Replayer {
         // If `step` completed a quorum in the original, it should be the step that does so here
         // too. An added acceptor's reply that would complete the quorum first is postponed.
         let round_trip = MessageKey::delivered_by(step).map(|key| key.round_trip);
-        let completed = round_trip.filter(|round_trip| round_trip.is_completed_by(step));
+        let completed_phase = round_trip.filter(|round_trip| round_trip.is_completed_by(step));
         for action in actions {
-            let missing_quorum = completed
+            let missing_quorum = completed_phase
                 .and_then(|round_trip| round_trip.missing_quorum_in(self.replay.run.world()));
             if missing_quorum.is_some_and(|awaited| awaited.quorum.missing() == 1) {
                 self.surplus_replies.push(action);
@@ -330,10 +332,10 @@ impl Replayer {
         original: &Envelope,
         template_of: impl Fn(ProcessId) -> ProcessId,
     ) -> impl Iterator<Item = Envelope> {
-        let with_imitators = |end| {
+        let with_imitators = |template| {
             let imitators =
-                self.templates.added_processes().filter(|&added| template_of(added) == end);
-            once(end).chain(imitators).collect_vec()
+                self.templates.added_processes().filter(|&added| template_of(added) == template);
+            once(template).chain(imitators).collect_vec()
         };
         // The first pair is the link of `original` itself.
         let links = iproduct!(with_imitators(original.from), with_imitators(original.to)).skip(1);
@@ -347,10 +349,10 @@ impl Replayer {
         })
     }
 
-    /// Returns a deliverable message that advances `round_trip`, or phase 1 of the same ballot, and
-    /// satisfies `is_allowed`. Rejections are skipped, because they could preempt a leader that
-    /// carries on in the original.
-    fn next_message(
+    /// Returns a deliverable message that satisfies `is_allowed`. It belongs to `round_trip`
+    /// or to phase 1 of the same ballot. Rejections are skipped, because they could preempt a
+    /// leader that carries on in the original.
+    fn next_message_toward_quorum(
         &self,
         round_trip: RoundTrip,
         is_allowed: impl Fn(MessageKey) -> bool,
@@ -377,17 +379,17 @@ impl Replayer {
 
     fn is_delivered_later(&self, key: MessageKey) -> bool {
         let next_index = self.replay.steps_before.len();
-        self.last_delivery.get(&key).is_some_and(|index| *index >= next_index)
+        self.last_delivery_index.get(&key).is_some_and(|index| *index >= next_index)
     }
 }
 
-/// Returns `true` if two messages play the same part in the original and in the replay. Decisions
-/// and messages of the two phases may differ in their commands and reported pvalues.
+/// Returns `true` if two messages play the same part in the original and in the replay. A decision,
+/// p1b, p2a or p2b may have another command or other pvalues than its counterpart.
 fn is_counterpart(one: &Message, other: &Message) -> bool {
     let header = |message: &Message| (message.kind(), message.request_ballot(), message.slot());
     let may_contents_differ = one.request_ballot().is_some() || one.kind() == MessageKind::Decision;
-    // Leaving out a command shifts the ids of later commands, so `==` would fail. The text of a
-    // message has the commands' names, which are preserved.
+    // Leaving out a command shifts the ids of later commands, so `==` would fail. The messages are
+    // compared as text, which has the commands' names instead of their ids.
     header(one) == header(other) && (may_contents_differ || one.to_string() == other.to_string())
 }
 
@@ -423,7 +425,7 @@ impl MessageKey {
 }
 
 impl RoundTrip {
-    /// Returns `None` if the leader is not waiting for the replies of this round trip.
+    /// Returns `None` if the leader is not waiting for replies in this phase instance.
     fn missing_quorum_in(self, world: &World) -> Option<MissingQuorum> {
         let leader = &world.leader(self.ballot.leader)?.state;
         let quorum = match self.slot {
@@ -439,7 +441,7 @@ impl RoundTrip {
         Some(MissingQuorum { round_trip: self, quorum })
     }
 
-    /// Returns `true` if `step`, a delivery in this round trip, gives the leader its quorum.
+    /// Returns `true` if `step`, a delivery in this phase instance, gives the leader its quorum.
     fn is_completed_by(self, step: &Step) -> bool {
         let reply = step.action.envelope();
         let is_rejection = reply.is_some_and(|reply| reply.message.is_rejection());

@@ -23,8 +23,8 @@ pub struct RivalCommands {
     /// The active leader and the rival, in that order. One acceptor votes for the active leader's
     /// command.
     pub contenders: [Contender; 2],
-    /// The immediate steps give the leaders their commands. The queued steps cast the one vote, and
-    /// then run the rival's phase 1.
+    /// The leaders get their commands at once. The user then steps through the single vote and the
+    /// rival's phase 1.
     pub plan: Plan,
 }
 
@@ -74,32 +74,32 @@ impl RivalCommands {
             .id;
         let rival = pick_rival(world, leader)?;
         let no_voter = NoRivalCommands::NoVoter(leader);
-        let voter = last_to_promise(world, leader, rival).ok_or(no_voter)?;
+        let voter = pick_voter(world, leader, rival).ok_or(no_voter)?;
 
         let slot = first_unused_slot(&idle);
-        let proposed =
+        let after_proposals =
             [propose_through_replicas, propose_directly].into_iter().find_map(|propose| {
                 let run = propose(idle.clone(), slot, [leader, rival])?;
                 let [first, second] =
-                    [leader, rival].map(|id| Contender::find(run.world(), id, slot));
+                    [leader, rival].map(|id| Contender::for_slot(run.world(), id, slot));
                 Some((run, [first?, second?]))
             });
-        let (run, contenders) = proposed.ok_or(NoRivalCommands::NoProposals)?;
+        let (run, contenders) = after_proposals.ok_or(NoRivalCommands::NoProposals)?;
         let mut plan = Plan::immediate(run.actions().split_off(start.step_number() as usize));
 
-        // The voter's p2b is not delivered. `plan_preemption` has the rival first ask the acceptors
-        // that the old leader is waiting for, and the voter must be among them.
+        // The voter's p2b stays in flight, so the old leader keeps waiting for it. Otherwise the
+        // rival might not ask the voter: `plan_preemption` prefers acceptors that are awaited.
         let mut world = run.world().clone();
         let p2a =
             world.network().find_on_link(leader, voter, |message| message.slot() == Some(slot));
         let vote = Action::Deliver(p2a.ok_or(no_voter)?.clone());
         world.apply(&vote).map_err(|_| no_voter)?;
         plan.queued.push(vote);
-        let ballot = world.leader_state(leader).ballot_num;
+        let old_ballot = world.leader_state(leader).ballot_num;
         let takeover = plan_preemption(&world, leader)?.into_iter();
         plan.queued.extend(takeover.take_while(|action| {
-            let rival = world.leader_state(rival);
-            let has_won = rival.active && rival.ballot_num > ballot;
+            let rival_state = world.leader_state(rival);
+            let has_won = rival_state.active && rival_state.ballot_num > old_ballot;
             !has_won && world.apply(action).is_ok()
         }));
         Ok(Self { slot, contenders, plan })
@@ -107,19 +107,19 @@ impl RivalCommands {
 }
 
 impl Contender {
-    fn find(world: &World, leader: LeaderId, slot: Slot) -> Option<Self> {
+    fn for_slot(world: &World, leader: LeaderId, slot: Slot) -> Option<Self> {
         let command = *world.leader_state(leader).proposals.get(&slot)?;
         Some(Self { leader, command })
     }
 }
 
 fn first_unused_slot(run: &RunTree) -> Slot {
-    let proposed = run
+    let last_proposed_slots = run
         .world()
         .leaders()
         .iter()
-        .filter_map(|node| node.state.proposals.keys().next_back().copied());
-    let last = proposed.chain(run.history().last_slot()).max();
+        .filter_map(|leader| leader.state.proposals.keys().next_back().copied());
+    let last = last_proposed_slots.chain(run.history().last_slot()).max();
     last.map_or(run.world().context().options.first_slot, Slot::next)
 }
 
@@ -129,9 +129,12 @@ fn propose_through_replicas(
     leaders: [LeaderId; 2],
 ) -> Option<RunTree> {
     // A replica that lags would propose for an old slot.
-    let up_to_date =
-        run.world().replicas().iter().filter(|node| node.up && node.state.slot_out == slot);
-    let replicas: [_; 2] = up_to_date.map(|node| node.state.id).next_array()?;
+    let up_to_date = run
+        .world()
+        .replicas()
+        .iter()
+        .filter(|replica| replica.up && replica.state.slot_out == slot);
+    let replicas: [_; 2] = up_to_date.map(|replica| replica.state.id).next_array()?;
     for (replica, leader) in replicas.into_iter().zip(leaders) {
         let request = next_client_request(run.world())?;
         run.apply(Action::Submit(request.client, request.op)).ok()?;
@@ -151,12 +154,12 @@ fn propose_directly(mut run: RunTree, slot: Slot, leaders: [LeaderId; 2]) -> Opt
 
 /// Returns the acceptor whose p1b will complete the phase 1 of `rival`. If that acceptor casts the
 /// vote, a single step shows both the reported vote and its effect on the rival's proposal.
-fn last_to_promise(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
+fn pick_voter(world: &World, leader: LeaderId, rival: LeaderId) -> Option<AcceptorId> {
     let quorum = world.context().effective_quorum(Phase::One, world.current_configuration());
-    let reachable = quorum.members().filter(|acceptor| world.can_reach(leader, acceptor));
-    let shared = reachable.filter(|acceptor| world.can_reach(rival, acceptor));
-    // With quorums that don't overlap, the rival may never hear of the vote.
-    shared.iter().take(quorum.size()).last().or(reachable.iter().next())
+    let reached_by_leader = quorum.members().filter(|acceptor| world.can_reach(leader, acceptor));
+    let reached_by_both = reached_by_leader.filter(|acceptor| world.can_reach(rival, acceptor));
+    // If no acceptor is reached by both leaders, the rival won't hear of the vote.
+    reached_by_both.iter().take(quorum.size()).last().or(reached_by_leader.iter().next())
 }
 
 /// Delivers the last step's broadcast to `receiver`, and drops the other copies.

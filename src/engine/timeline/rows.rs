@@ -12,7 +12,7 @@
 //! ```
 //!
 //! A *crowd* is more messages than anyone can read. In a crowd, the screen draws most of the
-//! messages at the acceptors as dots.
+//! messages at the acceptors as dots, without text.
 //!
 //! The rows are stored with each state, so a state looks the same after an undo or a jump.
 
@@ -24,7 +24,8 @@ use crate::engine::sim::Envelope;
 
 /// The number of labels that fit above an acceptor on a screen of 30 rows.
 const ROWS_PER_PROCESS: u8 = 4;
-/// With more digits in use, the messages are a crowd. Six allow two broadcasts to three acceptors.
+/// With more digits in use, the messages are a crowd. Six digits cover two broadcasts to three
+/// acceptors.
 const MAX_UNCROWDED_DIGITS: usize = 6;
 
 /// The row of each digit, and whether the messages are a crowd.
@@ -64,7 +65,8 @@ impl Rows {
         for (place, anchor) in places.iter_mut().zip(anchors) {
             place.take_if(|(old_anchor, _)| {
                 let has_left_anchor = Some(*old_anchor) != anchor;
-                // At the end of a crowd, an acceptor's only label is already drawn in row 0.
+                // In a crowd, a small screen draws an acceptor's only label in row 0. It should
+                // stay there when the crowd ends.
                 let needs_first_row = has_crowd_ended && is_acceptor(old_anchor);
                 has_left_anchor || needs_first_row
             });

@@ -28,19 +28,19 @@ const COSTS_CHECKPOINT_INTERVAL: u32 = 32;
 /// Maximum number of steps in all branches together, which limits a tree to about 300 MB.
 const MAX_STEPS: usize = 25_000;
 
-/// Maximum number of events in all branches together. A typical step has three, but a single
-/// election or resend can have thousands.
+/// Maximum number of events, such as sent messages, in all branches together. A typical step has
+/// three, but a single election or resend can have thousands.
 const MAX_EVENTS: usize = 250_000;
 
-/// Maximum number of messages in flight, summed over all steps. A step takes time in proportion to
-/// their number, so this limits how long a file takes to load.
+/// Maximum number of messages in flight, summed over all steps. The time to compute a step grows
+/// with the messages in flight, so this limits how long a file takes to load.
 const MAX_IN_FLIGHT_SUM: usize = 20_000_000;
 
 /// All runs tried from one initial state, and the current position among them.
 ///
 /// The *current branch* is the path from the initial state through the current state to where
-/// repeated [`Self::forward`] calls would end. Moving along it and looking up its steps take
-/// constant time.
+/// repeated [`Self::forward`] calls would end. Its steps after the current state are *ahead*.
+/// Moving along the branch and looking up its steps take constant time.
 ///
 /// # Examples
 ///
@@ -100,8 +100,8 @@ impl RunTree {
     ///
     /// # Errors
     ///
-    /// Returns [`NotEnabled`] if `action` is not enabled or the run is full. The tree is then
-    /// unchanged.
+    /// Returns [`NotEnabled`] if `action` is not enabled or the tree [is full](Self::is_full). The
+    /// tree is then unchanged.
     pub fn apply(&mut self, action: Action) -> Result<(), NotEnabled> {
         self.apply_at_time(Duration::ZERO, action)
     }
@@ -111,7 +111,7 @@ impl RunTree {
     ///
     /// # Errors
     ///
-    /// Returns [`NotEnabled`] if `action` is not enabled or the run is full.
+    /// Returns [`NotEnabled`] if `action` is not enabled or the tree [is full](Self::is_full).
     pub fn apply_at_time(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled> {
         if self.move_to_existing_child(time, &action) {
             return Ok(());
@@ -152,7 +152,7 @@ impl RunTree {
     /// recomputing them. Both runs must be identical up to this tree's current step.
     pub fn copy_steps_from(&mut self, other: &Self, until: u32) {
         let end = other.nodes.ancestor_at(other.current_node_id(), until);
-        for node in other.nodes.path_below_depth(self.step_number(), end) {
+        for node in other.nodes.path_deeper_than(self.step_number(), end) {
             if let Some(step) = &other.nodes[node].step
                 && !self.move_to_existing_child(Duration::ZERO, &step.action)
             {
@@ -166,7 +166,7 @@ impl RunTree {
         let timing = self.clock().map(|clock| (clock.effective_step_time(time), clock.settings()));
         let is_same = |child: &NodeId| {
             let child = &self.nodes[*child];
-            let clock = child.clock.as_deref();
+            let clock = child.clock_after_step.as_deref();
             child.action() == Some(action)
                 && clock.map(|clock| (clock.now(), clock.settings())) == timing
         };
@@ -232,11 +232,11 @@ impl RunTree {
     /// steps from this state inherit the new digits.
     pub fn renumber_messages(&mut self, is_shown: impl Fn(&Envelope) -> bool) {
         let mut queue = self.nodes.current().message_queue.clone();
-        queue.renumber(self.world(), is_shown);
+        queue.reassign_digits(self.world(), is_shown);
         self.nodes.current_mut().message_queue = queue;
     }
 
-    /// Returns the messages and message delays spent up to the current state.
+    /// Returns what the run has cost so far, in messages and in message delays.
     pub fn costs(&self) -> RunCosts {
         let checkpoint = self.nodes.ancestors(self.current_node_id()).find_map(|node| {
             let costs = self.nodes[node].costs_checkpoint.as_deref()?;
@@ -285,14 +285,14 @@ impl RunTree {
     /// node. Returns `None` if the current run doesn't pass through `from`.
     pub fn steps_since_node(&self, from: NodeId) -> Option<Vec<(NodeId, &Step)>> {
         let step = self.step_number_of(from);
-        let is_reached = self.nodes.is_on_branch(from) && step <= self.step_number();
+        let is_reached = self.nodes.is_on_current_branch(from) && step <= self.step_number();
         is_reached.then(|| self.steps_after_step_number(step).collect())
     }
 
     /// Returns the steps from the initial state to `node`, which must be from this tree.
     pub fn steps_to_node(&self, node: NodeId) -> Vec<&Step> {
         self.nodes
-            .path_below_depth(0, node)
+            .path_deeper_than(0, node)
             .into_iter()
             .filter_map(|node| self.nodes[node].step.as_deref())
             .collect()
@@ -306,10 +306,10 @@ impl RunTree {
 
     /// Returns the nodes after step number `step`, up to the current one.
     pub(super) fn path_after_step(&self, step: u32) -> Vec<NodeId> {
-        self.nodes.path_below_depth(step, self.current_node_id())
+        self.nodes.path_deeper_than(step, self.current_node_id())
     }
 
-    /// Returns the votes so far that completed a quorum for a new command, newest first.
+    /// Returns, for each chosen slot and command, the vote that got it chosen, newest first.
     pub fn quorum_completing_votes(&self) -> impl Iterator<Item = PValue> {
         self.nodes.current().marks.iter().rev().filter_map(|mark| match mark.kind {
             MarkKind::Chosen(pvalue) => Some(pvalue),
@@ -351,7 +351,7 @@ impl RunTree {
     /// Returns the virtual time of the step that leads to `node`, or `None` if it is untimed. Time
     /// starts at zero whenever timed mode is turned on.
     pub fn time_at_node(&self, node: NodeId) -> Option<Duration> {
-        Some(self.nodes[node].clock.as_ref()?.now())
+        Some(self.nodes[node].clock_after_step.as_ref()?.now())
     }
 
     /// Returns the node that [`Self::forward`] would move to.
@@ -444,10 +444,10 @@ pub(super) struct Node {
     marks: imbl::Vector<TimelineMark>,
     /// The costs since the root. Only some nodes store them, to save memory.
     costs_checkpoint: Option<Arc<RunCosts>>,
-    /// The clock after `step`, or `None` if the step is untimed.
-    pub(super) clock: Option<Arc<Clock>>,
-    /// The clock for new steps from this node. Equal to `clock` unless the timing was changed here.
-    pub(super) next_clock: Option<Arc<Clock>>,
+    /// `None` if the step is untimed.
+    pub(super) clock_after_step: Option<Arc<Clock>>,
+    /// Equal to `clock_after_step`, unless the timing was changed at this node.
+    pub(super) clock_for_new_steps: Option<Arc<Clock>>,
     pub(super) message_queue: MessageQueue,
 }
 
@@ -459,16 +459,16 @@ impl Node {
             undo_position: UndoGroupPosition::Ungrouped,
             marks: imbl::Vector::new(),
             costs_checkpoint: None,
-            clock: None,
-            next_clock: None,
+            clock_after_step: None,
+            clock_for_new_steps: None,
             message_queue: MessageQueue::new(world),
         }
     }
 
-    /// Creates the child that `step`, which is step `number` of its run, leads to at `time`.
+    /// Creates the child for `step`, which happens at `time` and is step `number` of its run.
     fn new_child(&self, number: u32, time: Duration, step: Arc<Step>) -> Self {
         let mut line = format_action(&step.action, &step.before.world);
-        let mut clock = self.next_clock.clone();
+        let mut clock = self.clock_for_new_steps.clone();
         if let Some(clock) = clock.as_mut().map(Arc::make_mut) {
             clock.observe(time, &step.action, &step.events, &step.after.world);
             line = self.timed_line_of_child(clock, line).to_string();
@@ -480,9 +480,9 @@ impl Node {
             undo_position: UndoGroupPosition::Ungrouped,
             marks,
             costs_checkpoint: None,
-            next_clock: clock.clone(),
+            clock_for_new_steps: clock.clone(),
             message_queue: self.message_queue.after_step(number, &step),
-            clock,
+            clock_after_step: clock,
             step: Some(step),
         }
     }
@@ -490,7 +490,7 @@ impl Node {
     /// Prefixes `actions` with the time on `clock` and the settings that have changed. The first
     /// timed step lists every setting, so that a saved run doesn't depend on the defaults.
     fn timed_line_of_child(&self, clock: &Clock, actions: String) -> TimedLine {
-        let settings = match &self.clock {
+        let settings = match &self.clock_after_step {
             Some(earlier) => clock.settings().changes_since(earlier.settings()),
             None => clock.settings().all().to_vec(),
         };
@@ -516,7 +516,7 @@ impl RunTree {
         if settings.as_ref() == self.clock().map(Clock::settings) {
             return Ok(());
         }
-        let clock = match (settings, &self.nodes.current().clock) {
+        let clock = match (settings, &self.nodes.current().clock_after_step) {
             (None, _) => None,
             (Some(settings), None) => Some(Arc::new(Clock::new(settings, self.world())?)),
             (Some(settings), Some(clock)) if settings == *clock.settings() => {
@@ -526,26 +526,26 @@ impl RunTree {
                 Some(Arc::new(clock.with_settings(settings, self.world())?))
             }
         };
-        self.nodes.current_mut().next_clock = clock;
+        self.nodes.current_mut().clock_for_new_steps = clock;
         Ok(())
     }
 
-    /// Returns the number of the first step so far that happened later than the time at which the
-    /// clock had scheduled its next action.
+    /// Returns the number of the first step that skipped over a scheduled action, such as a crash
+    /// at 90 ms while a delivery was still due at 50 ms.
     pub fn first_step_that_skips_time(&self) -> Option<u32> {
-        let late = self.path_after_step(0).into_iter().find(|&id| {
+        let late_node = self.path_after_step(0).into_iter().find(|&id| {
             let (node, parent) = (&self.nodes[id], &self.nodes[self.nodes.parent(id)]);
-            let (Some(step), Some(before)) = (&node.step, &parent.next_clock) else {
+            let (Some(step), Some(clock)) = (&node.step, &parent.clock_for_new_steps) else {
                 return false;
             };
-            let due = before.next_action(&step.before.world);
+            let due = clock.next_action(&step.before.world);
             due.is_some_and(|(due, _)| Some(due) < self.time_at_node(id))
         });
-        late.map(|id| self.step_number_of(id))
+        late_node.map(|id| self.step_number_of(id))
     }
 
     /// Returns the clock of the current state, or `None` in untimed mode.
     pub fn clock(&self) -> Option<&Clock> {
-        self.nodes.current().next_clock.as_deref()
+        self.nodes.current().clock_for_new_steps.as_deref()
     }
 }

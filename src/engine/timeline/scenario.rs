@@ -16,7 +16,7 @@ use crate::engine::syntax::{
 };
 
 /// Replays every branch of `scenario` and moves to its saved position. If no position was saved,
-/// the tree is at the initial state, with all the steps ahead.
+/// the tree is at the initial state, and every step can be redone.
 ///
 /// # Errors
 ///
@@ -36,48 +36,54 @@ pub fn run_from_scenario(scenario: &Scenario) -> Result<RunTree, FieldError> {
 pub fn run_from_scenario_until_error(
     scenario: &Scenario,
 ) -> Result<(RunTree, Option<FieldError>), FieldError> {
-    let root = FieldPath::ROOT;
-    let mut run = RunTree::new(scenario.setup()?).map_err(|error| root.error(error))?;
+    let root_path = FieldPath::ROOT;
+    let mut run = RunTree::new(scenario.setup()?).map_err(|error| root_path.error(error))?;
     run.set_branch_name(run.current_node_id(), &scenario.title);
-    let replayed = replay_saved_lines(&mut run, &root, &scenario.actions);
-    match replayed.and_then(|()| run.play_timetable(&root, &scenario.timetable)) {
+    let replayed = replay_saved_lines(&mut run, &root_path, &scenario.actions);
+    match replayed.and_then(|()| run.play_timetable(&root_path, &scenario.timetable)) {
         Ok(()) => {}
         Err(error) if run.step_number() == 0 => return Err(error),
         Err(error) => return Ok((run, Some(error))),
     }
-    let mut ends = vec![run.current_node_id()];
+    let mut branch_ends = vec![run.current_node_id()];
     for (index, branch) in scenario.branches.iter().enumerate() {
-        let path = root.join_field("branches").join_index(index);
+        let path = root_path.join_field("branches").join_index(index);
         let fork = RunPosition { run: branch.run, step: branch.after };
-        run.jump(find_node_at_saved_position(&run, &path, &ends, fork)?);
-        let start = run.nodes.next_id();
+        run.jump(find_node_at_saved_position(&run, &path, &branch_ends, fork)?);
+        let first_new_node = run.nodes.next_id();
         if let Err(error) = replay_saved_lines(&mut run, &path, &branch.actions) {
             return Ok((run, Some(error)));
         }
-        if run.nodes.next_id() > start {
-            run.set_branch_name(start, &branch.title);
+        if run.nodes.next_id() > first_new_node {
+            run.set_branch_name(first_new_node, &branch.title);
         }
-        ends.push(run.current_node_id());
+        branch_ends.push(run.current_node_id());
     }
     for (index, caption) in scenario.captions.iter().enumerate() {
-        let path = root.join_field("captions").join_index(index);
+        let path = root_path.join_field("captions").join_index(index);
         let position = RunPosition { run: caption.run, step: caption.step };
-        let node = find_node_at_saved_position(&run, &path, &ends, position)?;
+        let node = find_node_at_saved_position(&run, &path, &branch_ends, position)?;
         run.set_caption(node, &caption.text);
     }
     // A missing step is not an error here: the user may have deleted it from the file.
     for &position in &scenario.interventions {
-        if let Ok(node) = find_node_at_saved_position(&run, &root, &ends, position) {
+        if let Ok(node) = find_node_at_saved_position(&run, &root_path, &branch_ends, position) {
             run.start_undo_group_at(node);
         }
     }
-    let position = scenario.at.unwrap_or_default();
-    let current = find_node_at_saved_position(&run, &root.join_field("at"), &ends, position)?;
-    run.jump(ends[position.run]);
+    let saved_position = scenario.at.unwrap_or_default();
+    let current = find_node_at_saved_position(
+        &run,
+        &root_path.join_field("at"),
+        &branch_ends,
+        saved_position,
+    )?;
+    // Visit the end of the saved branch first, so that redo follows that branch and stops there.
+    run.jump(branch_ends[saved_position.run]);
     run.clear_redo();
     run.jump(current);
     if let Some(settings) = &scenario.timing {
-        restore_timing(&mut run, &root.join_field("timing"), settings)?;
+        restore_timing(&mut run, &root_path.join_field("timing"), settings)?;
     }
     Ok((run, None))
 }
@@ -129,7 +135,7 @@ pub fn scenario_from_run(run: &RunTree, title: &str) -> Scenario {
 fn saved_interventions(run: &RunTree, branches: &[BranchInfo]) -> Vec<RunPosition> {
     let mut positions = Vec::new();
     for (index, branch) in branches.iter().enumerate() {
-        for node in run.nodes.path_below_depth(branch.fork_step, branch.end) {
+        for node in run.nodes.path_deeper_than(branch.fork_step, branch.end) {
             if run.is_in_undo_group(node) && !run.continues_undo_group(node) {
                 let step = run.step_number_of(node);
                 positions.push(RunPosition { run: index, step });
@@ -155,11 +161,11 @@ fn saved_captions(run: &RunTree, branches: &[BranchInfo]) -> Vec<Caption> {
 fn find_node_at_saved_position(
     run: &RunTree,
     path: &FieldPath,
-    ends: &[NodeId],
+    branch_ends: &[NodeId],
     position: RunPosition,
 ) -> Result<NodeId, FieldError> {
     let RunPosition { run: index, step } = position;
-    match ends.get(index) {
+    match branch_ends.get(index) {
         Some(&end) if step <= run.step_number_of(end) => Ok(run.nodes.ancestor_at(end, step)),
         _ => Err(path.error(format!("run {index} has no step {step}"))),
     }
@@ -182,13 +188,13 @@ fn replay_saved_lines(
 
 fn branch_action_lines(run: &RunTree, branch: &BranchInfo) -> Vec<Arc<str>> {
     run.nodes
-        .path_below_depth(branch.fork_step, branch.end)
+        .path_deeper_than(branch.fork_step, branch.end)
         .into_iter()
         .map(|node| run.saved_line(node))
         .collect()
 }
 
-/// Marks every step of an undo group except the first.
+/// Begins the saved line of every step in an undo group except the first.
 const CONTINUATION_PREFIX: &str = "and ";
 
 impl RunTree {
@@ -225,27 +231,28 @@ impl RunTree {
     fn apply_timed_line(&mut self, line: &TimedLine) -> Result<(), ActionError> {
         let action = parse_action(&line.actions, self.world())?;
         let node = self.nodes.current();
-        let old_clock = node.next_clock.clone();
-        let inherited = node.clock.as_ref().map(|clock| clock.settings().clone());
-        let settings = inherited.unwrap_or_default().with(&line.settings);
+        let old_clock = node.clock_for_new_steps.clone();
+        let inherited_settings =
+            node.clock_after_step.as_ref().map(|clock| clock.settings().clone());
+        let settings = inherited_settings.unwrap_or_default().with(&line.settings);
         self.set_timing(Some(settings)).map_err(ActionError::new)?;
         if let Err(error) = self.apply_at_time(line.time, action) {
-            self.nodes.current_mut().next_clock = old_clock;
+            self.nodes.current_mut().clock_for_new_steps = old_clock;
             return Err(ActionError::new(error));
         }
         Ok(())
     }
 
-    /// Applies a line of a file, in which a step is timed only if it has a timestamp.
+    /// Like [`Self::apply_line`], but a line without a timestamp turns timed mode off.
     fn replay_saved_line(&mut self, line: &str) -> Result<(), ActionError> {
         let parent = self.current_node_id();
         let is_fork = self.children_of_current_node().next().is_some();
-        let old_clock = self.nodes[parent].next_clock.take();
+        let old_clock = self.nodes[parent].clock_for_new_steps.take();
         let result = self.apply_line(line);
         // Where branches fork, the branch that was loaded first decides whether new steps are
         // timed. That branch was the current one when the file was saved.
         if is_fork || result.is_err() {
-            self.nodes[parent].next_clock = old_clock;
+            self.nodes[parent].clock_for_new_steps = old_clock;
         }
         result
     }

@@ -20,15 +20,15 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
     run.clock()?.next_action(run.world())
 }
 
-/// Returns the next step of the default schedule, regardless of any recorded steps ahead.
+/// Returns the next step of the default schedule, ignoring any undone steps that could be redone.
 ///
-/// Messages are delivered in this order, and oldest first within each class, so no message
-/// overtakes another on its link:
+/// Messages are delivered in the following order of classes. Within a class the oldest goes first,
+/// so no message overtakes another on its link.
 ///
 /// 1. Messages between the acceptors and a leader in phase 1, replies before requests.
 /// 2. Other messages to leaders, replicas and clients.
 /// 3. Other messages to acceptors.
-/// 4. Messages to or from a slow node, again in the order above.
+/// 4. Messages to or from a node that the user has slowed down, again in the order above.
 /// 5. Messages whose sender has crashed.
 ///
 /// Every message is delivered, even one that changes nothing. Only when none is deliverable does
@@ -38,21 +38,21 @@ pub fn next_timed_action(run: &RunTree) -> Option<(Duration, Action)> {
 /// That ping and timeout come before class 5, so that the new leader finds the votes as they were
 /// at the crash.
 ///
-/// The schedule never restarts a node or heals the network. In a cluster that is
-/// [stuck](Progress::Stuck), it only delivers what is in flight, unless a leader can still finish
-/// an open slot. The result is `None` when a stuck cluster has nothing left to do, or when every
-/// client is waiting for something that can't arrive.
+/// The schedule never restarts a node or heals the network. A cluster is [stuck](Progress::Stuck)
+/// if it can decide no new command. The schedule then only delivers what is in flight, unless a
+/// leader can still finish a slot that it has begun. The result is `None` when a stuck cluster has
+/// nothing left to do, or when every client is waiting for something that can't arrive.
 pub fn suggested_action(run: &RunTree, submission_mode: CommandSubmissionMode) -> Option<Action> {
     let (world, queue) = (run.world(), &run.nodes.current().message_queue);
-    let next = queue.next_to_deliver(world);
-    let non_delivery = match next {
+    let next_message = queue.next_to_deliver(world);
+    let action_instead_of_delivery = match next_message {
         None => recovery_action(world, submission_mode, sender_of_latest_ping(run)),
         Some(envelope) if world.is_up(envelope.from) => None,
         Some(_) => takeover_action(world, sender_of_latest_ping(run)),
     };
-    non_delivery
+    action_instead_of_delivery
         .filter(|action| !is_futile(run, action))
-        .or_else(|| next.cloned().map(Action::Deliver))
+        .or_else(|| next_message.cloned().map(Action::Deliver))
 }
 
 /// Returns a copy of `run` that has followed the schedule to its end, without new commands. Returns
@@ -68,9 +68,8 @@ pub fn run_until_idle(run: &RunTree) -> Option<RunTree> {
     None
 }
 
-/// Returns `true` if `action` can't help: either the cluster is stuck and can't finish an open
-/// slot, or `action` is a resend while the log is blocked at one slot, for example by a bug that
-/// makes an acceptor refuse to vote.
+/// Returns `true` if `action` can't help. Nothing helps a stuck cluster that can't finish any slot.
+/// A resend doesn't help if one slot blocks the log, as when a bug makes acceptors refuse to vote.
 fn is_futile(run: &RunTree, action: &Action) -> bool {
     let progress = Progress::of(run.state(), None);
     let has_stalled_slot =
@@ -79,7 +78,8 @@ fn is_futile(run: &RunTree, action: &Action) -> bool {
     is_hopeless || has_stalled_slot && matches!(action, Action::Resend(_))
 }
 
-/// Returns the leader that sent the latest ping, if only pings have been handled since.
+/// Returns the leader that sent the latest ping. Returns `None` if any later step did something
+/// other than deliver, drop or duplicate a ping.
 fn sender_of_latest_ping(run: &RunTree) -> Option<LeaderId> {
     let is_ping = |envelope: &Envelope| matches!(envelope.message, Message::Ping { .. });
     let mut actions = run.past_steps_newest_first().map(|(_, step)| &step.action);

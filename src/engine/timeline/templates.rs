@@ -29,14 +29,14 @@ impl Templates {
     /// their imitators, are still a majority of five, seven or nine. The processes with the fewest
     /// faults take the first turns, so that a fault spreads to few added processes.
     pub(super) fn new(old: Cluster, new: Cluster, steps: &[&Step]) -> Self {
-        let crashed = crashed_processes(steps);
+        let crashed = crashed_or_restarted_processes(steps);
         let partitions =
             steps.iter().filter_map(|step| step.after.world.partition()).dedup().collect_vec();
         let rank = |process: &ProcessId| {
             let cut_links = count_cut_links(*process, old, &partitions);
             let has_crashed = crashed.contains(process);
-            // This orders three acceptors as A2, A0, A1. Among five, the usual quorum of A0 and A1
-            // then gains only the one imitator that it needs.
+            // This orders three acceptors as A2, A0, A1. With five, A3 then imitates A2, and A4
+            // imitates A0. The usual quorum, A0 and A1, thus grows to exactly three.
             let tiebreak = (process.index() % 2, Reverse(*process));
             (cut_links, has_crashed, tiebreak)
         };
@@ -64,20 +64,20 @@ impl Templates {
 
     /// Returns the template of `process` in `world`, a state of the original run. An old process is
     /// its own template.
-    pub(super) fn of(&self, process: ProcessId, world: &World) -> ProcessId {
+    pub(super) fn template_of(&self, process: ProcessId, world: &World) -> ProcessId {
         let candidates = self.candidates.get(&process).into_iter().flatten().copied();
         candidates.find_or_first(|&candidate| world.is_up(candidate)).unwrap_or(process)
     }
 
-    /// Like [`Self::of`], for a machine, which may host several processes.
-    pub(super) fn of_machine(&self, machine: Machine, world: &World) -> Machine {
-        let template = machine.processes().next().map(|process| self.of(process, world));
+    /// Like [`Self::template_of`], for a machine, which may host several processes.
+    pub(super) fn template_of_machine(&self, machine: Machine, world: &World) -> Machine {
+        let template = machine.processes().next().map(|process| self.template_of(process, world));
         template.map_or(machine, |template| Machine::hosting(template, self.new_cluster))
     }
 }
 
 /// Returns the processes that crash or restart in `steps`.
-fn crashed_processes(steps: &[&Step]) -> BTreeSet<ProcessId> {
+fn crashed_or_restarted_processes(steps: &[&Step]) -> BTreeSet<ProcessId> {
     steps
         .iter()
         .filter(|step| {

@@ -1,8 +1,8 @@
 //! Plays timetables. A *timetable* is a list of lines such as `at 5s: crash leader`. Between the
 //! lines, a virtual clock picks the steps.
 //!
-//! A timetable is much shorter than a saved run, which lists every step. On the other hand, its
-//! steps change whenever the clock's scheduling rules do.
+//! A timetable is much shorter than a saved run, which lists every step. On the other hand, it
+//! yields other steps whenever we change how the clock schedules them.
 
 use std::time::Duration;
 
@@ -59,14 +59,14 @@ pub trait TimedRun {
     ///
     /// # Errors
     ///
-    /// Returns [`NotEnabled`] if `action` is not enabled or the run is full.
+    /// Returns [`NotEnabled`] if `action` is not enabled or the run is at its size limit.
     fn take_step(&mut self, time: Duration, action: Action) -> Result<(), NotEnabled>;
 
     /// Takes the next step if it is due before `end`, and returns its time.
     ///
     /// # Errors
     ///
-    /// Returns [`TimetableError::TooLong`] if the run is full.
+    /// Returns [`TimetableError::TooLong`] if the run is at its size limit.
     fn step_before(&mut self, end: Duration) -> Result<Option<Duration>, TimetableError> {
         let (world, clock) = self.world_and_clock();
         let next = clock.and_then(|clock| clock.next_action(world));
@@ -81,13 +81,13 @@ pub trait TimedRun {
     ///
     /// # Errors
     ///
-    /// Returns [`TimetableError::TooLong`] if the run is full.
+    /// Returns [`TimetableError::TooLong`] if the run is at its size limit.
     fn run_before(&mut self, end: Duration) -> Result<(), TimetableError> {
         while self.step_before(end)?.is_some() {}
         Ok(())
     }
 
-    /// Runs until the time of `line`, then changes its settings and takes its actions.
+    /// Runs until the time of `line`, then applies the line's timing settings and actions.
     ///
     /// # Errors
     ///
